@@ -113,7 +113,11 @@ class Chain:
     def __init__(self, run, *, nodes=3, validators=64, preset="minimal", slot_ms=2000, fork="fulu", genesis_delay_ms=6000,
                  keystores=None, keys=None, options=()):
         argv = [program("holdfast-sim"), "--nodes", nodes, "--base-port", 0, "--admin-port", 0, "--validators", validators,
-                "--preset", preset, "--slot-ms", slot_ms, "--fork", fork, "--genesis-delay-ms", genesis_delay_ms]
+                "--slot-ms", slot_ms, "--genesis-delay-ms", genesis_delay_ms]
+        if preset:
+            argv += ["--preset", preset]
+        if fork:
+            argv += ["--fork", fork]
         if keystores:
             argv += ["--write-keystores", keystores]
         if keys:

@@ -32,9 +32,9 @@ class Pair:
     secondary can be relayed. Both with the same nodes and keys unless told otherwise, and on short slots with times that fit."""
 
     def __init__(self, run, chain, keystores, cluster, *, primary_options=(), secondary_options=(), secondary_nodes=None,
-                 secondary_keystores=None, secondary_cluster=None, primary_url=None):
+                 secondary_keystores=None, secondary_cluster=None, primary_url=None, primary_nodes=None):
         times = times_for(chain.time.slot_ms)
-        self.primary = Primary(run, chain.nodes, keystores, cluster, [*times, *primary_options], control=True)
+        self.primary = Primary(run, primary_nodes or chain.nodes, keystores, cluster, [*times, *primary_options], control=True)
         self.secondary = Secondary(run, secondary_nodes or chain.nodes, secondary_keystores or keystores,
                                    secondary_cluster or cluster, primary_url or self.primary.control_url,
                                    [*times, *secondary_options]).start()

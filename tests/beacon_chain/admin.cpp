@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "tests/beacon_chain/attestation_json.hpp"
+#include "tests/beacon_chain/branch_admin.hpp"
 
 namespace holdfast::sim {
 namespace {
@@ -54,11 +55,15 @@ Result<Json::Value> Admin::get(const net::ServerRequest& request) {
     if (request.path == "/status") return status();
     if (request.path == "/score" && !request.parameter("slot"))
         return simulation_.score(request.parameter("final").has_value());
-    if (request.path != "/score" && request.path != "/received")
+    if (request.path != "/score" && request.path != "/received" && request.path != "/attestations")
         return failure(ErrorCode::kNotFound, "no such path: " + request.path);
     const auto slot = parse_decimal(request.parameter("slot").value_or(""));
     if (!slot) return failure(ErrorCode::kInvalidArgument, "slot must be a number");
     if (request.path == "/score") return simulation_.score_of_slot(Slot{slot.value()});
+    if (request.path == "/attestations") {
+        if (Slot{slot.value()} > simulation_.slot()) return failure(ErrorCode::kInvalidArgument, "the slot has not begun");
+        return attestations_json(simulation_.chain(), simulation_.ledger(), Slot{slot.value()});
+    }
     return simulation_.intake().arrivals().to_json(Slot{slot.value()});
 }
 
@@ -73,6 +78,7 @@ Json::Value Admin::status() const {
     result["justified"] = checkpoint(finality.current_justified);
     result["finalised"] = checkpoint(finality.finalized);
     result["duplicates"] = Json::UInt64{simulation_.intake().duplicates()};
+    result["branches"] = branches_json(simulation_.chain());
     result["nodes"] = Json::arrayValue;
     for (std::size_t number = 0; number < simulation_.size(); ++number)
         result["nodes"].append(simulation_.node(number).status());
@@ -87,6 +93,8 @@ Task<Result<Json::Value>> Admin::post(net::ServerRequest request) {
         co_return result;
     }
     if (request.path == "/restart") co_return post_restart(command.value());
+    if (request.path == "/branch") co_return post_branch(command.value());
+    if (request.path == "/stall") co_return post_stall(command.value());
     const bool of_validator = request.path == "/slash" || request.path == "/live" || request.path == "/withdraw";
     if (of_validator) co_return post_validator(request.path, command.value());
     if (request.path != "/chain") co_return failure(ErrorCode::kNotFound, "no such path: " + request.path);
@@ -115,9 +123,10 @@ Task<Result<Json::Value>> Admin::post_faults(Json::Value command) {
 // {"validator": n, "by": "blocks"|"votes"} to /slash; {"validator": n, "epoch": n} to /live: it was seen to attest then;
 // {"validator": n} to /withdraw: a part of its balance waits for its withdrawal from now on.
 Result<Json::Value> Admin::post_validator(const std::string& path, const Json::Value& command) {
-    const std::uint64_t count = simulation_.options().config.validators;
-    if (!command["validator"].isUInt64() || command["validator"].asUInt64() >= count) {
-        return failure(ErrorCode::kInvalidArgument, "validator must be a number from 0 to " + std::to_string(count - 1));
+    const IndexRange keyed = simulation_.options().config.keyed();
+    if (!command["validator"].isUInt64() || !keyed.contains(command["validator"].asUInt64())) {
+        return failure(ErrorCode::kInvalidArgument, "validator must be a number from " + std::to_string(keyed.first) + " to " +
+                                                        std::to_string(keyed.end() - 1));
     }
     const std::uint64_t validator = command["validator"].asUInt64();
     if (path == "/slash") {
@@ -128,6 +137,19 @@ Result<Json::Value> Admin::post_validator(const std::string& path, const Json::V
         const Epoch now = simulation_.options().config.epoch_of(simulation_.slot());
         simulation_.ledger().set_live(validator, command["epoch"].isUInt64() ? Epoch{command["epoch"].asUInt64()} : now);
     }
+    return done();
+}
+
+Result<Json::Value> Admin::post_branch(const Json::Value& command) {
+    HOLDFAST_TRY(const BranchOrder order, parse_branch_order(command));
+    HOLDFAST_TRY(simulation_.set_branch(order));
+    return done();
+}
+
+Result<Json::Value> Admin::post_stall(const Json::Value& command) {
+    HOLDFAST_TRY(const std::size_t node, node_of(command));
+    if (!command["ms"].isUInt()) return failure(ErrorCode::kInvalidArgument, "ms must be a number of at least 0");
+    simulation_.node(node).stall(std::chrono::milliseconds{command["ms"].asUInt()});
     return done();
 }
 

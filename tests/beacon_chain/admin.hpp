@@ -33,6 +33,8 @@ private:
     Task<Result<Json::Value>> post(net::ServerRequest request);
     Task<Result<Json::Value>> post_faults(Json::Value command);
     Result<Json::Value> post_restart(const Json::Value& command);
+    Result<Json::Value> post_branch(const Json::Value& command);
+    Result<Json::Value> post_stall(const Json::Value& command);
     Result<Json::Value> post_validator(const std::string& path, const Json::Value& command);
 };
 

@@ -76,7 +76,7 @@ AggregateBook::Received AggregateBook::read(const Object& signed_aggregate, cons
 std::optional<std::string> AggregateBook::fault_of(const Object& signed_aggregate, const Block& head, Slot now) const {
     const Slot slot = slot_of(signed_aggregate);
     const std::uint64_t aggregator = signed_aggregate.find({"message", "aggregator_index"}).as_uint();
-    if (aggregator >= chain_.config().validators) return "unknown aggregator";
+    if (!chain_.config().keyed().contains(aggregator)) return "unknown aggregator";
     if (slot > now) return "aggregate is from the future";
     if (slot + 32 < now) return "aggregate is too old";
     const Part aggregate = signed_aggregate.find({"message", "aggregate"});

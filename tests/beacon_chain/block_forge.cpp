@@ -1,6 +1,8 @@
 #include "tests/beacon_chain/block_forge.hpp"
 
+#include <algorithm>
 #include <array>
+#include <cstring>
 #include <map>
 #include <string>
 
@@ -20,6 +22,61 @@ Bytes made_up(const char* what, const BlockDraft& draft) {
     return bytes_of(digest(what, {draft.slot.value, draft.flavour}, draft.parent));
 }
 
+constexpr std::size_t kKzgBytes = 48;  // of a commitment or a proof
+
+// Pseudo-random bytes.
+Bytes filler(std::size_t size, std::uint64_t seed) {
+    Bytes bytes(size);
+    std::uint64_t state = seed;
+    for (std::size_t at = 0; at + sizeof state <= size; at += sizeof state) {
+        state = state * 6'364'136'223'846'793'005U + 1'442'695'040'888'963'407U;
+        std::memcpy(&bytes[at], &state, sizeof state);
+    }
+    return bytes;
+}
+
+Bytes transactions(const Type& list, const BlockDraft& draft) {
+    const PayloadSize& size = draft.payload_size;
+    std::vector<Bytes> all;
+    for (std::uint64_t i = 0; i < size.transactions; ++i) {
+        all.push_back(filler(size.transaction_bytes / size.transactions, draft.slot.value + i));
+    }
+    return list_of(list, all);
+}
+
+// The fields `kzg_proofs` and `blobs` of block contents, derived from the commitments of `block`. Electra has one proof for
+// each blob, Fulu one for each cell.
+Fields blobs_of(const Type& contents, const Part& block) {
+    const Part commitments = find(*block.type, block.bytes, {"body", "blob_kzg_commitments"});
+    const std::size_t count = commitments.bytes.size() / kKzgBytes;
+    const Type& blobs = *type_of(contents, "blobs");
+    const std::size_t proofs_each = type_of(contents, "kzg_proofs")->limit > blobs.limit ? 128 : 1;
+    const std::uint64_t seed = find(*block.type, block.bytes, {"slot"}).as_uint();
+    Fields fields;
+    fields["kzg_proofs"] = filler(count * proofs_each * kKzgBytes, seed);
+    fields["blobs"] = filler(count * blobs.element->fixed_size, ~seed);
+    return fields;
+}
+
+// The seats of validators with keys stay empty.
+std::map<std::uint64_t, std::vector<bool>> bits_of_others(const Committees& committees, const Included& group) {
+    std::map<std::uint64_t, std::vector<bool>> by_committee;
+    if (group.others_committees == 0) return by_committee;
+    const Slot slot = group.data.slot;
+    SeededRandom random{draw("bits", {slot.value, group.others_committees})};
+    for (std::uint64_t committee = 0; committee < std::min(group.others_committees, committees.per_slot()); ++committee) {
+        std::vector<bool>& bits = by_committee[committee];
+        bits.resize(committees.length(slot, CommitteeIndex{committee}));
+        for (auto&& bit : bits) bit = random.next() % 100 < group.others_percent;
+    }
+    for (const std::uint32_t validator : committees.attesters(slot)) {
+        const Duty duty = committees.duty(ValidatorIndex{validator});
+        const auto bits = by_committee.find(duty.committee.value);
+        if (bits != by_committee.end()) bits->second[duty.position] = false;
+    }
+    return by_committee;
+}
+
 Bytes payload(const Type& type, const BlockDraft& draft) {
     Fields fields{{"parent_hash", made_up("parent hash", draft)},
                   {"fee_recipient", bytes_of(draft.payee)},
@@ -30,6 +87,7 @@ Bytes payload(const Type& type, const BlockDraft& draft) {
                   {"timestamp", number(draft.timestamp)},
                   {"extra_data", Bytes{'n', static_cast<std::uint8_t>('0' + draft.flavour % 10)}},
                   {"block_hash", made_up("block hash", draft)}};
+    fields["transactions"] = transactions(*type_of(type, "transactions"), draft);
     if (has_field(type, "slot_number")) fields["slot_number"] = number(draft.slot.value);
     return container(type, fields);
 }
@@ -99,6 +157,7 @@ Forged forge(const ethereum::BlockTypes& types, const BlockDraft& draft) {
         fields["signed_execution_payload_bid"] = bid(*type_of(body, "signed_execution_payload_bid"), draft, root);
     } else {
         fields["execution_payload"] = payload(*types.execution_payload, draft);
+        fields["blob_kzg_commitments"] = filler(draft.payload_size.blobs * kKzgBytes, draft.slot.value);
     }
     Forged forged{{types.block, whole(*types.block, draft, container(body, fields))}, std::nullopt};
     if (gloas && !draft.by_builder) forged.envelope = envelope_of(types, draft, forged.block);
@@ -130,15 +189,30 @@ Object blinded(const ethereum::BlockTypes& types, const Object& block) {
 }
 
 Object contents(const ethereum::BlockTypes& types, const Forged& forged) {
-    Fields fields{{"block", forged.block.bytes}};
+    const bool gloas = types.execution_payload_envelope != nullptr;
+    Fields fields = gloas ? Fields{} : blobs_of(*types.block_contents, {forged.block.type.get(), forged.block.bytes});
+    fields["block"] = forged.block.bytes;
     if (forged.envelope) fields["execution_payload_envelope"] = forged.envelope->bytes;
     return {types.block_contents, container(*types.block_contents, fields)};
 }
 
+bool has_its_blobs(const Object& signed_contents) {
+    const Fields expected = blobs_of(*signed_contents.type, signed_contents.find({"signed_block", "message"}));
+    return std::ranges::all_of(expected, [&](const auto& field) {
+        const View found = signed_contents.find({field.first}).bytes;
+        return std::equal(found.begin(), found.end(), field.second.begin(), field.second.end());
+    });
+}
+
 Bytes attestation(const Type& type, const Committees& committees, const ethereum::AttestationData& data,
                   const std::vector<std::uint32_t>& validators, const Signature& signature) {
-    std::map<std::uint64_t, std::vector<bool>> by_committee;
-    for (const std::uint32_t validator : validators) {
+    return attestation(type, committees, Included{data, validators}, signature);
+}
+
+Bytes attestation(const Type& type, const Committees& committees, const Included& group, const Signature& signature) {
+    const ethereum::AttestationData& data = group.data;
+    std::map<std::uint64_t, std::vector<bool>> by_committee = bits_of_others(committees, group);
+    for (const std::uint32_t validator : group.validators) {
         const Duty duty = committees.duty(ValidatorIndex{validator});
         std::vector<bool>& bits = by_committee[duty.committee.value];
         bits.resize(duty.committee_length);

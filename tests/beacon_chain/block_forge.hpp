@@ -6,6 +6,7 @@
 
 #include "tests/beacon_chain/chain.hpp"
 #include "tests/beacon_chain/forms.hpp"
+#include "tests/beacon_chain/mainnet_profile.hpp"
 
 namespace holdfast::sim {
 
@@ -25,6 +26,7 @@ struct BlockDraft {
     std::vector<bool> sync_bits;
     bool by_builder{false};  // from Gloas on: the bid is somebody else's
     std::uint64_t bid_gwei{1'000'000};
+    PayloadSize payload_size{};
 
     [[nodiscard]] std::vector<ValidatorIndex> leaving() const {
         std::vector<ValidatorIndex> all;
@@ -40,12 +42,17 @@ struct Forged {
 [[nodiscard]] Forged forge(const ethereum::BlockTypes& types, const BlockDraft& draft);
 // The same block with the header of its payload, up to Fulu; its root is the block's.
 [[nodiscard]] Object blinded(const ethereum::BlockTypes& types, const Object& block);
-// With no blobs; from Gloas on with the envelope.
+// With the blobs and proofs that the block commits to; from Gloas on with the envelope and no blobs.
 [[nodiscard]] Object contents(const ethereum::BlockTypes& types, const Forged& forged);
+// Whether signed block contents (up to Fulu) still have the blobs and proofs that contents() gave.
+[[nodiscard]] bool has_its_blobs(const Object& signed_contents);
 
 // An attestation of these validators, who all attest in data's slot: the committees that they sit in, and their bits.
 [[nodiscard]] Bytes attestation(const Type& type, const Committees& committees, const ethereum::AttestationData& data,
                                 const std::vector<std::uint32_t>& validators, const Signature& signature);
+// The same with the bits of validators without keys.
+[[nodiscard]] Bytes attestation(const Type& type, const Committees& committees, const Included& group,
+                                const Signature& signature);
 
 // A signature that nobody has made: the point at infinity.
 [[nodiscard]] Signature no_signature();

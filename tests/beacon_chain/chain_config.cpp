@@ -5,8 +5,15 @@
 #include <utility>
 
 #include "tests/beacon_chain/digest.hpp"
+#include "tests/beacon_chain/mainnet_profile.hpp"
 
 namespace holdfast::sim {
+
+Slot ChainConfig::anchor_slot() const {
+    constexpr std::uint64_t kHistoryEpochs = 3;
+    const Epoch start = epoch_of(start_slot);
+    return start.value > kHistoryEpochs ? first_slot(start - kHistoryEpochs) : Slot{0};
+}
 
 Result<ChainConfig> config_of_preset(std::string_view preset) {
     ChainConfig config;
@@ -38,6 +45,7 @@ std::vector<ForkEntry> forks_of(const ChainConfig& config) {
         forks.push_back({name, ForkVersion{{first_byte, 0, 0, 0x53}}, Epoch{0}});
         first_byte = static_cast<std::uint8_t>(first_byte + 0x10);
     }
+    if (config.mainnet) use_mainnet_forks(forks);
     forks[6].epoch = config.fulu_epoch;
     forks[7].epoch = config.gloas_epoch;
     forks[8].epoch = config.heze_epoch;
@@ -53,6 +61,7 @@ ForkEntry fork_at(const ChainConfig& config, Epoch epoch) {
 }
 
 Root genesis_validators_root_of(const ChainConfig& config) {
+    if (config.mainnet_genesis) return mainnet_validators_root();
     return digest("validators", {config.seed, config.validators, config.slots_per_epoch});
 }
 

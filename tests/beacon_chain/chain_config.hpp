@@ -36,7 +36,7 @@ struct ChainConfig {
     std::uint64_t withdrawals_per_payload{4};
     std::uint64_t ptc_size{16};  // of the payload timeliness committee
     std::uint64_t slot_ms{2000};
-    std::uint64_t validators{64};
+    std::uint64_t validators{64};  // those with keys
     std::uint64_t seed{1};
     std::uint64_t proposals_of_ours{0};  // every so many slots the proposer is one of the validators; 0: never
     IndexRange ours;                     // the validators that may be drawn then; none given: all
@@ -49,6 +49,23 @@ struct ChainConfig {
     // The values that config/spec leaves out, as a node does whose release does not know them yet.
     std::set<std::string> untold{"HEZE_FORK_EPOCH", "HEZE_FORK_VERSION"};
 
+    std::uint64_t first_index{0};  // of the validators with keys
+    std::uint64_t others{0};       // active validators without keys; they appear only as bits in aggregates
+    // The first slot with scored duties. If not 0, the chain has three epochs of history before it.
+    Slot start_slot{};
+    std::uint64_t participation{100};          // percent of the simulated attesters, at the start
+    std::uint64_t epochs_without_finality{0};  // before the history begins
+    std::uint64_t leak_speed{1};               // one epoch of an inactivity leak costs as much as this many
+    IndexRange blobs{};                        // the possible numbers of blobs in a block, up to Fulu
+    bool mainnet{false};                       // forks, sizes, latencies and client behaviour of mainnet_profile.hpp
+    bool mainnet_genesis{false};               // mainnet's genesis time and validators root
+
+    // The validators with keys.
+    [[nodiscard]] IndexRange keyed() const { return {first_index, validators}; }
+    // The number changes by up to 0.02 % from epoch to epoch, as validators enter and exit.
+    [[nodiscard]] std::uint64_t others_in(Epoch epoch) const { return others + epoch.value * 7 % (others / 5000 + 1); }
+    // Of the oldest block that the chain has.
+    [[nodiscard]] Slot anchor_slot() const;
     [[nodiscard]] Epoch epoch_of(Slot slot) const { return Epoch{slot.value / slots_per_epoch}; }
     [[nodiscard]] Slot first_slot(Epoch epoch) const { return Slot{epoch.value * slots_per_epoch}; }
     [[nodiscard]] Slot last_slot(Epoch epoch) const { return Slot{(epoch.value + 1) * slots_per_epoch - 1}; }

@@ -29,18 +29,23 @@ public:
     [[nodiscard]] bool has(ValidatorIndex validator) const;
     // Of one that is.
     [[nodiscard]] Duty duty(ValidatorIndex validator) const;
-    // All who attest in `slot` (of this epoch), committee by committee.
+    // All validators with keys who attest in `slot` (of this epoch), committee by committee.
     [[nodiscard]] std::span<const std::uint32_t> attesters(Slot slot) const;
     [[nodiscard]] std::uint64_t per_slot() const { return per_slot_; }
+    // Validators without keys included.
+    [[nodiscard]] std::uint64_t length(Slot slot, CommitteeIndex committee) const;
 
 private:
     Slot first_slot_;
     std::uint64_t slots_;
+    IndexRange keyed_;
+    std::uint64_t active_;  // with and without keys
     std::uint64_t per_slot_;
-    std::vector<std::uint32_t> shuffled_;
-    std::vector<std::uint32_t> places_;  // validator -> place in shuffled_, or kNoPlace
+    std::vector<std::uint32_t> shuffled_;  // those with keys, in the order of their places
+    std::vector<std::uint32_t> places_;    // validator - keyed_.first -> place among all active validators, or kNoPlace
 
-    // Start of the epoch's committee `number` in shuffled_.
+    [[nodiscard]] std::uint64_t place_of(std::uint64_t validator) const { return places_[validator - keyed_.first]; }
+    // The first place of the epoch's committee `number`.
     [[nodiscard]] std::uint64_t start(std::uint64_t number) const;
 };
 

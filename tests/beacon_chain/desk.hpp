@@ -26,7 +26,7 @@ namespace holdfast::sim {
 class Desk {
 public:
     // What becomes of a proposed block: it is given to the chain and to the nodes, once; each further node that it is posted to
-    // has it at once. False if its parent is not the chain's head.
+    // has it at once. False if its parent is not the head of its branch.
     using Propose = std::function<bool(std::size_t node, const Offer& offer, const Root& root)>;
 
     // The payload of a block has come in time.
@@ -98,9 +98,9 @@ public:
         Inclusion inclusion;
         std::vector<ValidatorIndex> leaving;
     };
-    [[nodiscard]] Made make_block(const Block& parent, Slot slot);
+    [[nodiscard]] Made make_block(const Block& parent, Slot slot, std::size_t branch = 0);
     // A draft of what a block of `slot` on `parent` says; `inclusion` is set to what it includes.
-    [[nodiscard]] BlockDraft draft(const Block& parent, Slot slot, Inclusion& inclusion);
+    [[nodiscard]] BlockDraft draft(const Block& parent, Slot slot, Inclusion& inclusion, std::size_t branch = 0);
     [[nodiscard]] const Object* signed_block(const Root& root) const;
 
     [[nodiscard]] ProposalBook& proposals() { return proposals_; }

@@ -17,9 +17,9 @@ bool Desk::proposed_by_client(const Block& head, Slot slot) const {
     return !is_stranger(chain_.config(), index) && ledger_.counts(index.value);
 }
 
-BlockDraft Desk::draft(const Block& parent, Slot slot, Inclusion& inclusion) {
+BlockDraft Desk::draft(const Block& parent, Slot slot, Inclusion& inclusion, std::size_t branch) {
     const ChainConfig& config = chain_.config();
-    inclusion = chain_.plan(parent, slot, ledger_.pool());
+    inclusion = chain_.plan(parent, slot, ledger_.pool(), branch);
     BlockDraft draft;
     draft.slot = slot;
     draft.proposer = proposer(parent, slot);
@@ -30,18 +30,20 @@ BlockDraft Desk::draft(const Block& parent, Slot slot, Inclusion& inclusion) {
     const Type& type = *types_.at(config.epoch_of(slot)).attestation;
     for (const Included& group : inclusion) {
         const Committees& committees = chain_.committees(parent, config.epoch_of(group.data.slot));
-        draft.attestations.push_back(attestation(type, committees, group.data, group.validators, no_signature()));
+        draft.attestations.push_back(attestation(type, committees, group, no_signature()));
     }
     draft.exits = exits_.waiting(*parent.state.exits);
     if (draft.exits.size() > kExitsInBlock) draft.exits.resize(kExitsInBlock);
     draft.sync_bits = sync_.bits(slot - 1, parent.root);
-    draft.by_builder = gloas(slot);  // a block that nobody of ours proposes
+    draft.payload_size = payload_size(config, slot);
+    draft.graffiti.bytes[0] = static_cast<std::uint8_t>(branch);  // the first blocks of two branches must differ
+    draft.by_builder = gloas(slot);                               // a block that nobody of ours proposes
     return draft;
 }
 
-Desk::Made Desk::make_block(const Block& parent, Slot slot) {
+Desk::Made Desk::make_block(const Block& parent, Slot slot, std::size_t branch) {
     Inclusion inclusion;
-    const BlockDraft said = draft(parent, slot, inclusion);
+    const BlockDraft said = draft(parent, slot, inclusion, branch);
     const Object block = forge(types_.at(chain_.config().epoch_of(slot)), said).block;
     const Root root = block.root();
     keep(root, block, no_signature());
@@ -109,7 +111,8 @@ Desk::Posted Desk::take_block(std::size_t node, const Object& signed_block, cons
     const Offer* const offer = proposals_.find(root);
     if (slot > now()) return {400, "block from the future"};
     if (offer == nullptr) return {400, "block is not one that a node made"};
-    if (offer->proposer != proposer(ledger_.head(), slot)) return {400, "block of one who does not propose in its slot"};
+    const Block& head = *chain_.branch(offer->branch).head;
+    if (offer->proposer != proposer(head, slot)) return {400, "block of one who does not propose in its slot"};
     if (proposals_.accepted(slot)) return {400, "a second block of its slot"};
     if (slot < now()) return {202, "block came after the end of its slot"};
     if (!propose_(node, *offer, root)) return {202, "block whose parent is not the chain's head"};

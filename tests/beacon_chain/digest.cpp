@@ -17,4 +17,11 @@ Root digest(std::string_view label, std::initializer_list<std::uint64_t> numbers
     return result;
 }
 
+std::uint64_t draw(std::string_view label, std::initializer_list<std::uint64_t> numbers, const Root& root) {
+    const Root hash = digest(label, numbers, root);
+    std::uint64_t result = 0;
+    for (std::size_t i = 0; i < 8; ++i) result = (result << 8U) | hash.bytes[i];
+    return result;
+}
+
 }  // namespace holdfast::sim

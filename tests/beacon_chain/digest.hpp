@@ -10,5 +10,7 @@
 namespace holdfast::sim {
 
 [[nodiscard]] Root digest(std::string_view label, std::initializer_list<std::uint64_t> numbers, const Root& root = {});
+// The first 64 bits of the same digest: a random draw that does not depend on the order of other draws.
+[[nodiscard]] std::uint64_t draw(std::string_view label, std::initializer_list<std::uint64_t> numbers, const Root& root = {});
 
 }  // namespace holdfast::sim

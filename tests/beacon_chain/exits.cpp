@@ -12,7 +12,7 @@ constexpr std::uint64_t kIncrement = 1'000'000'000;
 std::uint64_t churn_of(const ChainConfig& config) {
     const bool minimal = config.preset == "minimal";
     const std::uint64_t least = (minimal ? 64U : 128U) * kIncrement;
-    const std::uint64_t churn = std::max(least, config.validators * kBalanceGwei / (minimal ? 32U : 65'536U));
+    const std::uint64_t churn = std::max(least, (config.validators + config.others) * kBalanceGwei / (minimal ? 32U : 65'536U));
     return churn - churn % kIncrement;
 }
 
@@ -54,7 +54,7 @@ void ExitQueue::initiate(const ChainConfig& config, std::uint64_t validator, Epo
 std::optional<std::string_view> ExitPool::fault_of(const ethereum::VoluntaryExit& exit, const ChainConfig& config,
                                                    const ExitQueue& queue, Epoch now) const {
     const std::uint64_t validator = exit.validator_index.value;
-    if (validator >= config.validators) return "validator index out of range";
+    if (!config.keyed().contains(validator)) return "validator index out of range";
     if (queue.has_left(validator, now)) return "validator is not active";
     if (queue.exit_of(validator)) return "validator has already initiated exit";
     if (now < exit.epoch) return "voluntary exit epoch is in the future";

@@ -37,13 +37,28 @@ constexpr Flag kFlags[] = {{"hang", &Faults::hang},
                            {"old", &Faults::old},
                            {"json_only", &Faults::json_only},
                            {"tracks_liveness", &Faults::tracks_liveness},
-                           {"get_blocks", &Faults::get_blocks}};
+                           {"get_blocks", &Faults::get_blocks},
+                           {"stuck", &Faults::stuck},
+                           {"syncing", &Faults::syncing},
+                           {"zero_sync_distance", &Faults::zero_sync_distance}};
 constexpr Amount kAmounts[] = {{"latency_ms", &Faults::latency_ms},
                                {"error_percent", &Faults::error_percent},
                                {"late_events_ms", &Faults::late_events_ms},
-                               {"lag_ms", &Faults::lag_ms}};
+                               {"lag_ms", &Faults::lag_ms},
+                               {"latency_max_ms", &Faults::latency_max_ms}};
+
+Result<void> set_path_latencies(Faults& faults, const Json::Value& paths) {
+    const Error wrong = failure(ErrorCode::kInvalidArgument, "fault path_latency_ms must map parts of paths to numbers");
+    if (!paths.isObject()) return wrong;
+    for (const std::string& path : paths.getMemberNames()) {
+        if (!paths[path].isUInt64()) return wrong;
+        faults.path_latency_ms[path] = paths[path].asUInt64();
+    }
+    return success();
+}
 
 Result<void> set(Faults& faults, const std::string& name, const Json::Value& value) {
+    if (name == "path_latency_ms") return set_path_latencies(faults, value);
     for (const Flag& flag : kFlags) {
         if (flag.name != name) continue;
         if (!value.isBool()) return failure(ErrorCode::kInvalidArgument, "fault " + name + " must be true or false");
@@ -82,6 +97,7 @@ Json::Value to_json(const Faults& faults) {
     for (const Amount& amount : kAmounts) {
         if (faults.*amount.member != 0) result[std::string{amount.name}] = Json::UInt64{faults.*amount.member};
     }
+    for (const auto& [path, ms] : faults.path_latency_ms) result["path_latency_ms"][path] = Json::UInt64{ms};
     return result;
 }
 

@@ -4,6 +4,8 @@
 #include <json/value.h>
 
 #include <cstdint>
+#include <map>
+#include <string>
 
 #include "shared/base/result.hpp"
 
@@ -34,6 +36,13 @@ struct Faults {
     bool json_only{false};        // neither takes nor gives SSZ
     bool tracks_liveness{false};  // no fault: the liveness tracking of a make that has it off by default is on
     bool get_blocks{false};       // from Gloas on: makes blocks for GET only, as nodes did before August 2026
+
+    std::uint64_t latency_max_ms{0};  // if above latency_ms: each latency is drawn between the two
+    bool stuck{false};                // stale_head, and later blocks are not found
+    bool syncing{false};              // reports is_syncing, and still serves duties
+    bool zero_sync_distance{false};   // reports sync_distance 0 however old its head is
+    // Added to the latency of each request whose path contains the key.
+    std::map<std::string, std::uint64_t> path_latency_ms{};
 };
 
 // Of {"latency_ms": 500, "hang": true, ...}: what isn't named is off. kInvalidArgument names an unknown fault or a wrong value.

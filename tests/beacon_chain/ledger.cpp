@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "tests/beacon_chain/digest.hpp"
+
 namespace holdfast::sim {
 namespace {
 
@@ -50,7 +52,7 @@ bool Ledger::first_time(const SingleAttestation& attestation) {
 }
 
 bool Ledger::known_validator(const SingleAttestation& attestation) const {
-    return attestation.attester_index.value < chain_.config().validators;
+    return chain_.config().keyed().contains(attestation.attester_index.value);
 }
 
 void Ledger::take(const SingleAttestation& attestation, bool signature_valid, Slot now) {
@@ -62,6 +64,7 @@ void Ledger::take(const SingleAttestation& attestation, bool signature_valid, Sl
     }
     if (signature_valid) {
         watch_.add(validator, attestation.data);
+        signed_.add(attestation.data, validator);
         set_live(validator, attestation.data.target.epoch);
         fault = fault_of(attestation, now);
     } else {
@@ -103,19 +106,22 @@ std::optional<std::string_view> Ledger::fault_of(const SingleAttestation& attest
     return std::nullopt;
 }
 
-void Ledger::attest_for(const Block& head, Slot slot) {
+void Ledger::attest_for(const Block& head, Slot slot, std::uint64_t participation) {
     if (by_sim_.count == 0) return;
     const AttestationData data = chain_.attestation_data(head, slot);
     for (const std::uint32_t validator : chain_.committees(head, data.target.epoch).attesters(slot)) {
-        if (by_sim_.contains(validator)) pool_.add(data, validator);
+        if (!by_sim_.contains(validator)) continue;
+        const bool online = participation >= 100 || draw("online", {chain_.config().seed, validator}) % 100 < participation;
+        if (online) pool_.add(data, validator);
     }
 }
 
 void Ledger::head_is(const Block& head) {
     head_ = &head;
     const Epoch epoch = head.state.epoch;
-    votes_[epoch] = head.state.current;
-    if (epoch.value > 0) votes_[epoch - 1] = head.state.previous;
+    const Epoch start = chain_.config().epoch_of(chain_.config().start_slot);
+    if (epoch >= start) votes_[epoch] = head.state.current;
+    if (epoch > start) votes_[epoch - 1] = head.state.previous;
     if (epoch.value > 1) close_epochs_before(epoch - 1);
 }
 
@@ -127,6 +133,7 @@ void Ledger::close_epochs_before(Epoch epoch) {
     }
     if (epoch.value == 0) return;
     pool_.prune(chain_.config().first_slot(epoch - 1));
+    signed_.prune(chain_.config().first_slot(epoch - 1));
     received_.erase(received_.begin(), received_.lower_bound(epoch - 1));
     live_.erase(live_.begin(), live_.lower_bound(epoch - 1));
     reasons_.erase(reasons_.begin(), reasons_.lower_bound(epoch - 1));
@@ -135,15 +142,16 @@ void Ledger::close_epochs_before(Epoch epoch) {
 Ledger::EpochScore Ledger::score_of(Epoch epoch, const Votes& votes) const {
     EpochScore score;
     const Committees& committees = chain_.committees(*head_, epoch);
-    for (std::uint32_t validator = 0; validator < votes.size(); ++validator) {
+    for (std::size_t i = 0; i < votes.size(); ++i) {
+        const auto validator = static_cast<std::uint32_t>(chain_.config().first_index + i);
         if (!committees.has(ValidatorIndex{validator})) continue;
-        add_to(score, validator, committees.duty(ValidatorIndex{validator}).slot, votes[validator]);
+        add_to(score, validator, committees.duty(ValidatorIndex{validator}).slot, votes[i]);
     }
     return score;
 }
 
 void Ledger::add_to(EpochScore& score, std::uint32_t validator, Slot slot, const Vote& vote) const {
-    if (!counts(validator)) return;
+    if (!counts(validator) || slot < chain_.config().start_slot) return;
     ++score.duties;
     if (vote.distance == 0) {
         score.missed.push_back({validator, slot, why_missed(validator, slot)});
@@ -194,7 +202,7 @@ Json::Value Ledger::score_of_slot(Slot slot) const {
     const Epoch epoch = chain_.config().epoch_of(slot);
     if (const auto votes = votes_.find(epoch); votes != votes_.end()) {
         for (const std::uint32_t validator : chain_.committees(*head_, epoch).attesters(slot)) {
-            add_to(score, validator, slot, (*votes->second)[validator]);
+            add_to(score, validator, slot, (*votes->second)[validator - chain_.config().first_index]);
         }
     }
     Json::Value result = to_json(score);

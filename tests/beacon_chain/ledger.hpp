@@ -39,7 +39,7 @@ public:
     // What is wrong with it but for its signature; of a validator that exists.
     [[nodiscard]] std::optional<std::string_view> fault_of(const ethereum::SingleAttestation& attestation, Slot now);
     // The simulation's own votes, which are right by construction.
-    void attest_for(const Block& head, Slot slot);
+    void attest_for(const Block& head, Slot slot, std::uint64_t participation = 100);
     void count_dropped(std::string_view reason) { ++dropped_[std::string{reason}]; }
 
     // A block with a valid signature; a second one of the same slot is slashable.
@@ -60,6 +60,8 @@ public:
     [[nodiscard]] Json::Value score(bool only_final) const;
     // Of the duties of one slot, in the current or the previous epoch of the head; zero duties otherwise.
     [[nodiscard]] Json::Value score_of_slot(Slot slot) const;
+    // Every attestation with a valid signature, whatever became of it; kept for the last three epochs.
+    [[nodiscard]] const Pool& all_signed() const { return signed_; }
     [[nodiscard]] const SlashingWatch& slashings() const { return watch_; }
     [[nodiscard]] const std::map<std::string, std::uint64_t>& dropped() const { return dropped_; }
 
@@ -84,6 +86,7 @@ private:
     IndexRange by_sim_;
     const Block* head_;
     Pool pool_;
+    Pool signed_;
     SlashingWatch watch_;
     std::map<Epoch, std::unordered_set<std::string>> received_;  // by target epoch
     std::map<Epoch, std::unordered_set<std::uint64_t>> live_;

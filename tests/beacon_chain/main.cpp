@@ -30,7 +30,15 @@ void derive_all(SignatureChecker& keys) {
     }
 }
 
-std::string start_line(Simulation& simulation, const Admin& admin, Clock& clock) {
+Result<void> write_all_keystores(const Options& options, const SignatureChecker& keys, Random& random) {
+    HOLDFAST_TRY(write_keystores(options.keystores, options.keys, keys, random));
+    const IndexRange undeposited{options.simulation.config.keyed().end(), options.undeposited_keys};
+    SignatureChecker more{undeposited.count, undeposited.first};
+    derive_all(more);
+    return write_keystores(options.keystores, undeposited, more, random);
+}
+
+std::string start_line(const Options& options, Simulation& simulation, const Admin& admin, Clock& clock) {
     const ChainConfig& config = simulation.options().config;
     Json::Value line;
     for (std::size_t number = 0; number < simulation.size(); ++number) line["nodes"].append(simulation.node(number).url());
@@ -40,7 +48,10 @@ std::string start_line(Simulation& simulation, const Admin& admin, Clock& clock)
     line["slot_ms"] = Json::UInt64{config.slot_ms};
     line["slots_per_epoch"] = Json::UInt64{config.slots_per_epoch};
     line["validators"] = Json::UInt64{config.validators};
-    line["fork"] = fork_at(config, Epoch{0}).name;
+    line["fork"] = fork_at(config, config.epoch_of(config.start_slot)).name;
+    line["start_slot"] = Json::UInt64{config.start_slot.value};
+    line["first_index"] = Json::UInt64{config.first_index};
+    if (options.incident) line["incident"] = to_json(*options.incident, config);
     line["seconds_to_genesis"] = to_ms(simulation.time().genesis() - clock.now()) / 1000;
     return one_line(line);
 }
@@ -48,7 +59,7 @@ std::string start_line(Simulation& simulation, const Admin& admin, Clock& clock)
 // One line for people at the end of each epoch, two slots into the next one.
 Task<void> tell_epochs(Simulation& simulation, Clock& clock) {
     const ChainConfig& config = simulation.options().config;
-    for (Epoch epoch{0};; ++epoch) {
+    for (Epoch epoch = config.epoch_of(config.start_slot);; ++epoch) {
         co_await sleep_until(clock, simulation.time().start_of(config.last_slot(epoch) + kInclusionSlots + 1));
         const Json::Value score = simulation.score(true);
         for (const Json::Value& entry : score["epochs"]) {
@@ -88,10 +99,10 @@ int run(const Options& options) {
     RealClock clock{io.get_executor()};
     SystemRandom random;
     WorkerPool pool{2};  // one verifies what was gathered, the other what somebody waits for
-    SignatureChecker keys{options.simulation.config.validators};
+    SignatureChecker keys{options.simulation.config.validators, options.simulation.config.first_index};
     derive_all(keys);
     if (!options.keystores.empty()) {
-        const auto written = write_keystores(options.keystores, options.keys, keys, random);
+        const auto written = write_all_keystores(options, keys, random);
         if (!written) return fail(written.error());
     }
     Simulation simulation{io.get_executor(), clock, random, pool, keys, options.simulation};
@@ -103,13 +114,14 @@ int run(const Options& options) {
         close_all(io, tasks, simulation, admin);
         return fail(opened.error());
     }
-    print_line(start_line(simulation, admin, clock));
+    print_line(start_line(options, simulation, admin, clock));
 
     boost::asio::signal_set signals{io, SIGINT, SIGTERM};
     signals.async_wait([&io](const boost::system::error_code& error, int) {
         if (!error) io.stop();
     });
     tasks.spawn("chain", run_to_end(simulation, io));
+    if (options.incident) tasks.spawn("incident", play_incident(*options.incident, simulation, clock));
     if (!options.json) tasks.spawn("epochs", tell_epochs(simulation, clock));
     io.run();
     close_all(io, tasks, simulation, admin);

@@ -46,6 +46,17 @@ constexpr MakeLine kLines[] = {
     {Make::kNimbus, kAll, Manner::kNoAggregate, 400, "status-im/nimbus-eth2 f54a036 rpc/rest_validator_api.nim"},
     {Make::kPrysm, kAll, Manner::kFrozenData, 1, "OffchainLabs/prysm c40b59a rpc/core/validator.go"},
 
+    {Make::kTeku, kAll, Manner::kZeroSyncDistance, 1, "Consensys/teku 90ed09b GetSyncing.java"},
+    {Make::kLodestar, kAll, Manner::kZeroSyncDistance, 1, "ChainSafe/lodestar 6de0736 sync/sync.ts"},
+    {Make::kLighthouse, kAll, Manner::kSyncingAfterSlots, 8, "sigp/lighthouse 2e0eb6d http_api/src/lib.rs"},
+    {Make::kPrysm, kAll, Manner::kOwnRegistrations, 1, "OffchainLabs/prysm c40b59a proposer_builder.go"},
+    {Make::kTeku, kAll, Manner::kOwnRegistrations, 1, "Consensys/teku 90ed09b ExecutionBuilderModule.java"},
+    {Make::kNimbus, kAll, Manner::kBuilderWaitMs, 1500, "status-im/nimbus-eth2 f54a036, the builder timeout"},
+    {Make::kLodestar, kAll, Manner::kBuilderWaitMs, 2000, "ChainSafe/lodestar 6de0736, the block production cutoff"},
+    {Make::kNimbus, kAll, Manner::kBodyLimitMib, 16, "status-im/nimbus-eth2 f54a036 conf.nim"},
+    {Make::kLodestar, kAll, Manner::kBodyLimitMib, 20, "ChainSafe/lodestar 6de0736 rest/index.ts"},
+    {Make::kPrysm, kAll, Manner::kFewIdealRewards, 1, "OffchainLabs/prysm c40b59a rewards/handlers.go"},
+
     {Make::kPrysm, kAll, Manner::kRefusedBlock, 500, "OffchainLabs/prysm c40b59a rpc/eth/beacon/handlers.go"},
     {Make::kLodestar, kAll, Manner::kRefusedBlock, 500, "ChainSafe/lodestar 000eac6 api/impl/beacon/blocks/index.ts"},
     {Make::kNimbus, kAll, Manner::kRefusedBlock, 503, "status-im/nimbus-eth2 f54a036 rpc/rest_beacon_api.nim"},

@@ -43,6 +43,19 @@ enum class Manner : std::size_t {
     kNoAggregate,
     // 1: the first attestation data of a slot is that of the whole slot.
     kFrozenData,
+    // The following six apply in the mainnet profile only.
+    // 1: sync_distance is 0 while the node is synced, however old its head is.
+    kZeroSyncDistance,
+    // With a head older than this many slots the node reports is_syncing, and still serves duties; 0: never.
+    kSyncingAfterSlots,
+    // 1: builders are asked only for validators that were registered through this node.
+    kOwnRegistrations,
+    // How long block production waits for builders, in ms; 0: 1000.
+    kBuilderWaitMs,
+    // Largest request body in MiB; 0: 64.
+    kBodyLimitMib,
+    // 1: ideal_rewards lists only the balances of the requested validators, and only those from 17 to 32 ETH.
+    kFewIdealRewards,
     // Status of a block that is refused after it has been read; 0: 400.
     kRefusedBlock,
     // Status of a block of a slot whose block the node has already; 0: 200.

@@ -44,7 +44,8 @@ Node::Node(World& world, std::size_t number)
       number_{number},
       head_{&world.chain.genesis()},
       forks_{world.chain.config()},
-      hub_{std::make_shared<EventHub>(world.clock)} {}
+      hub_{std::make_shared<EventHub>(world.clock)},
+      latencies_{draw("latency", {world.chain.config().seed, number})} {}
 
 Result<void> Node::open(std::uint16_t port) {
     net::HttpServerOptions options;
@@ -88,13 +89,31 @@ void Node::catch_up() {
     if (missed_ != nullptr) receive(*std::exchange(missed_, nullptr));
 }
 
+void Node::follow(std::size_t branch) {
+    if (std::exchange(branch_, branch) == branch) return;
+    missed_ = nullptr;
+    receive(*world_.chain.branch(branch).head);
+}
+
+void Node::stall(Duration length) { stalled_until_ = std::max(stalled_until_, world_.clock.steady() + length); }
+
+bool Node::has_block(const Block& block) const {
+    const bool not_imported = (faults_.stuck || config().mainnet) && block.slot > head_->slot;
+    return &block == head_ || (world_.chain.on_branch(block, branch_) && !not_imported);
+}
+
 void Node::receive(const Block& block) {
-    if (faults_.stale_head || !follows(block)) {
+    if (!world_.chain.on_branch(block, branch_)) return;
+    if (world_.clock.steady() < stalled_until_) {
+        world_.clock.call_at(stalled_until_, [this, &block] { receive(block); });
+        return;
+    }
+    if (head_is_stuck() || !follows(block)) {
         if (missed_ == nullptr || missed_->slot < block.slot) missed_ = &block;
         return;
     }
     const bool genesis = &block == head_ && block.parent == nullptr;
-    if (block.slot <= head_->slot && !genesis) return;
+    if (block.slot <= head_->slot && !genesis && world_.chain.on_branch(*head_, branch_)) return;
     const Block& old_head = *std::exchange(head_, &block);
     if (&common_ancestor(old_head, block) != &old_head) send_reorg_event(old_head, block);
     send_head_event(block);
@@ -190,7 +209,9 @@ Task<net::Reply> Node::answer(net::ServerRequest request) {
         net::Reply dropped{net::DropConnection{}};
         co_return dropped;
     }
-    if (faults_.latency_ms > 0) co_await sleep_for(world_.clock, std::chrono::milliseconds{faults_.latency_ms});
+    const std::chrono::milliseconds latency{latency_ms(request)};
+    if (latency.count() > 0) co_await sleep_for(world_.clock, latency);
+    while (world_.clock.steady() < stalled_until_) co_await sleep_until(world_.clock, stalled_until_);
     if (world_.random.below(100) < faults_.error_percent) {
         net::Reply error{net::make_error(500, "Internal server error")};
         co_return error;
@@ -200,7 +221,8 @@ Task<net::Reply> Node::answer(net::ServerRequest request) {
         co_return nonsense;
     }
     const bool had_block = head_->slot == world_.time.slot_at(world_.clock.now());
-    std::optional<net::HttpResponse> found = answer_of_make(request);
+    std::optional<net::HttpResponse> found = over_limit(request);
+    if (!found) found = answer_of_make(request);
     if (!found) {
         std::optional<net::HttpResponse> slow = co_await route_slow(request);
         found = std::move(slow);
@@ -224,6 +246,7 @@ Json::Value Node::status() const {
     result["url"] = url();
     result["open"] = is_open();
     if (!manners_.is(Make::kNone)) result["make"] = to_string(manners_.build());
+    result["branch"] = Json::UInt64{branch_};
     result["head_slot"] = Json::UInt64{head_->slot.value};
     result["head"] = to_hex(head_->root);
     result["event_streams"] = Json::UInt64{hub_->subscribers()};

@@ -53,6 +53,11 @@ public:
 
     // A block reaches the node: it becomes the head if its slot is later, and the events go out.
     void receive(const Block& block);
+    // From now on it accepts only blocks of this branch, and switches to the branch's head.
+    void follow(std::size_t branch);
+    [[nodiscard]] std::size_t branch() const { return branch_; }
+    // For so long it answers no request and imports no block; then it catches up with both.
+    void stall(Duration length);
     // From Gloas on: the payload of a block has come.
     void receive_payload(const Block& block);
     void set_faults(const Faults& faults);
@@ -88,6 +93,10 @@ private:
     std::map<std::string, std::uint64_t> requests_;  // by path, ids left out
     std::uint64_t garbage_{0};
     std::optional<std::pair<Slot, ethereum::AttestationData>> frozen_;
+    std::size_t branch_{0};
+    SteadyTime stalled_until_{};
+    SeededRandom latencies_;
+    std::set<PublicKey> registered_;  // with builders, through this node
 
     // Of a node that makes one block for a slot.
     struct Made {
@@ -139,6 +148,19 @@ private:
     [[nodiscard]] const ethereum::BlockTypes& types_at(Epoch epoch) const { return world_.desk.types().at(config(), epoch); }
     [[nodiscard]] bool follows(const Block& block) const { return forks_.follows(config().epoch_of(block.slot)); }
     void catch_up();
+    [[nodiscard]] bool head_is_stuck() const { return faults_.stale_head || faults_.stuck; }
+    // Whether it can serve the block by its root.
+    [[nodiscard]] bool has_block(const Block& block) const;
+    // The value of a manner that applies in the mainnet profile only; 0 in others.
+    [[nodiscard]] std::uint64_t on_mainnet(Manner manner) const;
+    [[nodiscard]] bool is_syncing() const;
+    [[nodiscard]] std::uint64_t sync_distance() const;
+    [[nodiscard]] std::uint64_t latency_ms(const net::ServerRequest& request);
+    [[nodiscard]] std::uint64_t builder_wait_ms() const;
+    [[nodiscard]] bool asks_builder(Slot slot) const;
+    [[nodiscard]] bool gets_builder_block(Slot slot) const;
+    // A request that the node or, for a blinded block, the relay rejects for its size or its time.
+    [[nodiscard]] std::optional<net::HttpResponse> over_limit(const net::ServerRequest& request) const;
     // Whether the chain never sees what is posted here.
     [[nodiscard]] bool loses_posts() const { return faults_.drop_posts || !forks_.follows(current_epoch()); }
     [[nodiscard]] Epoch current_epoch() const;

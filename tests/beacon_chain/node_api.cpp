@@ -27,13 +27,13 @@ std::string checkpoint_json(const Checkpoint& checkpoint) {
     return fmt::format(R"({{"epoch":"{}","root":"{}"}})", checkpoint.epoch.value, to_hex(checkpoint.root));
 }
 
-std::string validator_json(std::uint64_t index, const PublicKey& key, const ValidatorFacts& facts) {
-    const Root credentials{{1}};  // to an address
-    return fmt::format(R"({{"index":"{}","balance":"32000000000","status":"{}","validator":{{"pubkey":"{}",)"
-                       R"("withdrawal_credentials":"{}","effective_balance":"32000000000","slashed":{},)"
+std::string validator_json(std::uint64_t index, const PublicKey& key, const ValidatorFacts& facts, std::uint64_t eth) {
+    const Root credentials{{eth > 32 ? std::uint8_t{2} : std::uint8_t{1}}};  // to an address; 2: compounding
+    return fmt::format(R"({{"index":"{}","balance":"{}000000000","status":"{}","validator":{{"pubkey":"{}",)"
+                       R"("withdrawal_credentials":"{}","effective_balance":"{}000000000","slashed":{},)"
                        R"("activation_eligibility_epoch":"0","activation_epoch":"0","exit_epoch":"{}",)"
                        R"("withdrawable_epoch":"{}"}}}})",
-                       index, facts.status, to_hex(key), to_hex(credentials), facts.status.ends_with("_slashed"),
+                       index, eth, facts.status, to_hex(key), to_hex(credentials), eth, facts.status.ends_with("_slashed"),
                        facts.exit.value, facts.withdrawable.value);
 }
 
@@ -111,7 +111,7 @@ std::optional<HttpResponse> Node::route_config(const std::string& path) {
     if (path == "/eth/v1/beacon/genesis") return genesis();
     if (path == "/eth/v1/node/version") return json_reply(R"({"data":{"version":"holdfast-sim/0.1"}})");
     if (path == "/eth/v1/node/syncing") return syncing();
-    if (path == "/eth/v1/node/health") return empty_reply();
+    if (path == "/eth/v1/node/health") return is_syncing() ? plain_reply(206, "") : empty_reply();
     return std::nullopt;
 }
 
@@ -181,23 +181,27 @@ HttpResponse Node::genesis() const {
 }
 
 HttpResponse Node::syncing() const {
-    const Slot now = world_.time.slot_at(world_.clock.now());
-    const std::uint64_t distance = now > head_->slot ? now - head_->slot : 0;
+    const bool hides_distance = faults_.zero_sync_distance || on_mainnet(Manner::kZeroSyncDistance) > 0;
+    const std::uint64_t distance = hides_distance && !is_syncing() ? 0 : sync_distance();
     return json_reply(fmt::format(
-        R"({{"data":{{"head_slot":"{}","sync_distance":"{}","is_syncing":false,"is_optimistic":{},"el_offline":false}}}})",
-        head_->slot.value, distance, faults_.optimistic));
+        R"({{"data":{{"head_slot":"{}","sync_distance":"{}","is_syncing":{},"is_optimistic":{},"el_offline":false}}}})",
+        head_->slot.value, distance, is_syncing(), faults_.optimistic));
 }
 
 const Block* Node::block_of(const std::string& id) const {
     const Chain& chain = world_.chain;
     const auto of_checkpoint = [&](const Checkpoint& point) {
-        return point.root.is_zero() ? &chain.genesis() : chain.find(point.root);
+        const Block* const block = chain.find(point.root);
+        return block == nullptr ? &chain.genesis() : block;  // genesis, or older than the history
     };
     if (id == "head") return head_;
     if (id == "genesis") return &chain.genesis();
     if (id == "finalized") return of_checkpoint(head_->state.finality.finalized);
     if (id == "justified") return of_checkpoint(head_->state.finality.current_justified);
-    if (const auto root = parse_hex<Root>(id); id.starts_with("0x")) return root ? chain.find(root.value()) : nullptr;
+    if (const auto root = parse_hex<Root>(id); id.starts_with("0x")) {
+        const Block* const block = root ? chain.find(root.value()) : nullptr;
+        return block != nullptr && has_block(*block) ? block : nullptr;
+    }
     const auto slot = parse_decimal(id);
     if (!slot || Slot{slot.value()} > head_->slot) return nullptr;
     const Block& block = chain.ancestor(*head_, Slot{slot.value()});
@@ -290,10 +294,10 @@ HttpResponse Node::validators(const net::ServerRequest& request) const {
         const ValidatorFacts facts = world_.desk.facts(*head_, index);
         if (!says(statuses, facts.status)) return;
         if (list.back() == '}') list += ',';
-        list += validator_json(index, world_.keys.key(index), facts);
+        list += validator_json(index, world_.keys.key(index), facts, effective_balance_eth(config(), index));
     };
     if (ids.empty()) {
-        for (std::uint64_t index = 0; index < world_.keys.size(); ++index) add(index);
+        for (std::uint64_t index = config().first_index; index < config().keyed().end(); ++index) add(index);
     }
     for (const std::string& id : ids) {
         if (const auto index = world_.keys.index_of(id)) add(*index);

@@ -54,7 +54,8 @@ HttpResponse Node::produce_block(const net::ServerRequest& request, const std::s
 
 Offer Node::make_offer(const BlockWish& wish, bool blinded, const std::optional<Bid>& bid) const {
     Offer offer{wish.slot, number_, {}, blinded, {}, {}, {}, bid ? bid->url : std::string{}};
-    BlockDraft draft = world_.desk.draft(*head_, wish.slot, offer.inclusion);
+    BlockDraft draft = world_.desk.draft(*head_, wish.slot, offer.inclusion, branch_);
+    offer.branch = branch_;
     const Epoch epoch = config().epoch_of(wish.slot);
     if (!forks_.follows(epoch)) draft.attestations.clear();  // those of the chain aren't its own
     offer.proposer = draft.proposer;
@@ -78,7 +79,7 @@ HttpResponse Node::offer_block(const net::ServerRequest& request, const BlockWis
     const auto boost = parse_decimal(request.parameter("builder_boost_factor").value_or("100"));
     if (!boost) return net::make_error(400, "builder_boost_factor is invalid");
     const Slot slot = wish.slot;
-    Offer offer = make_offer(wish, builders_bid(slot) && boost.value() > 0, std::nullopt);
+    Offer offer = make_offer(wish, gets_builder_block(slot) && boost.value() > 0, std::nullopt);
     const ethereum::BlockTypes& types = types_at(config().epoch_of(slot));
     const Object object = offer.blinded ? blinded(types, offer.forged.block) : contents(types, offer.forged);
     net::Headers headers{{"eth-consensus-version", fork_at(config(), config().epoch_of(slot)).name},
@@ -145,8 +146,11 @@ Task<HttpResponse> Node::post_block(net::ServerRequest request, bool is_blinded)
     if (!read) co_return net::make_error(400, read.error().message);
     if (loses_posts()) co_return empty_reply();
     Object signed_block = std::move(read.value());
+    const Block* const parent = world_.chain.find(signed_block.find({"message", "parent_root"}).as_bytes<Root>());
+    const bool importable = parent == nullptr || world_.chain.on_branch(*parent, branch_);
     std::string builder_url{net::find_header(request.message.headers, "eth-builder-url").value_or("")};
     const Desk::Posted posted = co_await world_.desk.post_block(number_, std::move(signed_block), std::move(builder_url));
+    if (posted.status == 200 && !importable) co_return net::make_error(202, "block was broadcast, but its parent is unknown");
     if (posted.status == 200) co_return empty_reply();
     HttpResponse response = net::make_error(posted.status, posted.message);
     co_return response;
@@ -165,6 +169,7 @@ Result<Object> Node::read_block(const net::ServerRequest& request, const std::st
     if (!type) return failure(ErrorCode::kMalformed, "There are no blinded blocks in " + version);
     HOLDFAST_TRY(Object object, read_object(request, type));
     if (!with_contents) return object;
+    if (!has_its_blobs(object)) return failure(ErrorCode::kMalformed, "The blobs or proofs do not match the commitments");
     return Object{types.signed_block, copy(object.find({"signed_block"}))};
 }
 

@@ -54,7 +54,7 @@ Result<std::vector<std::uint64_t>> Node::asked_validators(const std::string& bod
     std::vector<std::uint64_t> indices;
     for (const std::string& text : texts) {
         const auto index = parse_decimal(text);
-        if (!index || index.value() >= world_.keys.size()) {
+        if (!index || !world_.keys.has(index.value())) {
             return failure(ErrorCode::kInvalidArgument, "Invalid validator index " + text);
         }
         indices.push_back(index.value());

@@ -31,7 +31,7 @@ std::optional<HttpResponse> Node::duties_of_make(const net::ServerRequest& reque
     for (const std::string& one : asked.value()) {
         const auto index = parse_decimal(one);
         if (!index) return std::nullopt;
-        if (index.value() < world_.keys.size()) {
+        if (world_.keys.has(index.value())) {
             known.append(one);
         } else if (manners_.of(Manner::kUnknown) != 200) {
             if (manners_.of(Manner::kUnknown) == 0) return std::nullopt;
@@ -39,7 +39,7 @@ std::optional<HttpResponse> Node::duties_of_make(const net::ServerRequest& reque
         }
     }
     const bool nobody = known.empty() || (at_gloas && manners_.of(Manner::kDutiesAtGloas) == 200);
-    if (known.empty()) known.append("0");  // for the rest of the answer
+    if (known.empty()) known.append(std::to_string(config().first_index));  // for the rest of the answer
     net::ServerRequest right = request;
     right.message.body = one_line(known);
     std::optional<HttpResponse> answer = route_post(right, parts);

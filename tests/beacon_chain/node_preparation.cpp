@@ -71,6 +71,7 @@ HttpResponse Node::register_validators(const net::ServerRequest& request) {
               one.find({"message", "timestamp"}).as_uint(), one.find({"message", "pubkey"}).as_bytes<PublicKey>()},
              one.find({"signature"}).as_bytes<Signature>()});
     }
+    for (const Desk::SignedRegistration& one : registrations) registered_.insert(one.message.pubkey);
     if (!loses_posts()) world_.desk.submit_registrations(std::move(registrations));
     return empty_reply();
 }

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "tests/beacon_chain/incidents.hpp"
 #include "tests/beacon_chain/simulation.hpp"
 
 namespace holdfast::sim {
@@ -13,9 +14,11 @@ struct Options {
     SimulationOptions simulation;
     std::uint16_t base_port{0};
     std::uint16_t admin_port{0};
-    std::string keystores;  // folder; empty: none are written
-    IndexRange keys;        // which keystores
-    bool json{false};       // nothing for people on stderr
+    std::string keystores;              // folder; empty: none are written
+    IndexRange keys;                    // which keystores
+    bool json{false};                   // nothing for people on stderr
+    std::uint64_t undeposited_keys{0};  // further keystores, of validators that are not on the chain
+    std::optional<Incident> incident;
 };
 
 // Nothing but an exit code when there is nothing to run: --help, or a mistake that has been explained on stderr.

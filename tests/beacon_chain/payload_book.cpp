@@ -24,7 +24,7 @@ std::vector<std::uint64_t> PayloadBook::committee(const Block& head, Slot slot) 
 
 std::optional<std::string> PayloadBook::fault_of(const Message& message, const Block& head, Slot now) const {
     const Slot slot = message.data.slot;
-    if (message.validator_index.value >= chain_.config().validators) return "unknown validator";
+    if (!chain_.config().keyed().contains(message.validator_index.value)) return "unknown validator";
     if (slot != now) return "payload attestation is not of the current slot";
     if (chain_.config().epoch_of(slot) < chain_.config().gloas_epoch) return "payload attestation before Gloas";
     const std::vector<std::uint64_t> members = committee(head, slot);

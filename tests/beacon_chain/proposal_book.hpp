@@ -23,6 +23,7 @@ struct Offer {
     Address payee;
     std::string builder_url;  // of the builder that was asked for the bid in it
     std::vector<ValidatorIndex> leaving{};
+    std::size_t branch{0};  // of the node
 };
 
 class ProposalBook {

@@ -19,7 +19,7 @@ std::uint64_t number_of(const Root& root) {
 
 // By a random number; nothing if there is none to draw.
 std::optional<ValidatorIndex> one_of_ours(const ChainConfig& config, std::uint64_t number) {
-    const IndexRange all = config.ours.count == 0 ? IndexRange{0, config.validators} : config.ours;
+    const IndexRange all = config.ours.count == 0 ? config.keyed() : config.ours;
     const std::uint64_t gap = std::clamp(config.not_ours.first, all.first, all.end());
     const std::uint64_t gap_length = std::clamp(config.not_ours.end(), all.first, all.end()) - gap;
     if (gap_length == all.count) return std::nullopt;
@@ -31,8 +31,8 @@ std::optional<ValidatorIndex> one_of_ours(const ChainConfig& config, std::uint64
 
 ValidatorIndex proposer_of(const ChainConfig& config, Slot slot, const Root& dependent_root, const ExitQueue& exits) {
     const std::uint64_t number = number_of(digest("proposer", {config.seed, slot.value}, dependent_root));
-    const ValidatorIndex stranger{config.validators + number % kStrangers};
-    const bool ours = config.proposals_of_ours > 0 && slot.value % config.proposals_of_ours == 0;
+    const ValidatorIndex stranger{config.keyed().end() + number % kStrangers};
+    const bool ours = config.proposals_of_ours > 0 && slot.value % config.proposals_of_ours == 0 && slot >= config.start_slot;
     if (!ours) return stranger;
     const ValidatorIndex drawn = one_of_ours(config, number).value_or(stranger);
     return exits.has_left(drawn.value, config.epoch_of(slot)) ? stranger : drawn;
@@ -51,7 +51,8 @@ std::vector<ValidatorIndex> sync_committee(const ChainConfig& config, Epoch epoc
     const std::uint64_t period = epoch.value / config.epochs_per_sync_period;
     SeededRandom random{number_of(digest("sync", {config.seed, period}))};
     std::vector<ValidatorIndex> members(config.sync_committee_size);
-    for (ValidatorIndex& member : members) member = ValidatorIndex{random.below(config.validators)};
+    for (ValidatorIndex& member : members)
+        member = ValidatorIndex{config.first_index + random.below(config.validators + config.others)};
     return members;
 }
 

@@ -14,7 +14,7 @@ namespace holdfast::sim {
 [[nodiscard]] ValidatorIndex proposer_of(const ChainConfig& config, Slot slot, const Root& dependent_root,
                                          const ExitQueue& exits = {});
 [[nodiscard]] inline bool is_stranger(const ChainConfig& config, ValidatorIndex index) {
-    return index.value >= config.validators;
+    return !config.keyed().contains(index.value);
 }
 [[nodiscard]] PublicKey key_of_stranger(ValidatorIndex index);
 

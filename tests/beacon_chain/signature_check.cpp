@@ -81,8 +81,8 @@ void judge(std::span<const Candidate> candidates, const Root& message, std::vect
 }
 
 // Nothing for what is no signature at all.
-std::optional<Candidate> candidate_of(const std::vector<blst_p1_affine>& keys, const SignedBy& by, std::size_t place) {
-    Candidate candidate{&keys[by.validator], {}, place};
+std::optional<Candidate> candidate_of(const blst_p1_affine& key, const SignedBy& by, std::size_t place) {
+    Candidate candidate{&key, {}, place};
     if (blst_p2_uncompress(&candidate.signature, by.signature.data()) != BLST_SUCCESS) return std::nullopt;
     if (blst_p2_affine_is_inf(&candidate.signature) || !blst_p2_affine_in_g2(&candidate.signature)) return std::nullopt;
     return candidate;
@@ -176,7 +176,8 @@ Signature sum_of(std::span<const Signature> signatures) {
     return result;
 }
 
-SignatureChecker::SignatureChecker(std::size_t count) : keys_(count), points_{std::make_unique<Points>()} {
+SignatureChecker::SignatureChecker(std::size_t count, std::size_t first_index)
+    : first_index_{first_index}, keys_(count), points_{std::make_unique<Points>()} {
     points_->points.resize(count);
 }
 
@@ -184,7 +185,7 @@ SignatureChecker::~SignatureChecker() = default;
 
 void SignatureChecker::derive(std::size_t first, std::size_t end) {
     for (std::size_t index = first; index < end; ++index) {
-        const blst_scalar scalar = scalar_of(interop_secret(index));
+        const blst_scalar scalar = scalar_of(interop_secret(first_index_ + index));
         blst_p1 point;
         blst_sk_to_pk_in_g1(&point, &scalar);
         blst_p1_compress(keys_[index].data(), &point);
@@ -195,10 +196,10 @@ void SignatureChecker::derive(std::size_t first, std::size_t end) {
 std::optional<std::uint64_t> SignatureChecker::index_of(const std::string& id) const {
     if (!id.starts_with("0x")) {
         const auto index = parse_decimal(id);
-        return index && index.value() < keys_.size() ? std::optional{index.value()} : std::nullopt;
+        return index && has(index.value()) ? std::optional{index.value()} : std::nullopt;
     }
     if (by_key_.empty()) {
-        for (std::size_t index = 0; index < keys_.size(); ++index) by_key_.emplace(keys_[index], index);
+        for (std::size_t index = 0; index < keys_.size(); ++index) by_key_.emplace(keys_[index], first_index_ + index);
     }
     const auto key = parse_hex<PublicKey>(id);
     const auto found = key ? by_key_.find(key.value()) : by_key_.end();
@@ -209,13 +210,14 @@ std::vector<bool> SignatureChecker::check(std::span<const Claim> claims) const {
     std::vector<bool> verdicts(claims.size(), false);
     std::map<Root, std::vector<std::size_t>> by_message;
     for (std::size_t place = 0; place < claims.size(); ++place) {
-        if (claims[place].by.validator < keys_.size()) by_message[claims[place].signing_root].push_back(place);
+        if (has(claims[place].by.validator)) by_message[claims[place].signing_root].push_back(place);
     }
     std::vector<Candidate> single;  // the only ones of their messages
     for (const auto& [message, places] : by_message) {
         std::vector<SignedBy> signatures;
         if (places.size() == 1) {
-            const auto candidate = candidate_of(points_->points, claims[places[0]].by, places[0]);
+            const SignedBy& by = claims[places[0]].by;
+            const auto candidate = candidate_of(points_->points[by.validator - first_index_], by, places[0]);
             if (candidate) single.push_back(*candidate);
             continue;
         }
@@ -231,7 +233,7 @@ std::vector<bool> SignatureChecker::check(const Root& signing_root, std::span<co
     std::vector<bool> verdicts(signatures.size(), false);
     std::vector<Candidate> candidates;
     for (std::size_t i = 0; i < signatures.size(); ++i) {
-        const auto candidate = candidate_of(points_->points, signatures[i], i);
+        const auto candidate = candidate_of(points_->points[signatures[i].validator - first_index_], signatures[i], i);
         if (candidate) candidates.push_back(*candidate);
     }
     judge(candidates, signing_root, verdicts);

@@ -37,15 +37,17 @@ struct Claim {
 
 class SignatureChecker {
 public:
-    // The keys of validators 0 to count - 1.
-    explicit SignatureChecker(std::size_t count);
+    // The keys of `count` validators from `first_index` on.
+    explicit SignatureChecker(std::size_t count, std::size_t first_index = 0);
     SignatureChecker(const SignatureChecker&) = delete;
     SignatureChecker& operator=(const SignatureChecker&) = delete;
     ~SignatureChecker();
 
-    // Derives the keys from `first` to before `end`; ranges that don't overlap may be derived on several threads.
+    // Derives the keys from `first` to before `end`, counted from 0; ranges that don't overlap may be derived on several
+    // threads.
     void derive(std::size_t first, std::size_t end);
-    [[nodiscard]] const PublicKey& key(std::size_t validator) const { return keys_[validator]; }
+    [[nodiscard]] const PublicKey& key(std::size_t validator) const { return keys_[validator - first_index_]; }
+    [[nodiscard]] bool has(std::uint64_t validator) const { return validator - first_index_ < keys_.size(); }
     [[nodiscard]] std::size_t size() const { return keys_.size(); }
 
     // The validator that a decimal index or a public key in hex means; nothing if there is none. After derive().
@@ -59,6 +61,7 @@ public:
 
 private:
     struct Points;
+    std::size_t first_index_;
     std::vector<PublicKey> keys_;
     std::unique_ptr<Points> points_;
     mutable std::unordered_map<PublicKey, std::uint64_t> by_key_;  // made at the first question; I/O thread only

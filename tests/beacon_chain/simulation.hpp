@@ -34,9 +34,19 @@ struct NodeRelease {
     std::optional<ForkView> forks;
 };
 
+// Creates or changes a branch; what isn't given stays.
+struct BranchOrder {
+    std::size_t branch{0};   // an existing one, or the next number
+    std::uint64_t depth{0};  // a new one forks off so many blocks before the head of branch 0
+    std::optional<std::uint64_t> participation{};
+    std::optional<std::uint64_t> block_percent{};
+    std::vector<std::size_t> nodes{};  // switch to it
+};
+
 class Simulation {
 public:
-    // Genesis is `genesis_delay_ms` from now. `keys` are derived for config.validators. Everything passed must outlive it.
+    // config.start_slot begins `genesis_delay_ms` from now; with mainnet's genesis it is set to the first slot after that.
+    // `keys` are derived for config.keyed(). Everything passed must outlive it.
     Simulation(Executor executor, Clock& clock, Random& random, WorkerPool& pool, const SignatureChecker& keys,
                SimulationOptions options);
     Simulation(const Simulation&) = delete;
@@ -50,13 +60,17 @@ public:
     // Closes a node's port and connections now and opens them again after `down`, with what is new in `release`.
     Task<void> restart(std::size_t node, Duration down, NodeRelease release = {});
     Task<void> set_faults(std::size_t node, Faults faults);
+    // kInvalidArgument for an unknown node or branch, or a share above 100; nothing has changed then.
+    Result<void> set_branch(const BranchOrder& order);
     Result<void> order(const Json::Value& command) { return plans_.order(command, slot()); }
 
     [[nodiscard]] const SimulationOptions& options() const { return options_; }
     [[nodiscard]] const ChainTime& time() const { return time_; }
     [[nodiscard]] Slot slot() const { return time_.slot_at(clock_.now()); }
     [[nodiscard]] const Chain& chain() const { return chain_; }
-    [[nodiscard]] const Block& head() const { return *head_; }
+    [[nodiscard]] Chain& chain() { return chain_; }
+    // Of branch 0.
+    [[nodiscard]] const Block& head() const { return *chain_.branches().front().head; }
     [[nodiscard]] Ledger& ledger() { return ledger_; }
     [[nodiscard]] Desk& desk() { return desk_; }
     // Of attestations by epoch, of all other duties by kind; `only_final`: of epochs that nothing is waited for any more.
@@ -78,11 +92,15 @@ private:
     Desk desk_;
     World world_;
     std::vector<std::unique_ptr<Node>> nodes_;
-    const Block* head_;
     SlotPlans plans_;
     TaskGroup tasks_;
 
+    void make_history();
     void begin_slot(Slot slot);
+    void extend(std::size_t branch, Slot slot);
+    const Block& make_block(const Block& parent, Slot slot, std::size_t branch);
+    void stall_at_transition(Slot slot);
+    [[nodiscard]] std::chrono::milliseconds lag_of(std::size_t node, const Block& block) const;
     void announce(const Block& block, std::uint64_t into_slot_ms);
     bool propose(std::size_t node, const Offer& offer, const Root& root);
     Task<void> close_later(Slot slot);

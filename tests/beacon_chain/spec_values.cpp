@@ -150,10 +150,24 @@ std::string upper(std::string text) {
     return text;
 }
 
+// Where mainnet's configuration differs from kOfConfiguration.
+constexpr SameValue kOfMainnet[] = {{"DEPOSIT_CHAIN_ID", "1"},
+                                    {"DEPOSIT_CONTRACT_ADDRESS", "0x00000000219ab540356cBB839Cbe05303d7705Fa"},
+                                    {"DEPOSIT_NETWORK_ID", "1"},
+                                    {"GENESIS_DELAY", "604800"},
+                                    {"SHARD_COMMITTEE_PERIOD", "256"}};
+
+const char* configured_value(const ChainConfig& config, const SameValue& entry) {
+    for (const SameValue& other : kOfMainnet) {
+        if (config.mainnet && std::string_view{other.name} == entry.name) return other.value;
+    }
+    return entry.value;
+}
+
 // Those that the simulation itself depends on.
 SpecValues values_of_chain(const ChainConfig& config) {
     return {{"PRESET_BASE", config.preset},
-            {"CONFIG_NAME", "holdfast-sim"},
+            {"CONFIG_NAME", config.mainnet_genesis ? "mainnet" : "holdfast-sim"},
             {"SLOTS_PER_EPOCH", std::to_string(config.slots_per_epoch)},
             {"MAX_COMMITTEES_PER_SLOT", std::to_string(config.max_committees_per_slot)},
             {"TARGET_COMMITTEE_SIZE", std::to_string(config.target_committee_size)},
@@ -163,7 +177,7 @@ SpecValues values_of_chain(const ChainConfig& config) {
             {"PTC_SIZE", std::to_string(config.ptc_size)},
             {"SLOT_DURATION_MS", std::to_string(config.slot_ms)},
             {"SECONDS_PER_SLOT", std::to_string((config.slot_ms + 999) / 1000)},
-            {"MIN_GENESIS_ACTIVE_VALIDATOR_COUNT", std::to_string(config.validators)}};
+            {"MIN_GENESIS_ACTIVE_VALIDATOR_COUNT", std::to_string(config.mainnet ? 16'384 : config.validators)}};
 }
 
 SpecValues values_of_forks(const ChainConfig& config) {
@@ -197,7 +211,7 @@ std::string spec_json(const ChainConfig& config) {
     for (const auto& [name, value] : values_of_chain(config)) add(name, value);
     for (const auto& [name, value] : values_of_forks(config)) add(name, value);
     for (const SameValue& entry : kInAllPresets) add(entry.name, entry.value);
-    for (const SameValue& entry : kOfConfiguration) add(entry.name, entry.value);
+    for (const SameValue& entry : kOfConfiguration) add(entry.name, configured_value(config, entry));
     for (const PresetValue& entry : kByPreset) {
         add(entry.name, config.preset == "minimal" ? entry.minimal : config.preset == "gnosis" ? entry.gnosis : entry.mainnet);
     }

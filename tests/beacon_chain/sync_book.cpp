@@ -37,7 +37,7 @@ const SyncBook::Members& SyncBook::members(Slot slot) {
 }
 
 std::optional<std::string> SyncBook::fault_of(const SyncMessage& message, Slot now) {
-    if (message.validator.value >= config_.validators) return "unknown validator";
+    if (is_stranger(config_, message.validator)) return "unknown validator";
     if (message.slot > now) return "sync message is from the future";
     if (message.slot + 1 < now) return "sync message is too old";
     if (!members(message.slot).contains(message.validator.value)) return "validator is not in the sync committee";
@@ -96,7 +96,7 @@ Object SyncBook::give(Slot slot, std::uint64_t subcommittee, const Root& block, 
 std::vector<bool> SyncBook::bits(Slot slot, const Root& block) {
     std::vector<bool> bits;
     for (const ValidatorIndex validator : committee(slot))
-        bits.push_back(signature_of(slot, validator.value, block) != nullptr);
+        bits.push_back(is_stranger(config_, validator) || signature_of(slot, validator.value, block) != nullptr);
     return bits;
 }
 
