@@ -17,13 +17,6 @@ constexpr std::size_t kPemBytesMax = 4U << 20U;
 
 using KeyOwner = std::unique_ptr<EVP_PKEY, Freed<&EVP_PKEY_free>>;
 
-std::string stamp(const std::string& file) {
-    struct stat found {};
-    if (file.empty() || ::stat(file.c_str(), &found) != 0) return "none;";
-    return std::to_string(found.st_ino) + "," + std::to_string(found.st_size) + "," + std::to_string(found.st_mtim.tv_sec) +
-           "," + std::to_string(found.st_mtim.tv_nsec) + ";";
-}
-
 BioOwner bio_of(const std::string& text) { return BioOwner{BIO_new_mem_buf(text.data(), static_cast<int>(text.size()))}; }
 
 X509Owner certificate_in(const std::string& text) {
@@ -77,8 +70,15 @@ std::shared_ptr<const TlsTexts> ClientTls::texts() {
     return texts_;
 }
 
+std::string stamp_of(const std::string& file) {
+    struct stat found {};
+    if (file.empty() || ::stat(file.c_str(), &found) != 0) return "none;";
+    return std::to_string(found.st_ino) + "," + std::to_string(found.st_size) + "," + std::to_string(found.st_mtim.tv_sec) +
+           "," + std::to_string(found.st_mtim.tv_nsec) + ";";
+}
+
 std::string stamps_of(const TlsFiles& files) {
-    return stamp(files.ca_file) + stamp(files.certificate_file) + stamp(files.key_file);
+    return stamp_of(files.ca_file) + stamp_of(files.certificate_file) + stamp_of(files.key_file);
 }
 
 }  // namespace holdfast::net

@@ -33,6 +33,8 @@ private:
     std::shared_ptr<const TlsTexts> texts_;
 };
 
+// Changes whenever the file is replaced or written.
+[[nodiscard]] std::string stamp_of(const std::string& file);
 // Changes whenever one of the files is replaced or written.
 [[nodiscard]] std::string stamps_of(const TlsFiles& files);
 

@@ -1,45 +1,110 @@
 #include "shared/net/curl_handles.hpp"
 
+#include <arpa/inet.h>
+#include <netinet/tcp.h>
+#include <poll.h>
+
 #include <algorithm>
+#include <utility>
 
 #include "shared/base/assert.hpp"
+#include "shared/net/system_trust.hpp"
+#include "shared/net/url.hpp"
 
 namespace holdfast::net {
 
 namespace {
 
-// Each holds some 20 kilobytes. More are in use only for moments.
-constexpr std::size_t kIdleMax = 16;
+constexpr Duration kIdleMax = std::chrono::seconds{100};
+constexpr Duration kSweepInterval = std::chrono::seconds{1};
+// libcurl counts resends over the life of a handle, not per request, and fails the sixth.
+constexpr int kResendsMax = 4;
+// Probes start after 2 s of silence and repeat every second. They also keep the entries of NAT routers alive.
+constexpr long kKeepaliveIdleSeconds = 2;
+constexpr long kKeepaliveIntervalSeconds = 1;
+// Well within a slot, yet three retransmissions at a round-trip time of 300 ms.
+constexpr Duration kUnacknowledgedMax = std::chrono::seconds{5};
+// A changed address is found at once, and a peer that is down causes about one lookup per second.
+constexpr long kDnsCacheSeconds = 1;
+// Large responses need fewer turns of the loop than with the default of 16 KiB.
+constexpr long kReceiveBufferBytes = 100L << 10U;
 
-std::string_view place_of(std::string_view url) {
-    const std::size_t scheme = url.find("://");
-    return url.substr(0, url.find_first_of("/?#", scheme == std::string_view::npos ? 0 : scheme + 3));
+long whole_ms(Duration duration) { return std::max<long>(1, std::chrono::ceil<std::chrono::milliseconds>(duration).count()); }
+
+bool is_ip_address(const std::string& host) {
+    in_addr parsed{};
+    return host.find(':') != std::string::npos || ::inet_pton(AF_INET, host.c_str(), &parsed) == 1;
+}
+
+bool is_closed_by_peer(curl_socket_t socket) {
+    pollfd state{socket, POLLRDHUP, 0};
+    return ::poll(&state, 1, 0) > 0;
 }
 
 }  // namespace
 
-CurlHandle CurlHandles::take(std::string_view url, std::shared_ptr<const TlsTexts> tls) {
-    const std::string_view place = place_of(url);
-    // Those that show an old certificate, and where the files make no sense all: curl says why.
-    std::erase_if(idle_, [&tls](const CurlHandle& one) { return !tls || one.tls != tls; });
-    const auto found = std::ranges::find(idle_, place, &CurlHandle::place);
-    if (found != idle_.end()) {
-        CurlHandle handle = std::move(*found);
-        idle_.erase(found);
-        return handle;
-    }
-    CurlHandle handle{std::move(tls), std::string{place}, {}};
-    handle.easy.reset(curl_easy_init());
-    HOLDFAST_ASSERT(handle.easy != nullptr);
-    set_limits(handle.easy.get());
-    set_tls(handle);
+std::string_view pool_origin(std::string_view url) {
+    const std::size_t scheme = url.find("://");
+    return url.substr(0, url.find_first_of("/?#", scheme == std::string_view::npos ? 0 : scheme + 3));
+}
+
+Duration connect_limit(std::string_view url, const HttpClientOptions& options) {
+    const bool needs_lookup = options.unix_socket.empty() && !is_ip_address(host_of(url));
+    return options.connect_timeout * (1 + (needs_lookup ? 1 : 0) + (url.starts_with("https") ? 2 : 0));
+}
+
+void detect_dead_peer(curl_socket_t socket, Duration connect_limit) {
+    // The option also limits connecting. It fails on Unix sockets, which do not need it.
+    const auto limit_ms = static_cast<unsigned>(whole_ms(std::max(kUnacknowledgedMax, connect_limit)));
+    ::setsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &limit_ms, sizeof limit_ms);
+}
+
+std::unique_ptr<CurlHandle> CurlHandles::take(std::string_view url, std::shared_ptr<const TlsTexts> tls) {
+    const auto found = idle_.find(pool_origin(url));
+    if (found == idle_.end()) return make(url, std::move(tls));
+    auto& idle = found->second;
+    // Connections that were made with an old certificate.
+    std::erase_if(idle, [&tls](const auto& handle) { return handle->tls != tls; });
+    if (idle.empty()) return make(url, std::move(tls));
+    std::unique_ptr<CurlHandle> handle = std::move(idle.back());
+    idle.pop_back();
     return handle;
 }
 
-// Without what belongs to the request.
-void CurlHandles::give_back(CurlHandle handle) {
-    if (idle_.size() >= kIdleMax || !handle.tls) return;
-    CURL* easy = handle.easy.get();
+std::unique_ptr<CurlHandle> CurlHandles::make(std::string_view url, std::shared_ptr<const TlsTexts> tls) const {
+    auto handle = std::make_unique<CurlHandle>();
+    handle->tls = std::move(tls);
+    handle->origin = pool_origin(url);
+    handle->cache.reset(curl_share_init());
+    handle->easy.reset(curl_easy_init());
+    HOLDFAST_ASSERT(handle->cache != nullptr && handle->easy != nullptr);
+    curl_share_setopt(handle->cache.get(), CURLSHOPT_SHARE, CURL_LOCK_DATA_CONNECT);
+    curl_easy_setopt(handle->easy.get(), CURLOPT_SHARE, handle->cache.get());
+    set_limits(*handle);
+    set_tls(*handle);
+    return handle;
+}
+
+void CurlHandles::close_idle(std::string_view origin, SteadyTime since) {
+    const auto found = idle_.find(origin);
+    if (found != idle_.end()) std::erase_if(found->second, [since](const auto& handle) { return handle->idle_since <= since; });
+}
+
+void CurlHandles::sweep(SteadyTime now) {
+    next_sweep_ = now + kSweepInterval;
+    for (auto& entry : idle_) {
+        std::erase_if(entry.second, [now](const auto& handle) {
+            return now >= handle->idle_since + kIdleMax || is_closed_by_peer(handle->socket);
+        });
+    }
+    std::erase_if(idle_, [](const auto& entry) { return entry.second.empty(); });
+}
+
+void CurlHandles::give_back(std::unique_ptr<CurlHandle> handle, SteadyTime now) {
+    if (now >= next_sweep_) sweep(now);
+    if (handle->socket == CURL_SOCKET_BAD || handle->resends >= kResendsMax) return;
+    // Reset everything that belongs to the request.
+    CURL* easy = handle->easy.get();
     curl_easy_setopt(easy, CURLOPT_PRIVATE, nullptr);
     curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, nullptr);
     curl_easy_setopt(easy, CURLOPT_HEADERDATA, nullptr);
@@ -50,25 +115,32 @@ void CurlHandles::give_back(CurlHandle handle) {
     curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE_LARGE, curl_off_t{-1});
     // After these, which make it a POST.
     curl_easy_setopt(easy, CURLOPT_HTTPGET, 1L);
-    idle_.push_back(std::move(handle));
+    handle->idle_since = now;
+    auto& idle = idle_[handle->origin];
+    idle.push_back(std::move(handle));
 }
 
-void CurlHandles::set_limits(CURL* easy) const {
+void CurlHandles::set_limits(const CurlHandle& handle) const {
+    CURL* easy = handle.easy.get();
     curl_easy_setopt(easy, CURLOPT_USERAGENT, options_.user_agent.c_str());
-    const auto connect_ms = std::chrono::duration_cast<std::chrono::milliseconds>(options_.connect_timeout).count();
-    curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, std::max<long>(1, static_cast<long>(connect_ms)));
+    curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, whole_ms(connect_limit(handle.origin, options_)));
+    curl_easy_setopt(easy, CURLOPT_DNS_CACHE_TIMEOUT, kDnsCacheSeconds);
+    curl_easy_setopt(easy, CURLOPT_BUFFERSIZE, kReceiveBufferBytes);
     curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(easy, CURLOPT_TCP_NODELAY, 1L);
     curl_easy_setopt(easy, CURLOPT_FOLLOWLOCATION, 0L);
     curl_easy_setopt(easy, CURLOPT_PROXY, "");
     curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https");
     curl_easy_setopt(easy, CURLOPT_HTTPAUTH, CURLAUTH_BASIC);
-    curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_2TLS);
+    // With HTTP/2, a timeout resets only its stream, and later requests would reuse a dead connection.
+    curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_1_1);
     // Without this, giving up a call whose host name is still looked up would block the loop until the resolver gives up too.
     curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L);
     if (!options_.unix_socket.empty()) curl_easy_setopt(easy, CURLOPT_UNIX_SOCKET_PATH, options_.unix_socket.c_str());
     // A dead peer is noticed on idle connections too, before a duty needs them.
     curl_easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L);
+    curl_easy_setopt(easy, CURLOPT_TCP_KEEPIDLE, kKeepaliveIdleSeconds);
+    curl_easy_setopt(easy, CURLOPT_TCP_KEEPINTVL, kKeepaliveIntervalSeconds);
 }
 
 void CurlHandles::set_tls(const CurlHandle& handle) const {
@@ -92,6 +164,8 @@ void CurlHandles::set_tls(const CurlHandle& handle) const {
         curl_easy_setopt(easy, CURLOPT_CA_CACHE_TIMEOUT, 0L);
         // A resumed session would keep what both sides' old certificates have proved.
         curl_easy_setopt(easy, CURLOPT_SSL_SESSIONID_CACHE, 0L);
+    } else {
+        use_system_trust(easy);
     }
     if (!tls.certificate_file.empty()) {
         set(CURLOPT_SSLCERT_BLOB, CURLOPT_SSLCERT, tls.certificate_file, &TlsTexts::certificate);

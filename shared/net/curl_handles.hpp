@@ -1,9 +1,10 @@
-// Easy handles of curl that are told once what all requests of a client have in common, and are used again: to make one and set
-// it up costs as much as a request. Only for the sources of this folder that include curl.
+// The connection pool of a client. Each libcurl easy handle has a private connection cache, so one handle is one connection,
+// and the pool decides which connections are reused or closed. Only for the sources of this folder that include curl.
 #pragma once
 
 #include <curl/curl.h>
 
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -14,31 +15,53 @@
 
 namespace holdfast::net {
 
+// Scheme, credentials, host and port of a valid URL. Only requests with the same origin share connections.
+[[nodiscard]] std::string_view pool_origin(std::string_view url);
+
+// The limit for opening a connection: `connect_timeout` for each round trip. The name lookup and TCP take one each, TLS two.
+[[nodiscard]] Duration connect_limit(std::string_view url, const HttpClientOptions& options);
+
+// Makes the kernel close a TCP connection whose peer stopped acknowledging, whether it is idle, streaming or sending.
+void detect_dead_peer(curl_socket_t socket, Duration connect_limit);
+
 struct CurlHandle {
     struct Cleanup {
-        void operator()(CURL* easy) const { curl_easy_cleanup(easy); }
+        void operator()(CURL* handle) const { curl_easy_cleanup(handle); }
+    };
+    struct CacheCleanup {
+        void operator()(CURLSH* share) const { curl_share_cleanup(share); }
     };
     // Curl reads these as long as the handle lives. Null: it reads the files.
     std::shared_ptr<const TlsTexts> tls;
-    std::string place;  // scheme, user, host and port of its URLs
+    std::string origin;
+    std::unique_ptr<CURLSH, CacheCleanup> cache;  // must outlive `easy`
     std::unique_ptr<CURL, Cleanup> easy;
+    curl_socket_t socket{CURL_SOCKET_BAD};  // of the connection that the last request left open
+    SteadyTime idle_since{};
+    int resends{0};  // requests that curl repeated because the server had closed the connection
 };
 
 class CurlHandles {
 public:
     explicit CurlHandles(HttpClientOptions options) : options_{std::move(options)} {}
 
-    // For a request to `url`, which must be one. What curl has learned of a place, and who we are there, reaches no other
-    // place. `tls`: as of ClientTls, now.
-    [[nodiscard]] CurlHandle take(std::string_view url, std::shared_ptr<const TlsTexts> tls);
-    // Of a request that went well and is out of the loop. Others are freed.
-    void give_back(CurlHandle handle);
+    // The most recently used connection to the origin of `url`, or a new handle. `tls`: the current result of ClientTls.
+    [[nodiscard]] std::unique_ptr<CurlHandle> take(std::string_view url, std::shared_ptr<const TlsTexts> tls);
+    // A handle that is not connected yet.
+    [[nodiscard]] std::unique_ptr<CurlHandle> make(std::string_view url, std::shared_ptr<const TlsTexts> tls) const;
+    // Keeps the connection of a successful request that has left the multi handle.
+    void give_back(std::unique_ptr<CurlHandle> handle, SteadyTime now);
+    // Closes the idle connections to `origin` that have carried no response after `since`.
+    void close_idle(std::string_view origin, SteadyTime since);
+    void close_all() { idle_.clear(); }
 
 private:
     HttpClientOptions options_;
-    std::vector<CurlHandle> idle_;
+    std::map<std::string, std::vector<std::unique_ptr<CurlHandle>>, std::less<>> idle_;  // by origin, oldest first
+    SteadyTime next_sweep_{};
 
-    void set_limits(CURL* easy) const;
+    void sweep(SteadyTime now);
+    void set_limits(const CurlHandle& handle) const;
     void set_tls(const CurlHandle& handle) const;
 };
 

@@ -17,6 +17,7 @@ struct CurlLoop::Watch {
     ~Watch() { leave(); }
 
     void leave() {
+        removed = true;
         if (descriptor.is_open()) descriptor.release();
     }
     // Per way: does curl want to know, and is a wait under way?
@@ -25,6 +26,7 @@ struct CurlLoop::Watch {
 
     curl_socket_t fd;
     asio::posix::stream_descriptor descriptor;
+    bool removed{false};
     bool want_read{false};
     bool want_write{false};
     bool wait_read{false};
@@ -33,8 +35,8 @@ struct CurlLoop::Watch {
 
 namespace {
 
-// A node that answers does so within this; another one's connection is of no use.
-constexpr Duration kMoment = std::chrono::milliseconds{250};
+// How long the responses to patient requests are left unread. Nearby servers have responded by then.
+constexpr Duration kPatience = std::chrono::milliseconds{3};
 
 void init_curl_once() {
     static const CURLcode result = curl_global_init(CURL_GLOBAL_DEFAULT);
@@ -48,14 +50,14 @@ CurlLoop::CurlLoop(Executor executor, Clock& clock, const HttpClientOptions& opt
       clock_{clock},
       multi_{(init_curl_once(), curl_multi_init())},
       tls_{options.tls},
-      handles_{options} {
+      handles_{options},
+      connections_max_{options.connections_per_host_max} {
     HOLDFAST_ASSERT(multi_ != nullptr);
     curl_multi_setopt(multi_, CURLMOPT_SOCKETFUNCTION, &CurlLoop::on_socket);
     curl_multi_setopt(multi_, CURLMOPT_SOCKETDATA, this);
     curl_multi_setopt(multi_, CURLMOPT_TIMERFUNCTION, &CurlLoop::on_timer);
     curl_multi_setopt(multi_, CURLMOPT_TIMERDATA, this);
-    curl_multi_setopt(multi_, CURLMOPT_MAX_HOST_CONNECTIONS, static_cast<long>(options.connections_per_host_max));
-    // Left alone curl keeps only four idle connections per running call: too few for many nodes.
+    // Left alone, curl closes idle connections depending on the number of running transfers. That is for CurlHandles to do.
     constexpr long kIdleConnectionsMax = 512;
     curl_multi_setopt(multi_, CURLMOPT_MAXCONNECTS, kIdleConnectionsMax);
 }
@@ -71,6 +73,36 @@ std::shared_ptr<const TlsTexts> CurlLoop::tls_texts() {
         });
     }
     return tls_texts_;
+}
+
+void CurlLoop::enqueue(CurlJob& job, std::string_view origin) {
+    auto found = queues_.find(origin);
+    if (found == queues_.end()) found = queues_.emplace(origin, OriginQueue{}).first;
+    OriginQueue& queue = found->second;
+    jobs_.insert(&job);
+    job.queue = &queue;
+    job.admitted = queue.admitted < connections_max_;
+    if (job.admitted) {
+        ++queue.admitted;
+    } else {
+        job.position = queue.waiting.insert(queue.waiting.end(), &job);
+    }
+}
+
+void CurlLoop::dequeue(CurlJob& job) {
+    OriginQueue* queue = std::exchange(job.queue, nullptr);
+    if (queue == nullptr) return;
+    if (queue->warming == &job) queue->warming = nullptr;
+    if (!job.admitted) {
+        queue->waiting.erase(job.position);
+    } else if (queue->waiting.empty()) {
+        --queue->admitted;
+    } else {
+        CurlJob& next = *queue->waiting.front();
+        queue->waiting.pop_front();
+        next.admitted = true;
+        next.changed.notify_all();
+    }
 }
 
 bool CurlLoop::start(CurlJob& job) {
@@ -92,6 +124,7 @@ void CurlLoop::remove(CurlJob& job) {
     job.alarm = 0;
     if (job.added) curl_multi_remove_handle(multi_, job.easy);
     job.added = false;
+    dequeue(job);
     jobs_.erase(&job);
 }
 
@@ -106,10 +139,10 @@ void CurlLoop::set_alarm(CurlJob& job, SteadyTime when) {
     jobs_.insert(&job);
 }
 
-void CurlLoop::let_finish(CurlJob& job, std::shared_ptr<void> owner) {
+void CurlLoop::let_finish(CurlJob& job, Duration allowed, std::shared_ptr<void> owner) {
     if (job.alarm != 0) clock_.cancel(job.alarm);
     left_.emplace(&job, std::move(owner));
-    job.alarm = clock_.call_at(clock_.steady() + kMoment, [weak = weak_from_this(), &job] {
+    job.alarm = clock_.call_at(clock_.steady() + allowed, [weak = weak_from_this(), &job] {
         job.alarm = 0;
         const auto self = weak.lock();
         if (self) self->left_.extract(&job);
@@ -128,19 +161,24 @@ void CurlLoop::close() {
         job->client_closed = true;
         job->changed.notify_all();
     }
+    handles_.close_all();
     curl_multi_cleanup(multi_);
     multi_ = nullptr;
     watches_.clear();
+    deferred_.clear();
+    if (deferred_timer_ != 0) clock_.cancel(std::exchange(deferred_timer_, 0));
     if (timer_ != 0) clock_.cancel(timer_);
     timer_ = 0;
 }
 
-int CurlLoop::on_socket(CURL* /*easy*/, curl_socket_t fd, int what, void* self, void* known) {
+int CurlLoop::on_socket(CURL* easy, curl_socket_t fd, int what, void* self, void* known) {
     auto& loop = *static_cast<CurlLoop*>(self);
     if (what == CURL_POLL_REMOVE) {
         loop.forget(fd);
     } else {
-        loop.watch(fd, what, known != nullptr);
+        CurlJob* job = nullptr;
+        curl_easy_getinfo(easy, CURLINFO_PRIVATE, &job);
+        loop.watch(fd, what, known != nullptr, job != nullptr && job->patient && job->sends > 0);
     }
     return 0;
 }
@@ -159,22 +197,42 @@ int CurlLoop::on_timer(CURLM* /*multi*/, long ms, void* self) {
     return 0;
 }
 
-void CurlLoop::watch(curl_socket_t fd, int what, bool known) {
+void CurlLoop::watch(curl_socket_t fd, int what, bool known, bool patient) {
     // A number that curl calls new may be one of ours that was closed meanwhile: what we watch under it is gone.
     if (!known) forget(fd);
     auto& watch = watches_[fd];
     if (!watch) {
         watch = std::make_shared<Watch>(executor_, fd);
-        boost::system::error_code error;
-        watch->descriptor.assign(fd, error);
-        HOLDFAST_ASSERT(!error);
         curl_multi_assign(multi_, fd, this);
     }
     watch->want_read = (what & CURL_POLL_IN) != 0;
     watch->want_write = (what & CURL_POLL_OUT) != 0;
     const auto held = watch;
-    arm(held, Way::kRead);
-    arm(held, Way::kWrite);
+    if (patient && !known && what == CURL_POLL_IN) return defer(held);
+    attach(held);
+}
+
+void CurlLoop::defer(std::shared_ptr<Watch> watch) {
+    deferred_.push_back(std::move(watch));
+    if (deferred_timer_ == 0) deferred_timer_ = clock_.call_at(clock_.steady() + kPatience, [this] { read_deferred(); });
+}
+
+void CurlLoop::read_deferred() {
+    deferred_timer_ = 0;
+    for (const auto& watch : std::exchange(deferred_, {})) {
+        if (!watch->removed) act(watch->fd, CURL_CSELECT_IN);
+        if (!watch->removed) attach(watch);
+    }
+}
+
+void CurlLoop::attach(const std::shared_ptr<Watch>& watch) {
+    if (!watch->descriptor.is_open()) {
+        boost::system::error_code error;
+        watch->descriptor.assign(watch->fd, error);
+        HOLDFAST_ASSERT(!error);
+    }
+    arm(watch, Way::kRead);
+    arm(watch, Way::kWrite);
 }
 
 void CurlLoop::forget(curl_socket_t fd) {
@@ -214,7 +272,7 @@ void CurlLoop::collect_done() {
         curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &job);
         job->result = message->data.result;
         job->done = true;
-        // At once, so that the connection is free for the next call even if the task wakes late.
+        curl_easy_getinfo(job->easy, CURLINFO_ACTIVESOCKET, &job->socket);
         curl_multi_remove_handle(multi_, job->easy);
         job->added = false;
         job->changed.notify_all();

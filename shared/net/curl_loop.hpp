@@ -4,11 +4,15 @@
 
 #include <curl/curl.h>
 
+#include <list>
+#include <map>
 #include <memory>
+#include <string>
 #include <string_view>
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>
+#include <vector>
 
 #include "shared/base/notifier.hpp"
 #include "shared/base/time.hpp"
@@ -17,9 +21,24 @@
 
 namespace holdfast::net {
 
+struct CurlJob;
+
+// The requests to one origin. Streams are not counted: they never end, and would use up the connection limit.
+struct OriginQueue {
+    std::size_t admitted{0};
+    std::list<CurlJob*> waiting;
+    const CurlJob* warming{nullptr};  // an abandoned request that is left to finish opening its connection
+};
+
 // What of a transfer the loop knows. Lives in the frame of the task that waits for it.
 struct CurlJob {
     CURL* easy{nullptr};
+    OriginQueue* queue{nullptr};             // set by enqueue()
+    std::list<CurlJob*>::iterator position;  // in queue->waiting, until admitted
+    bool admitted{false};
+    bool patient{false};                    // as in HttpRequest
+    int sends{0};                           // how often curl began to send the request
+    curl_socket_t socket{CURL_SOCKET_BAD};  // once done: the connection that stays open
     bool added{false};
     bool done{false};
     bool client_closed{false};  // the client object went away while this ran
@@ -36,6 +55,8 @@ public:
     CurlLoop& operator=(const CurlLoop&) = delete;
     ~CurlLoop();
 
+    // Sets job.admitted, now or when it is the job's turn under the connection limit of its origin.
+    void enqueue(CurlJob& job, std::string_view origin);
     // Starts the transfer; its easy handle must be set. False when curl refuses it.
     bool start(CurlJob& job);
     // Ends it, wherever it stands. Nothing of it is used afterwards.
@@ -43,9 +64,9 @@ public:
     // Sets the job's one alarm, instead of the one before.
     void set_alarm(CurlJob& job, SteadyTime when);
 
-    // Nobody waits for this request any more: its answer is still read if it comes in a moment, so that the connection stays
-    // open for the next request. `owner` keeps the job alive until then.
-    void let_finish(CurlJob& job, std::shared_ptr<void> owner);
+    // Lets an abandoned request run for at most `allowed`, so that its connection stays open for the next one. `owner` keeps
+    // the job alive until then.
+    void let_finish(CurlJob& job, Duration allowed, std::shared_ptr<void> owner);
 
     // Ends all transfers with client_closed and all connections. The clock is not used any more.
     void close();
@@ -53,9 +74,7 @@ public:
     [[nodiscard]] Clock& clock() { return clock_; }
     // As of ClientTls, now. Requests that leave in one turn of the loop look at the files once.
     [[nodiscard]] std::shared_ptr<const TlsTexts> tls_texts();
-    // For a request to `url`, as of CurlHandles.
-    [[nodiscard]] CurlHandle take_handle(std::string_view url) { return handles_.take(url, tls_texts()); }
-    void give_back(CurlHandle handle) { handles_.give_back(std::move(handle)); }
+    [[nodiscard]] CurlHandles& handles() { return handles_; }
 
 private:
     struct Watch;
@@ -68,6 +87,10 @@ private:
     std::shared_ptr<const TlsTexts> tls_texts_;
     bool tls_looked_at_{false};
     CurlHandles handles_;
+    std::size_t connections_max_;  // per origin
+    std::map<std::string, OriginQueue, std::less<>> queues_;
+    std::vector<std::shared_ptr<Watch>> deferred_;  // sockets of patient requests, read together
+    Clock::AlarmId deferred_timer_{0};
     Clock::AlarmId timer_{0};
     bool starting_{false};  // a call is being added
     std::unordered_map<curl_socket_t, std::shared_ptr<Watch>> watches_;
@@ -76,7 +99,11 @@ private:
 
     static int on_socket(CURL* easy, curl_socket_t fd, int what, void* self, void* known);
     static int on_timer(CURLM* multi, long ms, void* self);
-    void watch(curl_socket_t fd, int what, bool known);
+    void dequeue(CurlJob& job);
+    void watch(curl_socket_t fd, int what, bool known, bool patient);
+    void defer(std::shared_ptr<Watch> watch);
+    void read_deferred();
+    void attach(const std::shared_ptr<Watch>& watch);
     void forget(curl_socket_t fd);
     void arm(const std::shared_ptr<Watch>& watch, Way way);
     void act(curl_socket_t fd, int flags);

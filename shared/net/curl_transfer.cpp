@@ -1,5 +1,7 @@
 #include "shared/net/curl_transfer.hpp"
 
+#include <fcntl.h>
+
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
@@ -16,6 +18,10 @@ namespace {
 
 // Everything that curl takes as a header of one response; more is an attack.
 constexpr std::size_t kHeaderBytesMax = 1U << 20U;
+// How long an abandoned request waits for its response to save the connection: enough for a distant server.
+constexpr Duration kLinger = std::chrono::seconds{1};
+// CURLE_TOO_LARGE, since libcurl 8.6. Older versions report an oversized header line as CURLE_OUT_OF_MEMORY.
+constexpr int kCurlTooLarge = 100;
 
 std::string_view trim(std::string_view text) {
     constexpr std::string_view kBlank = " \t\r\n";
@@ -31,24 +37,54 @@ CurlTransfer::CurlTransfer(std::shared_ptr<CurlLoop> loop, const HttpClientOptio
 
 CurlTransfer::~CurlTransfer() {
     loop_->remove(job_);
-    if (job_.done && job_.result == CURLE_OK) loop_->give_back(std::move(handle_));
-    handle_.easy.reset();
+    // The connection was dead, and those that were idle for longer probably are too.
+    if (job_.sends > 1) loop_->handles().close_idle(handle_->origin, started_);
+    if (job_.admitted && job_.done && job_.result == CURLE_OK && !loop_->closed()) {
+        handle_->socket = job_.socket;
+        handle_->resends += job_.sends - 1;
+        loop_->handles().give_back(std::move(handle_), loop_->clock().steady());
+    }
+    handle_.reset();
     curl_slist_free_all(header_list_);
 }
 
+bool CurlTransfer::reuses_connection() const { return job_.sends > 0 && sockets_opened_ == 0; }
+
 void CurlTransfer::leave(std::shared_ptr<CurlTransfer> transfer) {
     CurlJob& job = transfer->job_;
-    const bool under_way = job.added && !job.done && !job.alarm_rang && !transfer->loop_->closed();
-    if (!under_way || transfer->request_.method != "GET") return;
     CurlLoop& loop = *transfer->loop_;
-    loop.let_finish(job, std::move(transfer));
+    if (!job.added || job.done || loop.closed()) return;
+    // Whatever killed this connection, such as a restarted router, has probably killed the idle ones too. Each of them would
+    // cost another timeout.
+    const bool silent = job.alarm_rang && transfer->header_bytes_ == 0;
+    if (silent && transfer->reuses_connection()) loop.handles().close_idle(transfer->handle_->origin, transfer->started_);
+    if (transfer->request_.method != "GET") return;
+    // Otherwise a distant server is never reached by requests whose deadline is shorter than the handshakes.
+    if (!transfer->reuses_connection() && job.queue->warming == nullptr) {
+        job.queue->warming = &job;
+        const Duration connecting = job.sends > 0 ? Duration{} : connect_limit(transfer->request_.url, transfer->options_);
+        loop.let_finish(job, connecting + kLinger, std::move(transfer));
+    } else if (!job.alarm_rang) {
+        loop.let_finish(job, kLinger, std::move(transfer));
+    }
+}
+
+Result<void> CurlTransfer::prepare() {
+    HOLDFAST_TRY(check_url(request_.url));
+    return set_headers();
 }
 
 Result<void> CurlTransfer::start() {
-    HOLDFAST_TRY(check_url(request_.url));
-    handle_ = loop_->take_handle(request_.url);
-    CURL* easy = job_.easy = handle_.easy.get();
-    HOLDFAST_TRY(set_headers());
+    CurlHandles& handles = loop_->handles();
+    handle_ = job_.admitted ? handles.take(request_.url, loop_->tls_texts()) : handles.make(request_.url, loop_->tls_texts());
+    started_ = loop_->clock().steady();
+    job_.patient = request_.patient;
+    CURL* easy = job_.easy = handle_->easy.get();
+    curl_easy_setopt(easy, CURLOPT_HTTPHEADER, header_list_);
+    curl_easy_setopt(easy, CURLOPT_SOCKOPTFUNCTION, &CurlTransfer::on_new_socket);
+    curl_easy_setopt(easy, CURLOPT_SOCKOPTDATA, this);
+    curl_easy_setopt(easy, CURLOPT_PREREQFUNCTION, &CurlTransfer::on_send);
+    curl_easy_setopt(easy, CURLOPT_PREREQDATA, this);
     curl_easy_setopt(easy, CURLOPT_URL, request_.url.c_str());
     curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, error_text_);
     curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, &CurlTransfer::on_header);
@@ -102,8 +138,22 @@ Result<void> CurlTransfer::set_headers() {
     const bool posts = size > 0 || request_.method == "POST";
     if (posts && !find_header(request_.headers, "content-type")) add_header("Content-Type:");
     if (size >= kSmall) add_header("Expect:");
-    curl_easy_setopt(job_.easy, CURLOPT_HTTPHEADER, header_list_);
     return success();
+}
+
+int CurlTransfer::on_new_socket(void* self, curl_socket_t socket, curlsocktype /*purpose*/) {
+    auto& transfer = *static_cast<CurlTransfer*>(self);
+    // Curl keeps only the error of the last address that it tried.
+    if (transfer.sockets_opened_++ > 0 && transfer.last_errno() == ECONNREFUSED) transfer.refusal_ = ECONNREFUSED;
+    ::fcntl(socket, F_SETFD, FD_CLOEXEC);
+    detect_dead_peer(socket, connect_limit(transfer.request_.url, transfer.options_));
+    return CURL_SOCKOPT_OK;
+}
+
+int CurlTransfer::on_send(void* self, char* /*remote_address*/, char* /*local_address*/, int /*remote_port*/,
+                          int /*local_port*/) {
+    ++static_cast<CurlTransfer*>(self)->job_.sends;
+    return CURL_PREREQFUNC_OK;
 }
 
 std::size_t CurlTransfer::on_header(char* data, std::size_t size, std::size_t count, void* self) {
@@ -162,17 +212,25 @@ int CurlTransfer::status() const {
 
 Error CurlTransfer::error(ErrorCode code, std::string_view why) const { return request_failure(request_, code, why); }
 
+int CurlTransfer::last_errno() const {
+    long number = 0;
+    curl_easy_getinfo(job_.easy, CURLINFO_OS_ERRNO, &number);
+    return static_cast<int>(number);
+}
+
 // Of the system, if no connection came about; else 0.
 int CurlTransfer::refusal_number() const {
-    long number = 0;
-    if (job_.result == CURLE_COULDNT_CONNECT) curl_easy_getinfo(job_.easy, CURLINFO_OS_ERRNO, &number);
-    return static_cast<int>(number);
+    if (job_.result != CURLE_COULDNT_CONNECT) return 0;
+    const int number = last_errno();
+    // An address that this machine cannot use, typically IPv6, does not hide the refusal at another one.
+    const bool unusable = number == ENETUNREACH || number == EADDRNOTAVAIL || number == EAFNOSUPPORT;
+    return unusable && refusal_ != 0 ? refusal_ : number;
 }
 
 std::string CurlTransfer::why_not_connected() const {
     if (const int number = refusal_number(); number != 0) return no_connection(number);
     if (job_.result == CURLE_OPERATION_TIMEDOUT) {
-        return no_connection_within(options_.connect_timeout);
+        return no_connection_within(connect_limit(request_.url, options_));
     }
     return error_text_[0] != '\0' ? error_text_ : curl_easy_strerror(job_.result);
 }
@@ -181,7 +239,9 @@ Result<void> CurlTransfer::outcome() const {
     if (too_large_ == TooLarge::kBody) {
         return error(ErrorCode::kMalformed, larger_than(options_.response_bytes_max));
     }
-    if (too_large_ == TooLarge::kHeader) return error(ErrorCode::kMalformed, "the response's header is too large");
+    const bool long_line =
+        job_.sends > 0 && (job_.result == CURLE_OUT_OF_MEMORY || static_cast<int>(job_.result) == kCurlTooLarge);
+    if (too_large_ == TooLarge::kHeader || long_line) return error(ErrorCode::kMalformed, "the response's header is too large");
     switch (job_.result) {
         case CURLE_OK: return success();
         case CURLE_URL_MALFORMAT:
@@ -191,7 +251,6 @@ Result<void> CurlTransfer::outcome() const {
                 status() == 0 && job_.result == CURLE_URL_MALFORMAT ? ErrorCode::kInvalidArgument : ErrorCode::kMalformed,
                 why_not_connected());
         case CURLE_WEIRD_SERVER_REPLY:
-        case CURLE_HTTP2:
         case CURLE_BAD_CONTENT_ENCODING: return error(ErrorCode::kMalformed, why_not_connected());
         default: return error(no_connection_code(refusal_number()), why_not_connected());
     }

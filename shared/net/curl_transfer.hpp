@@ -20,6 +20,11 @@ public:
     ~CurlTransfer();
 
     // kInvalidArgument for a request that can't be sent as it is.
+    Result<void> prepare();
+    // Joins the queue of its origin. start() may follow once admitted().
+    void enqueue() { loop_->enqueue(job_, pool_origin(request_.url)); }
+    [[nodiscard]] bool admitted() const { return job_.admitted; }
+    // After prepare(). Without enqueue(), the transfer opens a connection of its own, outside the pool and its limit.
     Result<void> start();
     // Rings once: the task wakes and finds alarm_rang().
     void set_alarm(SteadyTime when) { loop_->set_alarm(job_, when); }
@@ -50,7 +55,10 @@ private:
     std::shared_ptr<CurlLoop> loop_;
     const HttpClientOptions& options_;
     HttpRequest request_;
-    CurlHandle handle_;  // once it has started
+    std::unique_ptr<CurlHandle> handle_;  // once it has started
+    SteadyTime started_{};
+    int sockets_opened_{0};
+    int refusal_{0};  // errno of an address that refused the connection before another address was tried
     CurlJob job_;
     curl_slist* header_list_{nullptr};
     char error_text_[CURL_ERROR_SIZE]{};
@@ -61,6 +69,10 @@ private:
 
     static std::size_t on_header(char* data, std::size_t size, std::size_t count, void* self);
     static std::size_t on_body(char* data, std::size_t size, std::size_t count, void* self);
+    static int on_new_socket(void* self, curl_socket_t socket, curlsocktype purpose);
+    static int on_send(void* self, char* remote_address, char* local_address, int remote_port, int local_port);
+    [[nodiscard]] bool reuses_connection() const;
+    [[nodiscard]] int last_errno() const;
     void take_header(std::string_view line);
     void make_room();
     Result<void> set_headers();

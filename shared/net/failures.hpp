@@ -1,4 +1,4 @@
-// What may go wrong with a request, in words: both ways of the client (libcurl's, plain_requests.hpp) say the same.
+// What may go wrong with a request, in words.
 #pragma once
 
 #include <cstddef>

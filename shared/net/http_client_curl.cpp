@@ -1,7 +1,6 @@
 // The client's two calls, as tasks around a CurlTransfer. They hold the loop themselves: the client may go away while they run.
 #include "shared/net/curl_transfer.hpp"
 #include "shared/net/failures.hpp"
-#include "shared/net/plain_requests.hpp"
 
 namespace holdfast::net {
 
@@ -10,7 +9,6 @@ namespace {
 struct Shared {
     HttpClientOptions options;
     std::shared_ptr<CurlLoop> loop;
-    std::shared_ptr<PlainRequests> plain;
 };
 
 constexpr std::string_view kClientClosed = "the client was closed";
@@ -25,6 +23,8 @@ struct Asked {
     ~Asked() { CurlTransfer::leave(std::move(transfer)); }
 };
 
+bool is_interrupted(const CurlTransfer& transfer) { return transfer.client_closed() || transfer.alarm_rang(); }
+
 Task<Result<HttpResponse>> send_with(std::shared_ptr<const Shared> shared, HttpRequest request, SteadyTime deadline) {
     const Asked asked{std::make_shared<CurlTransfer>(shared->loop, shared->options, std::move(request))};
     CurlTransfer& transfer = *asked.transfer;
@@ -32,9 +32,14 @@ Task<Result<HttpResponse>> send_with(std::shared_ptr<const Shared> shared, HttpR
     const Duration allowed = deadline - shared->loop->clock().steady();
     if (allowed <= Duration::zero())
         co_return transfer.error(ErrorCode::kTimeout, "the deadline had passed before it was sent");
-    HOLDFAST_CO_TRY(transfer.start());
+    HOLDFAST_CO_TRY(transfer.prepare());
     transfer.set_alarm(deadline);
-    while (!transfer.done() && !transfer.client_closed() && !transfer.alarm_rang()) co_await transfer.wait();
+    transfer.enqueue();
+    while (!transfer.admitted() && !is_interrupted(transfer)) co_await transfer.wait();
+    if (!is_interrupted(transfer)) {
+        HOLDFAST_CO_TRY(transfer.start());
+    }
+    while (!transfer.done() && !is_interrupted(transfer)) co_await transfer.wait();
     if (transfer.done()) co_return transfer.take_response();
     if (transfer.client_closed()) co_return transfer.error(ErrorCode::kCancelled, kClientClosed);
     co_return transfer.error(ErrorCode::kTimeout, no_answer_within(allowed));
@@ -51,6 +56,7 @@ Task<Result<void>> stream_with(std::shared_ptr<const Shared> shared, HttpRequest
                                std::function<bool(std::string_view)> on_data) {
     CurlTransfer transfer{shared->loop, shared->options, std::move(request)};
     if (shared->loop->closed()) co_return transfer.error(ErrorCode::kCancelled, kClientClosed);
+    HOLDFAST_CO_TRY(transfer.prepare());
     HOLDFAST_CO_TRY(transfer.start());
     transfer.set_alarm(shared->loop->clock().steady() + silence_max);
     while (true) {
@@ -76,19 +82,13 @@ class CurlClient final : public HttpClient {
 public:
     CurlClient(Executor executor, Clock& clock, HttpClientOptions options) {
         auto shared = std::make_shared<Shared>();
-        shared->loop = std::make_shared<CurlLoop>(executor, clock, options);
-        shared->plain = std::make_shared<PlainRequests>(std::move(executor), clock, options,
-                                                        [loop = shared->loop] { return loop->tls_texts(); });
+        shared->loop = std::make_shared<CurlLoop>(std::move(executor), clock, options);
         shared->options = std::move(options);
         shared_ = std::move(shared);
     }
-    ~CurlClient() override {
-        shared_->plain->close();
-        shared_->loop->close();
-    }
+    ~CurlClient() override { shared_->loop->close(); }
 
     Task<Result<HttpResponse>> send(HttpRequest request, SteadyTime deadline) override {
-        if (shared_->plain->takes(request)) return PlainRequests::send(shared_->plain, std::move(request), deadline);
         return send_with(shared_, std::move(request), deadline);
     }
 

@@ -1,5 +1,4 @@
-// OpenSSL over a socket of Asio's, without blocking, for both ends: the server's connections and the client's short way. Only
-// for the sources of this folder.
+// OpenSSL over a socket of Asio's, without blocking, for the server's connections. Only for the sources of this folder.
 #pragma once
 
 #include <boost/asio/ip/tcp.hpp>

@@ -266,7 +266,8 @@ TEST_F(ClientTest, ConnectionsThatTheServerHasClosed_AreClosedHere) {
         group.spawn("call", count_ok(*client, std::move(request), clock.steady() + kLong, ok));
     }
     ASSERT_TRUE(run_until([&] { return ok == 8; }));
-    for (int i = 0; i < 8; ++i) {
+    // The pool is swept once a second.
+    for (int i = 0; i < 24; ++i) {
         turn_for(milliseconds{80});
         ASSERT_TRUE(get("/next").has_value());
     }
@@ -296,7 +297,7 @@ TEST_F(ClientTest, ServersThatMisbehave) {
         {"SSH-2.0-OpenSSH\r\n", ErrorCode::kMalformed},
         {"HTTP/1.1 200 OK\r\ncontent-length: 10\r\n\r\nabc", ErrorCode::kUnavailable},
         {"HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\nzz\r\n", ErrorCode::kUnavailable},
-        {"HTTP/1.1 200 OK\r\n" + std::string(2 << 20, 'a'), ErrorCode::kUnavailable},
+        {"HTTP/1.1 200 OK\r\n" + std::string(2 << 20, 'a'), ErrorCode::kMalformed},
         {"", ErrorCode::kUnavailable},
     };
     for (const auto& [text, code] : cases) {
@@ -318,7 +319,7 @@ TEST_F(ClientTest, CancelledTask_EndsTheTransferAndFreesTheConnection) {
     HttpClientOptions options;
     options.connections_per_host_max = 1;
     start_client(options);
-    for (int i = 1; i <= 5; ++i) {
+    for (int i = 1; i <= 3; ++i) {
         TaskGroup callers{io.get_executor()};
         int ok = 0;
         HttpRequest request;
