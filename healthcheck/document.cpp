@@ -23,7 +23,10 @@ void append_configuration(JsonWriter& text, const Configuration& configuration) 
         text.count("key_count", configuration.key_count);
         text.member("fee_recipients", configuration.fee_recipients);
         text.count("threshold", configuration.threshold);
-        text.member("version", configuration.version);
+        // Separate fields: older secondaries are not armed unless "version" is exactly their own.
+        const std::size_t plus = configuration.version.find('+');
+        text.member("version", configuration.version.substr(0, plus));
+        if (plus != std::string::npos) text.member("build", configuration.version.substr(plus + 1));
     });
 }
 
@@ -36,9 +39,10 @@ void append_check(JsonWriter& text, const CheckState& check) {
     });
 }
 
-// Reads an object whose members are told by name: each at most once, all of them at least once, others are skipped.
+// Reads an object whose members are told by name: each at most once, the first `required` at least once, others are skipped.
 template <std::size_t N, class Read>
-void read_object(JsonReader& reader, const char* what, const std::array<std::string_view, N>& names, Read read) {
+void read_object(JsonReader& reader, const char* what, const std::array<std::string_view, N>& names, Read read,
+                 std::size_t required = N) {
     std::array<bool, N> seen{};
     reader.object([&](std::string_view name) {
         for (std::size_t i = 0; i < N; ++i) {
@@ -49,7 +53,7 @@ void read_object(JsonReader& reader, const char* what, const std::array<std::str
         }
         reader.skip();
     });
-    for (std::size_t i = 0; i < N; ++i) {
+    for (std::size_t i = 0; i < required; ++i) {
         if (!seen[i]) reader.fail(std::string{what} + " has no \"" + std::string{names[i]} + '"');
     }
 }
@@ -63,10 +67,11 @@ WallTime read_time(JsonReader& reader) {
 }
 
 Configuration read_configuration(JsonReader& reader) {
-    constexpr std::array<std::string_view, 7> kNames{"cluster",        "chain",     "keys",   "key_count",
-                                                     "fee_recipients", "threshold", "version"};
+    constexpr std::array<std::string_view, 8> kNames{"cluster",        "chain",     "keys",    "key_count",
+                                                     "fee_recipients", "threshold", "version", "build"};
     Configuration configuration;
-    read_object(reader, "the configuration", kNames, [&](std::size_t member) {
+    std::string build;
+    const auto read = [&](std::size_t member) {
         switch (member) {
             case 0: configuration.cluster = reader.string(); break;
             case 1: configuration.chain = reader.string(); break;
@@ -74,9 +79,12 @@ Configuration read_configuration(JsonReader& reader) {
             case 3: configuration.key_count = reader.count(); break;
             case 4: configuration.fee_recipients = reader.string(); break;
             case 5: configuration.threshold = reader.count(); break;
-            default: configuration.version = reader.string(); break;
+            case 6: configuration.version = reader.string(); break;
+            default: build = reader.string(); break;
         }
-    });
+    };
+    read_object(reader, "the configuration", kNames, read, kNames.size() - 1);
+    if (!build.empty()) configuration.version += "+" + build;
     return configuration;
 }
 

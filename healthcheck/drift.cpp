@@ -20,6 +20,9 @@ std::string sentence(const char* what, const std::string& here, const std::strin
     return std::string{what} + ": " + here + " here, " + primary + " at the primary";
 }
 
+// "0.1.0" of "0.1.0+46d078f".
+std::string release_of(const std::string& version) { return version.substr(0, version.find('+')); }
+
 std::string keys_sentence(const Configuration& here, const Configuration& primary) {
     if (here.key_count != primary.key_count) {
         return sentence("validator keys", std::to_string(here.key_count), std::to_string(primary.key_count));
@@ -64,7 +67,12 @@ std::vector<Difference> differences(const Configuration& here, const Configurati
         sentence("fee recipients", brief(here.fee_recipients), brief(primary.fee_recipients)));
     add("threshold", here.threshold == primary.threshold, false,
         sentence("threshold of beacon nodes", std::to_string(here.threshold), std::to_string(primary.threshold)));
-    add("version", here.version == primary.version, false, sentence("version", here.version, primary.version));
+    const bool same_release = release_of(here.version) == release_of(primary.version);
+    add("version", same_release, false, sentence("version", here.version, primary.version));
+    // Builds of one release can pair, so the difference is shown and always accepted.
+    if (same_release && here.version != primary.version) {
+        found.push_back({sentence("build", here.version, primary.version), true, false});
+    }
     return found;
 }
 

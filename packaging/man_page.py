@@ -21,7 +21,7 @@ def parts_of(text):
     """(summary, [(option or command, what it does)], what follows)."""
     entries, rest = [], []
     first, *lines = text.splitlines()
-    summary = re.sub(r"^holdfast.*? [0-9.]+: ", "", first)
+    summary = re.sub(r"^holdfast.*? [0-9][\w.+]*: ", "", first)
     in_list = False
     for line in lines:
         found = re.match(r" {2}((?:-|[a-z]).*?)(?: {2,}(.*))?$", line) if in_list else None

@@ -4,15 +4,24 @@ A test program that fails without naming a case (a crash, a time limit, a saniti
 none ran."""
 import collections
 import json
+import os
 import pathlib
 import re
 import sys
 import xml.etree.ElementTree
 
 Counts = collections.namedtuple("Counts", "passed failed skipped")  # passed: a number; the others: names
+DATA_PAGE = pathlib.Path(__file__).resolve().parents[1] / "docs" / "test-data.md"
 
 
-def count_google_test(document):
+def missing_data(folder):
+    """(directory, origin) of each documented data set that is not in the folder."""
+    documented = re.findall(r"^\| `([^`]+)` \| (.*?) \|", DATA_PAGE.read_text(), re.M)
+    return [(name, origin) for name, origin in documented if not (folder / name).is_dir()]
+
+
+def count_google_test(document, text):
+    reasons = {name: why for why, name in re.findall(r": Skipped\n(.+)\n+\[  SKIPPED \] ([^\s,]+)", text)}
     failed, skipped, passed = [], [], 0
     for suite in document["testsuites"]:
         for case in suite["testsuite"]:
@@ -20,7 +29,7 @@ def count_google_test(document):
             if case.get("failures"):
                 failed.append(name)
             elif case.get("result") == "SKIPPED":
-                skipped.append(name)
+                skipped.append(f"{name}: {reasons[name]}" if name in reasons else name)
             elif case.get("status") == "RUN":
                 passed += 1
     return Counts(passed, failed, skipped)
@@ -40,7 +49,7 @@ def count_unittest(text):
 
 
 def count_program(name, succeeded, text, document):
-    counts = count_google_test(document) if document else count_unittest(text.rstrip())
+    counts = count_google_test(document, text) if document else count_unittest(text.rstrip())
     if counts is None:
         return Counts(1, [], []) if succeeded else Counts(0, [f"{name} (ended without a result)"], [])
     if not succeeded and not counts.failed:
@@ -62,6 +71,10 @@ def main():
     counts = count_run(pathlib.Path(sys.argv[1]))
     for name in counts.skipped:
         print(f"skipped: {name}")
+    if counts.skipped and "HOLDFAST_SHARED" in os.environ:
+        folder = pathlib.Path(os.environ["HOLDFAST_SHARED"])
+        for name, origin in missing_data(folder):
+            print(f"missing data: {folder / name}: {origin} (see docs/test-data.md)")
     for name in counts.failed:
         print(f"failed: {name}")
     print(f"{counts.passed} passed, {len(counts.failed)} failed, {len(counts.skipped)} skipped")

@@ -5,6 +5,12 @@ holdfast_module(base
     LINKS holdfast_boost OpenSSL::Crypto spdlog::spdlog)
 # Used by sources only, so that nobody else compiles against them.
 target_link_libraries(holdfast_base PRIVATE CLI11::CLI11 PkgConfig::PROMETHEUS PkgConfig::SYSTEMD PkgConfig::TOMLPLUSPLUS unistring)
-set_source_files_properties(program.cpp PROPERTIES COMPILE_DEFINITIONS HOLDFAST_VERSION="${PROJECT_VERSION}")
+# The commit is looked up at every build, and compiled into this one small file.
+set(version_source ${CMAKE_CURRENT_BINARY_DIR}/version.cpp)
+add_custom_target(holdfast_version BYPRODUCTS ${version_source} VERBATIM COMMENT "Looking up the commit"
+    COMMAND ${CMAKE_COMMAND} -D OUT=${version_source} -D ROOT=${CMAKE_SOURCE_DIR} -D VERSION=${PROJECT_VERSION}
+            -P ${CMAKE_SOURCE_DIR}/cmake/write_version.cmake)
+target_sources(holdfast_base PRIVATE ${version_source})
+add_dependencies(holdfast_base holdfast_version)
 # Values as jsoncpp has them. A library of its own: a protector needs none.
 holdfast_module(json_tree SOURCES json_tree.cpp LINKS base PkgConfig::JSONCPP)

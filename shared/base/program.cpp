@@ -38,8 +38,6 @@ void give_large_blocks_back() {
 
 }  // namespace
 
-std::string_view version() { return HOLDFAST_VERSION; }
-
 std::string run_folder() {
     const char* named = std::getenv("HOLDFAST_RUN");  // NOLINT(concurrency-mt-unsafe): nobody changes it
     return named != nullptr && *named != '\0' ? named : "/run/holdfast";

@@ -72,7 +72,7 @@ def rows_of(name, differences):
             for number, what, minimal, complete, ours in differences]
 
 
-@unittest.skipUnless(FILES, "no official vectors: ../shared/vectors/eip3076 is not there")
+@unittest.skipUnless(FILES, "no vectors/eip3076 in HOLDFAST_SHARED")
 class OfficialTests(unittest.TestCase):
     maxDiff = None
 
@@ -101,7 +101,8 @@ def add(path):
     setattr(OfficialTests, "test_" + name, lambda self: self.check_file(path))
 
 
-for each in FILES:
+# Without the files, each official case still counts as a skipped test.
+for each in FILES or [f"official_case_{number:02}.json" for number in range(1, OFFICIAL + 1)]:
     add(each)
 
 if __name__ == "__main__":

@@ -67,7 +67,9 @@ TEST_F(LedgerTest, APerfectEpochHasAPerfectScore) {
 
 TEST_F(LedgerTest, TheSilentValidatorIsNamed) {
     run_to(Slot{30}, 17);
-    for (const Json::Value& epoch : ledger.score(true)["epochs"]) {
+    const Json::Value epochs = ledger.score(true)["epochs"];
+    ASSERT_FALSE(epochs.empty());
+    for (const Json::Value& epoch : epochs) {
         EXPECT_EQ(epoch["included"].asUInt(), 63U);
         ASSERT_EQ(epoch["missed"].size(), 1U);
         EXPECT_EQ(epoch["missed"][0]["validator"].asUInt(), 17U);

@@ -70,6 +70,15 @@ TEST(HealthDocument, RoundTrip) {
     expect_same(parsed.value(), some_health());
 }
 
+TEST(HealthDocument, Build_IsSentBesideTheVersion) {
+    HealthDocument document = some_health();
+    document.configuration.version = "0.1.0+abcdef0";
+    const std::string text = render(document);
+    EXPECT_EQ(tree(text)["configuration"]["version"], "0.1.0");
+    EXPECT_EQ(tree(text)["configuration"]["build"], "abcdef0");
+    EXPECT_EQ(parse_health(text).value().configuration.version, "0.1.0+abcdef0");
+}
+
 TEST(HealthDocument, RoundTrip_EveryFlagByItself) {
     bool HealthDocument::*const flags[] = {
         &HealthDocument::healthy,    &HealthDocument::on_duty,       &HealthDocument::ready, &HealthDocument::drained,

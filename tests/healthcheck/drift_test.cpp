@@ -86,6 +86,19 @@ TEST(Drift, OnlyGraveOnes_HoldASecondaryBackFromADeadPrimary) {
     EXPECT_EQ(obstacle(differences(some(), primary, {"keys"}), false), "");
 }
 
+TEST(Drift, AnotherBuildOfTheSameRelease_IsShownAndIsNoObstacle) {
+    Configuration here = some();
+    here.version = "0.1.0+aaaaaaa";
+    for (const std::string version : {"0.1.0", "0.1.0+bbbbbbb"}) {
+        Configuration primary = some();
+        primary.version = version;
+        const std::vector<Difference> all = differences(here, primary, {});
+        EXPECT_THAT(all, ElementsAre(Difference{"build: 0.1.0+aaaaaaa here, " + version + " at the primary", true, false}));
+        EXPECT_EQ(obstacle(all, true), "");
+    }
+    EXPECT_THAT(differences(here, here, {}), IsEmpty());
+}
+
 TEST(Drift, ADashIsAsGoodAsAnUnderscore) {
     EXPECT_TRUE(is_drift("fee_recipients", "fee-recipients"));
     EXPECT_TRUE(is_drift("fee_recipients", "fee_recipients"));

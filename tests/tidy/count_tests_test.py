@@ -1,6 +1,7 @@
 """Goal: scripts/count_tests.py counts every case, and no failure is lost."""
 import pathlib
 import sys
+import tempfile
 import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "scripts"))
@@ -18,6 +19,18 @@ NOT_RUN = {"name": "n", "status": "NOTRUN", "result": "SUPPRESSED"}
 
 
 class CountTests(unittest.TestCase):
+    def test_reason_of_a_skipped_google_test(self):
+        text = "[ RUN      ] A.s\na_test.cpp:3: Skipped\nno samples\n[  SKIPPED ] A.s (0 ms)\n"
+        self.assertEqual(["A.s: no samples"], count_tests.count_program("x", True, text, document(SKIPPED)).skipped)
+
+    def test_missing_data_is_named_with_its_origin(self):
+        with tempfile.TemporaryDirectory() as name:
+            folder = pathlib.Path(name)
+            (folder / "dv-samples").mkdir()
+            missing = dict(count_tests.missing_data(folder))
+        self.assertIn("slashing-protection-interchange-tests", missing["vectors/eip3076"])
+        self.assertNotIn("dv-samples", missing)
+
     def test_google_test(self):
         counts = count_tests.count_program("x", False, "", document(PASSED, FAILED, SKIPPED, NOT_RUN))
         self.assertEqual((1, ["A.f"], ["A.s"]), counts)

@@ -23,6 +23,8 @@ BANNED = [
     (r"#include <toml", r"^shared/base/|^shared/protection/cluster\.cpp$|^shared/covalidators/(links/nodes_file|ceremony/plan)\.cpp$|^shared/signing/key_tables\.hpp$|^shared/duties/proposer_settings\.cpp$", "use base's OptionSet"),
     (r"#include <CLI/", r"^shared/base/|^tests/", "use base's OptionSet"),
     (r"#include <prometheus/", r"^shared/base/", "use base's Metrics"),
+    # The temporary is destroyed before the first iteration, so the loop may silently do nothing.
+    (r"\bfor \([^;]* : [^;{]*(?<!\.value\()\)\[[^\]]*\]\)", r"^$", "name the result of the call before looping over its element"),
 ]
 # GCC 12 compiles these wrongly: temporaries and conditions around a suspension.
 CO_AWAIT_IN_EXPRESSION = re.compile(r"!\s*co_await\b|\?[^;{}]*\bco_await\b")

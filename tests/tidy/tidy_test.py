@@ -32,6 +32,10 @@ class RulesTest(unittest.TestCase):
         self.expect("primary/a.cpp", "std::this_thread::sleep_for(1s);\n", 1)
         self.expect("primary/a.cpp", "std::random_device device;\n", 1)
 
+    def test_loop_over_an_element_of_a_temporary(self):
+        self.expect("tests/a.cpp", 'for (const auto& one : read(file)["cases"]) {\n', 1)
+        self.expect("tests/a.cpp", 'for (const auto& one : parsed.value()["cases"]) {\n', 0)
+
     def test_detached_tasks(self):
         self.expect("shared/net/a.cpp", "asio::co_spawn(io, f(), asio::detached);\n", 2)
         self.expect("tests/a.cpp", "co_spawn(io, f(), detached);  // detached\n", 1)

@@ -200,7 +200,7 @@ TEST_F(Config, HelpAndVersion_AnswerBeforeAnyProblem) {
     EXPECT_THAT(help, HasSubstr("how long (default 2s)"));
     EXPECT_THAT(help, HasSubstr("which (default red)"));
     EXPECT_THAT(help, HasSubstr("holdfast-test --nodes a,b\n"));
-    EXPECT_THAT(answer({"--version"}), testing::MatchesRegex("holdfast-test [0-9.]+\n"));
+    EXPECT_THAT(answer({"--version"}), testing::MatchesRegex("holdfast-test [0-9.]+\\+([0-9a-f]{7}|unknown)(\\.dirty)?\n"));
 }
 
 TEST(ConfigHelp, ADefaultInBracketsIsARemark) {

@@ -19,7 +19,9 @@ TEST(Keccak256, KnownAnswers) {
 TEST(Keccak256, DigestsOfOtherCode) {
     const auto file = shared_folder("stakewise-samples/keccak256.json");
     if (!file) GTEST_SKIP() << "no samples here (HOLDFAST_SHARED)";
-    for (const Json::Value& sample : read_json(*file)["cases"]) {
+    const Json::Value cases = read_json(*file)["cases"];
+    ASSERT_FALSE(cases.empty());
+    for (const Json::Value& sample : cases) {
         EXPECT_EQ(to_hex(keccak256(bytes_from_hex(sample["input"].asString()))), sample["digest"].asString());
     }
 }

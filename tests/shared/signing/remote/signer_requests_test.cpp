@@ -168,11 +168,14 @@ void expect_the_same(const SignedChain& chain, const Json::Value& body) {
 
 TEST(SignerRequests, AsOtherClientsAsk) {
     const char* shared = std::getenv("HOLDFAST_SHARED");  // NOLINT(concurrency-mt-unsafe)
-    if (shared == nullptr) GTEST_SKIP() << "no recordings here (HOLDFAST_SHARED)";
+    if (shared == nullptr || !std::filesystem::exists(std::filesystem::path{shared} / "signer-samples")) {
+        GTEST_SKIP() << "no signer-samples in HOLDFAST_SHARED";
+    }
     const SignedChain chain = recorded_chain();
     std::size_t compared = 0;
     for (const char* name : {"prysm", "lodestar", "vero", "gloas-made-up"}) {
         std::ifstream file{std::filesystem::path{shared} / "signer-samples" / (std::string{name} + ".json")};
+        ASSERT_TRUE(file.is_open()) << name;
         std::ostringstream text;
         text << file.rdbuf();
         const Json::Value samples = parsed("{\"all\":" + text.str() + "}")["all"];
