@@ -164,13 +164,18 @@ std::map<PublicKey, std::string> ManagedKeys::without_disabled(std::map<PublicKe
 
 std::unique_ptr<signing::RemoteDoor> ManagedKeys::make_signer(const std::string& url) {
     std::unique_ptr<signing::RemoteDoor> door =
-        make_named_door(executor_, clock_, workers_, settings_, url, metrics_, hooks_.chain);
+        make_named_door(executor_, clock_, workers_, settings_, url, metrics_, hooks_.signers);
     if (door) {
         door->follow(background_);
     } else {
         log_warn("keys were named for the signers of --remote-signer, but there are none: nobody signs for them");
     }
     return door;
+}
+
+RemoteSigners ManagedKeys::remote_signers() const {
+    return {hooks_.remote(), added_,
+            [this](const PublicKey& key) { return !allows(key) || (local_ != nullptr && local_->has(key)); }};
 }
 
 void ManagedKeys::use_choices() {

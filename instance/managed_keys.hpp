@@ -36,7 +36,7 @@ struct ManagedKeysHooks {
     // The door has other keys than before, or single keys want something else: settings.proposers says it.
     std::function<void()> on_keys;
     std::function<void()> on_choices;
-    ChainSource chain;
+    SignerHooks signers;
 };
 
 class ManagedKeys {
@@ -59,9 +59,7 @@ public:
     void use_choices();
 
     [[nodiscard]] bool allows(const PublicKey& key) const { return manager_.allows(key); }
-    [[nodiscard]] std::vector<signing::RemoteSignerState> remote_signers() const {
-        return added_ == nullptr ? std::vector<signing::RemoteSignerState>{} : added_->states();
-    }
+    [[nodiscard]] RemoteSigners remote_signers() const;
 
     // A request to the API.
     Task<net::Reply> answer(net::ServerRequest request);

@@ -154,7 +154,7 @@ private:
     Task<Result<signing::LoadedKeys>> decrypt_keystores();
     Task<Result<std::unique_ptr<signing::SigningDoor>>> find_signers(std::vector<PublicKey> here);
     Task<Result<void>> begin_managed();
-    [[nodiscard]] ChainSource chain_source();
+    [[nodiscard]] SignerHooks signer_hooks();
     [[nodiscard]] std::unique_ptr<signing::SigningDoor> make_door(signing::LoadedKeys loaded,
                                                                   std::unique_ptr<signing::SigningDoor> remote);
     void on_keys();
@@ -176,7 +176,8 @@ private:
     [[nodiscard]] std::string refuse_drill() const;
     Task<net::Reply> manage_keys(net::ServerRequest request);
     Task<net::Reply> take_letter(net::ServerRequest request, bool mutual_tls);
-    [[nodiscard]] std::vector<signing::RemoteSignerState> remote_signers() const;
+    [[nodiscard]] RemoteSigners signers() const { return managed_ ? managed_->remote_signers() : RemoteSigners{remote_}; }
+    [[nodiscard]] std::vector<signing::RemoteSignerState> remote_signers() const { return signers().states(); }
     [[nodiscard]] Parts parts();
     [[nodiscard]] std::string status_line() const;
     [[nodiscard]] bool ready_to_say() const;
@@ -310,11 +311,18 @@ Task<Result<signing::LoadedKeys>> Program::Impl::decrypt_keystores() {
     co_return std::move(load.loaded);
 }
 
-ChainSource Program::Impl::chain_source() {
-    return [this]() -> std::optional<signing::SignedChain> {
-        if (!engine_) return std::nullopt;
+SignerHooks Program::Impl::signer_hooks() {
+    SignerHooks hooks;
+    hooks.chain = [this]() -> std::optional<signing::SignedChain> {
+        if (!quorum_) return std::nullopt;  // it is made once the nodes are known to be on the cluster's chain
         return signing::SignedChain{nodes_->spec(), nodes_->genesis(), nodes_->types()};
     };
+    hooks.may_rehearse = [this](const PublicKey& key) { return !managed_ || managed_->allows(key); };
+    hooks.is_active = [this](const PublicKey& key) {
+        if (!engine_ || !engine_->validators().known()) return true;
+        return engine_->validators().active_on_chain().contains(covalidation_ ? covalidation_->keys().whole_of(key) : key);
+    };
+    return hooks;
 }
 
 // What came through the Keymanager API in earlier runs.
@@ -329,7 +337,7 @@ Task<Result<void>> Program::Impl::begin_managed() {
     hooks.remote = [this] { return remote_; };
     hooks.on_keys = [this] { on_keys(); };
     hooks.on_choices = [this] { on_keys(); };
-    hooks.chain = chain_source();
+    hooks.signers = signer_hooks();
     managed_ = std::make_unique<ManagedKeys>(executor_, clock_, settings_, *cluster_http_, workers_, signer_metrics_,
                                              background_, std::move(hooks));
     co_return co_await managed_->begin();
@@ -385,7 +393,7 @@ std::unique_ptr<signing::SigningDoor> Program::Impl::make_door(signing::LoadedKe
 Task<Result<std::unique_ptr<signing::SigningDoor>>> Program::Impl::find_signers(std::vector<PublicKey> here) {
     begin_step("asking remote signers for their keys");
     std::unique_ptr<signing::RemoteDoor> remote =
-        make_remote_door(executor_, clock_, workers_, settings_, here, signer_metrics_, chain_source());
+        make_remote_door(executor_, clock_, workers_, settings_, here, signer_metrics_, signer_hooks());
     notify_starting(start_limit() + kStopTime);
     const bool alone = here.empty() && !(managed_ && managed_->has_keys());
     const Duration limit = alone && !settings_.check ? start_limit() : kSignerTime;
@@ -434,7 +442,8 @@ Task<Result<void>> Program::Impl::check() {
     std::vector<PublicKey> keys = door_->keys();
     if (covalidation_) keys = covalidation_->keys().wholes_of(std::move(keys));
     const bool ok = co_await run_check(executor_, clock_, *nodes_, std::move(maker), keys, wishes, limits, peer, std::cout);
-    const bool signers_ok = remote_ == nullptr || print_signers(*remote_, std::cout);
+    const RemoteSigners all_signers = signers();
+    const bool signers_ok = co_await print_signers(all_signers, std::cout);
     bool vault_ok = true;
     if (ok) vault_ok = co_await vault_.check(*open_door_, *nodes_, std::cout);
     co_await news_.try_all(std::cout);
@@ -519,7 +528,7 @@ void Program::Impl::make_engine() {
     };
     hooks.clock_trouble = [this] { return clock_.trouble(); };
     hooks.on_keys = [this] { on_keys(); };
-    if (remote_ != nullptr) hooks.signers = [this] { return check_signers(*remote_, door_->key_count()); };
+    hooks.signers = [this] { return signers().check(*door_); };
     if (settings_.part == Part::kSecondary) {
         hooks.ask_who_aggregates = [this](Epoch epoch) { return peer_->aggregators(epoch); };
     }
@@ -651,13 +660,6 @@ std::string Program::Impl::refuse_drill() const {
     if (settings_.part == Part::kPrimary) return "this is the primary: a drill is asked of the secondary";
     if (!peer_) return "starting: " + step_;
     return role_->on_duty() ? "the secondary is on duty: a drill is for one that stands by" : "";
-}
-
-std::vector<signing::RemoteSignerState> Program::Impl::remote_signers() const {
-    std::vector<signing::RemoteSignerState> all;
-    if (remote_ != nullptr) all = remote_->states();
-    if (managed_) std::ranges::move(managed_->remote_signers(), std::back_inserter(all));
-    return all;
 }
 
 Parts Program::Impl::parts() {

@@ -11,6 +11,7 @@
 
 #include "instance/settings.hpp"
 #include "shared/base/metrics.hpp"
+#include "shared/signing/remote/added_signers.hpp"
 #include "shared/signing/remote/remote_door.hpp"
 #include "shared/validator/health.hpp"
 
@@ -37,28 +38,47 @@ private:
 };
 
 using ChainSource = std::function<std::optional<signing::SignedChain>()>;
+using KeyFilter = std::function<bool(const PublicKey&)>;
+
+// As in RemoteDoorOptions.
+struct SignerHooks {
+    ChainSource chain;
+    KeyFilter may_rehearse;
+    KeyFilter is_active;
+};
 
 // `here`: keys in keystores, which go before the same keys at a signer. Everything passed must outlive the door. At least one
 // signer must be named.
 [[nodiscard]] std::unique_ptr<signing::RemoteDoor> make_remote_door(const Executor& executor, Clock& clock, WorkerPool& workers,
                                                                     const Settings& settings,
                                                                     const std::vector<PublicKey>& here, SignerMetrics& metrics,
-                                                                    ChainSource chain);
+                                                                    SignerHooks hooks);
 
 // The same to the signer at `url`, for keys that are named later; empty: to those that the settings name. Null if there are
 // none.
 [[nodiscard]] std::unique_ptr<signing::RemoteDoor> make_named_door(const Executor& executor, Clock& clock, WorkerPool& workers,
                                                                    const Settings& settings, const std::string& url,
-                                                                   SignerMetrics& metrics, ChainSource chain);
+                                                                   SignerMetrics& metrics, SignerHooks hooks);
 
 // Says how many keys the signers have, and which of them they aren't asked for.
 void log_keys(const signing::RemoteDoor& door);
 
-// "remote_signers": not ok while keys are out of reach. Moves duty only if that is all of `keys`: the other instance may reach
-// them.
-[[nodiscard]] validator::HealthCheck check_signers(const signing::RemoteDoor& door, std::size_t keys);
+// A view of all remote signers of an instance: those of the configuration, and those of keys from the Keymanager API.
+struct RemoteSigners {
+    signing::RemoteDoor* configured{nullptr};
+    signing::AddedSigners* added{nullptr};
+    // Keys that need no remote signer any more: deleted, or imported as keystores. May be empty.
+    KeyFilter needs_no_signer{};
 
-// A line for each on `out`, and the verdict; false if there are keys that no signer could sign with now.
-[[nodiscard]] bool print_signers(const signing::RemoteDoor& door, std::ostream& out);
+    [[nodiscard]] std::vector<signing::RemoteSignerState> states() const;
+    // How many keys no signer can sign for now.
+    [[nodiscard]] std::size_t unsignable_keys() const;
+    // The check "remote_signers"; nothing without signers. It fails if a key cannot be signed for, an active key has vanished
+    // or a usable signer reports a fault. It moves duty only if none of the keys of `all` can be signed for.
+    [[nodiscard]] std::optional<validator::HealthCheck> check(const signing::SigningDoor& all) const;
+};
+
+// For --check: examines every signer, and prints a line for each and the verdict. False if a key cannot be signed for.
+Task<bool> print_signers(RemoteSigners signers, std::ostream& out);
 
 }  // namespace holdfast::instance

@@ -1,5 +1,6 @@
 # A client for signers that speak Web3Signer's API.
+holdfast_alone(signer_monitoring.cpp)
 holdfast_module(signing_remote
     SOURCES added_signers.cpp joint_door.cpp listed_keys.cpp places.cpp remote_door.cpp remote_signer.cpp signer_answers.cpp
-            signer_requests.cpp
+            signer_requests.cpp signer_monitoring.cpp
     LINKS signing beacon ethereum net base PkgConfig::JSONCPP)

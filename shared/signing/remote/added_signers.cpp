@@ -13,19 +13,23 @@ void AddedSigners::use(const std::map<PublicKey, std::string>& keys) {
     for (const auto& [url, door] : doors_) by_url[url];
     for (const auto& [key, url] : keys) by_url[url].insert(key);
     places_.clear();
+    without_signer_.clear();
     for (auto& [url, theirs] : by_url) {
         std::unique_ptr<RemoteDoor>& door = doors_[url];
         if (!door) door = make_(url);
-        if (!door) continue;
+        if (!door) {
+            without_signer_.insert(without_signer_.end(), theirs.begin(), theirs.end());
+            continue;
+        }
         for (const PublicKey& key : theirs) places_.emplace(key, door.get());
         door->name(std::move(theirs));
     }
 }
 
-std::vector<RemoteSignerState> AddedSigners::states() const {
-    std::vector<RemoteSignerState> all;
+std::vector<RemoteDoor*> AddedSigners::doors() const {
+    std::vector<RemoteDoor*> all;
     for (const auto& [url, door] : doors_) {
-        if (door && door->key_count() > 0) std::ranges::move(door->states(), std::back_inserter(all));
+        if (door && door->key_count() > 0) all.push_back(door.get());
     }
     return all;
 }

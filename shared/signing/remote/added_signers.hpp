@@ -20,7 +20,11 @@ public:
 
     // These are the keys from now on. A signer's door stays when its last key has gone.
     void use(const std::map<PublicKey, std::string>& keys);
-    [[nodiscard]] std::vector<RemoteSignerState> states() const;
+    // Those that have keys.
+    [[nodiscard]] std::vector<RemoteDoor*> doors() const;
+    // Keys that were added without a URL while no signer is configured. They are not in keys().
+    [[nodiscard]] const std::vector<PublicKey>& without_signer() const { return without_signer_; }
+    [[nodiscard]] bool has(const PublicKey& key) const { return places_.contains(key); }
 
     [[nodiscard]] std::vector<PublicKey> keys() const override;
     [[nodiscard]] std::vector<std::vector<PublicKey>> by_place(std::vector<PublicKey> keys) const override;
@@ -32,6 +36,7 @@ private:
     Maker make_;
     std::map<std::string, std::unique_ptr<RemoteDoor>> doors_;  // by URL
     std::map<PublicKey, RemoteDoor*> places_;
+    std::vector<PublicKey> without_signer_;
 
     [[nodiscard]] std::map<RemoteDoor*, std::vector<PublicKey>> split(const std::vector<PublicKey>& keys) const;
     [[nodiscard]] static Result<std::vector<SignedKey>> conclude(std::vector<SignedKey> made, std::optional<Error> why_not);

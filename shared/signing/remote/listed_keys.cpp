@@ -16,7 +16,20 @@ bool ListedKeys::apply(const std::vector<PublicKey>& listed) {
     }
     const bool changed = keys != keys_;
     keys_ = std::move(keys);
+    absent_ = missed_;
     return changed;
+}
+
+bool ListedKeys::refresh(const std::vector<PublicKey>& listed) {
+    if (listed.empty()) return false;
+    const std::size_t before = keys_.size();
+    absent_ = keys_;
+    for (const PublicKey& key : listed) {
+        keys_.insert(key);
+        absent_.erase(key);
+        missed_.erase(key);
+    }
+    return keys_.size() != before;
 }
 
 }  // namespace holdfast::signing

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "shared/base/assert.hpp"
+#include "shared/base/log.hpp"
 #include "shared/base/notifier.hpp"
 #include "shared/base/random.hpp"
 #include "shared/ethereum/bls.hpp"
@@ -65,6 +66,7 @@ struct RemoteDoor::Job {
     Urgency urgency{};
     Duration limit{};
     SteadyTime end{};
+    std::optional<SteadyTime> slashable_until{};  // of a block or attestation: see RemoteSigner::on_slashable_result()
     std::vector<One> ones{};
     std::size_t next{0};
 };
@@ -86,7 +88,8 @@ RemoteDoor::RemoteDoor(Clock& clock, WorkerPool& workers, Signers signers, Remot
       workers_{workers},
       signers_{std::move(signers)},
       options_{std::move(options)},
-      decoded_{std::make_shared<DecodedKeys>()} {
+      decoded_{std::make_shared<DecodedKeys>()},
+      rehearsed_keys_(signers_.size()) {
     HOLDFAST_ASSERT(!signers_.empty());
     take_lists();
 }
@@ -97,7 +100,20 @@ void RemoteDoor::take_lists() {
         for (const auto& signer : signers_) all.insert(signer->listed().keys().begin(), signer->listed().keys().end());
     }
     std::erase_if(all, [this](const PublicKey& key) { return options_.excluded.contains(key); });
+    std::size_t vanished = 0;
+    for (const PublicKey& key : keys_) {
+        if (all_listed() && !all.contains(key) && is_active(key) && vanished_.insert(key).second) ++vanished;
+    }
+    if (vanished > 0) log_warn("{} active validators stopped signing: no remote signer lists their keys any more", vanished);
+    std::erase_if(vanished_, [&all](const PublicKey& key) { return all.contains(key); });
     keys_.assign(all.begin(), all.end());
+    by_offer_.clear();
+    for (const PublicKey& key : keys_) {
+        std::vector<std::size_t> offering = holders(key);
+        std::erase_if(offering,
+                      [&](std::size_t i) { return signers_[i]->listed().known() && !signers_[i]->listed().offers(key); });
+        by_offer_[std::move(offering)].push_back(key);
+    }
 }
 
 void RemoteDoor::name(std::set<PublicKey> keys) {
@@ -139,7 +155,7 @@ Task<Result<std::vector<SignedKey>>> RemoteDoor::sign_approved(signing::Approval
     const Urgency urgency = vote ? Urgency::kAttestation : Urgency::kBlock;
     Result<std::string> body = signing_request(*chain, *approval.object());
     std::vector<PublicKey> keys = approval.keys();
-    co_return co_await ask(std::move(body), approval.signing_root(), std::move(keys), urgency);
+    co_return co_await ask(std::move(body), approval.signing_root(), std::move(keys), urgency, true);
 }
 
 Task<Result<std::vector<SignedKey>>> RemoteDoor::sign(Message message, std::vector<PublicKey> keys, Urgency urgency) {
@@ -148,21 +164,24 @@ Task<Result<std::vector<SignedKey>>> RemoteDoor::sign(Message message, std::vect
     if (!chain) co_return failure(ErrorCode::kUnavailable, "the chain is not known yet");
     Result<std::string> body = signing_request(*chain, message);
     const Root root = ethereum::compute_signing_root(message.object_root, message.domain);
-    co_return co_await ask(std::move(body), root, std::move(keys), urgency);
+    co_return co_await ask(std::move(body), root, std::move(keys), urgency, false);
 }
 
 Task<Result<std::vector<SignedKey>>> RemoteDoor::ask(Result<std::string> body, Root signing_root, std::vector<PublicKey> keys,
-                                                     Urgency urgency) {
+                                                     Urgency urgency, bool slashable) {
     if (!body) co_return std::move(body).error();
     const Duration limit = urgency <= Urgency::kAggregation ? options_.due_now : options_.ahead;
     auto text = std::make_shared<const std::string>(std::move(body).value());
     auto job = std::make_shared<Job>(
         Job{clock_, signers_, std::move(text), signing_root, urgency, limit, clock_.steady() + kLongest * limit});
+    if (slashable) job->slashable_until = clock_.steady() + epoch();
     for (const PublicKey& key : keys) {
         std::vector<std::size_t> all = holders(key);
         if (all.empty()) co_return failure(ErrorCode::kNotFound, "no remote signer has key " + to_hex(key));
         std::ranges::stable_sort(all, {}, [this](std::size_t i) {
-            return std::tuple{signers_[i]->blamed(), !signers_[i]->well(), signers_[i]->slow()};
+            const RemoteSigner& signer = *signers_[i];
+            const bool down = signer.unhealthy() && !signer.usable();
+            return std::tuple{signer.blamed(), down, signer.slow(), signer.unhealthy()};
         });
         job->ones.push_back({key, std::move(all)});
     }
@@ -226,6 +245,7 @@ Task<void> RemoteDoor::ask_holders(std::shared_ptr<Job> job, std::size_t which) 
 Task<void> RemoteDoor::ask_one(std::shared_ptr<Job> job, std::shared_ptr<RemoteSigner> signer, std::shared_ptr<Race> race,
                                std::size_t holder, PublicKey key, SteadyTime deadline) {
     Result<Signature> result = co_await signer->sign(key, job->body, job->urgency, deadline);
+    if (job->slashable_until) signer->on_slashable_result(result, *job->slashable_until);
     race->open.erase(holder);
     if (!race->over()) {
         if (result) {
@@ -309,41 +329,10 @@ Task<Result<void>> RemoteDoor::begin(bool needs_keys, SteadyTime deadline) {
     co_return failure(ErrorCode::kUnavailable, "no remote signer has named a key: " + said);
 }
 
-void RemoteDoor::follow(TaskGroup& background) {
-    for (const auto& signer : signers_) background.spawn("remote signer " + signer->name(), watch(signer));
-}
-
-Duration RemoteDoor::epoch() const {
-    const std::optional<SignedChain> chain = options_.chain ? options_.chain() : std::nullopt;
-    constexpr Duration kMainnet = std::chrono::seconds{384};
-    return chain ? chain->spec.slot_duration() * static_cast<std::int64_t>(chain->spec.slots_per_epoch()) : kMainnet;
-}
-
-Task<void> RemoteDoor::watch(std::shared_ptr<RemoteSigner> signer) {
-    SteadyTime listed = clock_.steady();
-    for (;;) {
-        co_await signer->look(clock_.steady() + options_.look_timeout);
-        const bool wanted = !signer->listed().known() || clock_.steady() >= listed + epoch();
-        if (wanted && signer->well()) {
-            listed = clock_.steady();
-            co_await list_once(signer, listed + options_.list_timeout);
-            take_lists();
-        }
-        co_await sleep_for(clock_, options_.look_interval);
-    }
-}
-
 std::vector<RemoteSignerState> RemoteDoor::states() const {
     std::vector<RemoteSignerState> result;
     for (const auto& signer : signers_) result.push_back(signer->state());
     return result;
-}
-
-std::size_t RemoteDoor::out_of_reach() const {
-    if (std::ranges::all_of(signers_, [](const auto& signer) { return signer->well(); })) return 0;
-    return static_cast<std::size_t>(std::ranges::count_if(keys_, [this](const PublicKey& key) {
-        return std::ranges::none_of(holders(key), [this](std::size_t i) { return signers_[i]->well(); });
-    }));
 }
 
 std::vector<PublicKey> RemoteDoor::listed_and_excluded() const {

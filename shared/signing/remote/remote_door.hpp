@@ -6,6 +6,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -36,6 +37,10 @@ struct RemoteDoorOptions {
     std::set<PublicKey> excluded{};
     // Nothing until the chain is known.
     std::function<std::optional<SignedChain>()> chain{};
+    // Keys that may be used for rehearsals: test signatures that show whether a signer signs. Empty: no rehearsals.
+    std::function<bool(const PublicKey&)> may_rehearse{};
+    // Whether the key's validator has duties. Only then is its absence from the lists a fault. Empty: all have.
+    std::function<bool(const PublicKey&)> is_active{};
 };
 
 class RemoteDoor final : public SigningDoor {
@@ -59,13 +64,19 @@ public:
     // Asks for the lists of keys; until a key is known if `needs_keys`, else each signer once. kUnavailable at `deadline`, with
     // what each signer said.
     Task<Result<void>> begin(bool needs_keys, SteadyTime deadline);
-    // Asks each signer how it is and, once an epoch, for its keys. For ever; ends by cancellation of `background`, which must
-    // come before the end of the door.
+    // Asks each signer how it is and, once an epoch, for its keys and a test signature; more often after a fault. For ever;
+    // ends by cancellation of `background`, which must come before the end of the door.
     void follow(TaskGroup& background);
+    // Asks each signer once for its health, its keys and a test signature.
+    Task<void> examine();
 
     [[nodiscard]] std::vector<RemoteSignerState> states() const;
     // Keys that no signer could sign with now, as far as is known.
-    [[nodiscard]] std::size_t out_of_reach() const;
+    [[nodiscard]] std::vector<PublicKey> out_of_reach() const;
+    // Keys of active validators that left keys() because no signer lists them any more.
+    [[nodiscard]] const std::set<PublicKey>& vanished() const { return vanished_; }
+    // A usable signer reports a fault on its health page.
+    [[nodiscard]] bool has_health_warning() const;
     // Keys that a signer lists and that are excluded.
     [[nodiscard]] std::vector<PublicKey> listed_and_excluded() const;
 
@@ -80,15 +91,26 @@ private:
     RemoteDoorOptions options_;
     std::shared_ptr<DecodedKeys> decoded_;
     std::vector<PublicKey> keys_;
+    std::map<std::vector<std::size_t>, std::vector<PublicKey>> by_offer_;  // keys_, by the signers whose latest list has them
+    std::set<PublicKey> vanished_;
+    std::vector<std::optional<PublicKey>> rehearsed_keys_;  // by signer: the last key that it signed a rehearsal with
+    std::size_t rehearsals_{0};
 
     void take_lists();
     [[nodiscard]] bool all_listed() const { return options_.named.empty() && !options_.only_named; }
     // Places in signers_, in their order.
     [[nodiscard]] std::vector<std::size_t> holders(const PublicKey& key) const;
     Task<Result<std::vector<SignedKey>>> ask(Result<std::string> body, Root signing_root, std::vector<PublicKey> keys,
-                                             Urgency urgency);
+                                             Urgency urgency, bool slashable);
     Task<void> verify(std::shared_ptr<Job> job);
-    Task<void> watch(std::shared_ptr<RemoteSigner> signer);
+    Task<void> watch(std::size_t index);
+    Task<void> examine_one(std::size_t index);
+    Task<void> update_list(std::size_t index, bool out_of_turn);
+    Task<void> rehearse(std::size_t index);
+    [[nodiscard]] std::vector<PublicKey> rehearsal_keys(std::size_t index);
+    [[nodiscard]] bool is_active(const PublicKey& key) const { return !options_.is_active || options_.is_active(key); }
+    [[nodiscard]] bool misses_keys() const;
+    [[nodiscard]] Duration slot() const;
     [[nodiscard]] Duration epoch() const;
 
     static Task<void> work_off(std::shared_ptr<Job> job);

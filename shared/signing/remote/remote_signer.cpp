@@ -14,7 +14,10 @@ namespace {
 // Shorter ones are no secrets, and may be parts of any word.
 constexpr std::size_t kSecretMin = 6;
 constexpr int kOk = 200;
+constexpr int kUnauthorized = 401;
+constexpr int kForbidden = 403;
 constexpr int kNotFound = 404;
+constexpr int kNotAllowed = 405;
 constexpr int kRefusedByRule = 412;
 // Web3Signer has 20 workers, and 10 connections to its database.
 constexpr std::size_t kAtOnce = 16;
@@ -87,12 +90,14 @@ Task<Result<net::HttpResponse>> RemoteSigner::send(net::HttpClient& http, std::s
 
 Error RemoteSigner::status_error(const net::HttpResponse& response) const {
     const std::string said = beacon::describe_error(net::strike_out(response.body, secrets_));
-    const ErrorCode code = response.status == kRefusedByRule ? ErrorCode::kRefused : ErrorCode::kUnavailable;
+    ErrorCode code = ErrorCode::kUnavailable;
+    if (response.status == kRefusedByRule) code = ErrorCode::kRefused;
+    if (response.status == kNotFound) code = ErrorCode::kNotFound;
     return failure(code, "status " + std::to_string(response.status) + (said.empty() ? "" : ": " + said));
 }
 
 bool RemoteSigner::hangs() const {
-    return timeouts_ >= kTimeoutsMax && (!reachable_ || clock_.steady() < last_timeout_ + kLeftAlone);
+    return timeouts_ >= kTimeoutsMax && (!reachable() || clock_.steady() < last_timeout_ + kLeftAlone);
 }
 
 Task<Result<Signature>> RemoteSigner::sign(PublicKey key, Body body, Urgency urgency, SteadyTime deadline) {
@@ -106,6 +111,35 @@ Task<Result<Signature>> RemoteSigner::sign(PublicKey key, Body body, Urgency urg
     book(result, clock_.steady() - start);
     if (!result) co_return with_context(name(), std::move(result).error());
     co_return result;
+}
+
+Task<Result<Signature>> RemoteSigner::sign_for_rehearsal(PublicKey key, Body body, SteadyTime deadline) {
+    std::string path = "/api/v1/eth2/sign/" + to_hex(key);
+    co_return co_await request(std::move(path), std::move(body), deadline);
+}
+
+void RemoteSigner::on_rehearsal(std::optional<Result<void>> outcome) {
+    suspect_ = false;
+    rehearsed_.reset();
+    if (outcome) rehearsed_ = outcome->has_value();
+    if (!outcome || outcome->has_value()) {
+        if (rehearsing_.well() && outcome) log_info("remote signer {} passes the test signature again", name());
+    } else if (rehearsing_.wrong("test signature failed: " + outcome->error().message, clock_.steady())) {
+        log_warn("remote signer {}: {}", name(), rehearsing_.why());
+    }
+}
+
+void RemoteSigner::on_slashable_result(const Result<Signature>& result, SteadyTime until) {
+    if (result) {
+        slashable_fails_until_ = {};
+    } else if (result.error().code == ErrorCode::kUnavailable && !hangs()) {
+        slashable_fails_until_ = until;
+    }
+}
+
+bool RemoteSigner::usable() const {
+    if (unhealthy() && clock_.steady() < slashable_fails_until_) return false;
+    return rehearsed_.value_or(reachable_ && (!unhealthy() || (listed_.known() && listing_.why().empty())));
 }
 
 Task<Result<Signature>> RemoteSigner::request(std::string path, Body body, SteadyTime deadline) {
@@ -132,6 +166,7 @@ void RemoteSigner::book(const Result<Signature>& result, Duration duration) {
         }
     } else {
         const bool timeout = result.error().code == ErrorCode::kTimeout;
+        suspect_ = true;
         outcome = timeout ? SignerOutcome::kTimeout : SignerOutcome::kFailed;
         timeouts_ = timeout ? timeouts_ + 1 : 0;
         if (timeout) last_timeout_ = now;
@@ -143,6 +178,7 @@ void RemoteSigner::book(const Result<Signature>& result, Duration duration) {
 }
 
 void RemoteSigner::blame() {
+    suspect_ = true;
     blamed_until_ = clock_.steady() + kBlamedFor;
     const std::string why = "it gave a signature of something else, or of another key: not used";
     if (signing_.wrong(why, clock_.steady())) log_error("remote signer {}: {}", name(), why);
@@ -157,7 +193,7 @@ void RemoteSigner::overtaken() {
     if (on_answer_) on_answer_(name(), SignerOutcome::kTimeout, Duration::zero());
 }
 
-Task<Result<void>> RemoteSigner::list_keys(SteadyTime deadline) {
+Task<Result<void>> RemoteSigner::list_keys(SteadyTime deadline, bool out_of_turn) {
     net::HttpClient& http = for_lists_ ? *for_lists_ : *http_;
     Result<net::HttpResponse> response = co_await send(http, "GET", "/api/v1/eth2/publicKeys", "", deadline);
     Result<std::vector<PublicKey>> keys = failure(ErrorCode::kUnavailable, "");
@@ -177,7 +213,7 @@ Task<Result<void>> RemoteSigner::list_keys(SteadyTime deadline) {
     }
     if (listing_.well()) log_info("remote signer {} lists its keys again", name());
     const std::size_t before = listed_.keys().size();
-    const bool changed = listed_.apply(keys.value());
+    const bool changed = out_of_turn ? listed_.refresh(keys.value()) : listed_.apply(keys.value());
     if (changed) log_info("remote signer {}: {} keys, {} before", name(), listed_.keys().size(), before);
     co_return success();
 }
@@ -185,25 +221,30 @@ Task<Result<void>> RemoteSigner::list_keys(SteadyTime deadline) {
 Task<void> RemoteSigner::look(SteadyTime deadline) {
     const Result<net::HttpResponse> response = co_await send(*http_, "GET", "/healthcheck", "", deadline);
     reachable_ = response.has_value();
-    trouble_.clear();
+    const std::string before = std::exchange(trouble_, {});
     if (!response) {
         trouble_ = response.error().message;
     } else {
-        // Not every signer has the call: then its signatures alone tell.
+        // Not every signer has the call, and proxies may forbid it: then its signatures alone tell.
         const int status = response.value().status;
-        if (!response.value().ok() && status != kNotFound) trouble_ = status_error(response.value()).message;
+        const bool no_page = status == kNotFound || status == kUnauthorized || status == kForbidden || status == kNotAllowed;
+        if (!response.value().ok() && !no_page) trouble_ = status_error(response.value()).message;
         const auto server = net::find_header(response.value().headers, "server");
         version_ = server ? beacon::describe_error(*server) : "";
     }
+    if (trouble_ != before) suspect_ = true;
+    if (trouble_ != before && !before.empty()) slashable_fails_until_ = {};
     if (trouble_.empty()) {
         if (looking_.well()) log_info("remote signer {} is well again", name());
     } else if (looking_.wrong(trouble_, clock_.steady())) {
-        log_warn("remote signer {} is not well: {}", name(), trouble_);
+        log_warn("remote signer {}: health check failed: {}", name(), trouble_);
     }
 }
 
 RemoteSignerState RemoteSigner::state() const {
-    RemoteSignerState state{name(), reachable_, well(), listed_.keys().size(), version_, trouble_};
+    RemoteSignerState state{name(), reachable(), usable(), listed_.keys().size(), version_, trouble_};
+    if (state.well && unhealthy()) state.detail = "usable, but its health check fails: " + trouble_;
+    if (state.detail.empty()) state.detail = rehearsing_.why();
     if (state.detail.empty()) state.detail = signing_.why();
     if (state.detail.empty()) state.detail = refusing_.why();
     if (state.detail.empty()) state.detail = listing_.why();

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -63,13 +64,28 @@ public:
     // Its last request ran out of time, or was overtaken.
     [[nodiscard]] bool slow() const { return timeouts_ > 0; }
 
-    // Asks for its list of keys. An error changes nothing.
-    Task<Result<void>> list_keys(SteadyTime deadline);
+    // Requests a signature outside the queue of duties, also while the signer hangs. Not verified.
+    Task<Result<Signature>> sign_for_rehearsal(PublicKey key, Body body, SteadyTime deadline);
+    // The verified outcome of a rehearsal; nothing if there was no key to rehearse with.
+    void on_rehearsal(std::optional<Result<void>> outcome);
+    // A request failed or the health page changed after the last rehearsal.
+    [[nodiscard]] bool suspect() const { return suspect_; }
+    [[nodiscard]] bool needs_rehearsal() const { return suspect_ || rehearsed_ != true; }
+    // A signer whose slashing protection is down still passes rehearsals. While its health page reports a fault, a failed block
+    // or attestation therefore makes it unusable, until `until`, the next success or a change of that page.
+    void on_slashable_result(const Result<Signature>& result, SteadyTime until);
+
+    // Asks for its list of keys. An error changes nothing. `out_of_turn`: see ListedKeys::refresh().
+    Task<Result<void>> list_keys(SteadyTime deadline, bool out_of_turn = false);
     [[nodiscard]] const ListedKeys& listed() const { return listed_; }
     // Asks how it is.
     Task<void> look(SteadyTime deadline);
     [[nodiscard]] RemoteSignerState state() const;
-    [[nodiscard]] bool well() const { return reachable_ && trouble_.empty(); }
+    // Whether it signs, by the last rehearsal. Before the first one: whether it responds, and is healthy or lists keys.
+    [[nodiscard]] bool usable() const;
+    // Its health page reports a fault or does not respond.
+    [[nodiscard]] bool unhealthy() const { return !trouble_.empty(); }
+    [[nodiscard]] bool reachable() const { return reachable_ || rehearsed_ == true; }
     [[nodiscard]] const std::string& name() const { return address_.shown; }
 
 private:
@@ -88,6 +104,10 @@ private:
     Complaint refusing_;
     Complaint listing_;
     Complaint looking_;
+    Complaint rehearsing_;
+    std::optional<bool> rehearsed_;  // whether the last rehearsal succeeded
+    bool suspect_{false};
+    SteadyTime slashable_fails_until_{};
     std::size_t timeouts_{0};  // in a row
     SteadyTime last_timeout_{};
     SteadyTime blamed_until_{};

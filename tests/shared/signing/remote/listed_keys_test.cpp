@@ -32,6 +32,20 @@ TEST(ListedKeys, AKeyGoesWhenTwoListsInARowLackIt) {
     EXPECT_THAT(keys.keys(), ElementsAre(kOne));
 }
 
+TEST(ListedKeys, ListsOutOfTurn_AddKeysAndNeverRemoveOne) {
+    ListedKeys keys;
+    keys.apply({kOne, kTwo});
+    keys.apply({kOne});
+    EXPECT_FALSE(keys.offers(kTwo));
+    EXPECT_TRUE(keys.refresh({kOne, kThree}));
+    EXPECT_FALSE(keys.refresh({kOne, kThree}));
+    EXPECT_THAT(keys.keys(), ElementsAre(kOne, kTwo, kThree));
+    EXPECT_FALSE(keys.offers(kTwo));
+    keys.refresh({kOne, kTwo, kThree});
+    EXPECT_TRUE(keys.offers(kTwo));
+    EXPECT_FALSE(keys.apply({kOne, kThree})) << "it was back in between";
+}
+
 TEST(ListedKeys, AnEmptyListSaysNothing) {
     ListedKeys keys;
     keys.apply({kOne});

@@ -54,6 +54,7 @@ struct RemoteDoorTest : net::NetTest {
     struct One {
         StandInSigner signer;
         std::function<std::optional<net::Reply>(const net::ServerRequest&)> instead;
+        int health_status{200};
         std::size_t asked{0};  // for signatures
         std::optional<net::HttpServer> server{};
 
@@ -62,6 +63,7 @@ struct RemoteDoorTest : net::NetTest {
     std::deque<One> signers;
     WorkerPool workers{0};
     std::unique_ptr<RemoteDoor> door;
+    TaskGroup background{io.get_executor()};
     RemoteDoorOptions options;
     std::vector<std::pair<std::string, SignerOutcome>> outcomes;
     SignedChain chain{beacon::testing::chain_spec(), beacon::testing::chain_genesis(),
@@ -69,6 +71,7 @@ struct RemoteDoorTest : net::NetTest {
 
     RemoteDoorTest() { options.due_now = net::kLong; }  // however busy the machine is
     ~RemoteDoorTest() override {
+        cancel(background);
         door.reset();
         for (One& one : signers) {
             if (one.server) run(one.server->stop(clock.steady()));
@@ -81,6 +84,7 @@ struct RemoteDoorTest : net::NetTest {
             const bool sign = request.message.method == "POST";
             if (sign) ++one.asked;
             std::optional<net::Reply> other;
+            if (request.path == "/healthcheck") other = net::make_response(one.health_status, "text/plain", "");
             if (sign && one.instead) other = one.instead(request);
             return give(other ? std::move(*other) : net::Reply{one.signer.answer(request)});
         };
@@ -275,6 +279,123 @@ TEST_F(RemoteDoorTest, StatesShowNoSecret) {
         EXPECT_THAT(text, ::testing::Not(HasSubstr("topsecret")));
     }
     signers[0].server.reset();
+}
+
+struct SignerMonitoringTest : RemoteDoorTest {
+    SignerMonitoringTest() {
+        options.may_rehearse = [](const PublicKey&) { return true; };
+        options.ahead = options.look_timeout = net::kLong;
+        options.look_interval = 10ms;
+    }
+    static auto fail_with(int status) {
+        return [status](const net::ServerRequest&) { return net::Reply{net::make_error(status, "broken")}; };
+    }
+    std::size_t lost_after_examining() {
+        run(door->examine());
+        return door->out_of_reach().size();
+    }
+};
+
+TEST_F(SignerMonitoringTest, FailingHealthPage_IsOnlyAWarning) {
+    One& one = add(0, 4);
+    one.health_status = 503;
+    one.signer.unlisted = 1;
+    open();
+    one.signer.unlisted = 0;
+    EXPECT_EQ(lost_after_examining(), 0U);
+    EXPECT_THAT(door->keys(), SizeIs(4)) << "its list is still read";
+    EXPECT_TRUE(door->states().at(0).well);
+    EXPECT_TRUE(door->has_health_warning());
+    one.health_status = 403;
+    EXPECT_EQ(lost_after_examining(), 0U);
+    EXPECT_FALSE(door->has_health_warning()) << "a proxy hides the page";
+}
+
+TEST_F(SignerMonitoringTest, ListsButDoesNotSign_IsNoticedWithoutADuty) {
+    One& one = add(0, 4);
+    add(3, 2);
+    one.instead = fail_with(500);
+    open();
+    door->follow(background);
+    EXPECT_TRUE(run_until([&] { return door->out_of_reach().size() == 3; }));
+    EXPECT_THAT(door->states().at(0).detail, HasSubstr("test signature failed: status 500"));
+    one.instead = nullptr;
+    EXPECT_TRUE(run_until([&] { return door->out_of_reach().empty(); }));
+    const std::size_t asked = one.asked;
+    turn_for(100ms);
+    EXPECT_EQ(one.asked, asked) << "once per epoch";
+    EXPECT_THAT(one.signer.counts, ElementsAre(::testing::Pair("AGGREGATION_SLOT 200", 1)));
+}
+
+TEST_F(SignerMonitoringTest, InvalidTestSignature_MakesTheSignerUnusable) {
+    add(0, 2).instead = [](const net::ServerRequest&) {
+        return net::Reply{net::make_response(200, "text/plain", "0x" + std::string(192, 'a'))};
+    };
+    open();
+    EXPECT_EQ(lost_after_examining(), 2U);
+}
+
+TEST_F(SignerMonitoringTest, OneBrokenKey_LeavesTheSignerUsable) {
+    One& one = add(0, 3);
+    open();
+    one.instead = [broken = to_hex(door->keys().front())](const net::ServerRequest& request) -> std::optional<net::Reply> {
+        if (request.path.ends_with(broken)) return net::Reply{net::make_error(500, "broken")};
+        return std::nullopt;
+    };
+    EXPECT_EQ(lost_after_examining(), 0U);
+    EXPECT_EQ(one.asked, 2U);
+}
+
+TEST_F(SignerMonitoringTest, DeletedKeys_AreNotRehearsedWith) {
+    const One& one = add(0, 2);
+    options.may_rehearse = [](const PublicKey&) { return false; };
+    open();
+    EXPECT_EQ(lost_after_examining(), 0U);
+    EXPECT_EQ(one.asked, 0U);
+}
+
+TEST_F(SignerMonitoringTest, SlashingDatabaseDown_UnusableAlthoughTestSignaturesWork) {
+    One& one = add(0, 2);
+    open();
+    one.health_status = 503;
+    one.instead = fail_with(500);
+    EXPECT_FALSE(run(door->sign_approved(vote(door->keys()))).has_value());
+    one.instead = nullptr;
+    EXPECT_EQ(lost_after_examining(), 2U);
+    one.health_status = 200;
+    EXPECT_EQ(lost_after_examining(), 0U);
+}
+
+TEST_F(SignerMonitoringTest, NamedKeyThatTheSignerLacks_IsOutOfReach) {
+    const PublicKey absent = ethereum::derive_public_key(ethereum::interop_secret(7));
+    options.named = {add(0, 2).signer.keys().front(), absent};
+    open();
+    run(door->examine());
+    EXPECT_THAT(door->out_of_reach(), ElementsAre(absent));
+}
+
+TEST_F(SignerMonitoringTest, ActiveKeysThatVanish_AreReportedUntilTheyReturn) {
+    One& one = add(0, 4);
+    std::set<PublicKey> exited;
+    options.is_active = [&exited](const PublicKey& key) { return !exited.contains(key); };
+    const auto signer = std::make_shared<RemoteSigner>(clock, net::make_http_client(io.get_executor(), clock, {}),
+                                                       SignerAddress{"http://127.0.0.1:" + std::to_string(one.server->port())},
+                                                       RemoteSigner::OnAnswer{});
+    door = std::make_unique<RemoteDoor>(clock, workers, RemoteDoor::Signers{signer}, options);
+    ASSERT_EQ(lost_after_examining(), 0U);
+    one.signer.unlisted = 2;
+    ASSERT_EQ(lost_after_examining(), 2U);
+    exited.insert(door->out_of_reach().front());
+    const std::vector<PublicKey> active = door->out_of_reach();
+    ASSERT_THAT(active, SizeIs(1));
+    // The lists of two epochs.
+    for (int i = 0; i < 2; ++i) ASSERT_TRUE(run(signer->list_keys(clock.steady() + net::kLong)).has_value());
+    EXPECT_EQ(lost_after_examining(), 0U);
+    EXPECT_THAT(door->keys(), SizeIs(2));
+    EXPECT_THAT(door->vanished(), ElementsAre(active.front()));
+    one.signer.unlisted = 0;
+    run(door->examine());
+    EXPECT_THAT(door->vanished(), IsEmpty());
 }
 
 // They are named while the program runs, each for a signer of its own.
