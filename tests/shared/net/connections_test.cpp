@@ -207,7 +207,7 @@ TEST_P(ConnectionsTest, FirstRequestTimesOut_ItsConnectionServesTheNext) {
 
 TEST_F(ConnectionsFixture, ServerClosesOnEveryReuse_EveryRequestIsResent) {
     scheme = "http";
-    start_server([this](ServerRequest message) -> Task<Reply> {
+    start_server([this](ServerRequest message) {
         if (peers.insert(message.peer).second) return echo_path(std::move(message));
         return []() -> Task<Reply> { co_return DropConnection{}; }();
     });
