@@ -1130,7 +1130,7 @@ components:
           type: string
     State:
       type: string
-      enum: [starting, voting, rejoining, stale]
+      enum: [starting, voting, rejoining, stale, stalled]
     StatusAnswer:
       type: object
       required: [node, version, cluster, genesis_validators_root, mode, generation, holder, since, state, detail, slot, position,

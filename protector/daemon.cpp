@@ -196,7 +196,11 @@ Task<void> Daemon::maintain() {
         tenure = tenure_now;
         if (membership_->state() == state) continue;
         state = membership_->state();
-        log_info("now {}", state);
+        if (state == "stalled") {
+            log_error("now stalled: {}", membership_->detail());
+        } else {
+            log_info("now {}", state);
+        }
         membership_->announce();
     }
 }

@@ -1,5 +1,6 @@
 #include "protector/membership.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "shared/base/log.hpp"
@@ -101,6 +102,12 @@ bool Membership::is_ahead(const Floor& floor) const {
     return floor != Floor{} && (floor.target >= at.epoch || floor.slot >= at.slot);
 }
 
+bool Membership::stalled() const {
+    // On a test chain with very short slots, an ordinary flush of a busy disk can outlast one.
+    constexpr Duration kStallMin = std::chrono::seconds{3};
+    return store_.busy_for() > std::max(chain_.slot_duration(), kStallMin);
+}
+
 bool Membership::rejoining() const { return is_ahead(store_.facts().floor); }
 
 std::string Membership::state(const protection::ClusterId& cluster) const {
@@ -110,6 +117,7 @@ std::string Membership::state(const protection::ClusterId& cluster) const {
         case Standing::State::kVoting: break;
     }
     if (!succession_.votes_in(cluster)) return "starting";
+    if (stalled()) return "stalled";
     return is_ahead(floor()) ? "rejoining" : "voting";
 }
 
@@ -120,6 +128,10 @@ std::string Membership::detail(const protection::ClusterId& cluster) const {
     }
     if (!votes()) return standing_.explain();
     if (!succession_.votes_in(cluster)) return succession_.explain();
+    if (stalled()) {
+        return "a database write has been pending for " + std::to_string(store_.busy_for() / std::chrono::seconds{1}) +
+               " s, and nothing is approved until it completes: check the disk";
+    }
     const Floor floor = this->floor();
     if (!is_ahead(floor)) return {};
     const std::string above =

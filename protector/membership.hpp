@@ -78,7 +78,7 @@ public:
     void note_alive() { store_.maintain(continuity_.alive(clock_.now())); }
     // Nothing at or below is voted, for either reason.
     [[nodiscard]] protection::Floor floor() const;
-    // "starting", "voting", "rejoining" or "stale"; in the newest cluster, unless told.
+    // "starting", "voting", "rejoining", "stale" or "stalled"; in the newest cluster, unless told.
     [[nodiscard]] std::string state() const { return state(cluster_id()); }
     [[nodiscard]] std::string state(const protection::ClusterId& cluster) const;
     // Why it is not "voting", or that a change of members is not over, as a sentence; else empty.
@@ -102,6 +102,8 @@ private:
     bool cluster_used_{false};
     std::optional<SteadyTime> maintained_;  // the store
 
+    // A write has been pending for longer than a slot.
+    [[nodiscard]] bool stalled() const;
     [[nodiscard]] bool is_ahead(const protection::Floor& floor) const;
     Task<void> keep(const char* what);
 };

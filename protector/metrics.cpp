@@ -57,7 +57,8 @@ private:
     Gauge incarnation_{metrics_.gauge(named("position_incarnation"), "Times its memory was begun: by --init and --rejoin")};
     Gauge sequence_{metrics_.gauge(named("position_sequence"), "Commits since then")};
     Gauge slot_{metrics_.gauge(named("slot"), "Slot by its clock")};
-    std::vector<std::pair<std::string, Gauge>> states_{state("starting"), state("voting"), state("rejoining"), state("stale")};
+    std::vector<std::pair<std::string, Gauge>> states_{state("starting"), state("voting"), state("rejoining"), state("stale"),
+                                                       state("stalled")};
 
     std::pair<std::string, Gauge> state(const char* word) {
         return {word, metrics_.gauge(named("state"), "1 for the state it is in, 0 for the others", {{"state", word}})};

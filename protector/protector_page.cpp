@@ -35,6 +35,9 @@ std::vector<Problem> find_problems(const ProtectorView& view) {
                             status.twin.empty() ? "Stop it, move its data directory away, and start it once with --rejoin."
                                                 : "If this machine was replaced, stop this protector for good.",
                             {}});
+    } else if (status.state == "stalled") {
+        problems.push_back(
+            {true, "Its disk does not respond", status.detail, "Check the disk, and stop no other protector meanwhile.", {}});
     } else if (status.state != "voting") {
         problems.push_back({false,
                             "It is " + status.state,

@@ -74,6 +74,7 @@ void Store::enqueue(const std::shared_ptr<Waiting>& waiting) {
         const std::lock_guard lock{mutex_};
         HOLDFAST_ASSERT(!stopping_);
         waiting_.push_back(waiting);
+        if (!busy_since_) busy_since_ = now();
     }
     wake_.notify_one();
 }
@@ -126,6 +127,11 @@ Ledger::Facts Store::facts() const {
     return facts_;
 }
 
+Duration Store::busy_for() const {
+    const std::lock_guard lock{mutex_};
+    return busy_since_ ? now() - *busy_since_ : Duration{};
+}
+
 // The writer thread.
 void Store::write() {
     Group group;
@@ -176,12 +182,14 @@ void Store::did(std::string_view chore) {
 bool Store::take_work(Group& group, bool& maintenance) {
     group.clear();
     std::unique_lock lock{mutex_};
+    busy_since_.reset();
     if ((fold_ && fold_left_ > 0) || maintenance_due_) {
         // Whoever has just been answered may have another question: it should not have to wait for a step of the fold.
         wake_.wait_for(lock, kQuiet, [this] { return !waiting_.empty() || stopping_; });
     } else {
         wake_.wait(lock, [this] { return !waiting_.empty() || maintenance_due_ || stopping_; });
     }
+    busy_since_ = now();
     group.swap(waiting_);
     maintenance = group.empty() && std::exchange(maintenance_due_, false);
     return !group.empty() || !stopping_;

@@ -99,6 +99,8 @@ public:
     [[nodiscard]] StoreCounts counts() const;
     [[nodiscard]] protection::Position position() const;
     [[nodiscard]] Ledger::Facts facts() const;
+    // How long the writer has been at its current work, such as a commit; zero while it is idle, and without a clock.
+    [[nodiscard]] Duration busy_for() const;
     // The last time that was written down before this start; nothing in a new database, and in one of an older version.
     [[nodiscard]] std::optional<WallTime> alive() const { return alive_before_; }
 
@@ -128,6 +130,7 @@ private:
     std::string_view chore_;
     SteadyTime chore_end_{};
     bool stopping_{false};
+    std::optional<SteadyTime> busy_since_;
     std::optional<WallTime> alive_;  // as maintain() was told last
     StoreCounts counts_;
     protection::Position position_;

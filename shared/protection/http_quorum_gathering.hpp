@@ -19,11 +19,16 @@ struct HttpQuorumClient::Gathering {
     Notifier changed{};
 };
 
-// Until all have answered or failed; once Q have answered, the others get the grace. At `deadline` at the latest.
+// Until all have answered or failed; once Q have answered, the others get the grace, unless they are known to be down.
+// At `deadline` at the latest.
 template <class T>
 Task<void> HttpQuorumClient::gather(std::shared_ptr<Gathering<T>> gathering, SteadyTime deadline) {
     bool grace = false;
     while (gathering->answers.size() + gathering->failures < members_.size()) {
+        const auto available = std::ranges::count_if(members_, [](const MemberPtr& member) {
+            return member->status().decides() || member->status().failed_requests == 0;
+        });
+        if (gathering->answers.size() >= std::max(quorum(), static_cast<std::size_t>(available))) break;
         if (!grace && gathering->answers.size() >= quorum()) {
             grace = true;
             deadline = std::min(deadline, clock_.steady() + options_.straggler_grace);

@@ -19,8 +19,15 @@ constexpr Duration kBeatTimeout = std::chrono::milliseconds{1500};
 
 std::vector<MemberStatus> HttpQuorumClient::members() const {
     std::vector<MemberStatus> result;
+    const ChainIdentity& chain = options_.cluster.chain;
+    // A single validator makes one request per epoch, and a standby makes none.
+    const Duration timeouts_expire = 2 * static_cast<std::int64_t>(chain.slots_per_epoch) * chain.slot_duration;
     for (const MemberPtr& member : members_) {
-        mind_floor(result.emplace_back(member->status()), member->floor(), options_.cluster.chain, clock_.now());
+        MemberStatus& status = result.emplace_back(member->status());
+        mind_floor(status, member->floor(), chain, clock_.now());
+        const std::optional<SteadyTime> timed_out = member->unresponsive_at();
+        status.unresponsive = timed_out && clock_.steady() - *timed_out < timeouts_expire;
+        if (status.unresponsive && status.decides()) status.detail = "requests for approval time out: check its disk";
     }
     mind_clocks(result, options_.cluster.chain);
     return result;

@@ -17,6 +17,8 @@ constexpr Duration kContestedRound = std::chrono::milliseconds{100};
 constexpr Duration kPauseMin = std::chrono::milliseconds{20};
 constexpr std::uint64_t kBackoffMsMin = 50;
 constexpr std::uint64_t kBackoffMsMax = 500;
+// Enough for TCP, TLS and one request over a link with a round trip of 400 ms.
+constexpr Duration kReadTenuresMax = std::chrono::milliseconds{1500};
 
 }  // namespace
 
@@ -24,6 +26,7 @@ constexpr std::uint64_t kBackoffMsMax = 500;
 struct HttpQuorumClient::AcquireRun {
     Acquisition machine;
     Notifier changed{};
+    std::size_t unread{0};  // protectors whose status request failed
 
     explicit AcquireRun(Acquisition its_machine) : machine{std::move(its_machine)} {}
 };
@@ -49,12 +52,19 @@ Task<Result<Promise>> HttpQuorumClient::acquire(SteadyTime deadline) {
 }
 
 Task<void> HttpQuorumClient::read_tenures(std::shared_ptr<AcquireRun> run, SteadyTime deadline) {
+    // Heartbeat responses carry the generation in force, which saves a round trip. A newer one comes with a refusal.
+    for (std::size_t i = 0; i < members_.size(); ++i) {
+        const auto told = told_.find(members_[i]->status().name);
+        const bool recent = told != told_.end() && clock_.steady() - told->second.when <= heard_lately();
+        if (recent) run->machine.on_tenure(i, members_[i]->status().tenure);
+    }
+    if (run->machine.state() != Acquisition::State::kReading) co_return;
     for (std::size_t i = 0; i < members_.size(); ++i) {
         requests_.spawn("tenure at protector", read_tenure(members_[i], i, run, deadline));
     }
-    // A higher one that is not heard now comes with a refusal.
-    deadline = std::min(deadline, clock_.steady() + options_.straggler_grace);
-    while (run->machine.state() == Acquisition::State::kReading) {
+    // Without a quorum's responses, the refusal of a generation that is too low would look like a lost race.
+    deadline = std::min(deadline, clock_.steady() + kReadTenuresMax);
+    while (run->machine.state() == Acquisition::State::kReading && run->unread + quorum() <= members_.size()) {
         const bool in_time = co_await run->changed.wait_until(clock_, deadline);
         if (!in_time) break;
     }
@@ -64,6 +74,7 @@ Task<void> HttpQuorumClient::read_tenure(MemberPtr member, std::size_t index, st
                                          SteadyTime deadline) {
     const auto answer = co_await member->ask_status(deadline);
     if (answer) run->machine.on_tenure(index, answer.value().tenure);
+    if (!answer) ++run->unread;
     run->changed.notify_all();
 }
 

@@ -22,7 +22,7 @@ WallTime beginning_of(const MemberStatus& member, const ChainIdentity& chain) {
     return start_of(member.slot.value, chain) - member.slot_told.time_since_epoch();
 }
 
-bool approves_now(const MemberStatus& member) { return member.votes() && !member.slow_clock; }
+bool approves_now(const MemberStatus& member) { return member.votes() && !member.slow_clock && !member.unresponsive; }
 
 std::optional<WallTime> if_ahead(WallTime when, WallTime now) { return when > now ? std::optional{when} : std::nullopt; }
 

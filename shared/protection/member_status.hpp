@@ -40,9 +40,13 @@ struct MemberStatus {
     SteadyTime slot_told;
     // By that clock what is due now lies in the future, and it refuses: see mind_clocks().
     bool slow_clock{false};
+    // It responds to heartbeats, but its last requests for approval timed out.
+    bool unresponsive{false};
 
     // It answers with verdicts and promises, though they may all be no.
-    [[nodiscard]] bool decides() const { return reachable && !foreign && state != "starting" && state != "stale"; }
+    [[nodiscard]] bool decides() const {
+        return reachable && !foreign && state != "starting" && state != "stale" && state != "stalled";
+    }
     [[nodiscard]] bool attests() const { return decides() && !attests_from; }
     // It approves whatever may be signed, as far as its records allow.
     [[nodiscard]] bool votes() const { return attests() && !proposes_from; }

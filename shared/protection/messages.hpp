@@ -141,7 +141,7 @@ struct StatusAnswer {
     Root genesis_validators_root;
     Mode mode{Mode::kFenced};
     Tenure tenure;
-    std::string state;   // "starting", "voting", "rejoining" (votes above its floor only), "stale"
+    std::string state;   // "starting", "voting", "rejoining" (votes above its floor only), "stale", "stalled"
     std::string detail;  // why it is not "voting"; empty if it is
     std::string change;  // what a change of members still waits for at this one; empty if there is none
     Slot slot;           // by its clock

@@ -147,7 +147,8 @@ void QuorumMember::count(const VerdictAnswer& answer) {
     for (const Verdict& verdict : answer.verdicts) {
         ++(verdict.yes() ? status_.approved : verdict.reason == Reason::kFenced ? status_.fenced : status_.refused);
     }
-    if (status_.state == "starting") status_.state = "voting";
+    timeouts_ = 0;
+    if (status_.state == "starting" || status_.state == "stalled") status_.state = "voting";
     if (on_latency_) on_latency_(status_.name, status_.last_latency);
 }
 
@@ -155,6 +156,10 @@ Task<Result<VerdictAnswer>> QuorumMember::verdicts(std::string path, std::shared
                                                    std::uint64_t request_id, std::size_t count_wanted, SteadyTime deadline) {
     Question question{"POST", std::move(path), std::move(body), kOctetType, true};
     const auto text = co_await send(std::move(question), deadline);
+    if (!text && text.error().code == ErrorCode::kTimeout) {
+        ++timeouts_;
+        last_timeout_ = clock_.steady();
+    }
     co_return take_verdicts(text, request_id, count_wanted);
 }
 
@@ -198,6 +203,8 @@ Task<Result<HeartbeatAnswer>> QuorumMember::beat(std::shared_ptr<const std::stri
                                                  SteadyTime deadline) {
     Question question{"POST", "/v1/heartbeats", std::move(body), kJsonType, false, true};
     const auto text = co_await send(std::move(question), deadline);
+    // An outage explains the timeouts, and is reported as such.
+    if (!text) timeouts_ = 0;
     Result<HeartbeatAnswer> answer = text ? with_head(parse_heartbeat_answer(text.value()), request_id) : text.error();
     co_return note(std::move(answer));
 }

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "shared/base/result.hpp"
@@ -45,6 +46,10 @@ public:
     [[nodiscard]] const Floor& floor() const { return floor_; }
     // It was away, or did not vote: what it last said of itself may be over, and its status should be asked for.
     [[nodiscard]] bool came_back() const { return came_back_; }
+    // When a request for approval last timed out, if the one before it did too and heartbeats were answered meanwhile.
+    [[nodiscard]] std::optional<SteadyTime> unresponsive_at() const {
+        return timeouts_ >= 2 ? std::optional{last_timeout_} : std::nullopt;
+    }
     // Why the last request failed; empty if it did not, or none has ended yet.
     [[nodiscard]] const std::string& last_failure() const { return last_failure_; }
 
@@ -67,6 +72,8 @@ private:
     MemberStatus status_;
     Floor floor_;
     std::string last_failure_;
+    std::size_t timeouts_{0};  // consecutive, of requests for approval
+    SteadyTime last_timeout_;
     bool came_back_{false};
     bool idles_{false};  // the last answer said that it doesn't vote
 

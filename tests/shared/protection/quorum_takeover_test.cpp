@@ -318,5 +318,39 @@ TEST_F(QuorumTakeoverTest, Stop_EndsWhatGoesOn) {
     EXPECT_TRUE(stopped);
 }
 
+TEST_F(QuorumTakeoverTest, Acquire_DistantProtectors_AreWaitedFor) {
+    for (std::size_t i = 1; i <= 4; ++i) protector(i).delay = milliseconds{300};
+    const auto promise = acquire(*second);
+    ASSERT_TRUE(promise) << promise.error().message;
+    EXPECT_EQ(promise.value().generation, 2U);
+}
+
+TEST_F(QuorumTakeoverTest, Acquire_AfterHeartbeats_TakesOneRoundTrip) {
+    for (std::size_t i = 1; i <= 4; ++i) protector(i).delay = milliseconds{300};
+    second->start_heartbeats([] { return Beat{false, true}; });
+    time.advance(seconds{2});
+    ASSERT_TRUE(acquire(*second));
+    EXPECT_EQ(took, milliseconds{300});
+}
+
+TEST_F(QuorumTakeoverTest, ProtectorThatIsKnownToBeDown_IsNotWaitedFor) {
+    protector(4).fault = Fault::kDown;
+    ASSERT_TRUE(acquire(*second));
+    ASSERT_TRUE(run(second->heard(clock.steady() + seconds{1})));
+    EXPECT_EQ(took, milliseconds{1});
+}
+
+TEST_F(QuorumTakeoverTest, ProtectorWhoseApprovalsTimeOut_IsNoSpare) {
+    protector(4).fault = Fault::kHangs;
+    decide(attestation_data(1, 5, 3), keys(1));
+    decide(attestation_data(1, 6, 3), keys(1));
+    protector(4).fault = Fault::kNone;
+    client->start_heartbeats([] { return Beat{true, true}; });
+    time.advance(seconds{2});
+    EXPECT_FALSE(find_spare(client->members(), 3).one_may_stop);
+    decide(attestation_data(1, 7, 3), keys(1));
+    EXPECT_TRUE(find_spare(client->members(), 3).one_may_stop);
+}
+
 }  // namespace
 }  // namespace holdfast::protection
