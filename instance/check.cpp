@@ -151,7 +151,13 @@ bool print_shortages(const std::vector<NodeReport>& reports, std::size_t thresho
 }
 
 bool print_clock(const beacon::BeaconNodes& nodes, WallTime now, std::ostream& out) {
-    const std::string off = validator::compare_clocks(nodes.states(), {nodes.spec(), nodes.genesis().time}, now);
+    const ethereum::SlotClock slots{nodes.spec(), nodes.genesis().time};
+    const std::string off = validator::compare_clocks(nodes.states(), slots, now, false);
+    const std::string suspected = validator::compare_clocks(nodes.states(), slots, now);
+    if (off.empty() && !suspected.empty()) {
+        out << "warning clock: the chain has a long run of empty slots, the beacon nodes are stuck, or " << suspected << "\n";
+        return true;
+    }
     out << (off.empty() ? "ok      clock: this machine and the beacon nodes are in the same slot" : "FAILED  clock: " + off)
         << "\n";
     return off.empty();

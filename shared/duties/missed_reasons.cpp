@@ -20,6 +20,10 @@ constexpr std::array kReasons{
         "Protectors are down or unreachable. Nothing is signed without the quorum; duties resume when it is back."},
     MissedReasonText{MissedReason::kRefused, "refused", "protectors refused the vote",
                      "The vote conflicts with one that is recorded. Look for another client that uses the same keys."},
+    MissedReasonText{MissedReason::kLockedOut, "locked_out", "the source checkpoint is older than one already signed",
+                     "The validators attested with a later source checkpoint than this chain has justified, so a new "
+                     "attestation would be a surround vote. They resume when the epoch that the log names is justified. Do not "
+                     "delete the slashing-protection data: the validators would be slashed."},
     MissedReasonText{
         MissedReason::kFenced, "fenced", "another instance has gone on duty",
         "A quorum of protectors has promised a higher generation. This instance signs nothing any more; the log and "

@@ -12,6 +12,7 @@ enum class MissedReason {
     kNoAgreement,
     kNoQuorum,
     kRefused,
+    kLockedOut,
     kFenced,
     kNotAdoptable,
     kSigningFailed,

@@ -10,7 +10,7 @@ namespace {
 
 // A node's state may be so old.
 constexpr Duration kStateAge = std::chrono::seconds{2};
-// A head so far behind, of a node that says that it isn't behind: no chain has so many empty slots, one after the other.
+// How far the head of a node that reports a sync distance of 0 may be behind while blocks arrive.
 constexpr std::uint64_t kEmptySlotsMax = 8;
 
 std::string in_words(const char* direction, std::vector<std::pair<std::uint64_t, Slot>> off, std::size_t nodes, Slot ours,
@@ -25,7 +25,8 @@ std::string in_words(const char* direction, std::vector<std::pair<std::uint64_t,
 
 }  // namespace
 
-std::string compare_clocks(const std::vector<beacon::NodeState>& nodes, const ethereum::SlotClock& slots, WallTime now) {
+std::string compare_clocks(const std::vector<beacon::NodeState>& nodes, const ethereum::SlotClock& slots, WallTime now,
+                           bool blocks_arrive) {
     const Duration slot = slots.start_of(Slot{1}) - slots.start_of(Slot{0});
     const std::uint64_t tolerance = 1 + static_cast<std::uint64_t>(kStateAge / slot);
     const Slot ours = slots.slot_at(now);
@@ -38,7 +39,8 @@ std::string compare_clocks(const std::vector<beacon::NodeState>& nodes, const et
         ++synced;
         const Slot theirs = node.head_slot + *node.distance;
         const std::uint64_t allowed = *node.distance > 0 ? tolerance : std::max(tolerance, kEmptySlotsMax);
-        if (ours > theirs + allowed) ahead.emplace_back(ours - theirs, theirs);
+        const bool tells_time = *node.distance > 0 || blocks_arrive;
+        if (tells_time && ours > theirs + allowed) ahead.emplace_back(ours - theirs, theirs);
         if (theirs > latest) behind.emplace_back(theirs - ours, theirs);
     }
     if (ahead.size() * 2 > synced) return in_words("ahead", std::move(ahead), synced, ours, slot);

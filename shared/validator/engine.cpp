@@ -43,6 +43,7 @@ Task<void> Engine::run() {
     background_.spawn("events", follow_events());
     duties_->follow(background_);
     safety_->follow(background_);
+    background_.spawn("recent heads", heads_->run());
     background_.spawn("validators", watch_validators());
     background_.spawn("protectors", watch_quorum());
     if (cache_.on()) background_.spawn("duties over a restart", keep_duties());
@@ -161,6 +162,7 @@ Task<void> Engine::follow_events() {
         safety_->on_event(at);
         const auto* head = std::get_if<beacon::HeadEvent>(&at.event);
         if (head != nullptr) checks_->on_head(at.node, *head, at.received);
+        if (head != nullptr) heads_->on_head(at.node, *head);
         if (!hooks_.on_event) continue;
         std::optional<Duration> into_slot;
         if (head != nullptr) into_slot = clock_.now() - (clock_.steady() - at.received) - slots_->start_of(head->slot);
@@ -191,12 +193,14 @@ Task<void> Engine::watch_quorum() {
 void Engine::on_report(const duties::SlotReport& report) {
     if (!report.adopted && !report.only_decided) last_report_ = report;
     checks_->on_report(report);
+    outcomes_->on_report(report, quorum_.members(), quorum_.quorum());
     remember(report);
     if (hooks_.on_report) hooks_.on_report(report);
 }
 
 void Engine::on_duty_report(const duties::DutyReport& report) {
     if (report.block) safety_->inclusion().expect_block(report.slot, *report.block);
+    if (report.block) heads_->on_own_block(*report.block);
     recent_duties_.push_front(report);
     if (recent_duties_.size() > kRecentMax) recent_duties_.pop_back();
     if (hooks_.on_duty) hooks_.on_duty(report);
@@ -237,12 +241,23 @@ std::vector<HealthCheck> Engine::checks() const {
     if (!checks_) return {{"duties", false, "the engine has not started"}};
     std::vector<HealthCheck> all = checks_->all();
     std::ranges::move(safety_->checks(), std::back_inserter(all));
+    const OutcomeChecks::Now now{slots_->slot_at(clock_.now()), gate_open(), heads_->head_slot()};
+    std::ranges::move(outcomes_->all(now, safety_->inclusion().streak()), std::back_inserter(all));
     all.push_back(check_preparation());
     all.push_back(lookup_.check(validators_));
     if (options_.covalidator != nullptr) all.push_back(check_cluster());
     std::optional<HealthCheck> signers = hooks_.signers ? hooks_.signers() : std::nullopt;
     if (signers) all.push_back(std::move(*signers));
     return all;
+}
+
+Progress Engine::progress() const {
+    Progress progress;
+    progress.heads = heads_->all();
+    const std::size_t keys = validators_.keys().size();
+    progress.signable_keys = keys - std::min(keys, hooks_.unsignable_keys ? hooks_.unsignable_keys() : 0);
+    progress.included = gate_open() && safety_->inclusion().streak().confirmed();
+    return progress;
 }
 
 Upcoming Engine::upcoming() const { return duties_ ? duties_->upcoming() : Upcoming{}; }

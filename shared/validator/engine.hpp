@@ -29,6 +29,8 @@
 #include "shared/validator/engine_duties.hpp"
 #include "shared/validator/engine_safety.hpp"
 #include "shared/validator/health.hpp"
+#include "shared/validator/outcome_checks.hpp"
+#include "shared/validator/recent_heads.hpp"
 #include "shared/validator/slot_turns.hpp"
 #include "shared/validator/takeover.hpp"
 #include "shared/validator/validator_lookup.hpp"
@@ -71,6 +73,8 @@ struct EngineHooks {
     std::function<void()> on_keys;
     // How the keys' signers are, if there is more to it than that keys are loaded; else nothing.
     std::function<std::optional<HealthCheck>()> signers;
+    // For how many keys no signer is available. May be empty.
+    std::function<std::size_t()> unsignable_keys;
     // Asks the other instance, while it is on duty, who of ours aggregates in an epoch. May be empty.
     duties::SelectionProofs::AskOther ask_who_aggregates;
     // What heartbeats say of this instance: well on duty, or ready for it.
@@ -121,6 +125,8 @@ public:
 
     // Raw, as they are now: for healthcheck::Checks.
     [[nodiscard]] std::vector<HealthCheck> checks() const;
+    // For the comparison with the other instance. After start().
+    [[nodiscard]] Progress progress() const;
     [[nodiscard]] Upcoming upcoming() const;
     // Of the last slots with duties, newest first, at most 64.
     [[nodiscard]] const std::deque<duties::SlotReport>& recent() const { return recent_; }
@@ -171,6 +177,8 @@ private:
     std::unique_ptr<EngineDuties> duties_;
     std::unique_ptr<Takeover> takeover_;
     std::unique_ptr<EngineChecks> checks_;
+    std::unique_ptr<RecentHeads> heads_;
+    std::unique_ptr<OutcomeChecks> outcomes_;
     std::optional<duties::SlotReport> last_report_;
     std::deque<duties::SlotReport> recent_;
     std::deque<duties::DutyReport> recent_duties_;

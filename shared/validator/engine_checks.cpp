@@ -26,10 +26,12 @@ std::string of(std::size_t count, std::size_t all) { return std::to_string(count
 
 std::string ms(Duration duration) { return std::to_string(std::llround(to_ms(duration))) + " ms"; }
 
-// Other checks show these: once what they are about is well again, so are the duties.
+// Other checks show these: once what they are about is well again, so are the duties. Refusals are safety stops, which the
+// other instance would meet too.
 bool shown_elsewhere(duties::MissedReason reason) {
     using duties::MissedReason;
-    return reason == MissedReason::kNoQuorum || reason == MissedReason::kTooFewNodes || reason == MissedReason::kFenced;
+    return reason == MissedReason::kNoQuorum || reason == MissedReason::kTooFewNodes || reason == MissedReason::kFenced ||
+           reason == MissedReason::kRefused || reason == MissedReason::kLockedOut;
 }
 
 bool failed(const duties::SlotReport& report) {
@@ -107,7 +109,7 @@ HealthCheck EngineChecks::check_duties() const {
     if (count == 0 && !unknown.empty()) return {"duties", false, unknown};
     const bool second_half = slot.value - spec.first_slot(epoch).value >= spec.slots_per_epoch() / 2;
     if (second_half && !attesters.complete(epoch + 1)) {
-        return {"duties", false, "the attester duties of epoch " + to_string(epoch + 1) + " are not known yet"};
+        return {"duties", false, "the attester duties of epoch " + to_string(epoch + 1) + " are not known yet", false};
     }
     return {"duties", true, std::to_string(count) + " attester duties in epoch " + to_string(epoch)};
 }
@@ -161,7 +163,9 @@ std::vector<Duration> EngineChecks::offsets() const {
 HealthCheck EngineChecks::check_clock() const {
     const std::string trouble = parts_.clock_trouble ? parts_.clock_trouble() : std::string{};
     if (!trouble.empty()) return {"clock", false, trouble + "; duties go on by the time as it was", false};
-    const std::string off = compare_clocks(parts_.nodes.states(), parts_.slots, parts_.clock.now());
+    const Duration slot = parts_.nodes.spec().slot_duration();
+    const bool blocks_arrive = !announced_.empty() && parts_.clock.steady() - announced_.front().received.back() < 2 * slot;
+    const std::string off = compare_clocks(parts_.nodes.states(), parts_.slots, parts_.clock.now(), blocks_arrive);
     if (!off.empty()) return {"clock", false, off};
     const std::vector<Duration> came = offsets();
     if (came.empty()) return {"clock", true, "no block was seen yet"};

@@ -26,6 +26,7 @@ Task<Result<void>> Engine::take_over(SteadyTime deadline) {
     if (!begun && gate_.opening()) gate_.close();
     tell_protectors();
     HOLDFAST_CO_TRY(begun);
+    safety_->inclusion().judge_from(slots_->slot_at(clock_.now()));
     co_await open_gate();
     if (gate_.closed()) co_return failure(ErrorCode::kCancelled, "told to stand down while going on duty");
     opening_.spawn("adoption", takeover_->publish());

@@ -168,6 +168,10 @@ void Engine::make_duties() {
         [this]() -> const Takeover::Validators& { return validators_.active(); }, observer, options_.old_votes_max);
     checks_ = std::make_unique<EngineChecks>(EngineChecks::Parts{clock_, nodes_, *slots_, quorum_, door_, validators_, *duties_,
                                                                  options_.attestation.threshold, hooks_.clock_trouble});
+    heads_ = std::make_unique<RecentHeads>(
+        clock_, nodes_, *slots_, options_.attestation.threshold,
+        [this](std::size_t node, const beacon::HeadEvent& head) { safety_->inclusion().on_head(node, head); });
+    outcomes_ = std::make_unique<OutcomeChecks>(nodes_.spec().slots_per_epoch());
 }
 
 void Engine::look_at_keys() {

@@ -10,8 +10,7 @@ struct HealthCheck {
     std::string name;  // stable: "beacon_nodes", "protectors", "duties", "last_duties", "duty_loop", ...
     bool ok{false};
     std::string detail;
-    // Whether an instance in which it is bad is unfit for duty. Else it is shown and no more: the other instance would be in
-    // the same state.
+    // False for a partial failure. healthcheck/check_impact.cpp has the effect of each check, in both cases.
     bool moves_duty{true};
 };
 

@@ -59,6 +59,7 @@ Task<void> InclusionCheck::run() {
         const Slot slot = slots_.slot_at(clock_.now());
         co_await sleep_until(clock_, slots_.start_of(slot) + slot_duration * 3 / 4);
         co_await fetch_missing();
+        streak_.update(book_.latest(streak_.since()));
         look_who_votes();
         look_for_first_vote();
         settle(slots_.slot_at(clock_.now()));

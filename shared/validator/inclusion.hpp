@@ -41,6 +41,10 @@ public:
     // For ever; ends by cancellation.
     Task<void> run();
 
+    // Judges the attestations of `slot` and later ones only: this instance has gone on duty.
+    void judge_from(Slot slot) { streak_ = InclusionStreak{slot}; }
+    [[nodiscard]] const InclusionStreak& streak() const { return streak_; }
+
     // The first since the start.
     [[nodiscard]] const std::optional<VoteInChain>& first_vote() const { return first_vote_; }
     // Of the last epoch that is over; nothing before.
@@ -52,6 +56,7 @@ private:
     const ethereum::SlotClock& slots_;
     InclusionHooks hooks_;
     InclusionBook book_;
+    InclusionStreak streak_;
     // Of each epoch that is watched. Looked for when the slot's block has been fetched: at other moments the head is one that
     // isn't here yet.
     std::map<Epoch, std::optional<InclusionBook::Presence>> presences_;

@@ -266,6 +266,24 @@ std::optional<VoteInChain> InclusionBook::first_in_chain() {
     return std::nullopt;
 }
 
+std::vector<SlotInclusion> InclusionBook::latest(Slot since) {
+    std::vector<SlotInclusion> slots;
+    for (auto entry = open_.rbegin(); entry != open_.rend() && entry->first >= since; ++entry) {
+        const Slot slot = entry->first;
+        const Branch chain = branch(slot);
+        const auto later = std::ranges::count_if(chain.blocks, [slot](const Block* block) { return block->slot > slot; });
+        if (later == 0 || entry->second.votes.empty()) continue;
+        learn_sizes(chain, epoch_of(slot));
+        InclusionReport found;
+        for (const Vote& vote : entry->second.votes) count(found, vote, chain);
+        const bool included = found.included_count() > 0;
+        if (!included && found.unknown > 0) continue;
+        slots.push_back({slot, found.published, static_cast<std::size_t>(later), included});
+        if (included) break;
+    }
+    return slots;
+}
+
 // What nobody will ask for any more, and what no chain has.
 void InclusionBook::forget(Slot now) {
     const Slot first = std::min(first_slot_of(now), first_needed().value_or(now));

@@ -13,6 +13,7 @@
 #include "shared/beacon/attesting_types.hpp"
 #include "shared/beacon/blocks_types.hpp"
 #include "shared/validator/committee_sizes.hpp"
+#include "shared/validator/inclusion_streak.hpp"
 #include "shared/validator/participation.hpp"
 #include "shared/validator/vote_in_chain.hpp"
 
@@ -76,6 +77,10 @@ public:
 
     // The first of our open votes that a block of the chain has, as far as its blocks are here.
     [[nodiscard]] std::optional<VoteInChain> first_in_chain();
+
+    // What the chain shows so far of the open slots from `since` on, newest first, back to the first one that was included.
+    // Slots without a later block are left out.
+    [[nodiscard]] std::vector<SlotInclusion> latest(Slot since);
 
     // Slots whose time is over, oldest first.
     [[nodiscard]] std::vector<InclusionReport> settle(Slot now);

@@ -37,8 +37,9 @@ public:
     // Of two of the four members: they have rejoined.
     std::optional<WallTime> attests_from;
     std::optional<WallTime> proposes_from;
-    std::set<PublicKey> refused;  // for good
-    std::set<PublicKey> late;     // no quorum at the first request that names them
+    std::set<PublicKey> refused;                             // for good
+    std::optional<protection::AttestationMark> conflicting;  // the record that refusals name
+    std::set<PublicKey> late;                                // no quorum at the first request that names them
     std::size_t refreshes{0};
     std::size_t warmed{0};
     std::optional<protection::Tenure> fence;
@@ -68,6 +69,7 @@ public:
                 decision.denials.push_back({key, Kind::kFenced, "fenced by " + describe(*fence), {}});
             } else if (refused.contains(key)) {
                 decision.denials.push_back({key, Kind::kRefused, "protector 1: conflicts with a recorded vote", {}});
+                if (conflicting) decision.denials.back().record = *conflicting;
             } else if (late.erase(key) > 0) {
                 decision.denials.push_back({key, Kind::kNoQuorum, "protector 3: no answer yet", {}});
             } else {

@@ -411,5 +411,22 @@ TEST_F(InclusionCheckTest, WhoVotes_IsKnownAtAnyMoment) {
     EXPECT_FALSE(check->presence(Epoch{10}));
 }
 
+TEST_P(InclusionBookTest, LatestSlots_AreJudgedAsSoonAsALaterBlockIsThere) {
+    book.expect(vote_for(kSlot), {duty(kSlot, 1, 0, 2)});
+    fill(80, 86);
+    EXPECT_TRUE(book.latest(kSlot).empty());
+    fill(87, 88);
+    std::vector<SlotInclusion> latest = book.latest(kSlot);
+    ASSERT_EQ(latest.size(), 1U);
+    EXPECT_EQ(latest[0].later_blocks, 2U);
+    EXPECT_FALSE(latest[0].included);
+    add(89, {both_committees({2})});
+    book.on_head(0, root_of(89), Slot{89});
+    latest = book.latest(kSlot);
+    ASSERT_EQ(latest.size(), 1U);
+    EXPECT_TRUE(latest[0].included);
+    EXPECT_TRUE(book.latest(kSlot + 1).empty());
+}
+
 }  // namespace
 }  // namespace holdfast::validator

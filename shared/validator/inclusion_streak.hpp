@@ -1,0 +1,44 @@
+// Decides early whether this instance's attestations have stopped reaching the chain. The inclusion report waits an epoch for
+// each slot, which is too late for a failover. Pure.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <vector>
+
+#include "shared/base/types.hpp"
+
+namespace holdfast::validator {
+
+// The attestations that were published for one slot.
+struct SlotInclusion {
+    Slot slot;
+    std::size_t published{0};
+    std::size_t later_blocks{0};  // that could have included them
+    bool included{false};         // at least one of them
+};
+
+class InclusionStreak {
+public:
+    InclusionStreak() = default;
+    // Earlier slots were another instance's work, or belong to an earlier time on duty.
+    explicit InclusionStreak(Slot since) : since_{since} {}
+
+    // A slot that is no longer reported keeps its last result.
+    void update(const std::vector<SlotInclusion>& slots);
+
+    [[nodiscard]] Slot since() const { return since_; }
+    // Too many attestations in a row are missing for one late aggregate or one careless proposer to explain it.
+    [[nodiscard]] bool failing() const;
+    // The latest slot that can be judged was included.
+    [[nodiscard]] bool confirmed() const { return any_included_ && missing_.empty(); }
+    [[nodiscard]] std::size_t missing_slots() const { return missing_.size(); }
+    [[nodiscard]] std::size_t missing_attestations() const;
+
+private:
+    Slot since_;
+    bool any_included_{false};
+    std::map<Slot, SlotInclusion> missing_;  // after the last slot that was included
+};
+
+}  // namespace holdfast::validator

@@ -1,0 +1,58 @@
+#include "shared/validator/outcome_checks.hpp"
+
+#include <algorithm>
+
+namespace holdfast::validator {
+
+namespace {
+
+// On a healthy chain about one slot in two hundred is empty.
+constexpr std::uint64_t kHeadAgeMax = 8;
+
+HealthCheck check_chain_head(const OutcomeChecks::Now& now) {
+    if (!now.head || now.slot.value <= now.head->value + kHeadAgeMax) return {"chain_head", true, "the head is recent", false};
+    return {"chain_head", false,
+            "no block since slot " + to_string(*now.head) + ": the beacon nodes are stuck, or the chain has a long gap", false};
+}
+
+HealthCheck check_inclusion(const OutcomeChecks::Now& now, const InclusionStreak& inclusion) {
+    if (!now.on_duty) return {"inclusion", true, "off duty"};
+    if (!inclusion.failing()) return {"inclusion", true, "no run of attestations is missing from the chain"};
+    return {"inclusion", false,
+            "none of the " + std::to_string(inclusion.missing_attestations()) + " attestations of the last " +
+                std::to_string(inclusion.missing_slots()) + " slots with duties is in a block"};
+}
+
+}  // namespace
+
+void OutcomeChecks::on_report(const duties::SlotReport& report, const std::vector<protection::MemberStatus>& protectors,
+                              std::size_t quorum) {
+    using duties::MissedReason;
+    if (report.only_decided || report.adopted || report.caught_up) return;
+    // Protectors that have just rejoined refuse everything, which the check `protectors` shows.
+    const auto attesting = std::ranges::count_if(protectors, &protection::MemberStatus::attests);
+    for (const auto& [reason, missed] : report.missed) {
+        const Miss miss{report.slot, std::to_string(missed.count) + " of " + std::to_string(report.due) +
+                                         " attestations in slot " + to_string(report.slot) + ": " + missed.detail};
+        if (reason == MissedReason::kRefused && static_cast<std::size_t>(attesting) >= quorum) refused_ = miss;
+        if (reason == MissedReason::kLockedOut) locked_out_ = miss;
+        if (reason != MissedReason::kSigningFailed && reason != MissedReason::kPublishFailed) continue;
+        const std::uint64_t before = lost_ ? lost_->slot.value / slots_per_epoch_ : 0;
+        if (!lost_ || before != report.epoch.value) lost_repeatedly_ = lost_ && before + 1 == report.epoch.value;
+        lost_ = miss;
+    }
+}
+
+// A miss concerns some validators only, so it counts until each has had another duty, which is by the end of the next epoch.
+HealthCheck OutcomeChecks::check_miss(const char* name, const std::optional<Miss>& miss, const Now& now) const {
+    const bool current = miss && now.on_duty && now.slot.value / slots_per_epoch_ <= miss->slot.value / slots_per_epoch_ + 1;
+    return {name, !current, current ? miss->text : "none lately", false};
+}
+
+std::vector<HealthCheck> OutcomeChecks::all(const Now& now, const InclusionStreak& inclusion) const {
+    return {check_chain_head(now), check_inclusion(now, inclusion),
+            check_miss("missed_attestations", lost_repeatedly_ ? lost_ : std::nullopt, now),
+            check_miss("refusals", refused_, now), check_miss("locked_out", locked_out_, now)};
+}
+
+}  // namespace holdfast::validator

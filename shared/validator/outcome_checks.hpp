@@ -1,0 +1,51 @@
+// Health checks that judge by what happens to duties rather than by the state of a dependency. Pure.
+//
+//   chain_head           the beacon nodes' head is recent
+//   inclusion            published attestations appear in blocks
+//   missed_attestations  no attestations were lost at signing or publishing in two consecutive epochs
+//   refusals             the protectors approve our attestations: no validator is halted or has a conflicting record
+//   locked_out           no validator has signed a later source checkpoint than this chain has justified
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "shared/duties/slot_report.hpp"
+#include "shared/protection/member_status.hpp"
+#include "shared/validator/health.hpp"
+#include "shared/validator/inclusion_streak.hpp"
+
+namespace holdfast::validator {
+
+class OutcomeChecks {
+public:
+    struct Now {
+        Slot slot;
+        bool on_duty{false};
+        std::optional<Slot> head;
+    };
+
+    explicit OutcomeChecks(std::uint64_t slots_per_epoch) : slots_per_epoch_{slots_per_epoch} {}
+
+    void on_report(const duties::SlotReport& report, const std::vector<protection::MemberStatus>& protectors,
+                   std::size_t quorum);
+    [[nodiscard]] std::vector<HealthCheck> all(const Now& now, const InclusionStreak& inclusion) const;
+
+private:
+    struct Miss {
+        Slot slot;
+        std::string text;
+    };
+
+    std::uint64_t slots_per_epoch_;
+    std::optional<Miss> refused_;
+    std::optional<Miss> locked_out_;
+    std::optional<Miss> lost_;
+    bool lost_repeatedly_{false};
+
+    [[nodiscard]] HealthCheck check_miss(const char* name, const std::optional<Miss>& miss, const Now& now) const;
+};
+
+}  // namespace holdfast::validator

@@ -1,0 +1,27 @@
+// How far an instance has followed the chain and what it can sign for: the input of the comparison between two live instances.
+#pragma once
+
+#include <cstddef>
+#include <vector>
+
+#include "shared/base/types.hpp"
+
+namespace holdfast::validator {
+
+struct RecentHead {
+    Slot slot;
+    Root root;
+    bool own{false};  // proposed by this instance
+    friend bool operator==(const RecentHead&, const RecentHead&) = default;
+};
+
+struct Progress {
+    // The blocks that its beacon nodes have had as their head, the current one first.
+    std::vector<RecentHead> heads;
+    std::size_t signable_keys{0};
+    // On duty, and the latest attestations that can be judged are in the chain.
+    bool included{false};
+    friend bool operator==(const Progress&, const Progress&) = default;
+};
+
+}  // namespace holdfast::validator

@@ -1,0 +1,100 @@
+#include "shared/validator/recent_heads.hpp"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "shared/base/beat.hpp"
+
+namespace holdfast::validator {
+
+RecentHeads::RecentHeads(Clock& clock, beacon::BeaconNodes& nodes, const ethereum::SlotClock& slots, std::size_t threshold,
+                         OnRequested on_requested)
+    : clock_{clock},
+      nodes_{nodes},
+      slots_{slots},
+      threshold_{threshold},
+      on_requested_{std::move(on_requested)},
+      events_(nodes.size()) {}
+
+Task<void> RecentHeads::run() {
+    const Duration period = std::max<Duration>(nodes_.spec().slot_duration() / 8, std::chrono::milliseconds{250});
+    for (;;) {
+        co_await update();
+        co_await sleep_until(clock_, next_beat(clock_.steady(), period));
+    }
+}
+
+void RecentHeads::on_head(std::size_t node, const beacon::HeadEvent& event) {
+    std::deque<RecentHead>& events = events_[node];
+    events.push_front({event.slot, event.block});
+    if (events.size() > kKept) events.pop_back();
+}
+
+void RecentHeads::on_own_block(const Root& root) {
+    own_.push_front(root);
+    if (own_.size() > kKept) own_.pop_back();
+}
+
+std::vector<RecentHead> RecentHeads::all() const {
+    std::vector<RecentHead> heads{heads_.begin(), heads_.end()};
+    for (RecentHead& head : heads) head.own = std::ranges::find(own_, head.root) != own_.end();
+    return heads;
+}
+
+// Highest head first.
+std::vector<beacon::NodeState> RecentHeads::usable_nodes() const {
+    std::vector<beacon::NodeState> states = nodes_.states();
+    std::erase_if(states, [](const beacon::NodeState& state) { return state.fitness != beacon::Fitness::kFit; });
+    std::ranges::stable_sort(states, std::ranges::greater{}, [](const auto& state) { return state.head_slot.value; });
+    return states;
+}
+
+std::optional<Root> RecentHeads::announced(std::size_t node, Slot slot) const {
+    const auto found = std::ranges::find(events_[node], slot, &RecentHead::slot);
+    return found == events_[node].end() ? std::nullopt : std::optional{found->root};
+}
+
+bool RecentHeads::events_cover(std::size_t node, Slot head) const {
+    return !heads_.empty() && announced(node, heads_.front().slot) && announced(node, head);
+}
+
+void RecentHeads::record(Slot slot, const Root& root) {
+    std::erase_if(heads_, [&root](const RecentHead& head) { return head.root == root; });
+    heads_.push_front({slot, root});
+    if (heads_.size() > kKept) heads_.pop_back();
+}
+
+Task<void> RecentHeads::update() {
+    const std::vector<beacon::NodeState> usable = usable_nodes();
+    if (usable.empty() || clock_.now() < slots_.genesis()) co_return;
+    // Attestations need the threshold's confirmation, so they are only as recent as the last node of it.
+    const beacon::NodeState& source = usable[std::min(threshold_, usable.size()) - 1];
+    const Slot head = source.head_slot;
+    head_slot_ = head;
+    const bool covered = events_cover(source.index, head);
+    const Slot oldest{head.value - std::min<std::uint64_t>(head.value, kKept - 1)};
+    const Slot first = recorded_ && *recorded_ < head ? std::max(*recorded_ + 1, oldest) : head;
+    for (Slot slot = first; slot <= head; slot = slot + 1) {
+        std::optional<Root> root = announced(source.index, slot);
+        if (!root && !covered && recorded_ != head) {
+            std::string id = to_string(slot);
+            const SteadyTime deadline = clock_.steady() + nodes_.spec().slot_duration();
+            const Result<Root> found = co_await nodes_.node(source.index).block_root(std::move(id), deadline);
+            // An empty slot is "not found". After any other failure the next update asks again.
+            if (!found && found.error().code != ErrorCode::kNotFound) co_return;
+            if (found) root = found.value();
+        }
+        if (root) record(slot, *root);
+        recorded_ = slot;
+    }
+    if (heads_.empty() || heads_.front().slot != head) co_return;
+    beacon::HeadEvent event;
+    event.slot = head;
+    event.block = heads_.front().root;
+    for (const beacon::NodeState& node : usable) {
+        if (node.head_slot == head && !announced(node.index, head)) on_requested_(node.index, event);
+    }
+}
+
+}  // namespace holdfast::validator

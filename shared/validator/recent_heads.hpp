@@ -1,0 +1,55 @@
+// Records the heads on which this instance's duties are based. Roots come from head events; where events are missing, as behind
+// a buffering proxy, they are requested by slot.
+#pragma once
+
+#include <cstddef>
+#include <deque>
+#include <functional>
+#include <optional>
+#include <vector>
+
+#include "shared/beacon/beacon_nodes.hpp"
+#include "shared/validator/progress.hpp"
+
+namespace holdfast::validator {
+
+class RecentHeads {
+public:
+    static constexpr std::size_t kKept = 16;
+    using OnRequested = std::function<void(std::size_t node, const beacon::HeadEvent&)>;
+
+    // Everything passed must outlive the object. `on_requested` gets each head for which a node sent no event.
+    RecentHeads(Clock& clock, beacon::BeaconNodes& nodes, const ethereum::SlotClock& slots, std::size_t threshold,
+                OnRequested on_requested);
+
+    // Ends by cancellation.
+    Task<void> run();
+    void on_head(std::size_t node, const beacon::HeadEvent& event);
+    void on_own_block(const Root& root);
+
+    // The current head first.
+    [[nodiscard]] std::vector<RecentHead> all() const;
+    // As the nodes last reported it; nothing before a node was usable.
+    [[nodiscard]] std::optional<Slot> head_slot() const { return head_slot_; }
+
+private:
+    Clock& clock_;
+    beacon::BeaconNodes& nodes_;
+    const ethereum::SlotClock& slots_;
+    std::size_t threshold_;
+    OnRequested on_requested_;
+    std::vector<std::deque<RecentHead>> events_;  // by node, newest first
+    std::deque<RecentHead> heads_;
+    std::deque<Root> own_;
+    std::optional<Slot> head_slot_;
+    std::optional<Slot> recorded_;  // the last slot that was looked up
+
+    Task<void> update();
+    [[nodiscard]] std::vector<beacon::NodeState> usable_nodes() const;
+    [[nodiscard]] std::optional<Root> announced(std::size_t node, Slot slot) const;
+    // Whether the node's events cover the slots after `recorded_` up to `head`, so that a slot without one is empty.
+    [[nodiscard]] bool events_cover(std::size_t node, Slot head) const;
+    void record(Slot slot, const Root& root);
+};
+
+}  // namespace holdfast::validator

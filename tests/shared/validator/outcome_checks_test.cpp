@@ -1,0 +1,120 @@
+// The checks that judge by what happens to duties, and the heads that an instance reports for the comparison.
+#include <gmock/gmock.h>
+
+#include "tests/shared/validator/engine_fixture.hpp"
+
+namespace holdfast::validator {
+namespace {
+
+using ::testing::HasSubstr;
+
+HealthCheck find_check(const std::vector<HealthCheck>& checks, const std::string& name) {
+    return *std::ranges::find(checks, name, &HealthCheck::name);
+}
+
+TEST(InclusionStreak, OneMissingSlotIsNoFailure_TwoAre) {
+    InclusionStreak streak{Slot{10}};
+    streak.update({{Slot{10}, 30, 2, false}});
+    EXPECT_FALSE(streak.failing());
+    streak.update({{Slot{11}, 30, 1, false}, {Slot{10}, 30, 2, false}});
+    EXPECT_TRUE(streak.failing());
+    EXPECT_EQ(streak.missing_attestations(), 60U);
+    streak.update({{Slot{12}, 30, 1, true}});
+    EXPECT_FALSE(streak.failing());
+    EXPECT_TRUE(streak.confirmed());
+}
+
+TEST(InclusionStreak, SingleValidatorNeedsTwoEpochs_AndALateAggregateIsWaitedFor) {
+    InclusionStreak streak{Slot{0}};
+    streak.update({{Slot{3}, 1, 32, false}});
+    streak.update({{Slot{60}, 1, 1, false}});
+    EXPECT_FALSE(streak.failing());
+    EXPECT_FALSE(streak.confirmed());
+    streak.update({{Slot{60}, 1, 2, false}});
+    EXPECT_TRUE(streak.failing());
+}
+
+TEST(InclusionStreak, AttestationsOfTheInstanceBeforeAreNotJudged) {
+    InclusionStreak streak{Slot{12}};
+    streak.update({{Slot{11}, 30, 2, false}, {Slot{10}, 30, 3, false}});
+    EXPECT_FALSE(streak.failing());
+}
+
+class OutcomeChecksTest : public ::testing::Test {
+protected:
+    void miss(std::uint64_t slot, duties::MissedReason reason) {
+        duties::SlotReport report;
+        report.slot = Slot{slot};
+        report.epoch = Epoch{slot / 8};
+        report.due = 4;
+        report.miss(reason, 1, "why");
+        checks.on_report(report, {}, 0);
+    }
+    [[nodiscard]] HealthCheck at(std::uint64_t slot, const std::string& name) const {
+        return find_check(checks.all({Slot{slot}, true, Slot{slot}}, {}), name);
+    }
+    OutcomeChecks checks{8};
+};
+
+TEST_F(OutcomeChecksTest, LockOutCountsUntilEveryValidatorHasHadAnotherDuty) {
+    miss(17, duties::MissedReason::kLockedOut);
+    EXPECT_EQ(at(31, "locked_out").detail, "1 of 4 attestations in slot 17: why");
+    EXPECT_FALSE(at(31, "locked_out").ok);
+    EXPECT_TRUE(at(31, "refusals").ok);
+    EXPECT_TRUE(at(32, "locked_out").ok);
+}
+
+TEST_F(OutcomeChecksTest, FailedSignaturesCountFromTheSecondEpoch) {
+    miss(17, duties::MissedReason::kSigningFailed);
+    miss(18, duties::MissedReason::kSigningFailed);
+    EXPECT_TRUE(at(19, "missed_attestations").ok);
+    miss(25, duties::MissedReason::kSigningFailed);
+    miss(26, duties::MissedReason::kSigningFailed);
+    EXPECT_FALSE(at(27, "missed_attestations").ok);
+    miss(80, duties::MissedReason::kSigningFailed);
+    EXPECT_TRUE(at(81, "missed_attestations").ok);
+}
+
+using OutcomeEngineTest = EngineFixture;
+
+// The fake nodes report a sync distance of 0, as Teku and Lodestar do.
+TEST_F(OutcomeEngineTest, LongGapIsAnOldHead_NotAWrongClock) {
+    for (std::uint64_t slot = 18; slot < 40; ++slot) chain.missing_blocks.insert(slot);
+    begin_warm();
+    go_to(25, 6s);
+    EXPECT_TRUE(find_check(engine->checks(), "chain_head").ok);
+    go_to(35, 6s);
+    EXPECT_THAT(find_check(engine->checks(), "chain_head").detail, HasSubstr("no block since slot 17"));
+    EXPECT_TRUE(find_check(engine->checks(), "clock").ok);
+    go_to(40, 6s);
+    EXPECT_TRUE(find_check(engine->checks(), "chain_head").ok);
+}
+
+TEST_F(OutcomeEngineTest, RefusalsAreSafetyStops_AndNoFailureOfThisInstance) {
+    for (std::uint64_t index = 0; index < kKeys; ++index) quorum.refused.insert(key_of(index));
+    begin();
+    go_to(20, 0s);
+    EXPECT_FALSE(find_check(engine->checks(), "refusals").ok);
+    EXPECT_TRUE(find_check(engine->checks(), "last_duties").ok);
+    // A record that an attestation from epoch 3 to epoch 4 would surround.
+    go_to(32, 0s);
+    quorum.conflicting = {Epoch{4}, Epoch{3}, {}};
+    go_to(35, 0s);
+    EXPECT_THAT(find_check(engine->checks(), "locked_out").detail,
+                HasSubstr("epoch 4 or a later one must be justified first, and this chain has justified epoch 3"));
+    EXPECT_TRUE(find_check(engine->checks(), "last_duties").ok);
+}
+
+TEST_F(OutcomeEngineTest, HeadsAreReportedWithAndWithoutEvents) {
+    begin_warm();
+    go_to(18, 6s);
+    for (FakeNode::Control& control : controls) control.events = false;
+    go_to(20, 6s);
+    const std::vector<RecentHead> heads = engine->progress().heads;
+    ASSERT_GE(heads.size(), 4U);
+    for (std::uint64_t i = 0; i < 4; ++i) EXPECT_EQ(heads[i], (RecentHead{Slot{20 - i}, chain.block(Slot{20 - i})}));
+    EXPECT_EQ(engine->progress().signable_keys, kKeys);
+}
+
+}  // namespace
+}  // namespace holdfast::validator
