@@ -21,9 +21,10 @@ void Checks::sample(const std::vector<validator::HealthCheck>& raw, WallTime now
     std::vector<CheckState> states;
     std::vector<std::uint32_t> against;
     for (const validator::HealthCheck& check : raw) {
+        const Impact impact = impact_of(check);
         const auto before = std::ranges::find(states_, check.name, &CheckState::name);
         if (before == states_.end()) {
-            states.push_back({check.name, check.ok, now, check.detail, check.moves_duty, check.ok});
+            states.push_back({check.name, check.ok, now, check.detail, moves_duty(impact), check.ok, impact});
             against.push_back(0);
             continue;
         }
@@ -31,7 +32,8 @@ void Checks::sample(const std::vector<validator::HealthCheck>& raw, WallTime now
         state.detail = check.detail;
         state.last_sample_good = check.ok;
         // A good sample doesn't say whether the trouble that may still count was one to move for.
-        if (!check.ok) state.moves_duty = check.moves_duty;
+        if (!check.ok) state.impact = impact;
+        state.moves_duty = moves_duty(state.impact);
         std::uint32_t count = check.ok == state.ok ? 0 : against_[static_cast<std::size_t>(before - states_.begin())] + 1;
         if (count > 0 && count >= needed(state.ok, rise_, fall_)) {
             state.ok = check.ok;
@@ -50,6 +52,16 @@ bool Checks::ok() const {
     return !states_.empty() && std::ranges::all_of(states_, fit);
 }
 
+const CheckState* Checks::first_bad(Impact impact) const {
+    const auto found =
+        std::ranges::find_if(states_, [impact](const auto& state) { return !state.ok && state.impact == impact; });
+    return found == states_.end() ? nullptr : &*found;
+}
+
+bool Checks::healthy() const {
+    return ok() && std::ranges::none_of(states_, [](const CheckState& state) { return !state.ok && fails_health(state.name); });
+}
+
 bool Checks::last_samples_good() const {
     return std::ranges::all_of(states_, [](const CheckState& state) { return state.last_sample_good || !state.moves_duty; });
 }
@@ -58,7 +70,7 @@ std::string Checks::why_not() const {
     if (states_.empty()) return "no check was made yet";
     std::string text;
     for (const CheckState& state : states_) {
-        if (!state.ok && state.moves_duty) text += (text.empty() ? "" : "; ") + state.name + ": " + state.detail;
+        if (!state.ok && state.impact == Impact::kUnable) text += (text.empty() ? "" : "; ") + state.name + ": " + state.detail;
     }
     return text;
 }

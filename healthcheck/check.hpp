@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "healthcheck/check_impact.hpp"
 #include "healthcheck/times.hpp"
 #include "shared/validator/health.hpp"
 
@@ -15,10 +16,11 @@ namespace holdfast::healthcheck {
 struct CheckState {
     std::string name;
     bool ok{false};
-    WallTime since;      // the verdict's
-    std::string detail;  // of the last sample: a sentence
-    bool moves_duty{true};
-    bool last_sample_good{false};  // whatever the verdict
+    WallTime since;                  // the verdict's
+    std::string detail;              // of the last sample: a sentence
+    bool moves_duty{true};           // by its impact
+    bool last_sample_good{false};    // whatever the verdict
+    Impact impact{Impact::kUnable};  // while it is bad
 };
 
 // All checks of a process. A check that was never seen before starts with its first sample's verdict.
@@ -32,9 +34,15 @@ public:
     [[nodiscard]] const std::vector<CheckState>& all() const { return states_; }
     // Every check that moves duty is good, and there was a sample.
     [[nodiscard]] bool ok() const;
-    // The same of the last samples, whatever the verdicts.
+    // No check says that the instance is unable to sign, and there was a sample.
+    [[nodiscard]] bool able() const { return !states_.empty() && first_bad(Impact::kUnable) == nullptr; }
+    // Null if no check with that impact is bad.
+    [[nodiscard]] const CheckState* first_bad(Impact impact) const;
+    // ok(), and no other check says that duties are being lost.
+    [[nodiscard]] bool healthy() const;
+    // ok() of the last samples, whatever the verdicts.
     [[nodiscard]] bool last_samples_good() const;
-    // "beacon_nodes: 0 of 3 fit, 2 needed; protectors: ..."; empty if all is well.
+    // "beacon_nodes: 0 of 3 fit, 2 needed; protectors: ..."; empty if it is able.
     [[nodiscard]] std::string why_not() const;
 
 private:

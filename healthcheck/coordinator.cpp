@@ -20,6 +20,7 @@ constexpr Duration kTickOffDuty = std::chrono::milliseconds{500};
 constexpr int kSeldom = 4;
 constexpr Duration kRestsAfter = std::chrono::seconds{10};
 constexpr Duration kChanging = std::chrono::seconds{3};
+constexpr Duration kStandbyGrace = std::chrono::seconds{10};
 constexpr Duration kDrainStep = std::chrono::milliseconds{50};
 constexpr Duration kAlarmAgain = std::chrono::seconds{30};
 
@@ -68,16 +69,55 @@ void Coordinator::start(Moment now) {
 void Coordinator::on_poll(const PolledAnswer& answer, Moment now) {
     // While it starts it doesn't know its keys: what it said before still stands.
     if (answer.health && !answer.health->configuration.keys.empty()) compare(answer.health->configuration, now.steady);
-    primary_performs_ = answer.poll.performs();
+    if (answer.health) other_ = answer.health->instance;
+    primary_performs_ = answer.poll.holds_duty();
     follow_orders(answer, now);
     // Not before the first sample.
-    if (sample_at_ != SteadyTime::max()) judge(now);
+    if (sample_at_ != SteadyTime::max()) {
+        compare_performance(answer, now.steady);
+        judge(now);
+    }
     role_.on_poll(answer.poll, now.steady);
+    follow_up(now);
+}
+
+Performance Coordinator::performance() const {
+    const auto first_bad = [this](Impact impact) {
+        const CheckState* check = checks_.first_bad(impact);
+        return check == nullptr ? std::string{} : check->name + ": " + check->detail;
+    };
+    const auto disputes = [](const CheckState& check) { return !check.ok && check.name == "checkpoints"; };
+    return {checks_.able(), first_bad(Impact::kLosesDuties), first_bad(Impact::kImpaired),
+            std::ranges::any_of(checks_.all(), disputes), duty_.progress()};
+}
+
+void Coordinator::compare_performance(const PolledAnswer& answer, SteadyTime now) {
+    Performance ours = performance();
+    // An outage of both reaches the two verdicts at different times, so a primary in trouble is compared with a fresh sample.
+    if (answer.health && answer.poll.on_duty && !answer.poll.healthy) {
+        for (const validator::HealthCheck& check : duty_.checks()) {
+            if (check.ok) continue;
+            const Impact impact = impact_of(check);
+            ours.able = ours.able && impact != Impact::kUnable;
+            if (impact == Impact::kLosesDuties) ours.losing_duties = check.name + ": " + check.detail;
+        }
+    }
+    const std::optional<Performance> none;
+    comparison_ = comparer_.compare(ours, answer.health ? answer.health->performance : none, duty_.slot_duration(), now);
+    // A difference in the configuration is no reason to leave duty with a primary that misses it.
+    const bool misses = !comparison_->peer_loses.empty() || comparison_->ours_is_better.misses_duties();
+    primary_performs_ = primary_performs_ && !misses;
+    role_.on_comparison(*comparison_);
+}
+
+void Coordinator::on_peer_disconnected(Moment now) {
+    role_.on_peer_disconnected(now.steady);
     follow_up(now);
 }
 
 void Coordinator::on_sight(const Sight& sight, Moment now) {
     sight_ = sight;
+    if (!sight.other.empty()) other_ = sight.other;
     if (sight_.enough && sight_.under_our_name && !role_.on_duty() && duty_.has_twin()) {
         // It is the other process that is on duty. Else the two would take duty from each other for ever.
         sight_.vacant = false;
@@ -141,9 +181,14 @@ std::optional<Order> Coordinator::next() {
 }
 
 bool Coordinator::healthy() const {
-    if (!checks_.ok()) return false;
+    if (!checks_.healthy()) return false;
     if (role_.on_duty() || role_.drained()) return true;
     return role_.word() != state::kStarting && readiness_.ready;
+}
+
+bool Coordinator::well() const {
+    if (!role_.on_duty()) return role_.ready();
+    return checks_.able() && (role_.compares() || checks_.first_bad(Impact::kLosesDuties) == nullptr);
 }
 
 void Coordinator::describe(HealthDocument& document) const {
@@ -151,6 +196,7 @@ void Coordinator::describe(HealthDocument& document) const {
     document.since = since_;
     document.healthy = healthy();
     document.checks = checks_.all();
+    if (!document.checks.empty()) document.performance = performance();
     if (document.ready) return;
     if (!readiness_.ready) {
         document.why_not_ready = readiness_.why_not;
@@ -171,8 +217,28 @@ SteadyTime Coordinator::next_tick(SteadyTime now) const {
     return next_beat(now, role_.on_duty() ? kTickOnDuty : kTickOffDuty);
 }
 
+// Lost redundancy, as the instance on duty sees it. A restart of the other instance gets the time of a start.
+validator::HealthCheck Coordinator::check_standby(SteadyTime now) {
+    // A primary knows of the secondary through a quorum only.
+    const bool known = !other_.empty() && (role_.compares() || sight_.enough);
+    const bool missing = known && role_.on_duty() && !role_.draining() && !role_.other_ready();
+    if (!missing) no_standby_since_.reset();
+    if (missing && !no_standby_since_) no_standby_since_ = now;
+    if (!missing || now - *no_standby_since_ < kStandbyGrace) {
+        return {"standby", true, other_.empty() ? "no other instance is known" : "the other instance is " + other_, false};
+    }
+    return {"standby", false, other_ + " is down or not ready, so no instance would take over from this one", false};
+}
+
 void Coordinator::sample(Moment now) {
-    checks_.sample(duty_.checks(), now.wall);
+    std::vector<validator::HealthCheck> raw = duty_.checks();
+    raw.push_back(check_standby(now.steady));
+    if (role_.compares()) {
+        const std::string conflict = comparison_ ? comparison_->conflict : "";
+        raw.push_back(
+            {"pair_chain", conflict.empty(), conflict.empty() ? "no conflict with the primary's chain" : conflict, false});
+    }
+    checks_.sample(raw, now.wall);
     // Off duty it may take a little longer until the first bad sample.
     const bool seldom = rests(now.steady) && !role_.on_duty();
     sample_at_ = next_beat(now.steady, (seldom ? kSeldom : 1) * options_.times.sample_interval);
@@ -241,9 +307,9 @@ void Coordinator::raise_alarm(std::string text, Moment now) {
 
 void Coordinator::compare(const Configuration& primary, SteadyTime now) {
     std::vector<Difference> found = healthcheck::differences(options_.configuration, primary, options_.accepted_drift);
-    if (found.empty()) same_at_ = now;
+    if (std::ranges::all_of(found, &Difference::accepted)) same_at_ = now;
     // Keys and settings that are changed through one of the two reach the other one a moment later.
-    if (same_at_ && now - *same_at_ < kChanging) found.clear();
+    if (same_at_ && now - *same_at_ < kChanging) std::erase_if(found, [](const Difference& one) { return !one.accepted; });
     if (found == differences_) return;
     differences_ = std::move(found);
     for (const Difference& difference : differences_) {
@@ -254,7 +320,7 @@ void Coordinator::compare(const Configuration& primary, SteadyTime now) {
 }
 
 void Coordinator::judge(Moment now) {
-    readiness_ = {checks_.ok(), checks_.why_not()};
+    readiness_ = {checks_.able(), checks_.why_not()};
     if (readiness_.ready) {
         readiness_.why_not = obstacle(differences_, primary_performs_);
         readiness_.ready = readiness_.why_not.empty();

@@ -38,6 +38,8 @@ public:
     virtual ~DutyView() = default;
 
     [[nodiscard]] virtual std::vector<validator::HealthCheck> checks() const = 0;
+    [[nodiscard]] virtual validator::Progress progress() const { return {}; }
+    [[nodiscard]] virtual Duration slot_duration() const { return std::chrono::seconds{12}; }
     [[nodiscard]] virtual DrainView drain_view() const = 0;
     // Who is on duty instead of us, as a sentence.
     [[nodiscard]] virtual std::optional<std::string> fenced_by() const = 0;
@@ -90,6 +92,8 @@ public:
     void start(Moment now);
     void on_poll(const PolledAnswer& answer, Moment now);
     void on_sight(const Sight& sight, Moment now);
+    // The connection between the two instances has closed.
+    void on_peer_disconnected(Moment now);
     void on_duty_begun(Moment now);
     void on_duty_failed(const std::string& why, Moment now);
     // `limit`: of a pause, which then ends by itself.
@@ -105,8 +109,8 @@ public:
     [[nodiscard]] const Checks& checks() const { return checks_; }
     [[nodiscard]] const Readiness& readiness() const { return readiness_; }
     [[nodiscard]] bool healthy() const;
-    // For heartbeats: well on duty, or ready for it.
-    [[nodiscard]] bool well() const { return role_.on_duty() ? checks_.ok() : role_.ready(); }
+    // For heartbeats: on duty and not asking to be replaced, or ready for duty.
+    [[nodiscard]] bool well() const;
     [[nodiscard]] WallTime since() const { return since_; }          // in this state
     [[nodiscard]] SteadyTime moved_at() const { return moved_at_; }  // the same
     // Newest first.
@@ -132,6 +136,11 @@ private:
     std::vector<Difference> differences_;
     std::optional<SteadyTime> same_at_;  // when there was none
     bool primary_performs_{false};
+    Comparer comparer_;
+    std::optional<Comparison> comparison_;  // at a secondary
+    // The other instance, once it has been heard of, and since when it could not take over.
+    std::string other_;
+    std::optional<SteadyTime> no_standby_since_;
     Sight sight_;
     StandingOrders orders_of_operator_;
     bool orders_known_{false};
@@ -159,6 +168,9 @@ private:
     [[nodiscard]] bool rests(SteadyTime now) const;
     [[nodiscard]] SteadyTime next_tick(SteadyTime now) const;
     void sample(Moment now);
+    [[nodiscard]] validator::HealthCheck check_standby(SteadyTime now);
+    [[nodiscard]] Performance performance() const;
+    void compare_performance(const PolledAnswer& answer, SteadyTime now);
     void compare(const Configuration& primary, SteadyTime now);
     // Whether it could go on duty this second.
     void judge(Moment now);

@@ -14,6 +14,7 @@ namespace holdfast::healthcheck {
 namespace {
 
 constexpr std::size_t kChecksMax = 256;
+constexpr std::size_t kHeadsReadMax = 256;
 
 void append_configuration(JsonWriter& text, const Configuration& configuration) {
     text.object("configuration", [&] {
@@ -36,6 +37,26 @@ void append_check(JsonWriter& text, const CheckState& check) {
         text.member("ok", check.ok);
         text.member("since", check.since);
         text.member("detail", check.detail);
+        text.member("class", class_of(check.impact));
+    });
+}
+
+void append_performance(JsonWriter& text, const std::optional<Performance>& performance) {
+    if (!performance) return text.null("performance");
+    text.object("performance", [&] {
+        text.member("able", performance->able);
+        text.member("losing_duties", performance->losing_duties);
+        text.member("impaired", performance->impaired);
+        text.member("disputed", performance->disputed);
+        text.member("included", performance->progress.included);
+        text.count("signable_keys", performance->progress.signable_keys);
+        text.list("heads", performance->progress.heads, [&](const validator::RecentHead& head) {
+            text.object([&] {
+                text.member("slot", head.slot);
+                text.member("root", head.root);
+                text.member("own", head.own);
+            });
+        });
     });
 }
 
@@ -109,9 +130,46 @@ void read_checks(JsonReader& reader, std::vector<CheckState>& checks) {
     });
 }
 
-constexpr std::array<std::string_view, 17> kHealthNames{
-    "role",          "instance", "state",      "rules_state",   "reason", "since",      "healthy",       "on_duty", "ready",
-    "why_not_ready", "drained",  "wants_duty", "asks_for_duty", "paused", "generation", "configuration", "checks"};
+void read_heads(JsonReader& reader, std::vector<validator::RecentHead>& heads) {
+    constexpr std::array<std::string_view, 3> kNames{"slot", "root", "own"};
+    reader.array([&] {
+        validator::RecentHead& head = heads.emplace_back();
+        read_object(reader, "a head", kNames, [&](std::size_t member) {
+            switch (member) {
+                case 0: head.slot = Slot{reader.decimal()}; break;
+                case 1: head.root = reader.bytes<Root>(); break;
+                default: head.own = reader.boolean(); break;
+            }
+        });
+        if (heads.size() > kHeadsReadMax) reader.fail("more than " + std::to_string(kHeadsReadMax) + " heads");
+    });
+}
+
+std::optional<Performance> read_performance(JsonReader& reader) {
+    if (reader.null()) return std::nullopt;
+    constexpr std::array<std::string_view, 7> kNames{"able",     "losing_duties", "impaired", "disputed",
+                                                     "included", "signable_keys", "heads"};
+    Performance performance;
+    read_object(reader, "the performance", kNames, [&](std::size_t member) {
+        switch (member) {
+            case 0: performance.able = reader.boolean(); break;
+            case 1: performance.losing_duties = reader.string(); break;
+            case 2: performance.impaired = reader.string(); break;
+            case 3: performance.disputed = reader.boolean(); break;
+            case 4: performance.progress.included = reader.boolean(); break;
+            case 5: performance.progress.signable_keys = reader.count(); break;
+            default: read_heads(reader, performance.progress.heads); break;
+        }
+    });
+    return performance;
+}
+
+// Older versions send only these.
+constexpr std::size_t kHealthNamesRequired = 17;
+constexpr std::array<std::string_view, 18> kHealthNames{
+    "role",          "instance", "state",      "rules_state",   "reason",  "since",
+    "healthy",       "on_duty",  "ready",      "why_not_ready", "drained", "wants_duty",
+    "asks_for_duty", "paused",   "generation", "configuration", "checks",  "performance"};
 
 void read_member(JsonReader& reader, std::size_t member, HealthDocument& document) {
     switch (member) {
@@ -131,7 +189,8 @@ void read_member(JsonReader& reader, std::size_t member, HealthDocument& documen
         case 13: document.paused = reader.boolean(); break;
         case 14: document.generation = reader.decimal(); break;
         case 15: document.configuration = read_configuration(reader); break;
-        default: read_checks(reader, document.checks); break;
+        case 16: read_checks(reader, document.checks); break;
+        default: document.performance = read_performance(reader); break;
     }
 }
 
@@ -168,6 +227,7 @@ void append_members(JsonWriter& text, const HealthDocument& document) {
     text.array("checks", [&] {
         for (const CheckState& check : document.checks) append_check(text, check);
     });
+    append_performance(text, document.performance);
 }
 
 std::string render(const HealthDocument& document) {
@@ -183,8 +243,9 @@ Result<HealthDocument> parse_health(std::string_view json) {
     }
     HealthDocument document;
     JsonReader reader{json};
-    read_object(reader, "the health document", kHealthNames,
-                [&](std::size_t member) { read_member(reader, member, document); });
+    read_object(
+        reader, "the health document", kHealthNames, [&](std::size_t member) { read_member(reader, member, document); },
+        kHealthNamesRequired);
     reader.end();
     HOLDFAST_TRY(reader.result());
     return document;
@@ -195,6 +256,7 @@ Poll poll_of(const HealthDocument& document) {
     poll.outcome = Poll::Outcome::kAnswered;
     poll.on_duty = document.on_duty;
     poll.healthy = document.healthy;
+    poll.able = document.performance && document.performance->able;
     poll.drained = document.drained && !document.on_duty;
     poll.draining = document.state == "draining" && !document.drained;
     const bool standby = document.state == "standby" || document.state == "fenced";

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "healthcheck/check.hpp"
+#include "healthcheck/comparison.hpp"
 #include "healthcheck/drift.hpp"
 #include "healthcheck/failover.hpp"
 #include "healthcheck/poll.hpp"
@@ -40,6 +41,7 @@ struct HealthDocument {
     std::uint64_t generation{0};  // ours; 0: none
     Configuration configuration;
     std::vector<CheckState> checks;
+    std::optional<Performance> performance{};  // nothing while it starts, and from older versions
 };
 
 // What one poll brought.

@@ -19,8 +19,11 @@ struct Poll {
     bool asks_for_duty{false};  // the operator has told it to take duty back
     std::string sentence;       // what it says, or why there is no answer
     bool paused{false};
+    bool able{false};  // it says that it can sign, healthy or not; older versions don't say
 
     [[nodiscard]] bool performs() const { return outcome == Outcome::kAnswered && on_duty && healthy; }
+    // Whether the secondary would do better is then decided by comparison.hpp.
+    [[nodiscard]] bool holds_duty() const { return outcome == Outcome::kAnswered && on_duty && (healthy || able); }
 };
 
 }  // namespace holdfast::healthcheck

@@ -1,5 +1,6 @@
 #include "healthcheck/poller.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace holdfast::healthcheck {
@@ -8,6 +9,10 @@ namespace {
 
 constexpr int kHealthy = 200;
 constexpr int kUnhealthy = 503;
+// A new connection takes up to four round trips: TCP, TLS and the request.
+constexpr int kConnectRoundTrips = 4;
+// While the primary is silent, one poll in so many gets the time to connect.
+constexpr std::uint32_t kPatientEvery = 4;
 
 Poll no_answer(const Error& error) {
     Poll poll;
@@ -79,16 +84,26 @@ const PolledAnswer& Poller::read(const net::HttpResponse& response, Duration rou
     return known_;
 }
 
+// A distant primary must not look dead, and a dead one must still be noticed at the configured pace.
+Duration Poller::next_timeout() const {
+    const Duration longest = kConnectRoundTrips * timeout_;
+    if (silent_polls_ % kPatientEvery == kPatientEvery - 1) return longest;
+    return silent_polls_ > 0 ? timeout_ : std::clamp(round_trip_ * 3 / 2, timeout_, longest);
+}
+
 Task<void> Poller::poll_once() {
     const SteadyTime begun = clock_.steady();
+    const Duration timeout = next_timeout();
     net::HttpRequest request;
     request.url = url_;
-    auto response = co_await http_.send(std::move(request), begun + timeout_);
+    auto response = co_await http_.send(std::move(request), begun + timeout);
     const Duration round_trip = clock_.steady() - begun;
-    if (response && round_trip > timeout_) {
+    if (response && round_trip > timeout) {
         // This process was stopped meanwhile: what it says may be long past.
         response = failure(ErrorCode::kTimeout, url_ + ": the answer was read too late");
     }
+    silent_polls_ = !response && response.error().code == ErrorCode::kTimeout ? silent_polls_ + 1 : 0;
+    round_trip_ = response ? round_trip : Duration{};
     if (response) {
         on_poll_(read(response.value(), round_trip));
         co_return;

@@ -33,6 +33,8 @@ private:
     std::string url_;
     PollSchedule schedule_;
     Duration timeout_;
+    Duration round_trip_{};          // of the last response
+    std::uint32_t silent_polls_{0};  // in a row
     OnPoll on_poll_;
     Notifier changed_;
 
@@ -40,6 +42,7 @@ private:
     PolledAnswer known_;
     std::string text_;
 
+    [[nodiscard]] Duration next_timeout() const;
     Task<void> poll_once();
     [[nodiscard]] const PolledAnswer& read(const net::HttpResponse& response, Duration round_trip);
     Task<void> wait_for_next();

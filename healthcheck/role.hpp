@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "healthcheck/comparison.hpp"
 #include "healthcheck/failover.hpp"
 #include "healthcheck/poll.hpp"
 #include "healthcheck/sight.hpp"
@@ -40,6 +41,10 @@ public:
     virtual void on_readiness(const Readiness& readiness, SteadyTime now) = 0;
     // Of a secondary; nobody polls for a primary.
     virtual void on_poll(const Poll& /*poll*/, SteadyTime /*now*/) {}
+    // Of a secondary, before each on_poll().
+    virtual void on_comparison(const Comparison& /*comparison*/) {}
+    // The connection between the two instances has closed: the other process may have ended.
+    virtual void on_peer_disconnected(SteadyTime now) = 0;
     virtual void on_sight(const Sight& sight, SteadyTime now) = 0;
     virtual void on_duty_begun(SteadyTime now) = 0;
     virtual void on_duty_failed(std::string why, SteadyTime now) = 0;
@@ -74,6 +79,8 @@ public:
     [[nodiscard]] virtual bool asks_for_duty() const { return false; }
     // Whether another instance could take duty this second, as far as it is known here.
     [[nodiscard]] virtual bool other_ready() const = 0;
+    // Whether it hands duty over by itself when it loses duties. If not, its heartbeats ask for a takeover.
+    [[nodiscard]] virtual bool compares() const { return false; }
     // When duty will be given back if nothing changes; nothing if that isn't planned.
     [[nodiscard]] virtual std::optional<SteadyTime> failback_at() const { return std::nullopt; }
 

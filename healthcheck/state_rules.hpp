@@ -50,6 +50,11 @@ protected:
         state_ = to;
         reason_ = std::move(reason);
     }
+    // `why` describes a moment and is kept in the list of changes; `reason` holds as long as the state does.
+    void move(State to, std::string why, std::string reason) {
+        move(to, std::move(why));
+        reason_ = std::move(reason);
+    }
     void ask(Action action) { actions_.push_back(action); }
 
     std::string reason_{"starting"};

@@ -135,7 +135,9 @@ Condition make_condition(const Parts& parts) {
     now.ca_expires = parts.certificate.ca_expires;
     const healthcheck::Coordinator& coordinator = parts.driver->coordinator();
     now.alarm = coordinator.alarm();
-    now.trouble = trouble_of(make_health(parts), find_other(coordinator.sight(), parts.peer));
+    const HealthDocument health = make_health(parts);
+    now.trouble = trouble_of(health, find_other(coordinator.sight(), parts.peer));
+    now.warnings = warnings_of(health);
     return now;
 }
 

@@ -33,6 +33,11 @@ void Driver::on_poll(const healthcheck::PolledAnswer& answer) {
     follow_up();
 }
 
+void Driver::on_peer_disconnected() {
+    coordinator_.on_peer_disconnected(now());
+    follow_up();
+}
+
 Result<void> Driver::command(healthcheck::Command command, std::optional<Duration> limit) {
     const Result<void> taken = coordinator_.command(command, now(), limit);
     follow_up();

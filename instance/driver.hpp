@@ -42,6 +42,8 @@ public:
         coordinator_.use_configuration(std::move(configuration));
     }
     void on_poll(const healthcheck::PolledAnswer& answer);
+    // The connection between the two instances has closed.
+    void on_peer_disconnected();
     // `limit`: of a pause, which then ends by itself.
     Result<void> command(healthcheck::Command command, std::optional<Duration> limit = {});
     // What protectors hear is asked for now, so that a command is not judged by what was so half a second ago.

@@ -4,6 +4,8 @@
 
 namespace holdfast::instance {
 
+Duration EngineDuty::slot_duration() const { return engine_.slots()->start_of(Slot{1}) - engine_.slots()->start_of(Slot{0}); }
+
 healthcheck::DrainView EngineDuty::drain_view() const {
     healthcheck::DrainView view;
     view.slot = engine_.slots()->slot_at(clock_.now());
@@ -19,6 +21,14 @@ std::optional<std::string> EngineDuty::fenced_by() const {
 }
 
 Task<healthcheck::Sight> EngineDuty::look(SteadyTime deadline) {
+    // Distant protectors get the time for a new connection: up to four round trips. A quorum's responses end the wait.
+    constexpr int kRoundTrips = 4;
+    constexpr Duration kWaitMax = std::chrono::seconds{2};
+    Duration slowest{};
+    for (const protection::MemberStatus& member : quorum_.members()) {
+        if (member.reachable) slowest = std::max(slowest, member.last_latency);
+    }
+    deadline = std::max(deadline, clock_.steady() + std::min(kRoundTrips * slowest, kWaitMax));
     const Result<std::vector<std::vector<protection::Heard>>> heard = co_await quorum_.heard(deadline);
     if (heard) co_return see(heard.value(), times_);
     healthcheck::Sight sight;

@@ -40,6 +40,8 @@ public:
     void close_after(Slot last) override { engine_.close_after(last); }
     void reopen() override { engine_.reopen(); }
     [[nodiscard]] std::vector<validator::HealthCheck> checks() const override { return engine_.checks(); }
+    [[nodiscard]] validator::Progress progress() const override { return engine_.progress(); }
+    [[nodiscard]] Duration slot_duration() const override;
     [[nodiscard]] healthcheck::DrainView drain_view() const override;
     [[nodiscard]] std::optional<std::string> fenced_by() const override;
     [[nodiscard]] bool has_twin() const override { return quorum_.has_twin(); }

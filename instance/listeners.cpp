@@ -73,9 +73,21 @@ net::HttpServer& Listeners::add(net::HttpServerOptions options, net::HttpHandler
     return *servers_.back();
 }
 
+// For the addresses at which the secondary may poll.
+net::HttpServer& Listeners::add_polled(net::HttpServerOptions options, net::HttpHandler handler) {
+    options.on_closed = [this](const std::string& peer) {
+        const auto polls = polls_.extract(peer);
+        if (polls && polls.mapped() > 1 && sources_.on_poller_gone) sources_.on_poller_gone();
+    };
+    return add(std::move(options), [this, handler = std::move(handler)](net::ServerRequest request) {
+        if (request.path == "/healthz") ++polls_[request.peer];
+        return handler(std::move(request));
+    });
+}
+
 Result<void> Listeners::open_plain() {
     HOLDFAST_TRY(const net::Endpoint address, net::parse_endpoint(settings_.listen));
-    return add(small_bodies(), plain()).listen(address.address, address.port);
+    return add_polled(small_bodies(), plain()).listen(address.address, address.port);
 }
 
 Result<void> Listeners::open_control() {
@@ -92,7 +104,7 @@ Result<void> Listeners::open_control() {
         options.tls = settings_.tls_files();
         options.on_refused = [this](const std::string& peer, const std::string& why) { on_refused(peer, why); };
     }
-    return add(std::move(options), control(tls)).listen(address.address, address.port);
+    return add_polled(std::move(options), control(tls)).listen(address.address, address.port);
 }
 
 // Whoever is refused comes again, perhaps twice a second.

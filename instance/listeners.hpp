@@ -22,6 +22,8 @@ struct ListenerSources {
     net::HttpHandler keymanager{};
     // What the other instance writes about keys and settings, at the control address. May be empty.
     std::function<Task<net::Reply>(net::ServerRequest request, bool mutual_tls)> letters{};
+    // A connection that polled /healthz repeatedly has closed, as the secondary's does when its process ends. May be empty.
+    std::function<void()> on_poller_gone{};
 };
 
 class Listeners {
@@ -41,6 +43,7 @@ private:
     Clock& clock_;
     const Settings& settings_;
     ListenerSources sources_;
+    std::map<std::string, std::size_t> polls_;  // requests for /healthz, by open connection
     std::vector<std::unique_ptr<net::HttpServer>> servers_;
     std::map<std::string, Complaint> refused_;  // by address without port
 
@@ -49,6 +52,7 @@ private:
     [[nodiscard]] net::HttpHandler plain() const;
     [[nodiscard]] net::HttpHandler control(bool mutual_tls) const;
     net::HttpServer& add(net::HttpServerOptions options, net::HttpHandler handler);
+    net::HttpServer& add_polled(net::HttpServerOptions options, net::HttpHandler handler);
     Result<void> open_plain();
     Result<void> open_control();
     Result<void> open_socket();

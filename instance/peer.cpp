@@ -69,7 +69,7 @@ Task<void> Peer::ask_how_it_is() {
     }
 }
 
-Task<void> Peer::stay_connected() {
+Task<void> Peer::stay_connected(std::function<void()> on_closed) {
     for (;;) {
         co_await has_answered_.wait();
         net::HttpRequest request;
@@ -78,6 +78,7 @@ Task<void> Peer::stay_connected() {
         std::function<bool(std::string_view)> on_data = [&is_there](std::string_view) { return is_there = true; };
         const Result<void> ended = co_await http_.stream(std::move(request), kPresenceSilence, std::move(on_data));
         static_cast<void>(ended);  // however it ended: the next poll says how the primary is
+        if (is_there && on_closed) on_closed();
         if (is_there) co_await ask_how_it_is();
         co_await sleep_for(clock_, is_there ? kConnectAgain : kConnectAgainInVain);
     }

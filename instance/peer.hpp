@@ -23,8 +23,8 @@ public:
     // Polls for ever; ends by cancellation.
     Task<void> run() { return poller_.run(); }
     // Holds a connection to it for ever, and polls it at once when that closes: the kernel closes those of a process that dies,
-    // long before the next poll is due. Ends by cancellation.
-    Task<void> stay_connected();
+    // long before the next poll is due. `on_closed`, if any, is called first. Ends by cancellation.
+    Task<void> stay_connected(std::function<void()> on_closed = {});
     [[nodiscard]] const healthcheck::PeerDocument& document() const { return document_; }
     // Since its last answer; nothing if it never answered.
     [[nodiscard]] std::optional<Duration> silence() const;

@@ -266,6 +266,7 @@ Result<void> Program::Impl::listen() {
     all.sources.command = [this](healthcheck::CommandRequest request) { return command(std::move(request)); };
     all.sources.drill = [this](std::uint64_t slots, net::StreamWriter& writer) { return drill(slots, writer); };
     all.refuse_drill = [this] { return refuse_drill(); };
+    if (settings_.part == Part::kPrimary) all.on_poller_gone = [this] { driver_ ? driver_->on_peer_disconnected() : void(); };
     all.keymanager = [this](net::ServerRequest request) { return manage_keys(std::move(request)); };
     if (!settings_.data_dir.empty()) {
         all.letters = [this](net::ServerRequest request, bool mutual_tls) {
@@ -532,6 +533,7 @@ void Program::Impl::make_engine() {
     if (settings_.part == Part::kSecondary) {
         hooks.ask_who_aggregates = [this](Epoch epoch) { return peer_->aggregators(epoch); };
     }
+    hooks.unsignable_keys = [this] { return signers().unsignable_keys(); };
     hooks.well = [this] { return driver_ != nullptr && driver_->coordinator().well(); };
     signing::SigningDoor* door = open_door_.get();
     if (settings_.distributed) {
@@ -591,7 +593,7 @@ void Program::Impl::make_peer() {
     peer_ =
         std::make_unique<Peer>(clock_, *cluster_http_, settings_.primary_url, settings_.failover_times(), std::move(on_poll));
     background_.spawn("polls of the primary", peer_->run());
-    background_.spawn("connection to the primary", peer_->stay_connected());
+    background_.spawn("connection to the primary", peer_->stay_connected([this] { driver_->on_peer_disconnected(); }));
     if (managed_) background_.spawn("keys and settings to the primary", managed_->write_to_primary());
 }
 

@@ -1,5 +1,6 @@
 #include "primary/rules.hpp"
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -17,6 +18,9 @@ using healthcheck::Sight;
 using healthcheck::Transition;
 
 namespace {
+
+// Protectors may notice the end of a process a moment after we do.
+constexpr Duration kLookAgainAfter = std::chrono::milliseconds{10};
 
 constexpr std::array kTransitions{
     Transition<State>{State::kStarting, State::kOnDuty, "nobody else is on duty"},
@@ -68,9 +72,26 @@ void Rules::on_readiness(const Readiness& readiness, SteadyTime now) {
     think(now);
 }
 
+void Rules::on_peer_disconnected(SteadyTime now) {
+    if (state() != State::kStandby) return;
+    // A look that is under way began before the connection closed, so another one begins now.
+    if (now >= disconnected_until_) {
+        looking_ = false;
+        look_at_ = now;
+        look_pause_ = kLookAgainAfter;
+    }
+    disconnected_until_ = now + options_.times.witness_age;
+    think(now);
+}
+
 void Rules::on_sight(const Sight& sight, SteadyTime now) {
     looking_ = false;
     look_at_ = next_beat(now, options_.times.look_interval);
+    if (now < disconnected_until_) {
+        look_at_ = std::min(look_at_, now + look_pause_);
+        look_pause_ = std::min(2 * look_pause_, options_.times.look_interval);
+    }
+    if (follows_sight_ && state() == State::kStandby) reason_ = sight.sentence;
     remember(sight, now);
     think(now);
 }
@@ -87,8 +108,8 @@ void Rules::remember(const Sight& sight, SteadyTime now) {
 
 void Rules::on_duty_begun(SteadyTime now) {
     if (!acquiring_) return;
-    acquiring_ = fenced_ = held_ = asks_ = false;
-    if (state() != State::kOnDuty) move(State::kOnDuty, why_on_duty_);
+    acquiring_ = fenced_ = held_ = asks_ = follows_sight_ = false;
+    if (state() != State::kOnDuty) move(State::kOnDuty, why_on_duty_, reason_on_duty_);
     think(now);
 }
 
@@ -96,6 +117,7 @@ void Rules::on_duty_failed(std::string why, SteadyTime now) {
     if (!acquiring_) return;
     acquiring_ = false;
     reason_ = "not on duty: " + std::move(why);
+    follows_sight_ = true;
     look_at_ = now + options_.times.look_interval;
     forget_sight();
     // A cluster without generations has nobody to look for.
@@ -130,6 +152,7 @@ void Rules::leave_duty(std::string why) {
 // Duty has moved, or may have: what was seen before says nothing any more.
 void Rules::forget_sight() {
     sight_ = {};
+    disconnected_until_ = {};
     quiet_since_.reset();
     unserved_since_.reset();
 }
@@ -180,9 +203,10 @@ void Rules::on_stop(SteadyTime now) {
     think(now);
 }
 
-void Rules::go_on_duty(std::string why) {
+void Rules::go_on_duty(std::string why, std::string reason) {
     if (acquiring_) return;
     acquiring_ = true;
+    reason_on_duty_ = reason.empty() ? why : std::move(reason);
     why_on_duty_ = std::move(why);
     ask(Action::kGoOnDuty);
 }
@@ -197,7 +221,7 @@ void Rules::drain(std::string why, SteadyTime now) {
 void Rules::go_on(std::string why) {
     drained_ = held_ = false;
     ask(Action::kGoOnAgain);
-    move(State::kOnDuty, std::move(why));
+    move(State::kOnDuty, std::move(why), "the secondary did not take over");
 }
 
 bool Rules::for_long(const std::optional<SteadyTime>& since, Duration enough, SteadyTime now) const {
@@ -242,6 +266,7 @@ void Rules::think_starting(SteadyTime now) {
         return;
     }
     if (sight_.vacant) return go_on_duty("nobody else is on duty");
+    follows_sight_ = sight_.other_on_duty;
     if (sight_.other_on_duty) return move(State::kStandby, sight_.sentence);
     if (for_long(quiet_since_, options_.times.vacancy, now)) return go_on_duty("nobody else was heard on duty");
     reason_ = "waiting whether anybody is on duty: " + sight_.sentence;
@@ -250,10 +275,16 @@ void Rules::think_starting(SteadyTime now) {
 void Rules::think_standby(SteadyTime now) {
     if (!readiness_.ready || !sight_.enough) return;
     // What the other hands over on purpose is taken also while paused.
-    if (sight_.vacant && in_force(FailoverRule::kVacancyTaken)) return go_on_duty("duty is vacant: " + sight_.sentence);
+    if (sight_.vacant && in_force(FailoverRule::kVacancyTaken)) {
+        return go_on_duty("duty is vacant: " + sight_.sentence, "took over while no instance was on duty");
+    }
     if (paused_ && in_force(FailoverRule::kPausedDoesNothing)) return;
     if (!in_force(FailoverRule::kUnwellHolderReplaced)) return;
-    if (for_long(unserved_since_, options_.times.patience, now)) go_on_duty("nobody performs: " + sight_.sentence);
+    // Neither sign is enough alone: a network device can reset the connections of a live process.
+    const bool ended = now < disconnected_until_ && sight_.other_hung_up;
+    if (ended || for_long(unserved_since_, options_.times.patience, now)) {
+        go_on_duty("nobody performs: " + sight_.sentence, "took over after the other instance failed");
+    }
 }
 
 void Rules::think_draining(SteadyTime now) {

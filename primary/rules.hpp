@@ -26,6 +26,7 @@ public:
     // Looks who is on duty before it goes on duty itself.
     void on_started(SteadyTime now) override;
     void on_readiness(const healthcheck::Readiness& readiness, SteadyTime now) override;
+    void on_peer_disconnected(SteadyTime now) override;
     void on_sight(const healthcheck::Sight& sight, SteadyTime now) override;
     void on_duty_begun(SteadyTime now) override;
     void on_duty_failed(std::string why, SteadyTime now) override;
@@ -56,14 +57,19 @@ private:
     SteadyTime look_at_{};
     std::optional<SteadyTime> quiet_since_;     // nobody else was heard on duty
     std::optional<SteadyTime> unserved_since_;  // nobody else performs
+    SteadyTime disconnected_until_{};           // its connection to us has just closed
+    Duration look_pause_{};                     // between looks until then
     // Going on duty.
     bool acquiring_{false};
     std::string why_on_duty_;
+    std::string reason_on_duty_;
     bool asks_{false};
     // Leaving it.
-    bool fenced_{false};  // why it is on standby
+    bool fenced_{false};         // why it is on standby
+    bool follows_sight_{false};  // its reason is what the protectors hear of the other instance
 
-    void go_on_duty(std::string why);
+    // `reason`: what stays true of `why`, if not all of it does.
+    void go_on_duty(std::string why, std::string reason = {});
     void drain(std::string why, SteadyTime now);
     void go_on(std::string why);
     void leave_duty(std::string why);

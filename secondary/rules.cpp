@@ -31,15 +31,16 @@ constexpr std::array kTransitions{
     Transition<State>{State::kStandby, State::kArmed, "ready for duty"},
     Transition<State>{State::kStandby, State::kTakingOver, "the operator forces it"},
     Transition<State>{State::kArmed, State::kStandby, "no longer ready"},
-    Transition<State>{State::kArmed, State::kSuspecting, "the primary is silent, refuses, is unwell or has drained"},
+    Transition<State>{State::kArmed, State::kSuspecting,
+                      "the primary is silent, refuses, is unable, does worse or has drained"},
     Transition<State>{State::kArmed, State::kTakingOver, "the operator forces it"},
     Transition<State>{State::kSuspecting, State::kArmed, "the primary performs again, or paused"},
     Transition<State>{State::kSuspecting, State::kStandby, "no longer ready"},
-    Transition<State>{State::kSuspecting, State::kTakingOver, "it has drained, or no quorum hears it well"},
+    Transition<State>{State::kSuspecting, State::kTakingOver, "it has drained, does worse, or no quorum hears it well"},
     Transition<State>{State::kTakingOver, State::kOnDuty, "a generation is ours"},
     Transition<State>{State::kTakingOver, State::kStandby, "no generation to be had"},
     Transition<State>{State::kOnDuty, State::kStandby, "fenced"},
-    Transition<State>{State::kOnDuty, State::kYielding, "failback, or stopping"},
+    Transition<State>{State::kOnDuty, State::kYielding, "failback, the primary would do better, or stopping"},
     Transition<State>{State::kYielding, State::kOnDuty, "the primary can't take it, or did not"},
     Transition<State>{State::kYielding, State::kStandby, "the primary has taken it"},
 };
@@ -62,7 +63,7 @@ std::string_view to_string(State state) {
 std::span<const Transition<State>> Rules::transitions() { return kTransitions; }
 
 Rules::Rules(RulesOptions options)
-    : StateRules{transitions()}, options_{options}, failback_delay_{options.times.failback_after} {}
+    : StateRules{transitions()}, options_{options}, outcome_{options.times}, failback_delay_{options.times.failback_after} {}
 
 std::string_view Rules::word() const {
     namespace word = healthcheck::state;
@@ -96,12 +97,25 @@ void Rules::on_poll(const Poll& poll, SteadyTime now) {
     count_poll(poll);
     follow_orders(poll);
     follow_primary(poll, now);
+    outcome_.observe(comparison_, on_duty(), poll.holds_duty());
     think(now);
+}
+
+// The protectors are asked while the poll is under way, which saves a round trip.
+void Rules::on_peer_disconnected(SteadyTime now) {
+    if (state() != State::kArmed && state() != State::kSuspecting) return;
+    disconnected_until_ = now + options_.times.witness_age;
+    look_at_ = now;
+    look_if_due(now);
 }
 
 void Rules::count_poll(const Poll& poll) {
     const bool good =
-        poll.performs() || (poll.outcome == Poll::Outcome::kAnswered && !in_force(FailoverRule::kUnhealthyCounts));
+        poll.holds_duty() || (poll.outcome == Poll::Outcome::kAnswered && !in_force(FailoverRule::kUnhealthyCounts));
+    if (poll.outcome == Poll::Outcome::kAnswered) {
+        primary_lost_duties_ = poll.holds_duty() && !comparison_.peer_loses.empty();
+        hung_up_until_ = {};
+    }
     // What protectors said of it at another time doesn't count.
     if (!good && bad_polls_ == 0) {
         sight_.reset();
@@ -119,7 +133,7 @@ void Rules::count_poll(const Poll& poll) {
 
 // After a planned failover the primary has been told to stay on standby. It may forget that in a restart: we don't.
 void Rules::follow_orders(const Poll& poll) {
-    if (poll.performs() && !on_duty() && state() != State::kTakingOver) held_ = false;
+    if (poll.holds_duty() && !on_duty() && state() != State::kTakingOver) held_ = false;
     if (!on_duty()) return;
     const bool stays = poll.ready && !poll.paused && !poll.wants_duty && !poll.asks_for_duty;
     if (stays) held_ = true;
@@ -130,7 +144,8 @@ void Rules::follow_orders(const Poll& poll) {
 
 void Rules::follow_primary(const Poll& poll, SteadyTime now) {
     const bool answered = poll.outcome == Poll::Outcome::kAnswered;
-    const bool wants = in_force(FailoverRule::kFailbackOnlyIfReady) ? poll.wants_duty : answered;
+    const bool wants =
+        in_force(FailoverRule::kFailbackOnlyIfReady) ? poll.wants_duty && !comparison_.peer_is_worse() : answered;
     if (!wants) ready_since_.reset();
     if (wants && !ready_since_) ready_since_ = now;
     if (!poll.performs()) performing_since_.reset();
@@ -144,6 +159,7 @@ void Rules::follow_primary(const Poll& poll, SteadyTime now) {
 void Rules::on_sight(const Sight& sight, SteadyTime now) {
     looking_ = false;
     sight_ = sight;
+    hung_up_until_ = sight.enough && sight.other_hung_up ? disconnected_until_ : SteadyTime{};
     // Not before it can have changed, and not long after.
     Duration pause = options_.times.look_interval;
     if (sight.performs_for) pause = std::min(pause, *sight.performs_for + std::chrono::milliseconds{1});
@@ -161,13 +177,16 @@ void Rules::on_duty_begun(SteadyTime now) {
         relapsed_ = true;
     }
     ready_since_.reset();
-    move(State::kOnDuty, reason_);
+    outcome_.on_taken_over(std::exchange(move_, std::nullopt), now);
+    const char* lasting = planned_ ? "took over at the request of the primary or the operator" : "took over from the primary";
+    move(State::kOnDuty, reason_, lasting);
     think(now);
 }
 
 void Rules::on_duty_failed(std::string why, SteadyTime now) {
     if (state() != State::kTakingOver) return;
     held_ = false;
+    move_.reset();
     sight_.reset();
     look_at_ = now;
     readiness_ = {false, why};  // until the next sample
@@ -185,7 +204,10 @@ void Rules::on_drained(SteadyTime now) {
 
 void Rules::on_fenced(const std::string& by, SteadyTime now) {
     if (state() == State::kOnDuty && in_force(FailoverRule::kFencedStandsDown)) leave_duty(by);
-    if (yielding()) leave_duty("handed over: " + by);
+    if (yielding()) {
+        outcome_.on_handed_back(std::exchange(move_, std::nullopt), now);
+        leave_duty("handed over: " + by);
+    }
     think(now);
 }
 
@@ -193,6 +215,7 @@ void Rules::leave_duty(std::string why) {
     ask(Action::kStandDown);
     // What the primary said while it was off duty doesn't count against it.
     bad_polls_ = 0;
+    comparison_ = {};
     drained_ = false;
     held_ = false;
     readiness_ = {false, why};
@@ -235,7 +258,7 @@ Result<void> Rules::force_failover(SteadyTime now) {
 
 Result<void> Rules::fail_back(SteadyTime now) {
     if (yielding()) return success();
-    if (state() != State::kOnDuty && last_poll_.performs()) {
+    if (state() != State::kOnDuty && last_poll_.holds_duty()) {
         return failure(ErrorCode::kRefused, "the primary is on duty already");
     }
     if (state() != State::kOnDuty) return failure(ErrorCode::kRefused, "the secondary is not on duty: " + reason_);
@@ -271,7 +294,19 @@ bool Rules::in_doubt() const {
 
 bool Rules::unheard() const { return in_doubt() && sight_ && sight_->enough && !sight_->other_performs; }
 
-bool Rules::suspicious() const { return bad_polls_ >= options_.times.polls_to_suspect || handed_over() || unheard(); }
+bool Rules::primary_fails() const { return bad_polls_ >= options_.times.polls_to_suspect || handed_over() || unheard(); }
+
+std::optional<OutcomeRules::Move> Rules::reason_to_replace(SteadyTime now) const {
+    return last_poll_.holds_duty() ? outcome_.take_over(comparison_, now) : std::nullopt;
+}
+
+bool Rules::witnesses_object() const {
+    const bool gone = refuses() && sight_->other_hung_up && in_force(FailoverRule::kHungUpIsGone);
+    // A primary that the comparison has left on duty although it loses duties is not replaced because of a slow poll.
+    const bool compared = primary_lost_duties_ && last_poll_.outcome == Poll::Outcome::kSilent && sight_->other_lives &&
+                          sight_->other_on_duty && (comparison_.diverged || bad_polls_ < options_.times.polls_to_suspect);
+    return (sight_->other_performs || compared) && !gone && in_force(FailoverRule::kWitnessesBelieved);
+}
 
 SteadyTime Rules::wake_at() const {
     const bool looks = state() == State::kSuspecting || (state() == State::kArmed && in_doubt());
@@ -305,10 +340,11 @@ void Rules::yield(std::string why, SteadyTime now) {
 
 void Rules::go_on(std::string why, int pause, SteadyTime now) {
     drained_ = false;
+    move_.reset();
     ready_since_.reset();
     yield_not_before_ = now + pause * options_.times.handover_timeout;
     ask(Action::kGoOnAgain);
-    move(State::kOnDuty, std::move(why));
+    move(State::kOnDuty, std::move(why), "the primary did not take over");
 }
 
 void Rules::think(SteadyTime now) {
@@ -338,15 +374,17 @@ void Rules::think_off_duty(SteadyTime now) {
         move(State::kArmed, "ready to take over");
     }
     // Nobody may perform meanwhile: then that must be said.
-    if (held_back() && (suspicious() || in_doubt())) look_if_due(now);
+    if (held_back() && (suspicious(now) || in_doubt())) look_if_due(now);
     if (state() != State::kArmed) return;
     if (!readiness_.ready && in_force(FailoverRule::kOnlyArmedTakesOver)) return move(State::kStandby, readiness_.why_not);
     if (held_back()) return;
-    if (!suspicious()) {
+    if (!suspicious(now)) {
         if (in_doubt()) look_if_due(now);
         return;
     }
-    move(State::kSuspecting, handed_over() ? "the primary hands over: " + last_poll_.sentence : suspicion());
+    const std::optional<OutcomeRules::Move> worse = reason_to_replace(now);
+    std::string why = worse ? worse->why : suspicion();
+    move(State::kSuspecting, handed_over() ? "the primary hands over: " + last_poll_.sentence : std::move(why));
     look_pause_ = kFirstLookPause;
     if (!unheard()) {
         sight_.reset();
@@ -358,19 +396,25 @@ void Rules::think_off_duty(SteadyTime now) {
 void Rules::think_suspecting(SteadyTime now) {
     if (!readiness_.ready && in_force(FailoverRule::kOnlyArmedTakesOver)) return move(State::kStandby, readiness_.why_not);
     if (held_back()) return move(State::kArmed, "paused by the operator");
-    if (!suspicious()) return move(State::kArmed, "the primary performs again");
+    if (!suspicious(now)) return move(State::kArmed, "the primary performs again");
     planned_ = handed_over();
     if (planned_) return take_over("the primary hands over: " + last_poll_.sentence);
+    // It responds and is on duty, so the protectors have nothing to add.
+    move_ = reason_to_replace(now);
+    if (move_) return take_over(move_->why);
+    if (last_poll_.on_duty && comparison_.we_are_unable && in_force(FailoverRule::kOnlyArmedTakesOver)) {
+        reason_ = suspicion() + "; but this instance is meeting an outage too";
+        return;
+    }
     if (in_start_grace(now)) {
         reason_ = "waiting for the primary's start: " + last_poll_.sentence;
         sight_.reset();  // what is so when the grace is over counts
         return;
     }
     if (!in_force(FailoverRule::kWitnessesAsked)) return take_over(suspicion());
-    if (sight_ && sight_->enough) {
-        const bool gone = refuses() && sight_->other_hung_up && in_force(FailoverRule::kHungUpIsGone);
-        const bool contradicted = sight_->other_performs && !gone && in_force(FailoverRule::kWitnessesBelieved);
-        if (!contradicted) return take_over(suspicion() + "; the protectors: " + sight_->sentence);
+    if (refuses() && now < hung_up_until_) return take_over(suspicion() + "; its connections to the protectors have closed");
+    if (sight_ && sight_->enough && !witnesses_object()) {
+        return take_over(suspicion() + "; the protectors: " + sight_->sentence);
     }
     reason_ = sight_ ? suspicion() + "; but " + sight_->sentence : suspicion();
     look_if_due(now);
@@ -390,6 +434,9 @@ void Rules::think_on_duty(SteadyTime now) {
         held_ = false;
         return yield("the primary asks for duty: the operator's failback", now);
     }
+    // Also against the failback policy and after `holdfast failover`: those don't cover a secondary that fails.
+    move_ = last_poll_.ready && !paused_ && !last_poll_.paused ? outcome_.hand_back(comparison_, now) : std::nullopt;
+    if (move_) return yield(move_->why, now);
     const std::optional<SteadyTime> at = failback_at();
     if (at && now >= *at) yield("the primary is ready again: " + last_poll_.sentence, now);
 }

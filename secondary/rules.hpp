@@ -7,6 +7,7 @@
 
 #include "healthcheck/state_rules.hpp"
 #include "healthcheck/times.hpp"
+#include "secondary/outcome_rules.hpp"
 
 namespace holdfast::secondary {
 
@@ -25,6 +26,8 @@ public:
     void on_started(SteadyTime now) override;
     void on_readiness(const healthcheck::Readiness& readiness, SteadyTime now) override;
     void on_poll(const healthcheck::Poll& poll, SteadyTime now) override;
+    void on_comparison(const healthcheck::Comparison& comparison) override { comparison_ = comparison; }
+    void on_peer_disconnected(SteadyTime now) override;
     void on_sight(const healthcheck::Sight& sight, SteadyTime now) override;
     void on_duty_begun(SteadyTime now) override;
     void on_duty_failed(std::string why, SteadyTime now) override;
@@ -44,6 +47,7 @@ public:
         return state() == State::kArmed || state() == State::kSuspecting || state() == State::kTakingOver;
     }
     [[nodiscard]] bool other_ready() const override { return last_poll_.ready; }
+    [[nodiscard]] bool compares() const override { return true; }
     [[nodiscard]] std::optional<SteadyTime> failback_at() const override;
 
     [[nodiscard]] static std::span<const healthcheck::Transition<State>> transitions();
@@ -63,6 +67,13 @@ private:
     SteadyTime look_at_{};  // when the protectors are asked (again)
     Duration look_pause_{std::chrono::milliseconds{10}};
     std::optional<healthcheck::Sight> sight_;
+    SteadyTime disconnected_until_{};  // its connection has just closed
+    SteadyTime hung_up_until_{};       // and so have those to the protectors
+    // Two live instances.
+    healthcheck::Comparison comparison_;
+    OutcomeRules outcome_;
+    std::optional<OutcomeRules::Move> move_;  // why it is taking over or yielding, if by the comparison
+    bool primary_lost_duties_{false};         // while able to sign, by its last response
     // On duty, and giving it back.
     bool planned_{false};   // how duty came to us
     bool relapsed_{false};  // a takeover since the primary was last good for long
@@ -76,7 +87,10 @@ private:
     // One poll had no answer: the protectors may know more.
     [[nodiscard]] bool in_doubt() const;
     [[nodiscard]] bool unheard() const;
-    [[nodiscard]] bool suspicious() const;
+    [[nodiscard]] bool primary_fails() const;
+    [[nodiscard]] std::optional<OutcomeRules::Move> reason_to_replace(SteadyTime now) const;
+    [[nodiscard]] bool suspicious(SteadyTime now) const { return primary_fails() || reason_to_replace(now); }
+    [[nodiscard]] bool witnesses_object() const;
     [[nodiscard]] bool handed_over() const;
     [[nodiscard]] bool held_back() const;
     [[nodiscard]] bool in_start_grace(SteadyTime now) const;

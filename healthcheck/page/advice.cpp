@@ -33,6 +33,23 @@ constexpr std::array kTexts{
               "Look at chronyc tracking or timedatectl. A clock that is off by half a second spoils votes."},
     CheckText{"head_events", "the beacon nodes announce no blocks",
               "Votes come late. Look whether something between here and the nodes, a proxy say, holds back events."},
+    CheckText{
+        "chain_head", "the beacon nodes have no recent block",
+        "Compare their head with a block explorer's. If it is older, check the logs of the consensus and execution clients."},
+    CheckText{"inclusion", "our attestations are not reaching the chain",
+              "The beacon nodes accept them, but no block includes them. Check the nodes' peer counts and their P2P ports."},
+    CheckText{"missed_attestations", "some validators keep missing attestations",
+              "The table of missed duties below has the reason. Check the signers of these validators."},
+    CheckText{
+        "refusals", "the protectors refuse attestations",
+        "holdfast protection halts lists halted validators. If none is halted, look for another client with the same keys."},
+    CheckText{"locked_out", "validators are locked out of this chain",
+              "Wait until the named epoch is justified. Do not delete the slashing-protection data: the validators would be "
+              "slashed."},
+    CheckText{"standby", "no standby is ready", "Start the other instance, or see its status for what it lacks."},
+    CheckText{
+        "pair_chain", "the two instances follow different branches",
+        "Find out which branch is valid. holdfast failover and holdfast failback move duty to the instance that follows it."},
     CheckText{"forks", "an upgrade is due", "Upgrade what the sentence names, before the epoch that it names."},
     CheckText{
         "doppelganger", "keys of ours are held back",

@@ -57,7 +57,8 @@ private:
 
     // Without beacon nodes these are bad, too, and have no remedy of their own.
     [[nodiscard]] static bool comes_of_nodes(std::string_view check) {
-        constexpr std::array<std::string_view, 5> kChecks{"duties", "all_duties", "head_events", "preparation", "validators"};
+        constexpr std::array<std::string_view, 6> kChecks{"duties",     "all_duties",  "head_events",
+                                                          "chain_head", "preparation", "validators"};
         return std::ranges::find(kChecks, check) != kChecks.end();
     }
 
@@ -65,14 +66,16 @@ private:
         const HealthDocument& health = status_.health;
         bool explained = health.ready || health.state == "starting";
         for (const CheckState& check : health.checks) {
-            if (check.ok) continue;
+            // look_at_other() has more detail on a missing standby.
+            if (check.ok || (check.name == "standby" && status_.other)) continue;
             explained = explained || check.moves_duty;
             if (comes_of_nodes(check.name) && check_is_bad("beacon_nodes")) continue;
             const CheckText* text = text_for(check.name);
             // It stays bad until a few samples in a row were good.
             const std::string detail =
                 check.detail + (check.last_sample_good ? ": good again, and counts as good in a moment" : "");
-            add({check.moves_duty, text != nullptr ? std::string{text->what} : words(check.name) + " is bad", detail,
+            add({check.moves_duty || fails_health(check.name),
+                 text != nullptr ? std::string{text->what} : words(check.name) + " is bad", detail,
                  text != nullptr ? std::string{text->advice} : "", clock(check.since)});
         }
         if (!explained) add({false, "Not ready for duty", health.why_not_ready, {}, {}});

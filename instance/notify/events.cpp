@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <string_view>
 #include <utility>
 
 #include "healthcheck/role.hpp"
@@ -14,6 +15,10 @@ namespace {
 constexpr Duration kQuorumHolds = std::chrono::seconds{20};
 // Nor is a beacon node, or a takeover that needs a second try.
 constexpr Duration kTroubleHolds = std::chrono::seconds{60};
+// A safety stop waits for the operator, so it is reported sooner.
+constexpr Duration kSafetyStopHolds = std::chrono::seconds{10};
+// The instance on duty can't see these faults of a standby.
+constexpr std::array<std::string_view, 5> kStandbyReports{"chain_head", "clock", "head_events", "pair_chain", "remote_signers"};
 constexpr std::array<std::int64_t, 3> kDaysLeft{1, 7, 30};  // each is told once
 
 std::string joined(const std::vector<std::string>& names) {
@@ -45,6 +50,38 @@ std::string trouble_of(const healthcheck::HealthDocument& health, const std::opt
     return "duties are lost or late, and no other instance takes over: " + why;
 }
 
+std::vector<healthcheck::CheckState> warnings_of(const healthcheck::HealthDocument& health) {
+    std::vector<healthcheck::CheckState> warnings;
+    // Without beacon nodes most checks are bad, and `outage` names the cause.
+    const bool no_nodes =
+        std::ranges::any_of(health.checks, [](const auto& check) { return !check.ok && check.name == "beacon_nodes"; });
+    for (const healthcheck::CheckState& check : health.checks) {
+        if (check.ok || check.name == "slashing" || check.name == "protectors") continue;
+        if (no_nodes && check.impact != healthcheck::Impact::kSafetyStop && check.name != "standby") continue;
+        const bool of_standby = std::ranges::find(kStandbyReports, check.name) != kStandbyReports.end();
+        if (health.on_duty ? !check.moves_duty : of_standby) warnings.push_back(check);
+    }
+    return warnings;
+}
+
+void NotableEvents::look_at_warnings(const Condition& now, SteadyTime steady, std::vector<Notification>& news) {
+    std::erase_if(warnings_, [&](const auto& entry) {
+        if (std::ranges::find(now.warnings, entry.first, &healthcheck::CheckState::name) != now.warnings.end()) return false;
+        // Another check may only have taken its place as the cause.
+        if (entry.second.sent && !now.trouble.empty()) return false;
+        if (entry.second.sent) news.push_back({"check", Grade::kGood, "no longer reported here: " + entry.first});
+        return true;
+    });
+    for (const healthcheck::CheckState& check : now.warnings) {
+        Warning& warning = warnings_.try_emplace(check.name, Warning{steady}).first->second;
+        const bool stop = check.impact == healthcheck::Impact::kSafetyStop;
+        if (warning.sent || steady - warning.since < (stop ? kSafetyStopHolds : kTroubleHolds)) continue;
+        warning.sent = true;
+        const bool critical = stop || (now.on_duty && healthcheck::fails_health(check.name));
+        news.push_back({"check", critical ? Grade::kBad : Grade::kWarning, check.name + ": " + check.detail});
+    }
+}
+
 std::vector<Notification> NotableEvents::look(const Condition& now, SteadyTime steady, WallTime wall) {
     std::vector<Notification> news;
     look_at_quorum(now, steady, news);
@@ -59,6 +96,7 @@ std::vector<Notification> NotableEvents::look(const Condition& now, SteadyTime s
     if (now.alarm != alarm_ && !now.alarm.empty()) news.push_back({"alarm", Grade::kBad, now.alarm});
     alarm_ = now.alarm;
     look_at_trouble(now, steady, news);
+    look_at_warnings(now, steady, news);
     look_at_certificate("certificate", now.certificate_expires, wall, news);
     look_at_certificate("CA", now.ca_expires, wall, news);
     return news;

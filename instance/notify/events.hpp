@@ -26,14 +26,18 @@ struct Condition {
     std::size_t slashed{0};           // validators of ours
     std::optional<WallTime> certificate_expires;
     std::optional<WallTime> ca_expires;
-    std::string alarm;    // what costs duties until the operator does something; empty: nothing
-    std::string trouble;  // trouble_of()
+    std::string alarm;                                // what costs duties until the operator does something; empty: nothing
+    std::string trouble;                              // trouble_of()
+    std::vector<healthcheck::CheckState> warnings{};  // warnings_of()
 };
 
 // Why duties are lost for another reason than the protectors, and nobody helps; or why nobody may be on duty. Empty: some
 // instance does them, or moves, or the operator has paused it, for which there is the alarm.
 [[nodiscard]] std::string trouble_of(const healthcheck::HealthDocument& health,
                                      const std::optional<healthcheck::OtherInstance>& other);
+
+// The bad checks that this instance reports and that no other event covers.
+[[nodiscard]] std::vector<healthcheck::CheckState> warnings_of(const healthcheck::HealthDocument& health);
 
 class NotableEvents {
 public:
@@ -54,10 +58,16 @@ private:
     std::string alarm_;
     std::optional<SteadyTime> trouble_since_;
     std::string said_trouble_;
+    struct Warning {
+        SteadyTime since;
+        bool sent{false};
+    };
+    std::map<std::string, Warning> warnings_;   // by check
     std::map<std::string, std::int64_t> days_;  // by certificate: the last mark that was told
 
     void look_at_quorum(const Condition& now, SteadyTime steady, std::vector<Notification>& news);
     void look_at_trouble(const Condition& now, SteadyTime steady, std::vector<Notification>& news);
+    void look_at_warnings(const Condition& now, SteadyTime steady, std::vector<Notification>& news);
     void look_at_certificate(const std::string& which, const std::optional<WallTime>& expires, WallTime wall,
                              std::vector<Notification>& news);
 };

@@ -187,7 +187,7 @@ groups:
           runbook: "alerts.md#holdfastbeaconnodeunfit"
       - alert: HoldfastCheckBad
         expr: |
-          holdfast_check_good{check!~"beacon_nodes|protectors|slashing|last_duties"} == 0
+          holdfast_check_good{check!~"beacon_nodes|protectors|slashing|last_duties|standby"} == 0
           unless on (pair, instance) holdfast_check_good{check="beacon_nodes"} == 0
           unless on (pair) holdfast:outage == 1
         for: 5m

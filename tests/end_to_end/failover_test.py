@@ -4,7 +4,7 @@ import json
 import signal
 import unittest
 
-from harness.pair import ARMED, Pair
+from harness.pair import ARMED, Pair, moves
 from harness.processes import ProcessError, wait_until
 from rig import NO_DETECTION, RigTest
 
@@ -69,7 +69,7 @@ class Failover(RigTest):
         self.primary.kill()
         health = self.wait_secondary_on_duty()
         self.assertGreater(int(health["generation"]), before)
-        self.assertRegex(health["reason"], "can't be reached")
+        self.assertRegex(moves(self.secondary.status())[-1].why, "can't be reached")
         self.next_slot()
         self.primary.start()
         self.pair.wait_primary_standby(TIMEOUT)
@@ -95,7 +95,7 @@ class Failover(RigTest):
         first = self.next_slot()
         self.primary.process.signal(signal.SIGTERM)
         health = self.wait_secondary_on_duty()
-        self.assertRegex(health["reason"], "hands over")
+        self.assertEqual(health["reason"], "took over at the request of the primary or the operator")
         self.assertEqual(self.primary.process.wait(TIMEOUT), 0)
         self.primary.start()
         self.give_back()

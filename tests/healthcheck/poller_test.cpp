@@ -240,5 +240,15 @@ TEST_F(PollerTest, IntervalSetByTheReceiver_CountsForTheNextPoll) {
     time.advance({});
 }
 
+TEST_F(PollerTest, DistantPrimary_GetsTheTimeToConnectAndToRespond) {
+    answer(200, render(on_duty()), milliseconds{900});
+    start();
+    time.advance(seconds{3});
+    answer(200, render(on_duty()), milliseconds{450});
+    time.advance(seconds{3});
+    ASSERT_GE(answers.size(), 8U);
+    for (std::size_t i = 0; i < answers.size(); ++i) EXPECT_EQ(answers[i].poll.performs(), i >= 3) << i;
+}
+
 }  // namespace
 }  // namespace holdfast::healthcheck

@@ -298,5 +298,29 @@ TEST_F(PrimaryRulesTest, PausedTakesWhatIsHandedOver) {
     EXPECT_THAT(actions(), ElementsAre(Action::kGoOnDuty));
 }
 
+TEST_F(PrimaryRulesTest, SecondaryWhoseProcessHasEnded_IsReplacedAtOnce) {
+    Sight hung_up = other_performs();
+    hung_up.other_hung_up = true;
+    be_fenced();
+    see(hung_up);
+    see(other_performs());
+    EXPECT_THAT(actions(), IsEmpty()) << "its connections to the protectors alone may have been reset";
+    rules().on_peer_disconnected(now);
+    EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kLook));
+    see(other_performs(), 1ms);
+    EXPECT_LE(rules().wake_at(), now + 10ms);
+    see(hung_up, 10ms);
+    EXPECT_THAT(actions(), ElementsAre(Action::kGoOnDuty));
+    rules().on_duty_begun(now);
+    EXPECT_EQ(rules().reason(), "took over after the other instance failed");
+}
+
+TEST_F(PrimaryRulesTest, ReasonOnStandby_FollowsWhatIsHeard) {
+    start();
+    see(other_unwell());
+    see(other_performs());
+    EXPECT_EQ(rules().reason(), other_performs().sentence);
+}
+
 }  // namespace
 }  // namespace holdfast::primary

@@ -576,5 +576,17 @@ TEST_F(SecondaryRulesTest, StopWhileTakingOver_WaitsForTheOutcome) {
     EXPECT_TRUE(rules().may_stop());
 }
 
+TEST_F(SecondaryRulesTest, ClosedConnection_AsksTheProtectorsWhileThePollIsUnderWay) {
+    Sight hung_up = other_performs();
+    hung_up.other_hung_up = true;
+    arm();
+    rules().on_peer_disconnected(now);
+    EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kLook));
+    rules().on_sight(hung_up, now);
+    EXPECT_EQ(rules().state(), State::kArmed);
+    poll(refused(), 1ms);
+    EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kGoOnDuty));
+}
+
 }  // namespace
 }  // namespace holdfast::secondary

@@ -182,5 +182,24 @@ TEST_F(NotableEventsTest, BlocksThatAreMissed) {
     EXPECT_FALSE(NotableEvents::on_duty(report));
 }
 
+TEST_F(NotableEventsTest, CheckThatMovesNoDutyIsReportedOnce_AndWhenItIsOver) {
+    healthcheck::HealthDocument health;
+    health.on_duty = true;
+    health.checks = {{"all_duties", false, {}, "no proposer duties", false, false, healthcheck::Impact::kWarning},
+                     {"locked_out", false, {}, "epoch 9", false, false, healthcheck::Impact::kSafetyStop}};
+    now.warnings = warnings_of(health);
+    const std::vector<Notification> sent = pass(seconds{600});
+    ASSERT_EQ(sent.size(), 2U);
+    EXPECT_EQ(sent[0].text, "locked_out: epoch 9");
+    EXPECT_EQ(sent[0].grade, Grade::kBad);
+    EXPECT_EQ(sent[1].text, "all_duties: no proposer duties");
+    EXPECT_EQ(sent[1].grade, Grade::kWarning);
+    health.on_duty = false;
+    now.warnings = warnings_of(health);
+    const std::vector<Notification> over = pass(seconds{600});
+    ASSERT_EQ(over.size(), 2U);
+    EXPECT_EQ(over[0].grade, Grade::kGood);
+}
+
 }  // namespace
 }  // namespace holdfast::instance

@@ -11,9 +11,10 @@ holdfast_test(pair_test
 holdfast_program(holdfast-simulate-pair SOURCES main.cpp LINKS pair_simulation)
 
 # The same, compiled once more so that one rule at a time can be taken out.
-set(failover_sources check check_news coordinator document drain drift failover sight standing_orders times)
+set(failover_sources check check_impact check_news comparison coordinator document drain drift failover sight standing_orders times)
 list(TRANSFORM failover_sources PREPEND ${CMAKE_SOURCE_DIR}/healthcheck/)
-list(APPEND failover_sources ${CMAKE_SOURCE_DIR}/primary/rules ${CMAKE_SOURCE_DIR}/secondary/rules)
+list(APPEND failover_sources ${CMAKE_SOURCE_DIR}/primary/rules ${CMAKE_SOURCE_DIR}/secondary/rules
+     ${CMAKE_SOURCE_DIR}/secondary/outcome_rules)
 list(TRANSFORM failover_sources APPEND .cpp)
 holdfast_test(pair_mutation_test
     SOURCES mutation_test.cpp ${pair_sources} ${failover_sources}

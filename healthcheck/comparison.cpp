@@ -1,0 +1,114 @@
+#include "healthcheck/comparison.hpp"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+namespace holdfast::healthcheck {
+
+namespace {
+
+using HeadList = std::vector<validator::RecentHead>;
+
+// Fewer may be an epoch transition, or the start of a chain split whose valid branch has no block yet.
+constexpr std::ptrdiff_t kBehindBlocks = 3;
+// Where it can't be told whether one head descends from the other, because one instance has only just started.
+constexpr std::ptrdiff_t kBehindBlocksUnrelated = 8;
+// Both instances update their heads several times per slot, but not at the same moments.
+constexpr Duration kHeadSkew = std::chrono::seconds{1};
+constexpr Duration kAdvantageHoldMin = std::chrono::seconds{2};
+constexpr int kConflictSlots = 2;
+
+bool has_block(const HeadList& heads, const Root& root) {
+    return std::ranges::find(heads, root, &validator::RecentHead::root) != heads.end();
+}
+
+// The last block that came from the network. An isolated node still imports the blocks that we propose through it.
+const validator::RecentHead& network_head(const HeadList& heads) {
+    const auto found = std::ranges::find(heads, false, &validator::RecentHead::own);
+    return found == heads.end() ? heads.back() : *found;
+}
+
+// A node that once had a block as its head found it valid, even if the block was orphaned later.
+bool has_followed(const HeadList& leader, const HeadList& follower) { return has_block(leader, network_head(follower).root); }
+
+std::ptrdiff_t blocks_missing(const HeadList& leader, const HeadList& follower) {
+    const Slot since = network_head(follower).slot;
+    return std::ranges::count_if(leader,
+                                 [&](const auto& head) { return head.slot > since && !has_block(follower, head.root); });
+}
+
+// Each has recorded the slot of the other's head, or has not reached it yet, and neither has had the other's head.
+bool on_different_branches(const HeadList& one, const HeadList& other) {
+    if (has_followed(one, other) || has_followed(other, one)) return false;
+    return one.back().slot <= network_head(other).slot && other.back().slot <= network_head(one).slot;
+}
+
+bool is_behind(const HeadList& leader, const HeadList& follower) {
+    if (leader.empty() || follower.empty()) return false;
+    const std::ptrdiff_t needed = has_followed(leader, follower) ? kBehindBlocks : kBehindBlocksUnrelated;
+    return blocks_missing(leader, follower) >= needed;
+}
+
+// `other`: "the primary" or "the secondary". The first difference decides, so that at most one of the two is better.
+Advantage find_advantage(const Performance& one, const Performance& two, const std::string& other) {
+    const HeadList& heads = one.progress.heads;
+    if (is_behind(two.progress.heads, heads)) return {};
+    if (is_behind(heads, two.progress.heads)) {
+        return {Advantage::Kind::kHead, "the beacon nodes of " + other + " are at slot " +
+                                            to_string(network_head(two.progress.heads).slot) + ", and the chain is at slot " +
+                                            to_string(heads.front().slot)};
+    }
+    if (one.progress.signable_keys < two.progress.signable_keys) return {};
+    if (one.progress.signable_keys > two.progress.signable_keys) {
+        return {Advantage::Kind::kKeys, other + " can sign for only " + std::to_string(two.progress.signable_keys) + " of " +
+                                            std::to_string(one.progress.signable_keys) + " keys"};
+    }
+    if (!one.impaired.empty() || two.impaired.empty()) return {};
+    return {Advantage::Kind::kNotImpaired, other + " is degraded: " + two.impaired};
+}
+
+std::string name_head(const HeadList& heads) {
+    return "block " + to_short_hex(heads.front().root) + " of slot " + to_string(heads.front().slot);
+}
+
+}  // namespace
+
+Advantage Comparer::hold(Advantage found, Held& held, Duration slot, SteadyTime now) {
+    if (found.kind != held.kind) held = {found.kind, now};
+    // Three missing blocks are already two slots of evidence.
+    const Duration needed =
+        found.kind == Advantage::Kind::kHead ? std::max(slot / 4, kHeadSkew) : std::max(slot, kAdvantageHoldMin);
+    return now - held.since >= needed ? std::move(found) : Advantage{};
+}
+
+Comparison Comparer::compare(const Performance& ours, const std::optional<Performance>& peer, Duration slot, SteadyTime now) {
+    Comparison result;
+    result.we_lose = ours.losing_duties;
+    result.we_are_unable = !ours.able;
+    result.ours_included = ours.progress.included;
+    const HeadList& here = ours.progress.heads;
+    if (peer && !here.empty() && !peer->progress.heads.empty()) {
+        const HeadList& there = peer->progress.heads;
+        if (has_followed(here, there) || has_followed(there, here)) conflict_since_.reset();
+        if (!conflict_since_ && on_different_branches(here, there)) {
+            conflict_since_ = now;
+            conflict_ = "the beacon nodes of the two instances follow different branches, since the primary had " +
+                        name_head(there) + " and the secondary " + name_head(here) +
+                        "; duty stays where it is unless that instance fails";
+        }
+    }
+    result.diverged = conflict_since_ || ours.disputed || (peer && peer->disputed);
+    if (!peer) return result;
+    if (conflict_since_ && now - *conflict_since_ >= kConflictSlots * slot) result.conflict = conflict_;
+    result.peer_loses = peer->losing_duties;
+    result.peer_included = peer->progress.included;
+    result.we_are_behind = !result.diverged && is_behind(peer->progress.heads, here);
+    result.peer_is_behind = !result.diverged && is_behind(here, peer->progress.heads);
+    const bool comparable = !result.diverged && ours.able && peer->able;
+    result.ours_is_better = hold(comparable ? find_advantage(ours, *peer, "the primary") : Advantage{}, ours_, slot, now);
+    result.peer_is_better = hold(comparable ? find_advantage(*peer, ours, "the secondary") : Advantage{}, peer_, slot, now);
+    return result;
+}
+
+}  // namespace holdfast::healthcheck

@@ -1,0 +1,75 @@
+// Compares two live instances. The secondary does this with each poll, because it alone sees both. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "shared/base/time.hpp"
+#include "shared/validator/progress.hpp"
+
+namespace holdfast::healthcheck {
+
+// What an instance says of itself for the comparison: `performance` in /healthz.
+struct Performance {
+    bool able{false};
+    std::string losing_duties;  // the first bad check with that impact and its detail; empty: none
+    std::string impaired;       // the same
+    bool disputed{false};       // it refuses disputed checkpoints
+    validator::Progress progress;
+    friend bool operator==(const Performance&, const Performance&) = default;
+};
+
+// In what one instance is clearly better than the other, and has been for longer than one slow request.
+struct Advantage {
+    enum class Kind : std::uint8_t { kNone, kHead, kKeys, kNotImpaired };
+    Kind kind{Kind::kNone};
+    std::string why;
+
+    [[nodiscard]] bool exists() const { return kind != Kind::kNone; }
+    // The other instance misses duties, rather than performing them late.
+    [[nodiscard]] bool misses_duties() const { return kind == Kind::kHead || kind == Kind::kKeys; }
+};
+
+struct Comparison {
+    Advantage ours_is_better;
+    Advantage peer_is_better;
+    std::string we_lose;  // Performance::losing_duties
+    std::string peer_loses;
+    bool we_are_unable{false};
+    bool we_are_behind{false};  // at this moment
+    bool peer_is_behind{false};
+    // At this moment the heads are on different branches, or an instance disputes checkpoints: neither counts as better.
+    bool diverged{false};
+    std::string conflict;  // the branches have differed for longer than an ordinary reorg takes; empty: no
+    bool ours_included{false};
+    bool peer_included{false};
+
+    // No reason to give duty back to it.
+    [[nodiscard]] bool peer_is_worse() const {
+        return ours_is_better.exists() || !conflict.empty() || (!peer_loses.empty() && we_lose.empty());
+    }
+};
+
+class Comparer {
+public:
+    // `peer`: nothing if it did not respond, is starting, or is an older version.
+    [[nodiscard]] Comparison compare(const Performance& ours, const std::optional<Performance>& peer, Duration slot,
+                                     SteadyTime now);
+
+private:
+    struct Held {
+        Advantage::Kind kind{Advantage::Kind::kNone};
+        SteadyTime since;
+    };
+
+    Held ours_;
+    Held peer_;
+    // Kept until the branches join: the older head soon drops out of the range that the other instance reports.
+    std::optional<SteadyTime> conflict_since_;
+    std::string conflict_;
+
+    [[nodiscard]] static Advantage hold(Advantage found, Held& held, Duration slot, SteadyTime now);
+};
+
+}  // namespace holdfast::healthcheck

@@ -1,0 +1,80 @@
+#include "secondary/outcome_rules.hpp"
+
+#include <algorithm>
+
+namespace holdfast::secondary {
+
+using healthcheck::Advantage;
+using healthcheck::Comparison;
+
+namespace {
+
+// Each instance gets one try without delay.
+constexpr std::uint32_t kFreeTrials = 2;
+// However short --failback-after is.
+constexpr Duration kTrialPauseMin = std::chrono::minutes{1};
+
+}  // namespace
+
+void OutcomeRules::observe(const Comparison& comparison, bool we_are_on_duty, bool primary_is_on_duty) {
+    const bool ours_work = we_are_on_duty && comparison.ours_included && comparison.we_lose.empty();
+    const bool theirs_work = primary_is_on_duty && comparison.peer_included && comparison.peer_loses.empty();
+    we_failed_ = we_failed_ && !ours_work;
+    primary_failed_ = primary_failed_ && !theirs_work;
+    if (!ours_work && !theirs_work) return;
+    trials_ = 0;
+    next_trial_ = {};
+}
+
+std::optional<OutcomeRules::Move> OutcomeRules::take_over(const Comparison& comparison, SteadyTime now) const {
+    if (comparison.diverged || comparison.we_are_unable) return std::nullopt;
+    const Advantage& better = comparison.ours_is_better;
+    if (better.kind == Advantage::Kind::kHead) return Move{Move::Cause::kHead, better.why};
+    if (!comparison.we_lose.empty()) return std::nullopt;
+    if (!comparison.peer_loses.empty() && !comparison.we_are_behind && now >= next_trial_) {
+        return Move{Move::Cause::kTrial, "the primary loses duties: " + comparison.peer_loses};
+    }
+    if (better.exists() && !we_failed_) return Move{Move::Cause::kOther, better.why};
+    return std::nullopt;
+}
+
+std::optional<OutcomeRules::Move> OutcomeRules::hand_back(const Comparison& comparison, SteadyTime now) const {
+    // A longer branch is no better node: in a chain split the branch with few blocks may be the valid one.
+    if (replaced_for_head_ && !comparison.conflict.empty()) {
+        return Move{Move::Cause::kOther, "the beacon nodes of the primary were not behind, but follow another branch"};
+    }
+    if (comparison.diverged) return std::nullopt;
+    const Advantage& better = comparison.peer_is_better;
+    if (better.kind == Advantage::Kind::kHead) return Move{Move::Cause::kHead, better.why};
+    if (!comparison.peer_loses.empty()) return std::nullopt;
+    if (!comparison.we_lose.empty() && !comparison.peer_is_behind && now >= next_trial_) {
+        return Move{Move::Cause::kTrial, "the secondary loses duties: " + comparison.we_lose};
+    }
+    // An impaired secondary waits for the ordinary failback.
+    if (better.misses_duties() && !primary_failed_) return Move{Move::Cause::kOther, better.why};
+    return std::nullopt;
+}
+
+void OutcomeRules::on_taken_over(const std::optional<Move>& move, SteadyTime now) {
+    replaced_for_head_ = move && move->cause == Move::Cause::kHead;
+    if (!move || move->cause != Move::Cause::kTrial) return;
+    primary_failed_ = true;
+    count_trial(now);
+}
+
+void OutcomeRules::on_handed_back(const std::optional<Move>& move, SteadyTime now) {
+    replaced_for_head_ = false;
+    if (!move || move->cause != Move::Cause::kTrial) return;
+    we_failed_ = true;
+    count_trial(now);
+}
+
+void OutcomeRules::count_trial(SteadyTime now) {
+    if (++trials_ < kFreeTrials) return;
+    const Duration longest = std::max(times_.failback_after_max, kTrialPauseMin);
+    Duration pause = std::max(times_.failback_after, kTrialPauseMin);
+    for (std::uint32_t trial = kFreeTrials; trial <= trials_ && pause < longest; ++trial) pause *= 2;
+    next_trial_ = now + std::min(pause, longest);
+}
+
+}  // namespace holdfast::secondary

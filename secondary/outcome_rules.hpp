@@ -1,0 +1,49 @@
+// When duty moves between two instances that are both alive and able to sign. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "healthcheck/comparison.hpp"
+#include "healthcheck/times.hpp"
+
+namespace holdfast::secondary {
+
+class OutcomeRules {
+public:
+    struct Move {
+        enum class Cause : std::uint8_t {
+            kHead,   // the instance on duty is behind
+            kOther,  // it is worse in another way that both can see
+            kTrial,  // it loses duties, and only a try can show whether the other one does too
+        };
+        Cause cause;
+        std::string why;
+    };
+
+    explicit OutcomeRules(const healthcheck::FailoverTimes& times) : times_{times} {}
+
+    // With each poll.
+    void observe(const healthcheck::Comparison& comparison, bool we_are_on_duty, bool primary_is_on_duty);
+    // On standby, while the primary is on duty.
+    [[nodiscard]] std::optional<Move> take_over(const healthcheck::Comparison& comparison, SteadyTime now) const;
+    // On duty, while the primary is ready.
+    [[nodiscard]] std::optional<Move> hand_back(const healthcheck::Comparison& comparison, SteadyTime now) const;
+    // Duty has moved. `move`: nothing if these rules were not the reason.
+    void on_taken_over(const std::optional<Move>& move, SteadyTime now);
+    void on_handed_back(const std::optional<Move>& move, SteadyTime now);
+
+private:
+    healthcheck::FailoverTimes times_;
+    bool replaced_for_head_{false};
+    // Lost duties when it was last on duty: looking better on standby does not bring duty back to it.
+    bool primary_failed_{false};
+    bool we_failed_{false};
+    std::uint32_t trials_{0};  // since attestations last reached the chain
+    SteadyTime next_trial_;
+
+    void count_trial(SteadyTime now);
+};
+
+}  // namespace holdfast::secondary

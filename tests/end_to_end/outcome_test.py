@@ -1,0 +1,89 @@
+"""Failover by outcome, with real processes. Each instance has one beacon node of its own, and the tests count what reaches the chain."""
+import unittest
+
+from harness.cluster import Primary
+from harness.pair import Pair, Secondary, moves, times_for
+from harness.processes import wait_until
+from rig import NO_DETECTION, RigTest
+
+TIMEOUT = 40.0
+
+
+class OwnNodes(Pair):
+    def __init__(self, run, chain, keystores, cluster):
+        options = [*times_for(chain.time.slot_ms), *NO_DETECTION]
+        self.primary = Primary(run, chain.nodes[:1], keystores, cluster, options, control=True)
+        self.secondary = Secondary(run, chain.nodes[1:], keystores, cluster, self.primary.control_url, options).start()
+
+
+def bad_checks(instance):
+    return {check["name"]: check["class"] for check in instance.health()["checks"] if not check["ok"]}
+
+
+class Outcome(RigTest):
+    nodes = 2
+    validators = 16
+    members = quorum = 1
+
+    @classmethod
+    def start_instances(cls):
+        cls.pair = OwnNodes(cls.run_, cls.chain, cls.keystores, cls.cluster).wait_armed()
+        cls.primary, cls.secondary = cls.pair.both
+
+    def setUp(self):
+        self.chain.time.wait_slot(2)
+
+    def tearDown(self):
+        self.assertEqual(self.chain.totals([]).slashable, 0)
+        for node in range(self.nodes):
+            self.chain.faults(node)
+        for instance in self.pair.both:
+            if not instance.process.running:
+                instance.start()
+        for instance in self.pair.both:
+            instance.wait_for(lambda health: health["healthy"], TIMEOUT, "to be healthy again")
+        self.chain.time.wait_slot(self.next_slot() + 1)
+        if not self.primary.active():
+            self.pair.wait_primary_standby(TIMEOUT)
+            self.pair.hand_over(self.primary, timeout=TIMEOUT)
+        self.pair.wait_armed(TIMEOUT)
+
+    def assert_takes_over(self, instance, why):
+        instance.wait_for(lambda health: health["on_duty"], TIMEOUT, "to take over")
+        self.assertRegex(moves(instance.status())[-1].why, why)
+        slot = self.next_slot()
+        self.assertGreater(self.after(slot).due, 0)
+        wait_until(lambda: not self.chain.missed(slot), TIMEOUT, f"the attestations of slot {slot} to be included")
+
+    def test_stuck_node_in_both_directions(self):
+        self.chain.faults(0, stale_head=True)
+        self.assert_takes_over(self.secondary, "the beacon nodes of the primary are at slot")
+        self.assertIsNone(self.secondary.status()["failback_at"])
+        self.chain.faults(0)
+        self.next_slot()
+        self.chain.faults(1, stale_head=True)
+        self.assert_takes_over(self.primary, "duty is vacant")
+
+    def test_attestations_that_are_never_gossiped(self):
+        self.chain.faults(0, drop_posts=True)
+        self.assert_takes_over(self.secondary, "the primary loses duties: inclusion")
+
+    def test_secondary_without_events_replaces_a_dead_primary(self):
+        self.chain.faults(1, no_events=True)
+        wait_until(lambda: bad_checks(self.secondary).get("head_events") == "degraded", TIMEOUT, "the missing events to be noticed")
+        self.assertTrue(self.secondary.health()["ready"])
+        self.primary.kill()
+        self.assert_takes_over(self.secondary, "can't be reached")
+
+    def test_primary_replaces_a_dead_secondary_without_waiting_for_a_timeout(self):
+        self.pair.hand_over(self.secondary, timeout=TIMEOUT)
+        self.pair.wait_primary_standby(TIMEOUT)
+        self.next_slot()
+        self.secondary.kill()
+        # After a timeout, the last heartbeat would be more than a second old.
+        self.assert_takes_over(self.primary, r"secondary was heard 0\.\d s ago, on duty and well, and has hung up since")
+        wait_until(lambda: bad_checks(self.primary).get("standby") == "degraded", TIMEOUT, "the lost redundancy to be reported")
+
+
+if __name__ == "__main__":
+    unittest.main()
