@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from typing import Any
 
 LOST_SLOTS_MAX = 2
+HEAD_LAG_MAX = 2  # blocks; an attestation for an older head comes from a stuck node
 MOVES_MAX = 1  # besides the takeover from the killed instance
 
 
@@ -11,7 +12,7 @@ MOVES_MAX = 1  # besides the takeover from the killed instance
 class SlotResult:
     """Numbers of attestations of one slot."""
     due: int
-    attested: int  # of those that were due, for the valid branch
+    attested: int  # of those that were due, for a recent head of the valid branch
     signed: int  # whatever they say
     invalid_checkpoints: int  # with a source or target of another branch
 
@@ -22,7 +23,8 @@ def slot_result(report: dict[str, Any], spent: set[int]) -> SlotResult:
     due = set(report["due"]) - spent
     groups = report["signed"]
     valid = [group for group in groups if group["source_branch"] == group["target_branch"] == 0]
-    attested = {validator for group in valid if group["head_branch"] == 0 for validator in group["validators"]}
+    current = [group for group in valid if group["head_branch"] == 0 and group["head_lag"] <= HEAD_LAG_MAX]
+    attested = {validator for group in current for validator in group["validators"]}
     signed = sum(len(group["validators"]) for group in groups)
     return SlotResult(len(due), len(due & attested), signed, signed - sum(len(group["validators"]) for group in valid))
 

@@ -38,7 +38,7 @@ from .processes import ProcessError, Run
 from .proof import conclude
 
 DEFAULT_INCIDENTS = ["holesky-2025", "holesky-2025-dispute", "holesky-2025-leak", "may-2023", "december-2025", "january-2024",
-                     "january-2024-optimistic", "gap-9", "gap-33", "reorg-1", "reorg-7", "reorg-40"]
+                     "january-2024-optimistic", "january-2024-all-stuck", "gap-9", "gap-33", "reorg-1", "reorg-7", "reorg-40"]
 LONG_INCIDENTS = ["gap-70"]
 TOPOLOGIES = {"shared": NODES_EACH, "separate": 2 * NODES_EACH}
 START_SLOT = EPOCH_START - 6  # incidents begin four slots later

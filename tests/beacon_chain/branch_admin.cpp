@@ -43,11 +43,21 @@ Json::Value branch_of(const Chain& chain, const Root& root, Epoch epoch) {
     return epoch < chain.genesis().state.epoch || root.is_zero() ? Json::Value{0U} : Json::Value{};
 }
 
+// How many blocks of the valid chain, up to the attestation's slot, are later than its head.
+std::uint64_t head_lag(const Chain& chain, const ethereum::AttestationData& data) {
+    const Block* const voted = chain.find(data.beacon_block_root);
+    std::uint64_t blocks = 0;
+    const Block* block = &chain.ancestor(*chain.branches().front().head, data.slot);
+    for (; voted != nullptr && block->slot > voted->slot; block = block->parent) ++blocks;
+    return blocks;
+}
+
 Json::Value signed_json(const Chain& chain, const DataVotes& group) {
     const ethereum::AttestationData& data = group.data;
     Json::Value result;
     result["data"] = to_json(data);
     result["head_branch"] = branch_of(chain, data.beacon_block_root, data.target.epoch);
+    result["head_lag"] = Json::UInt64{head_lag(chain, data)};
     result["source_branch"] = branch_of(chain, data.source.root, data.source.epoch);
     result["target_branch"] = branch_of(chain, data.target.root, data.target.epoch);
     for (const std::uint32_t validator : group.validators) result["validators"].append(validator);

@@ -134,6 +134,8 @@ TEST_F(Branches, AStuckNodeHasNoLaterBlocksUntilItIsHealed) {
     EXPECT_EQ(head_of(1).slot, Slot{2});
     EXPECT_EQ(block_status(1, head_of(0)), 404);
     EXPECT_EQ(get(1, "/eth/v1/node/syncing")["data"]["sync_distance"], "3");
+    attest(1, Slot{5});
+    EXPECT_EQ(report(Slot{5})["signed"][0]["head_lag"], 3);
     faults(1, R"({"stuck":true,"zero_sync_distance":true})");
     EXPECT_EQ(get(1, "/eth/v1/node/syncing")["data"]["sync_distance"], "0");
     faults(1, "{}");

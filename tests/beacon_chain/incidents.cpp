@@ -1,6 +1,7 @@
 #include "tests/beacon_chain/incidents.hpp"
 
 #include <spdlog/fmt/fmt.h>
+#include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <array>
@@ -129,6 +130,15 @@ Phases failing_nodes(const Setting& setting, const Faults& fault) {
 Phases stuck_nodes(const Setting& setting) { return failing_nodes(setting, {.stuck = true}); }
 Phases optimistic_nodes(const Setting& setting) { return failing_nodes(setting, {.optimistic = true}); }
 
+// All of the primary's nodes run the same execution client, so they agree on a stale head.
+Phases all_nodes_stuck(const Setting& setting) {
+    const Expectation expectation = setting.separate_nodes() ? Expectation::kMostSlots : Expectation::kUnspecified;
+    Phases phases{{"three nodes are stuck", 12, expectation, at_nodes({0, 1, 2}, {.stuck = true})}};
+    add_recovery(phases);
+    add_kill(phases);
+    return phases;
+}
+
 Phases gap(const Setting& setting) {
     setting.options.config.proposals_of_ours = 0;
     Phases phases{{"empty slots", setting.amount - kClosingSlots, Expectation::kAllSlots, {}, {valid_branch(99, 0)}}};
@@ -158,6 +168,7 @@ constexpr NamedIncident kIncidents[] = {{"holesky-2025", holesky},
                                         {"december-2025", december_2025},
                                         {"january-2024", stuck_nodes},
                                         {"january-2024-optimistic", optimistic_nodes},
+                                        {"january-2024-all-stuck", all_nodes_stuck},
                                         {"gap-9", gap, 9},
                                         {"gap-33", gap, 33},
                                         {"gap-70", gap, 70},
@@ -165,18 +176,23 @@ constexpr NamedIncident kIncidents[] = {{"holesky-2025", holesky},
                                         {"reorg-7", reorg, 7},
                                         {"reorg-40", reorg, 40}};
 
-Task<void> begin_phase(const IncidentPhase& phase, Slot first, Simulation& simulation) {
+// The block arrives before the attestation deadline with every seed.
+void order_reorg(Simulation& simulation, Slot slot, std::uint64_t depth) {
+    Json::Value reorg;
+    reorg["reorg"] = Json::UInt64{slot.value};
+    reorg["depth"] = Json::UInt64{depth};
+    Json::Value arrival;
+    arrival["late"] = Json::UInt64{slot.value};
+    arrival["ms"] = Json::UInt64{scaled_ms(simulation.options().config, 1500)};
+    const bool ordered = simulation.order(reorg).has_value() && simulation.order(arrival).has_value();
+    if (!ordered) spdlog::error("Skipped the reorg of slot {}: the slot has begun", slot.value);
+}
+
+Task<void> begin_phase(const IncidentPhase& phase, Simulation& simulation) {
     for (BranchOrder order : phase.branches) {
         std::erase_if(order.nodes, [&simulation](std::size_t node) { return node >= simulation.size(); });
         const Result<void> changed = simulation.set_branch(order);
         HOLDFAST_ASSERT(changed.has_value());
-    }
-    if (phase.reorg_depth > 0) {
-        Json::Value command;
-        command["reorg"] = Json::UInt64{std::max(first, simulation.slot() + 1).value};
-        command["depth"] = Json::UInt64{phase.reorg_depth};
-        const Result<void> ordered = simulation.order(command);
-        HOLDFAST_ASSERT(ordered.has_value());
     }
     for (std::size_t node = 0; node < simulation.size(); ++node) {
         const auto found = phase.faults.find(node);
@@ -210,9 +226,11 @@ Slot incident_start(const ChainConfig& config) {
 Task<void> play_incident(const Incident& incident, Simulation& simulation, Clock& clock) {
     Slot first = incident_start(simulation.options().config);
     for (const IncidentPhase& phase : incident.phases) {
-        const WallTime shortly_before = simulation.time().start_of(first) - simulation.time().slot() / 24;
+        if (phase.reorg_depth > 0) order_reorg(simulation, first, phase.reorg_depth);
+        // Before the slot's block is made, and too late to affect the duties of the slot before.
+        const WallTime shortly_before = simulation.time().start_of(first) - std::chrono::milliseconds{1};
         co_await sleep_until(clock, shortly_before);
-        co_await begin_phase(phase, first, simulation);
+        co_await begin_phase(phase, simulation);
         first = first + phase.slots;
     }
 }

@@ -11,14 +11,17 @@ from harness.incident_verdict import (
 FULL, LOST = SlotResult(4, 4, 4, 0), SlotResult(4, 3, 3, 0)
 
 
-def group(validators: list[int], head: int = 0, source: int = 0, target: int = 0) -> dict[str, object]:
-    return {"validators": validators, "head_branch": head, "source_branch": source, "target_branch": target}
+def group(validators: list[int], head: int = 0, source: int = 0, target: int = 0, lag: int = 0) -> dict[str, object]:
+    return {"validators": validators, "head_branch": head, "source_branch": source, "target_branch": target, "head_lag": lag}
 
 
 class Verdict(unittest.TestCase):
     def test_only_attestations_for_the_valid_branch_count(self) -> None:
         report = {"due": [1, 2, 3, 4], "signed": [group([1]), group([2], head=1), group([3], target=1), group([4], source=1)]}
         self.assertEqual(SlotResult(due=4, attested=1, signed=4, invalid_checkpoints=2), slot_result(report, set()))
+
+    def test_a_stale_head_does_not_count(self) -> None:
+        self.assertEqual(1, slot_result({"due": [1, 2], "signed": [group([1], lag=2), group([2], lag=3)]}, set()).attested)
 
     def test_a_second_duty_after_a_reorg_is_not_due(self) -> None:
         self.assertEqual(SlotResult(1, 1, 1, 0), slot_result({"due": [1, 2], "signed": [group([2])]}, {1}))
