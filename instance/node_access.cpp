@@ -214,13 +214,14 @@ net::HttpClient& NodeClients::client_with(const net::TlsFiles& tls) {
     return *client;
 }
 
-std::vector<std::unique_ptr<beacon::BeaconNode>> NodeClients::make_nodes(const Settings& settings) {
+std::vector<std::unique_ptr<beacon::BeaconNode>> NodeClients::make_nodes(const Settings& settings, WorkerPool& workers) {
     std::vector<std::unique_ptr<beacon::BeaconNode>> nodes;
     for (std::size_t i = 0; i < settings.beacon_nodes.size(); ++i) {
         const NodeAccess& access = settings.node_access[i];
         beacon::HttpBeaconNodeOptions options;
         options.headers = access.headers;
         options.shown = access.shown;
+        options.workers = &workers;
         nodes.push_back(beacon::make_http_beacon_node(client_with(access.tls), clock_, settings.beacon_nodes[i], options));
     }
     return nodes;

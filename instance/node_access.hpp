@@ -14,7 +14,8 @@
 
 namespace holdfast {
 class Metrics;
-}
+class WorkerPool;
+}  // namespace holdfast
 
 namespace holdfast::instance {
 
@@ -38,8 +39,8 @@ public:
     NodeClients(Executor executor, Clock& clock, Metrics& metrics)
         : executor_{std::move(executor)}, clock_{clock}, metrics_{metrics} {}
 
-    // All nodes of the settings. The object must outlive them.
-    [[nodiscard]] std::vector<std::unique_ptr<beacon::BeaconNode>> make_nodes(const Settings& settings);
+    // All nodes of the settings. The object and `workers` must outlive them.
+    [[nodiscard]] std::vector<std::unique_ptr<beacon::BeaconNode>> make_nodes(const Settings& settings, WorkerPool& workers);
     // The same nodes, for requests that are passed on as they are.
     [[nodiscard]] std::vector<middleware::NodeBehind> reach_nodes(const Settings& settings);
 

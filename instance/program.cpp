@@ -417,7 +417,7 @@ void Program::Impl::on_keys() {
 
 void Program::Impl::make_nodes() {
     engine_metrics_.use_nodes(settings_.beacon_nodes);
-    std::vector<std::unique_ptr<beacon::BeaconNode>> nodes = node_clients_.make_nodes(settings_);
+    std::vector<std::unique_ptr<beacon::BeaconNode>> nodes = node_clients_.make_nodes(settings_, workers_);
     beacon::BeaconNodesOptions options;
     nodes_ = std::make_unique<beacon::BeaconNodes>(executor_, clock_, options, std::move(nodes));
 }
@@ -499,6 +499,7 @@ void Program::Impl::make_engine() {
     options.attestation.threshold = settings_.threshold();
     options.proposal.nodes = settings_.proposal_node_indices();
     options.proposers = settings_.proposers;
+    options.proposal.workers = &workers_;
     options.data_dir = settings_.data_dir;
     options.safety.doppelganger.enabled = settings_.watches_for_doppelgangers();
     options.safety.slashing.on_slashing = settings_.on_slashing;

@@ -7,6 +7,10 @@
 #include "shared/beacon/beacon_node.hpp"
 #include "shared/net/http_client.hpp"
 
+namespace holdfast {
+class WorkerPool;
+}
+
 namespace holdfast::beacon {
 
 struct HttpBeaconNodeOptions {
@@ -19,6 +23,8 @@ struct HttpBeaconNodeOptions {
     net::Headers headers{};
     // What messages call the node; empty: its URL without what may be a secret.
     std::string shown{};
+    // Decodes and encodes blocks, which with their blobs are tens of megabytes. Must outlive the node; null: done in place.
+    WorkerPool* workers{nullptr};
 };
 
 // `url` as configured: http(s)://[user:password@]host[:port][/prefix][?query]; the query goes with every request. `client` and

@@ -1,3 +1,4 @@
+#include "shared/base/offload.hpp"
 #include "shared/beacon/blocks_decode.hpp"
 #include "shared/beacon/http_node.hpp"
 #include "shared/beacon/ssz_json.hpp"
@@ -24,15 +25,21 @@ net::HttpRequest post_of_fork(const char* path, ForkName fork) {
     return request;
 }
 
-net::HttpRequest with_body(const net::HttpRequest& request, const ethereum::schema::Object& object, bool json) {
-    net::HttpRequest whole = request;
-    whole.headers.push_back({"content-type", json ? kJson : kSsz});
-    if (json) {
-        whole.body = json_text(*object.type, object.bytes);
-    } else {
-        whole.body.assign(object.bytes.begin(), object.bytes.end());
-    }
-    return whole;
+using Body = std::shared_ptr<const std::string>;
+
+// `object` is encoded, and the encoding freed, on a worker thread.
+Task<Result<net::HttpResponse>> post_object(const HttpLink& link, WorkerPool* workers, net::HttpRequest request,
+                                            const ethereum::schema::Object& object, bool json, SteadyTime deadline) {
+    auto encode = [&object, json]() -> Body {
+        if (json) return std::make_shared<const std::string>(json_text(*object.type, object.bytes));
+        return std::make_shared<const std::string>(object.bytes.begin(), object.bytes.end());
+    };
+    Body body = co_await offload(workers, encode, kProposalUrgency);
+    request.headers.push_back({"content-type", json ? kJson : kSsz});
+    request.shared_body = body;
+    Result<net::HttpResponse> response = co_await link.send(std::move(request), deadline);
+    discard(workers, std::move(body));
+    co_return response;
 }
 
 }  // namespace
@@ -65,28 +72,36 @@ Task<Result<ProducedBlock>> HttpBeaconNode::produce_block(BlockRequest request, 
         response = co_await ask_for_block(request, deadline);
     }
     if (!response) co_return response.error();
-    co_return link_.decoded(path, decode_produced_block(response.value(), request, *types_));
+    auto decode = [&response, &request, types = types_] {
+        const net::HttpResponse freed_here = std::move(response).value();
+        return decode_produced_block(freed_here, request, *types);
+    };
+    Result<ProducedBlock> produced = co_await offload(options_.workers, std::move(decode), kProposalUrgency);
+    co_return link_.decoded(path, std::move(produced));
 }
 
 Task<Result<ChainBlock>> HttpBeaconNode::block(std::string block_id, SteadyTime deadline) {
     const std::string path = "/eth/v2/beacon/blocks/" + block_id;
     if (!types_) co_return no_types(path);
-    const Result<net::HttpResponse> response = co_await ask_either(path, deadline);
+    Result<net::HttpResponse> response = co_await ask_either(path, deadline);
     if (!response) co_return response.error();
-    co_return link_.decoded(path, decode_chain_block(response.value(), *types_));
+    auto decode = [&response, types = types_] {
+        const net::HttpResponse freed_here = std::move(response).value();
+        return decode_chain_block(freed_here, *types);
+    };
+    Result<ChainBlock> found = co_await offload(options_.workers, std::move(decode), WorkerPool::kMiddle);
+    co_return link_.decoded(path, std::move(found));
 }
 
 Task<Result<BlockReceipt>> HttpBeaconNode::publish_object(net::HttpRequest request, const ethereum::schema::Object& object,
                                                           SteadyTime deadline) {
     const std::string path = request.url;
     const bool ssz_first = !json_blocks_;
-    net::HttpRequest first = with_body(request, object, json_blocks_);
-    Result<net::HttpResponse> response = co_await link_.send(std::move(first), deadline);
+    Result<net::HttpResponse> response = co_await post_object(link_, options_.workers, request, object, json_blocks_, deadline);
     if (!response) co_return std::move(response).error();
     if (ssz_first && (response.value().status == 415 || response.value().status == 406)) {
         json_blocks_ = true;
-        net::HttpRequest second = with_body(request, object, true);
-        response = co_await link_.send(std::move(second), deadline);
+        response = co_await post_object(link_, options_.workers, std::move(request), object, true, deadline);
         if (!response) co_return std::move(response).error();
     }
     if (!response.value().ok()) co_return link_.status_error(path, response.value());

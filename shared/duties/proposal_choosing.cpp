@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "shared/base/log.hpp"
+#include "shared/base/offload.hpp"
 #include "shared/duties/performing.hpp"
 #include "shared/duties/proposal_duty.hpp"
 #include "shared/duties/signed_block.hpp"
@@ -115,14 +116,17 @@ Task<void> ProposalDuty::choose(Work& work) {
         if (!parts_.may_perform(work.duty.slot) || !proposer_at_(work.duty.slot)) co_return;
         if (answer) take(work, choosing, std::move(*answer));
     }
-    work.best = choosing.choice.take_best();
+    std::optional<BlockChoice::Best> best = choosing.choice.take_best();
     work.report.decided = since_start_of(parts_, work.duty.slot);
-    if (!work.best) {
+    if (!best) {
         const std::string why = choosing.choice.why_not();
         work.report.miss(MissedReason::kNoBlock, 1, why.empty() ? "no beacon node is fit, or none answered" : why);
         co_return;
     }
-    work.header = header_of(work.best->block.block());
+    // Other tasks take `work.best` to mean that the header is known.
+    auto hash = [&best] { return header_of(best->block.block()); };
+    work.header = co_await offload(options_.workers, hash, kProposalUrgency);
+    work.best = std::move(best);
     work.root = ethereum::ssz::hash_tree_root(work.header);
     work.report.what = what_block(*work.best, work.root);
 }

@@ -22,6 +22,10 @@
 #include "shared/duties/proposer_settings.hpp"
 #include "shared/ethereum/containers.hpp"
 
+namespace holdfast {
+class WorkerPool;
+}
+
 namespace holdfast::duties {
 
 struct ProposalOptions {
@@ -32,6 +36,7 @@ struct ProposalOptions {
     Duration publish_timeout{std::chrono::seconds{10}};
     std::size_t payload_to_rest{3};    // so often to each node that refuses the payload after another one took it
     std::vector<std::size_t> nodes{};  // by index: who is asked for blocks; all if none of these is fit
+    WorkerPool* workers{nullptr};      // hashes and copies blocks; must outlive the duty. Null: done in place
 };
 
 class ProposalDuty {

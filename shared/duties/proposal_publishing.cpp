@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "shared/base/log.hpp"
+#include "shared/base/offload.hpp"
 #include "shared/duties/performing.hpp"
 #include "shared/duties/proposal_duty.hpp"
 #include "shared/duties/signed_block.hpp"
@@ -18,7 +19,8 @@ Task<void> ProposalDuty::publish(WorkPtr work, Signature signature) {
     const Duration pause = std::max<Duration>(options_.retry, parts_.nodes.spec().slot_duration() / 12);
     const ethereum::TypeTablePtr types = parts_.nodes.types();
     for (;;) {
-        beacon::SignedBlock block = signed_block(work->best->block, signature, types->of(work->best->block.fork));
+        auto assemble = [&] { return signed_block(work->best->block, signature, types->of(work->best->block.fork)); };
+        beacon::SignedBlock block = co_await offload(options_.workers, assemble, kProposalUrgency);
         const SteadyTime deadline = parts_.clock.steady() + options_.publish_timeout;
         beacon::Publication sent = co_await parts_.nodes.publish_block(std::move(block), deadline);
         // Who says that it can do nothing now, or what stands before it, may have sent it on before.
@@ -86,7 +88,8 @@ Task<void> ProposalDuty::publish_payload(const Work& work, Signature signature, 
     const Duration pause = std::max<Duration>(options_.retry, parts_.nodes.spec().slot_duration() / 24);
     const beacon::Resending again{options_.retry, pause, options_.payload_to_rest, work.end};
     const ethereum::TypeTablePtr types = parts_.nodes.types();
-    beacon::SignedEnvelope envelope = signed_envelope(block, signature, types->of(block.fork));
+    auto assemble = [&] { return signed_envelope(block, signature, types->of(block.fork)); };
+    beacon::SignedEnvelope envelope = co_await offload(options_.workers, assemble, kProposalUrgency);
     const beacon::Delivery sent = co_await parts_.nodes.publish_envelope(std::move(envelope), again, options_.publish_timeout);
     if (!sent.first) {
         report.miss(MissedReason::kPublishFailed, 1, sent.why);
@@ -106,7 +109,8 @@ Task<Result<Signature>> ProposalDuty::sign_payload(const Work& work) {
     const ethereum::schema::Part envelope = payload_envelope(work.best->block);
     signing::Message message;
     message.kind = signing::MessageKind::kExecutionPayloadEnvelope;
-    message.object_root = hash_tree_root(*envelope.type, envelope.bytes);
+    auto hash = [&envelope] { return hash_tree_root(*envelope.type, envelope.bytes); };
+    message.object_root = co_await offload(options_.workers, hash, kProposalUrgency);
     message.domain = parts_.domain_at(ethereum::kDomainBeaconBuilder, work.report.epoch);
     message.object.assign(envelope.bytes.begin(), envelope.bytes.end());
     std::vector<PublicKey> keys{work.duty.key};

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "shared/base/log.hpp"
+#include "shared/base/offload.hpp"
 #include "shared/duties/performing.hpp"
 #include "shared/duties/proposal_duty.hpp"
 #include "shared/duties/shared_block.hpp"
@@ -44,8 +45,12 @@ Task<bool> ProposalDuty::choose_together(WorkPtr work) {
     if (work->best) {
         const beacon::ProducedBlock& ours = work->best->block;
         // A builder's payload only its relays have, and they know the node that asked for it.
-        Octets contents = is_from_builder(ours) ? Octets{} : encode_shared({ours, false});
-        agreement.propose(block_at(slot), encode_shared(light_form(ours, types)), std::move(contents));
+        auto encode = [&ours, &types] {
+            Octets contents = is_from_builder(ours) ? Octets{} : encode_shared({ours, false});
+            return std::pair{encode_shared(light_form(ours, types)), std::move(contents)};
+        };
+        std::pair<Octets, Octets> encoded = co_await offload(options_.workers, encode, kProposalUrgency);
+        agreement.propose(block_at(slot), std::move(encoded.first), std::move(encoded.second));
     }
     const std::optional<Octets> value = co_await agreement.answer(block_at(slot), work->end);
     if (!value) {
@@ -87,7 +92,9 @@ Task<bool> ProposalDuty::wait_for_contents(WorkPtr work) {
         const SteadyTime piece = std::min(work->end, parts_.clock.steady() + options_.retry);
         const std::optional<Octets> contents = co_await parts_.agreement->contents(block_at(slot), fits, piece);
         if (!contents) continue;
-        work->best->block = decode_shared(*contents, fork, table->of(fork)).value().block;
+        auto decode = [&] { return decode_shared(*contents, fork, table->of(fork)).value().block; };
+        beacon::ProducedBlock whole = co_await offload(options_.workers, decode, kProposalUrgency);
+        work->best->block = std::move(whole);
         co_return true;
     }
     if (known) {

@@ -2,6 +2,9 @@
 // node takes. Method: a server that answers as nodes do, and as they must not; what was recorded of real nodes.
 #include <gmock/gmock.h>
 
+#include <future>
+
+#include "shared/base/worker_pool.hpp"
 #include "shared/beacon/ssz_json.hpp"
 #include "tests/shared/beacon/http_node_fixture.hpp"
 #include "tests/shared/ethereum/default_object.hpp"
@@ -406,6 +409,37 @@ TEST_F(HttpBlocksTest, ANodeThatTakesNoSszGetsJson) {
         EXPECT_TRUE(run(node->publish_block(block, soon())).has_value());
         EXPECT_EQ(requests.size(), 3U) << "it is remembered";
     }
+}
+
+template <class T>
+Task<void> count_success(Task<Result<T>> call, int& successes) {
+    const Result<T> result = co_await std::move(call);
+    if (result) ++successes;
+}
+
+TEST_F(HttpBlocksTest, BlocksAreDecodedAndEncodedOnWorkerThreads) {
+    WorkerPool workers{1};
+    std::promise<void> release;
+    workers.start([released = release.get_future().share()] { released.wait(); }, 0);
+    options.workers = &workers;
+    node = make_http_beacon_node(*client, clock, shown, options);
+    node->use_types(types);
+    answer = [this](const ServerRequest& asked) {
+        const bool of_chain = asked.path.ends_with("/head");
+        return Reply{json(of_chain ? default_object(of(ForkName::kFulu).signed_block) : contents())};
+    };
+    int successes = 0;
+    TaskGroup calls{io.get_executor()};
+    calls.spawn("produce", count_success(node->produce_block(request(), soon()), successes));
+    calls.spawn("read", count_success(node->block("head", soon()), successes));
+    calls.spawn("publish", count_success(node->publish_block(signed_block(), soon()), successes));
+    // While the only worker is busy, the loop serves other requests and none of the three calls ends.
+    for (int i = 0; i < 5; ++i) EXPECT_TRUE(run(node->register_validators(shared("[]"), soon())).has_value());
+    EXPECT_EQ(successes, 0);
+    EXPECT_EQ(std::ranges::count(requests, std::string{"/eth/v2/beacon/blocks"}, &ServerRequest::path), 0);
+    release.set_value();
+    run(calls.join());
+    EXPECT_EQ(successes, 3);
 }
 
 TEST_F(HttpBlocksTest, ABlockThatTheNodeDoesNotTakeIsAFailure) {
