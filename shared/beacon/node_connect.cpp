@@ -26,12 +26,13 @@ constexpr Duration kWorthSaying = std::chrono::seconds{10};
 using Answers = Channel<NodeAnswer<FirstAnswer>>;
 
 Task<Result<FirstAnswer>> ask_all(std::shared_ptr<NodeSet> set, std::size_t node, SteadyTime deadline) {
-    Result<ChainIdentity> chain = co_await ask_chain(set, node, deadline);
+    const Duration timeout = std::min(set->options.call_timeout, deadline - set->clock.steady());
+    Result<ChainIdentity> chain = co_await ask_chain(set, node, timeout);
     if (!chain) co_return std::move(chain).error();
-    const Result<SyncStatus> sync = co_await set->nodes[node]->syncing(deadline);
+    const Result<SyncStatus> sync = co_await set->nodes[node]->syncing(std::min(deadline, set->call_deadline()));
     if (!sync) co_return sync.error();
     FirstAnswer answer{std::move(chain).value(), sync.value(), {}};
-    Result<std::string> version = co_await set->nodes[node]->version(deadline);
+    Result<std::string> version = co_await set->nodes[node]->version(std::min(deadline, set->call_deadline()));
     if (version) answer.version = std::move(version).value();
     co_return answer;
 }
@@ -39,7 +40,7 @@ Task<Result<FirstAnswer>> ask_all(std::shared_ptr<NodeSet> set, std::size_t node
 Task<void> ask_until_answered(std::shared_ptr<NodeSet> set, std::size_t node, std::shared_ptr<Answers> answers,
                               SteadyTime deadline) {
     while (true) {
-        Result<FirstAnswer> answer = co_await ask_all(set, node, std::min(deadline, set->call_deadline()));
+        Result<FirstAnswer> answer = co_await ask_all(set, node, deadline);
         const bool answered = answer.has_value();
         answers->push({node, std::move(answer)});
         if (answered || set->clock.steady() >= deadline) co_return;

@@ -9,6 +9,7 @@ namespace holdfast::beacon {
 namespace {
 
 constexpr std::size_t kEventsMax = 10'000;
+constexpr Duration kShortTimeout = std::chrono::seconds{2};
 
 NodeJudge::Limits limits_of(const BeaconNodesOptions& options) {
     NodeJudge::Limits limits;
@@ -111,6 +112,15 @@ void NodeSet::on_poll_failure(std::size_t node, const Error& error) {
     judge.on_poll_failure(node, error);
     log_change(node, before);
     if (judge.fitness(node) == Fitness::kUnreachable) seen[node].away = true;
+}
+
+Duration NodeSet::poll_timeout(std::size_t node) const {
+    const bool healthy = judge.fitness(node) == Fitness::kFit;
+    return healthy ? std::min(kShortTimeout, options.call_timeout) : long_timeout();
+}
+
+Duration NodeSet::long_timeout() const {
+    return std::min(std::max<Duration>(kShortTimeout, chain->spec.slot_duration()), options.call_timeout);
 }
 
 Duration NodeSet::fair_wait() const {

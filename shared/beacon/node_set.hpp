@@ -62,6 +62,11 @@ struct NodeSet {
     // The time by which a call that starts now has to end, if nothing else ends it before.
     [[nodiscard]] SteadyTime call_deadline() const { return clock.steady() + options.call_timeout; }
 
+    // For one request of a poll: short while the node is fit, so that a stall is noticed early.
+    [[nodiscard]] Duration poll_timeout(std::size_t node) const;
+    // For one request to a node that is in trouble: a slot, within the short timeout and `call_timeout`.
+    [[nodiscard]] Duration long_timeout() const;
+
     // What an answer may take: a twelfth of a slot, at least 250 ms.
     [[nodiscard]] Duration fair_wait() const;
 

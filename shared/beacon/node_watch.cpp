@@ -8,7 +8,6 @@
 namespace holdfast::beacon {
 namespace {
 
-constexpr Duration kPollTimeout = std::chrono::seconds{2};
 constexpr Duration kVersionEvery = std::chrono::minutes{10};
 constexpr Duration kForeignEvery = std::chrono::seconds{10};
 // A stream is given so long before its silence counts.
@@ -25,8 +24,8 @@ void follow_anew(const std::shared_ptr<NodeSet>& set, std::size_t node) {
 }
 
 // Of a node that is on our chain.
-Task<Result<ChainIdentity>> ask_for_forks(std::shared_ptr<NodeSet> set, std::size_t node, SteadyTime deadline) {
-    Result<ethereum::ChainSpec> spec = co_await set->nodes[node]->spec(deadline);
+Task<Result<ChainIdentity>> ask_for_forks(std::shared_ptr<NodeSet> set, std::size_t node) {
+    Result<ethereum::ChainSpec> spec = co_await set->nodes[node]->spec(set->clock.steady() + set->poll_timeout(node));
     if (!spec) co_return std::move(spec).error();
     co_return ChainIdentity{set->chain->genesis, std::move(spec).value()};
 }
@@ -38,7 +37,7 @@ Duration chain_every(const NodeSet& set) {
 }
 
 // Compares the node's chain with ours where that is due; whether the node is on it.
-Task<bool> check_chain(std::shared_ptr<NodeSet> set, std::size_t node, SteadyTime deadline) {
+Task<bool> check_chain(std::shared_ptr<NodeSet> set, std::size_t node) {
     const bool foreign = set->judge.fitness(node) == Fitness::kForeign;
     const bool unknown = set->judge.chain_unknown(node);
     NodeSet::Seen& seen = set->seen[node];
@@ -47,7 +46,7 @@ Task<bool> check_chain(std::shared_ptr<NodeSet> set, std::size_t node, SteadyTim
     if (!unknown && !due) co_return !foreign;
     seen.chain_asked = set->clock.steady();
     const bool whole = unknown || foreign;
-    Task<Result<ChainIdentity>> asking = whole ? ask_chain(set, node, deadline) : ask_for_forks(set, node, deadline);
+    Task<Result<ChainIdentity>> asking = whole ? ask_chain(set, node, set->long_timeout()) : ask_for_forks(set, node);
     Result<ChainIdentity> identity = co_await std::move(asking);
     if (identity) {
         const auto before = set->vote.answer(node);
@@ -61,11 +60,11 @@ Task<bool> check_chain(std::shared_ptr<NodeSet> set, std::size_t node, SteadyTim
     co_return known && set->judge.fitness(node) != Fitness::kForeign;
 }
 
-Task<void> ask_version(std::shared_ptr<NodeSet> set, std::size_t node, SteadyTime deadline) {
+Task<void> ask_version(std::shared_ptr<NodeSet> set, std::size_t node) {
     NodeSet::Seen& seen = set->seen[node];
     if (seen.version_asked && set->clock.steady() < *seen.version_asked + kVersionEvery) co_return;
     seen.version_asked = set->clock.steady();
-    Result<std::string> version = co_await set->nodes[node]->version(deadline);
+    Result<std::string> version = co_await set->nodes[node]->version(set->clock.steady() + set->poll_timeout(node));
     if (version) seen.version = std::move(version).value();
 }
 
@@ -80,26 +79,27 @@ void restart_deaf_stream(const std::shared_ptr<NodeSet>& set, std::size_t node, 
     follow_anew(set, node);
 }
 
+// Each request has a deadline of its own.
 Task<void> poll(std::shared_ptr<NodeSet> set, std::size_t node) {
-    const SteadyTime deadline = set->clock.steady() + std::min(kPollTimeout, set->options.call_timeout);
-    const bool ours = co_await check_chain(set, node, deadline);
+    const bool ours = co_await check_chain(set, node);
     if (!ours) co_return;
-    const Result<SyncStatus> status = co_await set->nodes[node]->syncing(deadline);
+    const SteadyTime asked = set->clock.steady();
+    const Result<SyncStatus> status = co_await set->nodes[node]->syncing(asked + set->poll_timeout(node));
     if (!status) {
         set->on_poll_failure(node, status.error());
         co_return;
     }
     set->on_sync(node, status.value());
     restart_deaf_stream(set, node, status.value().head_slot);
-    co_await ask_version(set, node, deadline);
+    co_await ask_version(set, node);
 }
 
 }  // namespace
 
-Task<Result<ChainIdentity>> ask_chain(std::shared_ptr<NodeSet> set, std::size_t node, SteadyTime deadline) {
-    Result<ethereum::Genesis> genesis = co_await set->nodes[node]->genesis(deadline);
+Task<Result<ChainIdentity>> ask_chain(std::shared_ptr<NodeSet> set, std::size_t node, Duration timeout) {
+    Result<ethereum::Genesis> genesis = co_await set->nodes[node]->genesis(set->clock.steady() + timeout);
     if (!genesis) co_return std::move(genesis).error();
-    Result<ethereum::ChainSpec> spec = co_await set->nodes[node]->spec(deadline);
+    Result<ethereum::ChainSpec> spec = co_await set->nodes[node]->spec(set->clock.steady() + timeout);
     if (!spec) co_return std::move(spec).error();
     co_return ChainIdentity{genesis.value(), std::move(spec).value()};
 }

@@ -16,7 +16,7 @@ Task<void> watch_forks(std::shared_ptr<NodeSet> set);
 // Without end: follows its events, again and again.
 Task<void> follow_node(std::shared_ptr<NodeSet> set, std::size_t node);
 
-// Genesis and spec.
-Task<Result<ChainIdentity>> ask_chain(std::shared_ptr<NodeSet> set, std::size_t node, SteadyTime deadline);
+// Genesis and spec; each request may take `timeout`.
+Task<Result<ChainIdentity>> ask_chain(std::shared_ptr<NodeSet> set, std::size_t node, Duration timeout);
 
 }  // namespace holdfast::beacon

@@ -121,12 +121,29 @@ TEST_F(BeaconNodesTest, ABehindNodeIsLeftOutAndComesBack) {
 TEST_F(BeaconNodesTest, AHangingNodeIsUnreachableAndComesBack) {
     connect_and_start();
     fakes[1]->always.hang = true;
-    time.advance(seconds{5});
+    time.advance(seconds{15});
     EXPECT_EQ(fitness(1), Fitness::kUnreachable);
     EXPECT_EQ(nodes->fit_count(), 2U);
     fakes[1]->always.hang = false;
-    time.advance(seconds{5});
+    time.advance(seconds{12});
     EXPECT_EQ(fitness(1), Fitness::kFit);
+}
+
+TEST_F(BeaconNodesTest, ASlowNodeReturnsAfterAnOutage) {
+    connect_and_start();
+    fakes[1]->always.error = failure(ErrorCode::kUnavailable, "connection refused");
+    time.advance(seconds{1});
+    ASSERT_EQ(fitness(1), Fitness::kUnreachable);
+    const std::size_t before = fakes[1]->asked["genesis"];
+    fakes[1]->always = {seconds{4}, false, {}};
+    time.advance(milliseconds{13'500});
+    EXPECT_EQ(fitness(1), Fitness::kFit);
+    EXPECT_EQ(fakes[1]->asked["genesis"], before + 1);
+}
+
+TEST_F(BeaconNodesTest, ConnectsToNodesThatAreAllSlow) {
+    for (FakeBeaconNode* fake : fakes) fake->always.delay = seconds{4};
+    EXPECT_TRUE(connect(2, seconds{30}).has_value());
 }
 
 TEST_F(BeaconNodesTest, ANodeThatAnnouncesItsHeads_IsPolledLess_UntilItsEventsEnd) {
