@@ -123,6 +123,7 @@ std::vector<NodeState> BeaconNodes::states() const {
                      set.judge.score(i),
                      set.seen[i].version,
                      set.judge.distance(i)};
+        result[i].slow = set.judge.slow(i);
     }
     return result;
 }

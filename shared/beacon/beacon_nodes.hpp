@@ -40,6 +40,7 @@ struct NodeState {
     std::string version;
     // SyncStatus::distance of a node that calls itself synced, and answered when it was last asked.
     std::optional<std::uint64_t> distance{};
+    bool slow{false};  // its last poll was late; it is still used
 };
 
 // An event with the node it came from and when it was received.

@@ -107,6 +107,7 @@ Error too_few(const NodeSet& set, const Connecting& state) {
 
 void adopt(NodeSet& set, const Connecting& state) {
     set.vote = state.vote;
+    set.judge.set_threshold(state.vote.threshold());
     set.chain = state.vote.winner();
     set.types = std::make_shared<const ethereum::TypeTable>(set.chain->spec);
     for (const auto& node : set.nodes) node->use_types(set.types);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <utility>
 
 namespace holdfast::beacon {
 namespace {
@@ -43,7 +44,7 @@ void NodeJudge::on_chain(std::size_t node, std::string difference) {
     judge(it);
 }
 
-void NodeJudge::on_sync(std::size_t node, const SyncStatus& status, Slot now) {
+void NodeJudge::on_sync(std::size_t node, const SyncStatus& status, Slot now, bool late) {
     Node& it = nodes_[node];
     if (it.chain != Chain::kOurs) return;
     it.poll_failure.reset();
@@ -54,6 +55,7 @@ void NodeJudge::on_sync(std::size_t node, const SyncStatus& status, Slot now) {
         it.refusing_polls = 0;
     }
     it.sync = status;
+    it.slow = late;
     score(it, true);
     if (!it.ever_polled) it.score = kScoreMax;
     it.polled = true;
@@ -69,6 +71,11 @@ void NodeJudge::on_poll_failure(std::size_t node, const Error& error) {
     score(it, false);
     // A foreign node stays one until an answer says something else.
     if (it.chain == Chain::kForeign) return;
+    if (error.code == ErrorCode::kTimeout && it.fitness == Fitness::kFit && !it.slow) {
+        it.slow = true;
+        judge(it);
+        return;
+    }
     if (no_answer(error)) it.chain = Chain::kUnknown;
     it.poll_failure = error;
     judge(it);
@@ -94,6 +101,8 @@ void NodeJudge::on_use(std::size_t node, const Result<void>& outcome) {
         if (it.failed_uses < limits_.failures_max) it.failed_uses = 0;
         return;
     }
+    const bool needed = it.fitness == Fitness::kFit && fit_nodes().size() <= threshold_;
+    if (needed && outcome.error().code == ErrorCode::kTimeout) return;
     ++it.failed_uses;
     it.last_failure = outcome.error().message;
     judge(it);
@@ -109,7 +118,7 @@ std::vector<std::size_t> NodeJudge::fit_nodes() const {
     std::vector<std::size_t> order(nodes_.size());
     std::iota(order.begin(), order.end(), std::size_t{0});
     std::erase_if(order, [this](std::size_t i) { return nodes_[i].fitness != Fitness::kFit; });
-    std::ranges::stable_sort(order, [this](std::size_t a, std::size_t b) { return nodes_[a].score > nodes_[b].score; });
+    std::ranges::stable_sort(order, {}, [this](std::size_t i) { return std::pair{nodes_[i].slow, -nodes_[i].score}; });
     return order;
 }
 
@@ -195,7 +204,7 @@ void NodeJudge::judge(Node& node) {
         return set(by_execution ? Fitness::kOptimistic : Fitness::kBehind,
                    by_execution ? "its execution node is offline and " + node.lag : node.lag);
     }
-    set(Fitness::kFit, "head at slot " + to_string(node.sync.head_slot));
+    set(Fitness::kFit, "head at slot " + to_string(node.sync.head_slot) + (node.slow ? ", slow to respond" : ""));
 }
 
 }  // namespace holdfast::beacon

@@ -3,7 +3,8 @@
 // A node is judged by its head slot beside the others', not by what it says of its sync: one that stands still says it is
 // synced, one at the top may say it is syncing. In turn:
 //   foreign      another genesis or spec; final until an answer of it matches again
-//   unreachable  its last poll got no answer. Its chain is asked for anew before it is used again: it may be another one now
+//   unreachable  it refused the last poll, or a poll timed out although the node was already known to be slow. Its chain is
+//                compared again before it is used: another node may have taken its address
 //   failing      its last poll got an error, or `failures_max` uses in a row failed: until its next poll, or, while it says
 //                that it is syncing (most makes refuse duties then), for `refusing_polls_max` polls
 //   optimistic   says so; or its execution node is offline and its head is not the best
@@ -11,6 +12,8 @@
 //                after empty slots is not everywhere at once); one that was out is fit again only one slot below it. Where
 //                every node says that it is syncing, none can vouch for the others: then more than `syncing_slots_max` behind
 //                the clock. All equally behind (empty slots) are fit.
+// A node whose last poll was late is slow: it stays fit, but comes last in the order. Timeouts of uses exclude a node only if
+// the threshold can be met without it.
 // Heads ahead of the clock are not believed, unless all are.
 #pragma once
 
@@ -35,10 +38,13 @@ public:
 
     NodeJudge(std::size_t nodes, Limits limits) : limits_{limits}, nodes_(nodes) {}
 
+    // How many nodes must agree on an attestation; 1 until set.
+    void set_threshold(std::size_t threshold) { threshold_ = threshold; }
+
     // Genesis and spec were compared: `difference` says in what they differ from ours, empty if in nothing.
     void on_chain(std::size_t node, std::string difference);
-    // The answer to a poll, at the clock's slot `now`.
-    void on_sync(std::size_t node, const SyncStatus& status, Slot now);
+    // The answer to a poll, at the clock's slot `now`. `late`: it took longer than a healthy node needs.
+    void on_sync(std::size_t node, const SyncStatus& status, Slot now, bool late = false);
     // A poll, or the asking for genesis and spec, failed.
     void on_poll_failure(std::size_t node, const Error& error);
     // A head event of a verified head.
@@ -50,13 +56,14 @@ public:
     [[nodiscard]] Fitness fitness(std::size_t node) const { return nodes_[node].fitness; }
     [[nodiscard]] const std::string& detail(std::size_t node) const { return nodes_[node].detail; }
     [[nodiscard]] int score(std::size_t node) const { return nodes_[node].score; }
+    [[nodiscard]] bool slow(std::size_t node) const { return nodes_[node].slow; }
     [[nodiscard]] Slot head_slot(std::size_t node) const { return nodes_[node].sync.head_slot; }
     // As NodeState has it.
     [[nodiscard]] std::optional<std::uint64_t> distance(std::size_t node) const;
     // Whether its genesis and spec are to be asked for before its next poll.
     [[nodiscard]] bool chain_unknown(std::size_t node) const { return nodes_[node].chain == Chain::kUnknown; }
 
-    // The fit ones, best score first, then in the order of the configuration.
+    // The fit ones: slow ones last, otherwise best score first, then in the order of the configuration.
     [[nodiscard]] std::vector<std::size_t> fit_nodes() const;
 
 private:
@@ -66,6 +73,7 @@ private:
         std::optional<Error> poll_failure;
         bool polled{false};  // since its chain was last compared
         bool ever_polled{false};
+        bool slow{false};
         SyncStatus sync;
         std::size_t lagging_polls{0};
         std::string lag;  // in words
@@ -77,6 +85,7 @@ private:
         std::string detail{"not asked yet"};
     };
     Limits limits_;
+    std::size_t threshold_{1};
     std::vector<Node> nodes_;
 
     [[nodiscard]] bool believed(const Node& node) const;

@@ -100,9 +100,9 @@ void NodeSet::warn_of_forks() {
     warned_ = std::move(still);
 }
 
-void NodeSet::on_sync(std::size_t node, const SyncStatus& status) {
+void NodeSet::on_sync(std::size_t node, const SyncStatus& status, Duration took) {
     const Fitness before = judge.fitness(node);
-    judge.on_sync(node, status, current_slot());
+    judge.on_sync(node, status, current_slot(), took >= kShortTimeout);
     log_change(node, before);
     if (judge.fitness(node) == Fitness::kFit && std::exchange(seen[node].away, false)) push(node, ReturnEvent{});
 }
@@ -111,11 +111,13 @@ void NodeSet::on_poll_failure(std::size_t node, const Error& error) {
     const Fitness before = judge.fitness(node);
     judge.on_poll_failure(node, error);
     log_change(node, before);
+    const bool only_slow = judge.fitness(node) == Fitness::kFit && error.code == ErrorCode::kTimeout;
+    if (only_slow) log_info("beacon node {} is slow, and stays in use: {}", nodes[node]->url(), error.message);
     if (judge.fitness(node) == Fitness::kUnreachable) seen[node].away = true;
 }
 
 Duration NodeSet::poll_timeout(std::size_t node) const {
-    const bool healthy = judge.fitness(node) == Fitness::kFit;
+    const bool healthy = judge.fitness(node) == Fitness::kFit && !judge.slow(node);
     return healthy ? std::min(kShortTimeout, options.call_timeout) : long_timeout();
 }
 
@@ -130,7 +132,7 @@ Duration NodeSet::fair_wait() const {
 
 bool NodeSet::is_heard(std::size_t node) const {
     const std::optional<Slot>& head = seen[node].announced;
-    return judge.fitness(node) == Fitness::kFit && head && *head + 1 >= current_slot();
+    return judge.fitness(node) == Fitness::kFit && !judge.slow(node) && head && *head + 1 >= current_slot();
 }
 
 void NodeSet::on_use(std::size_t node, const Result<void>& outcome, Duration given) {

@@ -62,7 +62,7 @@ struct NodeSet {
     // The time by which a call that starts now has to end, if nothing else ends it before.
     [[nodiscard]] SteadyTime call_deadline() const { return clock.steady() + options.call_timeout; }
 
-    // For one request of a poll: short while the node is fit, so that a stall is noticed early.
+    // For one request of a poll: short while the node is healthy, so that a stall is noticed early.
     [[nodiscard]] Duration poll_timeout(std::size_t node) const;
     // For one request to a node that is in trouble: a slot, within the short timeout and `call_timeout`.
     [[nodiscard]] Duration long_timeout() const;
@@ -75,7 +75,7 @@ struct NodeSet {
 
     // Observations for the judge; a change of a node's fitness is logged.
     void on_chain(std::size_t node, ChainIdentity identity);
-    void on_sync(std::size_t node, const SyncStatus& status);
+    void on_sync(std::size_t node, const SyncStatus& status, Duration took = {});
     void on_poll_failure(std::size_t node, const Error& error);
     // `given`: how long it had for its answer. Silence is no failure of a node that was asked in the last moment.
     void on_use(std::size_t node, const Result<void>& outcome, Duration given);

@@ -89,7 +89,7 @@ Task<void> poll(std::shared_ptr<NodeSet> set, std::size_t node) {
         set->on_poll_failure(node, status.error());
         co_return;
     }
-    set->on_sync(node, status.value());
+    set->on_sync(node, status.value(), set->clock.steady() - asked);
     restart_deaf_stream(set, node, status.value().head_slot);
     co_await ask_version(set, node);
 }

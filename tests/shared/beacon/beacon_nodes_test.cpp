@@ -141,6 +141,19 @@ TEST_F(BeaconNodesTest, ASlowNodeReturnsAfterAnOutage) {
     EXPECT_EQ(fakes[1]->asked["genesis"], before + 1);
 }
 
+TEST_F(BeaconNodesTest, ANodeThatTakesEightSecondsStaysInUse) {
+    connect_and_start();
+    fakes[1]->always.delay = seconds{8};
+    for (int second = 0; second < 60; ++second) {
+        time.advance(seconds{1});
+        ASSERT_EQ(fitness(1), Fitness::kFit) << second;
+    }
+    EXPECT_TRUE(nodes->states()[1].slow);
+    fakes[1]->always.delay = {};
+    time.advance(seconds{10});
+    EXPECT_FALSE(nodes->states()[1].slow);
+}
+
 TEST_F(BeaconNodesTest, ConnectsToNodesThatAreAllSlow) {
     for (FakeBeaconNode* fake : fakes) fake->always.delay = seconds{4};
     EXPECT_TRUE(connect(2, seconds{30}).has_value());

@@ -12,7 +12,8 @@ SyncStatus at(std::uint64_t head, bool syncing = false) {
     return status;
 }
 
-Error no_answer() { return failure(ErrorCode::kTimeout, "http://x: no answer"); }
+Error no_answer() { return failure(ErrorCode::kUnavailable, "http://x: connection refused"); }
+Error timeout() { return failure(ErrorCode::kTimeout, "http://x: no answer in time"); }
 
 class NodeJudgeTest : public testing::Test {
 protected:
@@ -188,6 +189,28 @@ TEST_F(NodeJudgeTest, UnreachableUntilChainAndHeadAreKnownAgain) {
     EXPECT_EQ(judge.fitness(0), Fitness::kUnreachable);
     poll(0, at(100));
     EXPECT_EQ(judge.fitness(0), Fitness::kFit);
+}
+
+TEST_F(NodeJudgeTest, OneLatePollMakesANodeSlowAndTheSecondUnreachable) {
+    start(100, 100, 100);
+    judge.on_poll_failure(0, timeout());
+    EXPECT_TRUE(judge.slow(0));
+    EXPECT_EQ(judge.fit_nodes(), (std::vector<std::size_t>{1, 2, 0}));
+    poll(0, at(100));
+    EXPECT_FALSE(judge.slow(0));
+    judge.on_poll_failure(0, timeout());
+    EXPECT_EQ(judge.fitness(0), Fitness::kFit);
+    judge.on_poll_failure(0, timeout());
+    EXPECT_EQ(judge.fitness(0), Fitness::kUnreachable);
+}
+
+TEST_F(NodeJudgeTest, TimeoutsExcludeOnlyNodesThatTheThresholdCanSpare) {
+    judge.set_threshold(2);
+    start(100, 100, 100);
+    for (std::size_t node = 0; node < 3; ++node) {
+        for (int i = 0; i < 5; ++i) judge.on_use(node, timeout());
+    }
+    EXPECT_EQ(judge.fit_nodes(), (std::vector<std::size_t>{1, 2}));
 }
 
 TEST_F(NodeJudgeTest, TheHeadOfAnUnreachableNodeIsNoMeasure) {
