@@ -193,8 +193,7 @@ Task<AttestationDuty::Work> AttestationDuty::decide(SlotReport& report, std::sha
 
 std::shared_ptr<ConsensusRun> AttestationDuty::begin(Slot slot) {
     const ConsensusSettings settings = settings_for(slot);
-    const Duration call_timeout = nodes_.spec().slot_duration() / 4;
-    auto run = std::make_shared<ConsensusRun>(executor_, clock_, nodes_, settings, cache_, call_timeout, options_.own_block);
+    auto run = std::make_shared<ConsensusRun>(executor_, clock_, nodes_, settings, cache_, options_.own_block);
     current_ = run;
     for (const SeenHead& head : seen_heads_) run->on_head(head.node, head.event);
     return run;

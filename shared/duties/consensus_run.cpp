@@ -15,11 +15,10 @@ constexpr Duration kLookForBlock = std::chrono::milliseconds{20};
 }  // namespace
 
 ConsensusRun::ConsensusRun(Executor executor, Clock& clock, beacon::BeaconNodes& nodes, const ConsensusSettings& settings,
-                           CheckpointCache& cache, Duration call_timeout, OwnBlock own_block)
+                           CheckpointCache& cache, OwnBlock own_block)
     : clock_{clock},
       nodes_{nodes},
       slot_{settings.slot},
-      call_timeout_{call_timeout},
       own_block_{std::move(own_block)},
       end_{settings.end},
       machine_{settings, cache},
@@ -81,8 +80,9 @@ void ConsensusRun::refresh() {
     if (!actions.empty()) act(actions);
 }
 
+// A request lives until the slot ends: cancelling and repeating it would only add load to a node that is struggling.
 Task<void> ConsensusRun::ask(std::shared_ptr<ConsensusRun> self, std::size_t node) {
-    const SteadyTime deadline = std::min(self->end_, self->clock_.steady() + self->call_timeout_);
+    const SteadyTime deadline = self->end_;
     const SteadyTime asked = self->clock_.steady();
     const Result<ethereum::AttestationData> answer = co_await self->nodes_.node(node).attestation_data(self->slot_, deadline);
     if (self->closed_) co_return;

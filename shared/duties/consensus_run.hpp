@@ -22,7 +22,7 @@ using OwnBlock = std::function<bool(Slot)>;
 class ConsensusRun : public std::enable_shared_from_this<ConsensusRun> {
 public:
     ConsensusRun(Executor executor, Clock& clock, beacon::BeaconNodes& nodes, const ConsensusSettings& settings,
-                 CheckpointCache& cache, Duration call_timeout, OwnBlock own_block);
+                 CheckpointCache& cache, OwnBlock own_block);
 
     // Until there is an outcome. Call once.
     Task<ConsensusOutcome> run();
@@ -42,7 +42,6 @@ private:
     Clock& clock_;
     beacon::BeaconNodes& nodes_;
     Slot slot_;
-    Duration call_timeout_;
     OwnBlock own_block_;
     SteadyTime end_;
     AttestationConsensus machine_;

@@ -92,6 +92,15 @@ TEST_F(EngineTest, OneNodeDownAndOneHangingAfterTheStart) {
     expect_right_heads(controls[2]);
 }
 
+TEST_F(EngineTest, AttestationDataThatTakesHalfASlotIsUsed) {
+    controls[1].data_delay = 6s;
+    controls[2].data_delay = 6s;
+    begin();
+    go_to(24, 0s);
+    expect_all_attested(2, 1, controls[0]);
+    expect_right_heads(controls[0]);
+}
+
 TEST_F(EngineTest, MissingAndLateBlocks) {
     chain.missing_blocks = {18, 19, 24};
     begin();

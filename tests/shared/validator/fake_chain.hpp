@@ -122,6 +122,7 @@ public:
         Duration block_delay{std::chrono::milliseconds{300}};
         bool down{false};
         bool hanging{false};  // data calls never end before their deadline
+        Duration data_delay{};
         bool wrong_head{false};
         bool events{true};
         bool freezes{false};  // the first answer of a slot is the answer for the slot
@@ -230,6 +231,9 @@ public:
         const Duration into = clock_.now() - slots_.start_of(slot);
         if (into < chain_.spec.attestation_due(slot) && !sees(slot)) ++control_.early_questions;
         if (control_.hanging) co_await sleep_until(clock_, deadline);
+        if (control_.data_delay > Duration::zero()) {
+            co_await sleep_until(clock_, std::min(deadline, clock_.steady() + control_.data_delay));
+        }
         Slot seen = head();
         if (control_.wrong_head) seen = chain_.head_at(Slot{seen.value > 2 ? seen.value - 2 : 0});
         ethereum::AttestationData data = chain_.data(slot, seen);
