@@ -1,6 +1,7 @@
 #include "shared/beacon/node_judge.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <numeric>
 #include <utility>
 
@@ -56,6 +57,7 @@ void NodeJudge::on_sync(std::size_t node, const SyncStatus& status, Slot now, bo
     }
     it.sync = status;
     it.slow = late;
+    now_ = now;
     score(it, true);
     if (!it.ever_polled) it.score = kScoreMax;
     it.polled = true;
@@ -87,7 +89,15 @@ void NodeJudge::on_head(std::size_t node, Slot slot) {
     it.sync.distance -= std::min(it.sync.distance, slot - it.sync.head_slot);
     it.sync.head_slot = slot;
     const auto best = best_head(node, std::nullopt);
-    if (it.lagging_polls == 0 || (best && slot + lag_max(it) < *best)) return;
+    if (it.lagging_polls == 0 || (best && slot + lag_max(it) < *best && !withstands_minority(node))) return;
+    it.lagging_polls = 0;
+    judge(it);
+}
+
+void NodeJudge::on_branch(std::size_t node, Slot head, bool conflicts) {
+    Node& it = nodes_[node];
+    it.conflicting_head = conflicts ? std::optional{head} : std::nullopt;
+    if (!lag_of(node, now_).empty()) return;
     it.lagging_polls = 0;
     judge(it);
 }
@@ -152,6 +162,42 @@ std::uint64_t NodeJudge::lag_max(const Node& node) const {
     return was_out ? std::min(kLagOfReturnMax, limits_.behind_slots_max) : limits_.behind_slots_max;
 }
 
+std::vector<std::size_t> NodeJudge::ahead_of(std::size_t node) const {
+    const Slot tolerated = nodes_[node].sync.head_slot + lag_max(nodes_[node]);
+    std::vector<std::size_t> ahead;
+    for (std::size_t i = 0; i < nodes_.size(); ++i) {
+        const Slot head = nodes_[i].sync.head_slot;
+        if (believed(nodes_[i]) && head > tolerated && head <= now_ + kAheadMax) ahead.push_back(i);
+    }
+    std::ranges::stable_sort(ahead, std::greater{}, [this](std::size_t i) { return nodes_[i].sync.head_slot; });
+    return ahead;
+}
+
+bool NodeJudge::threshold_shares_head(std::size_t node) const {
+    const Slot head = nodes_[node].sync.head_slot;
+    const std::uint64_t apart = lag_max(nodes_[node]);
+    const auto shares = [&](const Node& other) {
+        const bool near = other.sync.head_slot <= head + apart && head <= other.sync.head_slot + apart;
+        return believed(other) && !other.sync.el_offline && near;
+    };
+    return static_cast<std::size_t>(std::ranges::count_if(nodes_, shares)) >= threshold_;
+}
+
+// A node whose execution client is offline has a known reason to lag.
+bool NodeJudge::withstands_minority(std::size_t node) const {
+    const Node& it = nodes_[node];
+    if (it.sync.el_offline || ahead_of(node).size() >= threshold_) return false;
+    return threshold_shares_head(node) || it.conflicting_head == it.sync.head_slot;
+}
+
+std::optional<std::size_t> NodeJudge::leader_to_compare(std::size_t node) const {
+    const Node& it = nodes_[node];
+    if (!believed(it) || it.sync.el_offline || threshold_shares_head(node)) return std::nullopt;
+    const std::vector<std::size_t> ahead = ahead_of(node);
+    if (ahead.empty() || ahead.size() >= threshold_) return std::nullopt;
+    return ahead.front();
+}
+
 // How the node lags, in words; empty if it does not.
 std::string NodeJudge::lag_of(std::size_t node, Slot now) const {
     const SyncStatus& sync = nodes_[node].sync;
@@ -162,7 +208,8 @@ std::string NodeJudge::lag_of(std::size_t node, Slot now) const {
     }
     const auto best = credible ? credible : best_head(node, std::nullopt);
     const std::uint64_t allowed = sync.el_offline ? 0 : lag_max(nodes_[node]);
-    if (best && *best > sync.head_slot + allowed) {
+    // With a clock that is behind every head, none is credible and the best decides.
+    if (best && *best > sync.head_slot + allowed && !(credible && withstands_minority(node))) {
         return "its head is at slot " + to_string(sync.head_slot) + ", another node's at " + to_string(*best);
     }
     const bool late = now > sync.head_slot + limits_.syncing_slots_max;

@@ -11,7 +11,9 @@
 //   behind       head more than `behind_slots_max` below the best head of the others, at two polls in a row (a block that came
 //                after empty slots is not everywhere at once); one that was out is fit again only one slot below it. Where
 //                every node says that it is syncing, none can vouch for the others: then more than `syncing_slots_max` behind
-//                the clock. All equally behind (empty slots) are fit.
+//                the clock. All equally behind (empty slots) are fit. A longer branch is not a better node: fewer nodes than
+//                the threshold exclude neither a threshold of nodes with about the same head, nor a node on a conflicting
+//                branch.
 // A node whose last poll was late is slow: it stays fit, but comes last in the order. Timeouts of uses exclude a node only if
 // the threshold can be met without it.
 // Heads ahead of the clock are not believed, unless all are.
@@ -49,6 +51,8 @@ public:
     void on_poll_failure(std::size_t node, const Error& error);
     // A head event of a verified head.
     void on_head(std::size_t node, Slot slot);
+    // Its head at slot `head` was compared with the branch of the node that leader_to_compare() named.
+    void on_branch(std::size_t node, Slot head, bool conflicts);
     // A use went well or failed. What the caller took back (kCancelled) says nothing.
     void on_use(std::size_t node, const Result<void>& outcome);
 
@@ -60,6 +64,8 @@ public:
     [[nodiscard]] Slot head_slot(std::size_t node) const { return nodes_[node].sync.head_slot; }
     // As NodeState has it.
     [[nodiscard]] std::optional<std::uint64_t> distance(std::size_t node) const;
+    // The node with the best head, if `node` counts as behind unless the two are on conflicting branches.
+    [[nodiscard]] std::optional<std::size_t> leader_to_compare(std::size_t node) const;
     // Whether its genesis and spec are to be asked for before its next poll.
     [[nodiscard]] bool chain_unknown(std::size_t node) const { return nodes_[node].chain == Chain::kUnknown; }
 
@@ -76,7 +82,8 @@ private:
         bool slow{false};
         SyncStatus sync;
         std::size_t lagging_polls{0};
-        std::string lag;  // in words
+        std::string lag;                       // in words
+        std::optional<Slot> conflicting_head;  // a head of its own that the leader's does not descend from
         std::size_t failed_uses{0};
         std::size_t refusing_polls{0};
         std::string last_failure;
@@ -87,12 +94,18 @@ private:
     Limits limits_;
     std::size_t threshold_{1};
     std::vector<Node> nodes_;
+    Slot now_;  // at the last poll
 
     [[nodiscard]] bool believed(const Node& node) const;
     [[nodiscard]] std::optional<Slot> best_head(std::size_t except, std::optional<Slot> at_most) const;
     [[nodiscard]] bool somebody_vouches(Slot head) const;
     // Slots that its head may be below the best.
     [[nodiscard]] std::uint64_t lag_max(const Node& node) const;
+    // Believed nodes whose heads are further ahead of this node's than it may lag, the best first.
+    [[nodiscard]] std::vector<std::size_t> ahead_of(std::size_t node) const;
+    [[nodiscard]] bool threshold_shares_head(std::size_t node) const;
+    // Whether the nodes ahead of it are too few to exclude it.
+    [[nodiscard]] bool withstands_minority(std::size_t node) const;
     [[nodiscard]] std::string lag_of(std::size_t node, Slot now) const;
     void score(Node& node, bool good);
     void judge(Node& node);

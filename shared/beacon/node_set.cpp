@@ -107,6 +107,12 @@ void NodeSet::on_sync(std::size_t node, const SyncStatus& status, Duration took)
     if (judge.fitness(node) == Fitness::kFit && std::exchange(seen[node].away, false)) push(node, ReturnEvent{});
 }
 
+void NodeSet::on_branch(std::size_t node, Slot head, bool conflicts) {
+    const Fitness before = judge.fitness(node);
+    judge.on_branch(node, head, conflicts);
+    log_change(node, before);
+}
+
 void NodeSet::on_poll_failure(std::size_t node, const Error& error) {
     const Fitness before = judge.fitness(node);
     judge.on_poll_failure(node, error);

@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "shared/base/channel.hpp"
@@ -26,7 +27,8 @@ struct NodeSet {
         std::string version;
         std::optional<SteadyTime> version_asked;
         std::optional<SteadyTime> chain_asked;
-        std::size_t sending{0};  // sends that have no answer yet
+        std::optional<std::pair<Slot, Slot>> branch_compared;  // the clock's slot and the node's head then
+        std::size_t sending{0};                                // sends that have no answer yet
         std::size_t events{0};
         // Of the stream of events that is open now.
         SteadyTime stream_opened;
@@ -76,6 +78,7 @@ struct NodeSet {
     // Observations for the judge; a change of a node's fitness is logged.
     void on_chain(std::size_t node, ChainIdentity identity);
     void on_sync(std::size_t node, const SyncStatus& status, Duration took = {});
+    void on_branch(std::size_t node, Slot head, bool conflicts);
     void on_poll_failure(std::size_t node, const Error& error);
     // `given`: how long it had for its answer. Silence is no failure of a node that was asked in the last moment.
     void on_use(std::size_t node, const Result<void>& outcome, Duration given);

@@ -4,6 +4,7 @@
 
 #include "shared/base/beat.hpp"
 #include "shared/base/log.hpp"
+#include "shared/beacon/branch_check.hpp"
 
 namespace holdfast::beacon {
 namespace {
@@ -79,6 +80,17 @@ void restart_deaf_stream(const std::shared_ptr<NodeSet>& set, std::size_t node, 
     follow_anew(set, node);
 }
 
+// Once per slot and head, for a node that only a minority is ahead of.
+Task<void> compare_branch(std::shared_ptr<NodeSet> set, std::size_t node) {
+    const std::optional<std::size_t> leader = set->judge.leader_to_compare(node);
+    const Slot head = set->judge.head_slot(node);
+    const std::pair state{set->current_slot(), head};
+    if (!leader || set->seen[node].branch_compared == state) co_return;
+    set->seen[node].branch_compared = state;
+    const std::optional<bool> conflicts = co_await check_branches_conflict(set, node, *leader);
+    if (conflicts) set->on_branch(node, head, *conflicts);
+}
+
 // Each request has a deadline of its own.
 Task<void> poll(std::shared_ptr<NodeSet> set, std::size_t node) {
     const bool ours = co_await check_chain(set, node);
@@ -91,6 +103,7 @@ Task<void> poll(std::shared_ptr<NodeSet> set, std::size_t node) {
     }
     set->on_sync(node, status.value(), set->clock.steady() - asked);
     restart_deaf_stream(set, node, status.value().head_slot);
+    co_await compare_branch(set, node);
     co_await ask_version(set, node);
 }
 

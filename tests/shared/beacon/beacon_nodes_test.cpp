@@ -118,6 +118,30 @@ TEST_F(BeaconNodesTest, ABehindNodeIsLeftOutAndComesBack) {
     EXPECT_EQ(fitness(2), Fitness::kFit);
 }
 
+TEST_F(BeaconNodesTest, OfTwoNodesTheOneThatLagsIsBehind_TheOneOnAConflictingBranchIsNot) {
+    make(2);
+    connect_and_start();
+    fakes[0]->sync.head_slot = Slot{10};
+    time.advance(seconds{130});
+    EXPECT_EQ(fitness(1), Fitness::kBehind);
+    fakes[1]->head.bytes.fill(0x77);
+    time.advance(seconds{13});
+    EXPECT_EQ(fitness(1), Fitness::kFit);
+}
+
+TEST_F(BeaconNodesTest, AMissingBlockShowsAConflictOnlyIfItIsRecent) {
+    make(2);
+    time.advance(seconds{12 * 200});
+    fakes[0]->sync.head_slot = Slot{200};
+    fakes[0]->behaviour["block_root"].error = failure(ErrorCode::kNotFound, "status 404");
+    fakes[1]->sync.head_slot = Slot{100};
+    connect_and_start();
+    EXPECT_EQ(fitness(1), Fitness::kBehind);
+    fakes[1]->sync.head_slot = Slot{190};
+    time.advance(seconds{2});
+    EXPECT_EQ(fitness(1), Fitness::kFit);
+}
+
 TEST_F(BeaconNodesTest, AHangingNodeIsUnreachableAndComesBack) {
     connect_and_start();
     fakes[1]->always.hang = true;

@@ -106,6 +106,32 @@ TEST_F(NodeJudgeTest, ANodeThatWasOutIsFitAgainOnlyWhenItHasCaughtUp) {
     EXPECT_EQ(judge.fitness(1), Fitness::kBehind);
 }
 
+TEST_F(NodeJudgeTest, OneNodeOnALongerBranchDoesNotExcludeAThresholdThatAgrees) {
+    judge.set_threshold(2);
+    start(100, 100, 100);
+    now = Slot{110};
+    poll(2, at(110));
+    poll_twice(0, at(100));
+    poll_twice(1, at(100));
+    EXPECT_EQ(judge.fit_nodes().size(), 3U);
+    EXPECT_FALSE(judge.leader_to_compare(0));
+    poll(1, at(110));
+    poll_twice(0, at(100));
+    EXPECT_EQ(judge.fitness(0), Fitness::kBehind) << "now it is the single stuck node";
+}
+
+TEST_F(NodeJudgeTest, NodesWithoutAnExecutionClientAreNoThreshold) {
+    judge.set_threshold(2);
+    start(100, 100, 100);
+    now = Slot{110};
+    poll(2, at(110));
+    SyncStatus status = at(100);
+    status.el_offline = true;
+    poll_twice(0, status);
+    poll_twice(1, status);
+    EXPECT_EQ(judge.fit_nodes(), std::vector<std::size_t>{2});
+}
+
 TEST_F(NodeJudgeTest, SyncingAtTheTopIsFit) {
     start(100, 100, 100);
     now = Slot{120};

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -124,6 +125,7 @@ public:
         bool hanging{false};  // data calls never end before their deadline
         Duration data_delay{};
         bool wrong_head{false};
+        std::optional<Slot> own_branch_from;  // its blocks from that slot on are others than the chain's
         bool events{true};
         bool freezes{false};  // the first answer of a slot is the answer for the slot
         std::vector<Sent> sent;
@@ -160,8 +162,11 @@ public:
     Task<Result<beacon::SyncStatus>> syncing(SteadyTime deadline) override {
         return answer(beacon::SyncStatus{head(), false, false, false}, deadline);
     }
-    Task<Result<Root>> block_root(std::string /*block_id*/, SteadyTime deadline) override {
-        return answer(chain_.block(head()), deadline);
+    Task<Result<Root>> block_root(std::string block_id, SteadyTime deadline) override {
+        const Result<std::uint64_t> number = parse_decimal(block_id);
+        const Slot slot = number ? Slot{number.value()} : head();
+        if (slot > head() || chain_.head_at(slot) != slot) return refuse<Root>();
+        return answer(block(slot), deadline);
     }
 
     Task<Result<std::vector<beacon::Validator>>> validators(std::vector<PublicKey> keys, SteadyTime deadline) override {
@@ -237,6 +242,8 @@ public:
         Slot seen = head();
         if (control_.wrong_head) seen = chain_.head_at(Slot{seen.value > 2 ? seen.value - 2 : 0});
         ethereum::AttestationData data = chain_.data(slot, seen);
+        data.beacon_block_root = block(seen);
+        data.target.root = block(std::min(seen, chain_.head_at(chain_.spec.first_slot(data.target.epoch))));
         if (control_.freezes) data = control_.frozen.try_emplace(slot, data).first->second;
         Task<Result<ethereum::AttestationData>> given = answer(data, deadline);
         co_return co_await std::move(given);
@@ -299,8 +306,8 @@ public:
             if (control_.down) co_return refused();
             if (control_.events && !chain_.missing_blocks.contains(slot.value)) {
                 const Epoch epoch = chain_.spec.epoch_of(slot);
-                on_event(beacon::HeadEvent{slot, chain_.block(slot), chain_.dependent_root(epoch),
-                                           chain_.dependent_root(epoch + 1), false});
+                on_event(beacon::HeadEvent{slot, block(slot), chain_.dependent_root(epoch), chain_.dependent_root(epoch + 1),
+                                           false});
             }
             slot = slot + 1;
         }
@@ -315,6 +322,10 @@ private:
 
     static Error refused() { return failure(ErrorCode::kUnavailable, "connection refused"); }
     [[nodiscard]] bool sees(Slot slot) const { return clock_.now() >= slots_.start_of(slot) + control_.block_delay; }
+    [[nodiscard]] Root block(Slot slot) const {
+        const bool own = control_.own_branch_from && slot >= *control_.own_branch_from;
+        return own ? FakeChain::root(0xB1, slot.value) : chain_.block(slot);
+    }
     [[nodiscard]] Slot head() const {
         const Slot now = slots_.slot_at(clock_.now());
         return chain_.head_at(sees(now) || now.value == 0 ? now : now - 1);
