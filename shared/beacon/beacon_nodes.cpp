@@ -124,6 +124,8 @@ std::vector<NodeState> BeaconNodes::states() const {
                      set.seen[i].version,
                      set.judge.distance(i)};
         result[i].slow = set.judge.slow(i);
+        result[i].isolated = set.isolated(i);
+        if (fit(i) && result[i].isolated) result[i].detail += ", on a branch that too few other nodes follow";
     }
     return result;
 }
@@ -131,6 +133,8 @@ std::vector<NodeState> BeaconNodes::states() const {
 std::size_t BeaconNodes::size() const { return impl_->set->nodes.size(); }
 std::size_t BeaconNodes::fit_count() const { return impl_->set->judge.fit_nodes().size(); }
 bool BeaconNodes::fit(std::size_t index) const { return impl_->set->judge.fitness(index) == Fitness::kFit; }
+bool BeaconNodes::isolated(std::size_t index) const { return impl_->set->isolated(index); }
+bool BeaconNodes::outvoted(std::size_t index) const { return impl_->set->outvoted(index); }
 
 BeaconNode& BeaconNodes::node(std::size_t index) {
     HOLDFAST_ASSERT(index < size());

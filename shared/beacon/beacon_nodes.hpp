@@ -40,7 +40,8 @@ struct NodeState {
     std::string version;
     // SyncStatus::distance of a node that calls itself synced, and answered when it was last asked.
     std::optional<std::uint64_t> distance{};
-    bool slow{false};  // its last poll was late; it is still used
+    bool slow{false};      // its last poll was late; it is still used
+    bool isolated{false};  // BeaconNodes::isolated()
 };
 
 // An event with the node it came from and when it was received.
@@ -111,6 +112,10 @@ public:
     [[nodiscard]] std::size_t fit_count() const;
     [[nodiscard]] BeaconNode& node(std::size_t index);
     [[nodiscard]] bool fit(std::size_t index) const;
+    // Fewer nodes than the threshold have its head, and the others did not have its previous head a slot later either.
+    [[nodiscard]] bool isolated(std::size_t index) const;
+    // Isolated, while a threshold of fit nodes is not: duties follow those.
+    [[nodiscard]] bool outvoted(std::size_t index) const;
     // A use of the node went well or failed: moves its score; enough failures in a row make it kFailing until a poll succeeds.
     // Silence is no failure if the node was `given` less than fair_wait().
     void report(std::size_t index, const Result<void>& outcome, Duration given = Duration::max());

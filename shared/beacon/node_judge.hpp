@@ -57,6 +57,7 @@ public:
     void on_use(std::size_t node, const Result<void>& outcome);
 
     [[nodiscard]] std::size_t size() const { return nodes_.size(); }
+    [[nodiscard]] std::size_t threshold() const { return threshold_; }
     [[nodiscard]] Fitness fitness(std::size_t node) const { return nodes_[node].fitness; }
     [[nodiscard]] const std::string& detail(std::size_t node) const { return nodes_[node].detail; }
     [[nodiscard]] int score(std::size_t node) const { return nodes_[node].score; }

@@ -26,6 +26,7 @@ NodeSet::NodeSet(Executor on, Clock& with, BeaconNodesOptions how, std::vector<s
       nodes{std::move(which)},
       vote{nodes.size(), 1},
       judge{nodes.size(), limits_of(options)},
+      heads{nodes.size()},
       seen(nodes.size()),
       watching{executor},
       sending{executor} {
@@ -141,6 +142,19 @@ bool NodeSet::is_heard(std::size_t node) const {
     return judge.fitness(node) == Fitness::kFit && !judge.slow(node) && head && *head + 1 >= current_slot();
 }
 
+bool NodeSet::isolated(std::size_t node) const {
+    if (!chain) return false;
+    std::vector<AnnouncedHeads::Polled> polled(nodes.size());
+    for (std::size_t i = 0; i < polled.size(); ++i) polled[i] = {judge.fitness(i) == Fitness::kFit, judge.head_slot(i)};
+    return heads.isolated(node, current_slot(), polled, judge.threshold());
+}
+
+bool NodeSet::outvoted(std::size_t node) const {
+    if (!isolated(node)) return false;
+    const auto others = std::ranges::count_if(judge.fit_nodes(), [this](std::size_t i) { return !isolated(i); });
+    return static_cast<std::size_t>(others) >= judge.threshold();
+}
+
 void NodeSet::on_use(std::size_t node, const Result<void>& outcome, Duration given) {
     if (!outcome && outcome.error().code == ErrorCode::kTimeout && given < fair_wait()) return;
     const Fitness before = judge.fitness(node);
@@ -156,7 +170,10 @@ void NodeSet::on_event(std::size_t node, const NodeEvent& event) {
         seen[node].last_event_slot = head->slot;
         seen[node].announced = head->slot;
         const Fitness before = judge.fitness(node);
-        if (!head->execution_optimistic) judge.on_head(node, head->slot);
+        if (!head->execution_optimistic) {
+            judge.on_head(node, head->slot);
+            heads.add(node, head->slot, head->block);
+        }
         log_change(node, before);
     }
     push(node, event);

@@ -12,6 +12,7 @@
 #include "shared/base/channel.hpp"
 #include "shared/base/notifier.hpp"
 #include "shared/base/task_group.hpp"
+#include "shared/beacon/announced_heads.hpp"
 #include "shared/beacon/beacon_node.hpp"
 #include "shared/beacon/beacon_nodes.hpp"
 #include "shared/beacon/chain_vote.hpp"
@@ -49,6 +50,7 @@ struct NodeSet {
     ethereum::TypeTablePtr types;            // of its blocks, after connect()
     std::vector<ForkWarning> fork_warnings;  // by the last review
     NodeJudge judge;
+    AnnouncedHeads heads;
     std::vector<Seen> seen;
     Channel<NodeEventAt> events;
     std::size_t events_dropped{0};
@@ -74,6 +76,10 @@ struct NodeSet {
 
     // It is fit, and its events tell its heads.
     [[nodiscard]] bool is_heard(std::size_t node) const;
+
+    // As BeaconNodes has them.
+    [[nodiscard]] bool isolated(std::size_t node) const;
+    [[nodiscard]] bool outvoted(std::size_t node) const;
 
     // Observations for the judge; a change of a node's fitness is logged.
     void on_chain(std::size_t node, ChainIdentity identity);

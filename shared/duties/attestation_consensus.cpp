@@ -54,8 +54,9 @@ Actions AttestationConsensus::on_head(SteadyTime now, std::size_t node, const be
         if (is_new && decided_ && decided_->beacon_block_root != event.block) ++counters_.other_blocks_late;
         return {};
     }
-    if (!first_event_) first_event_ = {node, now};
     from.may_ask_at = now;
+    if (!may_follow(event.block)) return advance(now);
+    if (!first_event_) first_event_ = {node, now};
     if (phase_ == Phase::kWaiting && !event_path_closed_ && now < due()) phase_ = Phase::kEvent;
     return advance(now);
 }
@@ -233,13 +234,18 @@ bool AttestationConsensus::have_event_data() const {
     return std::ranges::any_of(nodes_, [this](const Node& node) { return node.fit && carries_announced(node); });
 }
 
+bool AttestationConsensus::may_follow(const Root& block) const {
+    const auto vouches = [&block](const Node& node) { return node.fit && !node.isolated && contains(node.announced, block); };
+    return std::ranges::any_of(nodes_, vouches) || count_announced(block) >= settings_.threshold;
+}
+
 // The earlier one of two that as many announced; null if nobody did.
 const Root* AttestationConsensus::announced_by_most() const {
     const Root* found = nullptr;
     std::size_t most = 0;
     for (const Root& block : candidates_) {
         const std::size_t count = count_announced(block);
-        if (count > most) {
+        if (count > most && may_follow(block)) {
             most = count;
             found = &block;
         }

@@ -5,6 +5,7 @@
 // CheckpointCache). The others are given a moment to announce the same block, so that one node on a branch of its own does not
 // decide for all: the block that most nodes announced wins, as soon as `threshold` did or the moment is over. Without one at
 // the deadline, or when that takes too long: all fit nodes are asked, in rounds, until `threshold` of them give the same data.
+// A block that only isolated nodes announce is not followed: they are on a branch that the others do not import.
 // A node is never asked before it announced the block or the deadline has come: it may freeze its first answer for the slot.
 // While the slot's block is ours and still to come, the deadline is a later one: else we would vote against our own block.
 //
@@ -85,6 +86,8 @@ public:
 
     // All nodes are unfit until told otherwise.
     Actions set_fit(SteadyTime now, const std::vector<bool>& fit);
+    // As BeaconNodes::isolated(). Counts from the next input on.
+    void set_isolated(std::size_t node, bool isolated) { nodes_[node].isolated = isolated; }
     Actions on_head(SteadyTime now, std::size_t node, const beacon::HeadEvent& event);
     Actions on_data(SteadyTime now, std::size_t node, const Result<ethereum::AttestationData>& answer);
     Actions on_time(SteadyTime now);
@@ -106,6 +109,7 @@ private:
     enum class Phase { kWaiting, kEvent, kRounds, kFinished };
     struct Node {
         bool fit{false};
+        bool isolated{false};
         bool asked{false};  // an answer is under way
         std::vector<Root> announced;
         std::optional<ethereum::AttestationData> data;  // its last answer
@@ -136,6 +140,7 @@ private:
     [[nodiscard]] bool askable(const Node& node) const;
     [[nodiscard]] bool carries_announced(const Node& node) const;
     [[nodiscard]] bool have_event_data() const;
+    [[nodiscard]] bool may_follow(const Root& block) const;
     [[nodiscard]] const Root* announced_by_most() const;
     [[nodiscard]] std::size_t count_announced(const Root& block) const;
     [[nodiscard]] std::vector<std::size_t> with_checkpoints(const ethereum::AttestationData& data) const;

@@ -74,7 +74,10 @@ void ConsensusRun::act(const Actions& actions) {
 
 void ConsensusRun::refresh() {
     std::vector<bool> fit(nodes_.size());
-    for (std::size_t i = 0; i < fit.size(); ++i) fit[i] = nodes_.fit(i);
+    for (std::size_t i = 0; i < fit.size(); ++i) {
+        fit[i] = nodes_.fit(i);
+        machine_.set_isolated(i, nodes_.isolated(i));
+    }
     machine_.expect_own_block(own_block_ && own_block_(slot_));
     const Actions actions = machine_.set_fit(clock_.steady(), fit);
     if (!actions.empty()) act(actions);

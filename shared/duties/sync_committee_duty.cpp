@@ -56,7 +56,7 @@ const std::shared_ptr<HeadMajority>& SyncCommitteeDuty::heads_of(Slot slot) {
 
 std::vector<bool> SyncCommitteeDuty::fit() const {
     std::vector<bool> result(parts_.nodes.size());
-    for (std::size_t i = 0; i < result.size(); ++i) result[i] = parts_.nodes.fit(i);
+    for (std::size_t i = 0; i < result.size(); ++i) result[i] = parts_.nodes.fit(i) && !parts_.nodes.outvoted(i);
     return result;
 }
 
@@ -168,7 +168,7 @@ Task<std::optional<Root>> SyncCommitteeDuty::ask_heads(std::shared_ptr<HeadMajor
     while (!asking.over() && parts_.clock.steady() < until) {
         const std::optional<beacon::NodeAnswer<Root>> answer =
             co_await asking.next(std::min(until, parts_.clock.steady() + kLook));
-        if (answer && answer->result) {
+        if (answer && answer->result && !parts_.nodes.outvoted(answer->node)) {
             heads->told(answer->node, answer->result.value());
             until = std::min(until, parts_.clock.steady() + answer_wait(parts_));
             asking.settle();

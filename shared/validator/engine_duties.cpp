@@ -59,7 +59,9 @@ duties::SyncOptions EngineDuties::sync_options() {
 duties::AttestationOptions EngineDuties::attestation_options(duties::AttestationOptions options) {
     options.own_block = [this](Slot slot) { return proposal_.to_come(slot); };
     options.agreement = parts_.agreement;
-    options.known_head = [this](const Root& block) { return heads_.slot(block, parts_.nodes.fit_count()).has_value(); };
+    options.known_head = [this](const Root& block) {
+        return heads_.slot(block, parts_.nodes.fit_count(), parts_.threshold).has_value();
+    };
     return options;
 }
 
@@ -83,7 +85,7 @@ EngineDuties::EngineDuties(const duties::DutyParts& parts, const ValidatorSet& v
                 builders_,
                 options.proposal,
                 [this](Slot slot) { return proposer_at(slot); },
-                [this](const Root& block) { return heads_.slot(block, parts_.nodes.fit_count()); },
+                [this](const Root& block) { return heads_.slot(block, parts_.nodes.fit_count(), parts_.threshold); },
                 observers.on_duty},
       attestation_{parts.executor,
                    parts.clock,
@@ -162,6 +164,8 @@ void EngineDuties::on_event(const beacon::NodeEventAt& at) {
 
 void EngineDuties::on_head(std::size_t node, const beacon::HeadEvent& head) {
     heads_.add(node, head.block, head.slot);
+    // Its branch may have other duties; they are not ours.
+    if (parts_.nodes.outvoted(node)) return;
     cross_check_.on_head(head);
     outlook_.on_head(head);
     payload_duties_.on_head(head);

@@ -34,11 +34,11 @@ public:
         }
         return nodes.size();
     }
-    // The slot of that block; nothing if too few of the `fit` nodes have announced it: two of three or more must. Of two the
-    // one with the newer head is mostly right, and the other late.
-    [[nodiscard]] std::optional<Slot> slot(const Root& block, std::size_t fit) const {
+    // The slot of that block; nothing if too few of the `fit` nodes have announced it: of three or more the threshold must,
+    // but at least two, and not all. Of two the one with the newer head is mostly right, and the other late.
+    [[nodiscard]] std::optional<Slot> slot(const Root& block, std::size_t fit, std::size_t threshold = 2) const {
         const auto known = std::ranges::find(heads_, block, &Head::block);
-        const std::size_t needed = fit > 2 ? 2 : 1;
+        const std::size_t needed = fit > 2 ? std::clamp<std::size_t>(threshold, 2, fit - 1) : 1;
         if (known == heads_.end() || known->nodes.size() < needed) return std::nullopt;
         return known->slot;
     }

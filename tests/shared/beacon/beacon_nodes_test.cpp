@@ -283,6 +283,27 @@ TEST_F(BeaconNodesTest, EventsOfAllNodesComeWithTheirTimeAndSource) {
     EXPECT_EQ(std::get<ReorgEvent>(third->event).depth, 2U);
 }
 
+TEST_F(BeaconNodesTest, ANodeIsIsolatedWhenOthersLackItsHeadASlotLater_UntilTheyShareOne) {
+    connect_and_start();
+    const auto announce = [this](std::size_t node, std::uint8_t slot) {
+        HeadEvent event = head(slot);
+        event.block.bytes.fill(slot);
+        fakes[node]->sync.head_slot = event.slot;
+        fakes[node]->emit(event);
+    };
+    time.advance(seconds{12});
+    announce(0, 1);
+    EXPECT_FALSE(nodes->isolated(0)) << "it is only the first";
+    time.advance(seconds{12});
+    announce(0, 2);
+    EXPECT_TRUE(nodes->outvoted(0));
+    EXPECT_FALSE(nodes->isolated(1));
+    ASSERT_TRUE(duties().has_value());
+    EXPECT_EQ(fakes[0]->asked["attester_duties"], 0U);
+    announce(1, 2);
+    EXPECT_FALSE(nodes->isolated(0));
+}
+
 TEST_F(BeaconNodesTest, EventsOfAForeignNodeAreNotHeard) {
     fakes[0]->genesis_said = other_genesis();
     connect_and_start();

@@ -198,6 +198,20 @@ TEST_F(AttestationConsensusTest, EventsOfOneNodeDecideWhenTheOthersHadTheirTime)
     EXPECT_TRUE(decided->by_event);
 }
 
+TEST_F(AttestationConsensusTest, TheBlockOfAnIsolatedNodeIsNotFollowed) {
+    cache.confirm(data_for(kOldHead));
+    machine->set_isolated(2, true);
+    head(300ms, 2, kOther);
+    time(3s);
+    EXPECT_TRUE(take_asked().empty());
+    head(3100ms, 0, kBlock);
+    answer(3105ms, 2, data_for(kOther));
+    answer(3110ms, 0, data_for(kBlock));
+    time(3350ms);
+    ASSERT_TRUE(decided);
+    EXPECT_EQ(decided->data.beacon_block_root, kBlock);
+}
+
 TEST_F(AttestationConsensusTest, TheOnlyFitNodeIsNotMadeToWaitForOthers) {
     cache.confirm(data_for(kOldHead));
     fit({true, false, false});

@@ -30,5 +30,15 @@ TEST(KnownHeads, TheOldestAreForgotten) {
     EXPECT_EQ(heads.slot(Root{{1, 1}}, 1), Slot{1});
 }
 
+TEST(KnownHeads, TwoOfFiveNodesDoNotVouchForAParentWithAThresholdOfThree) {
+    KnownHeads heads;
+    const Root block{{1}};
+    heads.add(0, block, Slot{7});
+    heads.add(1, block, Slot{7});
+    EXPECT_FALSE(heads.slot(block, 5, 3));
+    heads.add(2, block, Slot{7});
+    EXPECT_EQ(heads.slot(block, 5, 3), Slot{7});
+}
+
 }  // namespace
 }  // namespace holdfast::validator
