@@ -124,6 +124,7 @@ std::vector<NodeState> BeaconNodes::states() const {
                      set.seen[i].version,
                      set.judge.distance(i)};
         result[i].slow = set.judge.slow(i);
+        result[i].syncing = set.judge.syncing(i);
         result[i].isolated = set.isolated(i);
         if (fit(i) && result[i].isolated) result[i].detail += ", on a branch that too few other nodes follow";
     }

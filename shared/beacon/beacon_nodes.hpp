@@ -42,6 +42,7 @@ struct NodeState {
     std::optional<std::uint64_t> distance{};
     bool slow{false};      // its last poll was late; it is still used
     bool isolated{false};  // BeaconNodes::isolated()
+    bool syncing{false};   // says so and has an old head: if fit, only because no node is better
 };
 
 // An event with the node it came from and when it was received.

@@ -55,6 +55,8 @@ void NodeJudge::on_sync(std::size_t node, const SyncStatus& status, Slot now, bo
         it.failed_uses = 0;
         it.refusing_polls = 0;
     }
+    if (!it.polled || it.polled_head != status.head_slot) it.head_since = now;
+    it.polled_head = status.head_slot;
     it.sync = status;
     it.slow = late;
     now_ = now;
@@ -122,6 +124,11 @@ std::optional<std::uint64_t> NodeJudge::distance(std::size_t node) const {
     const Node& it = nodes_[node];
     if (!believed(it) || it.sync.is_syncing) return std::nullopt;
     return it.sync.distance;
+}
+
+bool NodeJudge::syncing(std::size_t node) const {
+    const SyncStatus& sync = nodes_[node].sync;
+    return sync.is_syncing && now_ > sync.head_slot + limits_.syncing_slots_max && !somebody_vouches(sync.head_slot);
 }
 
 std::vector<std::size_t> NodeJudge::fit_nodes() const {
@@ -212,7 +219,8 @@ std::string NodeJudge::lag_of(std::size_t node, Slot now) const {
     if (best && *best > sync.head_slot + allowed && !(credible && withstands_minority(node))) {
         return "its head is at slot " + to_string(sync.head_slot) + ", another node's at " + to_string(*best);
     }
-    const bool late = now > sync.head_slot + limits_.syncing_slots_max;
+    const bool stands_still = now > nodes_[node].head_since + 1 && !sync.el_offline;
+    const bool late = now > sync.head_slot + (stands_still ? limits_.sparse_slots_max : limits_.syncing_slots_max);
     if (sync.is_syncing && late && !somebody_vouches(sync.head_slot)) {
         return "it is syncing, its head is at slot " + to_string(sync.head_slot) + ", the clock says " + to_string(now);
     }

@@ -11,7 +11,9 @@
 //   behind       head more than `behind_slots_max` below the best head of the others, at two polls in a row (a block that came
 //                after empty slots is not everywhere at once); one that was out is fit again only one slot below it. Where
 //                every node says that it is syncing, none can vouch for the others: then more than `syncing_slots_max` behind
-//                the clock. All equally behind (empty slots) are fit. A longer branch is not a better node: fewer nodes than
+//                the clock while its head still moves (it is catching up), or more than `sparse_slots_max` while its head
+//                stands still (the chain may have no newer block; the node can still refuse duties).
+//                All equally behind (empty slots) are fit. A longer branch is not a better node: fewer nodes than
 //                the threshold exclude neither a threshold of nodes with about the same head, nor a node on a conflicting
 //                branch.
 // A node whose last poll was late is slow: it stays fit, but comes last in the order. Timeouts of uses exclude a node only if
@@ -36,6 +38,7 @@ public:
         std::uint64_t syncing_slots_max{8};
         std::size_t failures_max{3};
         std::size_t refusing_polls_max{10};
+        std::uint64_t sparse_slots_max{256};
     };
 
     NodeJudge(std::size_t nodes, Limits limits) : limits_{limits}, nodes_(nodes) {}
@@ -62,6 +65,8 @@ public:
     [[nodiscard]] const std::string& detail(std::size_t node) const { return nodes_[node].detail; }
     [[nodiscard]] int score(std::size_t node) const { return nodes_[node].score; }
     [[nodiscard]] bool slow(std::size_t node) const { return nodes_[node].slow; }
+    // As NodeState has it.
+    [[nodiscard]] bool syncing(std::size_t node) const;
     [[nodiscard]] Slot head_slot(std::size_t node) const { return nodes_[node].sync.head_slot; }
     // As NodeState has it.
     [[nodiscard]] std::optional<std::uint64_t> distance(std::size_t node) const;
@@ -82,6 +87,8 @@ private:
         bool ever_polled{false};
         bool slow{false};
         SyncStatus sync;
+        Slot polled_head;
+        Slot head_since;  // the clock's slot when a poll first showed `polled_head`
         std::size_t lagging_polls{0};
         std::string lag;                       // in words
         std::optional<Slot> conflicting_head;  // a head of its own that the leader's does not descend from

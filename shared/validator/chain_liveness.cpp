@@ -39,7 +39,8 @@ Task<std::vector<beacon::AttesterDuty>> ChainLiveness::agreed_duties(Epoch epoch
     for (;;) {
         const std::optional<beacon::NodeAnswer<beacon::AttesterDuties>> answer = co_await asking->next(until);
         if (!answer) break;
-        if (!answer->result) continue;
+        // A node that is syncing may lack the blocks that would show an attestation.
+        if (!answer->result || nodes_.states()[answer->node].syncing) continue;
         for (const beacon::AttesterDuty& duty : answer->result.value().duties) {
             const bool ours = nodes_.spec().epoch_of(duty.slot) == epoch;
             if (ours && ++said[place_of(duty)] == threshold_) agreed.push_back(duty);

@@ -38,7 +38,9 @@ Task<bool> NodeLiveness::ask(Epoch epoch, Validators validators, std::set<Public
             told.insert(of.validator_index);
             if (of.is_live) live.insert(ours->second);
         }
-        if (told.size() == asked.size()) ++complete;
+        // A node that is syncing may see no attestations at all: only its "live" counts.
+        const bool syncing = nodes_.states()[answer->node].syncing;
+        if (told.size() == asked.size() && !syncing) ++complete;
     }
     co_return complete >= threshold_;
 }

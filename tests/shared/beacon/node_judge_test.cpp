@@ -144,11 +144,21 @@ TEST_F(NodeJudgeTest, AllEquallyBehindAreFit) {
     EXPECT_EQ(judge.fit_nodes().size(), 3U);
 }
 
-TEST_F(NodeJudgeTest, WhereAllAreSyncingTheClockDecides) {
+TEST_F(NodeJudgeTest, OnASparseChainNodesThatSayTheyAreSyncingAreUsed_UpToALimit) {
+    start(100, 100, 100);
+    now = Slot{170};
+    for (std::size_t i = 0; i < 6; ++i) poll_twice(i % 3, at(100, true));
+    EXPECT_EQ(judge.fit_nodes().size(), 3U);
+    now = Slot{357};
+    for (std::size_t i = 0; i < 3; ++i) poll_twice(i, at(100, true));
+    EXPECT_TRUE(judge.fit_nodes().empty());
+}
+
+TEST_F(NodeJudgeTest, WhereAllAreCatchingUpTheClockDecides) {
     start(100, 100, 100);
     now = Slot{200};
-    for (std::size_t i = 0; i < 3; ++i) poll(i, at(100, true));
-    for (std::size_t i = 0; i < 3; ++i) poll_twice(i, at(100, true));
+    for (std::size_t i = 0; i < 3; ++i) poll(i, at(101, true));
+    for (std::size_t i = 0; i < 3; ++i) poll_twice(i, at(102, true));
     EXPECT_TRUE(judge.fit_nodes().empty());
     for (std::size_t i = 0; i < 3; ++i) poll(i, at(195, true));
     EXPECT_EQ(judge.fit_nodes().size(), 3U);
