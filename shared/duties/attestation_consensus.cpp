@@ -1,6 +1,7 @@
 #include "shared/duties/attestation_consensus.hpp"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 namespace holdfast::duties {
@@ -93,6 +94,7 @@ std::optional<SteadyTime> AttestationConsensus::next_time() const {
         next = std::min(next, first_event_->second + wait);
         if (!waited_for_agreement_) next = std::min(next, first_event_->second + settings_.agreement_wait);
     }
+    if (phase_ == Phase::kRounds && !waited_for_same_data_) next = std::min(next, rounds_begun_ + settings_.confirmation_wait);
     for (const Node& node : nodes_) {
         if (askable(node)) next = std::min(next, node.may_ask_at);
     }
@@ -102,6 +104,7 @@ std::optional<SteadyTime> AttestationConsensus::next_time() const {
 Actions AttestationConsensus::advance(SteadyTime now) {
     if (finished()) return {};
     if (phase_ == Phase::kEvent && now - first_event_->second >= settings_.agreement_wait) waited_for_agreement_ = true;
+    if (phase_ == Phase::kRounds && now - rounds_begun_ >= settings_.confirmation_wait) waited_for_same_data_ = true;
     if (auto decided = decide()) {
         cache_.confirm(decided->data);
         decided->agreeing = with_checkpoints(decided->data);
@@ -142,6 +145,7 @@ void AttestationConsensus::change_phase(SteadyTime now) {
 
 void AttestationConsensus::begin_rounds(SteadyTime now) {
     phase_ = Phase::kRounds;
+    rounds_begun_ = now;
     for (Node& node : nodes_) {
         node.may_ask_at = now;
         node.pause = settings_.round_min;
@@ -174,7 +178,23 @@ std::optional<Decided> AttestationConsensus::decide_by_threshold() const {
         const std::size_t count = count_data(*node.data);
         if (count >= settings_.threshold) return Decided{*node.data, false, false, count, std::nullopt};
     }
-    return std::nullopt;
+    return waited_for_same_data_ ? decide_by_checkpoints() : std::nullopt;
+}
+
+// Source and target earn most of the reward even with a wrong head. Among equally supported heads a block of this slot wins:
+// the other nodes answered before they had it.
+std::optional<Decided> AttestationConsensus::decide_by_checkpoints() const {
+    const auto rank = [this](const Node& node) {
+        return std::tuple{count_data(*node.data), !node.isolated, count_announced(node.data->beacon_block_root)};
+    };
+    const Node* best = nullptr;
+    for (const Node& node : nodes_) {
+        if (!node.fit || !node.data || names_payload_too_early(node, *node.data)) continue;
+        if (count_checkpoints(*node.data) < settings_.threshold) continue;
+        if (best == nullptr || rank(node) > rank(*best)) best = &node;
+    }
+    if (best == nullptr) return std::nullopt;
+    return Decided{*best->data, false, false, count_checkpoints(*best->data), std::nullopt};
 }
 
 GaveUp AttestationConsensus::give_up() const {

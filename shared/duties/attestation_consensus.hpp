@@ -5,6 +5,8 @@
 // CheckpointCache). The others are given a moment to announce the same block, so that one node on a branch of its own does not
 // decide for all: the block that most nodes announced wins, as soon as `threshold` did or the moment is over. Without one at
 // the deadline, or when that takes too long: all fit nodes are asked, in rounds, until `threshold` of them give the same data.
+// If they still differ `confirmation_wait` later, but `threshold` of them give the same source and target, these are attested
+// with the best-supported head.
 // A block that only isolated nodes announce is not followed: they are on a branch that the others do not import.
 // A node is never asked before it announced the block or the deadline has come: it may freeze its first answer for the slot.
 // While the slot's block is ours and still to come, the deadline is a later one: else we would vote against our own block.
@@ -57,7 +59,7 @@ struct Decided {
     ethereum::AttestationData data;
     bool by_event{false};
     bool from_cache{false};               // checkpoints were confirmed earlier in the epoch
-    std::size_t confirmed_by{0};          // nodes whose data has these checkpoints (by event) or is this data (without)
+    std::size_t confirmed_by{0};          // nodes with this data, or with its checkpoints where these decided
     std::optional<std::size_t> node{};    // by event: whose data it is
     std::vector<std::size_t> agreeing{};  // nodes whose data has these checkpoints
 };
@@ -123,6 +125,8 @@ private:
     bool own_block_to_come_{false};
     bool event_path_closed_{false};
     bool waited_for_agreement_{false};
+    SteadyTime rounds_begun_{};
+    bool waited_for_same_data_{false};
     std::vector<Node> nodes_;
     std::vector<Root> candidates_;  // blocks of this slot, in the order of their first events
     std::optional<std::pair<std::size_t, SteadyTime>> first_event_;
@@ -136,6 +140,7 @@ private:
     [[nodiscard]] std::optional<Decided> decide() const;
     [[nodiscard]] std::optional<Decided> decide_by_event() const;
     [[nodiscard]] std::optional<Decided> decide_by_threshold() const;
+    [[nodiscard]] std::optional<Decided> decide_by_checkpoints() const;
     [[nodiscard]] GaveUp give_up() const;
     [[nodiscard]] bool askable(const Node& node) const;
     [[nodiscard]] bool carries_announced(const Node& node) const;

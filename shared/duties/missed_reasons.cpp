@@ -14,7 +14,7 @@ constexpr std::array kReasons{
     MissedReasonText{MissedReason::kNoData, "no_data", "fewer beacon nodes than the threshold gave attestation data",
                      "Nodes are reachable but slow, hanging, or answer with errors or impossible data."},
     MissedReasonText{MissedReason::kNoAgreement, "no_agreement", "the threshold of nodes never agreed on one vote",
-                     "Nodes see different heads or checkpoints: a split network, or a node that is on a wrong chain."},
+                     "Nodes give different checkpoints: one lags behind at an epoch boundary, or is on a wrong chain."},
     MissedReasonText{
         MissedReason::kNoQuorum, "no_quorum", "too few protectors said yes in time",
         "Protectors are down or unreachable. Nothing is signed without the quorum; duties resume when it is back."},

@@ -422,12 +422,38 @@ TEST_F(AttestationConsensusTest, BlockLateTheEventDuringTheRoundsHasItsNodeAsked
     EXPECT_EQ(decided->data.beacon_block_root, kBlock);
 }
 
+TEST_F(AttestationConsensusTest, SameCheckpointsAndDifferentHeads_TheSlotsBlockIsAttestedASecondAfterTheDeadline) {
+    make(2, 2);
+    time(4s);
+    answer(4010ms, 0, data_for(kOldHead));
+    head(4250ms, 1, kBlock);
+    answer(4400ms, 1, data_for(kBlock));
+    time(4999ms);
+    EXPECT_FALSE(decided);
+    EXPECT_EQ(machine->next_time(), at(5s));
+    time(5s);
+    ASSERT_TRUE(decided);
+    EXPECT_EQ(decided->data, data_for(kBlock));
+}
+
+TEST_F(AttestationConsensusTest, SameCheckpointsAndDifferentHeads_NotTheHeadOfAnIsolatedNode) {
+    make(2, 2);
+    machine->set_isolated(0, true);
+    head(300ms, 0, kOther);
+    time(4s);
+    answer(4010ms, 0, data_for(kOther));
+    answer(4010ms, 1, data_for(kOldHead));
+    time(5s);
+    ASSERT_TRUE(decided);
+    EXPECT_EQ(decided->data, data_for(kOldHead));
+}
+
 TEST_F(AttestationConsensusTest, NoAgreementUntilTheEndOfTheSlot) {
     time(4s);
     for (Duration t = 4001ms; t < 12s; t += 600ms) {
-        answer(t, 0, data_for(root(1)));
-        answer(t, 1, data_for(root(2)));
-        answer(t, 2, data_for(root(3)));
+        answer(t, 0, data_for(root(1), 1));
+        answer(t, 1, data_for(root(2), 2));
+        answer(t, 2, data_for(root(3), 3));
         time(t + 550ms);
     }
     time(12s);
