@@ -188,6 +188,12 @@ Task<AttestationDuty::Work> AttestationDuty::decide(SlotReport& report, std::sha
     run->close();
     report.decided = clock_.now() - slots_.start_of(report.slot);
     note_head(report, run->machine());
+    const auto* decided = std::get_if<Decided>(&outcome);
+    if (decided != nullptr && options_.wait_for_duties) {
+        const bool valid = co_await options_.wait_for_duties(report.epoch, decided->data.beacon_block_root, run->end());
+        if (!valid)
+            outcome = GaveUp{MissedReason::kNoData, "a reorg changed the duties, and no node gave the new ones in time"};
+    }
     co_return make_work(report, outcome);
 }
 

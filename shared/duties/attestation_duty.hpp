@@ -37,6 +37,8 @@ struct AttestationOptions {
     // Of a cluster with shares of our keys: its nodes sign the same vote, and decide on one in every slot. Null: we are alone.
     covalidators::Agreement* agreement{nullptr};
     std::function<bool(const Root& block)> known_head{};  // our nodes have called it their head lately; needed for agreement
+    // AttesterDutiesService::wait_until_valid(); may be empty.
+    std::function<Task<bool>(Epoch epoch, Root block, SteadyTime until)> wait_for_duties{};
 };
 
 class AttestationDuty {

@@ -19,6 +19,7 @@ constexpr std::uint64_t kNearSlots = 2;
 // From this slot of an epoch on a validator without a duty is one that nodes have left out. Those that were active until the
 // epoch's start are known to have left by then.
 constexpr std::uint64_t kEveryoneHasOne = 2;
+constexpr std::size_t kNamedRootsMax = 64;
 
 }  // namespace
 
@@ -51,6 +52,7 @@ void AttesterDutiesService::forget_before(Epoch epoch) {
     book_.forget_before(keeps_last ? Epoch{epoch.value - 1} : epoch);
     again_.forget_before(epoch);
     unknown_.forget_before(epoch);
+    fetched_.erase(fetched_.begin(), fetched_.lower_bound(epoch));
     left_out_.erase(left_out_.begin(), left_out_.lower_bound(epoch));
     asked_all_.erase(asked_all_.begin(), asked_all_.lower_bound(epoch));
 }
@@ -92,7 +94,41 @@ bool AttesterDutiesService::on_head(const beacon::HeadEvent& event) {
     const std::optional<SteadyTime> before = again_.next();
     const bool moved = again_.on_head(parts_.epoch_of(event.slot), event);
     if (again_.next() != before) wake_.notify_all();
+    note_named(event.block, parts_.epoch_of(event.slot), event.previous_duty_dependent_root);
+    note_named(event.block, parts_.epoch_of(event.slot) + 1, event.current_duty_dependent_root);
     return moved;
+}
+
+void AttesterDutiesService::note_named(const Root& block, Epoch epoch, const Root& dependent_root) {
+    if (dependent_root.is_zero()) return;
+    SteadyTime since = parts_.clock.steady();
+    for (const Named& named : named_) {
+        if (named.epoch != epoch || named.dependent_root != dependent_root) continue;
+        if (named.block == block) return;
+        since = named.since;
+    }
+    named_.push_back({block, epoch, dependent_root, since});
+    if (named_.size() > kNamedRootsMax) named_.pop_front();
+}
+
+// Duties that were fetched after the root was first named are the best there is, even if they name another: some nodes' events
+// and responses never match.
+bool AttesterDutiesService::is_void(Epoch epoch, const Root& block) const {
+    const Root known = book_.dependent_root(epoch);
+    if (known.is_zero()) return false;
+    const auto fetched = fetched_.find(epoch);
+    return std::ranges::any_of(named_, [&](const Named& named) {
+        const bool fetched_since = fetched != fetched_.end() && fetched->second >= named.since;
+        return named.block == block && named.epoch == epoch && named.dependent_root != known && !fetched_since;
+    });
+}
+
+Task<bool> AttesterDutiesService::wait_until_valid(Epoch epoch, Root block, SteadyTime until) {
+    if (validators_().empty() || !is_void(epoch, block)) co_return true;
+    if (fetching_ != epoch) again_.again(epoch, parts_.clock.steady());
+    wake_.notify_all();
+    while (is_void(epoch, block) && parts_.clock.steady() < until) co_await changed_.wait_until(parts_.clock, until);
+    co_return !is_void(epoch, block);
 }
 
 void AttesterDutiesService::on_validators_changed() {
@@ -111,6 +147,7 @@ void AttesterDutiesService::changed() {
         complete_.insert(of);
         left_out_[of] = book_.without_duty(of, validators_());
     }
+    changed_.notify_all();
     if (hooks_.on_change) hooks_.on_change();
 }
 
@@ -142,9 +179,12 @@ Task<bool> AttesterDutiesService::fetch(Epoch epoch) {
     const Validators asked = validators_();
     std::vector<ValidatorIndex> indices = sorted_indices(asked);
     const SteadyTime deadline = parts_.clock.steady() + options_.call_timeout;
-    again_.asked(epoch, parts_.clock.steady());
+    const SteadyTime begun = parts_.clock.steady();
+    again_.asked(epoch, begun);
+    fetching_ = epoch;
     Result<AttesterDuties> duties =
         co_await parts_.nodes.first(&BeaconNode::attester_duties, deadline, epoch, std::move(indices));
+    fetching_.reset();
     Result<void> taken = duties ? Result<void>{success()} : Result<void>{duties.error()};
     if (duties) {
         duties.value().epoch = epoch;
@@ -157,6 +197,7 @@ Task<bool> AttesterDutiesService::fetch(Epoch epoch) {
         co_return false;
     }
     again_.known(epoch, book_.dependent_root(epoch));
+    fetched_.insert_or_assign(epoch, begun);
     asked_all_.erase(epoch);
     changed();
     tell(epoch);

@@ -6,8 +6,10 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <unordered_map>
@@ -54,6 +56,10 @@ public:
     // do.
     bool on_head(const beacon::HeadEvent& event);
 
+    // If the event of the head `block` showed that the known duties of `epoch` belong to another branch: waits until they
+    // have been fetched again. False if they are still void at `until`.
+    Task<bool> wait_until_valid(Epoch epoch, Root block, SteadyTime until);
+
     [[nodiscard]] const DutyBook& book() const { return book_; }
     // A node has answered for all our validators in `epoch`. It may have left some of them out.
     [[nodiscard]] bool complete(Epoch epoch) const { return complete_.contains(epoch); }
@@ -65,6 +71,14 @@ public:
     [[nodiscard]] std::vector<beacon::CommitteeSubscription> subscriptions() const;
 
 private:
+    // A head named this dependent root for an epoch.
+    struct Named {
+        Root block;
+        Epoch epoch;
+        Root dependent_root;
+        SteadyTime since;  // when a head first named it
+    };
+
     DutyParts parts_;
     std::function<const Validators&()> validators_;
     AttesterDutiesOptions options_;
@@ -75,6 +89,10 @@ private:
     UnknownDuties unknown_;
     Notifier wake_;
     Refetching again_;
+    std::deque<Named> named_;
+    std::map<Epoch, SteadyTime> fetched_;  // when the last successful request began
+    std::optional<Epoch> fetching_;
+    Notifier changed_;
     Hooks hooks_;
     std::set<Slot> aggregators_known_;  // that nodes are still to be told of
     std::uint64_t refetches_{0};
@@ -82,6 +100,8 @@ private:
 
     [[nodiscard]] Slot now() const { return parts_.slots.slot_at(parts_.clock.now()); }
     [[nodiscard]] bool needs(Epoch epoch) const;
+    void note_named(const Root& block, Epoch epoch, const Root& dependent_root);
+    [[nodiscard]] bool is_void(Epoch epoch, const Root& block) const;
     void changed();
     void forget_before(Epoch epoch);
     Task<bool> fetch_all();

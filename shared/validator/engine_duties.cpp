@@ -59,6 +59,9 @@ duties::SyncOptions EngineDuties::sync_options() {
 duties::AttestationOptions EngineDuties::attestation_options(duties::AttestationOptions options) {
     options.own_block = [this](Slot slot) { return proposal_.to_come(slot); };
     options.agreement = parts_.agreement;
+    options.wait_for_duties = [this](Epoch epoch, Root block, SteadyTime until) {
+        return attester_duties_.wait_until_valid(epoch, block, until);
+    };
     options.known_head = [this](const Root& block) {
         return heads_.slot(block, parts_.nodes.fit_count(), parts_.threshold).has_value();
     };

@@ -149,6 +149,29 @@ TEST_F(EngineTest, DutiesAreFetchedAgainWhenTheirDependentRootChanges) {
     expect_all_attested(2, 2, controls[0]);
 }
 
+TEST_F(EngineTest, AReorgThatChangesThisEpochsDuties_TheSlotWaitsForTheNewOnes) {
+    begin();
+    go_to(24, 0s);
+    for (FakeNode::Control& control : controls) control.duties_delay = 300ms;
+    chain.shuffled_from = Epoch{3};
+    chain.shuffle = 2;
+    go_to(32, 0s);
+    expect_all_attested(3, 1, controls[0]);
+}
+
+TEST_F(EngineTest, AReorgThatChangesThisEpochsDuties_VoidOnesAreNotSigned) {
+    begin();
+    go_to(24, 0s);
+    const std::size_t before = door->made.size();
+    for (FakeNode::Control& control : controls) control.duties_refused = true;
+    chain.shuffled_from = Epoch{3};
+    chain.shuffle = 2;
+    go_to(26, 1s);
+    EXPECT_EQ(door->made.size(), before);
+    ASSERT_NE(report_of(24), nullptr);
+    EXPECT_TRUE(report_of(24)->missed.contains(duties::MissedReason::kNoData));
+}
+
 TEST_F(EngineTest, WithoutQuorumNothingIsSignedOrSentAndTheReasonIsNamed) {
     begin();
     quorum.available = false;

@@ -124,6 +124,7 @@ public:
         bool down{false};
         bool hanging{false};  // data calls never end before their deadline
         Duration data_delay{};
+        Duration duties_delay{};  // of attester duties
         bool wrong_head{false};
         std::optional<Slot> own_branch_from;  // its blocks from that slot on are others than the chain's
         bool events{true};
@@ -199,7 +200,7 @@ public:
             duties.duties.push_back({chain_.key(index.value), index, chain_.duty_slot(epoch, other),
                                      CommitteeIndex{index.value % 2}, 4, 2, index.value % 4});
         }
-        return answer(std::move(duties), deadline);
+        return answer(std::move(duties), deadline, control_.duties_delay);
     }
 
     Task<Result<beacon::ProposerDuties>> proposer_duties(Epoch epoch, SteadyTime deadline) override {
@@ -338,8 +339,8 @@ private:
         co_return not_there();
     }
     template <class T>
-    Task<Result<T>> answer(T value, SteadyTime deadline) {
-        co_await sleep_for(clock_, std::chrono::milliseconds{4});
+    Task<Result<T>> answer(T value, SteadyTime deadline, Duration delay = {}) {
+        co_await sleep_for(clock_, std::chrono::milliseconds{4} + delay);
         if (control_.down) co_return refused();
         if (clock_.steady() >= deadline) co_return failure(ErrorCode::kTimeout, "no answer in time");
         co_return value;
