@@ -2,6 +2,7 @@
 
 #include "cli/connection.hpp"
 #include "cli/outcome.hpp"
+#include "cli/protection_disputes.hpp"
 #include "shared/base/json_reader.hpp"
 
 namespace holdfast::cli {
@@ -44,6 +45,8 @@ CommandGroup protection_group() {
              {"halt", "nothing of these validators is approved any more, for anybody", run_protection_halt},
              {"lift", "ends a halt", run_protection_lift},
              {"halts", "which validators are halted", run_protection_halts},
+             {"disputes", "lists checkpoint disputes, which stop all attestations", run_protection_disputes},
+             {"dismiss", "overrides a checkpoint dispute", run_protection_dismiss},
              {"check", "is every member's database whole?", run_protection_check}},
             "Examples:\n"
             "  holdfast protection status\n"

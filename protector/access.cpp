@@ -20,6 +20,7 @@ constexpr std::array kRoutes{
     Route{"GET", "/v1/heartbeats", kNoParameter, Call::kHeartbeats, kInstances, In::kHeader, When::kAlways},
     Route{"POST", "/v1/halts", kNoParameter, Call::kHalt, kInstances | kOperators, In::kBody, When::kVoting},
     Route{"DELETE", "/v1/halts", kNoParameter, Call::kLiftHalt, kOperators, In::kBody, When::kVoting},
+    Route{"POST", "/v1/disputes", kNoParameter, Call::kDisputes, kInstances | kOperators, In::kBody, When::kAlways},
     Route{"POST", "/v1/validators", kNoParameter, Call::kEnrol, kOperators, In::kBody, When::kVoting},
     Route{"GET", "/v1/records", "target_epoch", Call::kRecordsOfEpoch, kInstances | kMembers, In::kHeader, When::kVoting},
     Route{"GET", "/v1/records", "pubkey", Call::kRecordOfKey, kInstances | kMembers | kOperators, In::kHeader, When::kVoting},

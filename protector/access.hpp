@@ -30,6 +30,7 @@ enum class Call : std::uint8_t {
     kStatus,
     kHealth,
     kMetrics,
+    kDisputes,
 };
 
 // Roles as bits.

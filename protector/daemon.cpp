@@ -111,10 +111,12 @@ Result<void> Daemon::start(std::optional<protection::RejoinPlan> plan) {
     store.alive_every = std::min(store.alive_every, slots * options_.cluster.chain.slot_duration / 8);
     store.clock = &clock_;
     store.on_decided = watch_decisions(metrics_, clock_);
+    HOLDFAST_TRY(StoredDisputes disputes, load_disputes(options_.data_directory));
     HOLDFAST_TRY(store_, Store::open(std::move(store), io_.get_executor()));
     membership_.emplace(identity(), *store_, clock_);
     service_.emplace(Service::Parts{*store_, *membership_, clock_, workers_, metrics_, refusals_, certificates_,
-                                    options_.tls.has_value(), [this](const std::string& name) { peers_->called_by(name); }});
+                                    options_.tls.has_value(), [this](const std::string& name) { peers_->called_by(name); },
+                                    std::move(disputes)});
     peers_.emplace(Peers::Parts{clock_, *http_, *membership_, refusals_, metrics_});
     following_.emplace(Following::Parts{clock_, *http_, *membership_, *store_});
     add_store_metrics(metrics_, *store_, *membership_);

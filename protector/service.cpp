@@ -72,6 +72,7 @@ Service::Answer Service::perform(Question& question) {
         case Call::kAllRecords: return all_records(question);
         case Call::kExport: return export_interchange(question);
         case Call::kImport: return import_interchange(question);
+        case Call::kDisputes: return disputes(question);
         case Call::kPeers: return peers(question);
         case Call::kCheck: return check(question);
         case Call::kStatus: return answer_status(question);

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "protector/access.hpp"
+#include "protector/dispute_store.hpp"
 #include "protector/membership.hpp"
 #include "protector/refusals.hpp"
 #include "protector/store.hpp"
@@ -35,6 +36,7 @@ public:
         const net::CertificateWatch& certificates;
         bool tls{false};                                       // else every role is granted to everybody
         std::function<void(const std::string&)> on_peer_call;  // another member has asked us; may be empty
+        StoredDisputes disputes{};
     };
     explicit Service(Parts parts);
 
@@ -68,6 +70,7 @@ private:
     SteadyTime started_;
     protection::Heartbeats heartbeats_;
     Twins twins_;
+    DisputeStore disputes_{std::move(parts_.disputes), parts_.workers};
 
     [[nodiscard]] protection::StatusAnswer status(const protection::ClusterId& cluster) const;
     Answer perform(Question& question);
@@ -89,6 +92,9 @@ private:
     Answer answer_status(Question& question);
     Answer health(Question& question);
     Answer metrics(Question& question);
+    // service_disputes.cpp
+    Answer disputes(Question& question);
+    std::optional<Applied> refuse_disputed(const Question& question, const protection::AttestationRequest& request);
     // service_records.cpp
     Answer change_keys(Question& question);  // halt, lift, enrol
     Answer records_of_epoch(Question& question);

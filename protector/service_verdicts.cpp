@@ -41,7 +41,7 @@ void Service::log_refusals(const Question& question, const std::vector<PublicKey
                            const Applied& applied) {
     const auto refused = [](const Verdict& verdict) { return !verdict.yes(); };
     const auto first = std::find_if(applied.verdicts.begin(), applied.verdicts.end(), refused);
-    if (first == applied.verdicts.end()) return;
+    if (first == applied.verdicts.end() || first->reason == protection::Reason::kNotVoting) return;
     if (first->reason == protection::Reason::kFenced) {
         parts_.refusals.note(Refusal::kFenced, question.client.text(), "fenced by " + describe(applied.tenure));
         return;
@@ -93,10 +93,13 @@ Service::Answer Service::attestations(Question& question) {
         const Root root = ethereum::attestation_signing_root(data, request.domain);
         request.marks = {AttestationMark{data.source.epoch, data.target.epoch, root}};
     }
-    Command command = make_command(request, make_asker(question, request.head));
-    Applied applied = co_await parts_.store.apply(std::move(command));
+    std::optional<Applied> applied = refuse_disputed(question, request);
+    if (!applied) {
+        Command command = make_command(request, make_asker(question, request.head));
+        applied = co_await parts_.store.apply(std::move(command));
+    }
     HttpResponse response = co_await render_verdicts(question, std::move(request.head), std::move(request.keys),
-                                                     std::move(request.marks), std::move(applied));
+                                                     std::move(request.marks), std::move(*applied));
     co_return response;
 }
 

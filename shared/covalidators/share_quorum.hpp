@@ -23,6 +23,10 @@ public:
     Task<Result<std::vector<PublicKey>>> used_since(Epoch first, SteadyTime deadline) override;
     Task<Result<void>> halt(std::vector<PublicKey> keys, SteadyTime deadline) override;
     [[nodiscard]] bool is_halted(const PublicKey& key) const override { return quorum_.is_halted(keys_.share_of(key)); }
+    Task<protection::DisputeExchange> exchange_disputes(std::vector<protection::Dispute> known, SteadyTime deadline) override {
+        return quorum_.exchange_disputes(std::move(known), deadline);
+    }
+    [[nodiscard]] std::string instance() const override { return quorum_.instance(); }
     void start_heartbeats(std::function<protection::Beat()> beat) override { quorum_.start_heartbeats(std::move(beat)); }
     void beat_now() override { quorum_.beat_now(); }
     void stop_heartbeats() override { quorum_.stop_heartbeats(); }

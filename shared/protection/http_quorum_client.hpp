@@ -45,6 +45,8 @@ public:
     Task<Result<std::vector<PublicKey>>> used_since(Epoch first, SteadyTime deadline) override;
     Task<Result<void>> halt(std::vector<PublicKey> keys, SteadyTime deadline) override;
     [[nodiscard]] bool is_halted(const PublicKey& key) const override { return halted_.contains(key); }
+    Task<DisputeExchange> exchange_disputes(std::vector<Dispute> known, SteadyTime deadline) override;
+    [[nodiscard]] std::string instance() const override { return options_.instance; }
     void start_heartbeats(std::function<Beat()> beat) override;
     void beat_now() override;
     [[nodiscard]] bool has_twin() const override;

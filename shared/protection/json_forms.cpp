@@ -18,6 +18,8 @@ constexpr unsigned kHolderBit = 0x80000;
 constexpr unsigned kSinceBit = 0x100000;
 constexpr unsigned kPositionBit = 0x200000;
 
+}  // namespace
+
 void write_checkpoint(JsonWriter& out, std::string_view name, const ethereum::Checkpoint& checkpoint) {
     out.object(name, [&] {
         out.member("epoch", checkpoint.epoch);
@@ -40,8 +42,6 @@ ethereum::Checkpoint read_checkpoint(JsonReader& reader) {
     members.need(3, "epoch and root");
     return checkpoint;
 }
-
-}  // namespace
 
 void write_head(JsonWriter& out, const RequestHead& head) {
     out.member("cluster", head.cluster);

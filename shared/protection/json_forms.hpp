@@ -22,6 +22,7 @@ void write_tenure(JsonWriter& out, const Tenure& tenure);
 void write_mark(JsonWriter& out, const AttestationMark& mark);
 void write_mark(JsonWriter& out, const BlockMark& mark);
 void write_mark(JsonWriter& out, std::monostate none);
+void write_checkpoint(JsonWriter& out, std::string_view name, const ethereum::Checkpoint& checkpoint);
 void write_data(JsonWriter& out, const ethereum::AttestationData& data);  // "data"
 void write_keys(JsonWriter& out, std::span<const PublicKey> keys);        // "pubkeys"
 
@@ -79,6 +80,7 @@ Result<void> read_answer(std::string_view text, unsigned bits, const char* names
 
 void read_keys(JsonReader& reader, std::vector<PublicKey>& keys);
 void check_count(JsonReader& reader, std::size_t count);  // at most kRequestKeysMax
+ethereum::Checkpoint read_checkpoint(JsonReader& reader);
 ethereum::AttestationData read_data(JsonReader& reader);
 // Empty, or a name as in the cluster file.
 std::string read_name(JsonReader& reader);

@@ -17,6 +17,7 @@
 #include "shared/ethereum/attestation.hpp"
 #include "shared/protection/acquisition.hpp"
 #include "shared/protection/adoption.hpp"
+#include "shared/protection/disputes.hpp"
 #include "shared/protection/generation.hpp"
 #include "shared/protection/member_status.hpp"
 #include "shared/protection/verdict.hpp"
@@ -79,6 +80,12 @@ public:
     // The last verdicts on `key` brought no quorum, and a member said that it is halted. Known from the first message that is
     // refused, until one is approved again.
     [[nodiscard]] virtual bool is_halted(const PublicKey& /*key*/) const { return false; }
+    // Sends the checkpoint disputes that we know to all members, and returns those that they know.
+    virtual Task<DisputeExchange> exchange_disputes(std::vector<Dispute> /*known*/, SteadyTime /*deadline*/) {
+        co_return DisputeExchange{};
+    }
+    // Our name as the witness of a dispute.
+    [[nodiscard]] virtual std::string instance() const { return "unnamed"; }
     // While on, every member is told twice a second what `beat` says then.
     virtual void start_heartbeats(std::function<Beat()> beat) = 0;
     // What `beat` says has changed: every member is told at once. Nothing while heartbeats are off.

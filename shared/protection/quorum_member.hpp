@@ -35,6 +35,8 @@ public:
     Task<Result<AcquireAnswer>> acquire(std::shared_ptr<const std::string> body, std::uint64_t request_id, SteadyTime deadline);
     Task<Result<RecordsAnswer>> records(Epoch target, SteadyTime deadline);
     Task<Result<KeysAnswer>> halt(std::shared_ptr<const std::string> body, SteadyTime deadline);
+    // Once; answered with all disputes that the protector knows.
+    Task<Result<std::vector<Dispute>>> disputes(std::shared_ptr<const std::string> body, SteadyTime deadline);
     // Once, without repetition: the next heartbeat comes soon.
     Task<Result<HeartbeatAnswer>> beat(std::shared_ptr<const std::string> body, std::uint64_t request_id, SteadyTime deadline);
     Task<Result<HeartbeatAnswer>> heard(SteadyTime deadline);

@@ -87,7 +87,7 @@ enum class Reason : std::uint8_t {
     kUnknownValidator,
     kFenced,     // a higher generation is in force
     kWrongMode,  // generation 0 in a fenced cluster, another in a shared one, or one that leaps
-    kNotVoting,  // starting, or older than its peers have seen it
+    kNotVoting,  // starting, older than its peers have seen it, or (attestations) a checkpoint dispute is open
 };
 
 struct Verdict {

@@ -26,6 +26,7 @@ constexpr Asked kAll[] = {
     {"GET", "/v1/heartbeats", ""},
     {"POST", "/v1/halts", ""},
     {"DELETE", "/v1/halts", ""},
+    {"POST", "/v1/disputes", ""},
     {"POST", "/v1/validators", ""},
     {"GET", "/v1/records", ""},
     {"GET", "/v1/records", "target_epoch=3"},
@@ -63,7 +64,7 @@ TEST(Access, Instance) {
     EXPECT_EQ(allowed("instance/primary"),
               with({"POST /v1/attestations", "POST /v1/blocks", "POST /v1/generations", "POST /v1/heartbeats",
                     "GET /v1/heartbeats", "POST /v1/halts", "GET /v1/records?target_epoch=3", "GET /v1/records?x=1&pubkey=0x00",
-                    "GET /v1/records?halted=true", "POST /v1/interchange"}));
+                    "GET /v1/records?halted=true", "POST /v1/interchange", "POST /v1/disputes"}));
 }
 
 TEST(Access, Member_ReadsAllRecords) {
@@ -74,7 +75,7 @@ TEST(Access, Member_ReadsAllRecords) {
 TEST(Access, Operator) {
     EXPECT_EQ(allowed("operator/anna"),
               with({"POST /v1/halts", "DELETE /v1/halts", "POST /v1/validators", "GET /v1/interchange", "POST /v1/interchange",
-                    "POST /v1/check", "GET /v1/records?x=1&pubkey=0x00", "GET /v1/records?halted=true"}));
+                    "POST /v1/check", "GET /v1/records?x=1&pubkey=0x00", "GET /v1/records?halted=true", "POST /v1/disputes"}));
 }
 
 TEST(Access, NoRole_OnlyWhatIsForAll) {

@@ -4,3 +4,7 @@ holdfast_test(protection_test
             quorum_takeover_test.cpp quorum_tally_test.cpp rejoin_test.cpp succession_test.cpp verdict_test.cpp wire_test.cpp witness_test.cpp own_files_test.cpp
     LINKS protection
     LABELS unit protection)
+holdfast_test(disputes_test
+    SOURCES disputes_test.cpp
+    LINKS protection
+    LABELS unit protection)

@@ -1,0 +1,62 @@
+#include "protector/dispute_store.hpp"
+
+#include "shared/base/file.hpp"
+#include "shared/protection/dispute_messages.hpp"
+
+namespace holdfast::protector {
+namespace {
+
+constexpr std::size_t kDisputesFileBytesMax = 1U << 20U;
+
+// However a write ends, the next one may begin.
+class WriteTurn {
+public:
+    WriteTurn(bool& writing, Notifier& written) : writing_{writing}, written_{written} { writing_ = true; }
+    WriteTurn(const WriteTurn&) = delete;
+    WriteTurn& operator=(const WriteTurn&) = delete;
+    ~WriteTurn() {
+        writing_ = false;
+        written_.notify_all();
+    }
+
+private:
+    bool& writing_;
+    Notifier& written_;
+};
+
+}  // namespace
+
+Result<StoredDisputes> load_disputes(const std::string& directory) {
+    StoredDisputes stored{directory + "/disputes.json", {}};
+    const Result<std::string> text = read_file(stored.file, kDisputesFileBytesMax);
+    if (!text && text.error().code == ErrorCode::kNotFound) return stored;
+    if (!text) return text.error();
+    const Result<protection::DisputesAnswer> content = protection::parse_disputes_answer(text.value());
+    if (!content) {
+        return failure(ErrorCode::kMalformed, stored.file + " is damaged (" + content.error().message +
+                                                  "); delete it: the instances restore it from the other protectors");
+    }
+    stored.disputes.merge(content.value().disputes);
+    return stored;
+}
+
+std::vector<protection::Dispute> DisputeStore::merge(const std::vector<protection::Dispute>& others) {
+    std::vector<protection::Dispute> news = stored_.disputes.merge(others);
+    if (!news.empty()) ++version_;
+    return news;
+}
+
+Task<Result<void>> DisputeStore::save() {
+    const std::uint64_t wanted = version_;
+    while (writing_ && saved_version_ < wanted) co_await written_.wait();
+    if (saved_version_ >= wanted || stored_.file.empty()) co_return success();
+    const WriteTurn turn{writing_, written_};
+    const std::uint64_t version = version_;
+    std::string text = render(protection::DisputesAnswer{{}, stored_.disputes.all()});
+    auto work = [file = stored_.file, text = std::move(text)] { return write_private_file(file, text); };
+    const Result<void> written = co_await workers_.run(std::move(work));
+    if (written) saved_version_ = version;
+    co_return written;
+}
+
+}  // namespace holdfast::protector

@@ -1,0 +1,46 @@
+// The checkpoint disputes that this protector knows, in a file beside the database: older versions ignore that file and still
+// open the database. I/O thread only; the file is written on a worker thread.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "shared/base/notifier.hpp"
+#include "shared/base/result.hpp"
+#include "shared/base/worker_pool.hpp"
+#include "shared/protection/disputes.hpp"
+
+namespace holdfast::protector {
+
+// What is on disk at the start.
+struct StoredDisputes {
+    std::string file;  // empty: in memory only
+    protection::Disputes disputes;
+};
+
+// None if the directory has no such file; an error that says what to do if it is damaged.
+[[nodiscard]] Result<StoredDisputes> load_disputes(const std::string& directory);
+
+class DisputeStore {
+public:
+    // `workers` must outlive the object.
+    DisputeStore(StoredDisputes stored, WorkerPool& workers) : stored_{std::move(stored)}, workers_{workers} {}
+
+    [[nodiscard]] const protection::Disputes& disputes() const { return stored_.disputes; }
+    // In force at once. Returns the records that were news.
+    std::vector<protection::Dispute> merge(const std::vector<protection::Dispute>& others);
+    // Until all that was merged is on disk.
+    Task<Result<void>> save();
+
+private:
+    StoredDisputes stored_;
+    WorkerPool& workers_;
+    std::uint64_t version_{0};
+    std::uint64_t saved_version_{0};
+    bool writing_{false};
+    Notifier written_;
+};
+
+}  // namespace holdfast::protector

@@ -1,0 +1,31 @@
+// POST /v1/disputes. JSON only. A protector's file of disputes has the form of its answer.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "shared/base/json_writer.hpp"
+#include "shared/protection/disputes.hpp"
+#include "shared/protection/messages.hpp"
+
+namespace holdfast::protection {
+
+struct DisputesRequest {
+    RequestHead head;               // generation isn't looked at
+    std::vector<Dispute> disputes;  // to be merged; may be empty
+};
+
+struct DisputesAnswer {
+    std::string node;
+    std::vector<Dispute> disputes;  // all, after the merge
+};
+
+// The member "disputes" of an object that has been begun.
+void write_disputes(JsonWriter& out, const std::vector<Dispute>& disputes);
+[[nodiscard]] std::string render(const DisputesRequest& request);
+[[nodiscard]] std::string render(const DisputesAnswer& answer);
+[[nodiscard]] Result<DisputesRequest> parse_disputes_request(std::string_view text);
+[[nodiscard]] Result<DisputesAnswer> parse_disputes_answer(std::string_view text);
+
+}  // namespace holdfast::protection
