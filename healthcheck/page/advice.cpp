@@ -57,6 +57,8 @@ constexpr std::array kTexts{
         "can't be told."},
     CheckText{"slashing", "a validator of ours was slashed",
               "Stop every other client that has this key. holdfast protection halts shows what is halted."},
+    CheckText{"checkpoints", "beacon nodes are on conflicting branches",
+              "No attestations are signed. Find out which chain is valid, and repair or remove the nodes on the other."},
     CheckText{"preparation", "the beacon nodes don't take our wishes for blocks",
               "The sentence has the node's own words. With a builder: does the node have one, is the relay there?"},
     CheckText{"validators", "the beacon nodes don't know all our validators",

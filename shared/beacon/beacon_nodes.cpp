@@ -5,6 +5,7 @@
 
 #include "shared/base/assert.hpp"
 #include "shared/beacon/ask_nodes.hpp"
+#include "shared/beacon/branch_check.hpp"
 #include "shared/beacon/node_connect.hpp"
 #include "shared/beacon/node_watch.hpp"
 #include "shared/beacon/proposers_encode.hpp"
@@ -136,6 +137,10 @@ std::size_t BeaconNodes::fit_count() const { return impl_->set->judge.fit_nodes(
 bool BeaconNodes::fit(std::size_t index) const { return impl_->set->judge.fitness(index) == Fitness::kFit; }
 bool BeaconNodes::isolated(std::size_t index) const { return impl_->set->isolated(index); }
 bool BeaconNodes::outvoted(std::size_t index) const { return impl_->set->outvoted(index); }
+
+Task<std::optional<bool>> BeaconNodes::branches_conflict(std::size_t one, std::size_t other) {
+    return check_branches_conflict(impl_->set, one, other);
+}
 
 BeaconNode& BeaconNodes::node(std::size_t index) {
     HOLDFAST_ASSERT(index < size());

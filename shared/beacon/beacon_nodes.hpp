@@ -117,6 +117,8 @@ public:
     [[nodiscard]] bool isolated(std::size_t index) const;
     // Isolated, while a threshold of fit nodes is not: duties follow those.
     [[nodiscard]] bool outvoted(std::size_t index) const;
+    // Whether neither node's head descends from the other's; nothing if the nodes do not say.
+    Task<std::optional<bool>> branches_conflict(std::size_t one, std::size_t other);
     // A use of the node went well or failed: moves its score; enough failures in a row make it kFailing until a poll succeeds.
     // Silence is no failure if the node was `given` less than fair_wait().
     void report(std::size_t index, const Result<void>& outcome, Duration given = Duration::max());

@@ -197,6 +197,20 @@ std::optional<Decided> AttestationConsensus::decide_by_checkpoints() const {
     return Decided{*best->data, false, false, count_checkpoints(*best->data), std::nullopt};
 }
 
+std::vector<NodeData> AttestationConsensus::disagreement() const {
+    std::vector<NodeData> answers;
+    for (std::size_t i = 0; i < nodes_.size(); ++i) {
+        const Node& node = nodes_[i];
+        if (!node.fit || (!node.data && waited_for_same_data_)) continue;
+        if (!node.data) return {};
+        const std::vector<std::size_t> agreeing = with_checkpoints(*node.data);
+        if (agreeing.size() >= settings_.threshold) return {};
+        if (agreeing.front() == i) answers.push_back({i, *node.data});
+    }
+    if (answers.size() < 2) answers.clear();
+    return answers;
+}
+
 GaveUp AttestationConsensus::give_up() const {
     const std::string threshold = std::to_string(settings_.threshold);
     const std::size_t fit = count_fit();

@@ -75,6 +75,12 @@ struct Discarded {
 using Action = std::variant<AskData, Decided, GaveUp, Discarded>;
 using Actions = std::vector<Action>;
 
+struct NodeData {
+    std::size_t node{0};
+    ethereum::AttestationData data;
+    friend bool operator==(const NodeData&, const NodeData&) = default;
+};
+
 struct ConsensusCounters {
     std::uint64_t optimistic_events{0};
     std::uint64_t unfit_events{0};
@@ -100,6 +106,10 @@ public:
     // In a cluster: what to think of the vote that another node proposes in a round. `known`: our nodes have called its block
     // their head, lately.
     [[nodiscard]] covalidators::Opinion judge(const ethereum::AttestationData& data, std::uint64_t round, bool known) const;
+
+    // One answer for each pair of source and target, if there are several and none has the threshold, once all fit nodes have
+    // answered or have had `confirmation_wait` after the deadline. Otherwise empty.
+    [[nodiscard]] std::vector<NodeData> disagreement() const;
 
     [[nodiscard]] bool finished() const { return phase_ == Phase::kFinished; }
     [[nodiscard]] std::optional<SteadyTime> next_time() const;

@@ -53,6 +53,7 @@ Task<void> AttestationDuty::perform(Slot slot) {
     report.deadline = nodes_.spec().attestation_due(slot);
     report.started = clock_.now() - slots_.start_of(slot);
     report.due = pending_at(slot).size();
+    if (options_.disputes != nullptr && options_.disputes->awaits_agreement()) cache_.drop();
     // Others may need us to agree.
     if (report.due == 0 && cache_.knows(report.epoch) && options_.agreement == nullptr) co_return;
     const std::optional<GaveUp> hopeless = why_hopeless(report);
@@ -188,6 +189,7 @@ Task<AttestationDuty::Work> AttestationDuty::decide(SlotReport& report, std::sha
     run->close();
     report.decided = clock_.now() - slots_.start_of(report.slot);
     note_head(report, run->machine());
+    note_for_disputes(report.epoch, outcome);
     const auto* decided = std::get_if<Decided>(&outcome);
     if (decided != nullptr && options_.wait_for_duties) {
         const bool valid = co_await options_.wait_for_duties(report.epoch, decided->data.beacon_block_root, run->end());
@@ -197,9 +199,26 @@ Task<AttestationDuty::Work> AttestationDuty::decide(SlotReport& report, std::sha
     co_return make_work(report, outcome);
 }
 
+// Cached checkpoints say nothing about whether the nodes agree now.
+void AttestationDuty::note_for_disputes(Epoch epoch, ConsensusOutcome& outcome) {
+    if (options_.disputes == nullptr) return;
+    if (const auto* decided = std::get_if<Decided>(&outcome)) {
+        if (decided->agreeing.size() >= options_.threshold) options_.disputes->on_agreement(decided->data.target);
+        return;
+    }
+    const std::optional<std::string> obstacle = options_.disputes->obstacle(epoch);
+    if (obstacle && std::get<GaveUp>(outcome).reason == MissedReason::kNoAgreement) {
+        outcome = GaveUp{MissedReason::kDisputedCheckpoints, *obstacle};
+    }
+}
+
 std::shared_ptr<ConsensusRun> AttestationDuty::begin(Slot slot) {
     const ConsensusSettings settings = settings_for(slot);
     auto run = std::make_shared<ConsensusRun>(executor_, clock_, nodes_, settings, cache_, options_.own_block);
+    // The peers of a distributed validator decide together, and may overrule this one's nodes.
+    if (options_.disputes != nullptr && options_.agreement == nullptr) {
+        run->on_disagreement([this](std::vector<NodeData> answers) { options_.disputes->on_disagreement(std::move(answers)); });
+    }
     current_ = run;
     for (const SeenHead& head : seen_heads_) run->on_head(head.node, head.event);
     return run;

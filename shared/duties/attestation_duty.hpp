@@ -17,6 +17,7 @@
 #include "shared/covalidators/agreement.hpp"
 #include "shared/duties/attester_duties.hpp"
 #include "shared/duties/consensus_run.hpp"
+#include "shared/duties/dispute_watch.hpp"
 #include "shared/duties/gate.hpp"
 #include "shared/duties/kept_votes.hpp"
 #include "shared/duties/late_delivery.hpp"
@@ -39,6 +40,7 @@ struct AttestationOptions {
     std::function<bool(const Root& block)> known_head{};  // our nodes have called it their head lately; needed for agreement
     // AttesterDutiesService::wait_until_valid(); may be empty.
     std::function<Task<bool>(Epoch epoch, Root block, SteadyTime until)> wait_for_duties{};
+    DisputeWatch* disputes{nullptr};  // may be null
 };
 
 class AttestationDuty {
@@ -168,6 +170,8 @@ private:
     Task<void> vote(SlotReport& report);
     Task<Work> decide(SlotReport& report, std::shared_ptr<ConsensusRun> run);
     Task<ConsensusOutcome> agree(std::shared_ptr<ConsensusRun> run);
+    void note_for_disputes(Epoch epoch, ConsensusOutcome& outcome);
+    [[nodiscard]] std::optional<std::string> disputed(const SlotReport& report, const Work& work) const;
     Task<void> agree_late(Slot now);
     Task<void> perform_vote(SlotReport& report, Work& work);
     void keep(SlotReport& report, const Work& work);

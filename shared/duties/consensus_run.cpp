@@ -69,6 +69,8 @@ void ConsensusRun::act(const Actions& actions) {
             outcome_ = *gave_up;
         }
     }
+    const std::vector<NodeData> before = std::exchange(disagreement_, machine_.disagreement());
+    if (on_disagreement_ && !disagreement_.empty() && disagreement_ != before) on_disagreement_(disagreement_);
     changed_.notify_all();
 }
 

@@ -4,7 +4,9 @@
 
 #include <functional>
 #include <memory>
+#include <utility>
 #include <variant>
+#include <vector>
 
 #include "shared/base/notifier.hpp"
 #include "shared/base/task_group.hpp"
@@ -26,6 +28,8 @@ public:
 
     // Until there is an outcome. Call once.
     Task<ConsensusOutcome> run();
+    // Called when AttestationConsensus::disagreement() has changed and is not empty.
+    void on_disagreement(std::function<void(std::vector<NodeData>)> observer) { on_disagreement_ = std::move(observer); }
     void on_head(std::size_t node, const beacon::HeadEvent& event);
     // The other nodes of the cluster were faster: this is what everybody votes for.
     void settle(const ethereum::AttestationData& data);
@@ -49,6 +53,8 @@ private:
     Notifier changed_;
     std::optional<ConsensusOutcome> outcome_;
     bool closed_{false};
+    std::function<void(std::vector<NodeData>)> on_disagreement_;
+    std::vector<NodeData> disagreement_;
 
     void act(const Actions& actions);
     void refresh();  // what the machine knows of the nodes, and of a block of ours

@@ -66,6 +66,9 @@ constexpr std::array kReasons{
                      "the chain is on a fork that this version of Holdfast doesn't know",
                      "Its rules for duties and signatures aren't known here, so nothing is signed. Upgrade Holdfast. The log "
                      "and /healthz warn of such a fork from the day a beacon node knows it."},
+    MissedReasonText{
+        MissedReason::kDisputedCheckpoints, "disputed_checkpoints", "an instance's beacon nodes are on conflicting branches",
+        "A safety stop that binds every instance. The health check `checkpoints` names the checkpoints and how to end it."},
 };
 
 }  // namespace

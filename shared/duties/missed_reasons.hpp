@@ -27,6 +27,7 @@ enum class MissedReason {
     kNoHead,
     kNoPayloadStatus,
     kUnknownFork,
+    kDisputedCheckpoints,
 };
 
 struct MissedReasonText {

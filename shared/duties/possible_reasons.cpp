@@ -8,8 +8,9 @@ namespace {
 
 using enum MissedReason;
 
-constexpr std::array kOfAttestation{kTooFewNodes, kNoData,       kNoAgreement,   kNoQuorum,      kRefused, kLockedOut,
-                                    kFenced,      kNotAdoptable, kSigningFailed, kPublishFailed, kTooLate, kUnknownFork};
+constexpr std::array kOfAttestation{kTooFewNodes, kNoData,      kNoAgreement,        kNoQuorum,      kRefused,
+                                    kLockedOut,   kFenced,      kNotAdoptable,       kSigningFailed, kPublishFailed,
+                                    kTooLate,     kUnknownFork, kDisputedCheckpoints};
 constexpr std::array kOfProposal{kNoRandao, kNoBlock,       kNoQuorum,      kRefused, kAlreadyRecorded,
                                  kFenced,   kSigningFailed, kPublishFailed, kTooLate, kUnknownFork};
 constexpr std::array kOfEnvelope{kNoPayload, kSigningFailed, kPublishFailed};

@@ -6,6 +6,7 @@
 #include "shared/base/assert.hpp"
 #include "shared/base/beat.hpp"
 #include "shared/base/log.hpp"
+#include "shared/validator/checkpoint_check.hpp"
 
 namespace holdfast::validator {
 
@@ -245,6 +246,7 @@ std::vector<HealthCheck> Engine::checks() const {
     std::ranges::move(outcomes_->all(now, safety_->inclusion().streak()), std::back_inserter(all));
     all.push_back(check_preparation());
     all.push_back(lookup_.check(validators_));
+    all.push_back(check_checkpoints(duties_->disputes()));
     if (options_.covalidator != nullptr) all.push_back(check_cluster());
     std::optional<HealthCheck> signers = hooks_.signers ? hooks_.signers() : std::nullopt;
     if (signers) all.push_back(std::move(*signers));

@@ -59,6 +59,7 @@ duties::SyncOptions EngineDuties::sync_options() {
 duties::AttestationOptions EngineDuties::attestation_options(duties::AttestationOptions options) {
     options.own_block = [this](Slot slot) { return proposal_.to_come(slot); };
     options.agreement = parts_.agreement;
+    options.disputes = &disputes_;
     options.wait_for_duties = [this](Epoch epoch, Root block, SteadyTime until) {
         return attester_duties_.wait_until_valid(epoch, block, until);
     };
@@ -154,6 +155,8 @@ void EngineDuties::follow(TaskGroup& background) {
     notices_.start();
     background.spawn("preparation of proposers", preparation_.run());
     background.spawn("duties of several nodes", cross_check_.run());
+    background.spawn("checkpoint disputes", disputes_.keep_in_sync());
+    background.spawn("disagreements of nodes", disputes_.examine_disagreements());
 }
 
 void EngineDuties::on_event(const beacon::NodeEventAt& at) {

@@ -90,6 +90,7 @@ public:
     [[nodiscard]] bool in_haste() const { return attestation_.in_haste(); }
     [[nodiscard]] duties::AttestationDuty& attestation() { return attestation_; }
     [[nodiscard]] const duties::AttesterDutiesService& attester_duties() const { return attester_duties_; }
+    [[nodiscard]] const duties::DisputeWatch& disputes() const { return disputes_; }
     [[nodiscard]] const duties::DutyOutlook& outlook() const { return outlook_; }
     [[nodiscard]] const duties::DutyCrossCheck& cross_check() const { return cross_check_; }
     [[nodiscard]] const duties::ProposerPreparation& preparation() const { return preparation_; }
@@ -104,6 +105,7 @@ private:
     KnownHeads heads_;
     duties::ExternalBuilders builders_;
     duties::ProposalDuty proposal_;
+    duties::DisputeWatch disputes_{parts_};
     duties::AttestationDuty attestation_;
     duties::SyncDutiesService sync_duties_;
     duties::SyncCommitteeDuty sync_;

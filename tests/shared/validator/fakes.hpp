@@ -51,6 +51,7 @@ public:
     std::map<Epoch, std::vector<PublicKey>> proved;
     std::set<PublicKey> halted;
     std::size_t halt_requests{0};
+    protection::Disputes disputes;  // recorded, but not enforced
     std::function<protection::Beat()> beat;
     std::size_t beats_now{0};
 
@@ -126,6 +127,15 @@ public:
         if (!available) co_return failure(ErrorCode::kUnavailable, "protector 2: connection refused");
         halted.insert(keys.begin(), keys.end());
         co_return success();
+    }
+    Task<protection::DisputeExchange> exchange_disputes(std::vector<protection::Dispute> known,
+                                                        SteadyTime /*deadline*/) override {
+        protection::DisputeExchange exchange;
+        if (!available) co_return exchange;
+        disputes.merge(known);
+        exchange.disputes = disputes.all();
+        exchange.recorded = true;
+        co_return exchange;
     }
     [[nodiscard]] bool is_halted(const PublicKey& key) const override { return halted.contains(key); }
     void start_heartbeats(std::function<protection::Beat()> says) override { beat = std::move(says); }

@@ -1,0 +1,20 @@
+#include "shared/validator/checkpoint_check.hpp"
+
+#include <string>
+
+namespace holdfast::validator {
+
+HealthCheck check_checkpoints(const duties::DisputeWatch& watch) {
+    std::string detail;
+    for (const protection::Dispute& dispute : watch.disputes().all()) {
+        if (dispute.open()) detail += (detail.empty() ? "" : "; ") + duties::explain_open_dispute(dispute);
+    }
+    if (detail.empty()) return {"checkpoints", true, "no checkpoint dispute is open", false};
+    if (watch.unrecorded()) {
+        detail +=
+            ". No quorum of protectors has recorded it (they are down, or too old), so the other instance may still attest";
+    }
+    return {"checkpoints", false, detail, false};
+}
+
+}  // namespace holdfast::validator
