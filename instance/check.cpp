@@ -6,6 +6,7 @@
 #include <string>
 
 #include "healthcheck/document.hpp"
+#include "instance/client_diversity.hpp"
 #include "instance/node_survey.hpp"
 #include "shared/net/url.hpp"
 #include "shared/validator/clock_comparison.hpp"
@@ -230,6 +231,8 @@ Task<bool> run_check(Executor executor, Clock& clock, beacon::BeaconNodes& nodes
     out << "\n";
     bool ok = same && on_known_fork;
     ok = print_verdict("beacon nodes fit", fit, nodes.size(), wishes.threshold, out) && ok;
+    const std::string diversity = client_diversity_warning(nodes.states(), wishes.threshold);
+    if (!diversity.empty()) out << "warning " << diversity << "\n";
     if (begun) ok = print_clock(nodes, clock.now(), out) && ok;
     ok = print_shortages(reports, wishes.threshold, out) && ok;
     ok = print_verdict("protectors that vote", voting, members.size(), quorum.quorum(), out) && ok;
