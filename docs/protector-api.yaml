@@ -268,6 +268,41 @@ paths:
           $ref: '#/components/responses/UnsupportedForm'
         '503':
           $ref: '#/components/responses/NotVoting'
+  /v1/disputes:
+    post:
+      operationId: exchangeDisputes
+      summary: Merge checkpoint disputes and return all
+      description: While a dispute is open, attestations for its epoch and later ones are refused.
+      x-roles: [instance, operator]
+      parameters:
+        - $ref: '#/components/parameters/Seen'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/DisputesRequest'
+      responses:
+        '200':
+          description: The merged disputes are on disk
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/DisputesAnswer'
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '405':
+          $ref: '#/components/responses/WrongMethod'
+        '409':
+          $ref: '#/components/responses/Conflict'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedForm'
+        '503':
+          $ref: '#/components/responses/NotVoting'
   /v1/validators:
     post:
       operationId: enrolValidators
@@ -841,6 +876,61 @@ components:
           $ref: '#/components/schemas/Bytes32'
         pubkeys:
           $ref: '#/components/schemas/PublicKeys'
+    Disputes:
+      type: array
+      maxItems: 64
+      items:
+        type: object
+        required: [witness, sequence, state, claims]
+        properties:
+          witness:
+            $ref: '#/components/schemas/Name'
+          sequence:
+            $ref: '#/components/schemas/Number'
+          state:
+            type: string
+            enum: [open, dismissed, resolved]
+          claims:
+            type: array
+            minItems: 2
+            maxItems: 16
+            items:
+              type: object
+              additionalProperties: false
+              required: [source, target]
+              properties:
+                source:
+                  $ref: '#/components/schemas/Checkpoint'
+                target:
+                  $ref: '#/components/schemas/Checkpoint'
+          agreed:
+            $ref: '#/components/schemas/Checkpoint'
+    DisputesRequest:
+      type: object
+      description: "`generation` is not looked at"
+      additionalProperties: false
+      required: [cluster, instance, generation, genesis_validators_root, disputes]
+      properties:
+        cluster:
+          $ref: '#/components/schemas/Bytes32'
+        instance:
+          $ref: '#/components/schemas/Name'
+        generation:
+          $ref: '#/components/schemas/Number'
+        request_id:
+          $ref: '#/components/schemas/Number'
+        genesis_validators_root:
+          $ref: '#/components/schemas/Bytes32'
+        disputes:
+          $ref: '#/components/schemas/Disputes'
+    DisputesAnswer:
+      type: object
+      required: [node, disputes]
+      properties:
+        node:
+          $ref: '#/components/schemas/Name'
+        disputes:
+          $ref: '#/components/schemas/Disputes'
     PeerRequest:
       type: object
       additionalProperties: false

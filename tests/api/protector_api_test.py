@@ -136,6 +136,25 @@ class Verdicts(DaemonTest):
         self.assertEqual(self.daemon.post("/v1/halts", halt, method="DELETE")["changed"], "2")
         self.assertEqual(self.octets("/v1/attestations", body)[1], [octets.Verdict("approved", 0, None)])
 
+    def test_an_open_dispute_refuses_its_epoch_and_later_ones(self):
+        claims = [{"source": {"epoch": "4", "root": to_hex(root(4))}, "target": {"epoch": "5", "root": to_hex(root(target))}}
+                  for target in (5, 6)]
+        dispute = {"witness": "primary", "sequence": "160", "state": "open", "claims": claims}
+        dismissed = {**dispute, "state": "dismissed"}
+
+        def exchange(sent):
+            return self.daemon.post("/v1/disputes", {**self.daemon.head(), "disputes": [sent]})["disputes"]
+
+        def verdict(target):
+            return self.words(self.daemon.post("/v1/attestations", votes(self.daemon, [(45, 3, target, 3)])))[0]
+
+        self.assertEqual(exchange(dispute), [dispute])
+        self.addCleanup(exchange, dismissed)
+        self.assertEqual([verdict(4), verdict(5), verdict(9)], ["approved", "refused", "refused"])
+        self.assertEqual(exchange(dismissed), [dismissed])
+        self.assertEqual(exchange(dispute), [dismissed], "a stale copy does not reopen it")
+        self.assertEqual(verdict(5), "approved")
+
     def test_nothing_is_asked(self):
         self.assertEqual(self.daemon.post("/v1/attestations", votes(self.daemon, []))["verdicts"], [])
         self.assertEqual(self.octets("/v1/blocks", octets.blocks(self.octet_head(), [], []))[1], [])
