@@ -298,8 +298,8 @@ TEST_F(NodeJudgeTest, ANodeThatRefusesWhileItSyncsStaysOutUntilItIsDone) {
     poll(0, at(100, true));
     EXPECT_EQ(judge.fitness(0), Fitness::kFit);
     refuse();
-    poll(0, at(100, true));
-    EXPECT_EQ(judge.fitness(0), Fitness::kFailing);
+    for (int i = 0; i < 21; ++i) poll(0, at(100, true));
+    EXPECT_EQ(judge.fitness(0), Fitness::kFailing) << "the second pause is twice as long";
     poll(0, at(100));
     EXPECT_EQ(judge.fitness(0), Fitness::kFit);
 }
