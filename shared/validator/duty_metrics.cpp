@@ -80,8 +80,8 @@ std::string error_type(DutyKind duty, MissedReason reason) {
     const std::string step = publish ? "-publish" : "-produce";
     switch (duty) {
         case DutyKind::kAttestation: {
-            const bool undecided =
-                reason == MissedReason::kTooFewNodes || reason == MissedReason::kNoData || reason == MissedReason::kNoAgreement;
+            const bool undecided = reason == MissedReason::kTooFewNodes || reason == MissedReason::kNoData ||
+                                   reason == MissedReason::kNoAgreement || reason == MissedReason::kDisputedCheckpoints;
             if (publish) return "attestation-publish";
             return undecided ? "attestation-consensus" : "other";
         }

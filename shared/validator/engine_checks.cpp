@@ -31,7 +31,8 @@ std::string ms(Duration duration) { return std::to_string(std::llround(to_ms(dur
 bool shown_elsewhere(duties::MissedReason reason) {
     using duties::MissedReason;
     return reason == MissedReason::kNoQuorum || reason == MissedReason::kTooFewNodes || reason == MissedReason::kFenced ||
-           reason == MissedReason::kRefused || reason == MissedReason::kLockedOut;
+           reason == MissedReason::kRefused || reason == MissedReason::kLockedOut ||
+           reason == MissedReason::kDisputedCheckpoints;
 }
 
 bool failed(const duties::SlotReport& report) {
