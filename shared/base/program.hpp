@@ -15,7 +15,7 @@ inline constexpr int kExitDone = 0;
 inline constexpr int kExitFailed = 1;  // it could not do, or go on doing, what it is for
 inline constexpr int kExitUsage = 2;   // its options or its configuration are wrong: starting it again won't help
 
-// "0.1.0": the project's version.
+// "0.1.0+46d078f": the project's version and the commit of this build. Defined by cmake/write_version.cmake.
 [[nodiscard]] std::string_view version();
 
 // Where instances have their control sockets and `holdfast` finds them: /run/holdfast, or what HOLDFAST_RUN names in the

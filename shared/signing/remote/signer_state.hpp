@@ -9,7 +9,7 @@ namespace holdfast::signing {
 struct RemoteSignerState {
     std::string name;  // its URL without what may be a secret
     bool reachable{false};
-    bool well{false};     // reachable, and it says nothing else
+    bool well{false};     // it signs: see RemoteSigner::usable()
     std::size_t keys{0};  // that it lists
     std::string version;  // empty: it doesn't say
     std::string detail;   // why it isn't well, or why signatures fail; empty: all is well
