@@ -64,7 +64,7 @@ Store::Store(StoreOptions options, Executor executor, Database database, Ledger 
     clusters_ = database_.clusters();
     fold_everything();
     publish(counts, false);
-    writer_ = std::thread{[this] { write(); }};
+    if (!options_.wake_writer) writer_ = std::thread{[this] { write(); }};
 }
 
 Store::~Store() { stop(); }
@@ -76,6 +76,11 @@ void Store::enqueue(const std::shared_ptr<Waiting>& waiting) {
         waiting_.push_back(waiting);
         if (!busy_since_) busy_since_ = now();
     }
+    wake_writer();
+}
+
+void Store::wake_writer() {
+    if (options_.wake_writer) return options_.wake_writer();
     wake_.notify_one();
 }
 
@@ -100,7 +105,7 @@ void Store::maintain(std::optional<WallTime> alive) {
         maintenance_due_ = true;
         alive_ = alive;
     }
-    wake_.notify_one();
+    wake_writer();
 }
 
 void Store::stop() {
@@ -136,28 +141,36 @@ Duration Store::busy_for() const {
 void Store::write() {
     Group group;
     bool maintenance = false;
-    while (take_work(group, maintenance)) {
-        // Where something always waits it is written between groups, seldom.
-        const Duration alive_every = (group.empty() ? 1 : 4) * options_.alive_every;
-        if (maintenance) fold_left_ = options_.fold_at_once;
-        if (!group.empty()) {
-            apply_group(group);
-            if (fold_must_go_on()) {
-                fold_a_step(kLargeStep * options_.fold_step);
-                did("it folded a large journal");
-            }
-        } else if (fold_left_ > 0 && (fold_ || (maintenance && fold_wanted(options_.fold_bytes, options_.fold_rows)))) {
-            fold_left_ -= std::min(fold_left_, options_.fold_step);
-            fold_a_step(options_.fold_step);
-            did("it folded the journal");
-        } else if (maintenance && database_.wal_pages() > options_.checkpoint_pages) {
-            must(database_.checkpoint());
-            did("it copied its log into the database");
-        }
-        write_alive(alive_every);
-    }
+    while (take_work(group, maintenance)) write_once(group, maintenance);
     write_alive({});
     fold_everything();
+}
+
+void Store::write_pending() {
+    Group group = std::exchange(waiting_, {});
+    write_once(group, group.empty() && std::exchange(maintenance_due_, false));
+    busy_since_.reset();
+}
+
+void Store::write_once(Group& group, bool maintenance) {
+    // Where something always waits it is written between groups, seldom.
+    const Duration alive_every = (group.empty() ? 1 : 4) * options_.alive_every;
+    if (maintenance) fold_left_ = options_.fold_at_once;
+    if (!group.empty()) {
+        apply_group(group);
+        if (fold_must_go_on()) {
+            fold_a_step(kLargeStep * options_.fold_step);
+            did("it folded a large journal");
+        }
+    } else if (fold_left_ > 0 && (fold_ || (maintenance && fold_wanted(options_.fold_bytes, options_.fold_rows)))) {
+        fold_left_ -= std::min(fold_left_, options_.fold_step);
+        fold_a_step(options_.fold_step);
+        did("it folded the journal");
+    } else if (maintenance && database_.wal_pages() > options_.checkpoint_pages) {
+        must(database_.checkpoint());
+        did("it copied its log into the database");
+    }
+    write_alive(alive_every);
 }
 
 // Also when the clock was set back.

@@ -45,6 +45,8 @@ struct StoreOptions {
     // What verdicts that had to be recorded took, by the clock; on the executor. Both or none.
     const Clock* clock{nullptr};
     std::function<void(const DecisionTimes&)> on_decided{};
+    // For simulations: no writer thread is started. This is called whenever there is work, and the owner calls write_pending().
+    std::function<void()> wake_writer{};
 };
 
 // Verdicts since the start, by key, and what they cost.
@@ -94,6 +96,8 @@ public:
     void maintain(std::optional<WallTime> alive = {});
     // Blocks: finishes what waits, folds, closes the database.
     void stop();
+    // With StoreOptions::wake_writer: one turn of the writer, on the caller's thread.
+    void write_pending();
 
     // As of the last commit that was answered.
     [[nodiscard]] StoreCounts counts() const;
@@ -146,7 +150,9 @@ private:
     template <class Answer>
     Task<Answer> read(std::function<Answer()> look);
 
+    void wake_writer();
     void write();
+    void write_once(Group& group, bool maintenance);
     bool take_work(Group& group, bool& maintenance);
     void apply_group(Group& group);
     // Nothing without a clock.
