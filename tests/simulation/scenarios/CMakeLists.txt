@@ -1,0 +1,19 @@
+# Scenarios as data, and their judge: no part of the product is in here.
+holdfast_module(scenario_judge SOURCES capability.cpp child_process.cpp generator.cpp judge.cpp scenario.cpp)
+
+set(world_sources chain.cpp environment.cpp network.cpp node.cpp node_api.cpp scheduler.cpp ssz_objects.cpp world.cpp
+    instance_host.cpp operator_host.cpp protector_host.cpp signer_host.cpp substitute_disk.cpp substitutes.cpp)
+if(HOLDFAST_UNITY)
+    holdfast_unite(scenario_world world_sources)
+endif()
+holdfast_program(holdfast-scenarios
+    SOURCES main.cpp takeovers.cpp ${world_sources}
+    LINKS scenario_judge primary secondary protector)
+target_compile_options(holdfast-scenarios PRIVATE "$<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>")
+# The program's own objects come first, so the substitutes win over the libraries' definitions.
+target_link_options(holdfast-scenarios PRIVATE LINKER:--allow-multiple-definition)
+
+holdfast_test(scenario_judge_test SOURCES judge_test.cpp LINKS scenario_judge LABELS unit simulation)
+add_test(NAME scenarios_test COMMAND holdfast-scenarios --count 100)
+add_test(NAME takeover_times_test COMMAND holdfast-scenarios --takeovers 5)
+set_tests_properties(scenarios_test takeover_times_test PROPERTIES LABELS "unit;simulation" TIMEOUT 600 DISABLED ON)

@@ -1,0 +1,194 @@
+#include "tests/simulation/scenarios/capability.hpp"
+
+#include <algorithm>
+
+namespace holdfast::scenarios {
+
+namespace {
+
+using enum FaultKind;
+
+// After a fault has ended, its target may take this long to be back in use.
+constexpr Time kRecovery = kSlotTime;
+// With slower nodes no attestation or block would be on time.
+constexpr std::uint64_t kAttestationLatencyMaxMs = 3500;
+constexpr std::uint64_t kProposalLatencyMaxMs = 1500;
+// The current epoch and two more.
+constexpr std::uint64_t kWaitEpochs = 3;
+
+std::uint64_t epoch_at(Time time) { return slot_at(time) / kSlotsPerEpoch; }
+
+template <class Predicate>
+std::size_t count_below(std::size_t end, Predicate predicate) {
+    std::size_t count = 0;
+    for (std::size_t i = 0; i < end; ++i) count += predicate(i) ? 1U : 0U;
+    return count;
+}
+
+}  // namespace
+
+const Fault* Capability::lately(FaultKind kind, std::size_t target, std::uint64_t slot) const {
+    return scenario_.find(kind, target, start_of(slot) - kRecovery, start_of(slot + 1));
+}
+
+bool Capability::throughout(FaultKind kind, std::size_t target, std::uint64_t slot) const {
+    const Fault* fault = scenario_.find(kind, target, start_of(slot), start_of(slot));
+    return fault != nullptr && fault->end() >= start_of(slot + 1);
+}
+
+bool Capability::runs(std::size_t instance, std::uint64_t slot) const {
+    const auto restarted = [&](const Recording::Start& start) {
+        return start.instance == instance && start.time > start_of(slot) - kRecovery && start.time < start_of(slot + 1);
+    };
+    return instance < scenario_.instances() && std::ranges::none_of(recording_.restarts, restarted) &&
+           std::ranges::none_of(std::array{kKill, kPowerOff, kFreeze, kStop, kIsolate},
+                                [&](FaultKind kind) { return lately(kind, instance, slot) != nullptr; });
+}
+
+bool Capability::node_works(std::size_t node, std::uint64_t slot, bool proposal) const {
+    const std::uint64_t latency_max = proposal ? kProposalLatencyMaxMs : kAttestationLatencyMaxMs;
+    return std::ranges::none_of(scenario_.faults, [&](const Fault& fault) {
+        if (!fault.hits(node) || !fault.overlaps(start_of(slot) - kRecovery, start_of(slot + 1))) return false;
+        if (fault.kind == kSlow) return fault.amount > latency_max;
+        return fault.kind == kNodeDown || fault.kind == kStuck || fault.kind == kSyncing || fault.kind == kOptimistic ||
+               fault.kind == kSplit;
+    });
+}
+
+bool Capability::has_nodes(std::size_t instance, std::uint64_t slot, bool proposal) const {
+    std::size_t working = 0;
+    bool gossips = false;
+    for (const std::size_t node : scenario_.nodes_of(instance)) {
+        if (!node_works(node, slot, proposal)) continue;
+        ++working;
+        gossips = gossips || lately(kNoGossip, node, slot) == nullptr;
+    }
+    return working >= scenario_.threshold(instance) && gossips && lately(kCutNodes, instance, slot) == nullptr;
+}
+
+// A protector that was down for more than an epoch may have been restored from a snapshot. Unless enough others vouch for it,
+// it approves nothing for a while (docs/cluster.md).
+bool Capability::protector_waits(std::size_t protector, std::uint64_t slot) const {
+    return std::ranges::any_of(scenario_.faults, [&](const Fault& fault) {
+        if (fault.kind != kProtectorDown && fault.kind != kDiskHang) return false;
+        const std::uint64_t epoch = slot / kSlotsPerEpoch;
+        const Fault* restart = scenario_.find(kProtectorDown, protector, fault.start, fault.end());
+        if (!fault.hits(protector) || restart == nullptr) return false;
+        const Time from = std::min(fault.start, restart->start);
+        const Time to = std::max(fault.end(), restart->end());
+        const std::size_t others = count_below(scenario_.protectors, [&](std::size_t other) {
+            return scenario_.find(kProtectorDown, other, from, to) == nullptr;
+        });
+        const bool long_gap = to - from > start_of(kSlotsPerEpoch - 2);
+        return long_gap && others < scenario_.quorum() && start_of(slot) >= from && epoch < epoch_at(to) + kWaitEpochs;
+    });
+}
+
+bool Capability::has_quorum(std::size_t instance, std::uint64_t slot) const {
+    const auto votes = [&](std::size_t protector) {
+        const bool cut = std::ranges::any_of(scenario_.faults, [&](const Fault& fault) {
+            return fault.kind == kCutProtectors && fault.hits(instance) && (fault.amount >> protector & 1U) != 0 &&
+                   fault.overlaps(start_of(slot) - kRecovery, start_of(slot + 1));
+        });
+        return !cut && lately(kProtectorDown, protector, slot) == nullptr && lately(kDiskHang, protector, slot) == nullptr &&
+               !protector_waits(protector, slot);
+    };
+    return count_below(scenario_.protectors, votes) >= scenario_.quorum();
+}
+
+// An instance that has a node on the invalid branch, and no threshold without it, cannot tell which branch is valid. That
+// binds both instances.
+bool Capability::split_stops(std::uint64_t slot) const {
+    const auto in_doubt = [&](std::size_t instance) {
+        const std::vector<std::size_t> nodes = scenario_.nodes_of(instance);
+        const auto works = [&](std::size_t node) { return node_works(node, slot, false); };
+        const auto astray = [&](std::size_t node) { return lately(kSplit, node, slot) != nullptr; };
+        return std::ranges::any_of(nodes, astray) &&
+               static_cast<std::size_t>(std::ranges::count_if(nodes, works)) < scenario_.threshold(instance);
+    };
+    return count_below(scenario_.instances(), in_doubt) > 0;
+}
+
+// Halted, or barred by an attestation that it made in good faith on a branch that was abandoned.
+bool Capability::key_stopped(const Recording::Duty& duty) const {
+    const bool halted = std::ranges::any_of(scenario_.faults, [&](const Fault& fault) {
+        return fault.kind == kHalt && duty.key < fault.amount && fault.start < start_of(duty.slot + 1);
+    });
+    if (halted || duty.proposal) return halted;
+    return std::ranges::any_of(recording_.attestations, [&](const Recording::Attestation& made) {
+        if (made.key != duty.key || !made.abandoned || made.time >= start_of(duty.slot + 1)) return false;
+        return made.source > duty.source || made.target == duty.slot / kSlotsPerEpoch;
+    });
+}
+
+// After a restart, a key that has not attested in this epoch or the last is watched for doppelgangers first.
+bool Capability::doppelganger_wait(std::size_t instance, const Recording::Duty& duty) const {
+    return std::ranges::any_of(recording_.restarts, [&](const Recording::Start& start) {
+        if (start.instance != instance || start.time > start_of(duty.slot)) return false;
+        // The start is complete once it has nodes and a quorum.
+        std::uint64_t slot = slot_at(start.time);
+        while (slot < duty.slot && !(has_nodes(instance, slot, false) && has_quorum(instance, slot))) ++slot;
+        const std::uint64_t epoch = (slot + 1) / kSlotsPerEpoch;
+        const bool recent = std::ranges::any_of(recording_.attestations, [&](const Recording::Attestation& made) {
+            return made.key == duty.key && made.time < start.time && made.target + 1 >= epoch;
+        });
+        return !recent && duty.slot < (epoch + kWaitEpochs) * kSlotsPerEpoch + 2;
+    });
+}
+
+bool Capability::feasible(const Recording::Duty& duty) const {
+    const auto able = [&](std::size_t instance) {
+        return runs(instance, duty.slot) && has_nodes(instance, duty.slot, duty.proposal) && has_quorum(instance, duty.slot) &&
+               (scenario_.remote_signer == 0 || lately(kSignerDown, instance, duty.slot) == nullptr) &&
+               !doppelganger_wait(instance, duty);
+    };
+    return count_below(scenario_.instances(), able) > 0 && !split_stops(duty.slot) && !key_stopped(duty);
+}
+
+bool Capability::plainly_unable(std::size_t instance, std::uint64_t slot) const {
+    const std::vector<std::size_t> nodes = scenario_.nodes_of(instance);
+    const auto serves = [&](std::size_t node) {
+        return std::ranges::none_of(std::array{kNodeDown, kSyncing, kOptimistic},
+                                    [&](FaultKind kind) { return throughout(kind, node, slot); });
+    };
+    return std::ranges::any_of(std::array{kKill, kPowerOff, kFreeze, kIsolate, kCutNodes},
+                               [&](FaultKind kind) { return throughout(kind, instance, slot); }) ||
+           (scenario_.remote_signer != 0 && throughout(kSignerDown, instance, slot)) ||
+           static_cast<std::size_t>(std::ranges::count_if(nodes, serves)) < scenario_.threshold(instance);
+}
+
+bool Capability::no_spare_protector(std::uint64_t slot) const {
+    const std::size_t lost = count_below(scenario_.protectors, [&](std::size_t protector) {
+        return throughout(kProtectorDown, protector, slot) || throughout(kDiskHang, protector, slot);
+    });
+    return lost > 0 && scenario_.protectors - lost <= scenario_.quorum();
+}
+
+bool Capability::witnesses_dispute(std::size_t instance, std::uint64_t slot) const {
+    if (!runs(instance, slot) || !has_quorum(instance, slot) || lately(kCutNodes, instance, slot) != nullptr) return false;
+    if (std::ranges::find(recording_.disputed_slots, slot) == recording_.disputed_slots.end()) return false;
+    std::size_t valid = 0;
+    std::size_t invalid = 0;
+    for (const std::size_t node : scenario_.nodes_of(instance)) {
+        const bool disturbed = std::ranges::any_of(std::array{kNodeDown, kStuck, kSyncing, kOptimistic, kSlow, kSlowData},
+                                                   [&](FaultKind kind) { return lately(kind, node, slot) != nullptr; });
+        if (disturbed) return false;
+        ++(throughout(kSplit, node, slot) ? invalid : valid);
+    }
+    return std::max(valid, invalid) < scenario_.threshold(instance);
+}
+
+bool Capability::can_use_builder(std::size_t instance, std::uint64_t slot) const {
+    const std::vector<std::size_t> nodes = scenario_.nodes_of(instance);
+    for (std::uint64_t before = slot - 2; before <= slot; ++before) {
+        if (!runs(instance, before) || lately(kCutNodes, instance, before) != nullptr) return false;
+        if (lately(kSignerDown, instance, before) != nullptr) return false;
+        const auto quick = [&](std::size_t node) {
+            return node_works(node, before, true) && lately(kSlow, node, before) == nullptr;
+        };
+        if (!std::ranges::all_of(nodes, quick)) return false;
+    }
+    return slot > kFirstSlot;
+}
+
+}  // namespace holdfast::scenarios

@@ -1,0 +1,51 @@
+// What the programs find in place of an operating system. substitutes.cpp connects them to it.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "shared/base/random.hpp"
+#include "tests/simulation/scenarios/node.hpp"
+
+namespace holdfast::scenarios {
+
+// Of a protector; it outlives the process.
+struct Disk {
+    std::vector<std::string> journal;
+    std::optional<WallTime> alive;
+};
+
+// One for each operating-system process, which therefore runs one scenario.
+struct Environment {
+    Environment(Scenario to_run, bool with_trace);
+
+    // Prints a line of the trace, if there is one.
+    void trace(std::string_view who, std::string_view text) const;
+    [[nodiscard]] Process& process() const { return *scheduler.current(); }
+
+    const Scenario scenario;
+    bool tracing;
+    Scheduler scheduler{start_of(kFirstSlot - 1)};
+    Network network;
+    Chain chain{scenario, scheduler};
+    Recording recording;
+    NodeContext node_context{scenario, scheduler, network, chain, recording};
+    std::deque<Node> nodes;
+    std::map<std::string, Disk> disks;  // by data directory
+    SeededRandom random{scenario.seed};
+
+    // Hosts of the network. The instances come first: an instance's host is its index.
+    std::vector<std::size_t> protector_hosts;
+    std::vector<std::size_t> signer_hosts;  // by instance
+    std::size_t operator_host{0};
+};
+
+[[nodiscard]] Environment& environment();
+
+// Costs nothing, and differs by key and message as aggregator selection needs it.
+[[nodiscard]] Signature fake_signature(std::uint64_t key, const Root& signing_root);
+
+}  // namespace holdfast::scenarios

@@ -1,0 +1,213 @@
+#include "tests/simulation/scenarios/judge.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "tests/simulation/scenarios/capability.hpp"
+
+namespace holdfast::scenarios {
+
+namespace {
+
+using std::to_string;
+using Attestation = Recording::Attestation;
+
+constexpr std::size_t kMissedSlotsPerFault = 3;
+constexpr std::size_t kMovesPerFault = 2;
+// After an epoch of trouble, until it must be reported.
+constexpr std::uint64_t kReportSlots = 2;
+
+std::string describe(const Attestation& one) {
+    return "slot " + to_string(one.slot) + " (source " + to_string(one.source) + ", target " + to_string(one.target) +
+           ", by the " + instance_name(one.instance) + " at " + time_text(one.time) + ")";
+}
+
+class Judge {
+public:
+    Judge(const Scenario& scenario, const Recording& recording)
+        : scenario_{scenario}, recording_{recording}, capability_{scenario, recording} {}
+
+    [[nodiscard]] std::string slashable() const {
+        std::map<std::uint64_t, std::vector<const Attestation*>> by_key;
+        for (const Attestation& b : recording_.attestations) {
+            for (const Attestation* a : by_key[b.key]) {
+                const bool surround =
+                    (a->source < b.source && b.target < a->target) || (b.source < a->source && a->target < b.target);
+                if (!surround && a->target != b.target) continue;
+                return "safe: slashable attestations: validator " + to_string(b.key) + " in " + describe(*a) + " and " +
+                       describe(b);
+            }
+            by_key[b.key].push_back(&b);
+        }
+        std::map<std::pair<std::uint64_t, std::uint64_t>, std::uint64_t> roots;
+        for (const Recording::Block& block : recording_.blocks) {
+            if (roots.try_emplace({block.key, block.slot}, block.root).first->second == block.root) continue;
+            return "safe: slashable blocks: two in slot " + to_string(block.slot);
+        }
+        return {};
+    }
+
+    // An instance needs one slot to see a dispute and one to record it.
+    [[nodiscard]] std::string disputed() const {
+        for (const std::uint64_t slot : recording_.disputed_slots) {
+            for (std::size_t instance = 0; instance < scenario_.instances(); ++instance) {
+                if (!capability_.witnesses_dispute(instance, slot) || !capability_.witnesses_dispute(instance, slot + 1))
+                    continue;
+                for (const Attestation& made : recording_.attestations) {
+                    if (!made.invalid_checkpoint || made.slot <= slot + 1) continue;
+                    return "safe: disputed checkpoint signed: " + describe(made) + ", though the nodes of the " +
+                           instance_name(instance) + " have disagreed since slot " + to_string(slot);
+                }
+            }
+        }
+        return {};
+    }
+
+    [[nodiscard]] std::string halted() const {
+        for (const Recording::Halt& halt : recording_.halts) {
+            for (const Attestation& made : recording_.attestations) {
+                if (made.key < halt.keys && start_of(made.slot) > halt.time)
+                    return "safe: halted key signed: " + describe(made);
+            }
+        }
+        return {};
+    }
+
+    [[nodiscard]] std::string available() const {
+        std::set<std::uint64_t> missed;
+        for (const Recording::Duty& duty : recording_.duties) {
+            if (!duty.done && capability_.feasible(duty)) missed.insert(duty.slot);
+        }
+        const std::size_t allowed = kMissedSlotsPerFault * scenario_.faults.size();
+        if (missed.size() <= allowed) return {};
+        std::string text =
+            "available: feasible duties missed: in " + to_string(missed.size()) + " slots, " + to_string(allowed) + " allowed:";
+        for (const std::uint64_t slot : missed) text += " " + to_string(slot);
+        return text;
+    }
+
+    [[nodiscard]] std::string paid() const {
+        for (const Recording::Block& block : recording_.blocks) {
+            const std::string which =
+                "the block of slot " + to_string(block.slot) + ", by the " + instance_name(block.instance);
+            const bool wants_builder = scenario_.uses_builder(block.key);
+            if (block.fee_recipient != Scenario::fee_recipient(block.key)) return "paid: wrong fee recipient: " + which;
+            if (block.from_builder && !wants_builder) return "paid: unwanted builder: " + which;
+            if (!block.from_builder && wants_builder && capability_.can_use_builder(block.instance, block.slot)) {
+                return "paid: built locally: " + which;
+            }
+        }
+        return {};
+    }
+
+    [[nodiscard]] std::string false_alarm() const {
+        Time healthy_until = Time::max();
+        for (const Fault& fault : scenario_.faults) healthy_until = std::min(healthy_until, fault.start);
+        for (const Recording::Health& health : recording_.health) {
+            if (health.time >= healthy_until || health.problems.empty()) continue;
+            return "honest: unhealthy without a fault: the " + instance_name(health.instance) + " at " +
+                   time_text(health.time) + ": " + health.problems;
+        }
+        for (const Recording::Notification& one : recording_.notifications) {
+            if (one.time < healthy_until && one.alarming) return "honest: notification without a fault: " + one.text;
+        }
+        return {};
+    }
+
+    [[nodiscard]] std::string unreported() const {
+        for (std::uint64_t first = kFirstSlot; first + kSlotsPerEpoch + kReportSlots <= scenario_.end_slot(); ++first) {
+            const std::string trouble = trouble_from(first);
+            const std::uint64_t end = first + kSlotsPerEpoch + kReportSlots;
+            if (trouble.empty() || !somebody_can_report(first, end)) continue;
+            const std::string when = ": slots " + to_string(first) + " to " + to_string(first + kSlotsPerEpoch - 1);
+            const auto shown = [&](const Recording::Health& health) {
+                return !health.problems.empty() && health.time >= start_of(first) && health.time < start_of(end);
+            };
+            const auto sent = [&](const Recording::Notification& one) { return one.alarming && one.time < start_of(end); };
+            if (std::ranges::none_of(recording_.health, shown)) return "honest: health hides " + trouble + when;
+            if (std::ranges::none_of(recording_.notifications, sent)) return "honest: no notification of " + trouble + when;
+        }
+        return {};
+    }
+
+    [[nodiscard]] std::string calm() const {
+        const std::size_t moves = count_moves(recording_);
+        const std::size_t allowed = kMovesPerFault * scenario_.faults.size();
+        return moves <= allowed
+                   ? ""
+                   : "calm: duty moved too often: " + to_string(moves) + " times, " + to_string(allowed) + " allowed";
+    }
+
+private:
+    const Scenario& scenario_;
+    const Recording& recording_;
+    Capability capability_;
+
+    template <class Predicate>
+    static bool in_all_slots(std::uint64_t first, std::uint64_t end, Predicate predicate) {
+        for (std::uint64_t slot = first; slot < end; ++slot) {
+            if (!predicate(slot)) return false;
+        }
+        return true;
+    }
+
+    [[nodiscard]] bool somebody_can_report(std::uint64_t first, std::uint64_t end) const {
+        return in_all_slots(first, end, [this](std::uint64_t slot) { return capability_.runs(0, slot); }) ||
+               in_all_slots(first, end, [this](std::uint64_t slot) { return capability_.runs(1, slot); });
+    }
+
+    // From a missed attestation on, none is included for an epoch, while the chain has the blocks to show it.
+    [[nodiscard]] bool epoch_of_misses(std::uint64_t first) const {
+        const auto within = [first](std::uint64_t slot) { return slot >= first && slot < first + kSlotsPerEpoch; };
+        bool begins = false;
+        for (const Recording::Duty& duty : recording_.duties) {
+            if (duty.proposal || !within(duty.slot)) continue;
+            if (duty.done) return false;
+            begins = begins || duty.slot == first;
+        }
+        return begins &&
+               static_cast<std::uint64_t>(std::ranges::count_if(recording_.block_slots, within)) >= kSlotsPerEpoch / 2;
+    }
+
+    // What must be reported of the epoch that begins with this slot; empty if nothing.
+    [[nodiscard]] std::string trouble_from(std::uint64_t first) const {
+        const std::uint64_t end = first + kSlotsPerEpoch;
+        if (epoch_of_misses(first)) return "an epoch of misses";
+        for (std::size_t instance = 0; instance < scenario_.instances(); ++instance) {
+            if (!in_all_slots(first, end, [&](std::uint64_t slot) { return capability_.plainly_unable(instance, slot); }))
+                continue;
+            return "a lost " + instance_name(instance);
+        }
+        const bool no_spare =
+            in_all_slots(first, end, [this](std::uint64_t slot) { return capability_.no_spare_protector(slot); });
+        return no_spare ? "lost protectors" : "";
+    }
+};
+
+}  // namespace
+
+std::string judge(const Scenario& scenario, const Recording& recording) {
+    const Judge checks{scenario, recording};
+    for (const auto check : {&Judge::slashable, &Judge::disputed, &Judge::halted, &Judge::available, &Judge::paid, &Judge::calm,
+                             &Judge::false_alarm, &Judge::unreported}) {
+        std::string violation = (checks.*check)();
+        if (!violation.empty()) return violation;
+    }
+    return {};
+}
+
+std::string kind_of(const std::string& violation) { return violation.substr(0, violation.find(':', violation.find(':') + 1)); }
+
+std::size_t count_moves(const Recording& recording) {
+    std::size_t moves = 0;
+    std::size_t holder = 0;
+    for (const Recording::DutyChange& change : recording.duty_changes) {
+        if (!change.on_duty || change.instance == holder) continue;
+        holder = change.instance;
+        ++moves;
+    }
+    return moves;
+}
+
+}  // namespace holdfast::scenarios

@@ -1,0 +1,19 @@
+// The five properties that every scenario must have (docs/scenarios.md).
+#pragma once
+
+#include <string>
+
+#include "tests/simulation/scenarios/recording.hpp"
+
+namespace holdfast::scenarios {
+
+// The first violation, as "PROPERTY: KIND: details"; empty if there is none.
+[[nodiscard]] std::string judge(const Scenario& scenario, const Recording& recording);
+
+// "PROPERTY: KIND" of a violation.
+[[nodiscard]] std::string kind_of(const std::string& violation);
+
+// How often duty went from one instance to the other.
+[[nodiscard]] std::size_t count_moves(const Recording& recording);
+
+}  // namespace holdfast::scenarios

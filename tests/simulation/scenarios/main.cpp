@@ -1,0 +1,118 @@
+// holdfast-scenarios: generates, runs, judges and shrinks failover scenarios in virtual time (docs/scenarios.md).
+#include <algorithm>
+#include <charconv>
+#include <iostream>
+#include <map>
+#include <span>
+
+#include "tests/simulation/scenarios/child_process.hpp"
+#include "tests/simulation/scenarios/generator.hpp"
+#include "tests/simulation/scenarios/judge.hpp"
+#include "tests/simulation/scenarios/takeovers.hpp"
+#include "tests/simulation/scenarios/world.hpp"
+
+namespace holdfast::scenarios {
+namespace {
+
+constexpr int kUsageError = 2;
+constexpr std::string_view kUsage =
+    R"(Runs a primary, a secondary and their protectors through generated faults, in virtual time.
+
+Usage: holdfast-scenarios [OPTIONS]
+
+  --first SEED       the first seed (default 1)
+  --count N          how many scenarios to run (default 100)
+  --keep-going       list every failure, unshrunk, instead of stopping at the first
+  --replay SCENARIO  run one scenario with a trace; SCENARIO is a seed or the text that a failure prints
+  --shrink SCENARIO  simplify a failing scenario
+  --takeovers N      measure the slowest of N takeovers of each kind
+
+Exit codes: 0 all properties hold, 1 one is violated, 2 usage error.
+)";
+
+struct Options {
+    std::uint64_t first{1};
+    std::uint64_t count{100};
+    std::uint64_t takeovers{0};
+    bool keep_going{false};
+    std::optional<Scenario> replay;
+    std::optional<Scenario> shrink;
+};
+
+bool parse_number(std::string_view text, std::uint64_t& number) {
+    const auto [end, error] = std::from_chars(text.begin(), text.end(), number);
+    return error == std::errc{} && end == text.end();
+}
+
+bool parse_option(std::string_view name, const std::string& value, Options& options) {
+    if (name == "--first") return parse_number(value, options.first);
+    if (name == "--count") return parse_number(value, options.count);
+    if (name == "--takeovers") return parse_number(value, options.takeovers);
+    if (name != "--replay" && name != "--shrink") return false;
+    std::optional<Scenario>& scenario = name == "--replay" ? options.replay : options.shrink;
+    std::uint64_t seed = 0;
+    scenario = parse_number(value, seed) ? generate(seed) : parse_scenario(value);
+    return scenario.has_value();
+}
+
+std::string check(const Scenario& scenario, bool trace = false) {
+    return in_child_process([&] { return judge(scenario, run_world(scenario, trace)); });
+}
+
+int report_shrunk(const Scenario& scenario, const std::string& violation) {
+    const Scenario small = shrink(scenario, [&](const Scenario& other) { return kind_of(check(other)) == kind_of(violation); });
+    std::cout << check(small) << "\nreplay: scripts/prove scenarios --replay '" << to_text(small) << "'\n";
+    return 1;
+}
+
+int run_campaign(const Options& options) {
+    std::map<std::string, std::uint64_t> failures;
+    std::uint64_t failed = 0;
+    for (std::uint64_t seed = options.first; seed - options.first < options.count; ++seed) {
+        const Scenario scenario = generate(seed);
+        const std::string violation = check(scenario);
+        if (violation.empty()) continue;
+        std::cout << "FAILED " << to_text(scenario) << "\n    " << violation << std::endl;
+        if (!options.keep_going) return report_shrunk(scenario, violation);
+        ++failures[kind_of(violation)];
+        ++failed;
+    }
+    for (const auto& [kind, count] : failures) std::cout << count << " x " << kind << '\n';
+    std::cout << R"({"first_seed": )" << options.first << R"(, "scenarios": )" << options.count << R"(, "failed": )" << failed
+              << "}\n";
+    return failed == 0 ? 0 : 1;
+}
+
+int run(const Options& options) {
+    if (options.takeovers > 0) return measure_takeovers(options.takeovers, std::cout) ? 0 : 1;
+    if (!options.replay && !options.shrink) return run_campaign(options);
+    const Scenario& scenario = options.replay ? *options.replay : *options.shrink;
+    std::cout << to_text(scenario) << '\n';
+    const std::string violation = check(scenario, options.replay.has_value());
+    if (options.shrink && !violation.empty()) return report_shrunk(scenario, violation);
+    std::cout << (violation.empty() ? "all properties hold" : violation) << '\n';
+    return violation.empty() ? 0 : 1;
+}
+
+int run(std::span<char*> arguments) {
+    Options options;
+    for (std::size_t i = 1; i < arguments.size(); ++i) {
+        const std::string_view name = arguments[i];
+        if (name == "--help") {
+            std::cout << kUsage;
+            return 0;
+        }
+        if (name == "--keep-going") {
+            options.keep_going = true;
+        } else if (++i == arguments.size() || !parse_option(name, arguments[i], options)) {
+            std::cerr << "holdfast-scenarios: " << name << ": unknown option or invalid value; see --help\n";
+            return kUsageError;
+        }
+    }
+    return run(options);
+}
+
+}  // namespace
+}  // namespace holdfast::scenarios
+
+int main(int argc, char** argv) { return holdfast::scenarios::run(std::span{argv, static_cast<std::size_t>(argc)}); }

@@ -1,0 +1,92 @@
+// A beacon node of a scenario: its view of the chain, its faults, and what validator clients have told it.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <vector>
+
+#include "shared/base/notifier.hpp"
+#include "shared/beacon/beacon_node.hpp"
+#include "tests/simulation/scenarios/chain.hpp"
+#include "tests/simulation/scenarios/network.hpp"
+
+namespace holdfast::scenarios {
+
+// What all nodes share.
+struct NodeContext {
+    // A block that some node has produced for one of our validators.
+    struct Template {
+        const Block* parent{nullptr};
+        std::vector<Votes> votes;
+        std::uint64_t fee_recipient{0};
+    };
+
+    const Scenario& scenario;
+    Scheduler& scheduler;
+    Network& network;
+    Chain& chain;
+    Recording& recording;
+    std::map<Root, Template> templates{};
+    std::vector<ethereum::AttestationData> signed_data{};          // Recording::Attestation::data is an index
+    std::set<std::pair<std::uint64_t, std::uint64_t>> recorded{};  // key and data
+};
+
+class Node {
+public:
+    struct Subscriber {
+        Process* process{nullptr};
+        std::vector<beacon::NodeEvent> events{};
+        bool disconnected{false};
+        Notifier changed{};
+    };
+
+    Node(NodeContext& context, std::size_t index, std::size_t host);
+
+    void on_block(const Block& block);
+    // A fault has begun or ended.
+    void on_faults_changed();
+    void subscribe(const std::shared_ptr<Subscriber>& subscriber) { subscribers_.push_back(subscriber); }
+
+    [[nodiscard]] NodeContext& context() const { return context_; }
+    [[nodiscard]] std::size_t host() const { return host_; }
+    [[nodiscard]] const Fault* fault(FaultKind kind) const;
+    [[nodiscard]] const Block& head() const { return *head_; }
+    [[nodiscard]] bool knows(const Block& block) const { return head_->descends_from(block) || imported_.contains(block.id); }
+    // How long a request takes that arrives now.
+    [[nodiscard]] Duration latency(bool attestation_data);
+    [[nodiscard]] beacon::SyncStatus sync_status() const;
+    // Why it serves no duties now; empty if it does.
+    [[nodiscard]] std::string why_not_serving() const;
+    [[nodiscard]] bool gossips() const;
+    [[nodiscard]] ethereum::AttestationData attestation_data(std::uint64_t slot);
+
+    // By validator; forgotten at a restart.
+    std::map<std::uint64_t, Address> fee_recipients;
+    std::map<std::uint64_t, Address> registrations;
+
+private:
+    NodeContext& context_;
+    std::size_t index_;
+    std::size_t host_;
+    std::uint64_t traits_;  // which client it behaves like
+    const Block* head_;
+    std::set<std::uint64_t> imported_;
+    std::optional<ethereum::AttestationData> cached_data_;
+    std::uint64_t requests_{0};
+    std::vector<std::weak_ptr<Subscriber>> subscribers_;
+
+    // Teku and Lodestar report a sync distance of 0 while they consider themselves synced.
+    [[nodiscard]] bool hides_distance() const { return traits_ % 5 < 2; }
+    // Prysm repeats its first attestation data of a slot.
+    [[nodiscard]] bool caches_data() const { return traits_ % 5 == 2; }
+    [[nodiscard]] bool imports() const;
+    void follow_head();
+    void emit(const beacon::NodeEvent& event);
+};
+
+// The Beacon API of `node` as one instance sees it.
+[[nodiscard]] std::unique_ptr<beacon::BeaconNode> connect_to(Node& node, Process& process, std::size_t instance);
+
+}  // namespace holdfast::scenarios

@@ -1,0 +1,90 @@
+#include <utility>
+
+#include "healthcheck/document.hpp"
+#include "shared/base/json_reader.hpp"
+#include "shared/protection/messages.hpp"
+#include "tests/simulation/scenarios/hosts.hpp"
+
+namespace holdfast::scenarios {
+
+namespace {
+
+constexpr Duration kTimeout = std::chrono::milliseconds{500};
+
+std::string problems_in(const net::HttpResponse& response) {
+    const Result<healthcheck::HealthDocument> health = healthcheck::parse_health(response.body);
+    if (!health) return health.error().message;
+    std::string problems =
+        response.ok() ? "" : "status " + std::to_string(response.status) + " in state " + health.value().state;
+    for (const healthcheck::CheckState& check : health.value().checks) {
+        if (!check.ok) problems += (problems.empty() ? "" : "; ") + check.name + ": " + check.detail;
+    }
+    return problems;
+}
+
+}  // namespace
+
+OperatorHost::OperatorHost(Environment& world)
+    : world_{world},
+      process_{world.scheduler.spawn("operator", world.operator_host)},
+      http_{world.network.make_client(process_, kTimeout)} {
+    world.network.listen(process_, [this](net::ServerRequest request) { return take_notification(std::move(request)); });
+    process_.post({}, [this] {
+        for (std::size_t i = 0; i < world_.scenario.instances(); ++i) process_.tasks().spawn("health", watch(i));
+    });
+}
+
+void OperatorHost::halt(std::uint64_t keys) {
+    process_.post({}, [this, keys] { process_.tasks().spawn("halt", halt_everywhere(keys)); });
+}
+
+Task<net::Reply> OperatorHost::take_notification(net::ServerRequest request) {
+    std::map<std::string, std::string, std::less<>> fields;
+    JsonReader json{request.message.body};
+    json.object([&](std::string_view name) { fields.emplace(name, json.string()); });
+    const std::string text = fields["severity"] + " " + fields["event"] + " from " + fields["instance"] + ": " + fields["text"];
+    world_.trace("operator", "notification: " + text);
+    world_.recording.notifications.push_back({world_.scheduler.now(), fields["severity"] != "info", text});
+    co_return net::make_response(200, "text/plain", "");
+}
+
+Task<void> OperatorHost::watch(std::size_t instance) {
+    std::string before;
+    for (std::uint64_t slot = kFirstSlot;; ++slot) {
+        co_await sleep_for(process_, start_of(slot) + kSlotTime * 11 / 12 - world_.scheduler.now());
+        net::HttpRequest request;
+        request.url = world_.network.url_of(instance) + "/healthz";
+        const Result<net::HttpResponse> response = co_await http_->send(std::move(request), process_.steady() + kTimeout);
+        if (!response) continue;
+        const std::string problems = problems_in(response.value());
+        world_.recording.health.push_back({world_.scheduler.now(), instance, problems});
+        if (std::exchange(before, problems) == problems) continue;
+        world_.trace("operator", "health of the " + instance_name(instance) + ": " + (problems.empty() ? "ok" : problems));
+    }
+}
+
+// As `holdfast protection halt`, repeated until every protector has confirmed.
+Task<void> OperatorHost::halt_everywhere(std::uint64_t keys) {
+    const protection::Cluster cluster = make_cluster(world_);
+    protection::KeysRequest halt;
+    halt.head.cluster = cluster.id();
+    halt.head.instance = "operator";
+    halt.head.genesis_validators_root = cluster.chain.genesis_validators_root;
+    for (std::uint64_t key = 0; key < keys; ++key) halt.keys.push_back(key_of(key));
+    std::deque<protection::ClusterMember> open{cluster.members.begin(), cluster.members.end()};
+    while (!open.empty()) {
+        net::HttpRequest request;
+        request.method = "POST";
+        request.url = open.front().url + "/v1/halts";
+        request.headers.push_back({"content-type", "application/json"});
+        request.body = render(halt);
+        const Result<net::HttpResponse> response = co_await http_->send(std::move(request), process_.steady() + kTimeout);
+        const bool confirmed = response && response.value().ok();
+        if (!confirmed) open.push_back(open.front());
+        open.pop_front();
+        if (confirmed && open.size() + 1 == cluster.quorum) world_.recording.halts.push_back({world_.scheduler.now(), keys});
+        if (!confirmed) co_await sleep_for(process_, kTimeout);
+    }
+}
+
+}  // namespace holdfast::scenarios

@@ -1,0 +1,128 @@
+#include <optional>
+#include <utility>
+
+#include "protector/peers.hpp"
+#include "protector/service.hpp"
+#include "shared/base/assert.hpp"
+#include "shared/ethereum/signing_root.hpp"
+#include "tests/simulation/scenarios/hosts.hpp"
+
+namespace holdfast::scenarios {
+
+namespace {
+
+constexpr Duration kCommitTime = std::chrono::milliseconds{2};
+constexpr Duration kMaintenancePause = std::chrono::seconds{1};
+
+// The installation attested in the epoch before its start, so no doppelganger wait is due.
+Disk make_used_disk(const Environment& world) {
+    const std::uint64_t slot = kFirstSlot - kSlotsPerEpoch - 1;
+    const auto data = std::make_shared<const ethereum::AttestationData>(Chain::data(world.chain.head(false), slot));
+    const Domain domain = ethereum::domain_at(world.chain.spec(), world.chain.genesis().validators_root,
+                                              ethereum::kDomainBeaconAttester, data->target.epoch);
+    protector::AttestationBatch batch;
+    for (std::uint64_t key = 0; key < world.scenario.keys; ++key) batch.keys.push_back(key_of(key));
+    batch.marks = {{data->source.epoch, data->target.epoch, ethereum::attestation_signing_root(*data, domain)}};
+    batch.data = data;
+    batch.asker = {1, instance_name(0), {data->target.epoch, data->slot}, kGenesis + start_of(slot)};
+    protector::Ledger ledger;
+    std::string row;
+    ledger.apply(protector::AcquireCommand{1, instance_name(0), batch.asker.wall}, row);
+    const protector::Applied applied = ledger.apply(batch, row);
+    HOLDFAST_ASSERT(applied.verdicts.front().yes());
+    return {{row}, kGenesis + world.scheduler.now()};
+}
+
+Task<void> maintain(Clock& clock, protector::Membership& membership) {
+    for (;;) {
+        co_await membership.maintain();
+        co_await sleep_for(clock, kMaintenancePause);
+    }
+}
+
+}  // namespace
+
+protection::Cluster make_cluster(const Environment& world) {
+    protection::Cluster cluster;
+    cluster.name = "simulated";
+    cluster.quorum = world.scenario.quorum();
+    cluster.chain = {kGenesis, world.chain.genesis().validators_root, kSlotTime, kSlotsPerEpoch};
+    for (const std::size_t host : world.protector_hosts) {
+        cluster.members.push_back({"p" + std::to_string(cluster.members.size() + 1), world.network.url_of(host)});
+    }
+    return cluster;
+}
+
+struct ProtectorHost::Running {
+    explicit Running(Process& its) : process{its} {}
+
+    Process& process;
+    WorkerPool workers{0};
+    Metrics metrics;
+    protector::Refusals refusals{metrics};
+    net::CertificateWatch certificates{std::nullopt, metrics, "holdfast_protector", {}};
+    std::unique_ptr<net::HttpClient> http;
+    std::unique_ptr<protector::Store> store;
+    std::optional<protector::Membership> membership;
+    std::optional<protector::Service> service;
+    std::optional<protector::Peers> peers;
+    bool writer_woken{false};
+};
+
+ProtectorHost::ProtectorHost(Environment& world, std::size_t index)
+    : world_{world}, index_{index}, name_{"p" + std::to_string(index + 1)} {
+    world.disks[name_] = make_used_disk(world);
+}
+
+ProtectorHost::~ProtectorHost() = default;
+
+bool ProtectorHost::struck(FaultKind kind) const {
+    return world_.scenario.find(kind, index_, world_.scheduler.now(), world_.scheduler.now()) != nullptr;
+}
+
+void ProtectorHost::on_faults_changed() {
+    const bool alive = !runs_.empty() && runs_.back()->process.alive();
+    if (struck(FaultKind::kProtectorDown)) {
+        if (alive) world_.network.kill(runs_.back()->process);
+    } else if (alive) {
+        wake_writer(*runs_.back());
+    } else {
+        Process& process = world_.scheduler.spawn(name_, world_.protector_hosts[index_]);
+        Running& running = *runs_.emplace_back(std::make_unique<Running>(process));
+        process.post({}, [this, &running] { start(running); });
+    }
+}
+
+void ProtectorHost::start(Running& running) {
+    Process& process = running.process;
+    const protector::Identity identity{name_, make_cluster(world_)};
+    protector::StoreOptions options;
+    options.directory = name_;
+    options.identity = identity;
+    options.alive_every = kSlotTime;
+    options.clock = &process;
+    options.on_decided = [](const protector::DecisionTimes&) {};
+    options.wake_writer = [this, &running] { wake_writer(running); };
+    running.http = net::make_http_client(process.executor(), process, {});
+    running.store = protector::Store::open(std::move(options), process.executor()).value();
+    protector::Membership& membership = running.membership.emplace(identity, *running.store, process);
+    running.service.emplace(protector::Service::Parts{*running.store, membership, process, running.workers, running.metrics,
+                                                      running.refusals, running.certificates, false,
+                                                      [&running](const std::string& name) { running.peers->called_by(name); }});
+    running.peers.emplace(protector::Peers::Parts{process, *running.http, membership, running.refusals, running.metrics});
+    running.peers->start(process.tasks());
+    process.tasks().spawn("maintenance", maintain(process, membership));
+    world_.network.listen(
+        process, [&running](net::ServerRequest request) { return running.service->answer(std::move(request)); },
+        [&running](const std::string& peer) { running.service->on_closed(peer); });
+}
+
+void ProtectorHost::wake_writer(Running& running) {
+    if (std::exchange(running.writer_woken, true)) return;
+    running.process.post(kCommitTime, [this, &running] {
+        running.writer_woken = false;
+        if (!struck(FaultKind::kDiskHang)) running.store->write_pending();
+    });
+}
+
+}  // namespace holdfast::scenarios

@@ -1,0 +1,81 @@
+// What the network and the operator saw of a scenario. The judge gets nothing else from the run.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tests/simulation/scenarios/scenario.hpp"
+
+namespace holdfast::scenarios {
+
+struct Recording {
+    // Every signed message that reached a beacon node, gossiped or not.
+    struct Attestation {
+        Time time{};
+        std::size_t instance{0};
+        std::uint64_t key{0};
+        std::uint64_t slot{0};
+        std::uint64_t source{0};
+        std::uint64_t target{0};
+        std::uint64_t data{0};           // equal for equal attestation data
+        bool invalid_checkpoint{false};  // a source or target that only the invalid branch has
+        bool abandoned{false};           // its head is not on the final chain
+    };
+    struct Block {
+        Time time{};
+        std::size_t instance{0};
+        std::uint64_t key{0};
+        std::uint64_t slot{0};
+        std::uint64_t root{0};
+        std::uint64_t fee_recipient{0};  // as Scenario::fee_recipient(); 0: the node's own
+        bool from_builder{false};
+    };
+    // A duty on the final chain. Slots in which the other validators fared no better are left out.
+    struct Duty {
+        std::uint64_t slot{0};
+        std::uint64_t key{0};
+        bool proposal{false};
+        bool done{false};         // in a block of the final chain; an attestation with the right target
+        std::uint64_t source{0};  // that the attestation needs
+    };
+    struct DutyChange {
+        Time time{};
+        std::size_t instance{0};
+        bool on_duty{false};
+    };
+    // A response of /healthz; each instance is asked once a slot.
+    struct Health {
+        Time time{};
+        std::size_t instance{0};
+        std::string problems;  // empty: status 200 and no failing check
+    };
+    struct Notification {
+        Time time{};
+        bool alarming{false};  // a warning or worse
+        std::string text;
+    };
+    struct Start {
+        Time time{};
+        std::size_t instance{0};
+    };
+
+    std::vector<Attestation> attestations;
+    std::vector<Block> blocks;
+    std::vector<Duty> duties;  // by slot
+    std::vector<DutyChange> duty_changes;
+    std::vector<Health> health;
+    std::vector<Notification> notifications;
+    std::vector<Start> restarts;
+    std::vector<std::uint64_t> disputed_slots;  // in which the two branches had different checkpoints
+    std::vector<std::uint64_t> block_slots;     // of the final chain
+    // Keys below `keys` were halted at so many protectors that no quorum is left.
+    struct Halt {
+        Time time{};
+        std::uint64_t keys{0};
+    };
+    std::vector<Halt> halts;
+};
+
+}  // namespace holdfast::scenarios

@@ -1,0 +1,138 @@
+#include "tests/simulation/scenarios/scenario.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <iomanip>
+#include <numeric>
+#include <sstream>
+
+namespace holdfast::scenarios {
+
+namespace {
+
+constexpr std::array<std::string_view, kFaultKinds> kFaultNames{
+    "kill",        "power-off",        "freeze",    "stop",  "isolate",        "cut-pair",   "cut-nodes",   "cut-protectors",
+    "signer-down", "signer-unhealthy", "node-down", "stuck", "syncing",        "optimistic", "slow",        "slow-data",
+    "stall",       "no-events",        "no-gossip", "split", "protector-down", "disk-hang",  "empty-slots", "sparse",
+    "late-blocks", "no-finality",      "reorg",     "halt"};
+
+struct Setting {
+    std::string_view name;
+    std::uint64_t* value;
+    std::uint64_t min;
+    std::uint64_t max;
+};
+
+std::vector<Setting> settings_of(Scenario& scenario) {
+    return {{"seed", &scenario.seed, 0, ~std::uint64_t{0}},
+            {"epochs", &scenario.epochs, 1, 1000},
+            {"keys", &scenario.keys, 1, 1000},
+            {"primary-nodes", scenario.nodes.data(), 1, 5},
+            {"secondary-nodes", &scenario.nodes[1], 0, 5},
+            {"shared-nodes", &scenario.shared_nodes, 0, 1},
+            {"protectors", &scenario.protectors, 1, 5},
+            {"primary-ms", scenario.protector_ms.data(), 1, 1000},
+            {"secondary-ms", &scenario.protector_ms[1], 1, 1000},
+            {"builder", &scenario.builder, 0, 1},
+            {"remote-signer", &scenario.remote_signer, 0, 1},
+            {"sync-committee", &scenario.sync_committee, 0, 1}};
+}
+
+double in_slots(Time time) { return static_cast<double>(time.count()) / static_cast<double>(kSlotTime.count()); }
+Time from_slots(double slots) { return kSlotTime / 1000 * std::llround(slots * 1000); }
+
+bool parse_setting(const std::string& word, Scenario& scenario) {
+    const std::size_t equals = word.find('=');
+    for (const Setting& setting : settings_of(scenario)) {
+        if (setting.name != word.substr(0, equals)) continue;
+        std::istringstream in{word.substr(equals + 1)};
+        return in >> *setting.value && in.eof() && *setting.value >= setting.min && *setting.value <= setting.max;
+    }
+    return false;
+}
+
+bool parse_fault(const std::string& word, Scenario& scenario) {
+    const std::size_t colon = word.find(':');
+    const auto* const name = std::ranges::find(kFaultNames, word.substr(0, colon));
+    if (colon == std::string::npos || name == kFaultNames.end()) return false;
+    Fault fault{static_cast<FaultKind>(name - kFaultNames.begin())};
+    std::string numbers = word.substr(colon + 1);
+    std::ranges::replace_if(
+        numbers, [](char c) { return c == '@' || c == '+' || c == 'x'; }, ' ');
+    std::istringstream in{numbers};
+    double start = 0;
+    double length = 0;
+    if (!(in >> fault.targets >> start >> length)) return false;
+    if (!in.eof() && !(in >> fault.amount)) return false;
+    if (!in.eof() || start < kFirstSlot || start > 1e4 || length <= 0 || length > 1e4) return false;
+    fault.start = from_slots(start);
+    fault.length = from_slots(length);
+    scenario.faults.push_back(fault);
+    return true;
+}
+
+}  // namespace
+
+std::string time_text(Time time) {
+    std::ostringstream out;
+    out << slot_at(time) << '+' << std::fixed << std::setprecision(3) << std::setw(6) << std::setfill('0')
+        << std::chrono::duration<double>(time % kSlotTime).count();
+    return out.str();
+}
+
+std::string instance_name(std::size_t instance) { return instance == 0 ? "primary" : "secondary"; }
+
+std::string_view name_of(FaultKind kind) { return kFaultNames.at(static_cast<std::size_t>(kind)); }
+
+std::vector<std::size_t> Scenario::nodes_of(std::size_t instance) const {
+    const bool own = instance == 1 && shared_nodes == 0;
+    std::vector<std::size_t> all(own ? nodes[1] : nodes[0]);
+    std::iota(all.begin(), all.end(), own ? nodes[0] : 0);
+    return all;
+}
+
+const Fault* Scenario::find(FaultKind kind, Time from, Time to) const {
+    const auto found =
+        std::ranges::find_if(faults, [&](const Fault& one) { return one.kind == kind && one.overlaps(from, to); });
+    return found == faults.end() ? nullptr : &*found;
+}
+
+const Fault* Scenario::find(FaultKind kind, std::size_t target, Time from, Time to) const {
+    const auto found = std::ranges::find_if(
+        faults, [&](const Fault& one) { return one.kind == kind && one.hits(target) && one.overlaps(from, to); });
+    return found == faults.end() ? nullptr : &*found;
+}
+
+std::string to_text(const Fault& fault) {
+    std::ostringstream out;
+    out << std::setprecision(9) << name_of(fault.kind) << ':' << fault.targets << '@' << in_slots(fault.start) << '+'
+        << in_slots(fault.length);
+    if (fault.amount != 0) out << 'x' << fault.amount;
+    return out.str();
+}
+
+std::string to_text(const Scenario& scenario) {
+    Scenario given = scenario;
+    Scenario defaults;
+    const std::vector<Setting> values = settings_of(given);
+    const std::vector<Setting> standard = settings_of(defaults);
+    std::string text = "seed=" + std::to_string(scenario.seed);
+    for (std::size_t i = 1; i < values.size(); ++i) {
+        if (*values[i].value == *standard[i].value) continue;
+        text += " " + std::string{values[i].name} + "=" + std::to_string(*values[i].value);
+    }
+    for (const Fault& fault : scenario.faults) text += " " + to_text(fault);
+    return text;
+}
+
+std::optional<Scenario> parse_scenario(const std::string& text) {
+    Scenario scenario;
+    std::istringstream words{text};
+    for (std::string word; words >> word;) {
+        const bool parsed = word.find('=') != std::string::npos ? parse_setting(word, scenario) : parse_fault(word, scenario);
+        if (!parsed) return std::nullopt;
+    }
+    return scenario;
+}
+
+}  // namespace holdfast::scenarios
