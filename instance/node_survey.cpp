@@ -7,6 +7,8 @@
 #include <optional>
 #include <utility>
 
+#include "shared/beacon/unsupported_route.hpp"
+
 namespace holdfast::instance {
 
 namespace {
@@ -125,7 +127,7 @@ private:
     }
     template <class T>
     void note_call(Ability ability, const Result<T>& answer) {
-        if (!answer && beacon::is_unknown_call(answer.error())) report_.lacks.push_back({ability, answer.error()});
+        if (!answer && beacon::is_unsupported_route(answer.error())) report_.lacks.push_back({ability, answer.error()});
     }
 };
 

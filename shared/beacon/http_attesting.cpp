@@ -15,10 +15,23 @@ Task<Result<AttesterDuties>> HttpBeaconNode::attester_duties(Epoch epoch, std::v
     co_return link_.decoded(path, decode_attester_duties(response.value().body, epoch, indices));
 }
 
+// committee_index is required before Gloas and should be omitted from then on (beacon-APIs, attestation_data.yaml). A node that
+// still requires it rejects the request, and gets the parameter from then on.
+Task<Result<net::HttpResponse>> HttpBeaconNode::request_attestation_data(std::string path, Slot slot, SteadyTime deadline) {
+    const bool omit = gloas_from_ && slot >= *gloas_from_ && !needs_committee_index_;
+    if (omit) {
+        Result<net::HttpResponse> without = co_await ask_either(path, deadline);
+        if (without || without.error().code != ErrorCode::kRefused) co_return without;
+    }
+    path += "&committee_index=0";
+    Result<net::HttpResponse> response = co_await ask_either(path, deadline);
+    if (omit && response) needs_committee_index_ = true;
+    co_return response;
+}
+
 Task<Result<ethereum::AttestationData>> HttpBeaconNode::attestation_data(Slot slot, SteadyTime deadline) {
-    // The committee is 0 for all from Electra on, but nodes want it said.
-    const std::string path = "/eth/v1/validator/attestation_data?slot=" + to_string(slot) + "&committee_index=0";
-    const Result<net::HttpResponse> response = co_await ask_either(path, deadline);
+    const std::string path = "/eth/v1/validator/attestation_data?slot=" + to_string(slot);
+    const Result<net::HttpResponse> response = co_await request_attestation_data(path, slot, deadline);
     if (!response) co_return response.error();
     const std::string& body = response.value().body;
     Result<ethereum::AttestationData> data =

@@ -4,16 +4,22 @@
 #include "shared/beacon/chain_decode.hpp"
 #include "shared/beacon/chain_encode.hpp"
 #include "shared/beacon/http_node.hpp"
+#include "shared/beacon/unsupported_route.hpp"
 
 namespace holdfast::beacon {
 
 Task<Result<ethereum::ChainSpec>> HttpBeaconNode::spec(SteadyTime deadline) {
     Result<ethereum::ChainSpec> spec = co_await ask("/eth/v1/config/spec", decode_spec, deadline);
-    if (spec) gloas_scheduled_ = spec.value().forks().back().name >= ethereum::ForkName::kGloas;
+    if (!spec) co_return spec;
+    const std::vector<ethereum::Fork> forks = spec.value().forks();
+    const auto gloas = std::ranges::find(forks, ethereum::ForkName::kGloas, &ethereum::Fork::name);
+    gloas_from_.reset();
+    if (gloas != forks.end()) gloas_from_ = spec.value().first_slot(gloas->epoch);
     co_return spec;
 }
 Task<Result<ethereum::Genesis>> HttpBeaconNode::genesis(SteadyTime deadline) {
     get_validators_ = get_blocks_ = payload_by_path_ = envelope_of_prysm_ = json_answers_ = json_blocks_ = false;
+    needs_committee_index_ = false;
     old_proposers_in_.reset();
     co_return co_await ask("/eth/v1/beacon/genesis", decode_genesis, deadline);
 }
@@ -47,8 +53,7 @@ Task<Result<std::vector<Validator>>> HttpBeaconNode::some_validators(std::vector
     }
     const Result<net::HttpResponse> response = co_await link_.send(std::move(request), deadline);
     if (!response) co_return response.error();
-    const int status = response.value().status;
-    if (!get_validators_ && (status == 404 || status == 405 || status == 501)) get_validators_ = true;
+    if (is_unsupported_route(response.value().status, response.value().body)) get_validators_ = true;
     if (!response.value().ok()) co_return link_.status_error(path, response.value());
     co_return link_.decoded(path, decode_validators(response.value().body, keys));
 }

@@ -40,7 +40,7 @@ Task<Result<void>> HttpBeaconNode::follow_topics(const std::string& path, EventS
 
 Task<Result<void>> HttpBeaconNode::follow_events(std::function<void(NodeEvent)> on_event) {
     EventStream stream{std::move(on_event)};
-    const std::vector<std::string> queries = queries_of_topics(gloas_scheduled_);
+    const std::vector<std::string> queries = queries_of_topics(gloas_from_.has_value());
     Result<void> ended = success();
     for (std::size_t tried = 0; tried < queries.size(); ++tried) {
         const std::string path = "/eth/v1/events?" + queries[topics_ % queries.size()];

@@ -3,16 +3,15 @@
 #include <utility>
 
 #include "shared/beacon/answer_decode.hpp"
+#include "shared/beacon/unsupported_route.hpp"
 #include "shared/net/url.hpp"
 
 namespace holdfast::beacon {
 namespace {
 
-ErrorCode code_of(int status) {
+ErrorCode code_of(int status, std::string_view message) {
+    if (is_unsupported_route(status, message)) return ErrorCode::kNotFound;
     switch (status) {
-        case 404:
-        case 405:
-        case 410: return ErrorCode::kNotFound;
         case 429:
         case 502:
         case 503:
@@ -74,8 +73,8 @@ Error HttpLink::failed(std::string_view path, Error error) const {
 Error HttpLink::status_error(std::string_view path, const net::HttpResponse& response) const {
     // Before it is cut to a length that people read: half a secret would be left.
     const std::string said = describe_error(net::strike_out(response.body, secrets_));
-    std::string text = "status " + std::to_string(response.status) + (said.empty() ? "" : ": " + said);
-    const ErrorCode code = is_about_duties(path) ? ErrorCode::kNotFound : code_of(response.status);
+    std::string text = std::string{kStatusPrefix} + std::to_string(response.status) + (said.empty() ? "" : ": " + said);
+    const ErrorCode code = is_about_duties(path) ? ErrorCode::kNotFound : code_of(response.status, said);
     return failed(path, failure(code, std::move(text)));
 }
 

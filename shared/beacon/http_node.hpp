@@ -89,7 +89,8 @@ private:
     bool json_answers_{false};               // SSZ in answers, as one of two forms
     bool json_blocks_{false};                // SSZ in blocks sent to it
     std::size_t topics_{0};                  // which wish for topics is next, or was granted
-    bool gloas_scheduled_{false};            // on its chain, as it says
+    bool needs_committee_index_{false};      // in requests for attestation data, from Gloas on too
+    std::optional<Slot> gloas_from_;         // by the node's own fork schedule
     std::optional<SteadyTime> told_of_malformed_events_;
 
     template <class T>
@@ -100,7 +101,7 @@ private:
     Task<Result<net::HttpResponse>> ask_either(net::HttpRequest request, SteadyTime deadline);
     Task<Result<net::HttpResponse>> ask_either(std::string path, SteadyTime deadline);
     Task<Result<net::HttpResponse>> ask_for_block(const BlockRequest& request, SteadyTime deadline);
-    Task<Result<ProposerDuties>> some_proposer_duties(Epoch epoch, int version, SteadyTime deadline);
+    Task<Result<net::HttpResponse>> request_attestation_data(std::string path, Slot slot, SteadyTime deadline);
     // As SSZ, or as JSON to a node that doesn't take it; `request` has neither body nor type yet.
     Task<Result<BlockReceipt>> publish_object(net::HttpRequest request, const ethereum::schema::Object& object,
                                               SteadyTime deadline);

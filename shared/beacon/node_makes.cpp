@@ -4,6 +4,8 @@
 #include <array>
 #include <cctype>
 
+#include "shared/beacon/unsupported_route.hpp"
+
 namespace holdfast::beacon {
 
 namespace {
@@ -74,15 +76,10 @@ std::string_view to_string(Ability ability) {
     return "";
 }
 
-bool is_unknown_call(const Error& error) {
-    return std::ranges::any_of(std::array{"status 404", "status 405", "status 501"},
-                               [&error](const char* status) { return error.message.find(status) != std::string::npos; });
-}
-
 std::string remedy(std::string_view version, Ability lacks, const Error& error) {
     const Make make = make_of(version);
     const std::string name{to_string(make)};
-    if (is_unknown_call(error))
+    if (is_unsupported_route(error))
         return "this version can't do it, update the " + (make == Make::kUnknown ? "node" : name + " node");
     const auto* found =
         std::ranges::find_if(kFlags, [&](const FlagEntry& entry) { return entry.make == make && entry.ability == lacks; });

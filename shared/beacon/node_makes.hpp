@@ -31,9 +31,6 @@ enum class Ability : std::uint8_t {
 [[nodiscard]] std::string_view to_string(Make make);        // "Teku"; "beacon node" if it isn't known
 [[nodiscard]] std::string_view to_string(Ability ability);  // "attester duties"
 
-// An HTTP answer that says that the node has no such call, whatever was asked.
-[[nodiscard]] bool is_unknown_call(const Error& error);
-
 // What the node's operator can do about it, as a part of a sentence: "start Teku with --beacon-liveness-tracking-enabled".
 // `error`: the node's answer; one that says that there is no such call means that this version can't do it. Empty if nothing is
 // known that helps.

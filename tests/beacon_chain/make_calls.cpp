@@ -29,6 +29,13 @@ constexpr CallLine kCalls[] = {
     {Make::kNimbus, kNextRelease, kProposerDuties, "status-im/nimbus-eth2 pull request 8963"},
     {Make::kGrandine, kNextRelease, kProposerDuties, "grandinetech/grandine bc5c0db http_api/src/routing.rs"},
 
+    {Make::kLighthouse, {8, 1, 0}, kPtcDuties, "absent in a running v8.0.1"},
+    {Make::kLighthouse, {8, 1, 0}, kPreferences, "absent in a running v8.0.1"},
+    {Make::kLighthouse, {8, 1, 0}, kPayloadData, "absent in a running v8.0.1"},
+    {Make::kLighthouse, {8, 1, 0}, kEnvelopes, "absent in a running v8.0.1"},
+    {Make::kLighthouse, {8, 1, 0}, kGloasBlocks, "absent in a running v8.0.1"},
+    {Make::kLighthouse, {8, 1, 0}, kPayloadPool, "absent in a running v8.0.1"},
+    {Make::kLighthouse, {8, 1, 0}, "head_v2", "absent in a running v8.0.1"},
     {Make::kPrysm, {7, 1, 4}, kPtcDuties, "OffchainLabs/prysm v7.1.4 rpc/endpoints.go"},
     {Make::kPrysm, {7, 1, 5}, kPreferences, "OffchainLabs/prysm v7.1.5 rpc/endpoints.go"},
     {Make::kPrysm, {7, 1, 5}, kPayloadData, "OffchainLabs/prysm v7.1.5 rpc/endpoints.go"},

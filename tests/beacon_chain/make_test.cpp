@@ -66,6 +66,19 @@ TEST_F(Makes, SomeLackTheSecondVersionOfProposerDuties) {
     EXPECT_EQ(status(3, "GET", url), 200);
 }
 
+TEST_F(Makes, LighthouseRejectsMostUnsupportedRoutesWith400) {
+    start_as("lighthouse/8.0.1,lighthouse");
+    const net::HttpResponse duties = ask(0, "GET", "/eth/v2/validator/duties/proposer/0");
+    EXPECT_EQ(duties.status, 400);
+    EXPECT_NE(duties.body.find("BAD_REQUEST: Unsupported endpoint version: v2"), std::string::npos);
+    EXPECT_EQ(status(0, "GET", "/eth/v1/validator/payload_attestation_data?slot=1"), 404);
+    EXPECT_EQ(status(0, "POST", "/eth/v1/validator/proposer_preferences", "[]"), 400);
+    EXPECT_EQ(status(1, "GET", "/eth/v2/validator/duties/proposer/0"), 200);
+    EXPECT_EQ(status(1, "GET", "/eth/v1/nothing"), 404);
+    EXPECT_EQ(status(1, "POST", "/eth/v1/node/version", "{}"), 400);
+    EXPECT_EQ(status(1, "POST", "/eth/v4/validator/blocks/1", "{}"), 400);
+}
+
 TEST_F(Makes, WrongAttestationsAreToldAndTheOthersCount) {
     start_as("teku,lighthouse,prysm");
     go_to(Slot{1}, 400);

@@ -248,8 +248,9 @@ HttpResponse Node::attestation_data(const net::ServerRequest& request) {
     const auto slot = parse_decimal(*slot_text);
     if (!slot) return net::make_error(400, "slot is invalid: " + *slot_text);
     const auto committee = request.parameter("committee_index");
-    if (!committee) return net::make_error(400, "committee_index is required");
-    if (!parse_decimal(*committee)) return net::make_error(400, "committee_index is invalid: " + *committee);
+    const bool gloas = config().epoch_of(Slot{slot.value()}) >= config().gloas_epoch;
+    if (!committee && !gloas) return net::make_error(400, "committee_index is required");
+    if (committee && !parse_decimal(*committee)) return net::make_error(400, "committee_index is invalid: " + *committee);
     const WallTime now = world_.clock.now();
     const Slot current = world_.time.slot_at(now);
     if (slot.value() != current.value || now < world_.time.genesis()) {

@@ -51,12 +51,21 @@ std::string message_of(const HttpResponse& response) {
     return body ? body.value()["message"].asString() : std::string{};
 }
 
+// Lighthouse's responses were recorded from v8.0.1.
+HttpResponse unsupported_route(const Build& build, const net::ServerRequest& request) {
+    if (build.make != Make::kLighthouse) return net::make_error(404, "Not found");
+    const std::vector<std::string> parts = split(request.path, '/');  // "", "eth", "v1", ...
+    const bool versioned = parts.size() > 2 && parts[1] == "eth";
+    if (!versioned || (request.message.method == "GET" && parts[2] == "v1")) return net::make_error(404, "NOT_FOUND");
+    return net::make_error(400, "BAD_REQUEST: Unsupported endpoint version: " + parts[2]);
+}
+
 }  // namespace
 
 std::optional<HttpResponse> Node::answer_of_make(net::ServerRequest& request) {
     if (manners_.is(Make::kNone)) return std::nullopt;
     const Build& build = manners_.build();
-    if (lacks(build, request.path)) return net::make_error(404, "Not found");
+    if (lacks(build, request.path)) return unsupported_route(build, request);
     if (auto refused = adapt(request)) return refused;
     const std::string& path = request.path;
     if (path == "/eth/v1/node/version") return json_reply(fmt::format(R"({{"data":{{"version":"{}"}}}})", version_text(build)));
@@ -93,7 +102,7 @@ std::optional<HttpResponse> Node::adapt(net::ServerRequest& request) const {
         set_header(request.message.headers, "eth-blob-data-included", *blinded == "true" ? "false" : "true");
     }
     if (!request.path.starts_with(kPayloadDataPath) || manners_.of(Manner::kPayloadDataPath) == 0) return std::nullopt;
-    if (request.path.size() <= kPayloadDataPath.size() + 1) return net::make_error(404, "Not found");
+    if (request.path.size() <= kPayloadDataPath.size() + 1) return unsupported_route(build, request);
     request.query = "slot=" + request.path.substr(kPayloadDataPath.size() + 1);
     request.path = kPayloadDataPath;
     return std::nullopt;
@@ -136,7 +145,10 @@ void Node::dress(const net::ServerRequest& request, HttpResponse& response, bool
         if (manners_.of(manner) > 0) response = net::make_error(manners_.of(manner), message_of(response));
     };
     const bool post = request.message.method == "POST";
-    if (post && (path == "/eth/v2/beacon/blocks" || path == "/eth/v2/beacon/blinded_blocks")) {
+    const bool no_route = response.status == 405 || (response.status == 404 && message_of(response).empty());
+    if (no_route && manners_.is(Make::kLighthouse)) {
+        response = unsupported_route(manners_.build(), request);
+    } else if (post && (path == "/eth/v2/beacon/blocks" || path == "/eth/v2/beacon/blinded_blocks")) {
         // What the chain has against a block begins like this, in desk_blocks.cpp; what can't be read does not.
         const std::string message = response.status == 400 ? message_of(response) : std::string{};
         if (message.starts_with("block ") || message.starts_with("a second block")) status(Manner::kRefusedBlock);

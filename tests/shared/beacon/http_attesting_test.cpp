@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "shared/beacon/attesting_encode.hpp"
+#include "shared/ethereum/ssz.hpp"
 #include "tests/shared/beacon/http_node_fixture.hpp"
 
 namespace holdfast::beacon {
@@ -22,6 +23,32 @@ TEST_F(HttpAttestingTest, RecordedDuties) {
     EXPECT_EQ(duties.value().duties[0].slot, Slot{141});
     EXPECT_EQ(to_hex(duties.value().dependent_root), recorded["response"]["body"]["dependent_root"].asString());
     expect_as_recorded(recorded);
+}
+
+TEST_F(HttpAttestingTest, CommitteeIndexIsOmittedFromGloasOn_UnlessTheNodeRequiresIt) {
+    answer_for_spec_of_gloas();
+    const Slot gloas{100 * std::stoull(testing::spec_values().at("SLOTS_PER_EPOCH"))};
+    bool required = false;
+    answer = [&](const ServerRequest& request) {
+        if (required && !request.parameter("committee_index")) return Reply{net::make_error(400, "invalid query")};
+        ethereum::AttestationData data;
+        data.slot = Slot{parse_decimal(*request.parameter("slot")).value()};
+        const auto bytes = ethereum::ssz::serialize(data);
+        return Reply{net::make_response(200, "application/octet-stream", std::string{bytes.begin(), bytes.end()})};
+    };
+    // Whether each request for the slot's data had the parameter.
+    const auto with_index = [&](Slot slot) {
+        requests.clear();
+        EXPECT_TRUE(run(node->attestation_data(slot, soon())).has_value());
+        std::vector<bool> sent;
+        for (const ServerRequest& request : requests) sent.push_back(request.parameter("committee_index").has_value());
+        return sent;
+    };
+    EXPECT_THAT(with_index(gloas - 1), ::testing::ElementsAre(true));
+    EXPECT_THAT(with_index(gloas), ::testing::ElementsAre(false));
+    required = true;
+    EXPECT_THAT(with_index(gloas), ::testing::ElementsAre(false, true));
+    EXPECT_THAT(with_index(gloas), ::testing::ElementsAre(true));
 }
 
 TEST_F(HttpAttestingTest, RecordedRefusalOfDutiesIsAFailureWithItsWords) {

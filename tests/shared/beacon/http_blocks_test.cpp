@@ -185,6 +185,18 @@ TEST_F(HttpBlocksTest, ANodeWithoutThePostIsAskedWithGet_AndThePostIsTriedAgainW
     EXPECT_EQ(requests.size(), 6U);
 }
 
+TEST_F(HttpBlocksTest, LighthouseRejectsThePostWith400_AndIsAskedWithGet) {
+    Said said;
+    said.fork = "gloas";
+    said.included = "true";
+    answer = [&, this](const ServerRequest& request) {
+        if (request.message.method == "POST") return Reply{lighthouse_unsupported_route(request)};
+        return Reply{ssz(contents(ForkName::kGloas), said)};
+    };
+    EXPECT_TRUE(produce(ForkName::kGloas).has_value());
+    EXPECT_EQ(requests.size(), 2U);
+}
+
 TEST_F(HttpBlocksTest, ABlockWithABuildersBidNamesTheBuilderAgain) {
     Said said;
     said.fork = "gloas";

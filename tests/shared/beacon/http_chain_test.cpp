@@ -134,11 +134,12 @@ TEST_F(HttpChainTest, ValidatorsAreAskedForByTheThousand) {
 }
 
 TEST_F(HttpChainTest, WherePostIsUnknownGetIsUsedFromThenOn) {
-    for (const int status : {404, 405, 501}) {
+    for (const int status : {400, 404, 405, 410, 501}) {
         node = make_http_beacon_node(*client, clock, shown);
         requests.clear();
         answer = [status](const ServerRequest& request) {
-            if (request.message.method == "POST") return Reply{net::make_error(status, "no")};
+            if (request.message.method == "POST")
+                return Reply{status == 400 ? lighthouse_unsupported_route(request) : net::make_error(status, "no")};
             std::vector<std::string> ids;
             std::istringstream list{request.parameter("id").value_or("")};
             for (std::string id; std::getline(list, id, ',');) ids.push_back(id);

@@ -57,6 +57,14 @@ inline HttpResponse recorded_response(const Json::Value& sample) {
     return response;
 }
 
+// As recorded from Lighthouse v8.0.1, for a route that it does not have.
+inline HttpResponse lighthouse_unsupported_route(const ServerRequest& request) {
+    const std::string version = request.message.url.substr(5, 2);
+    return net::make_response(
+        400, "application/json",
+        R"({"code":400,"message":"BAD_REQUEST: Unsupported endpoint version: )" + version + R"(","stacktraces":[]})");
+}
+
 inline Task<Reply> give(Reply reply) { co_return reply; }
 
 class HttpBeaconNodeTest : public net::NetTest {

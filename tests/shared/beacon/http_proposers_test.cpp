@@ -74,6 +74,36 @@ TEST_F(HttpProposersTest, Version2OfProposersIsAskedForAgainWithTheNextEpoch) {
     EXPECT_EQ(requests.size(), 10U);
 }
 
+TEST_F(HttpProposersTest, Version1FollowsAnyErrorResponse_OnlyAnUnsupportedRouteIsRemembered) {
+    bool lighthouse = false;
+    answer = [&](const ServerRequest& request) {
+        if (request.message.url.starts_with("/eth/v1"))
+            return Reply{net::make_response(200, "application/json", R"({"execution_optimistic":false,"data":[]})")};
+        return Reply{lighthouse ? lighthouse_unsupported_route(request) : net::make_error(403, "blocked by a proxy")};
+    };
+    for (int i = 0; i < 2; ++i) EXPECT_TRUE(run(node->proposer_duties(Epoch{7}, soon())).has_value());
+    EXPECT_EQ(requests.size(), 4U);
+    lighthouse = true;
+    for (int i = 0; i < 2; ++i) EXPECT_TRUE(run(node->proposer_duties(Epoch{7}, soon())).has_value());
+    EXPECT_EQ(requests.size(), 7U);
+}
+
+TEST_F(HttpProposersTest, BothVersionsFail_TheErrorIsThatOfTheNewestRouteThatExists) {
+    bool has_v2 = true;
+    answer = [&](const ServerRequest& request) {
+        if (request.message.url.starts_with("/eth/v1")) return Reply{net::make_error(500, "v1 failed")};
+        return Reply{has_v2 ? net::make_error(503, "v2 failed") : lighthouse_unsupported_route(request)};
+    };
+    EXPECT_THAT(run(node->proposer_duties(Epoch{7}, soon())).error().message, HasSubstr("v2 failed"));
+    has_v2 = false;
+    EXPECT_THAT(run(node->proposer_duties(Epoch{7}, soon())).error().message, HasSubstr("v1 failed"));
+}
+
+TEST_F(HttpProposersTest, LighthouseWithoutTheRouteForPreferences_IsNotFound) {
+    answer = [](const ServerRequest& request) { return Reply{lighthouse_unsupported_route(request)}; };
+    EXPECT_EQ(run(node->publish_preferences(shared("[]"), ForkName::kGloas, soon())).error().code, ErrorCode::kNotFound);
+}
+
 TEST_F(HttpProposersTest, WhatNodesAreToldAboutProposers) {
     answer_with(200, "", "");
     const std::string address = "0x" + std::string(40, '0');
