@@ -1,6 +1,7 @@
 #include "shared/duties/builder_registrations.hpp"
 
 #include <algorithm>
+#include <limits>
 #include <memory>
 #include <string>
 #include <utility>
@@ -32,30 +33,43 @@ BuilderRegistrations::BuilderRegistrations(const DutyParts& parts, Notices& noti
       version_{std::move(version)},
       per_request_{per_request} {}
 
-Task<void> BuilderRegistrations::tell(Slot slot) {
+Task<void> BuilderRegistrations::tell(Slot slot, Proposals proposals) {
     if (!settings_.anybody_uses_builders()) co_return;
-    if (parts_.fork_of(slot) >= ethereum::ForkName::kGloas || !parts_.may_perform(slot)) {
+    if (parts_.fork_of(slot) >= ethereum::ForkName::kGloas) {
         signed_.clear();
-        told_at_.reset();
-        notices_.withdraw(NoticeKind::kRegistrations);
+        start_over();
         co_return;
     }
-    const std::vector<PublicKey> keys = due(slot);
+    if (on_duty_ != parts_.may_perform(slot)) {
+        on_duty_ = !on_duty_;
+        // New signatures must supersede those of the instance that was on duty before.
+        if (on_duty_) signed_.clear();
+        start_over();
+    }
+    const std::vector<PublicKey> keys = due(slot, proposals);
     std::vector<SignedRegistration> some;
     for (const PublicKey& key : keys) {
         const std::optional<Address> payee = settings_.fee_recipient(key);
         if (!payee || !settings_.uses_builder(key)) continue;
         std::optional<SignedRegistration> made = co_await registration(key, *payee);
-        if (!parts_.may_perform(slot)) co_return;
+        if (on_duty_ != parts_.may_perform(slot)) {
+            told_at_.reset();  // the rest is not lost, even if duty moves back before the next slot
+            co_return;
+        }
         if (made) some.push_back(*made);
         if (some.size() == per_request_) post(std::exchange(some, {}));
     }
     if (!some.empty()) post(some);
 }
 
+void BuilderRegistrations::start_over() {
+    told_at_.reset();
+    notices_.withdraw(NoticeKind::kRegistrations);
+}
+
 // Whose turn has come since the last time; those that have not been told of at all when others are ours than before; and those
 // of which the operator wishes something else than what was told.
-std::vector<PublicKey> BuilderRegistrations::due(Slot slot) {
+std::vector<PublicKey> BuilderRegistrations::due(Slot slot, const Proposals& proposals) {
     const std::uint64_t slots = parts_.nodes.spec().slots_per_epoch();
     const std::uint64_t since = !told_at_ ? slots : *told_at_ < slot ? std::min(slots, slot - *told_at_) : 0;
     told_at_ = slot;
@@ -72,7 +86,10 @@ std::vector<PublicKey> BuilderRegistrations::due(Slot slot) {
             if (has_turn(ValidatorIndex{turn})) due.insert(due.end(), turns_[turn].begin(), turns_[turn].end());
         }
     }
-    std::ranges::sort(due);
+    std::ranges::sort(due, {}, [&proposals](const Turn& turn) {
+        const auto next = proposals.find(turn.first);
+        return std::pair{next == proposals.end() ? std::numeric_limits<std::uint64_t>::max() : next->second.value, turn.first};
+    });
     std::vector<PublicKey> keys;
     keys.reserve(due.size());
     for (const auto& [index, key] : due) keys.push_back(key);
@@ -106,7 +123,6 @@ void BuilderRegistrations::post(const std::vector<SignedRegistration>& registrat
     notice.kind = NoticeKind::kRegistrations;
     notice.send = [body](beacon::BeaconNode& node, SteadyTime deadline) { return node.register_validators(body, deadline); };
     notice.until = parts_.clock.steady() + spec.slot_duration() * static_cast<std::int64_t>(spec.slots_per_epoch());
-    notice.on_duty = true;
     notice.on_taken = [this, count = registrations.size()] { accepted_ += count; };
     notices_.post(std::move(notice));
 }
@@ -118,11 +134,15 @@ Task<std::optional<SignedRegistration>> BuilderRegistrations::registration(Publi
         signed_.insert_or_assign(key, agreed->second);
         co_return agreed->second;
     }
+    // In a DV cluster only the instance on duty exchanges partial signatures.
+    if (!on_duty_ && parts_.agreement != nullptr) co_return std::nullopt;
+    const WallTime now = parts_.clock.now();
+    const WallTime signed_at = on_duty_ ? now : std::min(now, parts_.slots.genesis());
     ValidatorRegistration wish;
     wish.fee_recipient = fee_recipient;
     wish.gas_limit = settings_.gas_limit(key, parts_.nodes.spec().gas_limit_at(parts_.epoch_of(*told_at_)));
-    wish.timestamp = static_cast<std::uint64_t>(
-        std::chrono::duration_cast<std::chrono::seconds>(parts_.clock.now().time_since_epoch()).count());
+    wish.timestamp =
+        static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::seconds>(signed_at.time_since_epoch()).count());
     wish.pubkey = key;
     const auto known = signed_.find(key);
     if (known != signed_.end() && same_wish(known->second.message, wish)) co_return known->second;

@@ -1,7 +1,12 @@
-// Registrations with builders, through the nodes, up to Gloas: all of ours when we go on duty and when validators come, then
-// each once an epoch, spread over its slots by index. Each is signed once and told again as it is, until the operator wants
-// something else or another instance has been on duty: builders keep what has the later time in it. Specification: Beacon API
-// registerValidator; builder-specs, bellatrix/validator.md, "Validator registration".
+// Registrations with builders, through the nodes, up to Gloas: all of ours at the start, when duty moves and when validators
+// come, then each once an epoch, spread over its slots by index. Each is signed once and sent again unchanged, until its
+// settings change or this instance goes on duty.
+//
+// The standby registers too, because Prysm and Teku ask builders only for validators registered through the same node. Relays
+// keep the registration with the latest timestamp, so the standby signs with the genesis time, the earliest that relays accept:
+// its settings never replace those of the instance on duty.
+//
+// Specification: Beacon API registerValidator; builder-specs, bellatrix/validator.md, "Validator registration".
 #pragma once
 
 #include <cstdint>
@@ -20,6 +25,7 @@ namespace holdfast::duties {
 class BuilderRegistrations {
 public:
     using Validators = std::unordered_map<PublicKey, ValidatorIndex>;
+    using Proposals = std::unordered_map<ValidatorIndex, Slot>;  // the next one of each upcoming proposer
 
     // Everything passed must outlive the object, and `notices` end before it. `version`: another number when `validators` gives
     // others; empty: that is found out in every slot.
@@ -27,8 +33,8 @@ public:
                          std::function<const Validators&()> validators, std::function<std::uint64_t()> version,
                          std::size_t per_request);
 
-    // What is due in `slot`. Nothing without builders, off duty, and from Gloas on.
-    Task<void> tell(Slot slot);
+    // What is due in `slot`, upcoming proposers first. Nothing without builders, and from Gloas on.
+    Task<void> tell(Slot slot, Proposals proposals);
     // Registrations that a node has taken.
     [[nodiscard]] std::uint64_t accepted() const { return accepted_; }
 
@@ -48,13 +54,15 @@ private:
     std::function<const Validators&()> validators_;
     std::function<std::uint64_t()> version_;
     std::size_t per_request_;
+    bool on_duty_{false};  // at the last tell()
     std::optional<Slot> told_at_;
     Known told_;
     std::vector<std::vector<Turn>> turns_;  // of all, by the slot of the epoch
     std::unordered_map<PublicKey, beacon::SignedRegistration> signed_;
     std::uint64_t accepted_{0};
 
-    [[nodiscard]] std::vector<PublicKey> due(Slot slot);
+    void start_over();
+    [[nodiscard]] std::vector<PublicKey> due(Slot slot, const Proposals& proposals);
     // All are looked at.
     [[nodiscard]] std::vector<Turn> due_of_all(const std::function<bool(ValidatorIndex)>& has_turn, const Known& now);
     void post(const std::vector<beacon::SignedRegistration>& registrations);

@@ -52,7 +52,8 @@ Task<void> ProposerPreparation::run() {
         tell_fee_recipients(slot);
         co_await tell_preferences(slot);
         co_await tell_builders(slot);
-        co_await registrations_.tell(slot);
+        BuilderRegistrations::Proposals proposals = proposals_from(slot);
+        co_await registrations_.tell(slot, std::move(proposals));
         const Slot next = std::max(slot, parts_.slots.slot_at(parts_.clock.now())) + 1;
         co_await sleep_until(parts_.clock, parts_.slots.start_of(next) + parts_.nodes.spec().slot_duration() / 2);
     }

@@ -1,10 +1,10 @@
 // Tells the nodes ahead of time what blocks of ours shall be like: fee recipients (each epoch, and when validators or they
 // change, in parts: who proposes soonest first) and, from one epoch before Gloas on, preferences, signed for each slot that one
 // of ours proposes in, with what the operator's builders may know of it. Nothing of it can be slashed. An instance on standby
-// tells fee recipients too, so that its nodes are ready for a takeover; the rest only whoever is on duty. Registrations with
-// builders: builder_registrations.hpp. Specification: Beacon API prepareBeaconProposer (deprecated and optional from Gloas on;
-// but there are nodes that know whom their own payloads pay from nowhere else), submitProposerPreferences; consensus-specs,
-// gloas/validator.md, "Broadcasting SignedProposerPreferences".
+// tells fee recipients and registrations too, so that its nodes are ready for a takeover; the rest only whoever is on duty.
+// Registrations with builders: builder_registrations.hpp. Specification: Beacon API prepareBeaconProposer (deprecated and
+// optional from Gloas on; but there are nodes that know whom their own payloads pay from nowhere else),
+// submitProposerPreferences; consensus-specs, gloas/validator.md, "Broadcasting SignedProposerPreferences".
 #pragma once
 
 #include <functional>

@@ -113,11 +113,33 @@ TEST_F(BuilderRegistrationsTest, OnDutyAgain_AllAtOnceWithALaterTime) {
     ASSERT_THAT(registered(), SizeIs(2));
     gate.close();
     time.advance(2 * kSlotTime);
-    EXPECT_THAT(registered(), SizeIs(2));
+    ASSERT_THAT(registered(), SizeIs(4));
+    EXPECT_EQ(registered()[2], registered()[0]) << "on standby nothing gets a later time";
     gate.open();
     time.advance(kSlotTime);
-    ASSERT_THAT(registered(), SizeIs(4));
-    EXPECT_GT(registered()[2]["message"]["timestamp"].asString(), registered()[0]["message"]["timestamp"].asString());
+    ASSERT_THAT(registered(), SizeIs(6));
+    EXPECT_GT(registered()[4]["message"]["timestamp"].asString(), registered()[0]["message"]["timestamp"].asString());
+}
+
+TEST_F(BuilderRegistrationsTest, OnStandby_EachEpochWithTheGenesisTime) {
+    settings.use_builder = true;
+    gate.close();
+    begin(Slot{0});
+    ASSERT_THAT(registered(), SizeIs(2));
+    time.advance(2 * kSlotTime);
+    EXPECT_THAT(registered(), SizeIs(4)) << "each in its slot of the epoch";
+    settings.otherwise.fee_recipient = address(0x33);
+    time.advance(kSlotTime);
+    ASSERT_THAT(registered(), SizeIs(5));
+    for (const Json::Value& one : registered()) EXPECT_EQ(one["message"]["timestamp"].asString(), "1700000000");
+}
+
+TEST_F(BuilderRegistrationsTest, UpcomingProposersComeFirst) {
+    settings.use_builder = true;
+    proposals[Epoch{0}] = {{proposal(kFirst, 9), proposal(kSecond, 5)}, std::nullopt};
+    begin(Slot{3});
+    ASSERT_THAT(registered(), SizeIs(2));
+    EXPECT_EQ(registered()[0]["message"]["pubkey"].asString(), to_hex(kSecond));
 }
 
 TEST_F(BuilderRegistrationsTest, NotTaken_ToldAgainBeforeTheNextEpoch_LessAndLessOften) {

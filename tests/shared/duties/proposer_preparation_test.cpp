@@ -166,14 +166,15 @@ TEST_F(ProposerPreparationTest, NobodyToBePaid_NothingIsSaid) {
     EXPECT_THAT(fakes[0]->prepared, IsEmpty());
 }
 
-TEST_F(ProposerPreparationTest, OnStandby_NothingIsSigned) {
+TEST_F(ProposerPreparationTest, OnStandby_OnlyRegistrationsAreSigned) {
     gate.close();
     settings.use_builder = true;
     proposals[Epoch{1}] = {{proposal(kFirst, 40)}, root_of(0xD1)};
     begin();
     time.advance(kEpochTime);
-    EXPECT_THAT(door.signed_messages, IsEmpty());
-    EXPECT_THAT(fakes[0]->registered, IsEmpty());
+    EXPECT_THAT(door.signed_messages, SizeIs(2));
+    for (const signing::Message& message : door.signed_messages)
+        EXPECT_EQ(message.kind, signing::MessageKind::kValidatorRegistration);
     EXPECT_THAT(fakes[0]->preferences, IsEmpty());
 }
 
