@@ -1,5 +1,6 @@
 #include "shared/duties/payload_attestation_duty.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "shared/beacon/committees_encode.hpp"
@@ -26,10 +27,15 @@ PayloadAttestationDuty::PayloadAttestationDuty(DutyParts parts, const PayloadDut
     : parts_{std::move(parts)}, duties_{duties}, observer_{std::move(observer)} {}
 
 void PayloadAttestationDuty::on_event(const beacon::NodeEventAt& at) {
-    const auto* head = std::get_if<beacon::HeadEvent>(&at.event);
-    if (head == nullptr) return;
     const Slot now = parts_.slots.slot_at(parts_.clock.now());
-    if (head->slot > now + 1) return;
+    const auto* payload = std::get_if<beacon::PayloadAvailableEvent>(&at.event);
+    if (payload != nullptr && payload->slot <= now + 1) {
+        available_[payload->slot][at.node] = payload->block;
+        available_.erase(available_.begin(), available_.lower_bound(now));
+        announced_.notify_all();
+    }
+    const auto* head = std::get_if<beacon::HeadEvent>(&at.event);
+    if (head == nullptr || head->slot > now + 1) return;
     with_block_.insert(head->slot);
     while (with_block_.size() > kSlotsRemembered) with_block_.erase(with_block_.begin());
 }
@@ -37,15 +43,18 @@ void PayloadAttestationDuty::on_event(const beacon::NodeEventAt& at) {
 Task<void> PayloadAttestationDuty::perform(Slot slot) {
     if (parts_.fork_of(slot) < ethereum::ForkName::kGloas) co_return;
     const Duration due = parts_.nodes.spec().payload_attestation_due(slot);
-    co_await sleep_until(parts_.clock, parts_.slots.start_of(slot) + due);
+    Outcome outcome;
+    // The peers of a DV cluster begin their consensus together, at the deadline.
+    if (parts_.agreement == nullptr) outcome = co_await decide_early(slot, parts_.start_of(slot) + due);
+    if (!outcome.data) co_await sleep_until(parts_.clock, parts_.slots.start_of(slot) + due);
     std::vector<PtcDuty> members = without_held_back(parts_, duties_.members_at(slot));
     if (members.empty()) co_return;
     DutyReport report = begin_report(parts_, DutyKind::kPayloadAttestation, slot, due);
     report.due = members.size();
     const SteadyTime end = last_moment(parts_, slot);
     const std::optional<Obstacle> obstacle = find_obstacle(parts_, report, end);
-    Outcome outcome;
-    if (!obstacle) outcome = co_await decide(slot, end);
+    std::vector<std::size_t> all_nodes;
+    if (!obstacle && !outcome.data) outcome = co_await decide(slot, end, std::move(all_nodes));
     if (!obstacle && parts_.agreement != nullptr) co_await agree(slot, outcome, end);
     if (outcome.no_block) co_return;
     if (outcome.data) report.decided = since_start_of(parts_, slot);
@@ -65,13 +74,44 @@ Task<void> PayloadAttestationDuty::perform(Slot slot) {
     finish_report(report, observer_);
 }
 
+std::vector<std::size_t> PayloadAttestationDuty::nodes_with_payload(Slot slot) const {
+    const auto announced = available_.find(slot);
+    if (announced == available_.end()) return {};
+    std::map<Root, std::vector<std::size_t>> by_block;
+    for (const auto& [node, block] : announced->second) {
+        if (parts_.nodes.fit(node)) by_block[block].push_back(node);
+    }
+    const std::size_t needed = std::min(parts_.threshold, parts_.nodes.fit_count());
+    for (const auto& [block, nodes] : by_block) {
+        if (nodes.size() >= needed) return nodes;
+    }
+    return {};
+}
+
+// A positive answer is final, while a negative one can change until the deadline. Only nodes that announced the payload are
+// asked: Prysm rejects the request with 503 until its answer is final.
+Task<PayloadAttestationDuty::Outcome> PayloadAttestationDuty::decide_early(Slot slot, SteadyTime deadline) {
+    Outcome none;
+    while (nodes_with_payload(slot).empty()) {
+        const bool news = co_await announced_.wait_until(parts_.clock, deadline);
+        if (!news) co_return none;
+    }
+    if (duties_.members_at(slot).empty() || parts_.clock.steady() >= deadline) co_return none;
+    std::vector<std::size_t> nodes = nodes_with_payload(slot);
+    const Root block = available_.at(slot).at(nodes.front());
+    Outcome outcome = co_await decide(slot, deadline, std::move(nodes));
+    const PayloadAttestationData present{block, slot, true, true};
+    if (outcome.data != present) co_return none;
+    co_return outcome;
+}
+
 // Until one node has an answer, and a moment longer for the others. There is no block if every node says so and none has
 // announced one.
-Task<PayloadAttestationDuty::Outcome> PayloadAttestationDuty::decide(Slot slot, SteadyTime end) {
+Task<PayloadAttestationDuty::Outcome> PayloadAttestationDuty::decide(Slot slot, SteadyTime end, std::vector<std::size_t> only) {
     AskingAgain<PayloadAttestationData>::Question question = [this, slot, end](std::size_t node) {
         return parts_.nodes.node(node).payload_attestation_data(slot, end);
     };
-    AskingAgain<PayloadAttestationData> asking{parts_, ask_again(parts_), std::move(question)};
+    AskingAgain<PayloadAttestationData> asking{parts_, ask_again(parts_), std::move(question), std::move(only)};
     PayloadMajority majority;
     Outcome outcome;
     outcome.detail = "no beacon node is fit";

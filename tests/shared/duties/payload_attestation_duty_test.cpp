@@ -34,6 +34,9 @@ protected:
         go_to(slot, 2ms);
         spawn(duty->perform(Slot{slot}));
     }
+    void announce_payload(std::size_t node, std::uint64_t slot, const Root& block) {
+        duty->on_event({node, clock.steady(), beacon::PayloadAvailableEvent{Slot{slot}, block}});
+    }
     struct Sent {
         std::set<std::uint64_t> who;
         std::set<bool> present;
@@ -74,6 +77,34 @@ TEST_F(PayloadAttestationDutyTest, WhatMostNodesSay_OfAllMembers_SignedInOneGo) 
     EXPECT_EQ(reports[0].kind, DutyKind::kPayloadAttestation);
     EXPECT_EQ(reports[0].due, 2U);
     EXPECT_EQ(reports[0].done, 2U);
+}
+
+TEST_F(PayloadAttestationDutyTest, PayloadAnnouncedByTheThreshold_AttestedAtOnce) {
+    begin();
+    perform(9);
+    go_to(9, 3s);
+    announce_payload(0, 9, root_of(9));
+    announce_payload(1, 9, root_of(99));
+    go_to(9, 4s);
+    EXPECT_TRUE(sent().who.empty()) << "one node for each block";
+    announce_payload(2, 9, root_of(9));
+    go_to(9, 4100ms);
+    EXPECT_EQ(sent().present, (std::set<bool>{true}));
+    go_to(10, 0s);
+    EXPECT_EQ(fakes[1]->asked["payload_attestation_data"], 0U);
+    EXPECT_EQ(door.calls.size(), 1U);
+}
+
+TEST_F(PayloadAttestationDutyTest, PayloadAnnouncedButNotConfirmed_DecidedAtTheDeadline) {
+    begin();
+    for (auto* fake : fakes) says(fake, false);
+    perform(9);
+    for (std::size_t node = 0; node < 3; ++node) announce_payload(node, 9, root_of(9));
+    go_to(9, 8900ms);
+    EXPECT_TRUE(sent().who.empty());
+    for (auto* fake : fakes) says(fake, true);
+    go_to(9, 9100ms);
+    EXPECT_EQ(sent().present, (std::set<bool>{true}));
 }
 
 TEST_F(PayloadAttestationDutyTest, MostSayThatItIsMissing) {
