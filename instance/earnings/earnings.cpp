@@ -73,8 +73,13 @@ Task<void> Earnings::ask_for_value(Epoch epoch) {
     const Stake stake = parts_.stake();
     if (!stake.validator) co_return;
     asked_ = now;
-    const Result<beacon::AttestationValue> value =
-        co_await parts_.nodes.first(&beacon::BeaconNode::attestation_value, now + kAnswerTime, epoch, *stake.validator);
+    // A node may replay blocks for this, so the next one is asked only after a rejection, never because the first is slow.
+    const SteadyTime deadline = now + kAnswerTime;
+    Result<beacon::AttestationValue> value = failure(ErrorCode::kUnavailable, "no beacon node is usable");
+    for (std::size_t node = 0; node < parts_.nodes.size() && !value && parts_.clock.steady() < deadline; ++node) {
+        if (parts_.nodes.fit(node))
+            value = co_await parts_.nodes.node(node).attestation_value(epoch, *stake.validator, deadline);
+    }
     if (value) {
         value_ = value.value();
         if (no_value_.well()) log_info("beacon nodes say again what votes are worth");
