@@ -45,6 +45,10 @@ void add_duties(OptionSet& options, Settings& settings) {
                   .help = "which of the beacon nodes are asked for blocks",
                   .standard = "all"},
                  settings.proposal_nodes);
+    options.duration({.name = "block-cutoff",
+                      .help = "how far into the slot slower beacon nodes may still deliver a better block",
+                      .standard = "a sixth of the slot"},
+                     settings.block_cutoff, std::chrono::milliseconds{100}, std::chrono::seconds{4});
     options.choice({.name = "doppelganger-detection",
                     .help = "on or off: after a cold start no key is used before two epochs show nobody else using it"},
                    settings.doppelganger_detection, {{"on", true}, {"off", false}});

@@ -498,6 +498,7 @@ void Program::Impl::make_engine() {
     validator::EngineOptions options;
     options.attestation.threshold = settings_.threshold();
     options.proposal.nodes = settings_.proposal_node_indices();
+    options.proposal.cutoff = settings_.block_cutoff;
     options.proposers = settings_.proposers;
     options.proposal.workers = &workers_;
     options.data_dir = settings_.data_dir;
@@ -520,7 +521,10 @@ void Program::Impl::make_engine() {
         const std::string news = clock_.on_block(at.node, head->slot, *engine_->slots(), at.received);
         if (!news.empty()) log_line(clock_.trouble().empty() ? LogLevel::kInfo : LogLevel::kError, news);
     };
-    hooks.on_inclusion = [this](const validator::InclusionReport& report) { engine_metrics_.on_inclusion(report); };
+    hooks.on_inclusion = [this](const validator::InclusionReport& report) {
+        engine_metrics_.on_inclusion(report);
+        if (report.blocks_orphaned > 0) news_.on_orphaned_block(report.slot);
+    };
     if (settings_.history > 0) make_earnings(hooks);
     hooks.on_turn = [this] {
         notify_watchdog();

@@ -74,6 +74,7 @@ struct Settings {
     std::uint64_t builder_min_bid{0};         // Gwei
     std::string proposer_settings;            // file with what single keys want; empty: none
     std::vector<std::string> proposal_nodes;  // of beacon_nodes; empty: all
+    Duration block_cutoff{};                  // zero: the default of duties::ProposalOptions
 
     bool doppelganger_detection{true};
     bool distributed{false};   // behind a middleware of distributed validators, with shares of keys

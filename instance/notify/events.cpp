@@ -177,4 +177,9 @@ std::optional<Notification> NotableEvents::on_duty(const duties::DutyReport& rep
                             (what.detail.empty() ? "" : " (" + what.detail + ")")};
 }
 
+Notification NotableEvents::on_orphaned_block(Slot slot) {
+    return {"proposal", Grade::kBad,
+            "the block of slot " + std::to_string(slot.value) + " was published but is not in the chain"};
+}
+
 }  // namespace holdfast::instance

@@ -48,6 +48,8 @@ public:
     [[nodiscard]] static std::optional<Notification> on_change(const healthcheck::Change& change);
     // What became of a duty: a block of ours that was missed.
     [[nodiscard]] static std::optional<Notification> on_duty(const duties::DutyReport& report);
+    // A block of ours that counted as published is not in the chain.
+    [[nodiscard]] static Notification on_orphaned_block(Slot slot);
 
 private:
     enum class Quorum { kSpare, kMinimum, kNone };

@@ -19,6 +19,7 @@ public:
     void start(TaskGroup& tasks, std::function<Condition()> condition);
     void on_change(const healthcheck::Change& change) { tell(NotableEvents::on_change(change)); }
     void on_duty(const duties::DutyReport& report) { tell(NotableEvents::on_duty(report)); }
+    void on_orphaned_block(Slot slot) { tell(NotableEvents::on_orphaned_block(slot)); }
     // For --check: sends each receiver a test message, and writes a line for each on `out`.
     Task<void> try_all(std::ostream& out);
 

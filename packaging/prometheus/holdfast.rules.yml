@@ -102,6 +102,13 @@ groups:
           summary: "A block of ours was not proposed."
           description: "The status page of the instance on duty, and its log, have the slot and the reason."
           runbook: "alerts.md#holdfastproposalmissed"
+      - alert: HoldfastBlockOrphaned
+        expr: sum by (pair) (increase(vc_included_blocks_total{result="orphaned"}[30m])) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A block of ours was published but is not in the chain."
+          description: "The log of the instance that proposed it has the slot, and how late the block was published."
+          runbook: "alerts.md#holdfastblockorphaned"
 
       # Nothing is lost yet.
       - alert: HoldfastSecondaryOnDuty

@@ -12,6 +12,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -50,6 +51,7 @@ public:
                 turn.open = false;
                 turn.heard = true;
                 turn.next = parts_.clock.steady() + pause_;
+                keep_explanation(turn, answer->result);
                 co_return answer;
             }
             if (parts_.clock.steady() >= until) co_return std::nullopt;
@@ -74,6 +76,7 @@ public:
     [[nodiscard]] std::size_t asked() const { return count(&Turn::asked); }
     [[nodiscard]] std::size_t open() const { return count(&Turn::open); }
     [[nodiscard]] std::size_t silent() const { return count(&Turn::asked) - count(&Turn::heard); }  // no answer yet, not one
+    [[nodiscard]] bool is_silent(std::size_t node) const { return turns_[node].asked && !turns_[node].heard; }
 
 private:
     struct Turn {
@@ -81,6 +84,7 @@ private:
         bool open{false};
         bool heard{false};
         SteadyTime next{};
+        std::string explanation{};  // of the last request, if the node rejected it
     };
 
     DutyParts parts_;
@@ -92,6 +96,16 @@ private:
     TaskGroup tasks_;
     bool settled_{false};
 
+    // The last request is often cut off by the duty's deadline. Its timeout must not hide why the node rejected the others.
+    static void keep_explanation(Turn& turn, Result<T>& result) {
+        if (result) {
+            turn.explanation.clear();
+        } else if (result.error().code != ErrorCode::kTimeout) {
+            turn.explanation = result.error().message;
+        } else if (!turn.explanation.empty()) {
+            result.error().message = turn.explanation + " (the next request timed out)";
+        }
+    }
     [[nodiscard]] std::size_t count(bool Turn::*what) const {
         return static_cast<std::size_t>(std::ranges::count(turns_, true, what));
     }

@@ -159,6 +159,10 @@ bool BlockChoice::any_pays_right() const {
     return std::ranges::any_of(usable_, [](const Best& one) { return one.verdict.fault < BlockFault::kForeignPayee; });
 }
 
+bool BlockChoice::any_from_builder() const {
+    return std::ranges::any_of(usable_, [](const Best& one) { return is_from_builder(one.block); });
+}
+
 std::optional<BlockChoice::Best> BlockChoice::take_best() {
     const auto rank = [this](const Best& one) {
         const Slot parent = expected_.known_head ? expected_.known_head(parent_of(one.block)).value_or(Slot{}) : Slot{};

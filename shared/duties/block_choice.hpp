@@ -55,6 +55,7 @@ public:
     [[nodiscard]] bool any_usable() const { return !usable_.empty(); }
     // Whether one of these pays nobody whom it shouldn't.
     [[nodiscard]] bool any_pays_right() const;
+    [[nodiscard]] bool any_from_builder() const;
     struct Best {
         std::size_t node{0};
         beacon::ProducedBlock block;

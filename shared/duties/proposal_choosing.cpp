@@ -17,7 +17,24 @@ using beacon::ProducedBlock;
 
 namespace {
 
-constexpr std::uint64_t kBasisPoints = 10'000;
+constexpr std::int64_t kBasisPoints = 10'000;
+constexpr std::int64_t kDefaultCutoffBps = 1667;
+
+// From the start of the slot.
+struct Cutoffs {
+    Duration with_builder_block;
+    Duration without_builder_block;
+};
+
+// A builder adds up to 2 s to block production, so an operator who always wants its block waits longer for it. No cutoff lies
+// after the attestation deadline, when a block is likely to be orphaned.
+Cutoffs cutoffs_of(const ethereum::ChainSpec& spec, const BlockExpectation& expected, Duration configured) {
+    const Duration latest = spec.attestation_due(expected.slot);
+    if (configured > Duration::zero()) return {std::min(configured, latest), std::min(configured, latest)};
+    const Duration usual = spec.slot_duration() * kDefaultCutoffBps / kBasisPoints;
+    const bool always = expected.use_builder && expected.builder_boost_factor == kBuilderAlways;
+    return {usual, always ? std::max(usual, latest * 3 / 4) : usual};
+}
 
 std::string in_ether(beacon::Wei value) {
     char text[64];
@@ -89,33 +106,39 @@ struct ProposalDuty::Choosing {
     BlockChoice choice;
     std::shared_ptr<std::set<std::size_t>> astray;  // nodes that paid a stranger
     AskingAgain<ProducedBlock> asking;
-    SteadyTime deadline;
+    SteadyTime slot_start;
+    Cutoffs cutoffs;
 
+    [[nodiscard]] SteadyTime deadline() const {
+        return slot_start + (choice.any_from_builder() ? cutoffs.with_builder_block : cutoffs.without_builder_block);
+    }
     // Before the deadline: when every node has answered; after it: as soon as there is a block. While all blocks pay strangers,
     // those that were told better may still mend it.
     [[nodiscard]] bool decided(SteadyTime now) const {
         if (!choice.any_usable()) return false;
-        return now >= deadline || (asking.silent() == 0 && (choice.any_pays_right() || asking.open() == 0));
+        return now >= deadline() || (asking.silent() == 0 && (choice.any_pays_right() || asking.open() == 0));
     }
 };
 
 // Asks until there is a block: a node may have been busy, or not reachable yet.
 Task<void> ProposalDuty::choose(Work& work) {
-    const Duration decide = parts_.nodes.spec().slot_duration() * static_cast<std::int64_t>(options_.decide_bps) /
-                            static_cast<std::int64_t>(kBasisPoints);
+    const SteadyTime begun = parts_.clock.steady();
     const auto astray = std::make_shared<std::set<std::size_t>>();
     Choosing choosing{BlockChoice{expectation(work)},
                       astray,
                       {parts_, options_.retry, question(work, astray), options_.nodes},
-                      work.start + decide};
+                      work.start,
+                      cutoffs_of(parts_.nodes.spec(), expectation(work), options_.cutoff)};
     while (!choosing.decided(parts_.clock.steady()) && parts_.clock.steady() < work.end && !agreed_elsewhere(work.duty.slot)) {
         // In short pieces: the gate may close, and another instance may have made the block.
         SteadyTime piece = std::min(work.end, parts_.clock.steady() + options_.retry);
-        if (parts_.clock.steady() < choosing.deadline) piece = std::min(piece, choosing.deadline);
+        if (parts_.clock.steady() < choosing.deadline()) piece = std::min(piece, choosing.deadline());
         std::optional<NodeAnswer<ProducedBlock>> answer = co_await choosing.asking.next(piece);
         if (!parts_.may_perform(work.duty.slot) || !proposer_at_(work.duty.slot)) co_return;
         if (answer) take(work, choosing, std::move(*answer));
     }
+    // After a late takeover the first block is taken, and no node was too slow.
+    if (choosing.decided(parts_.clock.steady()) && begun < choosing.deadline()) warn_of_cutoff(work, choosing);
     std::optional<BlockChoice::Best> best = choosing.choice.take_best();
     work.report.decided = since_start_of(parts_, work.duty.slot);
     if (!best) {
@@ -129,6 +152,17 @@ Task<void> ProposalDuty::choose(Work& work) {
     work.best = std::move(best);
     work.root = ethereum::ssz::hash_tree_root(work.header);
     work.report.what = what_block(*work.best, work.root);
+}
+
+void ProposalDuty::warn_of_cutoff(const Work& work, const Choosing& choosing) const {
+    const auto waited = std::chrono::duration_cast<std::chrono::milliseconds>(since_start_of(parts_, work.duty.slot));
+    for (std::size_t node = 0; node < parts_.nodes.size(); ++node) {
+        if (!choosing.asking.is_silent(node)) continue;
+        log_warn(
+            "slot {}: beacon node {} returned no block within {} ms and was cut off; if it waits for a builder, raise "
+            "--block-cutoff",
+            work.duty.slot.value, parts_.nodes.node(node).url(), waited.count());
+    }
 }
 
 void ProposalDuty::take(Work& work, Choosing& choosing, NodeAnswer<ProducedBlock> answer) {

@@ -29,8 +29,9 @@ class WorkerPool;
 namespace holdfast::duties {
 
 struct ProposalOptions {
-    // Of the slot, in basis points: until then blocks are collected, and the best is taken; with none there the first to come.
-    std::uint64_t decide_bps{1667};
+    // From the start of the slot: until then blocks are collected, and the best is taken; with none there the first to come.
+    // Zero: a sixth of the slot, and longer while a builder's block is always wanted and none has arrived.
+    Duration cutoff{};
     Duration retry{std::chrono::milliseconds{250}};  // between two questions while nobody has a block, or the quorum is away
     Duration quorum_timeout_min{std::chrono::milliseconds{500}};  // one request: a sixth of the slot, at least this
     Duration publish_timeout{std::chrono::seconds{10}};
@@ -120,6 +121,7 @@ private:
                                                        beacon::ProposerPreparation payee, SteadyTime deadline);
     struct Choosing;
     Task<void> choose(Work& work);
+    void warn_of_cutoff(const Work& work, const Choosing& choosing) const;
     void take(Work& work, Choosing& choosing, beacon::NodeAnswer<beacon::ProducedBlock> answer);
     // In a cluster whose nodes have shares of the key.
     [[nodiscard]] bool agreed_elsewhere(Slot slot) const;

@@ -13,8 +13,19 @@ namespace holdfast::duties {
 
 using beacon::ProducedBlock;
 
+namespace {
+
+std::string why_not_published(const beacon::Publication& sent, bool blinded) {
+    if (blinded && (sent.taken || sent.sent_on))
+        return "the relay accepted the blinded block, but no beacon node has imported it";
+    return sent.sent_on ? "a node sent it on without taking it in (202), and the chain doesn't have it" : sent.why;
+}
+
+}  // namespace
+
 // What is signed is published, whoever is on duty by now; once more after a while if it is not out. Whether it is, the chain
-// says best: a node may have sent it on without taking it in, and one that has it already may refuse it.
+// says best: a node may have sent it on without taking it in, and one that has it already may refuse it. For a
+// blinded block even status 200 only means that the relay accepted the signature: the relay may still withhold the payload.
 Task<void> ProposalDuty::publish(WorkPtr work, Signature signature) {
     const Duration pause = std::max<Duration>(options_.retry, parts_.nodes.spec().slot_duration() / 12);
     const ethereum::TypeTablePtr types = parts_.nodes.types();
@@ -28,8 +39,10 @@ Task<void> ProposalDuty::publish(WorkPtr work, Signature signature) {
         const Duration posted = since_start_of(parts_, work->duty.slot);
         if (sent.may_be_out && !std::exchange(work->payload_begun, true)) work->payload.add("payload", deliver_payload(work));
         const SteadyTime again = std::min(work->end, parts_.clock.steady() + pause);
-        bool out = sent.taken;
-        if (!out && sent.may_be_out) out = co_await wait_for_block(work, sent.sent_on ? work->end : again);
+        const bool blinded = work->best->block.blinded;
+        const bool accepted = sent.taken || sent.sent_on;
+        bool out = sent.taken && !blinded;
+        if (!out && sent.may_be_out) out = co_await wait_for_block(work, accepted ? work->end : again);
         if (out) {
             published_ = work->duty.slot;
             work->report.posted = posted;
@@ -37,10 +50,8 @@ Task<void> ProposalDuty::publish(WorkPtr work, Signature signature) {
             work->report.block = work->root;
             co_return;
         }
-        if (sent.sent_on || again >= work->end) {
-            work->report.miss(
-                MissedReason::kPublishFailed, 1,
-                sent.sent_on ? "a node sent it on without taking it in (202), and the chain doesn't have it" : sent.why);
+        if (accepted || again >= work->end) {
+            work->report.miss(MissedReason::kPublishFailed, 1, why_not_published(sent, blinded));
             co_return;
         }
         co_await sleep_until(parts_.clock, again);

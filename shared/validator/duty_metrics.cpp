@@ -115,6 +115,8 @@ DutyMetrics::DutyMetrics(Metrics& metrics)
         for (const MissedReason reason : duties::possible_reasons(one.duty)) missed(one.duty, reason).add(0);
     }
     for (const char* type : kErrors) errors(type).add(0);
+    // Prometheus sees no increase in a counter that begins at 1, such as that of orphaned blocks after a takeover.
+    on_inclusion(InclusionReport{});
 }
 
 Counter DutyMetrics::missed(DutyKind duty, MissedReason reason) {

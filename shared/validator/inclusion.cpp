@@ -94,6 +94,7 @@ void InclusionCheck::settle(Slot now) {
         sum->second.epoch = report.epoch;
         sum->second.slot = nodes_.spec().first_slot(report.epoch);
         sum->second.add(report);
+        if (report.blocks_orphaned > 0) log_warn("slot {}: our block was published but is not in the chain", report.slot.value);
         if (hooks_.on_slot) hooks_.on_slot(report);
     }
     close_epochs(now);

@@ -259,6 +259,11 @@ TEST_F(OptionsTest, ProposalNodesAreAmongTheBeaconNodes) {
     expect_one(problems(good_with({"--proposal-nodes", "http://127.0.0.1:1"})), {"proposal-nodes", "http://127.0.0.1:1"});
 }
 
+TEST_F(OptionsTest, BlockCutoffIsAtMostFourSeconds) {
+    EXPECT_EQ(settings(good_with({"--block-cutoff", "2500ms"})).block_cutoff, std::chrono::milliseconds{2500});
+    expect_one(problems(good_with({"--block-cutoff", "5s"})), {"block-cutoff", "5s"});
+}
+
 TEST_F(OptionsTest, WhatKeepsKeysSafe) {
     EXPECT_TRUE(settings(good()).doppelganger_detection);
     EXPECT_FALSE(settings(good_with({"--doppelganger-detection", "off"})).doppelganger_detection);

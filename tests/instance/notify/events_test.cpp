@@ -165,6 +165,13 @@ TEST_F(NotableEventsTest, DutyThatIsTaken) {
     EXPECT_FALSE(NotableEvents::on_change({"on_duty", "standby", "fenced"}));
 }
 
+TEST_F(NotableEventsTest, BlocksThatAreOrphaned) {
+    const Notification told = NotableEvents::on_orphaned_block(Slot{77});
+    EXPECT_EQ(told.event, "proposal");
+    EXPECT_EQ(told.grade, Grade::kBad);
+    EXPECT_EQ(told.text, "the block of slot 77 was published but is not in the chain");
+}
+
 TEST_F(NotableEventsTest, BlocksThatAreMissed) {
     duties::DutyReport report;
     report.kind = duties::DutyKind::kProposal;

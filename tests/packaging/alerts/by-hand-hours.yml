@@ -19,6 +19,25 @@ tests:
               runbook: alerts.md#holdfastproposalmissed
       - {eval_time: 50m, alertname: HoldfastProposalMissed}
 
+  - name: an orphaned block fires for half an hour
+    interval: 1m
+    input_series:
+      - series: 'vc_included_blocks_total{job="holdfast", instance="primary", result="in_chain"}'
+        values: '0+1x70'
+      - series: 'vc_included_blocks_total{job="holdfast", instance="primary", result="orphaned"}'
+        values: '0x10 1x60'
+    alert_rule_test:
+      - {eval_time: 10m, alertname: HoldfastBlockOrphaned}
+      - eval_time: 12m
+        alertname: HoldfastBlockOrphaned
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: A block of ours was published but is not in the chain.
+              description: 'The log of the instance that proposed it has the slot, and how late the block was published.'
+              runbook: alerts.md#holdfastblockorphaned
+      - {eval_time: 50m, alertname: HoldfastBlockOrphaned}
+
   - name: certificates a month ahead, of whoever has one
     interval: 1m
     input_series:

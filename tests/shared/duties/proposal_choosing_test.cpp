@@ -24,6 +24,63 @@ TEST_F(ProposalChoosingTest, NodeThatHangs_DecidedAtTwoSeconds) {
     EXPECT_EQ(report().decided, Duration{2000400us});
 }
 
+TEST_F(ProposalChoosingTest, NodeThatIsCutOff_IsNamedInAWarning) {
+    fakes[2]->behaviour["produce_block"] = after(2200ms);
+    ::testing::internal::CaptureStderr();
+    perform_whole(kSlot);
+    const std::string log = ::testing::internal::GetCapturedStderr();
+    EXPECT_THAT(log, HasSubstr("slot 7: beacon node http://node3 returned no block within 2000 ms"));
+    EXPECT_THAT(log, ::testing::Not(HasSubstr("http://node1 returned no block")));
+}
+
+TEST_F(ProposalChoosingTest, BuilderAlwaysWanted_ItsBlockIsAwaitedLonger) {
+    settings.use_builder = true;
+    settings.builder_boost_factor = kBuilderAlways;
+    plans[2].blinded = true;
+    fakes[2]->behaviour["produce_block"] = after(2200ms);
+    fakes[1]->behaviour["produce_block"] = kHang;
+    perform_whole(kSlot);
+    time.advance(1s);
+    EXPECT_THAT(report().what, HasSubstr("from node 3 "));
+    EXPECT_EQ(report().decided, Duration{2200ms}) << "the node that hangs is not awaited";
+}
+
+TEST_F(ProposalChoosingTest, BuilderAlwaysWanted_ALocalBlockIsTakenBeforeTheAttestationDeadline) {
+    settings.use_builder = true;
+    settings.builder_boost_factor = kBuilderAlways;
+    fakes[2]->behaviour["produce_block"] = kHang;
+    perform_whole(kSlot);
+    EXPECT_EQ(report().decided, spec.attestation_due(kSlot) * 3 / 4);
+}
+
+class ProposalCutoffTest : public ProposalDutyTest {
+protected:
+    ProposalCutoffTest() : ProposalDutyTest(ProposalOptions{.cutoff = 3500ms}) {}
+};
+
+TEST_F(ProposalCutoffTest, SlowerNodeWithABetterBlock_IsAwaited) {
+    plans[2].payload_gwei = 1'000'000;
+    fakes[2]->behaviour["produce_block"] = after(3200ms);
+    perform_whole(kSlot);
+    EXPECT_THAT(report().what, HasSubstr("from node 3 "));
+}
+
+TEST_F(ProposalCutoffTest, NeverLaterThanTheAttestationDeadline) {
+    fakes[2]->behaviour["produce_block"] = kHang;
+    perform_whole(kGloasSlot);
+    EXPECT_EQ(report().decided, Duration{3s});
+}
+
+TEST_F(ProposalChoosingTest, LastRequestTimesOut_TheNodesExplanationIsKept) {
+    all_nodes("produce_block", failing(ErrorCode::kRefused, "the execution client gave no payload"));
+    go_to(kSlot);
+    perform(kSlot);
+    time.advance(5s);
+    all_nodes("produce_block", failing(ErrorCode::kTimeout, "no answer within 4 ms"));
+    time.advance(8s);
+    expect_missed(MissedReason::kNoBlock, "the execution client gave no payload (the next request timed out)");
+}
+
 TEST_F(ProposalChoosingTest, NobodyInTime_TheFirstToCome) {
     all_nodes("produce_block", after(5s));
     fakes[1]->behaviour["produce_block"] = after(3s);

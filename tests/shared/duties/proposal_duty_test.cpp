@@ -191,6 +191,7 @@ TEST_F(ProposalDutyTest, BuildersBlock_PublishedBlinded) {
     plans[2].blinded = true;
     plans[2].payload_gwei = 1000;
     perform_whole(kSlot);
+    time.advance(1s);
     EXPECT_EQ(requests.at(0).builder_boost_factor, 90U);
     EXPECT_THAT(report().what, HasSubstr("(a builder's)"));
     ASSERT_THAT(fakes[0]->published_blocks, SizeIs(1));

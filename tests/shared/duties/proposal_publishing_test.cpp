@@ -68,6 +68,30 @@ TEST_F(ProposalPublishingTest, NodesOnlySendItOn_TheChainNeverShowsIt_Missed) {
     EXPECT_EQ(asked("publish_block"), 3U);
 }
 
+TEST_F(ProposalPublishingTest, BlindedBlockAcceptedWith200_CountsOnceANodeHasIt) {
+    settings.use_builder = true;
+    for (BlockPlan& plan : plans) plan.blinded = true;
+    go_to(kSlot);
+    perform(kSlot);
+    time.advance(2s);
+    EXPECT_THAT(reports, SizeIs(0));
+    fakes[1]->head = root_of_block();
+    time.advance(1s);
+    EXPECT_EQ(report().done, 1U) << describe(report());
+    EXPECT_EQ(asked("publish_block"), 3U);
+}
+
+TEST_F(ProposalPublishingTest, BlindedBlockAcceptedWith200_TheRelayWithholdsIt_Missed) {
+    settings.use_builder = true;
+    for (BlockPlan& plan : plans) plan.blinded = true;
+    perform_whole(kSlot);
+    time.advance(1s);
+    EXPECT_EQ(report().done, 0U);
+    ASSERT_TRUE(report().missed.contains(MissedReason::kPublishFailed)) << describe(report());
+    EXPECT_THAT(report().missed.at(MissedReason::kPublishFailed).detail, HasSubstr("the relay accepted the blinded block"));
+    EXPECT_EQ(asked("publish_block"), 3U);
+}
+
 // Its first answer was lost.
 TEST_F(ProposalPublishingTest, NodesRefuseABlockThatTheyHave_TheChainShowsIt) {
     all_nodes("publish_block", failing(ErrorCode::kRefused, "400 already known"));
