@@ -48,24 +48,13 @@ class ClientsTest(AllDutiesTest):
         for instance in (cls.primary, *cls.others, cls.client):
             instance.wait_ready()
 
-    def assert_soon_done(self, first, before, kinds):
-        """Selections take shares of three nodes, and those begin at their own time; and a busy machine may cost a share its slot. So some
-        four slots in a row must have everything, of those from `first` on; the last ones begin before slot `before`."""
-        while True:
-            try:
-                return self.assert_all_done(range(first, first + 4), kinds)
-            except AssertionError:
-                self.assertEqual(self.chain.totals(range(1000)).slashable, 0)
-                first = max(first + 4, self.chain.time.slot() + 1)
-                if first >= before:
-                    raise
-
     def test_1_all_duties_with_the_signatures_of_others(self):
-        self.assert_soon_done(self.next_slot() + 1, self.chain.time.first_slot(FORK) - 4, KINDS)
+        first = self.next_slot() + 1
+        self.assert_all_done(range(first, first + 4), KINDS)
 
     def test_2_also_in_gloas(self):
-        fork = self.chain.time.first_slot(FORK)
-        self.assert_soon_done(max(fork, self.chain.time.slot() + 1), fork + 12, KINDS | GLOAS_KINDS)
+        first = max(self.chain.time.first_slot(FORK), self.chain.time.slot() + 1)
+        self.assert_all_done(range(first, first + 4), KINDS | GLOAS_KINDS)
 
     def test_a_shares_exit_is_not_passed_on(self):
         status, answer = http_json.request("POST", self.api + "/eth/v1/beacon/pool/voluntary_exits", {})

@@ -57,17 +57,12 @@ class ClusterNodesTest(AllDutiesTest):
             self.assertTrue(found[kind].perfect(), f"{message}: {kind} {found[kind].figures()} {found[kind].missed[:3]}")
         self.assertEqual(self.chain.totals(range(1000)).slashable, 0)
 
-    def assert_soon_done(self, message):
-        """A busy machine may cost a share its slot: four slots in a row of twelve must have everything. Returns them."""
-        for last in (False, False, True):
-            first = max(self.next_slot(), 1) + 1
-            slots = range(first, first + 4)
-            try:
-                self.assert_done(slots, message)
-                return slots
-            except AssertionError:
-                if last:
-                    raise
+    def assert_next_slots_done(self, message):
+        """The four slots after the next one must have everything. Returns them."""
+        first = max(self.next_slot(), 1) + 1
+        slots = range(first, first + 4)
+        self.assert_done(slots, message)
+        return slots
 
     def ask_for_exit(self, node):
         """What one operator does: (status, answer)."""
@@ -80,7 +75,7 @@ class ClusterNodesTest(AllDutiesTest):
         return status, json.loads(text)
 
     def test_1_with_all_of_them(self):
-        slots = self.assert_soon_done("with all nodes")
+        slots = self.assert_next_slots_done("with all nodes")
         logs = "".join(node.instance.process.printed() for node in self.cluster_nodes)
         for slot in slots:
             if slot % BUILDER_EVERY == 0:
@@ -89,7 +84,7 @@ class ClusterNodesTest(AllDutiesTest):
     def test_2_with_three(self):
         for node in self.cluster_nodes[3:]:
             node.kill()
-        self.assert_soon_done("with three of five nodes")
+        self.assert_next_slots_done("with three of five nodes")
 
     def test_3_a_validator_leaves_when_three_operators_want_it(self):
         for node in (0, 1):

@@ -7,8 +7,11 @@ import subprocess
 import unittest
 
 from all_duties import GLOAS_KINDS, KINDS, AllDutiesTest
+from harness import http_json
 from harness.cluster import Primary
+from harness.processes import free_port
 from harness.remote_signer import RemoteSigner, self_signed, stand_in_argv
+from rig import NO_DETECTION, RigTest
 
 FORK = 2  # its epoch
 
@@ -83,6 +86,42 @@ class RemoteSigners(AllDutiesTest):
         self.next_slot()
         slot = self.next_slot() + 1
         self.assert_all_done(range(slot, slot + 2), frozenset(), "with both signers again,")
+
+
+class SignerOfApiKeys(RigTest):
+    """One key is at a signer that only the Keymanager API has named."""
+
+    nodes = members = quorum = 1
+    validators = 8
+
+    @classmethod
+    def start_instances(cls) -> None:
+        cls.signer = RemoteSigner(cls.run_, "signer", stand_in_argv(cls.chain, 0, 1))
+        cls.key = cls.signer.listed()[0]
+        for path in glob.glob(os.path.join(cls.keystores, "*.json")):
+            with open(path) as file:
+                if "0x" + json.load(file)["pubkey"] == cls.key:
+                    os.remove(path)
+        cls.api = f"127.0.0.1:{free_port()}"
+        os.makedirs(cls.run_.path("data"))
+        options = [*NO_DETECTION, "--data-dir", cls.run_.path("data"), "--keymanager-listen", cls.api]
+        cls.primary = Primary(cls.run_, cls.chain.nodes, cls.keystores, cls.cluster, options).wait_ready()
+
+    def expect(self, ok: bool, verdict: str) -> None:
+        self.primary.wait_for(lambda health: [c["ok"] for c in health["checks"] if c["name"] == "remote_signers"] == [ok],
+                              30.0, f"the check remote_signers to be {ok}")
+        done = subprocess.run([*map(str, self.primary.argv), "--check"], capture_output=True, text=True, timeout=60, check=False)
+        self.assertIn(verdict, done.stdout)
+        self.assertEqual(done.returncode, 0 if ok else 1, done.stdout)
+
+    def test_health_and_check_notice_its_death(self) -> None:
+        with open(self.run_.path("data/keymanager-token")) as file:
+            headers = {"Authorization": "Bearer " + file.read().strip()}
+        body = {"remote_keys": [{"pubkey": self.key, "url": self.signer.url}]}
+        self.assertIn("imported", http_json.request("POST", f"http://{self.api}/eth/v1/remotekeys", body, 30.0, headers)[1])
+        self.expect(True, "somebody signs for each of 1 keys")
+        self.signer.kill()
+        self.expect(False, "nobody signs for 1 of them")
 
 
 if __name__ == "__main__":
