@@ -15,6 +15,7 @@
 #include "instance/documents.hpp"
 #include "instance/drill.hpp"
 #include "instance/earnings/earnings.hpp"
+#include "instance/engine_options.hpp"
 #include "instance/free_memory.hpp"
 #include "instance/keymanager/access.hpp"
 #include "instance/listeners.hpp"
@@ -495,15 +496,7 @@ Task<Result<void>> Program::Impl::warm_up() {
 }
 
 void Program::Impl::make_engine() {
-    validator::EngineOptions options;
-    options.attestation.threshold = settings_.threshold();
-    options.proposal.nodes = settings_.proposal_node_indices();
-    options.proposal.cutoff = settings_.block_cutoff;
-    options.proposers = settings_.proposers;
-    options.proposal.workers = &workers_;
-    options.data_dir = settings_.data_dir;
-    options.safety.doppelganger.enabled = settings_.watches_for_doppelgangers();
-    options.safety.slashing.on_slashing = settings_.on_slashing;
+    validator::EngineOptions options = engine_options(settings_, workers_);
     validator::EngineHooks hooks;
     hooks.on_report = [this](const duties::SlotReport& report) {
         engine_metrics_.on_report(report);
