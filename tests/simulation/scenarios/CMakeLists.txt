@@ -8,7 +8,7 @@ if(HOLDFAST_UNITY)
 endif()
 holdfast_program(holdfast-scenarios
     SOURCES main.cpp takeovers.cpp ${world_sources}
-    LINKS scenario_judge primary secondary protector)
+    LINKS scenario_judge primary secondary protector cli)
 target_compile_options(holdfast-scenarios PRIVATE "$<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>")
 # The program's own objects come first, so the substitutes win over the libraries' definitions.
 target_link_options(holdfast-scenarios PRIVATE LINKER:--allow-multiple-definition)

@@ -34,7 +34,8 @@ struct Environment {
     Recording recording;
     NodeContext node_context{scenario, scheduler, network, chain, recording};
     std::deque<Node> nodes;
-    std::map<std::string, Disk> disks;  // by data directory
+    std::map<std::string, Disk> disks;         // by data directory
+    std::map<std::string, std::string> files;  // by path
     SeededRandom random{scenario.seed};
 
     // Hosts of the network. The instances come first: an instance's host is its index.

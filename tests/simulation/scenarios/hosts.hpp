@@ -87,6 +87,7 @@ private:
     std::unique_ptr<net::HttpClient> http_;
 
     Task<net::Reply> take_notification(net::ServerRequest request);
+    Task<Result<net::HttpResponse>> get(std::size_t instance, const char* path);
     Task<void> watch(std::size_t instance);
     Task<void> halt_everywhere(std::uint64_t keys);
 };

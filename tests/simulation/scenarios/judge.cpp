@@ -105,7 +105,7 @@ public:
         Time healthy_until = Time::max();
         for (const Fault& fault : scenario_.faults) healthy_until = std::min(healthy_until, fault.start);
         for (const Recording::Health& health : recording_.health) {
-            if (health.time >= healthy_until || health.problems.empty()) continue;
+            if (health.time >= healthy_until || (health.problems.empty() && !health.status_warns)) continue;
             return "honest: unhealthy without a fault: the " + instance_name(health.instance) + " at " +
                    time_text(health.time) + ": " + health.problems;
         }
@@ -126,6 +126,8 @@ public:
             };
             const auto sent = [&](const Recording::Notification& one) { return one.alarming && one.time < start_of(end); };
             if (std::ranges::none_of(recording_.health, shown)) return "honest: health hides " + trouble + when;
+            const auto marked = [&](const Recording::Health& health) { return shown(health) && health.status_warns; };
+            if (std::ranges::none_of(recording_.health, marked)) return "honest: status hides " + trouble + when;
             if (std::ranges::none_of(recording_.notifications, sent)) return "honest: no notification of " + trouble + when;
         }
         return {};

@@ -81,6 +81,8 @@ TEST_F(JudgeTest, Block_MustPayItsKeysRecipientThroughItsBuilder) {
 TEST_F(JudgeTest, LostStandby_MustShowInHealthAndInANotification) {
     EXPECT_EQ(verdict("kill:2@40+8"), "honest: health hides a lost secondary");
     recording.health.push_back({start_of(45), 0, "standby: none"});
+    EXPECT_EQ(verdict("kill:2@40+8"), "honest: status hides a lost secondary");
+    recording.health.back().status_warns = true;
     EXPECT_EQ(verdict("kill:2@40+8"), "honest: no notification of a lost secondary");
     recording.notifications.push_back({start_of(46), true, "no standby"});
     EXPECT_EQ(verdict("kill:2@40+8"), "");

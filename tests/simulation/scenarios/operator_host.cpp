@@ -1,5 +1,6 @@
 #include <utility>
 
+#include "cli/status_text.hpp"
 #include "healthcheck/document.hpp"
 #include "shared/base/json_reader.hpp"
 #include "shared/protection/messages.hpp"
@@ -20,6 +21,12 @@ std::string problems_in(const net::HttpResponse& response) {
         if (!check.ok) problems += (problems.empty() ? "" : "; ") + check.name + ": " + check.detail;
     }
     return problems;
+}
+
+bool screen_warns(const net::HttpResponse& response, WallTime now) {
+    std::vector<cli::SeenInstance> seen(1);
+    seen[0].status = cli::parse_status(response.body).value();
+    return cli::show(seen, now).text(false).find("\n! ") != std::string::npos;
 }
 
 }  // namespace
@@ -48,18 +55,27 @@ Task<net::Reply> OperatorHost::take_notification(net::ServerRequest request) {
     co_return net::make_response(200, "text/plain", "");
 }
 
+Task<Result<net::HttpResponse>> OperatorHost::get(std::size_t instance, const char* path) {
+    net::HttpRequest request;
+    request.url = world_.network.url_of(instance) + path;
+    return http_->send(std::move(request), process_.steady() + kTimeout);
+}
+
+// The status is large, so it is read only when the health has changed.
 Task<void> OperatorHost::watch(std::size_t instance) {
-    std::string before;
+    std::optional<std::string> before;
+    bool status_warns = false;
     for (std::uint64_t slot = kFirstSlot;; ++slot) {
         co_await sleep_for(process_, start_of(slot) + kSlotTime * 11 / 12 - world_.scheduler.now());
-        net::HttpRequest request;
-        request.url = world_.network.url_of(instance) + "/healthz";
-        const Result<net::HttpResponse> response = co_await http_->send(std::move(request), process_.steady() + kTimeout);
-        if (!response) continue;
-        const std::string problems = problems_in(response.value());
-        world_.recording.health.push_back({world_.scheduler.now(), instance, problems});
-        if (std::exchange(before, problems) == problems) continue;
-        world_.trace("operator", "health of the " + instance_name(instance) + ": " + (problems.empty() ? "ok" : problems));
+        const Result<net::HttpResponse> health = co_await get(instance, "/healthz");
+        if (!health) continue;
+        const std::string problems = problems_in(health.value());
+        if (std::exchange(before, problems) != problems) {
+            world_.trace("operator", "health of the " + instance_name(instance) + ": " + (problems.empty() ? "ok" : problems));
+            const Result<net::HttpResponse> status = co_await get(instance, "/status");
+            status_warns = !status || screen_warns(status.value(), process_.now());
+        }
+        world_.recording.health.push_back({world_.scheduler.now(), instance, problems, status_warns});
     }
 }
 

@@ -106,9 +106,9 @@ void ProtectorHost::start(Running& running) {
     running.http = net::make_http_client(process.executor(), process, {});
     running.store = protector::Store::open(std::move(options), process.executor()).value();
     protector::Membership& membership = running.membership.emplace(identity, *running.store, process);
-    running.service.emplace(protector::Service::Parts{*running.store, membership, process, running.workers, running.metrics,
-                                                      running.refusals, running.certificates, false,
-                                                      [&running](const std::string& name) { running.peers->called_by(name); }});
+    running.service.emplace(protector::Service::Parts{
+        *running.store, membership, process, running.workers, running.metrics, running.refusals, running.certificates, false,
+        [&running](const std::string& name) { running.peers->called_by(name); }, protector::load_disputes(name_).value()});
     running.peers.emplace(protector::Peers::Parts{process, *running.http, membership, running.refusals, running.metrics});
     running.peers->start(process.tasks());
     process.tasks().spawn("maintenance", maintain(process, membership));

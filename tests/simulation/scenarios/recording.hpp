@@ -49,7 +49,8 @@ struct Recording {
     struct Health {
         Time time{};
         std::size_t instance{0};
-        std::string problems;  // empty: status 200 and no failing check
+        std::string problems;      // empty: status 200 and no failing check
+        bool status_warns{false};  // `holdfast status` marks a problem
     };
     struct Notification {
         Time time{};

@@ -1,8 +1,24 @@
-// Link-time substitute for the protector's SQLite file (see substitutes.cpp): a journal in memory that is never compacted.
+// Link-time substitutes (see substitutes.cpp) for files and for the protector's database, whose journal is never compacted.
 #include <utility>
 
 #include "protector/database.hpp"
+#include "shared/base/file.hpp"
 #include "tests/simulation/scenarios/environment.hpp"
+
+namespace holdfast {
+
+Result<std::string> read_file(const std::string& path, std::size_t /*bytes_max*/) {
+    const auto& files = scenarios::environment().files;
+    if (!files.contains(path)) return failure(ErrorCode::kNotFound, path + " does not exist");
+    return files.at(path);
+}
+
+Result<void> write_private_file(const std::string& path, std::string_view content) {
+    scenarios::environment().files[path] = content;
+    return success();
+}
+
+}  // namespace holdfast
 
 namespace holdfast::storage {
 
