@@ -19,6 +19,8 @@ constexpr Duration kTrialPauseMin = std::chrono::minutes{1};
 void OutcomeRules::observe(const Comparison& comparison, bool we_are_on_duty, bool primary_is_on_duty) {
     const bool ours_work = we_are_on_duty && comparison.ours_included && comparison.we_lose.empty();
     const bool theirs_work = primary_is_on_duty && comparison.peer_included && comparison.peer_loses.empty();
+    const bool impaired = comparison.ours_is_better.kind == Advantage::Kind::kNotImpaired;
+    impairment_accepted_ = impaired && (impairment_accepted_ || we_are_on_duty);
     we_failed_ = we_failed_ && !ours_work;
     primary_failed_ = primary_failed_ && !theirs_work;
     if (!ours_work && !theirs_work) return;
@@ -34,7 +36,7 @@ std::optional<OutcomeRules::Move> OutcomeRules::take_over(const Comparison& comp
     if (!comparison.peer_loses.empty() && !comparison.we_are_behind && now >= next_trial_) {
         return Move{Move::Cause::kTrial, "the primary loses duties: " + comparison.peer_loses};
     }
-    if (better.exists() && !we_failed_) return Move{Move::Cause::kOther, better.why};
+    if (better.exists() && !we_failed_ && !impairment_accepted_) return Move{Move::Cause::kOther, better.why};
     return std::nullopt;
 }
 

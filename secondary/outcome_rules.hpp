@@ -40,6 +40,8 @@ private:
     // Lost duties when it was last on duty: looking better on standby does not bring duty back to it.
     bool primary_failed_{false};
     bool we_failed_{false};
+    // The primary got duty back while it was impaired, so the operator or a failure here has already decided against us.
+    bool impairment_accepted_{false};
     std::uint32_t trials_{0};  // since attestations last reached the chain
     SteadyTime next_trial_;
 

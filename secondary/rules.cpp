@@ -265,6 +265,9 @@ Result<void> Rules::fail_back(SteadyTime now) {
     if (!last_poll_.ready) {
         return failure(ErrorCode::kRefused, "the primary is not ready for duty: " + last_poll_.sentence);
     }
+    if (comparison_.ours_is_better.misses_duties()) {
+        return failure(ErrorCode::kRefused, "the primary would miss duties: " + comparison_.ours_is_better.why);
+    }
     held_ = false;
     yield("the operator asks for it", now);
     return success();

@@ -75,7 +75,9 @@ Task<void> RecentHeads::update() {
     const bool covered = events_cover(source.index, head);
     const Slot oldest{head.value - std::min<std::uint64_t>(head.value, kKept - 1)};
     const Slot first = recorded_ && *recorded_ < head ? std::max(*recorded_ + 1, oldest) : head;
-    for (Slot slot = first; slot <= head; slot = slot + 1) {
+    // Counted, because a faulty node may report the highest slot number there is.
+    for (std::uint64_t offset = 0; offset <= head - first; ++offset) {
+        const Slot slot = first + offset;
         std::optional<Root> root = announced(source.index, slot);
         if (!root && !covered && recorded_ != head) {
             std::string id = to_string(slot);

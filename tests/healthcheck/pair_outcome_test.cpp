@@ -158,6 +158,7 @@ TEST_F(PairOutcomeTest, StuckPrimaryIsReplacedAfterThreeBlocks_AndGetsDutyBackOn
     EXPECT_THAT(coordinator.changes().front().change.why, HasSubstr("are at slot 5, and the chain is at slot 8"));
     pass_slots(100);
     EXPECT_EQ(moves, 1);
+    EXPECT_FALSE(coordinator.command(Command::kFailback, now));
     primary.stuck = false;
     pass_slots(27);
     EXPECT_TRUE(primary_on_duty);
@@ -291,6 +292,9 @@ TEST_F(PairOutcomeTest, ImpairedPrimaryIsReplacedOnlyByABetterSecondary) {
     secondary.bad.clear();
     pass_slots(60);
     EXPECT_EQ(moves, 1);
+    ASSERT_TRUE(coordinator.command(Command::kFailback, now));
+    pass_slots(10);
+    EXPECT_TRUE(primary_on_duty) << "the operator has accepted it";
 }
 
 TEST_F(PairOutcomeTest, MissingStandbyFailsACheck) {
