@@ -267,6 +267,11 @@ std::optional<VoteInChain> InclusionBook::first_in_chain() {
 }
 
 std::vector<SlotInclusion> InclusionBook::latest(Slot since) {
+    // An attestation for a block that we saw in the chain and that has left it says nothing about this instance.
+    const auto reorged_out = [this](const Vote& vote) {
+        const auto block = blocks_.find(vote.data.beacon_block_root);
+        return block != blocks_.end() && branch(block->second.slot).at(block->second.slot) != block->first;
+    };
     std::vector<SlotInclusion> slots;
     for (auto entry = open_.rbegin(); entry != open_.rend() && entry->first >= since; ++entry) {
         const Slot slot = entry->first;
@@ -277,7 +282,7 @@ std::vector<SlotInclusion> InclusionBook::latest(Slot since) {
         InclusionReport found;
         for (const Vote& vote : entry->second.votes) count(found, vote, chain);
         const bool included = found.included_count() > 0;
-        if (!included && found.unknown > 0) continue;
+        if (!included && (found.unknown > 0 || std::ranges::any_of(entry->second.votes, reorged_out))) continue;
         slots.push_back({slot, found.published, static_cast<std::size_t>(later), included});
         if (included) break;
     }

@@ -428,5 +428,13 @@ TEST_P(InclusionBookTest, LatestSlots_AreJudgedAsSoonAsALaterBlockIsThere) {
     EXPECT_TRUE(book.latest(kSlot + 1).empty());
 }
 
+TEST_P(InclusionBookTest, LatestSlots_LeaveOutAttestationsThatAReorgHasOrphaned) {
+    book.expect(vote_for(kSlot), {duty(kSlot, 1, 0, 2)});
+    fill(80, 86);
+    add_as(root_of(187), 87, root_of(83), {});
+    book.on_head(0, root_of(187), Slot{87});
+    EXPECT_TRUE(book.latest(kSlot).empty());
+}
+
 }  // namespace
 }  // namespace holdfast::validator
