@@ -12,7 +12,7 @@ using HeadList = std::vector<validator::RecentHead>;
 
 // Fewer may be an epoch transition, or the start of a chain split whose valid branch has no block yet.
 constexpr std::ptrdiff_t kBehindBlocks = 3;
-// Where it can't be told whether one head descends from the other, because one instance has only just started.
+// Where one head is older than all that the other instance lists, so that their relation is unknown.
 constexpr std::ptrdiff_t kBehindBlocksUnrelated = 8;
 // Both instances update their heads several times per slot, but not at the same moments.
 constexpr Duration kHeadSkew = std::chrono::seconds{1};

@@ -187,7 +187,8 @@ bool Coordinator::healthy() const {
 }
 
 bool Coordinator::well() const {
-    if (!role_.on_duty()) return role_.ready();
+    // A standby that would miss duties still replaces a dead instance, but nobody should hand duty to it.
+    if (!role_.on_duty()) return role_.ready() && !(comparison_ && comparison_->peer_is_better.misses_duties());
     return checks_.able() && (role_.compares() || checks_.first_bad(Impact::kLosesDuties) == nullptr);
 }
 
@@ -227,7 +228,7 @@ validator::HealthCheck Coordinator::check_standby(SteadyTime now) {
     if (!missing || now - *no_standby_since_ < kStandbyGrace) {
         return {"standby", true, other_.empty() ? "no other instance is known" : "the other instance is " + other_, false};
     }
-    return {"standby", false, other_ + " is down or not ready, so no instance would take over from this one", false};
+    return {"standby", false, other_ + " is down, not ready or behind, so a failure of this instance is not covered", false};
 }
 
 void Coordinator::sample(Moment now) {

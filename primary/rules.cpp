@@ -276,7 +276,8 @@ void Rules::think_standby(SteadyTime now) {
     if (!readiness_.ready || !sight_.enough) return;
     // What the other hands over on purpose is taken also while paused.
     if (sight_.vacant && in_force(FailoverRule::kVacancyTaken)) {
-        return go_on_duty("duty is vacant: " + sight_.sentence, "took over while no instance was on duty");
+        const char* cause = sight_.other_ready ? "; it has handed duty over, and its log has the cause" : "";
+        return go_on_duty("duty is vacant: " + sight_.sentence + cause, "took over while no instance was on duty");
     }
     if (paused_ && in_force(FailoverRule::kPausedDoesNothing)) return;
     if (!in_force(FailoverRule::kUnwellHolderReplaced)) return;

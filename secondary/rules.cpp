@@ -230,6 +230,9 @@ Result<void> Rules::on_command(Command command, SteadyTime now) {
                 return failure(ErrorCode::kRefused, "the secondary is not ready: " + readiness_.why_not +
                                                         "; holdfast failover --force takes duty all the same");
             }
+            if (comparison_.peer_is_better.misses_duties()) {
+                return failure(ErrorCode::kRefused, "the secondary would miss duties: " + comparison_.peer_is_better.why);
+            }
             return success();
         case Command::kForceFailover: return force_failover(now);
         case Command::kFailback: return fail_back(now);

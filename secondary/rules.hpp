@@ -46,7 +46,7 @@ public:
     [[nodiscard]] bool ready() const override {
         return state() == State::kArmed || state() == State::kSuspecting || state() == State::kTakingOver;
     }
-    [[nodiscard]] bool other_ready() const override { return last_poll_.ready; }
+    [[nodiscard]] bool other_ready() const override { return last_poll_.ready && !comparison_.ours_is_better.misses_duties(); }
     [[nodiscard]] bool compares() const override { return true; }
     [[nodiscard]] std::optional<SteadyTime> failback_at() const override;
 

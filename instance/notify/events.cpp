@@ -69,7 +69,9 @@ void NotableEvents::look_at_warnings(const Condition& now, SteadyTime steady, st
         if (std::ranges::find(now.warnings, entry.first, &healthcheck::CheckState::name) != now.warnings.end()) return false;
         // Another check may only have taken its place as the cause.
         if (entry.second.sent && !now.trouble.empty()) return false;
-        if (entry.second.sent) news.push_back({"check", Grade::kGood, "no longer reported here: " + entry.first});
+        // After a handover the check may still be bad, and the other instance reports it.
+        const bool watched = now.on_duty || std::ranges::find(kStandbyReports, entry.first) != kStandbyReports.end();
+        if (entry.second.sent && watched) news.push_back({"check", Grade::kGood, entry.first + " is good again"});
         return true;
     });
     for (const healthcheck::CheckState& check : now.warnings) {

@@ -74,7 +74,8 @@ Task<void> RecentHeads::update() {
     head_slot_ = head;
     const bool covered = events_cover(source.index, head);
     const Slot oldest{head.value - std::min<std::uint64_t>(head.value, kKept - 1)};
-    const Slot first = recorded_ && *recorded_ < head ? std::max(*recorded_ + 1, oldest) : head;
+    // After a start the list is filled at once, so that a stuck instance on duty is recognised without further blocks.
+    const Slot first = recorded_ ? std::clamp(std::min(*recorded_, head) + 1, oldest, head) : oldest;
     // Counted, because a faulty node may report the highest slot number there is.
     for (std::uint64_t offset = 0; offset <= head - first; ++offset) {
         const Slot slot = first + offset;

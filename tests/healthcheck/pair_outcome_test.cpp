@@ -159,6 +159,7 @@ TEST_F(PairOutcomeTest, StuckPrimaryIsReplacedAfterThreeBlocks_AndGetsDutyBackOn
     pass_slots(100);
     EXPECT_EQ(moves, 1);
     EXPECT_FALSE(coordinator.command(Command::kFailback, now));
+    EXPECT_FALSE(check_named("standby").ok);
     primary.stuck = false;
     pass_slots(27);
     EXPECT_TRUE(primary_on_duty);
@@ -180,6 +181,9 @@ TEST_F(PairOutcomeTest, StuckSecondaryHandsBackAtOnce_EvenAfterAForcedFailover) 
     EXPECT_TRUE(primary_on_duty);
     pass_slots(50);
     EXPECT_EQ(moves, 2);
+    EXPECT_FALSE(coordinator.command(Command::kFailover, now));
+    EXPECT_FALSE(coordinator.well()) << "so the primary does not count on it";
+    EXPECT_TRUE(rules.ready());
 }
 
 TEST_F(PairOutcomeTest, EmptySlotsMoveNothing) {
@@ -302,7 +306,8 @@ TEST_F(PairOutcomeTest, MissingStandbyFailsACheck) {
     pass(5s);
     EXPECT_TRUE(check_named("standby").ok) << "it may be restarting";
     pass(10s);
-    EXPECT_EQ(check_named("standby").detail, "primary is down or not ready, so no instance would take over from this one");
+    EXPECT_EQ(check_named("standby").detail,
+              "primary is down, not ready or behind, so a failure of this instance is not covered");
     EXPECT_FALSE(check_named("standby").ok);
     EXPECT_TRUE(coordinator.healthy());
     unreachable.reset();

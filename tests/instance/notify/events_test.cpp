@@ -201,11 +201,14 @@ TEST_F(NotableEventsTest, CheckThatMovesNoDutyIsReportedOnce_AndWhenItIsOver) {
     EXPECT_EQ(sent[0].grade, Grade::kBad);
     EXPECT_EQ(sent[1].text, "all_duties: no proposer duties");
     EXPECT_EQ(sent[1].grade, Grade::kWarning);
-    health.on_duty = false;
+    health.checks[0].ok = true;
     now.warnings = warnings_of(health);
     const std::vector<Notification> over = pass(seconds{600});
-    ASSERT_EQ(over.size(), 2U);
-    EXPECT_EQ(over[0].grade, Grade::kGood);
+    ASSERT_EQ(over.size(), 1U);
+    EXPECT_EQ(over[0].text, "all_duties is good again");
+    now.on_duty = health.on_duty = false;
+    now.warnings = warnings_of(health);
+    EXPECT_THAT(pass(seconds{600}), IsEmpty()) << "a handover does not end a safety stop";
 }
 
 }  // namespace
