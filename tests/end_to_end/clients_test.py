@@ -11,7 +11,7 @@ from harness.processes import free_port
 from harness.shares import deal
 from harness.signer import Signer, fork_versions
 
-FORK = 2  # its epoch
+FORK = 1  # its epoch
 GAS_LIMIT = 60_000_000  # as the lock has it
 
 
@@ -21,7 +21,9 @@ class ClientsTest(AllDutiesTest):
     members = 1  # the nodes have their own
     quorum = 1
     makes = ()
-    slot_ms = 3000  # four engines share the machine
+    # About 27 sync contributions per slot pass through the client, the signer and three nodes in the slot's last third. On a
+    # busy machine one second is not enough for that.
+    slot_ms = 6000
     sim_options = ("--gloas-epoch", FORK)
 
     @classmethod
