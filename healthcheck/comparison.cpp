@@ -18,6 +18,8 @@ constexpr std::ptrdiff_t kBehindBlocksUnrelated = 8;
 constexpr Duration kHeadSkew = std::chrono::seconds{1};
 constexpr Duration kAdvantageHoldMin = std::chrono::seconds{2};
 constexpr int kConflictSlots = 2;
+// An instance that has just started needs up to eight blocks to find out that it is impaired too.
+constexpr int kImpairedSlots = 10;
 
 bool has_block(const HeadList& heads, const Root& root) {
     return std::ranges::find(heads, root, &validator::RecentHead::root) != heads.end();
@@ -69,6 +71,7 @@ Advantage find_advantage(const Performance& one, const Performance& two, const s
 }
 
 std::string name_head(const HeadList& heads) {
+    if (heads.empty()) return "no block";
     return "block " + to_short_hex(heads.front().root) + " of slot " + to_string(heads.front().slot);
 }
 
@@ -77,8 +80,8 @@ std::string name_head(const HeadList& heads) {
 Advantage Comparer::hold(Advantage found, Held& held, Duration slot, SteadyTime now) {
     if (found.kind != held.kind) held = {found.kind, now};
     // Three missing blocks are already two slots of evidence.
-    const Duration needed =
-        found.kind == Advantage::Kind::kHead ? std::max(slot / 4, kHeadSkew) : std::max(slot, kAdvantageHoldMin);
+    Duration needed = found.kind == Advantage::Kind::kHead ? std::max(slot / 4, kHeadSkew) : std::max(slot, kAdvantageHoldMin);
+    if (found.kind == Advantage::Kind::kNotImpaired) needed = kImpairedSlots * slot;
     return now - held.since >= needed ? std::move(found) : Advantage{};
 }
 
@@ -91,16 +94,18 @@ Comparison Comparer::compare(const Performance& ours, const std::optional<Perfor
     if (peer && !here.empty() && !peer->progress.heads.empty()) {
         const HeadList& there = peer->progress.heads;
         if (has_followed(here, there) || has_followed(there, here)) conflict_since_.reset();
-        if (!conflict_since_ && on_different_branches(here, there)) {
-            conflict_since_ = now;
-            conflict_ = "the beacon nodes of the two instances follow different branches, since the primary had " +
-                        name_head(there) + " and the secondary " + name_head(here) +
-                        "; duty stays where it is unless that instance fails";
-        }
+        if (!conflict_since_ && on_different_branches(here, there)) conflict_since_ = now;
     }
     result.diverged = conflict_since_ || ours.disputed || (peer && peer->disputed);
+    // A conflict that was confirmed does not end because the primary has gone.
+    if (!conflict_since_) conflict_.clear();
+    if (peer && conflict_since_ && conflict_.empty() && now - *conflict_since_ >= kConflictSlots * slot) {
+        conflict_ = "the beacon nodes of the two instances follow different branches: the primary had " +
+                    name_head(peer->progress.heads) + " and the secondary " + name_head(here) +
+                    ". Find out which is valid, and move duty with holdfast failback or holdfast failover --force";
+    }
+    result.conflict = conflict_;
     if (!peer) return result;
-    if (conflict_since_ && now - *conflict_since_ >= kConflictSlots * slot) result.conflict = conflict_;
     result.peer_loses = peer->losing_duties;
     result.peer_included = peer->progress.included;
     result.we_are_behind = !result.diverged && is_behind(peer->progress.heads, here);

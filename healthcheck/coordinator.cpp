@@ -187,8 +187,9 @@ bool Coordinator::healthy() const {
 }
 
 bool Coordinator::well() const {
-    // A standby that would miss duties still replaces a dead instance, but nobody should hand duty to it.
-    if (!role_.on_duty()) return role_.ready() && !(comparison_ && comparison_->peer_is_better.misses_duties());
+    // A standby that would miss duties, or is on another branch, still replaces a dead instance. Nobody should hand duty to it.
+    const bool unsuited = comparison_ && (comparison_->peer_is_better.misses_duties() || !comparison_->conflict.empty());
+    if (!role_.on_duty()) return role_.ready() && !unsuited;
     return checks_.able() && (role_.compares() || checks_.first_bad(Impact::kLosesDuties) == nullptr);
 }
 
@@ -228,7 +229,8 @@ validator::HealthCheck Coordinator::check_standby(SteadyTime now) {
     if (!missing || now - *no_standby_since_ < kStandbyGrace) {
         return {"standby", true, other_.empty() ? "no other instance is known" : "the other instance is " + other_, false};
     }
-    return {"standby", false, other_ + " is down, not ready or behind, so a failure of this instance is not covered", false};
+    return {"standby", false,
+            other_ + " is down, not ready, behind or on another branch, so a failure of this instance is not covered", false};
 }
 
 void Coordinator::sample(Moment now) {

@@ -9,6 +9,9 @@ namespace {
 
 constexpr int kHealthy = 200;
 constexpr int kUnhealthy = 503;
+// A proxy says with these that the primary did not respond.
+constexpr int kBadGateway = 502;
+constexpr int kGatewayTimeout = 504;
 // A new connection takes up to four round trips: TCP, TLS and the request.
 constexpr int kConnectRoundTrips = 4;
 // While the primary is silent, one poll in so many gets the time to connect.
@@ -71,6 +74,7 @@ const PolledAnswer& Poller::read(const net::HttpResponse& response, Duration rou
     known_.health.reset();
     if (!usual) {
         known_.poll = useless_answer(url_ + " answered with status " + std::to_string(response.status));
+        if (response.status == kBadGateway || response.status == kGatewayTimeout) known_.poll.outcome = Poll::Outcome::kSilent;
         return known_;
     }
     auto health = parse_health(response.body);

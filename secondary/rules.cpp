@@ -177,6 +177,7 @@ void Rules::on_duty_begun(SteadyTime now) {
         relapsed_ = true;
     }
     ready_since_.reset();
+    took_over_in_conflict_ = !comparison_.conflict.empty();
     outcome_.on_taken_over(std::exchange(move_, std::nullopt), now);
     const char* lasting = planned_ ? "took over at the request of the primary or the operator" : "took over from the primary";
     move(State::kOnDuty, reason_, lasting);
@@ -230,6 +231,7 @@ Result<void> Rules::on_command(Command command, SteadyTime now) {
                 return failure(ErrorCode::kRefused, "the secondary is not ready: " + readiness_.why_not +
                                                         "; holdfast failover --force takes duty all the same");
             }
+            if (!comparison_.conflict.empty()) return failure(ErrorCode::kRefused, comparison_.conflict);
             if (comparison_.peer_is_better.misses_duties()) {
                 return failure(ErrorCode::kRefused, "the secondary would miss duties: " + comparison_.peer_is_better.why);
             }
@@ -443,6 +445,11 @@ void Rules::think_on_duty(SteadyTime now) {
     // Also against the failback policy and after `holdfast failover`: those don't cover a secondary that fails.
     move_ = last_poll_.ready && !paused_ && !last_poll_.paused ? outcome_.hand_back(comparison_, now) : std::nullopt;
     if (move_) return yield(move_->why, now);
+    // A restart of the primary or of its node must not decide which branch the validators follow.
+    took_over_in_conflict_ = took_over_in_conflict_ && !comparison_.conflict.empty();
+    if (took_over_in_conflict_ && last_poll_.wants_duty && !held_ && !paused_) {
+        return yield("the primary is ready again, on the branch that it followed before", now);
+    }
     const std::optional<SteadyTime> at = failback_at();
     if (at && now >= *at) yield("the primary is ready again: " + last_poll_.sentence, now);
 }

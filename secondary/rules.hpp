@@ -46,7 +46,9 @@ public:
     [[nodiscard]] bool ready() const override {
         return state() == State::kArmed || state() == State::kSuspecting || state() == State::kTakingOver;
     }
-    [[nodiscard]] bool other_ready() const override { return last_poll_.ready && !comparison_.ours_is_better.misses_duties(); }
+    [[nodiscard]] bool other_ready() const override {
+        return last_poll_.ready && !comparison_.ours_is_better.misses_duties() && comparison_.conflict.empty();
+    }
     [[nodiscard]] bool compares() const override { return true; }
     [[nodiscard]] std::optional<SteadyTime> failback_at() const override;
 
@@ -73,6 +75,7 @@ private:
     healthcheck::Comparison comparison_;
     OutcomeRules outcome_;
     std::optional<OutcomeRules::Move> move_;  // why it is taking over or yielding, if by the comparison
+    bool took_over_in_conflict_{false};       // the primary was on duty on another branch
     bool primary_lost_duties_{false};         // while able to sign, by its last response
     // On duty, and giving it back.
     bool planned_{false};   // how duty came to us

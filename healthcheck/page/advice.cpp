@@ -49,7 +49,7 @@ constexpr std::array kTexts{
     CheckText{"standby", "no standby is ready", "Start the other instance, or see its status for what it lacks."},
     CheckText{
         "pair_chain", "the two instances follow different branches",
-        "Find out which branch is valid. holdfast failover and holdfast failback move duty to the instance that follows it."},
+        "Find out which branch is valid. holdfast failback or failover --force moves duty to the instance that follows it."},
     CheckText{"forks", "an upgrade is due", "Upgrade what the sentence names, before the epoch that it names."},
     CheckText{
         "doppelganger", "keys of ours are held back",

@@ -204,7 +204,9 @@ HealthCheck EngineChecks::check_head_events() const {
         ++fit;
         if (state.head_slot.value <= last_event_[state.index].value + kEventLagMax) ++heard;
     }
-    return {"head_events", heard * 2 > fit, "head events come from " + of(heard, fit) + " fit nodes"};
+    const bool ok = heard * 2 > fit;
+    const char* remedy = ok || fit == 0 ? "" : "; a proxy may be buffering them (nginx: proxy_buffering off)";
+    return {"head_events", ok, "head events come from " + of(heard, fit) + " fit nodes" + remedy};
 }
 
 }  // namespace holdfast::validator

@@ -240,7 +240,8 @@ Task<void> EngineDuties::prepare_blocks() {
     const Slot now = parts_.slots.slot_at(parts_.clock.now());
     co_await proposal_.prepare(now);
     co_await proposal_.prepare(now + 1);
-    if (proposal_.due_at(now + 1)) co_await look_at_heads();
+    // After a takeover without events, this is how we learn that the other instance has proposed the slot's block.
+    if (proposal_.due_at(now) || proposal_.due_at(now + 1)) co_await look_at_heads();
 }
 
 // Events may have been missed.

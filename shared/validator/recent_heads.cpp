@@ -8,6 +8,24 @@
 
 namespace holdfast::validator {
 
+namespace {
+
+// The last block before the epoch that is `epochs_back` before the head's (beacon-APIs, the head event); zero if unknown.
+Task<Root> request_dependent_root(beacon::BeaconNode& node, RecentHead head, std::uint64_t slots_per_epoch,
+                                  std::uint64_t epochs_back, SteadyTime deadline) {
+    const std::uint64_t epoch = head.slot.value / slots_per_epoch;
+    const std::uint64_t first = (epoch - std::min(epoch, epochs_back)) * slots_per_epoch;
+    for (std::uint64_t back = 1; back <= slots_per_epoch; ++back) {
+        std::string id = std::to_string(first - std::min(first, back));
+        const Result<Root> found = co_await node.block_root(std::move(id), deadline);
+        if (found) co_return found.value() == head.root ? Root{} : found.value();
+        if (found.error().code != ErrorCode::kNotFound || back >= first) break;
+    }
+    co_return Root{};
+}
+
+}  // namespace
+
 RecentHeads::RecentHeads(Clock& clock, beacon::BeaconNodes& nodes, const ethereum::SlotClock& slots, std::size_t threshold,
                          OnRequested on_requested)
     : clock_{clock},
@@ -73,6 +91,9 @@ Task<void> RecentHeads::update() {
     const Slot head = source.head_slot;
     head_slot_ = head;
     const bool covered = events_cover(source.index, head);
+    // A poll may be ahead of one event, but not of two.
+    const bool eventless =
+        recorded_ && recorded_ != head && !announced(source.index, *recorded_) && !announced(source.index, head);
     const Slot oldest{head.value - std::min<std::uint64_t>(head.value, kKept - 1)};
     // After a start the list is filled at once, so that a stuck instance on duty is recognised without further blocks.
     const Slot first = recorded_ ? std::clamp(std::min(*recorded_, head) + 1, oldest, head) : oldest;
@@ -95,6 +116,14 @@ Task<void> RecentHeads::update() {
     beacon::HeadEvent event;
     event.slot = head;
     event.block = heads_.front().root;
+    if (eventless) {
+        const std::uint64_t slots_per_epoch = nodes_.spec().slots_per_epoch();
+        const SteadyTime deadline = clock_.steady() + nodes_.spec().slot_duration();
+        beacon::BeaconNode& node = nodes_.node(source.index);
+        const RecentHead current = heads_.front();
+        event.previous_duty_dependent_root = co_await request_dependent_root(node, current, slots_per_epoch, 1, deadline);
+        event.current_duty_dependent_root = co_await request_dependent_root(node, current, slots_per_epoch, 0, deadline);
+    }
     for (const beacon::NodeState& node : usable) {
         if (node.head_slot == head && !announced(node.index, head)) on_requested_(node.index, event);
     }

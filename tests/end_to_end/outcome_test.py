@@ -79,6 +79,14 @@ class Outcome(RigTest):
         self.primary.kill()
         self.assert_takes_over(self.secondary, "can't be reached")
 
+    def test_duties_from_a_stuck_node_are_fetched_again_without_events(self):
+        self.secondary.kill()
+        self.chain.faults(0, no_events=True, stale_head=True)
+        first = self.chain.time.first_slot(self.chain.time.epoch_of(self.chain.time.slot() + 1) + 2)
+        self.chain.time.wait_slot(first - 3)
+        self.chain.faults(0, no_events=True)
+        self.assert_all_right(range(first, first + 3))
+
     def test_primary_replaces_a_dead_secondary_without_waiting_for_a_timeout(self):
         self.pair.hand_over(self.secondary, timeout=TIMEOUT)
         self.pair.wait_primary_standby(TIMEOUT)

@@ -224,6 +224,23 @@ TEST_F(PairOutcomeTest, PrimaryThatOnlySeemedStuckGetsDutyBack) {
     EXPECT_EQ(moves, 2);
 }
 
+TEST_F(PairOutcomeTest, RestartDuringASplitDoesNotLeaveDutyOnTheOtherBranch) {
+    secondary.branch = 1;
+    pass_slots(4);
+    EXPECT_FALSE(coordinator.well()) << "so the primary calls no restart safe";
+    EXPECT_FALSE(coordinator.command(Command::kFailover, now));
+    unreachable = Poll::Outcome::kRefused;
+    pass_slots(1);
+    EXPECT_TRUE(rules.on_duty());
+    EXPECT_FALSE(check_named("pair_chain").ok);
+    unreachable.reset();
+    pass(5s);
+    EXPECT_TRUE(primary_on_duty);
+    ASSERT_TRUE(coordinator.command(Command::kForceFailover, now));
+    pass_slots(50);
+    EXPECT_TRUE(rules.on_duty()) << "the operator has chosen the branch";
+}
+
 TEST_F(PairOutcomeTest, SafetyStopsMoveNoDuty) {
     for (const char* stop : {"checkpoints", "locked_out"}) {
         primary.bad = stop;
@@ -297,7 +314,7 @@ TEST_F(PairOutcomeTest, ImpairedPrimaryIsReplacedOnlyByABetterSecondary) {
     pass_slots(60);
     EXPECT_EQ(moves, 1);
     ASSERT_TRUE(coordinator.command(Command::kFailback, now));
-    pass_slots(10);
+    pass_slots(30);
     EXPECT_TRUE(primary_on_duty) << "the operator has accepted it";
 }
 
@@ -307,7 +324,7 @@ TEST_F(PairOutcomeTest, MissingStandbyFailsACheck) {
     EXPECT_TRUE(check_named("standby").ok) << "it may be restarting";
     pass(10s);
     EXPECT_EQ(check_named("standby").detail,
-              "primary is down, not ready or behind, so a failure of this instance is not covered");
+              "primary is down, not ready, behind or on another branch, so a failure of this instance is not covered");
     EXPECT_FALSE(check_named("standby").ok);
     EXPECT_TRUE(coordinator.healthy());
     unreachable.reset();

@@ -186,6 +186,11 @@ TEST_F(PollerTest, OtherStatus_IsAnAnswerOfSomebodyWhoIsNotWell) {
     EXPECT_EQ(polled.poll.sentence, "http://primary/healthz answered with status 404");
 }
 
+TEST_F(PollerTest, ProxyThatCannotReachThePrimary_IsSilence) {
+    answer(502, "<html>");
+    EXPECT_EQ(poll().poll.outcome, Poll::Outcome::kSilent);
+}
+
 TEST_F(PollerTest, UnhealthyPrimary_IsRead) {
     HealthDocument document = on_duty();
     document.healthy = false;

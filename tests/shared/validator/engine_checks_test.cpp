@@ -226,7 +226,8 @@ TEST_F(EngineChecksTest, HeadsThatMoveOnWithoutEvents) {
     controls[1].events = false;
     go_to(26, 0s);
     EXPECT_FALSE(named("head_events").ok);
-    EXPECT_EQ(named("head_events").detail, "head events come from 1 of 3 fit nodes");
+    EXPECT_EQ(named("head_events").detail,
+              "head events come from 1 of 3 fit nodes; a proxy may be buffering them (nginx: proxy_buffering off)");
 }
 
 }  // namespace
