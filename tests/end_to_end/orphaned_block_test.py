@@ -1,0 +1,46 @@
+"""A block is proposed over Lighthouse 8.0.1, which lacks v2 of proposer duties. When a reorg removes it, the operator is told."""
+import unittest
+
+from harness import http_json
+from harness.cluster import Primary
+from harness.processes import wait_until
+from rig import BLOCK_MS, NO_DETECTION, RigTest
+from telling_test import Receiver
+
+OURS_EVERY = 4
+TIMEOUT = 90.0
+
+
+class OrphanedBlock(RigTest):
+    nodes = 1
+    members = 1
+    quorum = 1
+    makes = ("lighthouse/8.0.1",)
+    # This release states the slot duration in whole seconds.
+    chain_options = {"slot_ms": 2000, "options": ["--block-ms", BLOCK_MS, "--proposals-of-ours", OURS_EVERY]}  # noqa: RUF012
+    receiver: Receiver
+
+    @classmethod
+    def start_instances(cls) -> None:
+        cls.receiver = Receiver()
+        cls.addClassCleanup(cls.receiver.server_close)
+        cls.addClassCleanup(cls.receiver.shutdown)
+        options = [*NO_DETECTION, "--notify", f"http://127.0.0.1:{cls.receiver.server_port}/hook"]
+        cls.primary = Primary(cls.run_, cls.chain.nodes, cls.keystores, cls.cluster, options).wait_ready()
+
+    def test_warning_notification_and_metric(self) -> None:
+        metric = 'vc_included_blocks_total{result="orphaned"}'
+        self.assertIn(f"{metric} 0", self.primary.metrics())
+        slot = ((self.chain.time.slot() + 1) // OURS_EVERY + 1) * OURS_EVERY
+        self.chain.command(reorg=slot + 1, depth=1)
+        self.primary.process.wait_line(rf"slot {slot} \(epoch \d+\): block-proposal 1 of 1", TIMEOUT)
+
+        told = wait_until(lambda: self.receiver.of("proposal"), TIMEOUT, "a notification")
+        self.assertEqual([f"the block of slot {slot} was published but is not in the chain"], [one["text"] for one in told])
+        self.assertEqual(404, http_json.request("GET", f"{self.chain.nodes[0]}/eth/v1/beacon/blocks/{slot}/root")[0])
+        self.assertRegex(self.primary.process.printed(), f"warning +slot {slot}: our block was published but is not in the chain")
+        self.assertIn(f"{metric} 1", self.primary.metrics())
+
+
+if __name__ == "__main__":
+    unittest.main()
