@@ -4,7 +4,6 @@
 #include <cstdio>
 #include <utility>
 
-#include "cli/connection.hpp"
 #include "cli/outcome.hpp"
 #include "shared/base/program.hpp"
 #include "shared/protection/dispute_messages.hpp"
@@ -30,9 +29,11 @@ MemberOutcome merge_answer(const MemberAnswer& answer, protection::Disputes& dis
     return {name, true, std::to_string(std::ranges::count_if(parsed.value().disputes, &Dispute::open)) + " open disputes"};
 }
 
-KnownDisputes exchange_with_protectors(const Connection& connection, std::vector<Dispute> disputes) {
+KnownDisputes exchange_with_protectors(const Connection& connection, std::vector<Dispute> disputes,
+                                       Duration limit = Question{}.limit) {
     const protection::DisputesRequest request{connection.head(), std::move(disputes)};
-    const Question question{.method = "POST", .path = "/v1/disputes", .body = render(request), .patience = connection.wait};
+    const Question question{
+        .method = "POST", .path = "/v1/disputes", .body = render(request), .limit = limit, .patience = connection.wait};
     KnownDisputes known;
     for (const MemberAnswer& answer : ask_all(connection.cluster, connection.tls, question)) {
         known.outcomes.push_back(merge_answer(answer, known.disputes));
@@ -55,6 +56,17 @@ std::string disputes_text(const KnownDisputes& known, bool quorum_answered) {
 }
 
 }  // namespace
+
+Problems find_open_disputes(const Connection& connection) {
+    const KnownDisputes known = exchange_with_protectors(connection, {}, std::chrono::seconds{2});
+    Problems problems;
+    for (const Dispute& dispute : known.disputes.all()) {
+        if (dispute.open())
+            problems.push_back("no attestations are signed: " + describe(dispute) +
+                               "; to override: " + dismiss_command(dispute));
+    }
+    return problems;
+}
 
 int run_protection_disputes(const Words& words) {
     constexpr const char* kProgram = "holdfast protection disputes";
@@ -84,7 +96,7 @@ int run_protection_dismiss(const Words& words) {
     connection.declare(set);
     Words operands;
     const Form form{.program = kProgram, .operands = "INSTANCE", .operands_min = 1, .operands_max = 1};
-    if (const auto code = read_words(set, form, words, operands)) return *code;
+    if (const auto usage = read_words(set, form, words, operands)) return *usage;
     const KnownDisputes known = exchange_with_protectors(connection, {});
     const Dispute* found = known.disputes.of(operands.front());
     if (found == nullptr || found->state == Dispute::State::kResolved) {
@@ -95,8 +107,16 @@ int run_protection_dismiss(const Words& words) {
     }
     Dispute dismissed = *found;
     dismissed.state = Dispute::State::kDismissed;
-    return tell(exchange_with_protectors(connection, {dismissed}).outcomes, connection.cluster.quorum, connection.json,
-                "A quorum has recorded the dismissal; the instances pass it on to the other protectors.");
+    const int code =
+        tell(exchange_with_protectors(connection, {dismissed}).outcomes, connection.cluster.quorum, connection.json,
+             "A quorum has recorded the dismissal; the instances pass it on to the other protectors.");
+    if (code != kExitFailed && !connection.json) {
+        std::printf(
+            "Instance %s still cannot attest while its own nodes disagree. If it is on duty, move duty to the other "
+            "instance with `holdfast failover` or `holdfast failback`.\n",
+            dismissed.witness.c_str());
+    }
+    return code;
 }
 
 }  // namespace holdfast::cli

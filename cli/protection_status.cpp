@@ -5,6 +5,7 @@
 
 #include "cli/members_seen.hpp"
 #include "cli/protection_commands.hpp"
+#include "cli/protection_disputes.hpp"
 #include "cli/text_table.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/program.hpp"
@@ -210,7 +211,8 @@ int run_protection_status(const Words& words) {
     if (const auto code = read_words(set, {.program = kProgram}, words, none)) return *code;
     const std::vector<MemberSeen> all = look_at_members(connection);
     const WallTime now = wall_now();
-    const Problems problems = find_problems(connection.cluster, all, now);
+    Problems problems = find_problems(connection.cluster, all, now);
+    for (const std::string& dispute : find_open_disputes(connection)) problems.push_back(dispute);
     if (connection.json) {
         print_json(all, problems);
     } else {

@@ -274,6 +274,7 @@ paths:
       summary: Merge checkpoint disputes and return all
       description: While a dispute is open, attestations for its epoch and later ones are refused.
       x-roles: [instance, operator]
+      x-any-time: true
       parameters:
         - $ref: '#/components/parameters/Seen'
       requestBody:

@@ -8,6 +8,7 @@
 #include "healthcheck/document.hpp"
 #include "instance/client_diversity.hpp"
 #include "instance/node_survey.hpp"
+#include "shared/duties/dispute_watch.hpp"
 #include "shared/net/url.hpp"
 #include "shared/validator/clock_comparison.hpp"
 #include "shared/validator/validator_set.hpp"
@@ -164,6 +165,15 @@ bool print_clock(const beacon::BeaconNodes& nodes, WallTime now, std::ostream& o
     return off.empty();
 }
 
+// Only a warning: starting with repaired nodes is how a dispute ends.
+Task<void> print_disputes(protection::QuorumClient& quorum, SteadyTime deadline, std::ostream& out) {
+    std::vector<protection::Dispute> none;
+    const protection::DisputeExchange known = co_await quorum.exchange_disputes(std::move(none), deadline);
+    for (const protection::Dispute& dispute : known.disputes) {
+        if (dispute.open()) out << "warning checkpoints: " << duties::explain_open_dispute(dispute) << "\n";
+    }
+}
+
 Task<Result<healthcheck::HealthDocument>> ask_peer(Clock& clock, net::HttpClient& http, std::string url, Duration limit) {
     net::HttpRequest request;
     request.url = std::move(url);
@@ -233,6 +243,7 @@ Task<bool> run_check(Executor executor, Clock& clock, beacon::BeaconNodes& nodes
     ok = print_verdict("beacon nodes fit", fit, nodes.size(), wishes.threshold, out) && ok;
     const std::string diversity = client_diversity_warning(nodes.states(), wishes.threshold);
     if (!diversity.empty()) out << "warning " << diversity << "\n";
+    co_await print_disputes(quorum, clock.steady() + limits.connect, out);
     if (begun) ok = print_clock(nodes, clock.now(), out) && ok;
     ok = print_shortages(reports, wishes.threshold, out) && ok;
     ok = print_verdict("protectors that vote", voting, members.size(), quorum.quorum(), out) && ok;

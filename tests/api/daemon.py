@@ -92,7 +92,7 @@ class Daemon:
         if cluster.tls:
             self.certificates = Certificates(cluster.folder)
             self.certificates.issue("p1", "member/p1")
-        data = os.path.join(cluster.folder, "data")
+        data = self.data_dir = os.path.join(cluster.folder, "data")
         self.process = run.start("protector", [program("holdfast-protector"), "--cluster", cluster.file, "--node-id", "p1",
                                                "--data-dir", data, "--init"])
         if cluster.tls:

@@ -148,6 +148,11 @@ class Verdicts(DaemonTest):
         def verdict(target):
             return self.words(self.daemon.post("/v1/attestations", votes(self.daemon, [(45, 3, target, 3)])))[0]
 
+        in_the_way = os.path.join(self.daemon.data_dir, "disputes.json")
+        os.mkdir(in_the_way)
+        unwritable = self.daemon.post("/v1/disputes", {**self.daemon.head(), "disputes": [dispute]}, expect=503)
+        self.assertIn("cannot record", unwritable["message"])
+        os.rmdir(in_the_way)
         self.assertEqual(exchange(dispute), [dispute])
         self.addCleanup(exchange, dismissed)
         self.assertEqual([verdict(4), verdict(5), verdict(9)], ["approved", "refused", "refused"])

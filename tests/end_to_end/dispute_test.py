@@ -34,6 +34,7 @@ class CheckpointDispute(RigTest):
         self.protection("dismiss", "primary", code=1)
         self.chain.faults(1, wrong_checkpoints=True)
         wait_until(lambda: "open: " in self.protection("disputes"), TIMEOUT, "the dispute to be recorded")
+        self.assertIn("! no attestations are signed", self.protection("status", code=3))
         self.primary.kill()
         # Nobody is left to pass it on: only the protectors' disks have it.
         self.secondary.kill()
@@ -53,7 +54,7 @@ class CheckpointDispute(RigTest):
         self.assertIn("holdfast protection dismiss primary", check["detail"])
         self.assertIn("disputed_checkpoints", self.secondary.process.log())
 
-        self.protection("dismiss", "primary")
+        self.assertIn("holdfast failover", self.protection("dismiss", "primary"))
         self.assert_all_right([self.chain.time.slot() + 2], by=self.secondary)
 
 
