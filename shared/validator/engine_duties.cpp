@@ -42,6 +42,29 @@ duties::ProposerPreparation::Proposals our_proposals(const duties::DutyOutlook& 
     return {std::move(ours.duties), ours.dependent_root};
 }
 
+// Whether a fit node has a head of which no event came.
+bool head_event_missing(const beacon::BeaconNodes& nodes, const KnownHeads& heads) {
+    return std::ranges::any_of(nodes.states(), [&heads](const beacon::NodeState& node) {
+        return node.fitness == beacon::Fitness::kFit && heads.nodes_with_block_at(node.head_slot) == 0;
+    });
+}
+
+// The dependent roots that a head event would carry, taken from the duties of one validator. It names no block.
+Task<beacon::HeadEvent> request_dependent_roots(duties::DutyParts parts, ValidatorIndex validator) {
+    beacon::HeadEvent head;
+    head.slot = parts.slots.slot_at(parts.clock.now());
+    const Epoch epoch = parts.epoch_of(head.slot);
+    const SteadyTime until = parts.clock.steady() + parts.nodes.spec().slot_duration() / 4;
+    for (std::uint64_t ahead = 0; ahead < 2; ++ahead) {
+        std::vector<ValidatorIndex> one(1, validator);
+        const Result<beacon::AttesterDuties> known =
+            co_await parts.nodes.first(&beacon::BeaconNode::attester_duties, until, epoch + ahead, std::move(one));
+        if (!known) break;
+        (ahead == 0 ? head.previous_duty_dependent_root : head.current_duty_dependent_root) = known.value().dependent_root;
+    }
+    co_return head;
+}
+
 }  // namespace
 
 duties::SyncOptions EngineDuties::sync_options() {
@@ -230,6 +253,14 @@ void EngineDuties::on_validators_changed() {
 Task<void> EngineDuties::prepare_ahead() {
     co_await look_at_heads();
     for (;;) {
+        // Without events nothing else shows that duties were fetched on another branch, or from a node that was stuck.
+        if (!validators_.active().empty() && !parts_.before_genesis() && head_event_missing(parts_.nodes, heads_)) {
+            const beacon::HeadEvent head = co_await request_dependent_roots(parts_, validators_.active().begin()->second);
+            cross_check_.on_head(head);
+            outlook_.on_head(head);
+            payload_duties_.on_head(head);
+            attester_duties_.on_head(head);
+        }
         co_await prepare_blocks();
         const Slot next = parts_.slots.slot_at(parts_.clock.now()) + 1;
         co_await sleep_until(parts_.clock, parts_.slots.start_of(next) + parts_.nodes.spec().slot_duration() / 2);

@@ -149,6 +149,16 @@ TEST_F(EngineTest, DutiesAreFetchedAgainWhenTheirDependentRootChanges) {
     expect_all_attested(2, 2, controls[0]);
 }
 
+TEST_F(EngineTest, DutiesAreFetchedAgainAlsoWithoutHeadEvents) {
+    for (FakeNode::Control& control : controls) control.events = false;
+    begin();
+    go_to(20, 0s);
+    chain.shuffled_from = Epoch{3};
+    chain.shuffle = 2;
+    go_to(32, 0s);
+    expect_all_attested(2, 2, controls[0]);
+}
+
 TEST_F(EngineTest, AReorgThatChangesThisEpochsDuties_TheSlotWaitsForTheNewOnes) {
     begin();
     go_to(24, 0s);
