@@ -293,6 +293,9 @@ void Coordinator::watch_operator(Moment now) {
                         brief(orders_of_operator_.paused_since.value_or(now.wall)) + (until ? " until " + brief(*until) : "") +
                         "; holdfast resume ends the pause",
                     now);
+    } else if (role_.paused() && !role_.on_duty() && comparison_ && comparison_->ours_is_better.misses_duties()) {
+        raise_alarm("the primary is behind or lacks signers, and the pause keeps duty there; holdfast resume ends the pause",
+                    now);
     } else if (!alarm_.empty()) {
         say(false, "this is over: " + std::exchange(alarm_, ""));
         alarmed_at_.reset();

@@ -26,6 +26,9 @@ constexpr int kYieldPauseAfterNothing = 1;
 // A process that has just ended may still be connected in the eyes of protectors.
 constexpr Duration kFirstLookPause = std::chrono::milliseconds{10};
 
+// One attestation on an invalid branch can lock a validator out of the valid one, so a beacon node's restart is waited for.
+constexpr Duration kConflictPatience = std::chrono::minutes{5};
+
 constexpr std::array kTransitions{
     Transition<State>{State::kStarting, State::kStandby, "the engine is warm"},
     Transition<State>{State::kStandby, State::kArmed, "ready for duty"},
@@ -393,6 +396,7 @@ void Rules::think_off_duty(SteadyTime now) {
     const std::optional<OutcomeRules::Move> worse = reason_to_replace(now);
     std::string why = worse ? worse->why : suspicion();
     move(State::kSuspecting, handed_over() ? "the primary hands over: " + last_poll_.sentence : std::move(why));
+    suspecting_since_ = now;
     look_pause_ = kFirstLookPause;
     if (!unheard()) {
         sight_.reset();
@@ -412,6 +416,11 @@ void Rules::think_suspecting(SteadyTime now) {
     if (move_) return take_over(move_->why);
     if (last_poll_.on_duty && comparison_.we_are_unable && in_force(FailoverRule::kOnlyArmedTakesOver)) {
         reason_ = suspicion() + "; but this instance is meeting an outage too";
+        return;
+    }
+    const bool alive = last_poll_.outcome == Poll::Outcome::kAnswered;
+    if (alive && !comparison_.conflict.empty() && now - suspecting_since_ < kConflictPatience) {
+        reason_ = suspicion() + "; waiting for it to recover, because this instance follows another branch";
         return;
     }
     if (in_start_grace(now)) {

@@ -75,8 +75,9 @@ private:
     healthcheck::Comparison comparison_;
     OutcomeRules outcome_;
     std::optional<OutcomeRules::Move> move_;  // why it is taking over or yielding, if by the comparison
-    bool took_over_in_conflict_{false};       // the primary was on duty on another branch
-    bool primary_lost_duties_{false};         // while able to sign, by its last response
+    SteadyTime suspecting_since_{};
+    bool took_over_in_conflict_{false};  // the primary was on duty on another branch
+    bool primary_lost_duties_{false};    // while able to sign, by its last response
     // On duty, and giving it back.
     bool planned_{false};   // how duty came to us
     bool relapsed_{false};  // a takeover since the primary was last good for long

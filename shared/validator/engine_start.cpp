@@ -169,12 +169,8 @@ void Engine::make_duties() {
     checks_ = std::make_unique<EngineChecks>(EngineChecks::Parts{clock_, nodes_, *slots_, quorum_, door_, validators_, *duties_,
                                                                  options_.attestation.threshold, hooks_.clock_trouble});
     heads_ = std::make_unique<RecentHeads>(
-        clock_, nodes_, *slots_, options_.attestation.threshold, [this](std::size_t node, const beacon::HeadEvent& head) {
-            safety_->inclusion().on_head(node, head);
-            // Without this, duties that were fetched from a lagging node, or before a reorg, would never be fetched again.
-            const bool complete = !head.previous_duty_dependent_root.is_zero() && !head.current_duty_dependent_root.is_zero();
-            if (complete) duties_->on_event({node, clock_.steady(), head});
-        });
+        clock_, nodes_, *slots_, options_.attestation.threshold,
+        [this](std::size_t node, const beacon::HeadEvent& head) { safety_->inclusion().on_head(node, head); });
     outcomes_ = std::make_unique<OutcomeChecks>(nodes_.spec().slots_per_epoch());
 }
 

@@ -8,24 +8,6 @@
 
 namespace holdfast::validator {
 
-namespace {
-
-// The last block before the epoch that is `epochs_back` before the head's (beacon-APIs, the head event); zero if unknown.
-Task<Root> request_dependent_root(beacon::BeaconNode& node, RecentHead head, std::uint64_t slots_per_epoch,
-                                  std::uint64_t epochs_back, SteadyTime deadline) {
-    const std::uint64_t epoch = head.slot.value / slots_per_epoch;
-    const std::uint64_t first = (epoch - std::min(epoch, epochs_back)) * slots_per_epoch;
-    for (std::uint64_t back = 1; back <= slots_per_epoch; ++back) {
-        std::string id = std::to_string(first - std::min(first, back));
-        const Result<Root> found = co_await node.block_root(std::move(id), deadline);
-        if (found) co_return found.value() == head.root ? Root{} : found.value();
-        if (found.error().code != ErrorCode::kNotFound || back >= first) break;
-    }
-    co_return Root{};
-}
-
-}  // namespace
-
 RecentHeads::RecentHeads(Clock& clock, beacon::BeaconNodes& nodes, const ethereum::SlotClock& slots, std::size_t threshold,
                          OnRequested on_requested)
     : clock_{clock},
@@ -73,10 +55,6 @@ std::optional<Root> RecentHeads::announced(std::size_t node, Slot slot) const {
     return found == events_[node].end() ? std::nullopt : std::optional{found->root};
 }
 
-bool RecentHeads::events_cover(std::size_t node, Slot head) const {
-    return !heads_.empty() && announced(node, heads_.front().slot) && announced(node, head);
-}
-
 void RecentHeads::record(Slot slot, const Root& root) {
     std::erase_if(heads_, [&root](const RecentHead& head) { return head.root == root; });
     heads_.push_front({slot, root});
@@ -90,18 +68,16 @@ Task<void> RecentHeads::update() {
     const beacon::NodeState& source = usable[std::min(threshold_, usable.size()) - 1];
     const Slot head = source.head_slot;
     head_slot_ = head;
-    const bool covered = events_cover(source.index, head);
-    // A poll may be ahead of one event, but not of two.
-    const bool eventless =
-        recorded_ && recorded_ != head && !announced(source.index, *recorded_) && !announced(source.index, head);
     const Slot oldest{head.value - std::min<std::uint64_t>(head.value, kKept - 1)};
     // After a start the list is filled at once, so that a stuck instance on duty is recognised without further blocks.
     const Slot first = recorded_ ? std::clamp(std::min(*recorded_, head) + 1, oldest, head) : oldest;
+    // A gap in the list would look like another branch to whoever has a head in it.
+    if (recorded_ && *recorded_ < head && *recorded_ + 1 < first) heads_.clear();
     // Counted, because a faulty node may report the highest slot number there is.
     for (std::uint64_t offset = 0; offset <= head - first; ++offset) {
         const Slot slot = first + offset;
         std::optional<Root> root = announced(source.index, slot);
-        if (!root && !covered && recorded_ != head) {
+        if (!root && recorded_ != head) {
             std::string id = to_string(slot);
             const SteadyTime deadline = clock_.steady() + nodes_.spec().slot_duration();
             const Result<Root> found = co_await nodes_.node(source.index).block_root(std::move(id), deadline);
@@ -116,14 +92,6 @@ Task<void> RecentHeads::update() {
     beacon::HeadEvent event;
     event.slot = head;
     event.block = heads_.front().root;
-    if (eventless) {
-        const std::uint64_t slots_per_epoch = nodes_.spec().slots_per_epoch();
-        const SteadyTime deadline = clock_.steady() + nodes_.spec().slot_duration();
-        beacon::BeaconNode& node = nodes_.node(source.index);
-        const RecentHead current = heads_.front();
-        event.previous_duty_dependent_root = co_await request_dependent_root(node, current, slots_per_epoch, 1, deadline);
-        event.current_duty_dependent_root = co_await request_dependent_root(node, current, slots_per_epoch, 0, deadline);
-    }
     for (const beacon::NodeState& node : usable) {
         if (node.head_slot == head && !announced(node.index, head)) on_requested_(node.index, event);
     }

@@ -1,5 +1,5 @@
-// Records the heads on which this instance's duties are based. Roots come from head events; where events are missing, as behind
-// a buffering proxy, they are requested by slot.
+// Records the heads on which this instance's duties are based. Roots come from head events; for slots without an event they are
+// requested: the slot may be empty, the node may have imported several blocks at once, or a proxy may buffer its events.
 #pragma once
 
 #include <cstddef>
@@ -47,8 +47,6 @@ private:
     Task<void> update();
     [[nodiscard]] std::vector<beacon::NodeState> usable_nodes() const;
     [[nodiscard]] std::optional<Root> announced(std::size_t node, Slot slot) const;
-    // Whether the node's events cover the slots after `recorded_` up to `head`, so that a slot without one is empty.
-    [[nodiscard]] bool events_cover(std::size_t node, Slot head) const;
     void record(Slot slot, const Root& root);
 };
 

@@ -68,6 +68,14 @@ class Outcome(RigTest):
         self.chain.faults(1, stale_head=True)
         self.assert_takes_over(self.primary, "duty is vacant")
 
+    def test_head_that_jumps_is_no_other_branch(self):
+        self.chain.faults(1, stale_head=True)
+        self.chain.time.wait_slot(self.next_slot() + 2)
+        self.chain.faults(0, stale_head=True)
+        self.chain.time.wait_slot(self.next_slot() + 2)
+        self.chain.faults(1)
+        self.assert_takes_over(self.secondary, "the beacon nodes of the primary are at slot")
+
     def test_attestations_that_are_never_gossiped(self):
         self.chain.faults(0, drop_posts=True)
         self.assert_takes_over(self.secondary, "the primary loses duties: inclusion")

@@ -241,6 +241,24 @@ TEST_F(PairOutcomeTest, RestartDuringASplitDoesNotLeaveDutyOnTheOtherBranch) {
     EXPECT_TRUE(rules.on_duty()) << "the operator has chosen the branch";
 }
 
+TEST_F(PairOutcomeTest, RestartOfThePrimarysNodeDuringASplitIsWaitedFor) {
+    secondary.branch = 1;
+    pass_slots(4);
+    primary.bad = "beacon_nodes";
+    pass_slots(24);
+    EXPECT_EQ(moves, 0);
+    pass_slots(2);
+    EXPECT_TRUE(rules.on_duty());
+}
+
+TEST_F(PairOutcomeTest, PauseThatKeepsDutyAtAStuckPrimaryIsAnAlarm) {
+    ASSERT_TRUE(coordinator.command(Command::kPause, now));
+    primary.stuck = true;
+    pass_slots(4);
+    EXPECT_EQ(moves, 0);
+    EXPECT_THAT(coordinator.alarm(), HasSubstr("the pause keeps duty there"));
+}
+
 TEST_F(PairOutcomeTest, SafetyStopsMoveNoDuty) {
     for (const char* stop : {"checkpoints", "locked_out"}) {
         primary.bad = stop;
