@@ -36,6 +36,7 @@ CurlTransfer::CurlTransfer(std::shared_ptr<CurlLoop> loop, const HttpClientOptio
     : loop_{std::move(loop)}, options_{options}, request_{std::move(request)} {}
 
 CurlTransfer::~CurlTransfer() {
+    if (resume_timer_ != 0) loop_->clock().cancel(resume_timer_);
     loop_->remove(job_);
     // The connection was dead, and those that were idle for longer probably are too.
     if (job_.sends > 1) loop_->handles().close_idle(handle_->origin, started_);
@@ -199,9 +200,27 @@ std::size_t CurlTransfer::on_body(char* data, std::size_t size, std::size_t coun
         transfer.too_large_ = TooLarge::kBody;
         return 0;
     }
+    if (transfer.body_.size() >= transfer.pause_at_) {
+        transfer.resume_in_next_turn();
+        return CURL_WRITEFUNC_PAUSE;  // curl delivers these bytes again
+    }
+    // A large body without Content-Length grows only once more: each doubling would copy megabytes on the loop. Reserved pages
+    // that stay untouched cost no memory.
+    constexpr std::size_t kLargeBytes = 1U << 20U;
+    if (transfer.body_.size() + bytes > std::max(transfer.body_.capacity(), kLargeBytes))
+        transfer.body_.reserve(transfer.options_.response_bytes_max);
     transfer.body_.append(data, bytes);
     transfer.job_.changed.notify_all();
     return bytes;
+}
+
+void CurlTransfer::resume_in_next_turn() {
+    if (resume_timer_ != 0) return;
+    resume_timer_ = loop_->clock().call_at(loop_->clock().steady(), [this] {
+        resume_timer_ = 0;
+        pause_at_ = body_.size() + kSliceBytes;
+        if (job_.added) curl_easy_pause(job_.easy, CURLPAUSE_CONT);
+    });
 }
 
 int CurlTransfer::status() const {

@@ -51,6 +51,8 @@ public:
 
 private:
     enum class TooLarge { kNo, kHeader, kBody };
+    // So much of a response is read in one turn of the loop. Left alone, curl reads as long as data is waiting.
+    static constexpr std::size_t kSliceBytes = 512U << 10U;
 
     std::shared_ptr<CurlLoop> loop_;
     const HttpClientOptions& options_;
@@ -65,6 +67,8 @@ private:
     Headers headers_;
     std::size_t header_bytes_{0};
     std::string body_;
+    std::size_t pause_at_{kSliceBytes};  // the size of body_ from which reading waits for the next turn
+    Clock::AlarmId resume_timer_{0};
     TooLarge too_large_{TooLarge::kNo};
 
     static std::size_t on_header(char* data, std::size_t size, std::size_t count, void* self);
@@ -75,6 +79,7 @@ private:
     [[nodiscard]] int last_errno() const;
     void take_header(std::string_view line);
     void make_room();
+    void resume_in_next_turn();
     Result<void> set_headers();
     void add_header(const std::string& line);
     void set_method();

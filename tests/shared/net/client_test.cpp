@@ -274,6 +274,26 @@ TEST_F(ClientTest, ConnectionsThatTheServerHasClosed_AreClosedHere) {
     EXPECT_LE(open_files(), with_one);
 }
 
+// The client pauses after each 512 KiB.
+TEST_F(ClientTest, LargeResponsesOfEachForm_ArriveWhole) {
+    std::string body;
+    for (unsigned number = 0; body.size() < 0x200001; ++number) body += std::to_string(number);
+    body.resize(0x200001);
+    const std::vector<std::string> forms{
+        "HTTP/1.1 200 OK\r\ncontent-length: 2097153\r\n\r\n" + body,
+        "HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n200001\r\n" + body + "\r\n0\r\n\r\n",
+        "HTTP/1.0 200 OK\r\n\r\n" + body,
+    };
+    for (const std::string& text : forms) {
+        tcp::acceptor acceptor{io, tcp::endpoint{boost::asio::ip::address_v4::loopback(), 0}};
+        port = acceptor.local_endpoint().port();
+        const auto answered = std::async(std::launch::async, answer_raw, std::ref(acceptor), text);
+        const auto response = get("/x");
+        ASSERT_TRUE(response.has_value()) << text.substr(0, 40) << response.error().message;
+        EXPECT_TRUE(response.value().body == body) << text.substr(0, 40);
+    }
+}
+
 TEST_F(ClientTest, AnswersOfEachForm_AreRead) {
     const std::vector<std::string> forms{
         "HTTP/1.1 200 OK\r\ncontent-length: 3\r\n\r\nabc",
