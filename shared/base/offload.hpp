@@ -8,7 +8,8 @@
 
 namespace holdfast {
 
-// Of decoding, hashing and encoding a block that is being proposed: only the block's own signatures come first.
+// Of the work on a proposal. Hashing and assembling the chosen block must not queue behind decoding the other nodes' blocks.
+inline constexpr std::size_t kChosenBlockUrgency = 0;
 inline constexpr std::size_t kProposalUrgency = 1;
 
 // WorkerPool::run(), or `work()` in place if `workers` is null. The task always resumes after the work has ended, so the work

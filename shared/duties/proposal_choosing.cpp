@@ -148,7 +148,7 @@ Task<void> ProposalDuty::choose(Work& work) {
     }
     // Other tasks take `work.best` to mean that the header is known.
     auto hash = [&best] { return header_of(best->block.block()); };
-    work.header = co_await offload(options_.workers, hash, kProposalUrgency);
+    work.header = co_await offload(options_.workers, hash, kChosenBlockUrgency);
     work.best = std::move(best);
     work.root = ethereum::ssz::hash_tree_root(work.header);
     work.report.what = what_block(*work.best, work.root);

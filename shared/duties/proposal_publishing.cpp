@@ -31,7 +31,7 @@ Task<void> ProposalDuty::publish(WorkPtr work, Signature signature) {
     const ethereum::TypeTablePtr types = parts_.nodes.types();
     for (;;) {
         auto assemble = [&] { return signed_block(work->best->block, signature, types->of(work->best->block.fork)); };
-        beacon::SignedBlock block = co_await offload(options_.workers, assemble, kProposalUrgency);
+        beacon::SignedBlock block = co_await offload(options_.workers, assemble, kChosenBlockUrgency);
         const SteadyTime deadline = parts_.clock.steady() + options_.publish_timeout;
         beacon::Publication sent = co_await parts_.nodes.publish_block(std::move(block), deadline);
         // Who says that it can do nothing now, or what stands before it, may have sent it on before.
@@ -100,7 +100,7 @@ Task<void> ProposalDuty::publish_payload(const Work& work, Signature signature, 
     const beacon::Resending again{options_.retry, pause, options_.payload_to_rest, work.end};
     const ethereum::TypeTablePtr types = parts_.nodes.types();
     auto assemble = [&] { return signed_envelope(block, signature, types->of(block.fork)); };
-    beacon::SignedEnvelope envelope = co_await offload(options_.workers, assemble, kProposalUrgency);
+    beacon::SignedEnvelope envelope = co_await offload(options_.workers, assemble, kChosenBlockUrgency);
     const beacon::Delivery sent = co_await parts_.nodes.publish_envelope(std::move(envelope), again, options_.publish_timeout);
     if (!sent.first) {
         report.miss(MissedReason::kPublishFailed, 1, sent.why);
@@ -121,7 +121,7 @@ Task<Result<Signature>> ProposalDuty::sign_payload(const Work& work) {
     signing::Message message;
     message.kind = signing::MessageKind::kExecutionPayloadEnvelope;
     auto hash = [&envelope] { return hash_tree_root(*envelope.type, envelope.bytes); };
-    message.object_root = co_await offload(options_.workers, hash, kProposalUrgency);
+    message.object_root = co_await offload(options_.workers, hash, kChosenBlockUrgency);
     message.domain = parts_.domain_at(ethereum::kDomainBeaconBuilder, work.report.epoch);
     message.object.assign(envelope.bytes.begin(), envelope.bytes.end());
     std::vector<PublicKey> keys{work.duty.key};

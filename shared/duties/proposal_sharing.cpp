@@ -49,7 +49,7 @@ Task<bool> ProposalDuty::choose_together(WorkPtr work) {
             Octets contents = is_from_builder(ours) ? Octets{} : encode_shared({ours, false});
             return std::pair{encode_shared(light_form(ours, types)), std::move(contents)};
         };
-        std::pair<Octets, Octets> encoded = co_await offload(options_.workers, encode, kProposalUrgency);
+        std::pair<Octets, Octets> encoded = co_await offload(options_.workers, encode, kChosenBlockUrgency);
         agreement.propose(block_at(slot), std::move(encoded.first), std::move(encoded.second));
     }
     const std::optional<Octets> value = co_await agreement.answer(block_at(slot), work->end);
@@ -93,7 +93,7 @@ Task<bool> ProposalDuty::wait_for_contents(WorkPtr work) {
         const std::optional<Octets> contents = co_await parts_.agreement->contents(block_at(slot), fits, piece);
         if (!contents) continue;
         auto decode = [&] { return decode_shared(*contents, fork, table->of(fork)).value().block; };
-        beacon::ProducedBlock whole = co_await offload(options_.workers, decode, kProposalUrgency);
+        beacon::ProducedBlock whole = co_await offload(options_.workers, decode, kChosenBlockUrgency);
         work->best->block = std::move(whole);
         co_return true;
     }
