@@ -80,18 +80,27 @@ class IncidentRun:
         self._reports: dict[int, dict[str, Any]] = {}
         self._takeovers: set[tuple[float, str]] = set()
         self._killed_at = float("inf")
+        self._killed = self._pair.primary
+        self._replaced = False
 
     def play(self) -> dict[str, Any]:
         clock = self._chain.time
         end = self._phases[-1]["first_slot"] + self._phases[-1]["slots"]
         kill_before = {phase["first_slot"] for phase in self._phases if phase["kills_active"]}
+        # A dispute ends only when its witness sees its nodes agree again, so the killed instance is restarted after one.
+        restart_before = {after["first_slot"] for before, after in itertools.pairwise(self._phases)
+                          if before["kills_active"] and before["expectation"] == "none"}
         for slot in range(START_SLOT, end):
             # Before the next block: a reorg would change whose duty the slot was.
             clock.wait_slot(slot, KILL_AT)
             due = self._report(slot)["due"]
             self._note_takeovers()
+            if not self._killed.process.running and self._pair.on_duty():
+                self._replaced = True
             if slot + 1 in kill_before:
                 self._kill_active()
+            if slot + 1 in restart_before:
+                self._killed.start()
             clock.wait_slot(slot + 1, 0.5)
             self._reports[slot] = self._report(slot) | {"due": due}
         return self._verdict()
@@ -108,7 +117,8 @@ class IncidentRun:
                     self._takeovers.add((move.when, instance.name))
 
     def _kill_active(self) -> None:
-        self._killed_at = (self._pair.on_duty() or [self._pair.primary])[0].kill()
+        self._killed = (self._pair.on_duty() or [self._pair.primary])[0]
+        self._killed_at = self._killed.kill()
 
     def _moves(self) -> int:
         """Changes of the instance on duty while both were running."""
@@ -137,7 +147,7 @@ class IncidentRun:
             problems += phase_problems(phase["name"], phase["expectation"], slots)
             phases.append({"name": phase["name"], "slots": len(slots), "lost_slots": lost_slots(slots),
                            "due": sum(slot.due for slot in slots), "attested": sum(slot.attested for slot in slots)})
-        if not self._pair.on_duty():
+        if not self._replaced:
             problems.append("the killed instance was not replaced")
         proposals = score["kinds"].get("proposal", {})
         return {"phases": phases, "moves": self._moves(), "included": score["total"]["included"],
