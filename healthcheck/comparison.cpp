@@ -35,7 +35,11 @@ const validator::RecentHead& network_head(const HeadList& heads) {
 bool has_followed(const HeadList& leader, const HeadList& follower) { return has_block(leader, network_head(follower).root); }
 
 std::ptrdiff_t blocks_missing(const HeadList& leader, const HeadList& follower) {
-    const Slot since = network_head(follower).slot;
+    Slot since = network_head(follower).slot;
+    // An own block that the leader has too has come through the network.
+    for (const validator::RecentHead& head : follower) {
+        if (head.own && has_block(leader, head.root)) since = std::max(since, head.slot);
+    }
     return std::ranges::count_if(leader,
                                  [&](const auto& head) { return head.slot > since && !has_block(follower, head.root); });
 }

@@ -46,6 +46,9 @@ std::vector<RecentHead> RecentHeads::all() const {
 std::vector<beacon::NodeState> RecentHeads::usable_nodes() const {
     std::vector<beacon::NodeState> states = nodes_.states();
     std::erase_if(states, [](const beacon::NodeState& state) { return state.fitness != beacon::Fitness::kFit; });
+    // A node on a branch of its own decides no attestation while the others meet the threshold.
+    const auto isolated = static_cast<std::size_t>(std::ranges::count_if(states, &beacon::NodeState::isolated));
+    if (states.size() - isolated >= threshold_) std::erase_if(states, [](const auto& state) { return state.isolated; });
     std::ranges::stable_sort(states, std::ranges::greater{}, [](const auto& state) { return state.head_slot.value; });
     return states;
 }

@@ -173,6 +173,15 @@ TEST_F(PairOutcomeTest, OwnBlockOnAnIsolatedNodeIsNoOtherBranch) {
     EXPECT_TRUE(rules.on_duty());
 }
 
+TEST_F(PairOutcomeTest, OwnBlockThatBothHaveAsTheirHeadIsNoLag) {
+    for (int i = 0; i < 5; ++i) secondary.import_block(++slot);
+    primary.import_block(++slot, true);
+    secondary.import_block(slot, true);
+    secondary.state.heads.front().own = false;
+    pass(kSlotLength);
+    EXPECT_EQ(moves, 0);
+}
+
 TEST_F(PairOutcomeTest, StuckSecondaryHandsBackAtOnce_EvenAfterAForcedFailover) {
     ASSERT_TRUE(coordinator.command(Command::kForceFailover, now));
     pass_slots(1);
