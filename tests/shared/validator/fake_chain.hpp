@@ -167,7 +167,7 @@ public:
         const Result<std::uint64_t> number = parse_decimal(block_id);
         const Slot slot = number ? Slot{number.value()} : head();
         if (slot > head() || chain_.head_at(slot) != slot) return refuse<Root>();
-        return answer(block(slot), deadline);
+        return answer(root_at(slot), deadline);
     }
 
     Task<Result<std::vector<beacon::Validator>>> validators(std::vector<PublicKey> keys, SteadyTime deadline) override {
@@ -243,8 +243,8 @@ public:
         Slot seen = head();
         if (control_.wrong_head) seen = chain_.head_at(Slot{seen.value > 2 ? seen.value - 2 : 0});
         ethereum::AttestationData data = chain_.data(slot, seen);
-        data.beacon_block_root = block(seen);
-        data.target.root = block(std::min(seen, chain_.head_at(chain_.spec.first_slot(data.target.epoch))));
+        data.beacon_block_root = root_at(seen);
+        data.target.root = root_at(std::min(seen, chain_.head_at(chain_.spec.first_slot(data.target.epoch))));
         if (control_.freezes) data = control_.frozen.try_emplace(slot, data).first->second;
         Task<Result<ethereum::AttestationData>> given = answer(data, deadline);
         co_return co_await std::move(given);
@@ -307,7 +307,7 @@ public:
             if (control_.down) co_return refused();
             if (control_.events && !chain_.missing_blocks.contains(slot.value)) {
                 const Epoch epoch = chain_.spec.epoch_of(slot);
-                on_event(beacon::HeadEvent{slot, block(slot), chain_.dependent_root(epoch), chain_.dependent_root(epoch + 1),
+                on_event(beacon::HeadEvent{slot, root_at(slot), chain_.dependent_root(epoch), chain_.dependent_root(epoch + 1),
                                            false});
             }
             slot = slot + 1;
@@ -323,7 +323,7 @@ private:
 
     static Error refused() { return failure(ErrorCode::kUnavailable, "connection refused"); }
     [[nodiscard]] bool sees(Slot slot) const { return clock_.now() >= slots_.start_of(slot) + control_.block_delay; }
-    [[nodiscard]] Root block(Slot slot) const {
+    [[nodiscard]] Root root_at(Slot slot) const {
         const bool own = control_.own_branch_from && slot >= *control_.own_branch_from;
         return own ? FakeChain::root(0xB1, slot.value) : chain_.block(slot);
     }
