@@ -120,6 +120,11 @@ Task<Result<void>> Takeover::leave_out_last_epoch(Epoch highest_target, SteadyTi
     const Epoch now = current_epoch();
     if (highest_target < now || is_imported(highest_target, now) || !attestation_.keeps_votes_before(now)) co_return success();
     const Epoch last{now.value - 1};
+    // After the epoch's first slot they are not worth a round trip that delays the takeover: the predecessor outlived them.
+    if (slots_.slot_at(clock_.now()) > nodes_.spec().first_slot(now)) {
+        for (const auto& [key, index] : validators_()) attestation_.leave_out(index, last);
+        co_return success();
+    }
     const Result<protection::AdoptionPlan> plan = co_await ask(last, deadline);
     HOLDFAST_CO_TRY(plan);
     leave_out(ours(plan.value().lost), last);

@@ -170,15 +170,27 @@ TEST_F(GateTest, TheLastSlotOfTheEpochBefore_IsLeftOutWhereItIsRecorded) {
     chain.shuffled_from = Epoch{3};
     chain.shuffle = 2;
     begin_warm();
-    go_to(26, 2s);
-    quorum.promise = protection::Promise{3, Epoch{3}, Slot{25}};
-    quorum.recorded[Epoch{3}] = recorded({24, 25});
+    go_to(24, 2s);
+    quorum.promise = protection::Promise{3, Epoch{3}, Slot{24}};
+    quorum.recorded[Epoch{3}] = recorded({24});
     quorum.recorded[Epoch{2}] = recorded({20, 23});
     take_over_now();
     time.advance(500ms);
-    EXPECT_THAT(caught_up(), ElementsAre(26));
+    EXPECT_THAT(quorum.adoptions, ElementsAre(Epoch{3}, Epoch{2}));
+    EXPECT_THAT(caught_up(), ElementsAre());
     EXPECT_EQ(missed(), 0U) << "nobody asks for what the one before had published in the last epoch";
-    EXPECT_EQ(by_validator(controls[0]).size(), 6U) << "slots 24 and 25 once more, and 26";
+    EXPECT_EQ(by_validator(controls[0]).size(), 2U) << "slot 24 once more";
+}
+
+TEST_F(GateTest, TheLastSlotOfTheEpochBefore_CostsNoSecondReadOnceThePredecessorHasOutlivedIt) {
+    begin_warm();
+    go_to(26, 2s);
+    quorum.promise = protection::Promise{3, Epoch{3}, Slot{25}};
+    quorum.recorded[Epoch{3}] = recorded({24, 25});
+    take_over_now();
+    time.advance(500ms);
+    EXPECT_THAT(quorum.adoptions, ElementsAre(Epoch{3}));
+    EXPECT_THAT(caught_up(), ElementsAre(26));
 }
 
 TEST_F(GateTest, OlderVotesAreForgotten) {
