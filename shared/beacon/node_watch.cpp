@@ -92,6 +92,17 @@ Task<void> compare_branch(std::shared_ptr<NodeSet> set, std::size_t node) {
 }
 
 // Each request has a deadline of its own.
+// Whether a syncing node that has refused duties still does. Readmitting it to find out would make an instance report, again
+// and again, that it is ready.
+Task<bool> still_refuses(std::shared_ptr<NodeSet> set, std::size_t node, SyncStatus status) {
+    if (!status.is_syncing || set->judge.fitness(node) != Fitness::kFailing) co_return false;
+    const SteadyTime deadline = set->clock.steady() + set->poll_timeout(node);
+    const Result<ethereum::AttestationData> data = co_await set->nodes[node]->attestation_data(set->current_slot(), deadline);
+    if (data) co_return false;
+    set->on_poll_failure(node, failure(ErrorCode::kRefused, "it is syncing and serves no duties: " + data.error().message));
+    co_return true;
+}
+
 Task<void> poll(std::shared_ptr<NodeSet> set, std::size_t node) {
     const bool ours = co_await check_chain(set, node);
     if (!ours) co_return;
@@ -101,7 +112,10 @@ Task<void> poll(std::shared_ptr<NodeSet> set, std::size_t node) {
         set->on_poll_failure(node, status.error());
         co_return;
     }
-    set->on_sync(node, status.value(), set->clock.steady() - asked);
+    const Duration took = set->clock.steady() - asked;
+    const bool refuses = co_await still_refuses(set, node, status.value());
+    if (refuses) co_return;
+    set->on_sync(node, status.value(), took);
     restart_deaf_stream(set, node, status.value().head_slot);
     co_await compare_branch(set, node);
     co_await ask_version(set, node);

@@ -522,6 +522,19 @@ TEST_F(BeaconNodesTest, StopEndsAllTasks) {
     EXPECT_EQ(fakes[1]->asked["syncing"], polls);
 }
 
+TEST_F(BeaconNodesTest, ASyncingNodeThatRefusesDuties_StaysOutUntilItServesThem) {
+    connect_and_start();
+    fakes[0]->sync.is_syncing = true;
+    for (int use = 0; use < 3; ++use) nodes->report(0, failure(ErrorCode::kUnavailable, "status 503: syncing"));
+    for (int second = 0; second < 60; ++second) {
+        time.advance(seconds{1});
+        ASSERT_EQ(fitness(0), Fitness::kFailing) << "after " << second << " s";
+    }
+    fakes[0]->on_attestation_data = [](Slot) { return ethereum::AttestationData{}; };
+    time.advance(seconds{30});
+    EXPECT_EQ(fitness(0), Fitness::kFit);
+}
+
 TEST_F(BeaconNodesTest, TheObjectMayGoWhileItsTasksRun) {
     connect_and_start();
     fakes[0]->always.hang = true;
