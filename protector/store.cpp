@@ -80,8 +80,9 @@ void Store::enqueue(const std::shared_ptr<Waiting>& waiting) {
 }
 
 void Store::wake_writer() {
-    if (options_.wake_writer) return options_.wake_writer();
-    wake_.notify_one();
+    if (!options_.wake_writer) return wake_.notify_one();
+    if (!busy_since_) busy_since_ = now();
+    options_.wake_writer();
 }
 
 Task<void> Store::run(std::shared_ptr<Waiting> waiting) {

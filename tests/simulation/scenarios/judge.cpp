@@ -159,17 +159,31 @@ private:
                in_all_slots(first, end, [this](std::uint64_t slot) { return capability_.runs(1, slot); });
     }
 
-    // From a missed attestation on, none is included for an epoch, while the chain has the blocks to show it.
+    // Attestations that were in their nodes' chain at the time, and were lost with it later, could not have been reported.
+    [[nodiscard]] bool lost_in_hindsight(std::uint64_t first) const {
+        const Time from = start_of(first);
+        const Time to = start_of(first + kSlotsPerEpoch);
+        return std::ranges::any_of(scenario_.faults, [&](const Fault& fault) {
+            if (fault.kind == FaultKind::kReorg)
+                return fault.start - start_of(fault.amount + 1) <= to && from < fault.end() + start_of(kSlotsPerEpoch);
+            return fault.kind == FaultKind::kSplit && fault.overlaps(from - start_of(kSlotsPerEpoch), to) &&
+                   !capability_.witnesses_dispute(0, first) && !capability_.witnesses_dispute(1, first);
+        });
+    }
+
+    // From the second missed attestation in a row on, none is included for an epoch, while the chain has the blocks to show it.
     [[nodiscard]] bool epoch_of_misses(std::uint64_t first) const {
         const auto within = [first](std::uint64_t slot) { return slot >= first && slot < first + kSlotsPerEpoch; };
+        bool missed_before = false;
         bool begins = false;
         for (const Recording::Duty& duty : recording_.duties) {
-            if (duty.proposal || !within(duty.slot)) continue;
-            if (duty.done) return false;
+            if (duty.proposal) continue;
+            if (duty.slot < first) missed_before = !duty.done;
+            if (within(duty.slot) && duty.done) return false;
             begins = begins || duty.slot == first;
         }
-        return begins &&
-               static_cast<std::uint64_t>(std::ranges::count_if(recording_.block_slots, within)) >= kSlotsPerEpoch / 2;
+        const auto blocks = static_cast<std::uint64_t>(std::ranges::count_if(recording_.block_slots, within));
+        return missed_before && begins && blocks >= kSlotsPerEpoch / 2 && !lost_in_hindsight(first);
     }
 
     // What must be reported of the epoch that begins with this slot; empty if nothing.

@@ -29,7 +29,8 @@ std::vector<Case> cases() {
     for (const int ms : {2, 40, 300}) {
         const std::string round_trip = std::to_string(ms);
         const std::string topology = "epochs=1 protectors=3 primary-ms=" + round_trip + " secondary-ms=" + round_trip;
-        const double limit = 100 + 3 * ms;
+        // Three round trips, after the half that the closed connection needs to reach the standby.
+        const double limit = 100 + 3.5 * ms;
         all.push_back(
             {"primary killed, round trip " + round_trip + " ms", topology + " kill:1@36+9", 1, Unit::kMilliseconds, limit});
         all.push_back({"secondary killed, round trip " + round_trip + " ms", topology + " kill:1@33+1 kill:2@36+9", 0,
