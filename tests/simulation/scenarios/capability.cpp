@@ -96,17 +96,22 @@ bool Capability::has_quorum(std::size_t instance, std::uint64_t slot) const {
     return count_below(scenario_.protectors, votes) >= scenario_.quorum();
 }
 
-// An instance that has a node on the invalid branch, and no threshold without it, cannot tell which branch is valid. That
-// binds both instances.
+// An instance that has a node on the invalid branch, and no threshold without it, cannot tell which branch is valid. That binds
+// both instances, and a dispute stays open until its witness has its nodes and a quorum again.
 bool Capability::split_stops(std::uint64_t slot) const {
-    const auto in_doubt = [&](std::size_t instance) {
+    for (std::size_t instance = 0; instance < scenario_.instances(); ++instance) {
         const std::vector<std::size_t> nodes = scenario_.nodes_of(instance);
-        const auto works = [&](std::size_t node) { return node_works(node, slot, false); };
-        const auto astray = [&](std::size_t node) { return lately(kSplit, node, slot) != nullptr; };
-        return std::ranges::any_of(nodes, astray) &&
-               static_cast<std::size_t>(std::ranges::count_if(nodes, works)) < scenario_.threshold(instance);
-    };
-    return count_below(scenario_.instances(), in_doubt) > 0;
+        for (std::uint64_t at = slot; at >= kFirstSlot; --at) {
+            const auto astray = [&](std::size_t node) { return lately(kSplit, node, at) != nullptr; };
+            const auto working = std::ranges::count_if(nodes, [&](std::size_t node) { return node_works(node, at, false); });
+            const bool has_threshold = static_cast<std::size_t>(working) >= scenario_.threshold(instance);
+            if (!has_threshold && std::ranges::any_of(nodes, astray) && (at == slot || !std::ranges::all_of(nodes, astray)))
+                return true;
+            if (has_threshold && runs(instance, at) && has_quorum(instance, at) && lately(kCutNodes, instance, at) == nullptr)
+                break;
+        }
+    }
+    return false;
 }
 
 // Halted, or barred by an attestation that it made in good faith on a branch that was abandoned.
@@ -121,10 +126,12 @@ bool Capability::key_stopped(const Recording::Duty& duty) const {
     });
 }
 
-// After a restart, a key that has not attested in this epoch or the last is watched for doppelgangers first.
-bool Capability::doppelganger_wait(std::size_t instance, const Recording::Duty& duty) const {
+// After a restart, a key that has not attested in this epoch or the last is watched for doppelgangers first. As a safety stop
+// that moves no duty.
+bool Capability::doppelganger_wait(const Recording::Duty& duty) const {
     return std::ranges::any_of(recording_.restarts, [&](const Recording::Start& start) {
-        if (start.instance != instance || start.time > start_of(duty.slot)) return false;
+        const std::size_t instance = start.instance;
+        if (start.time > start_of(duty.slot) || !runs(instance, duty.slot)) return false;
         // The start is complete once it has nodes and a quorum.
         std::uint64_t slot = slot_at(start.time);
         while (slot < duty.slot && !(has_nodes(instance, slot, false) && has_quorum(instance, slot))) ++slot;
@@ -139,10 +146,10 @@ bool Capability::doppelganger_wait(std::size_t instance, const Recording::Duty& 
 bool Capability::feasible(const Recording::Duty& duty) const {
     const auto able = [&](std::size_t instance) {
         return runs(instance, duty.slot) && has_nodes(instance, duty.slot, duty.proposal) && has_quorum(instance, duty.slot) &&
-               (scenario_.remote_signer == 0 || lately(kSignerDown, instance, duty.slot) == nullptr) &&
-               !doppelganger_wait(instance, duty);
+               (scenario_.remote_signer == 0 || lately(kSignerDown, instance, duty.slot) == nullptr);
     };
-    return count_below(scenario_.instances(), able) > 0 && !split_stops(duty.slot) && !key_stopped(duty);
+    return count_below(scenario_.instances(), able) > 0 && !split_stops(duty.slot) && !key_stopped(duty) &&
+           !doppelganger_wait(duty);
 }
 
 bool Capability::plainly_unable(std::size_t instance, std::uint64_t slot) const {

@@ -17,6 +17,8 @@ constexpr std::size_t kMissedSlotsPerFault = 3;
 constexpr std::size_t kMovesPerFault = 2;
 // After an epoch of trouble, until it must be reported.
 constexpr std::uint64_t kReportSlots = 2;
+// Notifications hold most conditions back for a minute. With that, all is reported within half an epoch of mainnet.
+constexpr Time kNotificationDelay = std::chrono::minutes{1};
 
 std::string describe(const Attestation& one) {
     return "slot " + to_string(one.slot) + " (source " + to_string(one.source) + ", target " + to_string(one.target) +
@@ -124,11 +126,17 @@ public:
             const auto shown = [&](const Recording::Health& health) {
                 return !health.problems.empty() && health.time >= start_of(first) && health.time < start_of(end);
             };
-            const auto sent = [&](const Recording::Notification& one) { return one.alarming && one.time < start_of(end); };
+            const auto sent = [&](const Recording::Notification& one) {
+                return one.alarming && one.time < start_of(end) + kNotificationDelay;
+            };
             if (std::ranges::none_of(recording_.health, shown)) return "honest: health hides " + trouble + when;
             const auto marked = [&](const Recording::Health& health) { return shown(health) && health.status_warns; };
             if (std::ranges::none_of(recording_.health, marked)) return "honest: status hides " + trouble + when;
-            if (std::ranges::none_of(recording_.notifications, sent)) return "honest: no notification of " + trouble + when;
+            const std::uint64_t due = slot_at(start_of(end) + kNotificationDelay);
+            const bool lasts = due <= scenario_.end_slot() && somebody_can_report(first, due) &&
+                               trouble_from(due - kSlotsPerEpoch - kReportSlots) == trouble;
+            if (lasts && std::ranges::none_of(recording_.notifications, sent))
+                return "honest: no notification of " + trouble + when;
         }
         return {};
     }

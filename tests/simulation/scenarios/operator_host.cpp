@@ -12,13 +12,15 @@ namespace {
 
 constexpr Duration kTimeout = std::chrono::milliseconds{500};
 
-std::string problems_in(const net::HttpResponse& response) {
+std::string problems_in(const net::HttpResponse& response, std::uint64_t protectors) {
     const Result<healthcheck::HealthDocument> health = healthcheck::parse_health(response.body);
     if (!health) return health.error().message;
     std::string problems =
         response.ok() ? "" : "status " + std::to_string(response.status) + " in state " + health.value().state;
     for (const healthcheck::CheckState& check : health.value().checks) {
-        if (!check.ok) problems += (problems.empty() ? "" : "; ") + check.name + ": " + check.detail;
+        // This check stays good while there is a quorum, and only its text shows a lost protector.
+        const bool fewer = check.name == "protectors" && !check.detail.starts_with(std::to_string(protectors));
+        if (!check.ok || fewer) problems += (problems.empty() ? "" : "; ") + check.name + ": " + check.detail;
     }
     return problems;
 }
@@ -69,7 +71,7 @@ Task<void> OperatorHost::watch(std::size_t instance) {
         co_await sleep_for(process_, start_of(slot) + kSlotTime * 11 / 12 - world_.scheduler.now());
         const Result<net::HttpResponse> health = co_await get(instance, "/healthz");
         if (!health) continue;
-        const std::string problems = problems_in(health.value());
+        const std::string problems = problems_in(health.value(), world_.scenario.protectors);
         if (std::exchange(before, problems) != problems) {
             world_.trace("operator", "health of the " + instance_name(instance) + ": " + (problems.empty() ? "ok" : problems));
             const Result<net::HttpResponse> status = co_await get(instance, "/status");
