@@ -24,6 +24,7 @@ public:
         if (chance(15)) draw_incident();
         const std::size_t count = between(2, 3);
         const bool primary_dies = chance(25);
+        if (primary_dies) primary_percent_ = 15;
         while (scenario_.faults.size() + (primary_dies ? 1 : 0) < count) draw_fault();
         if (primary_dies) draw_death_of_primary();
         std::ranges::stable_sort(scenario_.faults, {}, &Fault::start);
@@ -33,7 +34,8 @@ public:
 private:
     Scenario scenario_;
     std::uint64_t draws_{0};
-    Time onset_{};  // of the first fault
+    Time onset_{};                       // of the first fault
+    std::uint64_t primary_percent_{65};  // of the faults that strike one side
 
     std::uint64_t between(std::uint64_t low, std::uint64_t high) {
         return low + mix(scenario_.seed, ++draws_) % (high - low + 1);
@@ -47,7 +49,7 @@ private:
     Time slots(std::uint64_t low, std::uint64_t high) {
         return kTick * static_cast<std::int64_t>(between(low * 1000, high * 1000));
     }
-    std::size_t instance() { return scenario_.instances() == 1 || chance(65) ? 0 : 1; }
+    std::size_t instance() { return scenario_.instances() == 1 || chance(primary_percent_) ? 0 : 1; }
     [[nodiscard]] std::uint64_t all_nodes() const { return (std::uint64_t{1} << scenario_.node_count()) - 1; }
 
     void draw_topology() {
@@ -72,6 +74,15 @@ private:
         for (const std::size_t node : own) mask |= chance(percent) ? std::uint64_t{1} << node : 0;
         if (chance(15)) mask |= between(0, all_nodes());
         return chance(8) ? all_nodes() : mask;
+    }
+    // A split divides nodes by their client, not by their instance.
+    std::uint64_t split_nodes() {
+        std::uint64_t mask = between(1, all_nodes());
+        if (chance(40)) {
+            for (const std::size_t node : scenario_.nodes_of(between(0, scenario_.instances() - 1)))
+                mask |= std::uint64_t{1} << node;
+        }
+        return mask;
     }
     std::uint64_t some_protectors() {
         const std::uint64_t one = std::uint64_t{1} << between(0, scenario_.protectors - 1);
@@ -115,7 +126,7 @@ private:
     void draw_node_fault(Fault& fault) {
         fault.kind =
             pick({kNodeDown, kStuck, kStuck, kSyncing, kOptimistic, kSlow, kSlowData, kStall, kNoEvents, kNoGossip, kSplit});
-        fault.targets = some_nodes();
+        fault.targets = fault.kind == kSplit ? split_nodes() : some_nodes();
         if (fault.kind == kSlow) fault.amount = one_of({300, 750, 1500, 2500, 5000, 8000});
         if (fault.kind == kSlowData) fault.amount = between(1000, 3500);
         if (fault.kind == kStall) fault.amount = between(1000, 4000);
@@ -147,7 +158,7 @@ private:
         switch (between(0, 6)) {
             case 0:  // Holesky, February 2025: the invalid branch justifies, the valid one has a block in eight slots
                 scenario_.epochs = 5;
-                return add(kSplit, nodes, {}, length, 12);
+                return add(kSplit, split_nodes(), {}, length, 12);
             case 1:  // its aftermath: validators that attested on the invalid branch are locked out
                 scenario_.epochs = 6;
                 add(kSplit, all_nodes(), {}, length, 50);
