@@ -10,6 +10,10 @@ namespace holdfast::protection {
 namespace {
 
 constexpr Duration kTwinFor = std::chrono::seconds{2};
+// A heartbeat and one periodic request may be under way when a takeover begins.
+constexpr int kSpareConnections = 2;
+// Well within the time for which an idle connection is kept.
+constexpr Duration kSpareConnectionEvery = std::chrono::seconds{30};
 constexpr Duration kWarmFor = std::chrono::seconds{2};
 // Enough to open a connection over a link with 400 ms there and back: TCP, TLS and the answer take three of these. Beats keep
 // the connections open that verdicts use.
@@ -101,8 +105,16 @@ void HttpQuorumClient::beat_now() {
 }
 
 Task<void> HttpQuorumClient::beat_for_ever(MemberPtr member, std::function<Beat()> beat) {
+    SteadyTime spare_due = clock_.steady() + kSpareConnectionEvery;
     while (true) {
         const SteadyTime begun = clock_.steady();
+        // Requests beside the heartbeat keep spare connections open, so that a takeover does not wait for a handshake.
+        if (begun >= spare_due) {
+            spare_due = begun + kSpareConnectionEvery;
+            for (int i = 0; i < kSpareConnections; ++i) {
+                requests_.spawn("spare connection to protector", ask_status(member, begun + kBeatTimeout));
+            }
+        }
         const std::uint64_t wanted = beats_wanted_;
         const Beat now = beat();
         const RequestHead head = make_head();
