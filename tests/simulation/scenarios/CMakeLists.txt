@@ -15,5 +15,5 @@ target_link_options(holdfast-scenarios PRIVATE LINKER:--allow-multiple-definitio
 
 holdfast_test(scenario_judge_test SOURCES judge_test.cpp LINKS scenario_judge LABELS unit simulation)
 add_test(NAME scenarios_test COMMAND holdfast-scenarios --count 100)
-add_test(NAME takeover_times_test COMMAND holdfast-scenarios --takeovers 5)
-set_tests_properties(scenarios_test takeover_times_test PROPERTIES LABELS "unit;simulation" TIMEOUT 600 DISABLED ON)
+add_test(NAME takeover_times_test COMMAND holdfast-scenarios --takeovers 8)
+set_tests_properties(scenarios_test takeover_times_test PROPERTIES LABELS "unit;simulation" TIMEOUT 600)
