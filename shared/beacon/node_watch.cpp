@@ -91,7 +91,6 @@ Task<void> compare_branch(std::shared_ptr<NodeSet> set, std::size_t node) {
     if (conflicts) set->on_branch(node, head, *conflicts);
 }
 
-// Each request has a deadline of its own.
 // Whether a syncing node that has refused duties still does. Readmitting it to find out would make an instance report, again
 // and again, that it is ready.
 Task<bool> still_refuses(std::shared_ptr<NodeSet> set, std::size_t node, SyncStatus status) {
@@ -103,6 +102,7 @@ Task<bool> still_refuses(std::shared_ptr<NodeSet> set, std::size_t node, SyncSta
     co_return true;
 }
 
+// Each request has a deadline of its own.
 Task<void> poll(std::shared_ptr<NodeSet> set, std::size_t node) {
     const bool ours = co_await check_chain(set, node);
     if (!ours) co_return;
