@@ -80,7 +80,7 @@ TEST_F(JudgeTest, Block_MustPayItsKeysRecipientThroughItsBuilder) {
 
 TEST_F(JudgeTest, LostStandby_MustShowInHealthAndInANotification) {
     EXPECT_EQ(verdict("kill:2@40+14"), "honest: health hides a lost secondary");
-    recording.health.push_back({start_of(45), 0, "standby: none"});
+    recording.health.push_back({start_of(48), 0, "standby: none"});
     EXPECT_EQ(verdict("kill:2@40+14"), "honest: status hides a lost secondary");
     recording.health.back().status_warns = true;
     EXPECT_EQ(verdict("kill:2@40+14"), "honest: no notification of a lost secondary");
