@@ -12,8 +12,9 @@ namespace {
 constexpr Duration kTwinFor = std::chrono::seconds{2};
 // A heartbeat and one periodic request may be under way when a takeover begins.
 constexpr int kSpareConnections = 2;
-// Well within the time for which an idle connection is kept.
-constexpr Duration kSpareConnectionEvery = std::chrono::seconds{30};
+// An idle connection is kept for 100 s. Renewing the spare ones occupies them for a round trip, so it is done seldom.
+constexpr Duration kSpareConnectionsAfter = std::chrono::seconds{10};
+constexpr Duration kSpareConnectionEvery = std::chrono::seconds{90};
 constexpr Duration kWarmFor = std::chrono::seconds{2};
 // Enough to open a connection over a link with 400 ms there and back: TCP, TLS and the answer take three of these. Beats keep
 // the connections open that verdicts use.
@@ -105,7 +106,7 @@ void HttpQuorumClient::beat_now() {
 }
 
 Task<void> HttpQuorumClient::beat_for_ever(MemberPtr member, std::function<Beat()> beat) {
-    SteadyTime spare_due = clock_.steady() + kSpareConnectionEvery;
+    SteadyTime spare_due = clock_.steady() + kSpareConnectionsAfter;
     while (true) {
         const SteadyTime begun = clock_.steady();
         // Requests beside the heartbeat keep spare connections open, so that a takeover does not wait for a handshake.
