@@ -18,7 +18,7 @@ constexpr std::ptrdiff_t kBehindBlocksUnrelated = 8;
 constexpr Duration kHeadSkew = std::chrono::seconds{1};
 constexpr Duration kAdvantageHoldMin = std::chrono::seconds{2};
 constexpr int kConflictSlots = 2;
-// An instance that has just started needs up to eight blocks to find out that it is impaired too.
+// An instance that has just started needs several blocks to find out that it is impaired too.
 constexpr int kImpairedSlots = 10;
 
 bool has_block(const HeadList& heads, const Root& root) {

@@ -334,7 +334,7 @@ TEST_F(PairOutcomeTest, MoreKeysMoveDutyInBothDirections_ButNotForAMoment) {
 }
 
 TEST_F(PairOutcomeTest, ImpairedPrimaryIsReplacedOnlyByABetterSecondary) {
-    primary.bad = secondary.bad = "clock";
+    primary.bad = secondary.bad = "head_events";
     pass_slots(5);
     EXPECT_EQ(moves, 0);
     secondary.bad.clear();

@@ -96,7 +96,7 @@ void clock_wrong_from_the_start(World& world) {
     for (int minutes = 0; minutes < 10; ++minutes) {
         world.run_for(kMinute);
         expect_on_duty(world, kSecondary);
-        expect(world, !world.party(kPrimary).ready(), "scene: it calls itself ready with such a clock");
+        expect(world, world.party(kPrimary).ready(), "scene: it would not even replace a dead secondary");
     }
 }
 
