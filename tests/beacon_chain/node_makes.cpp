@@ -68,13 +68,13 @@ std::optional<HttpResponse> Node::answer_of_make(net::ServerRequest& request) {
     if (lacks(build, request.path)) return unsupported_route(build, request);
     if (auto refused = adapt(request)) return refused;
     const std::string& path = request.path;
+    if (request.message.method == "POST") return post_of_make(request);
     if (path == "/eth/v1/node/version") return json_reply(fmt::format(R"({{"data":{{"version":"{}"}}}})", version_text(build)));
     if (path == "/eth/v1/config/spec") {
         const std::optional<HttpResponse> all = route_config(path);
         return json_reply(spec_of_make(all->body, build, config().fulu_epoch != kFarFutureEpoch));
     }
     if (path == "/eth/v1/events" && lacks(build, all_of(request, "topics"))) return net::make_error(400, "Invalid topic");
-    if (request.message.method == "POST") return post_of_make(request);
     if (path == "/eth/v2/validator/aggregate_attestation" && manners_.of(Manner::kAggregatesSubscribed) > 0) {
         const auto slot = parse_decimal(request.parameter("slot").value_or(""));
         const auto committee = parse_decimal(request.parameter("committee_index").value_or(""));
