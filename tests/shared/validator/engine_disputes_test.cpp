@@ -132,6 +132,18 @@ TEST_F(EngineDisputesTest, KeptAttestationsForTheLosingTargetAreNotCaughtUp) {
     EXPECT_TRUE(missed_as(25, MissedReason::kDisputedCheckpoints));
 }
 
+TEST_F(EngineDisputesTest, AWaitingAttestationForTheLosingTargetIsNotSigned) {
+    begin();
+    quorum.disputes.merge({dispute_of_the_other(Dispute::State::kOpen)});
+    go_to(26, 6s);
+    Dispute resolved = dispute_of_the_other(Dispute::State::kResolved);
+    resolved.agreed = resolved.claims[1].target;
+    quorum.disputes.merge({resolved});
+    go_to(27, 0s);
+    EXPECT_EQ(signed_in_epoch(3), 0U);
+    EXPECT_TRUE(missed_as(26, MissedReason::kDisputedCheckpoints));
+}
+
 TEST_F(EngineDisputesTest, ADisputeThatNoQuorumHasRecordedSaysSo_AndIsRecordedLater) {
     split();
     begin();
