@@ -11,7 +11,7 @@ constexpr std::size_t kDisputesFileBytesMax = 1U << 20U;
 // However a write ends, the next one may begin.
 class WriteTurn {
 public:
-    WriteTurn(bool& writing, Notifier& written) : writing_{writing}, written_{written} { writing_ = true; }
+    WriteTurn(bool& writing, Notifier& written) : writing_{writing}, written_{written} { writing = true; }
     WriteTurn(const WriteTurn&) = delete;
     WriteTurn& operator=(const WriteTurn&) = delete;
     ~WriteTurn() {

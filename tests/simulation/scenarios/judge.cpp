@@ -129,14 +129,16 @@ public:
             const auto sent = [&](const Recording::Notification& one) {
                 return one.alarming && one.time < start_of(end) + kNotificationDelay;
             };
-            if (std::ranges::none_of(recording_.health, shown)) return "honest: health hides " + trouble + when;
+            if (std::ranges::none_of(recording_.health, shown))
+                return std::string{"honest: health hides "}.append(trouble).append(when);
             const auto marked = [&](const Recording::Health& health) { return shown(health) && health.status_warns; };
-            if (std::ranges::none_of(recording_.health, marked)) return "honest: status hides " + trouble + when;
+            if (std::ranges::none_of(recording_.health, marked))
+                return std::string{"honest: status hides "}.append(trouble).append(when);
             const std::uint64_t due = slot_at(start_of(end) + kNotificationDelay);
             const bool lasts = due <= scenario_.end_slot() && somebody_can_report(first, due) &&
                                trouble_from(due - kSlotsPerEpoch - kReportSlots) == trouble;
             if (lasts && std::ranges::none_of(recording_.notifications, sent))
-                return "honest: no notification of " + trouble + when;
+                return std::string{"honest: no notification of "}.append(trouble).append(when);
         }
         return {};
     }

@@ -99,7 +99,7 @@ private:
 
         Transfer(Client& client, net::HttpRequest request) : network{client.network_} {
             client.begin(exchange, std::move(request));
-            open = exchange->connection;
+            open = exchange->connection;  // NOLINT(cppcoreguidelines-prefer-member-initializer): begin() chooses it
         }
         ~Transfer() {
             if (open) network.close(open);

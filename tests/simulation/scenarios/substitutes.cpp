@@ -46,6 +46,7 @@ Task<void> instance::ProcessMetrics::watch_loop(Clock& /*clock*/) { co_return; }
 
 namespace net {
 
+// NOLINTNEXTLINE(performance-unnecessary-value-param): the product's signature
 std::unique_ptr<HttpClient> make_http_client(Executor /*executor*/, Clock& /*clock*/, HttpClientOptions options) {
     return environment().network.make_client(environment().process(), options.connect_timeout);
 }
@@ -56,6 +57,7 @@ public:
     scenarios::Network::OnClosed on_closed;
 };
 
+// NOLINTNEXTLINE(performance-unnecessary-value-param): the product's signature
 HttpServer::HttpServer(Executor /*executor*/, Clock& /*clock*/, HttpServerOptions options, HttpHandler handler)
     : impl_{std::make_shared<Impl>(Impl{std::move(handler), std::move(options.on_closed)})} {}
 

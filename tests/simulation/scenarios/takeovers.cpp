@@ -28,7 +28,8 @@ std::vector<Case> cases() {
     std::vector<Case> all;
     for (const int ms : {2, 40, 300}) {
         const std::string round_trip = std::to_string(ms);
-        const std::string topology = "epochs=1 protectors=3 primary-ms=" + round_trip + " secondary-ms=" + round_trip;
+        std::string topology = "epochs=1 protectors=3 primary-ms=" + round_trip;
+        topology.append(" secondary-ms=").append(round_trip);
         // Three round trips, after the half that the closed connection needs to reach the standby.
         const double limit = 100 + 3.5 * ms;
         all.push_back(

@@ -67,6 +67,7 @@ private:
     void apply_faults() {
         for (std::size_t instance = 0; instance < kInstances; ++instance) {
             for (std::size_t host = 0; host < world_.network.size(); ++host) {
+                // NOLINTNEXTLINE(readability-suspicious-call-argument): the opposite direction
                 const bool back = host < kInstances && cuts(host, instance);
                 world_.network.set_cut(instance, host, back || cuts(instance, host));
             }
@@ -100,6 +101,7 @@ private:
 }  // namespace
 
 const Recording& run_world(const Scenario& scenario, bool trace) {
+    // NOLINTNEXTLINE(cppcoreguidelines-avoid-non-const-global-variables): it lives until the process ends
     static auto* const kWorld = new World{scenario, trace};
     return kWorld->run();
 }
