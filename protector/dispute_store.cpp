@@ -1,5 +1,6 @@
 #include "protector/dispute_store.hpp"
 
+#include "shared/base/busy_guard.hpp"
 #include "shared/base/file.hpp"
 #include "shared/protection/dispute_messages.hpp"
 
@@ -7,22 +8,6 @@ namespace holdfast::protector {
 namespace {
 
 constexpr std::size_t kDisputesFileBytesMax = 1U << 20U;
-
-// However a write ends, the next one may begin.
-class WriteTurn {
-public:
-    WriteTurn(bool& writing, Notifier& written) : writing_{writing}, written_{written} { writing = true; }
-    WriteTurn(const WriteTurn&) = delete;
-    WriteTurn& operator=(const WriteTurn&) = delete;
-    ~WriteTurn() {
-        writing_ = false;
-        written_.notify_all();
-    }
-
-private:
-    bool& writing_;
-    Notifier& written_;
-};
 
 }  // namespace
 
@@ -50,7 +35,7 @@ Task<Result<void>> DisputeStore::save() {
     const std::uint64_t wanted = version_;
     while (writing_ && saved_version_ < wanted) co_await written_.wait();
     if (saved_version_ >= wanted || stored_.file.empty()) co_return success();
-    const WriteTurn turn{writing_, written_};
+    const BusyGuard turn{writing_, written_};
     const std::uint64_t version = version_;
     std::string text = render(protection::DisputesAnswer{{}, stored_.disputes.all()});
     auto work = [file = stored_.file, text = std::move(text)] { return write_private_file(file, text); };

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "relayer/ipfs.hpp"
+#include "shared/base/busy_guard.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/log.hpp"
 #include "shared/beacon/json_decode.hpp"
@@ -29,22 +30,6 @@ constexpr std::size_t kPendingMax = 1'000'000;
 constexpr std::size_t kOraclesMax = 100;
 
 Root topic(std::string_view text) { return parse_hex<Root>(text).value(); }
-
-// Whose turn it is ends however it ends.
-class Turn {
-public:
-    Turn(bool& taken, Notifier& over) : taken_{taken}, over_{over} {}
-    Turn(const Turn&) = delete;
-    Turn& operator=(const Turn&) = delete;
-    ~Turn() {
-        taken_ = false;
-        over_.notify_all();
-    }
-
-private:
-    bool& taken_;
-    Notifier& over_;
-};
 
 }  // namespace
 
@@ -84,8 +69,7 @@ Chain::Chain(ChainParts parts, const KeptChain& kept)
 
 Task<Result<Chain::Head>> Chain::look() {
     while (looking_) co_await looked_.wait();
-    looking_ = true;
-    const Turn turn{looking_, looked_};
+    const BusyGuard turn{looking_, looked_};
     const Result<Head> head = co_await look_now();
     problem_ = head ? "" : head.error().message;
     co_return head;
