@@ -1,4 +1,6 @@
 // The calls about the cluster: generations, heartbeats, other members, and how this protector is.
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "protector/member_call.hpp"
@@ -39,7 +41,16 @@ Service::Answer Service::acquire(Question& question) {
     answer.promised = applied.promised;
     answer.highest_target = Epoch{counts.highest_asked_target};
     answer.highest_slot = Slot{counts.highest_slot};
-    co_return json_response(render(answer));
+    if (!applied.promised || question.request.parameter("records") != "true") co_return json_response(render(answer));
+    // Read after the promise, so the predecessor can add nothing to them.
+    const Epoch first{std::max<std::uint64_t>(parts_.membership.now().epoch.value, 1) - 1};
+    answer.records_from = first;
+    answer.groups = co_await parts_.store.records_for(first);
+    std::vector<protection::RecordGroup> newer = co_await parts_.store.records_for(first + 1);
+    std::ranges::move(newer, std::back_inserter(answer.groups));
+    auto work = [answer = std::move(answer)] { return render(answer); };
+    std::string text = co_await parts_.workers.run(std::move(work));
+    co_return json_response(std::move(text));
 }
 
 Service::Answer Service::beat(Question& question) {
@@ -53,7 +64,8 @@ Service::Answer Service::beat(Question& question) {
         co_return make_error(400, "instance: expected 1 to 48 letters, digits, '-', '_' or '.'");
     }
     const SteadyTime now = parts_.clock.steady();
-    heartbeats_.on_beat({name, request.head.generation, request.on_duty, request.well}, now, question.request.peer,
+    const auto head = protection::parse_chain_head(question.request.parameter("head").value_or(""));
+    heartbeats_.on_beat({name, request.head.generation, request.on_duty, request.well, head}, now, question.request.peer,
                         request.head.request_id);
     co_return json_response(render(protection::HeartbeatAnswer{answer_head(request.head.request_id), heartbeats_.heard(now)}));
 }

@@ -37,6 +37,7 @@ void write_heard(JsonWriter& out, const Heard& heard) {
     out.decimal("age_ms", static_cast<std::uint64_t>(std::max<std::int64_t>(age, 0)));
     out.member("closed", heard.closed);
     out.member("twins", heard.twins);
+    if (heard.beat.head) out.member("head", to_string(*heard.beat.head));
 }
 
 Duration read_age(JsonReader& reader) {
@@ -64,6 +65,8 @@ Heard read_heard(JsonReader& reader) {
             heard.closed = reader.boolean();
         } else if (members.is(name, "twins", 64)) {
             heard.twins = reader.boolean();
+        } else if (members.is(name, "head", 128)) {
+            heard.beat.head = parse_chain_head(reader.plain_string());
         } else {
             reader.skip();
         }
@@ -78,6 +81,28 @@ void write_group(JsonWriter& out, const RecordGroup& group) {
     json::write_keys(out, group.keys);
 }
 
+RecordGroup read_group(JsonReader& reader) {
+    RecordGroup group;
+    Members members{reader, "a group"};
+    reader.object([&](std::string_view name) {
+        if (members.is(name, "signing_root", 1)) {
+            group.mark.signing_root = reader.bytes<Root>();
+        } else if (members.is(name, "source_epoch", 2)) {
+            group.mark.source = Epoch{reader.decimal()};
+        } else if (members.is(name, "target_epoch", 4)) {
+            group.mark.target = Epoch{reader.decimal()};
+        } else if (members.is(name, "pubkeys", 8)) {
+            json::read_keys(reader, group.keys);
+        } else if (members.is(name, "data", 16)) {
+            group.data = std::make_shared<const ethereum::AttestationData>(json::read_data(reader));
+        } else {
+            reader.skip();
+        }
+    });
+    members.need(15, "signing_root, source_epoch, target_epoch and pubkeys");
+    return group;
+}
+
 }  // namespace
 
 std::string render(const AcquireRequest& request) {
@@ -89,6 +114,9 @@ std::string render(const AcquireAnswer& answer) {
         out.member("promised", answer.promised);
         out.member("highest_target_epoch", answer.highest_target);
         out.member("highest_block_slot", answer.highest_slot);
+        if (!answer.records_from) return;
+        out.member("records_from_epoch", *answer.records_from);
+        out.list("groups", answer.groups, [&](const RecordGroup& group) { out.object([&] { write_group(out, group); }); });
     });
 }
 
@@ -176,6 +204,10 @@ Result<AcquireAnswer> parse_acquire_answer(std::string_view text) {
             answer.highest_target = Epoch{reader.decimal()};
         } else if (members.is(name, "highest_block_slot", 4)) {
             answer.highest_slot = Slot{reader.decimal()};
+        } else if (members.is(name, "records_from_epoch", 8)) {
+            answer.records_from = Epoch{reader.decimal()};
+        } else if (members.is(name, "groups", 16)) {
+            reader.array([&] { answer.groups.push_back(read_group(reader)); });
         } else {
             return json::read_head_member(reader, members, name, answer.head);
         }

@@ -137,6 +137,7 @@ Task<Decision> HttpQuorumClient::approve_block(Slot slot, Root signing_root, Pub
 }
 
 Task<Decision> HttpQuorumClient::ask(std::shared_ptr<Round> round, std::string path, Body body, SteadyTime deadline) {
+    promises_.reset();
     round->counted_until = clock_.steady() + options_.cluster.chain.slot_duration;
     round->counted_until_wall = clock_.now() + options_.cluster.chain.slot_duration;
     for (std::size_t i = 0; i < members_.size(); ++i) {

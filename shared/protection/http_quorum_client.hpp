@@ -92,6 +92,8 @@ private:
     std::map<std::string, Told> told_;  // by each member, in answer to its last heartbeat
     Notifier beat_wanted_;
     std::unordered_set<PublicKey> halted_;
+    // The responses to the last request for a generation. Their records are current until we ask for an approval.
+    std::shared_ptr<Gathering<AcquireAnswer>> promises_;
 
     [[nodiscard]] RequestHead make_head();
     [[nodiscard]] std::vector<std::string> names() const;
@@ -107,6 +109,8 @@ private:
     static Task<void> read_tenure(MemberPtr member, std::size_t index, std::shared_ptr<AcquireRun> run, SteadyTime deadline);
     static Task<void> ask_promise(MemberPtr member, std::size_t index, std::shared_ptr<AcquireRun> run, Body body,
                                   RequestHead head, SteadyTime deadline);
+    // Of each member that sent the records of `target` with its promise.
+    Task<std::vector<std::vector<RecordGroup>>> records_from_promises(Epoch target, SteadyTime deadline);
 
     template <class T>
     Task<void> gather(std::shared_ptr<Gathering<T>> gathering, SteadyTime deadline);

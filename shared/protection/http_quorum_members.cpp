@@ -120,7 +120,7 @@ Task<void> HttpQuorumClient::beat_for_ever(MemberPtr member, std::function<Beat(
         const Beat now = beat();
         const RequestHead head = make_head();
         const auto body = std::make_shared<const std::string>(render(HeartbeatRequest{head, now.on_duty, now.well}));
-        auto answer = co_await member->beat(body, head.request_id, begun + kBeatTimeout);
+        auto answer = co_await member->beat(body, head.request_id, now.head, begun + kBeatTimeout);
         // The member's status has the generation in force.
         const auto is_twin = [this](const Heard& heard) { return heard.twins && heard.beat.instance == options_.instance; };
         if (answer && std::ranges::any_of(answer.value().heard, is_twin)) twin_heard_ = clock_.steady();

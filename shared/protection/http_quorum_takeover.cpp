@@ -26,13 +26,15 @@ constexpr Duration kReadTenuresMax = std::chrono::milliseconds{1500};
 struct HttpQuorumClient::AcquireRun {
     Acquisition machine;
     Notifier changed{};
-    std::size_t unread{0};  // protectors whose status request failed
+    std::size_t unread{0};                               // protectors whose status request failed
+    std::shared_ptr<Gathering<AcquireAnswer>> promises;  // of the current round
 
     explicit AcquireRun(Acquisition its_machine) : machine{std::move(its_machine)} {}
 };
 
 Task<Result<Promise>> HttpQuorumClient::acquire(SteadyTime deadline) {
     if (options_.cluster.mode == Mode::kShared) co_return Promise{};
+    promises_.reset();
     auto run = std::make_shared<AcquireRun>(Acquisition{members_.size(), quorum(), options_.instance});
     co_await read_tenures(run, deadline);
     std::uint64_t backoff = kBackoffMsMin;
@@ -41,6 +43,7 @@ Task<Result<Promise>> HttpQuorumClient::acquire(SteadyTime deadline) {
         if (run->machine.state() == Acquisition::State::kPromised) {
             const Promise promise = run->machine.promise();
             generation_ = promise.generation;
+            promises_ = run->promises;
             co_return promise;
         }
         run->machine.give_up();
@@ -81,6 +84,7 @@ Task<void> HttpQuorumClient::read_tenure(MemberPtr member, std::size_t index, st
 Task<void> HttpQuorumClient::run_round(std::shared_ptr<AcquireRun> run, SteadyTime deadline) {
     RequestHead head = make_head();
     head.generation = run->machine.ask();
+    run->promises = std::make_shared<Gathering<AcquireAnswer>>();
     const auto body = std::make_shared<const std::string>(render(AcquireRequest{head}));
     for (std::size_t i = 0; i < members_.size(); ++i) {
         requests_.spawn("generation from protector", ask_promise(members_[i], i, run, body, head, deadline));
@@ -100,7 +104,8 @@ Task<void> HttpQuorumClient::run_round(std::shared_ptr<AcquireRun> run, SteadyTi
 
 Task<void> HttpQuorumClient::ask_promise(MemberPtr member, std::size_t index, std::shared_ptr<AcquireRun> run, Body body,
                                          RequestHead head, SteadyTime deadline) {
-    const auto answer = co_await member->acquire(std::move(body), head.request_id, deadline);
+    const std::shared_ptr<Gathering<AcquireAnswer>> promises = run->promises;
+    auto answer = co_await member->acquire(std::move(body), head.request_id, deadline);
     if (answer) {
         const AcquireAnswer& said = answer.value();
         const PromiseAnswer promise{said.promised, said.head.tenure, said.highest_target, said.highest_slot};
@@ -108,6 +113,10 @@ Task<void> HttpQuorumClient::ask_promise(MemberPtr member, std::size_t index, st
     } else {
         run->machine.on_failure(index, head.generation);
     }
+    const bool usable = answer && answer.value().promised && answer.value().head.tenure.generation == head.generation;
+    if (usable) promises->answers.push_back(std::move(answer).value());
+    if (!usable) ++promises->failures;
+    promises->changed.notify_all();
     run->changed.notify_all();
 }
 
@@ -148,7 +157,26 @@ Task<Result<RecordsAnswer>> HttpQuorumClient::promised_records(MemberPtr member,
     co_return records;
 }
 
+Task<std::vector<std::vector<RecordGroup>>> HttpQuorumClient::records_from_promises(Epoch target, SteadyTime deadline) {
+    std::vector<std::vector<RecordGroup>> records;
+    const std::shared_ptr<Gathering<AcquireAnswer>> promises = promises_;
+    if (!promises) co_return records;
+    co_await gather(promises, deadline);
+    // Members that have had their grace are not waited for again.
+    promises->failures = members_.size();
+    for (const AcquireAnswer& promise : promises->answers) {
+        if (!promise.records_from || target < *promise.records_from || target > *promise.records_from + 1) continue;
+        std::ranges::copy_if(promise.groups, std::back_inserter(records.emplace_back()),
+                             [target](const RecordGroup& group) { return group.mark.target == target; });
+    }
+    // A member without them has an older version or another epoch. Asking it may save an attestation.
+    if (records.size() < promises->answers.size()) records.clear();
+    co_return records;
+}
+
 Task<Result<AdoptionPlan>> HttpQuorumClient::adoption(Epoch target, SteadyTime deadline) {
+    const std::vector<std::vector<RecordGroup>> known = co_await records_from_promises(target, deadline);
+    if (known.size() >= quorum()) co_return plan_adoption(known, quorum(), members_.size());
     const RequestHead head = make_head();
     const auto body = std::make_shared<const std::string>(render(AcquireRequest{head}));
     auto gathering = std::make_shared<Gathering<RecordsAnswer>>();

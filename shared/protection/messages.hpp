@@ -88,6 +88,9 @@ struct AcquireAnswer {
     bool promised{false};
     Epoch highest_target;  // of all records
     Slot highest_slot;
+    // With ?records=true and a promise: the records of this target epoch and the next. Older protectors send none.
+    std::optional<Epoch> records_from{};
+    std::vector<RecordGroup> groups{};
 };
 
 // POST /v1/heartbeats

@@ -46,6 +46,7 @@ struct Decision {
 struct Beat {
     bool on_duty{false};
     bool well{false};
+    std::optional<ChainHead> head{};
 };
 
 class QuorumClient {

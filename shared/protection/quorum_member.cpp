@@ -177,7 +177,7 @@ Result<VerdictAnswer> QuorumMember::take_verdicts(const Result<std::string>& tex
 
 Task<Result<AcquireAnswer>> QuorumMember::acquire(std::shared_ptr<const std::string> body, std::uint64_t request_id,
                                                   SteadyTime deadline) {
-    Question question{"POST", "/v1/generations", std::move(body), kJsonType, true};
+    Question question{"POST", "/v1/generations?records=true", std::move(body), kJsonType, true};
     const auto text = co_await send(std::move(question), deadline);
     Result<AcquireAnswer> answer = text ? with_head(parse_acquire_answer(text.value()), request_id) : text.error();
     co_return note(std::move(answer));
@@ -200,8 +200,10 @@ Task<Result<KeysAnswer>> QuorumMember::halt(std::shared_ptr<const std::string> b
 }
 
 Task<Result<HeartbeatAnswer>> QuorumMember::beat(std::shared_ptr<const std::string> body, std::uint64_t request_id,
-                                                 SteadyTime deadline) {
-    Question question{"POST", "/v1/heartbeats", std::move(body), kJsonType, false, true};
+                                                 std::optional<ChainHead> head, SteadyTime deadline) {
+    // In the query, because older protectors refuse unknown members in the body.
+    std::string path = head ? "/v1/heartbeats?head=" + to_string(*head) : "/v1/heartbeats";
+    Question question{"POST", std::move(path), std::move(body), kJsonType, false, true};
     const auto text = co_await send(std::move(question), deadline);
     // An outage explains the timeouts, and is reported as such.
     if (!text) timeouts_ = 0;

@@ -38,7 +38,8 @@ public:
     // Once; answered with all disputes that the protector knows.
     Task<Result<std::vector<Dispute>>> disputes(std::shared_ptr<const std::string> body, SteadyTime deadline);
     // Once, without repetition: the next heartbeat comes soon.
-    Task<Result<HeartbeatAnswer>> beat(std::shared_ptr<const std::string> body, std::uint64_t request_id, SteadyTime deadline);
+    Task<Result<HeartbeatAnswer>> beat(std::shared_ptr<const std::string> body, std::uint64_t request_id,
+                                       std::optional<ChainHead> head, SteadyTime deadline);
     Task<Result<HeartbeatAnswer>> heard(SteadyTime deadline);
     // Once. kRefused if it protects another chain or belongs to another cluster.
     Task<Result<StatusAnswer>> ask_status(SteadyTime deadline);

@@ -15,7 +15,24 @@ bool same_process(std::uint64_t request, std::uint64_t other) {
     return request - other < kApart || other - request < kApart;
 }
 
+constexpr std::string_view kOwnSuffix = "-own";
+
 }  // namespace
+
+std::string to_string(const ChainHead& head) {
+    return std::to_string(head.slot.value) + "-" + to_hex(head.root) + std::string{head.own ? kOwnSuffix : ""};
+}
+
+std::optional<ChainHead> parse_chain_head(std::string_view text) {
+    const bool own = text.ends_with(kOwnSuffix);
+    if (own) text.remove_suffix(kOwnSuffix.size());
+    const std::size_t dash = text.find('-');
+    if (dash == std::string_view::npos) return std::nullopt;
+    const Result<std::uint64_t> slot = parse_decimal(text.substr(0, dash));
+    const Result<Root> root = parse_hex<Root>(text.substr(dash + 1));
+    if (!slot || !root) return std::nullopt;
+    return ChainHead{Slot{slot.value()}, root.value(), own};
+}
 
 void Heartbeats::on_beat(Heartbeat beat, SteadyTime now, std::string connection, std::uint64_t request) {
     std::string instance = beat.instance;

@@ -10,14 +10,26 @@
 #include <vector>
 
 #include "shared/base/time.hpp"
+#include "shared/base/types.hpp"
 
 namespace holdfast::protection {
+
+// The head block of an instance's beacon nodes. As text: "SLOT-0xROOT", with "-own" appended if the instance proposed it.
+struct ChainHead {
+    Slot slot;
+    Root root;
+    bool own{false};
+    friend bool operator==(const ChainHead&, const ChainHead&) = default;
+};
+[[nodiscard]] std::string to_string(const ChainHead& head);
+[[nodiscard]] std::optional<ChainHead> parse_chain_head(std::string_view text);
 
 struct Heartbeat {
     std::string instance;
     std::uint64_t generation{0};
     bool on_duty{false};
     bool well{false};
+    std::optional<ChainHead> head{};  // older instances and protectors have none
 };
 
 // One instance as a protector last heard it.

@@ -135,6 +135,34 @@ TEST_F(ServiceTest, Generations_LowerOnesAreFenced) {
     EXPECT_THAT(metrics(), HasSubstr("holdfast_protector_verdicts_fenced_total"));
 }
 
+TEST_F(ServiceTest, Generations_APromiseBringsTheRecordsIfAskedFor) {
+    const auto data = attestation_data(99, 100, 1);
+    decide(wire::encode_attestation_request(head, data, attester_domain(), keys(3)));
+    const auto with_records = [this](std::uint64_t generation, const char* who) {
+        const auto response = post("/v1/generations?records=true", render(AcquireRequest{in_generation(generation)}), who);
+        return parse_acquire_answer(response.body).value();
+    };
+    const AcquireAnswer promise = with_records(7, kSecondary);
+    EXPECT_EQ(promise.records_from, Epoch{99});
+    ASSERT_THAT(promise.groups, SizeIs(1));
+    EXPECT_THAT(promise.groups[0].keys, testing::UnorderedElementsAreArray(keys(3)));
+    EXPECT_EQ(*promise.groups[0].data, data);
+    EXPECT_EQ(promise.groups[0].mark.signing_root, ethereum::attestation_signing_root(data, attester_domain()));
+    EXPECT_FALSE(with_records(7, kPrimary).records_from) << "refused";
+    EXPECT_FALSE(acquire(8, kPrimary).records_from);
+}
+
+TEST_F(ServiceTest, Heartbeats_PassOnAValidHead) {
+    const auto heard_after = [this](const std::string& head_text) {
+        const auto response = post("/v1/heartbeats?head=" + head_text, render(HeartbeatRequest{in_generation(3), true, true}));
+        return parse_heartbeat_answer(response.body).value().heard.at(0).beat.head;
+    };
+    for (const ChainHead& sent : {ChainHead{Slot{3201}, root(5), false}, ChainHead{Slot{3202}, root(6), true}}) {
+        EXPECT_EQ(heard_after(to_string(sent)), sent);
+    }
+    for (const char* text : {"", "3201", "3201-0x12", "-own", "x-y-own"}) EXPECT_FALSE(heard_after(text)) << text;
+}
+
 TEST_F(ServiceTest, Heartbeats_AreHeardByOthers) {
     HeartbeatRequest beat{in_generation(3), true, true};
     EXPECT_EQ(post("/v1/heartbeats", render(beat)).status, 200);

@@ -36,6 +36,7 @@ struct FakeProtector {
     std::map<PublicKey, ValidatorRecord> records;
     std::set<PublicKey> halted;
     Heartbeats heartbeats;
+    std::optional<Epoch> records_from;   // sent with a promise; older protectors send none
     std::vector<net::HttpRequest> seen;  // requests with verdicts, as they came
 
     net::HttpResponse answer(const net::HttpRequest& request, const std::string& path, SteadyTime now) {
@@ -44,12 +45,12 @@ struct FakeProtector {
             return net::make_error(409, "this is another cluster");
         }
         const bool idles = state == "starting" || state == "stale";
-        if (idles && path != "/v1/heartbeats") return net::make_error(503, state + ": no votes");
+        if (idles && !path.starts_with("/v1/heartbeats")) return net::make_error(503, state + ": no votes");
         if (path == "/v1/attestations") return attestations(request);
         if (path == "/v1/blocks") return blocks(request);
-        if (path == "/v1/generations") return generation(request);
+        if (path.starts_with("/v1/generations")) return generation(request);
         if (path == "/v1/halts") return halts(request);
-        if (path == "/v1/heartbeats") return heartbeat(request, now);
+        if (path.starts_with("/v1/heartbeats")) return heartbeat(request, now);
         if (path.starts_with("/v1/records?target_epoch=")) return records_of(path);
         return net::make_error(404, "no such path");
     }
@@ -130,6 +131,11 @@ private:
         for (const auto& [key, record] : records) {
             if (record.attestation) said.highest_target = std::max(said.highest_target, record.attestation->target);
         }
+        if (said.promised && records_from) {
+            said.records_from = records_from;
+            add_groups(*records_from, said.groups);
+            add_groups(*records_from + 1, said.groups);
+        }
         return net::make_response(200, std::string{kJsonType}, render(said));
     }
 
@@ -155,18 +161,21 @@ private:
         const Epoch target{parse_decimal(path.substr(path.find('=') + 1)).value()};
         RecordsAnswer said;
         said.head = head(0);
+        add_groups(target, said.groups);
+        return net::make_response(200, std::string{kOctetType}, wire::encode_records(said));
+    }
+
+    void add_groups(Epoch target, std::vector<RecordGroup>& groups) const {
         for (const auto& [key, record] : records) {
             if (!record.attestation || record.attestation->target != target) continue;
             const AttestationMark mark = *record.attestation;
-            auto group =
-                std::find_if(said.groups.begin(), said.groups.end(), [&mark](const RecordGroup& g) { return g.mark == mark; });
-            if (group == said.groups.end()) {
-                said.groups.push_back({mark, record.data, {}});
-                group = std::prev(said.groups.end());
+            auto group = std::find_if(groups.begin(), groups.end(), [&mark](const RecordGroup& g) { return g.mark == mark; });
+            if (group == groups.end()) {
+                groups.push_back({mark, record.data, {}});
+                group = std::prev(groups.end());
             }
             group->keys.push_back(key);
         }
-        return net::make_response(200, std::string{kOctetType}, wire::encode_records(said));
     }
 };
 

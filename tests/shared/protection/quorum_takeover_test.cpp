@@ -137,6 +137,35 @@ TEST_F(QuorumTakeoverTest, Adoption_TakesWhatIsRecorded) {
     EXPECT_THAT(adopt(Epoch{4}).value().adopt, IsEmpty());
 }
 
+TEST_F(QuorumTakeoverTest, Adoption_UsesTheRecordsThatCameWithThePromises) {
+    const auto data = attestation_data(4, 5, 3);
+    decide(data, keys(3));
+    for (auto& [address, fake] : network.protectors) fake.records_from = Epoch{4};
+    ASSERT_TRUE(acquire(*second));
+    const std::size_t requests = protector(1).requests;
+    const auto plan = adopt(Epoch{5});
+    ASSERT_TRUE(plan) << plan.error().message;
+    ASSERT_THAT(plan.value().adopt, SizeIs(1));
+    EXPECT_EQ(*plan.value().adopt[0].data, data);
+    EXPECT_THAT(plan.value().adopt[0].keys, testing::UnorderedElementsAreArray(keys(3)));
+    EXPECT_THAT(adopt(Epoch{4}).value().adopt, IsEmpty());
+    EXPECT_EQ(protector(1).requests, requests);
+    ASSERT_TRUE(adopt(Epoch{6}));
+    EXPECT_EQ(protector(1).requests, requests + 1) << "the promises did not cover this epoch";
+}
+
+TEST_F(QuorumTakeoverTest, Adoption_AsksIfAMemberIsOlder_OrAfterOurOwnApprovals) {
+    for (auto& [address, fake] : network.protectors) fake.records_from = Epoch{4};
+    ASSERT_TRUE(acquire(*second));
+    run(second->approve_attestation(attestation_data(4, 5, 3), attester_domain(), keys(3), clock.steady() + seconds{1}));
+    EXPECT_THAT(adopt(Epoch{5}).value().adopt, SizeIs(1));
+    protector(4).records_from.reset();
+    ASSERT_TRUE(acquire(*second));
+    const std::size_t requests = protector(4).requests;
+    EXPECT_THAT(adopt(Epoch{5}).value().adopt, SizeIs(1));
+    EXPECT_EQ(protector(4).requests, requests + 1);
+}
+
 TEST_F(QuorumTakeoverTest, Adoption_OneHangs_WaitsForTheGraceOnly) {
     ASSERT_TRUE(acquire(*second));
     protector(2).fault = Fault::kHangs;
