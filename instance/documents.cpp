@@ -120,6 +120,10 @@ StatusDocument make_status(const Parts& parts) {
 
 Condition make_condition(const Parts& parts) {
     Condition now;
+    if (parts.driver == nullptr) {
+        now.trouble = trouble_of(make_health(parts), std::nullopt);
+        return now;
+    }
     now.on_duty = parts.role.on_duty();
     now.quorum = parts.quorum->quorum();
     for (const protection::MemberStatus& member : parts.quorum->members()) {

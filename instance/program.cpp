@@ -465,6 +465,7 @@ Task<Result<void>> Program::Impl::warm_up() {
     background_.spawn("service manager", service_manager_.run());
     background_.spawn("lag of the loop", process_metrics_.watch_loop(clock_));
     begin_step("waiting for beacon nodes");
+    news_.start(background_, [this] { return make_condition(parts()); });
     const Result<void> connected = co_await nodes_->connect(settings_.threshold(), deadline);
     HOLDFAST_CO_TRY(connected);
     HOLDFAST_CO_TRY(make_quorum());
@@ -599,7 +600,6 @@ Task<void> Program::Impl::stand_by_or_perform() {
     begin_step("looking who is on duty");
     make_driver();
     background_.spawn("stop", stop_engine());
-    news_.start(background_, [this] { return make_condition(parts()); });
     driver_->start();
     co_await engine_->run();
     co_await driver_->stop();

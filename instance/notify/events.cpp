@@ -35,7 +35,8 @@ std::string in_words(duties::MissedReason reason) {
 
 std::string trouble_of(const healthcheck::HealthDocument& health, const std::optional<healthcheck::OtherInstance>& other) {
     namespace state = healthcheck::state;
-    if (health.state == state::kStarting || health.state == state::kDraining) return {};
+    if (health.state == state::kStarting) return "this instance has not finished starting: " + health.reason;
+    if (health.state == state::kDraining) return {};
     // The first one is the cause, as a rule: without beacon nodes duties and events are missing, too.
     const auto cause = std::ranges::find_if(health.checks, [](const auto& check) { return !check.ok && check.moves_duty; });
     const bool known = cause != health.checks.end();

@@ -153,7 +153,8 @@ TEST(TroubleTest, WhereNobodyIsKnownToBeOnDuty) {
     EXPECT_EQ(trouble_of(health, {}), "") << "the alarm says it";
     health.paused = false;
     health.state = "starting";
-    EXPECT_EQ(trouble_of(health, {}), "");
+    health.reason = "waiting for beacon nodes";
+    EXPECT_EQ(trouble_of(health, {}), "this instance has not finished starting: waiting for beacon nodes");
 }
 
 TEST_F(NotableEventsTest, DutyThatIsTaken) {
