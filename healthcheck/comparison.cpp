@@ -50,17 +50,10 @@ bool on_different_branches(const HeadList& one, const HeadList& other) {
     return one.back().slot <= network_head(other).slot && other.back().slot <= network_head(one).slot;
 }
 
-bool is_behind(const HeadList& leader, const HeadList& follower) {
-    if (leader.empty() || follower.empty()) return false;
-    const std::ptrdiff_t needed = has_followed(leader, follower) ? kBehindBlocks : kBehindBlocksUnrelated;
-    return blocks_missing(leader, follower) >= needed;
-}
-
 // `other`: "the primary" or "the secondary". The first difference decides, so that at most one of the two is better.
-Advantage find_advantage(const Performance& one, const Performance& two, const std::string& other) {
+Advantage find_advantage(const Performance& one, const Performance& two, bool two_is_behind, const std::string& other) {
     const HeadList& heads = one.progress.heads;
-    if (is_behind(two.progress.heads, heads)) return {};
-    if (is_behind(heads, two.progress.heads)) {
+    if (two_is_behind) {
         return {Advantage::Kind::kHead, "the beacon nodes of " + other + " are at slot " +
                                             to_string(network_head(two.progress.heads).slot) + ", and the chain is at slot " +
                                             to_string(heads.front().slot)};
@@ -81,6 +74,30 @@ std::string name_head(const HeadList& heads) {
 
 }  // namespace
 
+// Empty slots and lost proposals delay the third missing block, so the time in which it would have come counts as much.
+bool Comparer::is_behind(const validator::Progress& leader, const validator::Progress& follower, Lag& lag, Duration slot,
+                         SteadyTime now) {
+    const std::optional<Root> before = std::exchange(lag.head, std::nullopt);
+    if (leader.heads.empty() || follower.heads.empty()) return false;
+    const std::ptrdiff_t missing = blocks_missing(leader.heads, follower.heads);
+    if (!has_followed(leader.heads, follower.heads)) return missing >= kBehindBlocksUnrelated;
+    if (missing > 0 && !has_block(follower.heads, leader.heads.front().root)) {
+        lag.head = network_head(follower.heads).root;
+        if (lag.head != before) lag.since = now;
+    }
+    return missing >= kBehindBlocks || (lag.head && now - lag.since >= (kBehindBlocks - 1) * slot + slot / 4);
+}
+
+void Comparer::track_conflict(const validator::Progress& ours, const std::optional<Performance>& peer, SteadyTime now) {
+    if (peer && !ours.heads.empty() && !peer->progress.heads.empty()) {
+        const HeadList& there = peer->progress.heads;
+        peer_head_ = network_head(there);
+        if (has_followed(ours.heads, there) || has_followed(there, ours.heads)) conflict_since_.reset();
+        if (!conflict_since_ && on_different_branches(ours.heads, there)) conflict_since_ = now;
+    }
+    if (peer_head_ && ours.verified == peer_head_->root) conflict_since_.reset();
+}
+
 Advantage Comparer::hold(Advantage found, Held& held, Duration slot, SteadyTime now) {
     if (found.kind != held.kind) held = {found.kind, now};
     // Three missing blocks are already two slots of evidence.
@@ -95,11 +112,8 @@ Comparison Comparer::compare(const Performance& ours, const std::optional<Perfor
     result.we_are_unable = !ours.able;
     result.ours_included = ours.progress.included;
     const HeadList& here = ours.progress.heads;
-    if (peer && !here.empty() && !peer->progress.heads.empty()) {
-        const HeadList& there = peer->progress.heads;
-        if (has_followed(here, there) || has_followed(there, here)) conflict_since_.reset();
-        if (!conflict_since_ && on_different_branches(here, there)) conflict_since_ = now;
-    }
+    track_conflict(ours.progress, peer, now);
+    if (conflict_since_) result.unknown_head = peer_head_;
     result.diverged = conflict_since_ || ours.disputed || (peer && peer->disputed);
     // A conflict that was confirmed does not end because the primary has gone.
     if (!conflict_since_) conflict_.clear();
@@ -112,11 +126,15 @@ Comparison Comparer::compare(const Performance& ours, const std::optional<Perfor
     if (!peer) return result;
     result.peer_loses = peer->losing_duties;
     result.peer_included = peer->progress.included;
-    result.we_are_behind = !result.diverged && is_behind(peer->progress.heads, here);
-    result.peer_is_behind = !result.diverged && is_behind(here, peer->progress.heads);
+    result.we_are_behind = is_behind(peer->progress, ours.progress, our_lag_, slot, now) && !result.diverged;
+    result.peer_is_behind = is_behind(ours.progress, peer->progress, peer_lag_, slot, now) && !result.diverged;
     const bool comparable = !result.diverged && ours.able && peer->able;
-    result.ours_is_better = hold(comparable ? find_advantage(ours, *peer, "the primary") : Advantage{}, ours_, slot, now);
-    result.peer_is_better = hold(comparable ? find_advantage(*peer, ours, "the secondary") : Advantage{}, peer_, slot, now);
+    Advantage our_lead;
+    Advantage peer_lead;
+    if (comparable && !result.we_are_behind) our_lead = find_advantage(ours, *peer, result.peer_is_behind, "the primary");
+    if (comparable && !result.peer_is_behind) peer_lead = find_advantage(*peer, ours, result.we_are_behind, "the secondary");
+    result.ours_is_better = hold(std::move(our_lead), ours_, slot, now);
+    result.peer_is_better = hold(std::move(peer_lead), peer_, slot, now);
     return result;
 }
 

@@ -44,6 +44,10 @@ struct Comparison {
     std::string conflict;  // the branches have differed for longer than an ordinary reorg takes; empty: no
     bool ours_included{false};
     bool peer_included{false};
+    // The other instance does not respond, and its heartbeats at the protectors were compared instead.
+    bool by_heartbeats{false};
+    // While the branches differ: the other instance's head, which is to be looked for in our chain (Progress::verified).
+    std::optional<validator::RecentHead> unknown_head{};
 
     // No reason to give duty back to it.
     [[nodiscard]] bool peer_is_worse() const {
@@ -63,12 +67,24 @@ private:
         SteadyTime since;
     };
 
+    // Since when an instance has lacked a block on top of `head`.
+    struct Lag {
+        std::optional<Root> head;
+        SteadyTime since;
+    };
+
     Held ours_;
     Held peer_;
+    Lag our_lag_;
+    Lag peer_lag_;
+    std::optional<validator::RecentHead> peer_head_;
     // Kept until the branches join: the older head soon drops out of the range that the other instance reports.
     std::optional<SteadyTime> conflict_since_;
     std::string conflict_;
 
+    void track_conflict(const validator::Progress& ours, const std::optional<Performance>& peer, SteadyTime now);
+    [[nodiscard]] static bool is_behind(const validator::Progress& leader, const validator::Progress& follower, Lag& lag,
+                                        Duration slot, SteadyTime now);
     [[nodiscard]] static Advantage hold(Advantage found, Held& held, Duration slot, SteadyTime now);
 };
 

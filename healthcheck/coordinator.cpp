@@ -22,6 +22,7 @@ constexpr Duration kRestsAfter = std::chrono::seconds{10};
 constexpr Duration kChanging = std::chrono::seconds{3};
 constexpr Duration kStandbyGrace = std::chrono::seconds{10};
 constexpr Duration kDrainStep = std::chrono::milliseconds{50};
+constexpr std::size_t kPeerHeadsMax = 16;
 constexpr Duration kAlarmAgain = std::chrono::seconds{30};
 
 // "2026-11-21 10:30:00 UTC"
@@ -91,6 +92,18 @@ Performance Coordinator::performance() const {
             std::ranges::any_of(checks_.all(), disputes), duty_.progress()};
 }
 
+// Heartbeats carry the head only, so the two instances count as equal in all else.
+std::optional<Performance> Coordinator::peer_by_heartbeats(const Performance& ours) {
+    const std::optional<Sight> seen = duty_.glance();
+    if (!seen || !seen->other_head) return std::nullopt;
+    const validator::RecentHead head{seen->other_head->slot, seen->other_head->root, seen->other_head->own};
+    std::erase_if(peer_heads_, [&head](const validator::RecentHead& known) { return known.root == head.root; });
+    peer_heads_.insert(peer_heads_.begin(), head);
+    if (peer_heads_.size() > kPeerHeadsMax) peer_heads_.pop_back();
+    return Performance{
+        seen->other_performs || seen->other_ready, {}, ours.impaired, false, {peer_heads_, ours.progress.signable_keys}};
+}
+
 void Coordinator::compare_performance(const PolledAnswer& answer, SteadyTime now) {
     Performance ours = performance();
     // An outage of both reaches the two verdicts at different times, so a primary in trouble is compared with a fresh sample.
@@ -102,8 +115,10 @@ void Coordinator::compare_performance(const PolledAnswer& answer, SteadyTime now
             if (impact == Impact::kLosesDuties) ours.losing_duties = check.name + ": " + check.detail;
         }
     }
-    const std::optional<Performance> none;
-    comparison_ = comparer_.compare(ours, answer.health ? answer.health->performance : none, duty_.slot_duration(), now);
+    const std::optional<Performance> peer = answer.health ? answer.health->performance : peer_by_heartbeats(ours);
+    if (peer) peer_heads_ = peer->progress.heads;
+    comparison_ = comparer_.compare(ours, peer, duty_.slot_duration(), now);
+    comparison_->by_heartbeats = peer && !answer.health && peer->able;
     // A difference in the configuration is no reason to leave duty with a primary that misses it.
     const bool misses = !comparison_->peer_loses.empty() || comparison_->ours_is_better.misses_duties();
     primary_performs_ = primary_performs_ && !misses;
@@ -190,7 +205,8 @@ bool Coordinator::well() const {
     // A standby that would miss duties, or is on another branch, still replaces a dead instance. Nobody should hand duty to it.
     const bool unsuited = comparison_ && (comparison_->peer_is_better.misses_duties() || !comparison_->conflict.empty());
     if (!role_.on_duty()) return role_.ready() && !unsuited;
-    return checks_.able() && (role_.compares() || checks_.first_bad(Impact::kLosesDuties) == nullptr);
+    return checks_.able() && !role_.asks_to_be_replaced() &&
+           (role_.compares() || checks_.first_bad(Impact::kLosesDuties) == nullptr);
 }
 
 void Coordinator::describe(HealthDocument& document) const {

@@ -45,6 +45,8 @@ public:
     [[nodiscard]] virtual std::optional<std::string> fenced_by() const = 0;
     // Another process has our name: a copied machine, say.
     [[nodiscard]] virtual bool has_twin() const { return false; }
+    // Whom the protectors hear, by their responses to our last heartbeats, if a quorum has responded.
+    [[nodiscard]] virtual std::optional<Sight> glance() const { return std::nullopt; }
 };
 
 struct Order {
@@ -123,6 +125,10 @@ public:
     [[nodiscard]] const std::string& alarm() const { return alarm_; }
     // What was last seen of the other instance through the protectors.
     [[nodiscard]] const Sight& sight() const { return sight_; }
+    // As Comparison has it.
+    [[nodiscard]] std::optional<validator::RecentHead> unknown_head() const {
+        return comparison_ ? comparison_->unknown_head : std::nullopt;
+    }
     // Its part of /healthz, with the rules'.
     void describe(HealthDocument& document) const;
 
@@ -137,7 +143,8 @@ private:
     std::optional<SteadyTime> same_at_;  // when there was none
     bool primary_performs_{false};
     Comparer comparer_;
-    std::optional<Comparison> comparison_;  // at a secondary
+    std::optional<Comparison> comparison_;           // at a secondary
+    std::vector<validator::RecentHead> peer_heads_;  // from the last response, and from heartbeats since
     // The other instance, once it has been heard of, and since when it could not take over.
     std::string other_;
     std::optional<SteadyTime> no_standby_since_;
@@ -170,6 +177,7 @@ private:
     void sample(Moment now);
     [[nodiscard]] validator::HealthCheck check_standby(SteadyTime now);
     [[nodiscard]] Performance performance() const;
+    [[nodiscard]] std::optional<Performance> peer_by_heartbeats(const Performance& ours);
     void compare_performance(const PolledAnswer& answer, SteadyTime now);
     void compare(const Configuration& primary, SteadyTime now);
     // Whether it could go on duty this second.

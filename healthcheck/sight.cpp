@@ -97,6 +97,7 @@ Sight look(const Answers& answers, const protection::Tenure& highest, std::strin
     }
     const auto other = last.find(sight.other);
     sight.other_lives = other != last.end() && !other->second.closed && other->second.age <= times.witness_age;
+    if (sight.other_lives) sight.other_head = other->second.beat.head;
     sight.under_our_name = highest.generation > 0 && highest.holder == self;
     sight.other_hung_up = sight.other_performs && !connected;
     // The highest generation may be ours by the promise of a few: then whoever is on duty goes on in the one before.

@@ -36,6 +36,8 @@ struct Sight {
     std::optional<Duration> performs_for{};
     // A protector hears `other` now, whatever it says of itself.
     bool other_lives{false};
+    // The head of its beacon nodes, while it lives.
+    std::optional<protection::ChainHead> other_head{};
 };
 
 // `answers`: one for each protector that answered; `highest`: the highest tenure that any of them named; `self`: our name.

@@ -30,6 +30,7 @@ Task<void> Driver::stop() {
 
 void Driver::on_poll(const healthcheck::PolledAnswer& answer) {
     coordinator_.on_poll(answer, now());
+    duty_.verify_block(coordinator_.unknown_head());
     follow_up();
 }
 

@@ -22,8 +22,7 @@ public:
     virtual void reopen() = 0;
     // Whom the protectors hear.
     virtual Task<healthcheck::Sight> look(SteadyTime deadline) = 0;
-    // The same as they said it in answer to our last heartbeats, if that is enough.
-    [[nodiscard]] virtual std::optional<healthcheck::Sight> glance() const { return std::nullopt; }
+    virtual void verify_block(const std::optional<validator::RecentHead>& /*block*/) {}
     // What heartbeats say has changed.
     virtual void beat_now() = 0;
 };
@@ -47,6 +46,7 @@ public:
     [[nodiscard]] bool has_twin() const override { return quorum_.has_twin(); }
     Task<healthcheck::Sight> look(SteadyTime deadline) override;
     [[nodiscard]] std::optional<healthcheck::Sight> glance() const override;
+    void verify_block(const std::optional<validator::RecentHead>& block) override { engine_.verify_block(block); }
     void beat_now() override { quorum_.beat_now(); }
 
 private:

@@ -207,6 +207,7 @@ void Rules::on_drained(SteadyTime now) {
 }
 
 void Rules::on_fenced(const std::string& by, SteadyTime now) {
+    if (asks_to_be_replaced()) outcome_.on_handed_back(std::exchange(move_, std::nullopt), now);
     if (state() == State::kOnDuty && in_force(FailoverRule::kFencedStandsDown)) leave_duty(by);
     if (yielding()) {
         outcome_.on_handed_back(std::exchange(move_, std::nullopt), now);
@@ -308,7 +309,7 @@ bool Rules::unheard() const { return in_doubt() && sight_ && sight_->enough && !
 bool Rules::primary_fails() const { return bad_polls_ >= options_.times.polls_to_suspect || handed_over() || unheard(); }
 
 std::optional<OutcomeRules::Move> Rules::reason_to_replace(SteadyTime now) const {
-    return last_poll_.holds_duty() ? outcome_.take_over(comparison_, now) : std::nullopt;
+    return last_poll_.holds_duty() || comparison_.by_heartbeats ? outcome_.take_over(comparison_, now) : std::nullopt;
 }
 
 bool Rules::witnesses_object() const {
@@ -411,7 +412,7 @@ void Rules::think_suspecting(SteadyTime now) {
     if (!suspicious(now)) return move(State::kArmed, "the primary performs again");
     planned_ = handed_over();
     if (planned_) return take_over("the primary hands over: " + last_poll_.sentence);
-    // It responds and is on duty, so the protectors have nothing to add.
+    // It lives and does worse, so the protectors have nothing to add.
     move_ = reason_to_replace(now);
     if (move_) return take_over(move_->why);
     if (last_poll_.on_duty && comparison_.we_are_unable && in_force(FailoverRule::kOnlyArmedTakesOver)) {
@@ -446,6 +447,7 @@ void Rules::look_if_due(SteadyTime now) {
 }
 
 void Rules::think_on_duty(SteadyTime now) {
+    move_.reset();
     if (now < yield_not_before_) return;
     if (last_poll_.asks_for_duty) {
         held_ = false;
@@ -454,6 +456,8 @@ void Rules::think_on_duty(SteadyTime now) {
     // Also against the failback policy and after `holdfast failover`: those don't cover a secondary that fails.
     move_ = last_poll_.ready && !paused_ && !last_poll_.paused ? outcome_.hand_back(comparison_, now) : std::nullopt;
     if (move_) return yield(move_->why, now);
+    // No handover can be agreed with a primary that does not respond. It takes over when our heartbeats ask for it.
+    if (comparison_.by_heartbeats && !paused_) move_ = outcome_.hand_back(comparison_, now);
     // A restart of the primary or of its node must not decide which branch the validators follow.
     took_over_in_conflict_ = took_over_in_conflict_ && !comparison_.conflict.empty();
     if (took_over_in_conflict_ && last_poll_.wants_duty && !held_ && !paused_) {

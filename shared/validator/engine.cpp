@@ -48,7 +48,12 @@ Task<void> Engine::run() {
     background_.spawn("validators", watch_validators());
     background_.spawn("protectors", watch_quorum());
     if (cache_.on()) background_.spawn("duties over a restart", keep_duties());
-    quorum_.start_heartbeats([this] { return protection::Beat{on_duty(), !hooks_.well || hooks_.well()}; });
+    quorum_.start_heartbeats([this] {
+        protection::Beat beat{on_duty(), !hooks_.well || hooks_.well()};
+        const std::vector<RecentHead> heads = heads_->all();
+        if (!heads.empty()) beat.head = {heads.front().slot, heads.front().root, heads.front().own};
+        return beat;
+    });
     co_await loop_slots();
     state_ = State::kDraining;
     co_await finish();
@@ -256,6 +261,7 @@ std::vector<HealthCheck> Engine::checks() const {
 Progress Engine::progress() const {
     Progress progress;
     progress.heads = heads_->all();
+    progress.verified = heads_->verified();
     const std::size_t keys = validators_.keys().size();
     progress.signable_keys = keys - std::min(keys, hooks_.unsignable_keys ? hooks_.unsignable_keys() : 0);
     progress.included = gate_open() && safety_->inclusion().streak().confirmed();

@@ -127,6 +127,8 @@ public:
     [[nodiscard]] std::vector<HealthCheck> checks() const;
     // For the comparison with the other instance. After start().
     [[nodiscard]] Progress progress() const;
+    // Looks for this block in the chain until another or none is named; see Progress::verified.
+    void verify_block(const std::optional<RecentHead>& block) { heads_->verify(block); }
     [[nodiscard]] Upcoming upcoming() const;
     // Of the last slots with duties, newest first, at most 64.
     [[nodiscard]] const std::deque<duties::SlotReport>& recent() const { return recent_; }

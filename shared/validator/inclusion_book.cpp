@@ -89,9 +89,16 @@ std::optional<Slot> InclusionBook::first_needed() const {
     return first;
 }
 
-void InclusionBook::expect_block(Slot slot, const Root& root) { open_[slot].block = root; }
+void InclusionBook::expect_block(Slot slot, const Root& root) {
+    open_[slot].block = root;
+    open_[slot].block_was_head = std::ranges::any_of(heads_, [&root](const auto& entry) { return entry.second.root == root; });
+}
 
-void InclusionBook::on_head(std::size_t node, const Root& root, Slot slot) { heads_[node] = {root, slot}; }
+void InclusionBook::on_head(std::size_t node, const Root& root, Slot slot) {
+    heads_[node] = {root, slot};
+    const auto open = open_.find(slot);
+    if (open != open_.end() && open->second.block == root) open->second.block_was_head = true;
+}
 
 // The one that most nodes have, and of those the newest.
 const InclusionBook::Head* InclusionBook::head() const {
@@ -277,13 +284,18 @@ std::vector<SlotInclusion> InclusionBook::latest(Slot since) {
         const Slot slot = entry->first;
         const Branch chain = branch(slot);
         const auto later = std::ranges::count_if(chain.blocks, [slot](const Block* block) { return block->slot > slot; });
-        if (later == 0 || entry->second.votes.empty()) continue;
+        const std::optional<Root>& own = entry->second.block;
+        const bool block_lost = own && !entry->second.block_was_head && chain.at(slot).value_or(*own) != *own;
+        if (later == 0 || entry->second.votes.empty()) {
+            if (own) slots.push_back({slot, 0, 0, false, block_lost});
+            continue;
+        }
         learn_sizes(chain, epoch_of(slot));
         InclusionReport found;
         for (const Vote& vote : entry->second.votes) count(found, vote, chain);
         const bool included = found.included_count() > 0;
         if (!included && (found.unknown > 0 || std::ranges::any_of(entry->second.votes, reorged_out))) continue;
-        slots.push_back({slot, found.published, static_cast<std::size_t>(later), included});
+        slots.push_back({slot, found.published, static_cast<std::size_t>(later), included, block_lost});
         if (included) break;
     }
     return slots;

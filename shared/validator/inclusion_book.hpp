@@ -79,7 +79,7 @@ public:
     [[nodiscard]] std::optional<VoteInChain> first_in_chain();
 
     // What the chain shows so far of the open slots from `since` on, newest first, back to the first one that was included.
-    // Slots without a later block are left out.
+    // Attestations without a later block are left out.
     [[nodiscard]] std::vector<SlotInclusion> latest(Slot since);
 
     // Slots whose time is over, oldest first.
@@ -113,6 +113,7 @@ private:
         std::vector<Vote> votes;
         std::set<ValidatorIndex> validators;
         std::optional<Root> block;
+        bool block_was_head{false};  // of any node
     };
     struct Tally {
         std::vector<beacon::AttesterDuty> duties;

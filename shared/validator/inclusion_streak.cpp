@@ -8,7 +8,8 @@ namespace {
 
 constexpr std::size_t kMissingSlotsMin = 2;
 // Each slot scores its missing attestations times the blocks that left them out, both counted up to two. A single validator
-// thus needs two attestations in a row that were each left out twice.
+// thus needs two attestations in a row that were each left out twice. A lost block scores two: it would have been the
+// evidence for the attestations before it.
 constexpr std::size_t kCountedMax = 2;
 constexpr std::size_t kFailingScore = 4;
 constexpr std::size_t kMissingSlotsKept = 64;
@@ -21,6 +22,8 @@ void InclusionStreak::update(const std::vector<SlotInclusion>& slots) {
         if (slot.included) {
             any_included_ = true;
             since_ = slot.slot;
+        } else if (slot.published == 0 && !slot.block_lost) {
+            missing_.erase(slot.slot);
         } else {
             missing_.insert_or_assign(slot.slot, slot);
         }
@@ -34,8 +37,13 @@ bool InclusionStreak::failing() const {
     std::size_t score = 0;
     for (const auto& [slot, missing] : missing_) {
         score += std::min(missing.published, kCountedMax) * std::min(missing.later_blocks, kCountedMax);
+        if (missing.block_lost) score += kCountedMax;
     }
     return missing_.size() >= kMissingSlotsMin && score >= kFailingScore;
+}
+
+std::size_t InclusionStreak::lost_blocks() const {
+    return static_cast<std::size_t>(std::ranges::count_if(missing_, [](const auto& entry) { return entry.second.block_lost; }));
 }
 
 std::size_t InclusionStreak::missing_attestations() const {

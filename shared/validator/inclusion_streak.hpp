@@ -10,12 +10,13 @@
 
 namespace holdfast::validator {
 
-// The attestations that were published for one slot.
+// The attestations and the block that were published for one slot.
 struct SlotInclusion {
     Slot slot;
     std::size_t published{0};
     std::size_t later_blocks{0};  // that could have included them
     bool included{false};         // at least one of them
+    bool block_lost{false};       // no node has had our block of this slot as its head
 };
 
 class InclusionStreak {
@@ -34,6 +35,9 @@ public:
     [[nodiscard]] bool confirmed() const { return any_included_ && missing_.empty(); }
     [[nodiscard]] std::size_t missing_slots() const { return missing_.size(); }
     [[nodiscard]] std::size_t missing_attestations() const;
+    [[nodiscard]] std::size_t lost_blocks() const;
+    // Of failing().
+    [[nodiscard]] Slot last_missing() const { return missing_.rbegin()->first; }
 
 private:
     Slot since_;

@@ -15,12 +15,17 @@ HealthCheck check_chain_head(const OutcomeChecks::Now& now) {
             "no block since slot " + to_string(*now.head) + ": the beacon nodes are stuck, or the chain has a long gap", false};
 }
 
+std::string describe(const InclusionStreak& inclusion) {
+    const std::string slots = " of the last " + std::to_string(inclusion.missing_slots()) + " slots with duties";
+    const std::string attestations = std::to_string(inclusion.missing_attestations()) + " attestations";
+    if (inclusion.lost_blocks() == 0) return "none of the " + attestations + slots + " is in a block";
+    return attestations + " and " + std::to_string(inclusion.lost_blocks()) + " blocks" + slots + " are not in the chain";
+}
+
 HealthCheck check_inclusion(const OutcomeChecks::Now& now, const InclusionStreak& inclusion) {
     if (!now.on_duty) return {"inclusion", true, "off duty"};
     if (!inclusion.failing()) return {"inclusion", true, "no run of attestations is missing from the chain"};
-    return {"inclusion", false,
-            "none of the " + std::to_string(inclusion.missing_attestations()) + " attestations of the last " +
-                std::to_string(inclusion.missing_slots()) + " slots with duties is in a block"};
+    return {"inclusion", false, describe(inclusion)};
 }
 
 }  // namespace
@@ -49,9 +54,17 @@ HealthCheck OutcomeChecks::check_miss(const char* name, const std::optional<Miss
     return {name, !current, current ? miss->text : "none lately", false};
 }
 
+// The other instance has only just begun and may fare no better, so the one that it replaced keeps reporting the loss.
+HealthCheck OutcomeChecks::check_missed(const Now& now, const InclusionStreak& inclusion) const {
+    if (!now.on_duty && inclusion.failing() &&
+        now.slot.value / slots_per_epoch_ <= inclusion.last_missing().value / slots_per_epoch_ + 1) {
+        return {"missed_attestations", false, "while this instance was on duty, " + describe(inclusion), false};
+    }
+    return check_miss("missed_attestations", lost_repeatedly_ ? lost_ : std::nullopt, now);
+}
+
 std::vector<HealthCheck> OutcomeChecks::all(const Now& now, const InclusionStreak& inclusion) const {
-    return {check_chain_head(now), check_inclusion(now, inclusion),
-            check_miss("missed_attestations", lost_repeatedly_ ? lost_ : std::nullopt, now),
+    return {check_chain_head(now), check_inclusion(now, inclusion), check_missed(now, inclusion),
             check_miss("refusals", refused_, now), check_miss("locked_out", locked_out_, now)};
 }
 

@@ -1,8 +1,9 @@
 // Health checks that judge by what happens to duties rather than by the state of a dependency. Pure.
 //
 //   chain_head           the beacon nodes' head is recent
-//   inclusion            published attestations appear in blocks
-//   missed_attestations  no attestations were lost at signing or publishing in two consecutive epochs
+//   inclusion            published attestations and blocks appear in the chain
+//   missed_attestations  no attestations were lost at signing or publishing in two consecutive epochs; off duty:
+//                        `inclusion` was not bad in this epoch or the last
 //   refusals             the protectors approve our attestations: no validator is halted or has a conflicting record
 //   locked_out           no validator has signed a later source checkpoint than this chain has justified
 #pragma once
@@ -45,6 +46,7 @@ private:
     std::optional<Miss> lost_;
     bool lost_repeatedly_{false};
 
+    [[nodiscard]] HealthCheck check_missed(const Now& now, const InclusionStreak& inclusion) const;
     [[nodiscard]] HealthCheck check_miss(const char* name, const std::optional<Miss>& miss, const Now& now) const;
 };
 

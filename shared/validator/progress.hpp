@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <vector>
 
 #include "shared/base/types.hpp"
@@ -21,6 +22,8 @@ struct Progress {
     std::size_t signable_keys{0};
     // On duty, and the latest attestations that can be judged are in the chain.
     bool included{false};
+    // A block of the other instance that was looked up and found in this instance's chain. Not sent to the other instance.
+    std::optional<Root> verified{};
     friend bool operator==(const Progress&, const Progress&) = default;
 };
 

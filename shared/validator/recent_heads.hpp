@@ -26,6 +26,9 @@ public:
     Task<void> run();
     void on_head(std::size_t node, const beacon::HeadEvent& event);
     void on_own_block(const Root& root);
+    // Asks for this block with each new head, until it is found in the chain: a reorg brings blocks that were never our head.
+    void verify(const std::optional<RecentHead>& block) { to_verify_ = block; }
+    [[nodiscard]] const std::optional<Root>& verified() const { return verified_; }
 
     // The current head first.
     [[nodiscard]] std::vector<RecentHead> all() const;
@@ -43,8 +46,12 @@ private:
     std::deque<Root> own_;
     std::optional<Slot> head_slot_;
     std::optional<Slot> recorded_;  // the last slot that was looked up
+    std::optional<RecentHead> to_verify_;
+    std::optional<Root> verified_;
+    std::optional<Root> verified_at_;  // our head at the last lookup
 
     Task<void> update();
+    Task<void> look_up_block(std::size_t node);
     [[nodiscard]] std::vector<beacon::NodeState> usable_nodes() const;
     [[nodiscard]] std::optional<Root> announced(std::size_t node, Slot slot) const;
     void record(Slot slot, const Root& root);

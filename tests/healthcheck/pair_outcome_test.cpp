@@ -26,6 +26,7 @@ public:
     [[nodiscard]] validator::Progress progress() const override { return state; }
     [[nodiscard]] DrainView drain_view() const override { return {}; }
     [[nodiscard]] std::optional<std::string> fenced_by() const override { return fence; }
+    [[nodiscard]] std::optional<Sight> glance() const override { return heartbeats; }
 
     void import_block(std::uint64_t slot, bool own = false) {
         if (stuck && !own) return;
@@ -42,6 +43,7 @@ public:
     std::uint8_t branch{0};
     validator::Progress state{{}, 100, false};
     std::optional<std::string> fence;
+    std::optional<Sight> heartbeats;
 };
 
 class PairOutcomeTest : public testing::Test {
@@ -76,6 +78,9 @@ protected:
         if (unreachable == Poll::Outcome::kRefused) return nobody_heard();
         Sight sight = primary.bad == "beacon_nodes" || primary.bad == "inclusion" ? other_unwell() : other_performs();
         sight.other_lives = true;
+        if (primary.state.heads.empty()) return sight;
+        const validator::RecentHead& head = primary.state.heads.front();
+        sight.other_head = {head.slot, head.root, head.own};
         return sight;
     }
 
@@ -100,6 +105,7 @@ protected:
             coordinator.wake(now);
             obey();
             if (now.steady.time_since_epoch() % 500ms != Duration{}) continue;
+            secondary.heartbeats = ask_protectors();
             coordinator.on_poll(ask_primary(), now);
             obey();
         }
@@ -163,6 +169,44 @@ TEST_F(PairOutcomeTest, StuckPrimaryIsReplacedAfterThreeBlocks_AndGetsDutyBackOn
     primary.stuck = false;
     pass_slots(27);
     EXPECT_TRUE(primary_on_duty);
+}
+
+TEST_F(PairOutcomeTest, StuckPrimaryIsReplacedAsSoonIfEmptySlotsFollow) {
+    primary.stuck = true;
+    pass_slots(1);
+    pass(kSlotLength + 5s);
+    EXPECT_EQ(moves, 0);
+    pass(2s);
+    EXPECT_TRUE(rules.on_duty());
+}
+
+TEST_F(PairOutcomeTest, WithoutTheLinkHeartbeatsAreCompared_InBothDirections) {
+    unreachable = Poll::Outcome::kSilent;
+    pass_slots(20);
+    EXPECT_EQ(moves, 0);
+    primary.stuck = true;
+    pass_slots(3);
+    ASSERT_TRUE(rules.on_duty());
+    primary.stuck = false;
+    pass_slots(20);
+    EXPECT_TRUE(coordinator.well());
+    secondary.stuck = true;
+    pass_slots(3);
+    EXPECT_TRUE(rules.on_duty());
+    EXPECT_FALSE(coordinator.well()) << "which asks the primary to take over";
+}
+
+TEST_F(PairOutcomeTest, ConflictEndsWhenThePrimarysLastHeadIsFoundInOurChain) {
+    secondary.branch = 1;
+    pass_slots(4);
+    primary.stuck = true;
+    primary.bad = "beacon_nodes";
+    pass_slots(3);
+    EXPECT_EQ(moves, 0);
+    ASSERT_EQ(coordinator.unknown_head(), primary.state.heads.front());
+    secondary.state.verified = primary.state.heads.front().root;
+    pass(2s);
+    EXPECT_TRUE(rules.on_duty());
 }
 
 TEST_F(PairOutcomeTest, OwnBlockOnAnIsolatedNodeIsNoOtherBranch) {

@@ -428,6 +428,16 @@ TEST_P(InclusionBookTest, LatestSlots_AreJudgedAsSoonAsALaterBlockIsThere) {
     EXPECT_TRUE(book.latest(kSlot + 1).empty());
 }
 
+TEST_P(InclusionBookTest, LatestSlots_NameOurBlockUntilANodeHasItAsItsHead) {
+    fill(80, 86);
+    book.expect_block(Slot{87}, root_of(87));
+    ASSERT_EQ(book.latest(kSlot).size(), 1U);
+    EXPECT_TRUE(book.latest(kSlot)[0].block_lost);
+    book.on_head(1, root_of(87), Slot{87});
+    book.on_head(1, root_of(86), Slot{86});
+    EXPECT_FALSE(book.latest(kSlot)[0].block_lost) << "a reorg says nothing about this instance";
+}
+
 TEST_P(InclusionBookTest, LatestSlots_LeaveOutAttestationsThatAReorgHasOrphaned) {
     book.expect(vote_for(kSlot), {duty(kSlot, 1, 0, 2)});
     fill(80, 86);

@@ -34,6 +34,16 @@ TEST(InclusionStreak, SingleValidatorNeedsTwoEpochs_AndALateAggregateIsWaitedFor
     EXPECT_TRUE(streak.failing());
 }
 
+TEST(InclusionStreak, LostBlockCountsAsAMissingSlot_UntilItArrives) {
+    InclusionStreak streak{Slot{10}};
+    streak.update({{Slot{11}, 0, 0, false, true}});
+    EXPECT_FALSE(streak.failing());
+    streak.update({{Slot{11}, 0, 0, false, true}, {Slot{10}, 30, 1, false}});
+    EXPECT_TRUE(streak.failing());
+    streak.update({{Slot{11}, 0, 0, false, false}, {Slot{10}, 30, 1, false}});
+    EXPECT_FALSE(streak.failing());
+}
+
 TEST(InclusionStreak, AttestationsOfTheInstanceBeforeAreNotJudged) {
     InclusionStreak streak{Slot{12}};
     streak.update({{Slot{11}, 30, 2, false}, {Slot{10}, 30, 3, false}});
@@ -73,6 +83,16 @@ TEST_F(OutcomeChecksTest, FailedSignaturesCountFromTheSecondEpoch) {
     EXPECT_FALSE(at(27, "missed_attestations").ok);
     miss(80, duties::MissedReason::kSigningFailed);
     EXPECT_TRUE(at(81, "missed_attestations").ok);
+}
+
+TEST_F(OutcomeChecksTest, ReplacedInstanceReportsItsLossUntilTheEndOfTheNextEpoch) {
+    InclusionStreak streak{Slot{10}};
+    streak.update({{Slot{17}, 3, 2, false}, {Slot{16}, 3, 2, false}});
+    const auto off_duty = [&](std::uint64_t slot) { return checks.all({Slot{slot}, false, Slot{slot}}, streak); };
+    EXPECT_TRUE(find_check(off_duty(31), "inclusion").ok);
+    EXPECT_FALSE(find_check(off_duty(31), "missed_attestations").ok);
+    EXPECT_THAT(find_check(off_duty(31), "missed_attestations").detail, HasSubstr("none of the 6 attestations"));
+    EXPECT_TRUE(find_check(off_duty(32), "missed_attestations").ok);
 }
 
 using OutcomeEngineTest = EngineFixture;
