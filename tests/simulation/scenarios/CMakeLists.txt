@@ -15,5 +15,11 @@ target_link_options(holdfast-scenarios PRIVATE LINKER:--allow-multiple-definitio
 
 holdfast_test(scenario_judge_test SOURCES judge_test.cpp LINKS scenario_judge LABELS unit simulation)
 add_test(NAME scenarios_test COMMAND holdfast-scenarios --count 100)
-add_test(NAME takeover_times_test COMMAND holdfast-scenarios --takeovers 8)
+add_test(NAME takeover_times_test COMMAND holdfast-scenarios --takeovers 20)
+# Rare combinations that the first seeds lack: a conflict that ends while the primary has no nodes, a start without nodes, a
+# takeover that does not help, a stuck primary behind a cut link, and one on a sparse chain.
+foreach(seed 3362 1915 3660 3718 4932)
+    add_test(NAME scenario_${seed}_test COMMAND holdfast-scenarios --first ${seed} --count 1)
+    set_tests_properties(scenario_${seed}_test PROPERTIES LABELS "unit;simulation")
+endforeach()
 set_tests_properties(scenarios_test takeover_times_test PROPERTIES LABELS "unit;simulation" TIMEOUT 600)

@@ -229,7 +229,9 @@ void Chain::attest(std::uint64_t slot) {
     pooled(valid).others = true;
     pooled(other).others = true;
     views_[slot].valid = &head(false);
-    views_[slot].disputed = valid.source != other.source || valid.target != other.target;
+    // Until the valid branch has a block of its own, no observer can tell its nodes from nodes that are stuck.
+    const bool forked = !head(true).descends_from(head(false));
+    views_[slot].disputed = forked && (valid.source != other.source || valid.target != other.target);
 }
 
 void Chain::add(const Block& parent, std::uint64_t slot, bool invalid, std::optional<Root> root, std::vector<Votes> votes) {
