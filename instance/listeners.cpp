@@ -120,6 +120,9 @@ Result<void> Listeners::open_keymanager() {
     HOLDFAST_TRY(const net::Endpoint address, net::parse_endpoint(settings_.keymanager_listen));
     net::HttpServerOptions options;
     options.body_bytes_max = kKeystoresBytesMax;
+    options.body_bytes_max_of = [small = small_bodies().body_bytes_max](std::string_view path) {
+        return path.starts_with("/eth/v1/validator/") ? small : kKeystoresBytesMax;
+    };
     options.unsized_body_bytes_max = kKeystoresBytesMax;
     options.unfinished_bodies_bytes_max = 4 * kKeystoresBytesMax;
     options.connections_max = kKeymanagerConnectionsMax;

@@ -1,10 +1,21 @@
 #include "instance/keymanager/requests.hpp"
 
 #include "shared/base/json_tree.hpp"
+#include "shared/base/parse_limits.hpp"
 
 namespace holdfast::keymanager {
 
 namespace {
+
+// A keystore has about 25 values, and the latest history of a key about 10.
+constexpr std::size_t kValuesMax = 50 * kKeysMax;
+constexpr std::size_t kKeystoreValuesMax = 1000;
+
+Result<Json::Value> parse_request(std::string_view body) {
+    if (count_json_values(body) <= kValuesMax) return parse_object(body);
+    return failure(ErrorCode::kMalformed, "the body has more than " + std::to_string(kValuesMax) +
+                                              " JSON values; send fewer keys, and slashing_protection as a string");
+}
 
 Result<void> check_list(const Json::Value& object, const char* name) {
     if (!object[name].isArray()) return failure(ErrorCode::kMalformed, std::string{name} + ": expected a list");
@@ -22,7 +33,7 @@ std::string json_in(const Json::Value& value) {
 }  // namespace
 
 Result<KeystoresRequest> parse_keystores(std::string_view body) {
-    HOLDFAST_TRY(const Json::Value object, parse_object(body));
+    HOLDFAST_TRY(const Json::Value object, parse_request(body));
     HOLDFAST_TRY(check_list(object, "keystores"));
     HOLDFAST_TRY(check_list(object, "passwords"));
     const Json::Value& keystores = object["keystores"];
@@ -35,6 +46,9 @@ Result<KeystoresRequest> parse_keystores(std::string_view body) {
     for (Json::ArrayIndex i = 0; i < keystores.size(); ++i) {
         if (!passwords[i].isString()) return failure(ErrorCode::kMalformed, "passwords: expected texts");
         request.keys.emplace_back(json_in(keystores[i]), passwords[i].asString());
+        if (count_json_values(request.keys.back().keystore) > kKeystoreValuesMax) {
+            return failure(ErrorCode::kMalformed, "keystores: entry " + std::to_string(i + 1) + " is too large for a keystore");
+        }
     }
     const Json::Value& history = object["slashing_protection"];
     if (!history.isNull() && !history.isString() && !history.isObject()) {
@@ -45,7 +59,7 @@ Result<KeystoresRequest> parse_keystores(std::string_view body) {
 }
 
 Result<std::vector<RemoteKey>> parse_remote_keys(std::string_view body) {
-    HOLDFAST_TRY(const Json::Value object, parse_object(body));
+    HOLDFAST_TRY(const Json::Value object, parse_request(body));
     HOLDFAST_TRY(check_list(object, "remote_keys"));
     std::vector<RemoteKey> keys;
     for (const Json::Value& one : object["remote_keys"]) {
@@ -56,7 +70,7 @@ Result<std::vector<RemoteKey>> parse_remote_keys(std::string_view body) {
 }
 
 Result<std::vector<std::string>> parse_pubkeys(std::string_view body) {
-    HOLDFAST_TRY(const Json::Value object, parse_object(body));
+    HOLDFAST_TRY(const Json::Value object, parse_request(body));
     HOLDFAST_TRY(check_list(object, "pubkeys"));
     std::vector<std::string> keys;
     for (const Json::Value& one : object["pubkeys"]) keys.push_back(one.isString() ? one.asString() : "");

@@ -7,6 +7,7 @@
 
 #include "shared/base/file.hpp"
 #include "shared/base/toml_slip.hpp"
+#include "shared/base/toml_table.hpp"
 
 namespace holdfast {
 namespace {
@@ -133,7 +134,7 @@ void OptionReader::read_file() {
 
 void OptionReader::read_document(const std::string& path, const std::string& content) {
     try {
-        const toml::table table = toml::parse(content);
+        const toml::table table = parse_toml(content);
         for (const auto& [key, node] : table) {
             const std::string name{key.str()};
             read_key(line_of(path, key.source()) + "'" + name + "' ", name, node);

@@ -3,13 +3,24 @@
 
 #include <toml++/toml.h>
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 
 #include "shared/base/config.hpp"
+#include "shared/base/parse_limits.hpp"
 
 namespace holdfast {
+
+// Throws toml::parse_error.
+[[nodiscard]] inline toml::table parse_toml(std::string_view text) {
+    if (const std::optional<std::size_t> line = find_deep_toml_key(text)) {
+        const std::string description = "a key has more than " + std::to_string(kTomlKeyPartsMax) + " dotted parts";
+        throw toml::parse_error{description.c_str(), toml::source_position{static_cast<toml::source_index>(*line), 1}};
+    }
+    return toml::parse(text);
+}
 
 class TomlTable {
 public:

@@ -159,7 +159,7 @@ ProposerFile parse_proposer_file(std::string_view text, const std::string& where
     ProposerFile file;
     signing::KeyTables of_keys;
     try {
-        const toml::table root = toml::parse(text);
+        const toml::table root = parse_toml(text);
         for (const auto& [name, node] : root) {
             const toml::table* keys = node.as_table();
             const toml::array* builders = node.as_array();

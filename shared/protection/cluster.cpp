@@ -168,7 +168,7 @@ const ClusterMember* Cluster::member(std::string_view wanted) const {
 std::variant<Cluster, Problems> parse_cluster(std::string_view text, const std::string& file_name) {
     toml::table root;
     try {
-        root = toml::parse(text, file_name);
+        root = parse_toml(text);
     } catch (const toml::parse_error& error) {
         return Problems{file_name + " " + toml_slip(text, error.source().begin.line, error.description())};
     }

@@ -118,7 +118,7 @@ KeyTables read_key_settings(const std::filesystem::path& file, Problems& problem
     }
     const std::string where = file.string() + ": ";
     try {
-        const toml::table root = toml::parse(text.value());
+        const toml::table root = parse_toml(text.value());
         for (const auto& [name, node] : root) {
             const toml::table* keys = name.str() == "keys" ? node.as_table() : nullptr;
             if (keys != nullptr) {

@@ -25,6 +25,23 @@ public:
     YamlReader& operator=(const YamlReader&) = delete;
     ~YamlReader() { yaml_parser_delete(&parser_); }
 
+    // By events: loading a deeply nested document takes quadratic time. Syntax errors are left to read().
+    Result<void> check_limits() {
+        int depth = 0;
+        for (yaml_event_t event; yaml_parser_parse(&parser_, &event) == 1;) {
+            const yaml_event_type_t type = event.type;
+            const std::size_t line = event.start_mark.line + 1;
+            yaml_event_delete(&event);
+            if (type == YAML_STREAM_END_EVENT) break;
+            if (type == YAML_SEQUENCE_START_EVENT || type == YAML_MAPPING_START_EVENT) ++depth;
+            if (type == YAML_SEQUENCE_END_EVENT || type == YAML_MAPPING_END_EVENT) --depth;
+            if (depth > kYamlDepthMax + 1 || ++values_ > kYamlValuesMax) {
+                return failure(ErrorCode::kMalformed, "line " + std::to_string(line) + ": too much is nested");
+            }
+        }
+        return success();
+    }
+
     Result<std::vector<Json::Value>> read() {
         std::vector<Json::Value> all;
         while (true) {
@@ -90,6 +107,9 @@ private:
 
 }  // namespace
 
-Result<std::vector<Json::Value>> parse_yaml(std::string_view text) { return YamlReader{text}.read(); }
+Result<std::vector<Json::Value>> parse_yaml(std::string_view text) {
+    HOLDFAST_TRY(YamlReader{text}.check_limits());
+    return YamlReader{text}.read();
+}
 
 }  // namespace holdfast::signing

@@ -8,6 +8,7 @@
 
 #include "shared/base/file.hpp"
 #include "shared/base/toml_slip.hpp"
+#include "shared/base/toml_table.hpp"
 #include "shared/covalidators/node_record.hpp"
 #include "shared/net/certificates.hpp"
 #include "shared/net/url.hpp"
@@ -132,7 +133,7 @@ std::variant<std::vector<ClusterNode>, Problems> parse_nodes(std::string_view te
                                                              NodesForm form) {
     toml::table root;
     try {
-        root = toml::parse(text, file_name);
+        root = parse_toml(text);
     } catch (const toml::parse_error& error) {
         return Problems{file_name + " " + toml_slip(text, error.source().begin.line, error.description())};
     }
