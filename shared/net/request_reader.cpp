@@ -70,12 +70,16 @@ struct RequestReader::Parser {
     std::size_t unsized_bytes_max;
     std::size_t body_bytes_max{0};
     bool says_too_little{false};  // with its length it might have been taken
+    std::size_t header_bytes{0};  // Beast applies its limit to each read, not to their sum
+    Headers headers;              // without the trailers, which Beast adds to its own list
     boost::beast::flat_buffer buffer;
     std::optional<http::request_parser<GrowingBody>> parser;
     boost::system::error_code error;
 
     void begin() {
         parser.emplace();
+        header_bytes = 0;
+        headers.clear();
         parser->header_limit(static_cast<std::uint32_t>(std::min<std::size_t>(header_bytes_max, UINT32_MAX)));
         parser->body_limit(boost::none);
     }
@@ -86,7 +90,11 @@ struct RequestReader::Parser {
         while (!parser->got_some() && starts_with_line_end()) buffer.consume(2);
         while (buffer.size() > 0 && !parser->is_done() && !error) {
             boost::system::error_code result;
-            buffer.consume(parser->put(buffer.cdata(), result));
+            const bool in_header = !parser->is_header_done();
+            const std::size_t used = parser->put(buffer.cdata(), result);
+            buffer.consume(used);
+            if (in_header) header_bytes += used;
+            if (header_bytes > header_bytes_max) result = http::error::header_limit;
             if (result == http::error::need_more) {
                 // Beast sets no limit to a chunk's extensions and to trailers.
                 if (buffer.size() > header_bytes_max) error = http::error::header_limit;
@@ -105,6 +113,15 @@ struct RequestReader::Parser {
 
     void begin_body() {
         parser->eager(true);
+        const auto& fields = parser->get();
+        for (const auto& field : fields)
+            headers.push_back({lower(view(field.name_string())), std::string{view(field.value())}});
+        // RFC 9112, sections 3.2 and 6.3. With another transfer coding the body would be read as the next request.
+        if (fields.count(http::field::host) > 1) error = http::error::bad_field;
+        const std::size_t codings = fields.count(http::field::transfer_encoding);
+        if (codings > 1 || (codings == 1 && !boost::beast::iequals(fields[http::field::transfer_encoding], "chunked"))) {
+            error = http::error::bad_transfer_encoding;
+        }
         body_bytes_max = limit_of(view(parser->get().target()));
         const auto length = parser->content_length();
         says_too_little = !length && unsized_bytes_max < body_bytes_max;
@@ -149,9 +166,7 @@ HttpRequest RequestReader::take() {
     HttpRequest request;
     request.method = view(message.method_string());
     request.url = view(message.target());
-    for (const auto& field : message) {
-        request.headers.push_back(Header{lower(view(field.name_string())), std::string{view(field.value())}});
-    }
+    request.headers = std::move(parser_->headers);
     request.body = std::move(message.body());
     parser_->begin();
     return request;
