@@ -8,6 +8,7 @@
 
 #include "shared/base/json_reader.hpp"
 #include "shared/base/json_writer.hpp"
+#include "shared/net/browser_guard.hpp"
 #include "shared/protection/cluster.hpp"
 
 namespace holdfast::healthcheck {
@@ -83,12 +84,8 @@ std::optional<HttpResponse> refuse_caller(const EndpointSources& sources, const 
     return net::make_error(403, who + " may ask nothing here: it is for operators and validator instances");
 }
 
-// A browser says of what a page does: it sends Origin with every POST and Sec-Fetch-Site with everything. Where the operator
-// runs a browser, any page could else reach a listener on its loopback.
 std::optional<HttpResponse> refuse_web_page(const ServerRequest& request) {
-    const auto site = net::find_header(request.message.headers, "sec-fetch-site");
-    const bool by_page = net::find_header(request.message.headers, "origin") || (site && *site != "none");
-    if (!by_page) return std::nullopt;
+    if (!net::is_from_web_page(request.message.headers)) return std::nullopt;
     return net::make_error(403, request.path + " can't be used from a web page; use the command holdfast");
 }
 

@@ -11,6 +11,7 @@
 #include "shared/base/json_writer.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/task_group.hpp"
+#include "shared/net/browser_guard.hpp"
 #include "shared/net/url.hpp"
 
 namespace holdfast::middleware {
@@ -113,6 +114,8 @@ ClientApi::Handler ClientApi::find_handler(const net::ServerRequest& request) {
 }
 
 Task<net::Reply> ClientApi::answer(net::ServerRequest request) {
+    std::optional<HttpResponse> page = net::refuse_web_page(request.message.headers);
+    if (page) co_return std::move(*page);
     if (request.path == "/eth/v1/events") {
         net::StreamResponse stream{net::make_response(200, "text/event-stream", ""), {}};
         stream.body = [this, url = request.message.url](net::StreamWriter& writer) { return follow_events(writer, url); };

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "shared/base/log.hpp"
+#include "shared/net/browser_guard.hpp"
 
 namespace holdfast::protector {
 
@@ -35,6 +36,10 @@ const std::string& Service::Question::asker(const protection::RequestHead& head)
 Service::Service(Parts parts) : parts_{std::move(parts)}, started_{parts_.clock.steady()} {}
 
 Task<net::Reply> Service::answer(net::ServerRequest request) {
+    if (!parts_.tls) {
+        Refused page = net::refuse_web_page(request.message.headers);
+        if (page) co_return std::move(*page);
+    }
     const auto found = find_route(request.message.method, request.path, request.query);
     if (const auto* none = std::get_if<NoRoute>(&found)) co_return no_route(*none);
     Client client = make_client(parts_.tls, request.common_name, request.peer);

@@ -10,6 +10,7 @@
 #include "relayer/token.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/log.hpp"
+#include "shared/net/browser_guard.hpp"
 
 namespace holdfast::relayer {
 
@@ -45,8 +46,7 @@ bool is_local(const net::ServerRequest& request) {
 
 // A page in a browser can reach this machine under a name of its own, but under no address.
 bool is_asked_by_address(const net::ServerRequest& request) {
-    const std::string_view host = net::find_header(request.message.headers, "host").value_or("");
-    return host.starts_with("127.") || host.starts_with("[::1]") || host == "localhost" || host.starts_with("localhost:");
+    return net::is_loopback_host(net::requested_host(request.message.headers));
 }
 
 bool says_json(const net::ServerRequest& request) {

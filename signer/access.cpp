@@ -10,6 +10,7 @@
 
 #include "shared/base/file.hpp"
 #include "shared/ethereum/hash.hpp"
+#include "shared/net/browser_guard.hpp"
 
 namespace holdfast::signer {
 
@@ -25,16 +26,6 @@ Root digest_of(std::string_view text) {
 
 bool same_letters(std::string_view a, std::string_view b) {
     return std::ranges::equal(a, b, [](unsigned char x, unsigned char y) { return std::tolower(x) == std::tolower(y); });
-}
-
-// "127.0.0.1:9000", "[::1]:9000", "name:9000": the part before the port.
-std::string_view without_port(std::string_view host) {
-    if (host.starts_with('[')) return host.substr(0, std::min(host.find(']') + 1, host.size()));
-    return host.substr(0, host.find(':'));
-}
-
-bool is_address(std::string_view host) {
-    return host.starts_with('[') || (!host.empty() && host.find_first_not_of("0123456789.") == std::string_view::npos);
 }
 
 struct Wiped {
@@ -93,15 +84,14 @@ bool Access::knows(std::string_view credentials) const {
 }
 
 bool Access::is_host(std::string_view host) const {
-    const std::string_view name = without_port(host);
-    return is_address(name) || same_letters(name, "localhost") ||
-           std::ranges::any_of(hosts_, [name](const std::string& one) { return same_letters(one, name); });
+    return net::is_safe_host(host) ||
+           std::ranges::any_of(hosts_, [host](const std::string& one) { return same_letters(one, host); });
 }
 
 std::optional<net::HttpResponse> Access::refuse(const net::ServerRequest& request) const {
-    const auto host = net::find_header(request.message.headers, "host");
-    if (!tls_ && host && !is_host(*host)) {
-        return net::make_error(kForbidden, "this signer is not asked under the name '" + std::string{without_port(*host)} +
+    const std::string_view host = net::requested_host(request.message.headers);
+    if (!tls_ && !is_host(host)) {
+        return net::make_error(kForbidden, "this signer is not asked under the name '" + std::string{host} +
                                                "': name it in --allowed-hosts if it should be");
     }
     if (users_file_.empty()) return std::nullopt;

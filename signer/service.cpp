@@ -13,6 +13,7 @@
 #include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/beacon/json_decode.hpp"
+#include "shared/net/browser_guard.hpp"
 
 namespace holdfast::signer {
 
@@ -74,9 +75,7 @@ bool wants_json(const net::ServerRequest& request) {
 // Pages of other sites can have a browser send anything but JSON without asking first. It says then that there is a page.
 bool may_be_sent_by_any_page(const net::ServerRequest& request) {
     const auto type = net::find_header(request.message.headers, "content-type").value_or(std::string_view{});
-    const bool page =
-        net::find_header(request.message.headers, "origin") || net::find_header(request.message.headers, "sec-fetch-site");
-    return page && !in_small_letters(type).starts_with("application/json");
+    return net::is_from_web_page(request.message.headers) && !in_small_letters(type).starts_with("application/json");
 }
 
 // Users end the signer's URL with a slash, and clients put another one behind it.
@@ -88,7 +87,7 @@ std::string without_needless_slashes(std::string path) {
 }
 
 net::HttpResponse not_json() {
-    return net::make_error(kUnsupported, "a request to sign that a web page makes has the content-type application/json");
+    return net::make_error(kUnsupported, "a request that a web page makes has the content-type application/json");
 }
 
 // "2026-12-23T15:00:00Z"; null if there is none yet.
@@ -159,7 +158,10 @@ Task<net::Reply> Service::answer(net::ServerRequest request) {
     if (refusal) co_return std::move(*refusal);
     const bool get = request.message.method == "GET" || request.message.method == "HEAD";
     const bool post = request.message.method == "POST";
-    if (request.path == "/reload" && post) co_return begin_reload();
+    if (request.path == "/reload" && post) {
+        if (may_be_sent_by_any_page(request)) co_return not_json();
+        co_return begin_reload();
+    }
     const bool many = request.path == kSign;
     const bool one = request.path.starts_with(kSign) && request.path.substr(kSign.size()).starts_with('/');
     if ((many || one) && !post) co_return net::make_error(kMethodNotAllowed, "signatures are asked for with POST");

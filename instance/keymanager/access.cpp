@@ -10,6 +10,7 @@
 #include "shared/base/random.hpp"
 #include "shared/base/types.hpp"
 #include "shared/ethereum/hash.hpp"
+#include "shared/net/browser_guard.hpp"
 
 namespace holdfast::keymanager {
 
@@ -37,14 +38,6 @@ std::string new_token() {
     Root bytes;
     for (std::size_t i = 0; i < Root::kSize; ++i) bytes.bytes[i] = static_cast<std::uint8_t>(random.next());
     return to_hex(bytes).substr(2);
-}
-
-// "127.0.0.1:5062", "[::1]:5062", "localhost"
-bool is_this_machine(std::string_view host) {
-    const bool bracket = host.starts_with('[');
-    host = host.substr(0, bracket ? host.find(']') + 1 : host.find(':'));
-    return host == "[::1]" || same_letters(host, "localhost") ||
-           (host.starts_with("127.") && host.find_first_not_of("0123456789.") == std::string_view::npos);
 }
 
 }  // namespace
@@ -86,10 +79,8 @@ std::optional<net::HttpResponse> refuse_without(const std::string& token, const 
 }
 
 std::optional<net::HttpResponse> refuse_web_page(const net::ServerRequest& request) {
-    const auto site = net::find_header(request.message.headers, "sec-fetch-site");
-    const auto host = net::find_header(request.message.headers, "host");
-    const bool by_page = net::find_header(request.message.headers, "origin") || (site && *site != "none");
-    if (!by_page && (!host || is_this_machine(*host))) return std::nullopt;
+    const std::string_view host = net::requested_host(request.message.headers);
+    if (!net::is_from_web_page(request.message.headers) && (host.empty() || net::is_loopback_host(host))) return std::nullopt;
     return net::make_error(403, "without a token this can't be used from a web page, nor under another name than localhost");
 }
 
