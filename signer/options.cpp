@@ -123,6 +123,9 @@ void declare(OptionSet& set, Options& options, Typed& typed) {
     declare_sources(set, options, typed);
     declare_protectors(set, options, typed);
     declare_listeners(set, options, typed);
+    set.toggle(
+        {.name = "refuse-exits", .help = "sign no voluntary exits: any client that may sign could else exit a validator"},
+        options.refuse_exits);
     set.number(
         {.name = "worker-threads", .value = "N", .help = "threads that sign and decrypt", .standard = "one for each core"},
         options.worker_threads, {1, kThreadsMax});

@@ -139,8 +139,8 @@ net::HttpServerOptions Program::server_options() {
 Result<void> Program::open_server() {
     const DoorSource door = [this] { return keys_.keys()->door; };
     signatures_.emplace(io_.get_executor(), clock_, options_.cluster.chain, *quorum_, door, keys_.keys()->known.size());
-    service_.emplace(
-        ServiceParts{clock_, decoder_, keys_, *signatures_, reports_, access_, workers_, [this] { return health(); }});
+    service_.emplace(ServiceParts{clock_, decoder_, keys_, *signatures_, reports_, access_, workers_,
+                                  [this] { return health(); }, options_.refuse_exits});
     server_.emplace(io_.get_executor(), clock_, server_options(),
                     [this](net::ServerRequest request) { return service_->answer(std::move(request)); });
     HOLDFAST_TRY(server_->listen(options_.listen.address, options_.listen.port));

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "shared/base/log.hpp"
+#include "signer/request.hpp"
 
 namespace holdfast::signer {
 
@@ -32,7 +33,10 @@ void Reports::on_outcome(std::string_view type, const std::string& key, const Ou
     const auto* failure = std::get_if<Failure>(&outcome);
     const Ending ending = failure == nullptr ? Ending::kSigned : failure->ending;
     count(type, ending);
-    if (failure != nullptr) {
+    // An exit is irreversible, so each one is logged, without a rate limit.
+    if (type == kVoluntaryExitType && (ending == Ending::kSigned || ending == Ending::kRefused)) {
+        log_warn("{} a voluntary exit for {}", ending == Ending::kSigned ? "signed" : "refused", key);
+    } else if (failure != nullptr) {
         log(type, key, *failure);
     } else if (!no_quorum_.why().empty() && (type == "ATTESTATION" || type == "BLOCK_V2")) {
         if (no_quorum_.well()) log_info("the quorum says yes again");

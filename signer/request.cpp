@@ -88,7 +88,7 @@ constexpr std::array kRows{
         {"contribution_and_proof"},
         MessageKind::kContributionAndProof,
         {"contribution", "slot"}},
-    Row{"VOLUNTARY_EXIT", {"voluntary_exit"}, MessageKind::kVoluntaryExit, {"epoch"}, Version::kCapella},
+    Row{kVoluntaryExitType, {"voluntary_exit"}, MessageKind::kVoluntaryExit, {"epoch"}, Version::kCapella},
     Row{"VALIDATOR_REGISTRATION", {"validator_registration"}, MessageKind::kValidatorRegistration, {}, Version::kGenesis},
     Row{"PAYLOAD_ATTESTATION_MESSAGE",
         {"payload_attestation_message", "payload_attestation_data", "payload_attestation"},

@@ -27,6 +27,8 @@ struct Proposal {
     Slot slot;
 };
 
+inline constexpr std::string_view kVoluntaryExitType = "VOLUNTARY_EXIT";
+
 struct SigningRequest {
     std::string_view type;  // as the API writes it: "ATTESTATION"
     Root signing_root;

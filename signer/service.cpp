@@ -265,7 +265,10 @@ Task<std::vector<Outcome>> Service::sign(Read read, std::vector<std::string> ide
     std::vector<std::size_t> places;
     for (std::size_t i = 0; i < identifiers.size(); ++i) {
         const auto key = parse_hex<PublicKey>(identifiers[i]);
-        if (key && known->known.contains(key.value())) {
+        const bool ours = key && known->known.contains(key.value());
+        if (ours && parts_.refuse_exits && read.type == kVoluntaryExitType) {
+            outcomes[i] = Failure{Ending::kRefused, "voluntary exits are refused; set refuse-exits = false to sign them"};
+        } else if (ours) {
             keys.push_back(key.value());
             places.push_back(i);
         } else {

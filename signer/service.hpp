@@ -29,6 +29,7 @@ struct ServiceParts {
     const Access& access;
     WorkerPool& workers;
     std::function<HealthFacts()> health;
+    bool refuse_exits{false};
 };
 
 class Service {
