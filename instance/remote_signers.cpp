@@ -27,12 +27,25 @@ Result<void> take_key(const std::string& text, std::set<PublicKey>& keys) {
 
 Result<void> take_keys_of(const std::string& file, std::set<PublicKey>& keys) {
     HOLDFAST_TRY(const std::string text, read_text_file(file, kKeyFileMax));
-    std::istringstream words{text};
-    for (std::string word; words >> word;) {
-        const Result<void> taken = take_key(word, keys);
-        if (!taken) return with_context(file, taken.error());
+    std::istringstream lines{text};
+    std::size_t number = 0;
+    bool any = false;
+    for (std::string line; std::getline(lines, line);) {
+        ++number;
+        line.erase(std::min(line.find('#'), line.size()));
+        // Also the JSON list that a signer returns.
+        std::ranges::replace_if(
+            line, [](char c) { return c == '[' || c == ']' || c == '"' || c == ','; }, ' ');
+        std::istringstream words{line};
+        for (std::string word; words >> word; any = true) {
+            const Result<void> taken = take_key(word, keys);
+            if (!taken) return with_context(file + " line " + std::to_string(number), taken.error());
+        }
     }
-    return success();
+    if (any) return success();
+    return failure(
+        ErrorCode::kInvalidArgument,
+        file + " lists no public key; add the keys of this instance, or remove the option to use all of the signer's");
 }
 
 std::shared_ptr<signing::RemoteSigner> make_signer(const Executor& executor, Clock& clock, const std::string& url,
