@@ -433,6 +433,28 @@ Task<void> Manager::read_asked(std::shared_ptr<Asked> asked) {
     asked->silent.clear();
 }
 
+// `not_active` tells the caller that the history is final. Of a key that this instance has never had, that is only known if it
+// is halted, or if it has not attested lately and the other instance is in contact.
+Task<void> Manager::refuse_keys_in_use_elsewhere(std::shared_ptr<Asked> asked) {
+    const auto unknown_here = [&](const Record& one) {
+        return asked->silent.contains(one.key) && book_.find(one.key) == nullptr && !one.record.halted;
+    };
+    if (std::ranges::none_of(asked->history, unknown_here)) co_return;
+    const bool in_contact = co_await confirmed(book_.changes());
+    const Duration age = std::max(parts_.clock.now() - parts_.chain.genesis_time, Duration{});
+    const Epoch now{static_cast<std::uint64_t>(age / parts_.chain.slot_duration) / parts_.chain.slots_per_epoch};
+    std::erase_if(asked->history, [&](const Record& one) {
+        const bool attests = one.record.attestation && one.record.attestation->target + 1 >= now;
+        if (!unknown_here(one) || (in_contact && !attests)) return false;
+        asked->say({*asked->silent.find(one.key)},
+                   {kError,
+                    "this instance does not have the key, but another one may be signing with it: delete it there, or halt it "
+                    "with holdfast protection halt and ask again"});
+        asked->silent.erase(one.key);
+        return true;
+    });
+}
+
 Task<void> Manager::forget_asked(std::shared_ptr<Asked> asked) {
     if (asked->leaving.empty()) co_return;
     std::vector<PublicKey> keys = Asked::keys_of(asked->leaving);
@@ -455,6 +477,7 @@ Task<Deletion> Manager::remove(std::vector<std::string> keys, bool remote) {
     const auto asked = std::make_shared<Asked>(sort_out(keys, remote));
     co_await silence_asked(asked);
     co_await read_asked(asked);
+    if (!remote) co_await refuse_keys_in_use_elsewhere(asked);
     for (const auto& [key, places] : asked->silent) {
         const bool known = !remote && asked->recorded(key);
         asked->say({{key, places}}, {known ? kNotActive : kNotFound, {}});

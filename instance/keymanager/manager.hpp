@@ -168,6 +168,7 @@ private:
     [[nodiscard]] Asked sort_out(const std::vector<std::string>& keys, bool remote) const;
     Task<void> silence_asked(std::shared_ptr<Asked> asked);
     Task<void> read_asked(std::shared_ptr<Asked> asked);
+    Task<void> refuse_keys_in_use_elsewhere(std::shared_ptr<Asked> asked);
     Task<void> forget_asked(std::shared_ptr<Asked> asked);
 
     Task<Result<bool>> take_keys(std::shared_ptr<Letter> letter);

@@ -62,6 +62,8 @@ Result<MemberRecord> parse_record(std::string_view text) {
                 return true;
             };
             result.record.record.attestation = read_mark<protection::AttestationMark>(reader, read);
+        } else if (name == "halted") {
+            result.record.record.halted = reader.boolean();
         } else if (name == "block") {
             const auto read = [&reader](protection::BlockMark& mark, std::string_view member) {
                 if (member != "slot") return false;
