@@ -48,7 +48,10 @@ std::string want_history(const signing::KeyFolder& folder) {
         "history: name what these keys have signed so far (an EIP-3076 file of the client before), or `none` if that is "
         "nothing; without it they could be slashed";
     std::set<std::string> clients;
-    for (const signing::FoundKey& key : folder.keys) clients.insert(key.origin);
+    for (const signing::FoundKey& key : folder.keys) {
+        clients.insert(key.origin);
+        for (const signing::FoundKey::Copy& copy : key.copies) clients.insert(copy.origin);
+    }
     for (const std::string& client : clients) {
         const std::string command = export_command(client);
         if (!command.empty()) sentence.append(". ").append(client).append(", once it is stopped: ").append(command);

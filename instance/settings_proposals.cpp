@@ -61,6 +61,9 @@ void read_proposer_settings(Settings& settings, std::vector<std::string>& proble
     }
     std::ranges::copy(file.disabled, std::back_inserter(settings.disabled_keys));
     settings.proposers.builders = std::move(file.builders);
+    settings.proposers.use_builder = file.defaults.builder.value_or(settings.builder);
+    file.defaults.fill_up(settings.proposers.otherwise);
+    settings.proposers.otherwise = file.defaults;
 }
 
 }  // namespace

@@ -11,6 +11,7 @@
 #include "shared/base/toml_slip.hpp"
 #include "shared/base/toml_table.hpp"
 #include "shared/signing/key_tables.hpp"
+#include "shared/signing/proposer_config.hpp"
 
 namespace holdfast::duties {
 
@@ -186,7 +187,9 @@ ProposerFile read_proposer_file(const std::string& path, Problems& problems) {
         problems.push_back(text.error().message);
         return {};
     }
-    return parse_proposer_file(text.value(), path + ": ", problems);
+    if (!signing::is_proposer_config(text.value())) return parse_proposer_file(text.value(), path + ": ", problems);
+    const signing::ProposerConfig config = signing::parse_proposer_config(text.value(), path, problems);
+    return {.by_key = {config.by_key.begin(), config.by_key.end()}, .defaults = config.defaults};
 }
 
 }  // namespace holdfast::duties

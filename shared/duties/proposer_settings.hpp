@@ -57,6 +57,7 @@ struct ProposerFile {
     std::unordered_map<PublicKey, ProposerChoice> by_key{};
     std::vector<PublicKey> disabled{};  // nothing is to be signed for these
     std::vector<ExternalBuilder> builders{};
+    ProposerChoice defaults{};  // only a proposer configuration has any
 };
 // What a TOML file says of single keys, and of builders; `where` names it in sentences. All that is wrong is added to
 // `problems`.
@@ -77,7 +78,8 @@ struct ProposerFile {
 //   min_bid = 10000000
 //   boost_factor = 100
 [[nodiscard]] ProposerFile parse_proposer_file(std::string_view text, const std::string& where, Problems& problems);
-// The same of the file at `path`, for --proposer-settings. Blocks on the disk: at start only.
+// The same of the file at `path`, for --proposer-settings; it may also be a proposer configuration
+// (signing/proposer_config.hpp). Blocks on the disk: at start only.
 [[nodiscard]] ProposerFile read_proposer_file(const std::string& path, Problems& problems);
 
 }  // namespace holdfast::duties

@@ -6,7 +6,9 @@
 #include <array>
 
 #include "shared/base/file.hpp"
+#include "shared/signing/proposer_config.hpp"
 #include "shared/signing/yaml.hpp"
+#include "shared/signing/yaml_fields.hpp"
 
 namespace holdfast::signing {
 namespace {
@@ -16,53 +18,6 @@ namespace fs = std::filesystem;
 using Problems = std::vector<std::string>;
 
 constexpr std::size_t kClientFileBytesMax = 256U << 20U;
-// A builder's block is always taken.
-constexpr std::uint64_t kBoostAlways = ~std::uint64_t{0};
-
-// The members of one object, and where to say what is wrong with them.
-class Fields {
-public:
-    Fields(const Json::Value& object, std::string file, Problems& problems)
-        : object_{object}, file_{std::move(file)}, problems_{problems} {}
-
-    // Null and nothing are the same.
-    [[nodiscard]] bool has(const char* name) const { return object_.isObject() && !object_[name].isNull(); }
-    [[nodiscard]] std::string text(const char* name) const {
-        return has(name) && object_[name].isString() ? object_[name].asString() : "";
-    }
-    // 0 if it isn't known.
-    [[nodiscard]] std::string line(const char* name) const {
-        const std::ptrdiff_t line = has(name) ? object_[name].getOffsetStart() : object_.getOffsetStart();
-        return file_ + " line " + std::to_string(line) + ": ";
-    }
-    void blame(const char* name, const std::string& what) { problems_.push_back(line(name) + name + ": " + what); }
-
-    template <class T>
-    std::optional<T> parsed(const char* name, Result<T> (*parse)(std::string_view)) {
-        if (!has(name)) return std::nullopt;
-        const Result<T> value = parse(text(name));
-        if (value) return value.value();
-        blame(name, value.error().message);
-        return std::nullopt;
-    }
-    std::optional<std::uint64_t> number(const char* name) { return parsed<std::uint64_t>(name, parse_decimal); }
-    std::optional<bool> truth(const char* name) {
-        if (!has(name)) return std::nullopt;
-        const std::string word = text(name);
-        if (word == "true" || word == "True" || word == "TRUE") return true;
-        if (word == "false" || word == "False" || word == "FALSE") return false;
-        blame(name, "expected true or false, found '" + word + "'");
-        return std::nullopt;
-    }
-    [[nodiscard]] Fields below(const char* name) const {
-        return {has(name) && object_[name].isObject() ? object_[name] : Json::Value::nullSingleton(), file_, problems_};
-    }
-
-private:
-    const Json::Value& object_;
-    std::string file_;
-    Problems& problems_;
-};
 
 // The documents of a file; none, and a problem, if it can't be read.
 std::vector<Json::Value> documents_of(const fs::path& file, Problems& problems) {
@@ -92,7 +47,7 @@ KeySettings lighthouse_settings(Fields& entry) {
     settings.gas_limit = entry.number("gas_limit");
     settings.builder = entry.truth("builder_proposals");
     settings.builder_boost_factor = entry.number("builder_boost_factor");
-    if (entry.truth("prefer_builder_proposals").value_or(false)) settings.builder_boost_factor = kBoostAlways;
+    if (entry.truth("prefer_builder_proposals").value_or(false)) settings.builder_boost_factor = kBuilderAlways;
     return settings;
 }
 
@@ -105,7 +60,10 @@ void read_lighthouse_entry(Fields entry, const fs::path& file, LighthouseKeys& a
     // Any doubt means: disabled.
     const bool enabled = !entry.has("enabled") || entry.truth("enabled").value_or(false);
     if (!enabled) return all.disabled.push_back(*named);
-    if (entry.text("type") != "local_keystore") return all.remote.push_back(to_short_hex(*named));
+    if (entry.text("type") != "local_keystore") {
+        all.remote.emplace(*named, lighthouse_settings(entry));
+        return;
+    }
     const fs::path folder = file.parent_path();
     const std::optional<fs::path> keystore = first_there(places_of(entry.text("voting_keystore_path"), folder));
     if (!keystore) {
@@ -195,9 +153,7 @@ KeySettings lodestar_settings(const fs::path& file, Problems& problems) {
     Fields builder = fields.below("builder");
     settings.gas_limit = builder.number("gasLimit");
     settings.builder_boost_factor = builder.number("boostFactor");
-    const std::string selection = builder.text("selection");
-    if (!selection.empty()) settings.builder = selection != "executiononly";
-    if (selection == "builderalways" || selection == "builderonly") settings.builder_boost_factor = kBoostAlways;
+    apply_builder_selection(builder.text("selection"), settings);
     return settings;
 }
 
@@ -248,13 +204,15 @@ std::string client_of(const FoundKey& key) {
     std::error_code error;
     if (key.form == KeyForm::kWallet) return "Prysm";
     if (by_key && name == "keystore.json") return "Nimbus";
+    // Rocket Pool stores Lodestar's keys in Lighthouse's layout.
+    if (by_key && folder.parent_path().parent_path().filename() == "lodestar") return "Lodestar";
     if (by_key) return folder.parent_path().filename() == "keystores" ? "Lodestar" : "Lighthouse";
     if (name.starts_with("keystore-m_12381_3600_")) return "deposit tool";
     if (folder.filename() == "local" && folder.parent_path().filename() == "key-manager") return "Teku";
     return name.ends_with(".json") ? "" : "ethdo";
 }
 
-void ClientSettings::complete(FoundKey& key, const fs::path& root, Problems& problems) {
+void ClientSettings::complete(FoundKey& key, Problems& problems) {
     const fs::path folder = key.file.parent_path();
     const bool by_key = parse_hex<PublicKey>(folder.filename().string()).has_value();
     if (by_key) key.settings.fill_up(nimbus_settings(folder, problems));
@@ -266,6 +224,10 @@ void ClientSettings::complete(FoundKey& key, const fs::path& root, Problems& pro
         const auto& all = teku_list(folder.parent_path() / "api-proposer-config.json", problems);
         if (const auto own = all.find(*key.named); own != all.end()) key.settings.fill_up(own->second);
     }
+}
+
+void ClientSettings::add_node_fee_recipient(FoundKey& key, const fs::path& root, Problems& problems) {
+    const fs::path folder = key.file.parent_path();
     // From its own folder up to two above the root.
     constexpr int kFoldersAboveMax = 2;
     int above = 0;

@@ -19,8 +19,8 @@ inline constexpr const char* kNimbusDisabled = ".disable";
 struct LighthouseKeys {
     std::vector<FoundKey> keys;  // all with `named`
     std::vector<PublicKey> disabled;
-    std::vector<std::string> remote;    // keys that are elsewhere, shortened
-    std::vector<std::string> problems;  // each with the file and its line
+    std::map<PublicKey, KeySettings> remote;  // keys that are at a remote signer
+    std::vector<std::string> problems;        // each with the file and its line
 };
 [[nodiscard]] LighthouseKeys read_lighthouse_file(const std::filesystem::path& file);
 
@@ -38,8 +38,10 @@ struct SignerKeys {
 // Reads the settings of keys from where each client keeps them. Lists of many keys are read once.
 class ClientSettings {
 public:
-    // Adds what `key` doesn't say yet. Looks no higher than beside `root`.
-    void complete(FoundKey& key, const std::filesystem::path& root, std::vector<std::string>& problems);
+    // Adds what its client has stored for this key, as far as `key` doesn't say it yet.
+    void complete(FoundKey& key, std::vector<std::string>& problems);
+    // Adds the fee recipient of a Rocket Pool node if `key` has none. Looks no higher than beside `root`.
+    void add_node_fee_recipient(FoundKey& key, const std::filesystem::path& root, std::vector<std::string>& problems);
 
 private:
     using Lists = std::map<std::filesystem::path, std::map<PublicKey, KeySettings>>;

@@ -14,6 +14,7 @@
 #include "shared/signing/key_storage.hpp"
 #include "shared/signing/key_tables.hpp"
 #include "shared/signing/keystore.hpp"
+#include "shared/signing/proposer_config.hpp"
 
 namespace holdfast::signing {
 namespace {
@@ -32,6 +33,12 @@ bool is_uuid(const std::string& name) {
     constexpr std::size_t kUuidSize = 36;
     return name.size() == kUuidSize && name[8] == '-' && name[13] == '-' && name[18] == '-' && name[23] == '-' &&
            name.find_first_not_of("0123456789abcdefABCDEF-") == std::string::npos;
+}
+
+// An EIP-3076 file, whose JSON tree could take gigabytes.
+bool is_interchange(std::string_view text) {
+    return text.find(R"("interchange_format_version")") != std::string_view::npos &&
+           text.find(R"("crypto")") == std::string_view::npos;
 }
 
 struct Listing {
@@ -90,10 +97,14 @@ public:
         }
         visit(root_, listing, 0);
         leave_out_disabled();
+        for (FoundKey& key : found_.keys) settings_.complete(key, problems_);
         leave_out_doubles();
         if (!problems_.empty()) return failure(ErrorCode::kInvalidArgument, joined_lines());
+        read_proposer_config();
         for (FoundKey& key : found_.keys) complete(key);
         if (!problems_.empty()) return failure(ErrorCode::kInvalidArgument, joined_lines());
+        for (auto& [key, settings] : found_.remote_settings) settings.fill_up(proposer_config_.of(key));
+        std::erase_if(found_.remote_settings, [](const auto& entry) { return entry.second.empty(); });
         tell_what_was_left();
         if (!found_.keys.empty() || wish_.may_be_empty) return std::move(found_);
         std::string none = "no keystore (*.json) in " + wish_.folder.string();
@@ -110,6 +121,8 @@ private:
     std::set<fs::path> claimed_;                                           // keystores that another file speaks of
     KeyTables own_;                                                        // what kKeySettingsFile says
     ClientSettings settings_;
+    std::vector<fs::path> proposer_files_;
+    ProposerConfig proposer_config_;
 
     [[nodiscard]] std::string shown(const fs::path& path) const { return path.lexically_relative(root_).string(); }
 
@@ -182,7 +195,9 @@ private:
         const fs::path file = folder / kLighthouseFile;
         LighthouseKeys all = read_lighthouse_file(file);
         std::ranges::move(all.problems, std::back_inserter(problems_));
-        for (const std::string& remote : all.remote) leave("at a remote signer, which wants --remote-signer", remote);
+        for (const auto& [key, settings] : all.remote)
+            leave("at a remote signer, which wants --remote-signer", to_short_hex(key));
+        found_.remote_settings.merge(all.remote);
         std::unordered_set<PublicKey> named;
         for (const PublicKey& key : all.disabled) named.insert(key);
         for (const FoundKey& key : all.keys) named.insert(*key.named);
@@ -194,7 +209,26 @@ private:
         }
     }
 
+    // Clients are told this file by a flag, so only its content identifies it.
+    void read_proposer_config() {
+        if (proposer_files_.empty()) return;
+        const std::string name = shown(proposer_files_.front());
+        std::vector<std::string> problems;
+        if (proposer_files_.size() > 1) problems.push_back(shown(proposer_files_[1]) + " is a proposer configuration too");
+        const Result<std::string> text = read_text_file(proposer_files_.front().string(), kWalletBytesMax);
+        ProposerConfig config = parse_proposer_config(text ? text.value() : std::string{}, name, problems);
+        if (problems.empty()) {
+            proposer_config_ = std::move(config);
+            found_.notes.push_back("fee recipients and builder settings are taken from " + name);
+        } else {
+            found_.notes.push_back("the fee recipients of " + name + " are NOT applied: " + problems.front() +
+                                   "; correct that, or name the right file with --proposer-settings");
+        }
+    }
+
     void read_signer_file(const fs::path& file) {
+        const Result<std::string> content = read_text_file(file.string(), kWalletBytesMax);
+        if (content && is_proposer_config(content.value())) return proposer_files_.push_back(file);
         SignerKeys all = read_web3signer_file(file);
         std::ranges::move(all.problems, std::back_inserter(problems_));
         for (const std::string& why : all.unusable) leave(why, shown(file));
@@ -215,7 +249,12 @@ private:
         if (claimed_.contains(file)) return;
         FoundKey key;
         key.file = file;
+        std::error_code error;
+        const std::uintmax_t size = fs::file_size(file, error);
+        if (!error && size > kWalletBytesMax) return leave("no keystore", shown(file));
         const Result<std::string> text = read_text_file(file.string(), kWalletBytesMax);
+        if (text && is_interchange(text.value())) return leave("no keystore", shown(file));
+        if (text && is_proposer_config(text.value())) return proposer_files_.push_back(file);
         const JsonFacts facts = text ? look_at_json(text.value()) : JsonFacts{};
         if (facts.kind == JsonKind::kSomethingElse) return leave("no keystore", shown(file));
         if (facts.kind == JsonKind::kRemoteKey) return leave("at a remote signer, which wants --remote-signer", shown(file));
@@ -252,13 +291,24 @@ private:
             const bool is_new = !key.named || places.try_emplace(*key.named, once.size()).second;
             if (!is_new) {
                 FoundKey& first = once[places.at(*key.named)];
+                note_conflict(first, key);
                 first.settings.fill_up(key.settings);
+                first.copies.push_back({key.file, key.origin});
                 leave("a key that is in another file, too", shown(key.file));
                 if (first.file.parent_path() != key.file.parent_path()) continue;
             }
             once.push_back(std::move(key));
         }
         found_.keys = std::move(once);
+    }
+
+    void note_conflict(const FoundKey& used, const FoundKey& copy) {
+        const std::optional<Address>& ours = used.settings.fee_recipient;
+        const std::optional<Address>& other = copy.settings.fee_recipient;
+        if (!ours || !other || ours == other) return;
+        found_.notes.push_back("two fee recipients for one key: " + to_hex(*ours) + " for " + shown(used.file) +
+                               " is used, not " + to_hex(*other) + " for " + shown(copy.file) + "; " + kKeySettingsFile +
+                               " can choose the other");
     }
 
     void complete(FoundKey& key) {
@@ -277,7 +327,12 @@ private:
             strongest.fill_up(key.settings);
             key.settings = strongest;
         }
-        settings_.complete(key, root_, problems_);
+        key.settings.fill_up(key.named ? proposer_config_.of(*key.named) : proposer_config_.defaults);
+        settings_.add_node_fee_recipient(key, root_, problems_);
+        // Prysm's wallet names its keys only once it is decrypted.
+        if (key.named || proposer_config_.by_key.empty()) return;
+        found_.notes.push_back("the fee recipients of single keys are NOT applied to " + shown(key.file) +
+                               "; name the proposer configuration with --proposer-settings");
     }
 
     // The folders from the file's own up to the one beside which its passwords may be.

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -46,6 +47,11 @@ struct FoundKey {
     std::vector<std::filesystem::path> passwords;   // where its password may be: the first that is there
     std::shared_ptr<const WipedText> own_password;  // goes before those
     KeySettings settings;
+    struct Copy {
+        std::filesystem::path file;
+        std::string origin;
+    };
+    std::vector<Copy> copies{};  // the same key in the folders of other clients, which may be running
 };
 
 struct KeyFolder {
@@ -53,6 +59,8 @@ struct KeyFolder {
     // Nothing may be signed for these, wherever else they are: first those of the wish, then those that files here name.
     std::vector<PublicKey> disabled;
     std::vector<std::string> notes;  // what was left aside, and why: one sentence each
+    // Settings of keys that the client's files list, but that are at a remote signer.
+    std::map<PublicKey, KeySettings> remote_settings{};
 };
 
 struct KeyFolderWish {

@@ -52,18 +52,26 @@ bool is_fresh(const fs::path& folder, WallTime now) {
     return touched + kLockIsFresh > now;
 }
 
-}  // namespace
-
-std::string held_by_another(const FoundKey& key, WallTime now) {
-    const fs::path lock = key.file.string() + ".lock";
+std::string holder_of(const fs::path& file, const std::string& client, WallTime now) {
+    const fs::path lock = file.string() + ".lock";
     std::error_code error;
     const fs::file_status status = fs::status(lock, error);
-    bool held = is_locked(key.file);
+    bool held = is_locked(file);
     if (fs::is_directory(status)) held = held || is_fresh(lock, now);
     if (fs::is_regular_file(status)) held = held || is_locked(lock) || is_of_running_java(lock);
     if (!held) return {};
-    return key.file.string() + " is in use by another client (" + (key.origin.empty() ? "its lock is held" : key.origin) +
+    return file.string() + " is in use by another client (" + (client.empty() ? "its lock is held" : client) +
            "): stop it, and keep it from starting again; two clients with one key get it slashed";
+}
+
+}  // namespace
+
+std::string held_by_another(const FoundKey& key, WallTime now) {
+    std::string held = holder_of(key.file, key.origin, now);
+    for (const FoundKey::Copy& copy : key.copies) {
+        if (held.empty()) held = holder_of(copy.file, copy.origin, now);
+    }
+    return held;
 }
 
 }  // namespace holdfast::signing

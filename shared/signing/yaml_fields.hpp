@@ -1,0 +1,62 @@
+// Typed access to an object that parse_yaml() has read. For sources of this folder only.
+#pragma once
+
+#include <json/value.h>
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "shared/base/result.hpp"
+#include "shared/base/types.hpp"
+
+namespace holdfast::signing {
+
+// The members of one object, and where to say what is wrong with them.
+class Fields {
+public:
+    Fields(const Json::Value& object, std::string file, std::vector<std::string>& problems)
+        : object_{object}, file_{std::move(file)}, problems_{problems} {}
+
+    // Null and nothing are the same.
+    [[nodiscard]] bool has(const char* name) const { return object_.isObject() && !object_[name].isNull(); }
+    [[nodiscard]] std::string text(const char* name) const {
+        return has(name) && object_[name].isString() ? object_[name].asString() : "";
+    }
+    // 0 if it isn't known.
+    [[nodiscard]] std::string line(const char* name) const {
+        const std::ptrdiff_t line = has(name) ? object_[name].getOffsetStart() : object_.getOffsetStart();
+        return file_ + " line " + std::to_string(line) + ": ";
+    }
+    void blame(const char* name, const std::string& what) { problems_.push_back(line(name) + name + ": " + what); }
+
+    template <class T>
+    std::optional<T> parsed(const char* name, Result<T> (*parse)(std::string_view)) {
+        if (!has(name)) return std::nullopt;
+        const Result<T> value = parse(text(name));
+        if (value) return value.value();
+        blame(name, value.error().message);
+        return std::nullopt;
+    }
+    std::optional<std::uint64_t> number(const char* name) { return parsed<std::uint64_t>(name, parse_decimal); }
+    std::optional<bool> truth(const char* name) {
+        if (!has(name)) return std::nullopt;
+        const std::string word = text(name);
+        if (word == "true" || word == "True" || word == "TRUE") return true;
+        if (word == "false" || word == "False" || word == "FALSE") return false;
+        blame(name, "expected true or false, found '" + word + "'");
+        return std::nullopt;
+    }
+    [[nodiscard]] Fields below(const char* name) const {
+        return {has(name) && object_[name].isObject() ? object_[name] : Json::Value::nullSingleton(), file_, problems_};
+    }
+
+private:
+    const Json::Value& object_;
+    std::string file_;
+    std::vector<std::string>& problems_;
+};
+
+}  // namespace holdfast::signing
