@@ -1,7 +1,7 @@
 // `holdfast keys backup`.
 #include <cstdio>
 
-#include "cli/key_choice.hpp"
+#include "cli/installed_keys.hpp"
 #include "cli/key_copies.hpp"
 #include "cli/keys.hpp"
 #include "cli/keys_commands.hpp"
@@ -17,6 +17,7 @@ constexpr const char* kBackupProgram = "holdfast keys backup";
 struct BackupWish {
     Connection connection;
     KeyChoice from{.keystores = standard_key_folder().string()};
+    std::string data_dir;
     std::string to;
     bool all{false};
     bool without_history{false};
@@ -35,7 +36,7 @@ Result<std::size_t> back_up(const BackupWish& wish, signing::KeyFolder chosen) {
 }
 
 int back_up_some(const BackupWish& wish, const std::vector<PublicKey>& keys) {
-    Result<signing::KeyFolder> folder = wish.from.look();
+    Result<signing::KeyFolder> folder = find_installed_keys(wish.from, wish.data_dir);
     if (!folder) return fail(kBackupProgram, folder.error().message);
     Problems problems;
     signing::KeyFolder chosen = wish.all ? std::move(folder).value() : choose_keys(folder.value(), keys, problems);
@@ -67,7 +68,8 @@ void declare_backup(OptionSet& set, BackupWish& wish) {
              wish.from.passwords);
     set.text({.name = "password-file", .value = "FILE", .help = "one password for all keystores", .standard = "asked for"},
              wish.from.password_file);
-    set.toggle({.name = "all", .help = "all keys of the folder", .in_file = false}, wish.all);
+    declare_data_dir(set, wish.data_dir);
+    set.toggle({.name = "all", .help = "all keys of the folder and of the Keymanager API", .in_file = false}, wish.all);
     set.toggle({.name = "without-history", .help = "don't ask the protectors what the keys have signed", .in_file = false},
                wish.without_history);
     wish.connection.declare(set, Identity::Need::kIfThere);

@@ -3,7 +3,7 @@
 #include <cstdio>
 #include <string>
 
-#include "cli/key_choice.hpp"
+#include "cli/installed_keys.hpp"
 #include "cli/keys_commands.hpp"
 #include "cli/text_table.hpp"
 #include "shared/base/json_writer.hpp"
@@ -21,6 +21,15 @@ std::string graffiti_text(const signing::KeySettings& settings) {
     std::string text{reinterpret_cast<const char*>(settings.graffiti->data()), Root::kSize};
     while (text.ends_with('\0')) text.pop_back();
     return is_utf8(text) ? text : to_hex(*settings.graffiti);
+}
+
+// For a terminal, on which control characters would take effect.
+std::string shown_graffiti(const signing::KeySettings& settings) {
+    const std::string text = graffiti_text(settings);
+    const auto is_c0 = [](unsigned char c) { return c < 0x20 || c == 0x7f; };
+    const auto is_c1 = [](unsigned char first, unsigned char second) { return first == 0xc2 && second < 0xa0; };
+    const bool control = std::ranges::any_of(text, is_c0) || std::ranges::adjacent_find(text, is_c1) != text.end();
+    return control ? to_hex(settings.graffiti.value_or(Root{})) : text;
 }
 
 std::string builder_text(const signing::KeySettings& settings) {
@@ -63,7 +72,7 @@ std::string table_of(const signing::KeyFolder& folder) {
     for (const signing::FoundKey& key : folder.keys) {
         const signing::KeySettings& own = key.settings;
         table.add({name_of(key), key.origin, own.fee_recipient ? to_hex(*own.fee_recipient) : "",
-                   own.gas_limit ? std::to_string(*own.gas_limit) : "", graffiti_text(own), builder_text(own)});
+                   own.gas_limit ? std::to_string(*own.gas_limit) : "", shown_graffiti(own), builder_text(own)});
     }
     std::string text = table.text() + "\n" + std::to_string(folder.keys.size()) + " keys";
     if (!folder.disabled.empty()) text += ", " + std::to_string(folder.disabled.size()) + " more are disabled";
@@ -76,19 +85,19 @@ std::string table_of(const signing::KeyFolder& folder) {
 
 int run_keys_list(const Words& words) {
     std::string keystores = standard_key_folder().string();
+    std::string data_dir;
     bool json = false;
     OptionSet set{kListProgram, "which keys a folder has, with their settings, and what in it is none; opens nothing",
                   "Example:\n  holdfast keys list --keystores /var/lib/lighthouse/validators\n"};
     set.text({.name = "keystores", .value = "DIR", .help = "a folder of keys, of any client"}, keystores);
+    declare_data_dir(set, data_dir);
     set.toggle({.name = "json", .help = "print JSON, for programs", .in_file = false}, json);
     Words none;
     if (const auto code = read_words(set, {.program = kListProgram}, words, none)) return *code;
-    signing::KeyFolderWish wish{keystores, {}, {}};
-    wish.may_be_empty = true;
-    auto folder = signing::read_key_folder(wish);
-    if (folder && folder.value().keys.empty() && folder.value().disabled.empty()) {
-        wish.may_be_empty = false;  // then it says what there was
-        folder = signing::read_key_folder(wish);
+    auto folder = find_installed_keys({keystores}, data_dir);
+    if (!folder && folder.error().code == ErrorCode::kNotFound) {
+        auto disabled = signing::read_key_folder({keystores, {}, {}, {}, true});
+        if (disabled && !disabled.value().disabled.empty()) folder = std::move(disabled);
     }
     if (!folder) return fail(kListProgram, folder.error().message);
     std::fputs((json ? json_of(folder.value()) : table_of(folder.value())).c_str(), stdout);

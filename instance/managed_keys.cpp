@@ -54,7 +54,7 @@ ManagedKeys::ManagedKeys(Executor executor, Clock& clock, Settings& settings, ne
       hooks_{std::move(hooks)},
       opening_{signing::decryption_threads(settings.threads(), machine_memory())},
       protectors_{clock, http, *settings.cluster, hooks_.quorum},
-      manager_{manager_parts(), keymanager::KeyFiles{settings.data_dir + "/keymanager"}, manager_hooks()},
+      manager_{manager_parts(), keymanager::KeyFiles{settings.data_dir + "/" + keymanager::kStoreFolder}, manager_hooks()},
       api_{manager_, opening_, settings.keymanager_no_token ? std::string{} : settings.keymanager_token_file, api_sources()} {}
 
 keymanager::ManagerParts ManagedKeys::manager_parts() {

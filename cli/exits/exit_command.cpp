@@ -9,7 +9,7 @@
 #include "cli/exits/exit_chain.hpp"
 #include "cli/exits/exit_publishing.hpp"
 #include "cli/exits/exit_signing.hpp"
-#include "cli/key_choice.hpp"
+#include "cli/installed_keys.hpp"
 #include "cli/keys_commands.hpp"
 #include "cli/text_table.hpp"
 #include "shared/base/file.hpp"
@@ -28,6 +28,7 @@ constexpr std::size_t kNamesMax = 100'000;
 
 struct ExitWish {
     KeyChoice keys{.keystores = standard_key_folder().string()};
+    std::string data_dir;
     std::vector<std::string> nodes;
     std::uint64_t epoch{kNoEpoch};
     std::string output;
@@ -232,7 +233,7 @@ int keep(const ExitWish& wish, const std::vector<ethereum::SignedVoluntaryExit>&
 }
 
 int let_leave(const ExitWish& wish, const Named& named) {
-    Result<signing::KeyFolder> folder = wish.keys.look();
+    Result<signing::KeyFolder> folder = find_installed_keys(wish.keys, wish.data_dir);
     if (!folder) return fail(kExitProgram, folder.error().message);
     std::optional<signing::KeystoreLoad> opened;
     const Result<std::vector<PublicKey>> keys = keys_of(folder.value(), opened);
@@ -301,7 +302,9 @@ void declare(OptionSet& set, ExitWish& wish) {
              wish.keys.passwords);
     set.text({.name = "password-file", .value = "FILE", .help = "one password for all keystores", .standard = "asked for"},
              wish.keys.password_file);
-    set.toggle({.name = "all", .help = "all validators of the folder leave", .in_file = false}, wish.all);
+    declare_data_dir(set, wish.data_dir);
+    set.toggle({.name = "all", .help = "all validators of the folder and of the Keymanager API leave", .in_file = false},
+               wish.all);
     set.number({.name = "epoch",
                 .value = "N",
                 .help = "from which epoch on the exit counts",

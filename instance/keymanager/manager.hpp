@@ -16,12 +16,12 @@
 #include <string>
 #include <vector>
 
-#include "instance/keymanager/key_book.hpp"
-#include "instance/keymanager/key_files.hpp"
 #include "instance/keymanager/protectors.hpp"
 #include "shared/base/notifier.hpp"
 #include "shared/base/time.hpp"
 #include "shared/base/worker_pool.hpp"
+#include "shared/signing/keymanager/key_book.hpp"
+#include "shared/signing/keymanager/key_files.hpp"
 
 namespace holdfast::keymanager {
 

@@ -4,4 +4,5 @@ holdfast_module(signing
             proposer_config.cpp
     LINKS ethereum json_tree base PkgConfig::JSONCPP OpenSSL::Crypto unistring)
 target_link_libraries(holdfast_signing PRIVATE PkgConfig::YAML PkgConfig::TOMLPLUSPLUS)
+add_subdirectory(keymanager)
 add_subdirectory(remote)

@@ -1,4 +1,4 @@
-#include "instance/keymanager/key_book.hpp"
+#include "shared/signing/keymanager/key_book.hpp"
 
 #include <algorithm>
 #include <array>

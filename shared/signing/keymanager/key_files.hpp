@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "instance/keymanager/key_book.hpp"
 #include "shared/base/result.hpp"
+#include "shared/signing/keymanager/key_book.hpp"
 #include "shared/signing/local_door.hpp"
 
 namespace holdfast::keymanager {
@@ -37,6 +37,9 @@ struct OpenedKey {
 // The public key is derived, never believed. kRefused: wrong password; kMalformed: no keystore, with what is wrong. Slow.
 [[nodiscard]] Result<OpenedKey> open_key(const SealedKey& sealed);
 
+// Its folder in an instance's data directory.
+inline constexpr const char* kStoreFolder = "keymanager";
+
 class KeyFiles {
 public:
     explicit KeyFiles(std::filesystem::path folder) : folder_{std::move(folder)} {}
@@ -56,13 +59,13 @@ public:
     void remove_strays(const KeyBook& book) const;
 
     [[nodiscard]] const std::filesystem::path& folder() const { return folder_; }
+    [[nodiscard]] std::filesystem::path keystore_of(const PublicKey& key) const { return keys() / (to_hex(key) + ".json"); }
+    [[nodiscard]] std::filesystem::path password_of(const PublicKey& key) const { return keys() / (to_hex(key) + ".txt"); }
 
 private:
     std::filesystem::path folder_;
 
     [[nodiscard]] std::filesystem::path keys() const { return folder_ / "keys"; }
-    [[nodiscard]] std::filesystem::path keystore_of(const PublicKey& key) const { return keys() / (to_hex(key) + ".json"); }
-    [[nodiscard]] std::filesystem::path password_of(const PublicKey& key) const { return keys() / (to_hex(key) + ".txt"); }
 };
 
 }  // namespace holdfast::keymanager

@@ -1,4 +1,4 @@
-#include "instance/keymanager/key_files.hpp"
+#include "shared/signing/keymanager/key_files.hpp"
 
 #include <openssl/crypto.h>
 
