@@ -107,7 +107,7 @@ std::string table_of(const std::vector<beacon::Validator>& validators, const Exi
 std::string number_of(std::size_t count) { return std::to_string(count) + (count == 1 ? " validator" : " validators"); }
 
 // What a person has to know before.
-std::string consequences(const std::vector<beacon::Validator>& leaving) {
+std::string consequences(const std::vector<beacon::Validator>& leaving, const ExitFacts& facts) {
     std::string text =
         "\nAn exit can't be taken back, and nobody can become a validator under these keys again.\n"
         "Duties go on until the chain lets a validator go: 5 epochs later at the soonest, much later while many leave.\n"
@@ -115,6 +115,11 @@ std::string consequences(const std::vector<beacon::Validator>& leaving) {
     for (const beacon::Validator& validator : leaving) {
         if (!validator.pays_out) {
             text += "! " + name_of(validator) + " has no withdrawal address: its balance stays locked until one is set\n";
+        }
+        for (const beacon::Consolidation& pending : facts.leaving.consolidations) {
+            if (pending.target != validator.index) continue;
+            text.append("! validator ").append(to_string(pending.source)).append(" is being consolidated into ");
+            text.append(name_of(validator)).append(": that stake leaves too, and earns nothing after the exit\n");
         }
     }
     return text;
@@ -142,7 +147,7 @@ int publish_file(const ExitWish& wish) {
     for (const ethereum::SignedVoluntaryExit& exit : exits.value()) {
         table.add({to_string(exit.message.validator_index), "epoch " + to_string(exit.message.epoch)});
     }
-    say(wish, table.text() + consequences({}) + "\n");
+    say(wish, table.text() + consequences({}, {}) + "\n");
     const Result<void> agreed = confirm(wish, exits.value().size(), "publish the exit");
     if (!agreed) return fail(kExitProgram, agreed.error().message);
     return publish(wish, exits.value());
@@ -220,10 +225,35 @@ Result<std::vector<ethereum::SignedVoluntaryExit>> sign(signing::KeyFolder& fold
     return sign_exits(std::move(opened->loaded), exits);
 }
 
+bool is_folder_name(const std::string& path) {
+    std::error_code error;
+    return path.ends_with('/') || std::filesystem::is_directory(path, error);
+}
+
+// One exit in each file, as Lido's validator ejector reads them.
+int keep_in_folder(const ExitWish& wish, const std::vector<ethereum::SignedVoluntaryExit>& exits) {
+    namespace fs = std::filesystem;
+    const auto file_of = [&wish](const ethereum::SignedVoluntaryExit& exit) {
+        return (fs::path{wish.output} / ("exit-" + to_string(exit.message.validator_index) + ".json")).string();
+    };
+    std::error_code error;
+    const auto existing = std::ranges::find_if(exits, [&](const auto& exit) { return fs::exists(file_of(exit), error); });
+    if (existing != exits.end()) return fail(kExitProgram, file_of(*existing) + " exists already; nothing was written");
+    if (fs::create_directories(wish.output, error)) fs::permissions(wish.output, fs::perms::owner_all, error);
+    for (const ethereum::SignedVoluntaryExit& exit : exits) {
+        const Result<void> written = write_private_file(file_of(exit), render_exits({exit}));
+        if (!written) return fail(kExitProgram, written.error().message);
+    }
+    say(wish, "Signed, and not published: " + wish.output + " has a file for each of " + number_of(exits.size()) +
+                  ". Whoever has a file can exit its validator with holdfast exit --publish FILE.\n");
+    return kExitDone;
+}
+
 int keep(const ExitWish& wish, const std::vector<ethereum::SignedVoluntaryExit>& exits) {
     const std::string text = render_exits(exits);
     if (wish.print) std::fputs(text.c_str(), stdout);
     if (wish.output.empty()) return kExitDone;
+    if (is_folder_name(wish.output)) return keep_in_folder(wish, exits);
     if (const auto written = write_private_file(wish.output, text); !written)
         return fail(kExitProgram, written.error().message);
     say(wish, "Signed, and not published: " + wish.output + " has the exit of " + number_of(exits.size()) +
@@ -267,7 +297,7 @@ int let_leave(const ExitWish& wish, const Named& named) {
     const auto counts = std::ranges::minmax(exits.value(), {}, [](const WantedExit& exit) { return exit.exit.epoch; });
     say(wish, "The exit counts from epoch " + to_string(counts.min.exit.epoch) +
                   (counts.min.exit.epoch == counts.max.exit.epoch ? "" : " to " + to_string(counts.max.exit.epoch)) + " on.\n" +
-                  consequences(choice.leaving) + "\n");
+                  consequences(choice.leaving, facts) + "\n");
     const Result<void> agreed =
         confirm(wish, choice.leaving.size(), wish.for_later() ? "sign the exit" : "sign and publish the exit");
     if (!agreed) return fail(kExitProgram, agreed.error().message);
@@ -285,7 +315,7 @@ void check(const ExitWish& wish, Problems& problems) {
         problems.emplace_back("publish: --output and --print sign an exit for later, --publish sends one that is signed");
     }
     std::error_code error;
-    if (!wish.output.empty() && std::filesystem::exists(wish.output, error)) {
+    if (!wish.output.empty() && !is_folder_name(wish.output) && std::filesystem::exists(wish.output, error)) {
         problems.push_back("output: " + wish.output + " is there already; name a new file");
     }
     wish.keys.check(problems);
@@ -313,7 +343,7 @@ void declare(OptionSet& set, ExitWish& wish) {
                wish.epoch, {0, 1'000'000'000'000});
     set.text({.name = "output",
               .value = "FILE",
-              .help = "sign, and write the exit to this file instead of publishing it",
+              .help = "sign, and write the exit to this file instead of publishing it; to a folder (DIR/), one file each",
               .in_file = false},
              wish.output);
     set.toggle({.name = "print", .help = "sign, and print the exit instead of publishing it", .in_file = false}, wish.print);
