@@ -6,6 +6,7 @@
 
 #include "cli/ask.hpp"
 #include "cli/cluster_commands.hpp"
+#include "cli/setup/derived_options.hpp"
 #include "cli/setup/machine_files.hpp"
 #include "cli/setup/member_change.hpp"
 #include "cli/setup/member_view.hpp"
@@ -105,8 +106,9 @@ Result<void> Growth::renew_own(const GrowthPlan& plan) const {
 Result<std::vector<Parcel>> Growth::pack(const GrowthPlan& plan, const std::string& middle) const {
     const WallTime now = wall_now();
     const std::vector<std::string> hosts = plan.hosts.all();
-    const fs::path primary = layout_.file_of("primary");
-    const KeyChoice choice{value_in(primary, "keystores"), value_in(primary, "passwords"), value_in(primary, "password-file")};
+    HOLDFAST_TRY(const OptionValues primary, read_options_file(layout_.file_of("primary").string()));
+    const KeyChoice choice{option_text(primary, "keystores"), option_text(primary, "passwords"),
+                           option_text(primary, "password-file")};
     HOLDFAST_TRY(signing::KeyFolder found, choice.look());
     Questions nobody{false};
     HOLDFAST_TRY(const signing::KeystoreLoad keys, open_keys(found, nobody));
@@ -122,7 +124,9 @@ Result<std::vector<Parcel>> Growth::pack(const GrowthPlan& plan, const std::stri
             parcel.plan.person = kFirstPerson;
             parcel.plan.control_listen = listen_text(hosts[i], plan.control_port);
             parcel.plan.primary = https_url(plan.hosts.primary, plan.control_port);
-            parcel.plan.fee_recipient = value_in(layout_.file_of("primary"), "fee-recipient");
+            parcel.plan.fee_recipient = option_text(primary, "fee-recipient");
+            parcel.options = options_for_secondary(primary);
+            parcel.options.erase("fee-recipient");
             parcel.keys = &keys;
             parcel.first_cluster = middle;
         }
@@ -136,6 +140,12 @@ Result<std::vector<Parcel>> Growth::pack(const GrowthPlan& plan, const std::stri
 Result<std::string> Growth::begin(const GrowthPlan& plan) {
     HOLDFAST_TRY(const Cluster first, cluster_in(layout_.cluster_file()));
     HOLDFAST_TRY(const Clusters clusters, clusters_of(first, plan));
+    HOLDFAST_TRY(const OptionValues primary, read_options_file(layout_.file_of("primary").string()));
+    HOLDFAST_TRY(check_option_files(options_for_secondary(primary)));
+    HOLDFAST_TRY(restart_.check_no_doppelganger());
+    for (const std::string& name : options_to_review(primary)) {
+        say_step("The secondary does not inherit `" + name + "`: set it in its secondary.toml if you need it there");
+    }
     HOLDFAST_TRY(folder_.write_cluster(clusters.last));
     HOLDFAST_TRY(renew_own(plan));
     HOLDFAST_TRY(const std::vector<Parcel> parcels, pack(plan, protection::render_cluster(clusters.middle)));

@@ -2,6 +2,7 @@
 //   NAME/machine.toml          the plan
 //   NAME/cluster/WHO/          of each WHO that lives there: what `holdfast cluster` has made for it
 //   NAME/keystores/, NAME/keystores-password.txt, NAME/history.json    of the instances, as far as there are any
+//   NAME/instance.toml, NAME/files/    further options of the instance, and the files that they name
 //   NAME/first.toml            of the second member of a cluster that grows: the cluster in which its protector begins
 #pragma once
 

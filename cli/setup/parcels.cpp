@@ -4,6 +4,7 @@
 #include <system_error>
 
 #include "cli/cluster_commands.hpp"
+#include "cli/setup/derived_options.hpp"
 #include "cli/setup/machine_files.hpp"
 #include "cli/text_table.hpp"
 #include "shared/base/file.hpp"
@@ -36,6 +37,10 @@ Result<void> fill_parcel(const ClusterFolder& cluster, const fs::path& folder, c
     if (!parcel.history.empty()) {
         HOLDFAST_TRY(const std::string history, read_file(parcel.history, kHistoryInParcelMax));
         HOLDFAST_TRY(write_private_file((folder / "history.json").string(), history));
+    }
+    if (!parcel.options.empty()) {
+        HOLDFAST_TRY(const OptionValues options, copy_option_files(parcel.options, {}, folder / "files", "files"));
+        HOLDFAST_TRY(write_private_file((folder / "instance.toml").string(), render_options(options)));
     }
     if (!parcel.first_cluster.empty()) {
         HOLDFAST_TRY(write_private_file((folder / "first.toml").string(), parcel.first_cluster));

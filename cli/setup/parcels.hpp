@@ -8,6 +8,7 @@
 #include "cli/cluster_folder.hpp"
 #include "cli/key_choice.hpp"
 #include "cli/setup/machine_plan.hpp"
+#include "shared/base/options_file.hpp"
 
 namespace holdfast::cli {
 
@@ -36,6 +37,7 @@ struct Parcel {
     const signing::KeystoreLoad* keys{nullptr};  // of a machine with an instance
     std::string history{};                       // EIP-3076 file; empty: none
     std::string first_cluster{};  // text of the cluster file with which its protector begins; empty: the cluster's own
+    OptionValues options{};       // of the instance, beyond the plan's
 
     [[nodiscard]] std::string name() const { return plan.instance.empty() ? plan.protector : plan.instance; }
 };

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "cli/setup/derived_options.hpp"
 #include "cli/setup/machine_files.hpp"
 #include "shared/base/file.hpp"
 #include "shared/net/url.hpp"
@@ -57,7 +58,8 @@ std::string render_instance(const Layout& layout, const InstancePlan& plan) {
            line_of("data-dir", layout.data_of(plan.part).string()) + line_of("primary", plan.primary) +
            line_of("fee-recipient", plan.fee_recipient) + line_of("listen", plan.listen) +
            line_of("control-listen", plan.control_listen) +
-           line_of("control-socket", layout.is_system() ? "" : layout.socket_of(plan.part).string());
+           line_of("control-socket", layout.is_system() ? "" : layout.socket_of(plan.part).string()) +
+           render_options(plan.more);
 }
 
 Result<void> write_protector_file(const Layout& layout, const ProtectorPlan& plan) {
@@ -66,8 +68,9 @@ Result<void> write_protector_file(const Layout& layout, const ProtectorPlan& pla
 
 Result<void> write_instance_file(const Layout& layout, const InstancePlan& plan) {
     // Hosts give out keys that are a part of the URL.
-    const bool secret =
-        std::ranges::any_of(plan.beacon_nodes, [](const std::string& url) { return !net::secrets_of(url).empty(); });
+    const bool secret = may_hold_secrets(plan.more) || std::ranges::any_of(plan.beacon_nodes, [](const std::string& url) {
+                            return !net::secrets_of(url).empty();
+                        });
     const fs::path file = layout.file_of(plan.part);
     HOLDFAST_TRY(make_folder_at(layout.data_of(plan.part), Access::kPrivate));
     if (layout.is_system()) {

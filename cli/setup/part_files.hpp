@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "cli/setup/layout.hpp"
+#include "shared/base/options_file.hpp"
 #include "shared/base/result.hpp"
 
 namespace holdfast::cli {
@@ -23,6 +24,7 @@ struct InstancePlan {
     std::string listen{};         // empty: the usual
     std::string control_listen{};
     std::string primary{};  // of a secondary: where the primary is asked
+    OptionValues more{};    // further options
 };
 [[nodiscard]] std::string render_instance(const Layout& layout, const InstancePlan& plan);
 

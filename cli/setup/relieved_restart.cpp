@@ -1,20 +1,19 @@
 #include "cli/setup/relieved_restart.hpp"
 
 #include <algorithm>
-#include <array>
-#include <sstream>
-#include <string_view>
 #include <variant>
 
 #include "cli/ask.hpp"
 #include "cli/instance_client.hpp"
 #include "cli/instance_commands.hpp"
+#include "cli/setup/derived_options.hpp"
 #include "cli/setup/first_duty.hpp"
 #include "cli/setup/machine_files.hpp"
 #include "cli/setup/one_machine.hpp"
 #include "cli/setup/part_files.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/program.hpp"
+#include "shared/signing/keymanager/key_files.hpp"
 
 namespace holdfast::cli {
 
@@ -23,19 +22,10 @@ namespace fs = std::filesystem;
 namespace {
 
 constexpr Duration kReadyLimit = std::chrono::minutes{30};
-constexpr std::size_t kOptionsBytesMax = 1U << 20U;
 constexpr const char* kUsualStatus = "127.0.0.1:7770";
 
-// What only one of two instances can have.
-bool belongs_to_one(const std::string& line) {
-    constexpr std::array<std::string_view, 9> kNames{
-        "listen", "control-listen",        "control-socket", "data-dir", "instance", "cluster", "certificate",
-        "key",    "doppelganger-detection"};
-    return std::ranges::any_of(kNames, [&line](std::string_view name) {
-        const std::size_t next = line.find_first_not_of(" \t", name.size());
-        return line.starts_with(name) && next != std::string::npos && line[next] == '=';
-    });
-}
+// Below the directory that the secondary's unit may write to.
+fs::path standby_data(const Layout& layout) { return layout.data_of("secondary") / kStandbyInstance; }
 
 std::string cluster_id_in(const fs::path& file) {
     auto loaded = protection::load_cluster(file.string());
@@ -56,26 +46,55 @@ Result<healthcheck::HealthDocument> RelievedRestart::health_of(const std::string
     return client.health(std::chrono::seconds{5});
 }
 
+Result<void> RelievedRestart::check_no_doppelganger() const {
+    const auto health = health_of("primary");
+    if (!health) return success();
+    for (const healthcheck::CheckState& check : health.value().checks) {
+        if (check.name != "doppelganger" || check.ok) continue;
+        return failure(ErrorCode::kRefused, "the primary's doppelganger check fails: " + check.detail +
+                                                ". Resolve that, and run this again once the primary attests with all keys");
+    }
+    return success();
+}
+
+// Without it the standby would lack the keys that were imported through the API, and sign with those that were deleted.
+Result<void> RelievedRestart::copy_keymanager_store(const std::string& primary_data_dir) const {
+    const fs::path from = fs::path{primary_data_dir} / keymanager::kStoreFolder;
+    const fs::path data = standby_data(layout_);
+    std::error_code error;
+    fs::remove_all(data, error);
+    HOLDFAST_TRY(make_folder_at(data, Access::kPrivate));
+    if (!primary_data_dir.empty() && fs::exists(from, error)) {
+        fs::copy(from, data / keymanager::kStoreFolder, fs::copy_options::recursive, error);
+    }
+    if (error) return failure(ErrorCode::kIo, "can't copy " + from.string() + " for the standby: " + error.message());
+    return layout_.is_system() ? give_to(layout_.data_of("secondary"), kInstanceUser) : Result<void>{success()};
+}
+
 Result<void> RelievedRestart::prepare_standby(const fs::path& cluster_file) {
     std::error_code error;
     if (!fs::exists(layout_.settings() / (std::string{kStandbyInstance} + ".pem"), error)) {
         HOLDFAST_TRY(folder_.equip({kStandbyInstance, protection::Role::kInstance}, wall_now(), kSetupDays, false));
         HOLDFAST_TRY(install_cluster_files(layout_, folder_.machine_path(kStandbyInstance), kInstanceUser));
     }
-    HOLDFAST_TRY(const std::string ours, read_file(layout_.file_of("primary").string(), kOptionsBytesMax));
-    const std::string status = value_in(layout_.file_of("primary"), "listen");
-    std::string text = "# Stands by while the primary of this machine is restarted. Goes away again.\ninstance = " +
-                       toml_text(kStandbyInstance) +
-                       "\nlisten = \"127.0.0.1:0\"\ncontrol-socket = " + toml_text(layout_.socket_of("secondary").string()) +
-                       "\nprimary = " + toml_text("http://" + (status.empty() ? kUsualStatus : status)) +
-                       "\ncluster = " + toml_text(cluster_file.string()) +
-                       "\naccept-drift = \"cluster\"\nfailback = \"manual\"\n"
-                       // The other client with these keys is the primary beside it.
-                       "doppelganger-detection = \"off\"\n";
-    std::istringstream lines{ours};
-    for (std::string line; std::getline(lines, line);) {
-        if (!belongs_to_one(line)) text += line + "\n";
-    }
+    HOLDFAST_TRY(const OptionValues primary, read_options_file(layout_.file_of("primary").string()));
+    HOLDFAST_TRY(copy_keymanager_store(option_text(primary, "data-dir")));
+    const std::string status = option_text(primary, "listen");
+    OptionValues options = options_for_standby(primary);
+    const auto set = [&options](const char* name, std::string value) { options[name] = OptionValue::text(std::move(value)); };
+    set("instance", kStandbyInstance);
+    set("listen", "127.0.0.1:0");
+    set("control-socket", layout_.socket_of("secondary").string());
+    set("data-dir", standby_data(layout_).string());
+    set("primary", "http://" + (status.empty() ? kUsualStatus : status));
+    set("cluster", cluster_file.string());
+    set("accept-drift", "cluster");
+    set("failback", "manual");
+    // The new protectors have no record of the primary's attestations, so it would look like a doppelganger. run() has made
+    // sure that the primary's own detection has cleared every key.
+    set("doppelganger-detection", "off");
+    const std::string text =
+        "# Stands by while the primary of this machine is restarted. Goes away again.\n" + render_options(options);
     HOLDFAST_TRY(write_private_file(layout_.file_of("secondary").string(), text));
     return layout_.is_system() ? give_to(layout_.file_of("secondary"), kInstanceUser) : Result<void>{success()};
 }
@@ -99,6 +118,7 @@ Result<void> RelievedRestart::restart_primary(const fs::path& cluster_file) {
 Result<void> RelievedRestart::end_standby() {
     HOLDFAST_TRY(services_.stop("secondary"));
     std::error_code error;
+    fs::remove_all(standby_data(layout_), error);
     fs::remove(layout_.file_of("secondary"), error);
     if (!error) return success();
     return failure(ErrorCode::kIo, "can't remove " + layout_.file_of("secondary").string() + ": " + error.message());
@@ -106,6 +126,9 @@ Result<void> RelievedRestart::end_standby() {
 
 Result<void> RelievedRestart::run(const fs::path& cluster_file) {
     if (!services_.runs("secondary")) {
+        HOLDFAST_TRY(check_no_doppelganger());
+        // Until no key is held back.
+        HOLDFAST_TRY(wait_for("primary"));
         std::printf("A standby on this machine takes duty while the primary is restarted\n");
         HOLDFAST_TRY(prepare_standby(cluster_file));
         HOLDFAST_TRY(services_.restart("secondary"));

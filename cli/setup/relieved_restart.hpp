@@ -27,6 +27,8 @@ public:
 
     // Of the instance that runs; a failure if none answers.
     [[nodiscard]] Result<healthcheck::HealthDocument> health_of(const std::string& part) const;
+    // Fails if the primary runs and reports that another client uses one of its keys.
+    [[nodiscard]] Result<void> check_no_doppelganger() const;
 
 private:
     Layout layout_;
@@ -34,6 +36,7 @@ private:
     ClusterFolder folder_;
 
     Result<void> prepare_standby(const std::filesystem::path& cluster_file);
+    Result<void> copy_keymanager_store(const std::string& primary_data_dir) const;
     Result<void> wait_for(const std::string& part) const;
     Result<void> restart_primary(const std::filesystem::path& cluster_file);
     Result<void> end_standby();

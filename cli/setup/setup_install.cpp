@@ -4,6 +4,7 @@
 
 #include "cli/instance_client.hpp"
 #include "cli/key_choice.hpp"
+#include "cli/setup/derived_options.hpp"
 #include "cli/setup/first_duty.hpp"
 #include "cli/setup/machine_files.hpp"
 #include "cli/setup/machine_lock.hpp"
@@ -172,6 +173,17 @@ private:
         return failure(ErrorCode::kNotFound,
                        "no beacon node answers on this machine; start one and run this again, or name one with --beacon-nodes");
     }
+    Result<OptionValues> install_options() const {
+        std::error_code error;
+        if (!fs::exists(parcel_ / "instance.toml", error)) return OptionValues{};
+        HOLDFAST_TRY(OptionValues packed, read_options_file((parcel_ / "instance.toml").string()));
+        const fs::path files = layout_.settings() / "files";
+        HOLDFAST_TRY(OptionValues options, copy_option_files(std::move(packed), parcel_, files, files));
+        if (layout_.is_system() && fs::exists(files, error)) {
+            HOLDFAST_TRY(give_to(files, kInstanceUser));
+        }
+        return options;
+    }
     // Nothing is signed before a quorum has the history.
     Result<void> prepare_instance() {
         InstancePlan instance{plan_.instance};
@@ -186,6 +198,7 @@ private:
             HOLDFAST_TRY(view.wait_for_votes(view.cluster().quorum, wish_.wait));
             HOLDFAST_TRY(import_history(layout_, plan_.person, (parcel_ / "history.json").string()));
         }
+        HOLDFAST_TRY(instance.more, install_options());
         instance.fee_recipient = plan_.fee_recipient;
         instance.control_listen = plan_.control_listen;
         instance.primary = plan_.primary;
