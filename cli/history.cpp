@@ -1,6 +1,7 @@
 #include "cli/history.hpp"
 
 #include <algorithm>
+#include <unordered_set>
 
 #include "shared/base/file.hpp"
 #include "shared/base/progress.hpp"
@@ -97,6 +98,22 @@ FutureMarks find_future(const History& history, const protection::ChainIdentity&
                         " by this machine's clock: if that is right, the history is of a client whose clock was wrong");
     found.for_long = longest > kSilenceMax;
     return found;
+}
+
+std::vector<PublicKey> without_history(const std::vector<PublicKey>& keys, const History& history) {
+    std::unordered_set<PublicKey> known;
+    for (const auto& entry : history.entries) known.insert(entry.key);
+    std::vector<PublicKey> lacking;
+    std::ranges::copy_if(keys, std::back_inserter(lacking), [&known](const PublicKey& key) { return !known.contains(key); });
+    return lacking;
+}
+
+Result<void> check_covers(const History& history, const std::string& file, const std::vector<PublicKey>& keys) {
+    const std::vector<PublicKey> lacking = without_history(keys, history);
+    if (lacking.empty()) return success();
+    return failure(ErrorCode::kInvalidArgument, file + " has nothing of " + std::to_string(lacking.size()) +
+                                                    " of these keys, first " + to_hex(lacking.front()) +
+                                                    ": if they have never signed anything, say --new-validators");
 }
 
 std::vector<MemberOutcome> send_history(const Connection& connection, const History& history) {

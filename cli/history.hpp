@@ -31,6 +31,11 @@ struct FutureMarks {
 inline constexpr const char* kFutureAdvice =
     "nothing was changed, for it could not be taken back; --allow-future imports it all the same";
 
+// Those of `keys` of which the history has no entry.
+[[nodiscard]] std::vector<PublicKey> without_history(const std::vector<PublicKey>& keys, const History& history);
+// The usual cause of such keys is an export from the wrong data directory, so they need --new-validators.
+[[nodiscard]] Result<void> check_covers(const History& history, const std::string& file, const std::vector<PublicKey>& keys);
+
 // Hands it to every member; what each said.
 [[nodiscard]] std::vector<MemberOutcome> send_history(const Connection& connection, const History& history);
 

@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <cstdio>
 #include <set>
-#include <unordered_set>
 
 #include "cli/history.hpp"
 #include "cli/key_choice.hpp"
@@ -59,15 +58,6 @@ std::string want_history(const signing::KeyFolder& folder) {
     return sentence;
 }
 
-// What the history lacks, of the keys that come.
-std::vector<PublicKey> without_history(const std::vector<PublicKey>& keys, const History& history) {
-    std::unordered_set<PublicKey> known;
-    for (const auto& entry : history.entries) known.insert(entry.key);
-    std::vector<PublicKey> lacking;
-    std::ranges::copy_if(keys, std::back_inserter(lacking), [&known](const PublicKey& key) { return !known.contains(key); });
-    return lacking;
-}
-
 // Reads it and holds it against the keys; what is wrong.
 Problems check_history(const ImportWish& wish, const std::vector<PublicKey>& keys, History& history) {
     if (wish.history == kNoHistory) return {};
@@ -81,10 +71,8 @@ Problems check_history(const ImportWish& wish, const std::vector<PublicKey>& key
         return future.sentences;
     }
     for (const std::string& sentence : future.sentences) std::fprintf(stderr, "warning: %s\n", sentence.c_str());
-    const std::vector<PublicKey> lacking = without_history(keys, history);
-    if (lacking.empty() || wish.new_validators) return {};
-    return {"history: " + wish.history + " has nothing of " + std::to_string(lacking.size()) + " of these keys, first " +
-            to_hex(lacking.front()) + ": if they have never signed anything, say --new-validators"};
+    const Result<void> covered = check_covers(history, wish.history, keys);
+    return covered || wish.new_validators ? Problems{} : Problems{"history: " + covered.error().message};
 }
 
 // New validators have no history, but must be known where the cluster refuses unknown ones.

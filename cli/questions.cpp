@@ -79,14 +79,14 @@ Result<std::string> Questions::ask_secret(const std::string& question) const {
     return secret;
 }
 
-Result<bool> Questions::agree(const std::string& question) const {
+Result<bool> Questions::agree(const std::string& question, bool by_default) const {
     bool yes = true;
     const auto take = [&yes](const std::string& answer) -> Result<void> {
         yes = answer == "yes" || answer == "y" || answer == "Yes" || answer == "Y";
         if (yes || answer == "no" || answer == "n" || answer == "No" || answer == "N") return success();
         return failure(ErrorCode::kInvalidArgument, "yes or no?");
     };
-    HOLDFAST_TRY(ask(question, "yes", take));
+    HOLDFAST_TRY(ask(question, by_default ? "yes" : "no", take));
     return yes;
 }
 

@@ -20,8 +20,8 @@ public:
                             const std::function<Result<void>(const std::string&)>& take) const;
     // Not shown while it is typed.
     Result<std::string> ask_secret(const std::string& question) const;
-    // Enter is yes.
-    Result<bool> agree(const std::string& question) const;
+    // Enter is `by_default`.
+    Result<bool> agree(const std::string& question, bool by_default = true) const;
 
 private:
     bool possible_;

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <cstdio>
-#include <set>
+#include <map>
 
 #include "cli/chains.hpp"
 #include "cli/history.hpp"
@@ -96,6 +96,10 @@ void AnswerFlags::declare(OptionSet& set) {
               .value = "FILE",
               .help = "what the keys have signed so far, as an EIP-3076 file of the client before; `none`: nothing"},
              history);
+    set.toggle({.name = "new-validators", .help = "keys that the history lacks have never signed anything", .in_file = false},
+               new_validators);
+    set.toggle({.name = "builder", .help = "use MEV-Boost: register with the beacon nodes' builders, and take their blocks"},
+               builder);
     set.check_with([this](Problems& problems) {
         keys.check(problems);
         if (const auto ports = ports_of(node_ports); !ports) problems.push_back("node-ports: " + ports.error().message);
@@ -113,6 +117,13 @@ void AnswerFlags::declare_chain(OptionSet& set) {
     });
 }
 
+OptionValues Answers::instance_options() const {
+    // A slashing usually means that a second client has all the keys.
+    OptionValues options{{"on-slashing", OptionValue::text("halt-all")}};
+    if (builder) options.emplace("builder", OptionValue::enabled());
+    return options;
+}
+
 Gathering::Gathering(const AnswerFlags& flags, const Layout& layout, Questions& questions)
     : flags_{flags}, layout_{layout}, questions_{questions} {}
 
@@ -122,8 +133,10 @@ Result<Answers> Gathering::gather() {
     tell_validators();
     HOLDFAST_TRY(settle_fee_recipient());
     HOLDFAST_TRY(settle_history());
-    if (problems_.empty()) return std::move(answers_);
-    return wrong_answer("something is missing or wrong; nothing was written");
+    if (!problems_.empty()) return wrong_answer("something is missing or wrong; nothing was written");
+    HOLDFAST_TRY(settle_builder());
+    tell_fee_recipients();
+    return std::move(answers_);
 }
 
 Result<void> Gathering::settle(const char* option, const std::string& given, const std::string& question,
@@ -264,13 +277,53 @@ Result<void> Gathering::take_history(const std::string& file) {
     const FutureMarks future = find_future(history, answers_.chain, wall_now());
     if (future.for_long) return wrong_answer(future.sentences.front() + "; give a history without that");
     for (const std::string& sentence : future.sentences) say("Warning: " + sentence);
-    std::set<PublicKey> known;
-    for (const auto& entry : history.entries) known.insert(entry.key);
-    const auto found =
-        std::ranges::count_if(answers_.keys.loaded.keys, [&](const PublicKey& key) { return known.contains(key); });
-    say("The history knows " + std::to_string(found) + " of " + count_of(answers_.keys.loaded.keys.size(), "key"));
+    const std::vector<PublicKey>& keys = answers_.keys.loaded.keys;
+    const std::size_t lacking = without_history(keys, history).size();
+    say("The history knows " + std::to_string(keys.size() - lacking) + " of " + count_of(keys.size(), "key"));
+    bool never_signed = flags_.new_validators;
+    if (lacking > 0 && !never_signed && questions_.possible()) {
+        HOLDFAST_TRY(never_signed, questions_.agree("Are you sure that the others have never signed anything", false));
+    }
+    if (!never_signed) {
+        HOLDFAST_TRY(check_covers(history, file, keys));
+    }
     answers_.history = file;
     return success();
+}
+
+// The previous client had this as a flag, which its folder does not show.
+Result<void> Gathering::settle_builder() {
+    answers_.builder = flags_.builder;
+    if (!answers_.builder && questions_.possible()) {
+        HOLDFAST_TRY(answers_.builder, questions_.agree("Use MEV-Boost? Your beacon nodes must be connected to it", false));
+    }
+    const auto own = std::ranges::count_if(answers_.keys.settings, [this](const auto& entry) {
+        return entry.second.builder.value_or(answers_.builder) != answers_.builder;
+    });
+    const std::string except =
+        own == 0 ? "" : ", except for " + count_of(static_cast<std::size_t>(own), "key") + " with a setting of their own";
+    say(answers_.builder ? "MEV-Boost: on" + except : "MEV-Boost: off" + except + "; --builder turns it on");
+    return success();
+}
+
+void Gathering::tell_fee_recipients() const {
+    std::map<std::string, std::vector<PublicKey>> own;
+    std::size_t others = 0;
+    for (const PublicKey& key : answers_.keys.loaded.keys) {
+        const auto settings = answers_.keys.settings.find(key);
+        const std::optional<Address> address =
+            settings == answers_.keys.settings.end() ? std::nullopt : settings->second.fee_recipient;
+        if (address) own[to_hex(*address)].push_back(key);
+        if (!address) ++others;
+    }
+    say("Fee recipients");
+    const std::string standard = answers_.fee_recipient.empty() ? "the beacon nodes' own" : answers_.fee_recipient;
+    say("  " + standard + "  " + count_of(others, "key") + ", the default");
+    for (const auto& [address, keys] : own) {
+        say("  " + address + "  " + count_of(keys.size(), "key") + ", from the key folder: " + to_short_hex(keys.front()) +
+            (keys.size() > 1 ? ", ..." : ""));
+    }
+    if (!own.empty()) say("Addresses from the key folder are copied once; change them in settings.toml of the new key folder");
 }
 
 }  // namespace holdfast::cli

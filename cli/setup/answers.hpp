@@ -10,6 +10,7 @@
 #include "cli/setup/layout.hpp"
 #include "cli/setup/node_search.hpp"
 #include "shared/base/config.hpp"
+#include "shared/base/options_file.hpp"
 
 namespace holdfast::cli {
 
@@ -22,6 +23,8 @@ struct AnswerFlags {
     std::string fee_recipient;  // or "none"
     std::string history;        // EIP-3076 file, or "none"
     std::string chain;          // its name, where no beacon node has to tell it
+    bool new_validators{false};
+    bool builder{false};
 
     void declare(OptionSet& set);
     // For machines elsewhere: their beacon nodes may be out of reach here.
@@ -34,6 +37,10 @@ struct Answers {
     signing::KeystoreLoad keys;
     std::string fee_recipient;  // empty: none
     std::string history;        // empty: none
+    bool builder{false};
+
+    // The options of a new instance, besides its beacon nodes and fee recipient.
+    [[nodiscard]] OptionValues instance_options() const;
 };
 
 // Says what it finds as it goes. Where nobody can be asked everything that is missing or wrong is said at once.
@@ -64,7 +71,9 @@ private:
     Result<void> settle_fee_recipient();
     Result<void> settle_history();
     Result<void> take_history(const std::string& file);
+    Result<void> settle_builder();
     void tell_validators();
+    void tell_fee_recipients() const;
 };
 
 }  // namespace holdfast::cli

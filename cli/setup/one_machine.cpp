@@ -70,6 +70,7 @@ Result<void> OneMachine::configure(const Answers& answers) {
     HOLDFAST_TRY(fill_protector(answers.history));
     HOLDFAST_TRY(install_keys(layout_, answers.keys));
     InstancePlan plan{kFirstInstance, answers.beacon_nodes, answers.fee_recipient};
+    plan.more = answers.instance_options();
     if (ports_.status != Ports{}.status) plan.listen = "127.0.0.1:" + std::to_string(ports_.status);
     return write_instance_file(layout_, plan);
 }

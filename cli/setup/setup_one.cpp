@@ -8,6 +8,7 @@
 #include "cli/setup/machine_lock.hpp"
 #include "cli/setup/one_machine.hpp"
 #include "cli/setup/setup_commands.hpp"
+#include "cli/setup/setup_differences.hpp"
 #include "cli/shell_word.hpp"
 #include "shared/base/program.hpp"
 
@@ -30,7 +31,8 @@ constexpr const char* kSetupExamples =
     "    --fee-recipient 0x8943545177806ed17b9f23f0a21ee5948ecaa776 --history slashing_protection.json\n"
     "  holdfast setup --root ~/holdfast --start background      without root, to try it\n"
     "\n"
-    "Run it again after a stop: it goes on where it was. Nothing that is there is overwritten.\n"
+    "Run it again after a stop: it goes on where it was. Nothing that is there is overwritten:\n"
+    "options that differ from the installation are an error.\n"
     "\n"
     "Exit codes: 0 on duty (or the commands for that were printed), 1 not yet, 2 something is missing or wrong.\n";
 
@@ -125,6 +127,9 @@ int run_setup_one(const Words& words) {
         return *code;
     OneMachine machine{wish.place.layout(), wish.ports};
     if (machine.is_configured()) {
+        const Result<Problems> differences = find_differences(wish.flags, wish.ports, wish.place.layout());
+        if (!differences) return fail(kSetupProgram, differences.error().message);
+        if (!differences.value().empty()) return complain(kSetupProgram, differences.value());
         std::printf("%s is there: it stays as it is, and duty goes on with it\n",
                     wish.place.layout().file_of("primary").c_str());
         if (const auto whole = machine.check_memory(); !whole) return fail(kSetupProgram, whole.error().message);

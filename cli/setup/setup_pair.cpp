@@ -86,6 +86,7 @@ std::vector<Parcel> parcels_of(const PairWish& wish, const Answers& answers) {
             if (i == 1) parcel.plan.primary = https_url(wish.hosts.primary, wish.control_port);
             parcel.plan.beacon_nodes = wish.flags.beacon_nodes;
             parcel.plan.fee_recipient = answers.fee_recipient;
+            parcel.options = answers.instance_options();
             parcel.keys = &answers.keys;
             parcel.history = answers.history;
         }
