@@ -24,7 +24,8 @@ void add_duties(OptionSet& options, Settings& settings) {
                    settings.gas_limit, {1, kGasLimitMax});
     options.text({.name = "proposer-settings",
                   .value = "FILE",
-                  .help = "TOML file with fee recipient, gas limit and graffiti of single keys, and builders",
+                  .help = "TOML file with fee recipient, gas limit and graffiti of single keys, and builders; or the proposer "
+                          "configuration of Teku, Prysm or Lodestar",
                   .standard = "none"},
                  settings.proposer_settings);
     options.toggle({.name = "builder", .help = "register with builders, and take their blocks"}, settings.builder);

@@ -64,6 +64,15 @@ class Exit(unittest.TestCase):
         self.wait_status(2, "active_exiting")
         self.assertEqual(self.status(3), "active_ongoing")
 
+    def test_a_folder_gets_one_file_for_each_exit(self):
+        folder = self.run_.path("messages") + "/"
+        self.exit(10, 11, "--yes", "--output", folder)
+        self.assertEqual(sorted(os.listdir(folder)), ["exit-10.json", "exit-11.json"])
+        with open(folder + "exit-11.json", encoding="utf-8") as file:
+            self.assertEqual(json.load(file)["message"]["validator_index"], "11")
+        self.assertIn("exit-11.json exists already", self.exit(7, 11, "--yes", "--output", folder, code=1))
+        self.assertEqual(len(os.listdir(folder)), 2)
+
     def test_one_that_cant_leave_keeps_all(self):
         for path in ("withdraw", "slash"):
             http_json.post(f"{self.chain['admin']}/{path}", {"validator": 4 if path == "withdraw" else 5})

@@ -122,6 +122,12 @@ class Import(KeysTest):
 
 
 class List(KeysTest):
+    def test_control_characters_of_a_graffiti_are_not_printed(self):
+        self.write(("validators", "settings.toml"), f'[keys."{self.keys[0]}"]\ngraffiti = "a\\u001b"\n[keys."{self.keys[1]}"]\ngraffiti = "£"\n')
+        said = holdfast("keys", "list", "--keystores", self.folder)
+        self.assertIn("0x611b00", said)
+        self.assertIn("£", said)
+
     def test_what_a_folder_has(self):
         said = holdfast("keys", "list", "--keystores", self.folder)
         self.assertRegex(said, rf"{self.keys[0]} +Nimbus +{PAYEE}")

@@ -1,10 +1,11 @@
 """Keys come and go through the Keymanager API of a pair over mutual TLS, while it performs."""
 import json
 import os
+import subprocess
 import unittest
 
 from harness import http_json
-from harness.cluster import Chain, Primary, TlsCluster
+from harness.cluster import Chain, Primary, TlsCluster, program
 from harness.pair import ARMED, Secondary, times_for
 from harness.processes import Run, free_port, free_ports, wait_until
 from rig import BLOCK_MS, GENESIS_DELAY_MS, NO_DETECTION, SETTLE_SLOTS, SLOT_MS
@@ -108,6 +109,13 @@ class Keymanager(unittest.TestCase):
         self.assertEqual(202, self.ask("secondary", "POST", path, {"ethaddress": PAYEE})[0])
         wait_until(lambda: self.ask("primary", "GET", path)[1]["data"]["ethaddress"] == PAYEE, TIMEOUT, "the primary to pay somebody else")
         self.secondary.wait_state(ARMED, timeout=TIMEOUT)
+        self.assertEqual(413, self.ask("primary", "POST", path, {"list": [0] * 5000})[0])
+        backup = self.run_.path("backup")
+        subprocess.run([program("holdfast"), "keys", "backup", "--all", "--without-history", "--keystores", self.run_.path("keystores"),
+                        "--data-dir", self.run_.path("primary-data"), "--to", backup], check=True, capture_output=True)
+        listed = subprocess.run([program("holdfast"), "keys", "list", "--json", "--keystores", backup], check=True, capture_output=True)
+        pays = {key["pubkey"]: key.get("fee_recipient") for key in json.loads(listed.stdout)["keys"]}
+        self.assertEqual((VALIDATORS, PAYEE), (len(pays), pays[self.keys()[0]]))
         self.assertEqual(204, self.ask("primary", "DELETE", path)[0])
         wait_until(lambda: self.ask("secondary", "GET", path)[1]["data"]["ethaddress"] == "0x" + "11" * 20, TIMEOUT,
                    "the secondary to take it back")

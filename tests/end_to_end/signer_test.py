@@ -7,6 +7,7 @@ import fcntl
 import http.client
 import json
 import os
+import re
 import ssl
 import unittest
 
@@ -115,6 +116,25 @@ class TwoSigners(unittest.TestCase):
         self.assertEqual(404, self.first.ask("POST", f"/api/v1/eth2/ext/sign/{self.keys[0]}", {})[0])
         page = {"Origin": "http://evil.example", "Content-Type": "text/plain"}
         self.assertEqual(415, self.first.ask("POST", f"/api/v1/eth2/sign/{self.keys[0]}", proof, **page)[0])
+
+    def test_3_exits_are_logged_and_can_be_refused(self):
+        request = {"type": "VOLUNTARY_EXIT", "voluntary_exit": {"epoch": "0", "validator_index": "3"},
+                   "fork_info": self.client.selection_proof(1)["fork_info"]}
+        self.assert_signed(self.first.sign(self.keys[3], request))
+        self.first.process.wait_line(f"signed a voluntary exit for {self.keys[3]}", 10)
+        strict = Signer(self.run_of_all, "strict", self.run_of_all.path("keystores"), self.cluster.file, "--fork-versions",
+                        self.versions, "--refuse-exits").start()
+        self.addCleanup(strict.process.stop)
+        self.assertEqual(412, strict.sign(self.keys[3], request)[0])
+        strict.process.wait_line(f"refused a voluntary exit for {self.keys[3]}", 10)
+        self.assert_signed(strict.sign(self.keys[3], self.client.selection_proof(1)))
+
+    def test_3_web_pages_reach_neither_reload_nor_a_protector(self):
+        self.assertEqual(415, self.first.ask("POST", "/reload", origin="http://page.example")[0])
+        with open(self.cluster.file, encoding="utf-8") as file:
+            status = re.search(r"http://[\d.:]+", file.read())[0] + "/v1/status"
+        self.assertEqual([200, 403, 403], [http_json.request("GET", status, None, 10, headers)[0]
+                                           for headers in ({}, {"origin": "http://page.example"}, {"host": "page.example"})])
 
     def test_3_many_keys_with_one_request(self):
         slot, epoch = self.new_epoch()

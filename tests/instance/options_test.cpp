@@ -377,6 +377,31 @@ TEST_F(OptionsTest, KeysAreInKeystoresOrAtSigners) {
     expect_one(problems(arguments), {"remote-signer-keys"});
 }
 
+TEST_F(OptionsTest, AFileOfSignerKeysMustListSome) {
+    const auto with = [this](const std::string& text) {
+        return good_with({"--remote-signer", "https://127.0.0.1:9000", "--remote-signer-keys", write("keys.txt", text)});
+    };
+    const std::string one = "0x" + std::string(96, 'a');
+    const std::string two = "0x" + std::string(96, 'b');
+    EXPECT_EQ(settings(with("# ours\n[\"" + one + "\",\"" + two + "\"]\n")).signer_keys.size(), 2U);
+    expect_one(problems(with("# none\n")), {"lists no public key"});
+    expect_one(problems(with(one + "\n0x12\n")), {"keys.txt line 2"});
+}
+
+TEST_F(OptionsTest, ProposerSettingsMayBeAnotherClientsProposerConfig) {
+    const std::string key = "0x" + std::string(96, 'a');
+    const std::string own = "0x" + std::string(40, '1');
+    const std::string others = "0x" + std::string(40, '2');
+    const std::string file = write(
+        "config.json", R"({"proposer_config": {")" + key + R"(": {"fee_recipient": ")" + own +
+                           R"("}}, "default_config": {"builder": {"enabled": true}, "fee_recipient": ")" + others + "\"}}");
+    const duties::ProposerSettings proposers =
+        settings(good_with({"--proposer-settings", file, "--fee-recipient", "0x" + std::string(40, '3')})).proposers;
+    EXPECT_EQ(proposers.fee_recipient(parse_hex<PublicKey>(key).value()), parse_hex<Address>(own).value());
+    EXPECT_EQ(proposers.fee_recipient(PublicKey{}), parse_hex<Address>(others).value());
+    EXPECT_TRUE(proposers.anybody_uses_builders());
+}
+
 TEST_F(OptionsTest, ASignerOverPlainHttpIsARisk) {
     Settings s{Part::kPrimary};
     s.control_socket = "none";

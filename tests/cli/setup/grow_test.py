@@ -1,15 +1,20 @@
 """Goal: `holdfast setup grow` makes a pair with 3 of 4 out of one machine on duty, and no attestation is missed from its first step to
 its last. Method: the real programs on the simulated chain, whose own score counts; a machine is a folder and an address of the
 loopback."""
+import json
+import os
 import re
+import subprocess
 import unittest
 
-from harness.cluster import Chain
+from harness import http_json
+from harness.cluster import Chain, program
 from harness.processes import Run, free_ports, wait_until
 from page import compare
 from rig import FEE_RECIPIENT, LONG, Machine
 
 HOSTS = {"secondary": "127.0.0.3", "p3": "127.0.0.4", "p4": "127.0.0.5"}
+POOL = "0x" + "22" * 20
 
 
 class Grow(unittest.TestCase):
@@ -24,8 +29,25 @@ class Grow(unittest.TestCase):
     def test_from_one_to_a_pair_without_a_missed_duty(self):
         keystores = self.run_.path("validator_keys")
         chain = Chain(self.run_, nodes=2, validators=64, slot_ms=3000, keystores=keystores)
+        with open(os.path.join(keystores, "keystore-0000.json"), encoding="utf-8") as file:
+            keystore = file.read()
+        with open(os.path.join(keystores, "keystore-0000.txt"), encoding="utf-8") as file:
+            password = file.read().strip()
+        os.remove(os.path.join(keystores, "keystore-0000.json"))
         self.first.holdfast("setup", "--yes", "--beacon-nodes", ",".join(chain.nodes), "--keystores", keystores, "--fee-recipient",
-                            FEE_RECIPIENT, "--history", "none", *self.first.ports())
+                            FEE_RECIPIENT, "--history", "none", *self.first.ports(), start="print")
+        # One key comes through the Keymanager API, and has a fee recipient of its own in a file.
+        key, api = "0x" + json.loads(keystore)["pubkey"], free_ports(1)[0]
+        with open(self.run_.path("pool.toml"), "w", encoding="utf-8") as file:
+            file.write(f'[keys."{key}"]\nfee_recipient = "{POOL}"\n')
+        with open(self.first.settings("primary.toml"), "a", encoding="utf-8") as file:
+            file.write(f"keymanager_listen = '127.0.0.1:{api}'\nkeymanager-no-token = true\nhistory = 400\ngraffiti = 'ours'\n"
+                       f"proposer-settings = '{self.run_.path('pool.toml')}'\n")
+        self.first.holdfast("setup")
+        imported = http_json.post(f"http://127.0.0.1:{api}/eth/v1/keystores", {"keystores": [keystore], "passwords": [password]})
+        self.assertEqual(imported["data"][0]["status"], "imported")
+        wait_until(lambda: http_json.get(f"http://127.0.0.1:{self.first.status_port}/status")["validators"]["active"] == 64, LONG,
+                   "the imported key to be cleared")
         begun = chain.time.epoch_of(chain.time.slot()) + 1
         chain.time.wait_slot(chain.time.first_slot(begun))
 
@@ -56,8 +78,35 @@ class Grow(unittest.TestCase):
         score = chain.totals(range(begun, ended + 1))
         self.assertEqual((score.included, score.slashable), (score.due, 0), self.first.logs(60))
         self.assertEqual(score.due, 64 * (ended + 1 - begun))
+        secondary = self.others["secondary"]
+        self.assertIn('graffiti = "ours"\nhistory = 400\non-slashing = "halt-all"\n', secondary.read("secondary.toml"))
+        listed = subprocess.run([program("holdfast"), "keys", "list", "--json", "--keystores", secondary.settings("keystores")],
+                                capture_output=True, check=True)
+        pays = {one["pubkey"]: one.get("fee_recipient") for one in json.loads(listed.stdout)["keys"]}
+        self.assertEqual((len(pays), pays[key]), (64, POOL))
+        self.assertEqual(os.listdir(self.first.path("var", "lib", "holdfast", "secondary")), [])
         self.assertIn('quorum = 3', self.first.read("cluster.toml"))
         self.assertIn("4 of 4 protectors vote, 3 are needed", self.first.holdfast("check"))
+
+    def test_not_while_another_client_has_the_keys(self):
+        keystores = self.run_.path("validator_keys")
+        chain = Chain(self.run_, nodes=1, validators=16, slot_ms=1000, keystores=keystores)
+        words = ["setup", "--yes", "--beacon-nodes", chain.nodes[0], "--keystores", keystores, "--fee-recipient", FEE_RECIPIENT,
+                 "--history", "none"]
+        old = self.others["secondary"]
+        old.holdfast(*words, *old.ports())
+        chain.time.wait_slot(chain.time.first_slot(2))
+        setup = self.run_.start("setup", self.first.words(*words, *self.first.ports()))
+        setup.wait_line("another client signs with", LONG)
+        setup.stop()
+        health = f"http://127.0.0.1:{self.first.status_port}/healthz"
+        wait_until(lambda: any(check["name"] == "doppelganger" and not check["ok"]
+                               for check in json.loads(http_json.request("GET", health)[1])["checks"]), LONG, "the check to fail")
+        before = self.first.read("primary.toml")
+        said = self.first.holdfast("setup", "grow", "--address", "127.0.0.2", "--secondary", HOSTS["secondary"], "--protector",
+                                   HOSTS["p3"], "--protector", HOSTS["p4"], code=1)
+        self.assertIn("the primary's doppelganger check fails: another client signs with", said)
+        self.assertEqual(self.first.read("primary.toml"), before)
 
 
 if __name__ == "__main__":

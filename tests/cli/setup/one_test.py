@@ -114,6 +114,28 @@ class OneMachine(unittest.TestCase):
         self.assertFalse(os.path.exists(self.machine.root))
         self.assertIn("nobody can be asked here", self.machine.holdfast("setup", "--node-ports", port, code=2))
 
+    def test_history_of_other_keys_is_refused_and_changed_options_are_named(self):
+        chain = self.start_chain(options=["--keys", "0:2"])
+        later = self.run_.path("later")
+        os.mkdir(later)
+        for name in ["keystore-0001.json", "keystore-0001.txt"]:
+            os.rename(os.path.join(self.keystores, name), os.path.join(later, name))
+        history = history_of(chain, later, self.run_.path("history.json"))
+
+        def setup(*words, keystores=self.keystores, fee_recipient=FEE_RECIPIENT, code=0):
+            return self.machine.holdfast("setup", "--yes", "--beacon-nodes", chain.nodes[0], "--keystores", keystores,
+                                         "--fee-recipient", fee_recipient, "--history", history, *self.machine.ports(), *words,
+                                         code=code, start="print")
+
+        self.assertIn("has nothing of 1 of these keys", setup(code=2))
+        self.assertFalse(os.path.exists(self.machine.root))
+        self.assertIn("MEV-Boost: off; --builder turns it on", setup("--new-validators"))
+        files = self.hashes()
+        self.assertIn("stays as it is", setup())
+        said = setup("--builder", keystores=later, fee_recipient="0x" + "11" * 20, code=2)
+        self.assertEqual(re.findall(r"([a-z-]+): not applied", said), ["fee-recipient", "builder", "keystores"])
+        self.assertEqual(self.hashes(), files)
+
     def test_somebody_is_asked_at_the_terminal(self):
         self.start_chain(options=["--keys", "0:2"])
         password = "one for all"
@@ -127,6 +149,7 @@ class OneMachine(unittest.TestCase):
         typist.answer("Password of the keystores: ", password)
         typist.answer("or none: ", FEE_RECIPIENT)
         typist.answer("never signed: ", "none")
+        typist.answer("connected to it [no]: ", "yes")
         typist.answer("Go on duty [yes]: ", "")
         code, said = typist.finish()
         self.assertEqual(code, 0, said)
@@ -134,6 +157,8 @@ class OneMachine(unittest.TestCase):
         commands = re.findall(r"^  (\S+holdfast-(?:protector|primary) --config \S+)\r?$", said, re.MULTILINE)
         self.assertEqual(len(commands), 2, said)
         self.assertIn(f'fee-recipient = "{FEE_RECIPIENT}"', self.machine.read("primary.toml"))
+        self.assertIn(f"{FEE_RECIPIENT}  1 key, the default", typist.shown)
+        self.assertIn('builder = true\non-slashing = "halt-all"\n', self.machine.read("primary.toml"))
         for command in commands:
             process = self.run_.start("typed", command.split())
             process.wait_line("listening on|on duty", 60)

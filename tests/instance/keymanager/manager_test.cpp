@@ -211,6 +211,22 @@ TEST_F(ManagerTest, Pair_TheOtherIsAway_TheProtectorsHaltTheKey) {
     EXPECT_FALSE(secondary.signs(key_of(0)));
 }
 
+TEST_F(ManagerTest, Pair_KeyThatOnlyTheOtherHas_IsNotReportedInactiveUntilItIsHalted) {
+    primary.import({sealed(0)}, history_of({voted(key_of(0), 990)}));
+    world.protectors.heard = {{"primary", {}}, {"secondary", {}}};
+    const Deletion deletion = secondary.remove(key_of(0));
+    EXPECT_EQ(deletion.statuses.front().word, "error");
+    EXPECT_THAT(deletion.history, Not(HasSubstr(to_hex(key_of(0)))));
+    world.protectors.records.at(key_of(0)).halted = true;
+    EXPECT_EQ(secondary.remove(key_of(0)).statuses.front().word, "not_active");
+}
+
+TEST_F(ManagerTest, UnknownKeyThatAttestsIsNotReportedInactive) {
+    primary.import({sealed(0), sealed(1)}, history_of({voted(key_of(0), 999), voted(key_of(1), 990)}));
+    EXPECT_EQ(secondary.remove(key_of(0)).statuses.front().word, "error");
+    EXPECT_EQ(secondary.remove(key_of(1)).statuses.front().word, "not_active");
+}
+
 TEST_F(ManagerTest, Retired_NobodyWaitsForItUnlessItIsHeard) {
     primary.import({sealed(0), sealed(1)});
     exchange();

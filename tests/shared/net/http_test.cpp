@@ -76,6 +76,32 @@ TEST(RequestReader, Pipelined_OneAfterTheOther) {
     EXPECT_EQ(reader.advance(), Stage::kHeader);
 }
 
+TEST(RequestReader, HeaderLimitHoldsOverManyReads) {
+    RequestReader reader{1024, at_most(1024)};
+    Stage stage = feed(reader, "GET / HTTP/1.1\r\nx");
+    for (int i = 0; i < 3; ++i) stage = feed(reader, ": " + std::string(600, 'a') + "\r\nx");
+    ASSERT_EQ(stage, Stage::kRejected);
+    EXPECT_EQ(reader.rejection().status, 431);
+}
+
+TEST(RequestReader, AmbiguousFramingIsRejected) {
+    for (const std::string fields : {"Transfer-Encoding: gzip", "Transfer-Encoding: gzip, chunked", "Host: a\r\nHost: b"}) {
+        RequestReader reader{1024, at_most(1024)};
+        ASSERT_EQ(feed(reader, "POST / HTTP/1.1\r\n" + fields + "\r\n\r\nGET /next HTTP/1.1\r\n\r\n"), Stage::kRejected)
+            << fields;
+        EXPECT_EQ(reader.rejection().status, 400);
+    }
+}
+
+TEST(RequestReader, TrailersAreNoHeaders) {
+    RequestReader reader{1024, at_most(1024)};
+    ASSERT_EQ(feed(reader, "POST / HTTP/1.1\r\nTransfer-Encoding: Chunked\r\n\r\n1\r\na\r\n0\r\nAuthorization: x\r\n\r\n"),
+              Stage::kComplete);
+    const HttpRequest request = reader.take();
+    EXPECT_EQ(request.body, "a");
+    EXPECT_EQ(find_header(request.headers, "authorization"), std::nullopt);
+}
+
 TEST(RequestReader, Limits) {
     RequestReader header{64, at_most(1024)};
     EXPECT_EQ(feed(header, "GET /" + std::string(100, 'a')), Stage::kRejected);

@@ -185,6 +185,73 @@ TEST_F(KeyFolderTest, RocketPool_EachKeyOnce_AndItsFeeRecipient) {
     EXPECT_EQ(opened(path("validators/teku")), keys({1, 2}));
 }
 
+constexpr const char* kOtherPayee = "0x1111111111111111111111111111111111111111";
+
+KeySettings settings_of(const KeyFolder& folder, std::uint64_t index) {
+    const auto found = std::ranges::find(folder.keys, std::optional{test_key(index)}, &FoundKey::named);
+    return found == folder.keys.end() ? KeySettings{} : found->settings;
+}
+
+TEST_F(KeyFolderTest, RocketPool_SettingsAndLocksOfEveryCopyCount) {
+    for (const std::uint64_t index : {1U, 2U}) {
+        write_by_key("validators/lodestar/validators", "voting-keystore.json", index);
+        write_by_key("validators/nimbus/validators", "keystore.json", index);
+    }
+    const std::string nimbus = "validators/nimbus/validators/" + test_hex(2);
+    write("validators/rp-fee-recipient.txt", kPayee);
+    write(nimbus + "/suggested_fee_recipient.hex", kOtherPayee);
+    const KeyFolder found = read(path("validators"));
+    EXPECT_EQ(found.keys.front().origin, "Lodestar");
+    EXPECT_EQ(settings_of(found, 1).fee_recipient, parse_fee_recipient(kPayee).value());
+    EXPECT_EQ(settings_of(found, 2).fee_recipient, parse_fee_recipient(kOtherPayee).value());
+
+    write("validators/lodestar/proposerConfigs/" + test_hex(2), R"({"feeRecipient":")" + std::string{kPayee} + "\"}");
+    EXPECT_THAT(read(path("validators")).notes, Contains(HasSubstr("two fee recipients for one key")));
+
+    const int held = ::open(path(nimbus + "/keystore.json").c_str(), O_RDWR | O_CLOEXEC);
+    ASSERT_EQ(::flock(held, LOCK_EX), 0);
+    EXPECT_THAT(opened(path("validators")), ElementsAre(HasSubstr("in use by another client (Nimbus)")));
+    ::close(held);
+}
+
+TEST_F(KeyFolderTest, Lighthouse_RemoteKeysKeepTheirSettings) {
+    write_by_key("validators", "voting-keystore.json", 1);
+    write("validators/validator_definitions.yml", lighthouse_entry(1, "true") + "- voting_public_key: \"" + test_hex(4) +
+                                                      "\"\n  type: web3signer\n  suggested_fee_recipient: \"" + kPayee +
+                                                      "\"\n");
+    const auto load = load_keystores({path("validators"), {}, {}, 2}, {});
+    ASSERT_TRUE(load) << load.error().message;
+    EXPECT_EQ(load.value().settings.at(test_key(4)).fee_recipient, parse_fee_recipient(kPayee).value());
+}
+
+TEST_F(KeyFolderTest, ProposerConfig_InJsonOrYaml_IsAppliedOnlyIfItIsTheOnlyOneAndValid) {
+    for (const std::uint64_t index : {1U, 2U}) write_by_key("data/validators", "keystore.json", index);
+    write("data/config.json", R"({"proposer_config": {")" + test_hex(1) + R"(": {"fee_recipient": ")" + kPayee +
+                                  R"(", "builder": {"gas_limit": "45000000"}}}, "default_config": {"fee_recipient": ")" +
+                                  kOtherPayee + R"(", "builder": {"enabled": true}}})");
+    const KeyFolder teku = read(path("data"));
+    EXPECT_EQ(settings_of(teku, 1), (KeySettings{parse_fee_recipient(kPayee).value(), 45'000'000, {}, true, {}}));
+    EXPECT_EQ(settings_of(teku, 2), (KeySettings{parse_fee_recipient(kOtherPayee).value(), {}, {}, true, {}}));
+
+    write("data/config.yml", "default_config:\n  builder:\n    selection: executionalways\n");
+    EXPECT_THAT(read(path("data")).notes, Contains(HasSubstr("are NOT applied")));
+    EXPECT_TRUE(settings_of(read(path("data")), 1).empty());
+    std::filesystem::remove(path("data/config.json"));
+    EXPECT_EQ(settings_of(read(path("data")), 1), (KeySettings{{}, {}, {}, true, 0}));
+
+    write("data/config.yml", "default_config:\n  fee_recipient: 0x12\n");
+    EXPECT_THAT(read(path("data")).notes, Contains(HasSubstr("are NOT applied: config.yml line 2: fee_recipient")));
+}
+
+TEST_F(KeyFolderTest, LargeFileIsNoKeystore_AndDeepYamlIsRefused) {
+    write_by_key("validators", "keystore.json", 1);
+    write("validators/slashing_protection.json", "{");
+    std::filesystem::resize_file(path("validators/slashing_protection.json"), 73U << 20U);
+    EXPECT_EQ(opened(path("validators")), keys({1}));
+    write("validators/validator_definitions.yml", std::string(200'000, '['));
+    EXPECT_THAT(why_not(path("validators")), HasSubstr("too much is nested"));
+}
+
 TEST_F(KeyFolderTest, OwnSettings_GoBeforeTheClients_AndDisableKeys) {
     for (const std::uint64_t index : {1U, 2U}) write_by_key("validators", "keystore.json", index);
     write("validators/" + test_hex(1) + "/suggested_gas_limit.json", "36000000\n");

@@ -1,0 +1,77 @@
+// Limits of TOML and JSON are found in the text, and strings and comments do not count.
+#include "shared/base/parse_limits.hpp"
+
+#include <gmock/gmock.h>
+#include <unistd.h>
+
+#include <filesystem>
+#include <fstream>
+#include <string>
+
+#include "shared/base/options_file.hpp"
+
+namespace holdfast {
+namespace {
+
+std::string dotted(std::size_t parts, const std::string& part = "a") {
+    std::string key = part;
+    while (--parts > 0) key.append(".").append(part);
+    return key;
+}
+
+TEST(DeepTomlKey, IsFoundInKeysHeadersAndInlineTables) {
+    EXPECT_EQ(find_deep_toml_key(dotted(16) + " = 1.5\n"), std::nullopt);
+    EXPECT_EQ(find_deep_toml_key("x = 1\n" + dotted(17) + " = 1\n"), 2U);
+    EXPECT_EQ(find_deep_toml_key("[" + dotted(17, R"("a=b")") + "]"), 1U);
+    EXPECT_EQ(find_deep_toml_key("x = {" + dotted(17, "'#'") + " = 1}"), 1U);
+}
+
+TEST(DeepTomlKey, StringsAndCommentsNeitherCountNorHideOne) {
+    const std::string many = dotted(40);
+    for (const std::string& line : {"# it's " + many, R"(x = "\")" + many + "\"", R"(x = '\' # )" + many,
+                                    "x = \"\"\"\n" + many + R"("""")", "x =  + many + ''", std::string{R"(x = "")"}}) {
+        EXPECT_EQ(find_deep_toml_key(line), std::nullopt) << line;
+        EXPECT_TRUE(find_deep_toml_key(std::string{line}.append("
+").append(many).append(" = 1"))) << line;
+    }
+}
+
+TEST(JsonValues, AreCountedOutsideStrings) {
+    EXPECT_EQ(count_json_values(R"({"a": [1, 2, 3], "b": "[,",{"})"), 6U);
+    EXPECT_EQ(count_json_values(R"("unterminated, \)"), 1U);
+}
+
+Result<OptionValues> read_options_text(const std::string& text) {
+    const std::string file = testing::TempDir() + "holdfast-options-" + std::to_string(::getpid()) + ".toml";
+    std::ofstream{file} << text;
+    Result<OptionValues> options = read_options_file(file);
+    std::filesystem::remove(file);
+    return options;
+}
+
+TEST(OptionsFile, IsReadInAnySpelling_AndSurvivesRendering) {
+    const OptionValues options =
+        read_options_text("fee_recipient = '0x12'
+notify = [
+  "a",  # one
+  'b"',
+]
+builder = true
+history = 4_00
+").value();
+    EXPECT_EQ(render_options(options), "builder = true
+fee-recipient = "0x12"
+history = 400
+notify = ["a", "b\""]
+");
+    EXPECT_EQ(read_options_text(render_options(options)).value(), options);
+    EXPECT_EQ(option_text(options, "graffiti"), "");
+}
+
+TEST(OptionsFile, DeepKeyIsRefused) {
+    EXPECT_THAT(read_options_text(dotted(200'000) + " = 1
+").error().message, testing::HasSubstr("more than 16 dotted parts"));
+}
+
+}  // namespace
+}  // namespace holdfast
