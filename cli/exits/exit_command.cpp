@@ -112,16 +112,7 @@ std::string consequences(const std::vector<beacon::Validator>& leaving, const Ex
         "\nAn exit can't be taken back, and nobody can become a validator under these keys again.\n"
         "Duties go on until the chain lets a validator go: 5 epochs later at the soonest, much later while many leave.\n"
         "Keep the keys at work until then. After that the balance goes to the withdrawal address.\n";
-    for (const beacon::Validator& validator : leaving) {
-        if (!validator.pays_out) {
-            text += "! " + name_of(validator) + " has no withdrawal address: its balance stays locked until one is set\n";
-        }
-        for (const beacon::Consolidation& pending : facts.leaving.consolidations) {
-            if (pending.target != validator.index) continue;
-            text.append("! validator ").append(to_string(pending.source)).append(" is being consolidated into ");
-            text.append(name_of(validator)).append(": that stake leaves too, and earns nothing after the exit\n");
-        }
-    }
+    for (const beacon::Validator& validator : leaving) text += exit_warnings(validator, facts);
     return text;
 }
 

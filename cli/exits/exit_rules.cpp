@@ -30,6 +30,18 @@ std::string name_of(const beacon::Validator& validator) {
     return "validator " + to_string(validator.index) + " (" + to_short_hex(validator.key) + ")";
 }
 
+std::string exit_warnings(const beacon::Validator& validator, const ExitFacts& facts) {
+    std::string text;
+    if (!validator.pays_out)
+        text = "! " + name_of(validator) + " has no withdrawal address: its balance stays locked until one is set\n";
+    for (const beacon::Consolidation& pending : facts.leaving.consolidations) {
+        if (pending.target != validator.index) continue;
+        text.append("! validator ").append(to_string(pending.source)).append(" is being consolidated into ");
+        text.append(name_of(validator)).append(": that stake leaves too, and earns nothing after the exit\n");
+    }
+    return text;
+}
+
 ExitVerdict judge_exit(const beacon::Validator& validator, const ExitFacts& facts) {
     const std::string name = name_of(validator);
     const std::string& status = validator.status;

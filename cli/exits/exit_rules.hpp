@@ -29,6 +29,8 @@ struct ExitVerdict {
     std::optional<Epoch> earliest;  // from which the chain takes its exit; nothing if that isn't decided, or over
 };
 [[nodiscard]] ExitVerdict judge_exit(const beacon::Validator& validator, const ExitFacts& facts);
+// What to know before confirming its exit, a line each; empty if there is nothing.
+[[nodiscard]] std::string exit_warnings(const beacon::Validator& validator, const ExitFacts& facts);
 
 // "validator 5 (0x93247f..df74)"
 [[nodiscard]] std::string name_of(const beacon::Validator& validator);

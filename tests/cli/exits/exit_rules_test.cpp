@@ -28,6 +28,14 @@ TEST_F(ExitRules, ItMayLeaveFromItsActivationAndTheCommitteePeriodOn) {
     expect(ExitStanding::kNotYet, "too young: it may leave from epoch 266 on, now is epoch 265");
 }
 
+TEST_F(ExitRules, TargetOfAConsolidationMayLeave_WithAWarning) {
+    validator.pays_out = true;
+    EXPECT_EQ(exit_warnings(validator, facts), "");
+    facts.leaving.consolidations = {{ValidatorIndex{4}, ValidatorIndex{5}}};
+    expect(ExitStanding::kMayLeave, "");
+    EXPECT_THAT(exit_warnings(validator, facts), HasSubstr("validator 4 is being consolidated into validator 5"));
+}
+
 TEST_F(ExitRules, OneThatIsNotActive) {
     validator.status = "pending_queued";
     expect(ExitStanding::kCannot, "not active yet (pending_queued)");
