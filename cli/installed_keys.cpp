@@ -95,6 +95,7 @@ Result<signing::KeyFolder> find_installed_keys(const KeyChoice& choice, const st
     }
     add_api_keys(files, book, folder);
     for (signing::FoundKey& key : folder.keys) {
+        key.settings.fill_up(proposers.defaults);
         if (!key.named) continue;
         const auto own = proposers.by_key.find(*key.named);
         if (own != proposers.by_key.end()) override_settings(key, own->second);
