@@ -97,6 +97,11 @@ std::optional<Performance> Coordinator::peer_by_heartbeats(const Performance& ou
     const std::optional<Sight> seen = duty_.glance();
     if (!seen || !seen->other_head) return std::nullopt;
     const validator::RecentHead head{seen->other_head->slot, seen->other_head->root, seen->other_head->own};
+    // A node that catches up imports blocks between two heartbeats. Our head among them must not look like another branch.
+    if (!peer_heads_.empty() && !ours.progress.heads.empty()) {
+        const Slot own = ours.progress.heads.front().slot;
+        if (peer_heads_.front().slot < own && own < head.slot) peer_heads_.clear();
+    }
     std::erase_if(peer_heads_, [&head](const validator::RecentHead& known) { return known.root == head.root; });
     peer_heads_.insert(peer_heads_.begin(), head);
     if (peer_heads_.size() > kPeerHeadsMax) peer_heads_.pop_back();
@@ -244,6 +249,10 @@ validator::HealthCheck Coordinator::check_standby(SteadyTime now) {
     if (missing && !no_standby_since_) no_standby_since_ = now;
     if (!missing || now - *no_standby_since_ < kStandbyGrace) {
         return {"standby", true, other_.empty() ? "no other instance is known" : "the other instance is " + other_, false};
+    }
+    if (comparison_ && comparison_->by_heartbeats && !comparison_->peer_is_worse()) {
+        return {"standby", false,
+                other_ + " does not respond: it would take over after a failure, but no planned handover is possible", false};
     }
     return {"standby", false,
             other_ + " is down, not ready, behind or on another branch, so a failure of this instance is not covered", false};

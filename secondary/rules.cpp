@@ -432,6 +432,9 @@ void Rules::think_suspecting(SteadyTime now) {
     if (!in_force(FailoverRule::kWitnessesAsked)) return take_over(suspicion());
     if (refuses() && now < hung_up_until_) return take_over(suspicion() + "; its connections to the protectors have closed");
     if (sight_ && sight_->enough && !witnesses_object()) {
+        // Heartbeats don't say why a live primary is unwell. If it loses duties, the move counts towards the back-off.
+        const bool unwell = last_poll_.outcome == Poll::Outcome::kSilent && sight_->other_lives && sight_->other_on_duty;
+        if (unwell) move_ = OutcomeRules::Move{OutcomeRules::Move::Cause::kTrial, sight_->sentence};
         return take_over(suspicion() + "; the protectors: " + sight_->sentence);
     }
     reason_ = sight_ ? suspicion() + "; but " + sight_->sentence : suspicion();

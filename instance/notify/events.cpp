@@ -175,6 +175,11 @@ std::optional<Notification> NotableEvents::on_change(const healthcheck::Change& 
 std::optional<Notification> NotableEvents::on_duty(const duties::DutyReport& report) {
     if (report.kind != duties::DutyKind::kProposal || report.only_decided || report.missed_count() == 0) return std::nullopt;
     const auto& [reason, what] = *report.missed.begin();
+    if (reason == duties::MissedReason::kFenced || (reason == duties::MissedReason::kAlreadyRecorded && report.taken_over)) {
+        return Notification{"proposal", Grade::kWarning,
+                            "the block of slot " + std::to_string(report.slot.value) +
+                                " fell into a takeover and was left to the other instance; check that it is in the chain"};
+    }
     return Notification{"proposal", Grade::kBad,
                         "the block of slot " + std::to_string(report.slot.value) + " was missed: " + in_words(reason) +
                             (what.detail.empty() ? "" : " (" + what.detail + ")")};

@@ -29,6 +29,7 @@ public:
     void expect(const ethereum::AttestationData& data, const std::vector<beacon::AttesterDuty>& duties);
     // A block of ours that a node has accepted.
     void expect_block(Slot slot, const Root& root) { book_.expect_block(slot, root); }
+    void on_failed_proposal(Slot slot) { book_.on_failed_proposal(slot); }
     // Who votes at all, by the same blocks: as InclusionBook has it.
     void watch(Epoch epoch, std::vector<beacon::AttesterDuty> duties);
     [[nodiscard]] std::optional<InclusionBook::Presence> presence(Epoch epoch) const;

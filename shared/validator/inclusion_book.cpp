@@ -285,9 +285,10 @@ std::vector<SlotInclusion> InclusionBook::latest(Slot since) {
         const Branch chain = branch(slot);
         const auto later = std::ranges::count_if(chain.blocks, [slot](const Block* block) { return block->slot > slot; });
         const std::optional<Root>& own = entry->second.block;
-        const bool block_lost = own && !entry->second.block_was_head && chain.at(slot).value_or(*own) != *own;
+        const bool never_seen = own && !entry->second.block_was_head && chain.at(slot).value_or(*own) != *own;
+        const bool block_lost = never_seen || entry->second.proposal_failed;
         if (later == 0 || entry->second.votes.empty()) {
-            if (own) slots.push_back({slot, 0, 0, false, block_lost});
+            if (own || block_lost) slots.push_back({slot, 0, 0, false, block_lost});
             continue;
         }
         learn_sizes(chain, epoch_of(slot));

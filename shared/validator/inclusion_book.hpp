@@ -48,6 +48,8 @@ public:
     void expect(const ethereum::AttestationData& data, const std::vector<beacon::AttesterDuty>& duties);
     // A published block of ours.
     void expect_block(Slot slot, const Root& root);
+    // No node gave or accepted our block of that slot.
+    void on_failed_proposal(Slot slot) { open_[slot].proposal_failed = true; }
     [[nodiscard]] bool expects_anything() const { return !open_.empty(); }
 
     // Validators of which it is to be found out whether they vote at all: their duties of one epoch. Its blocks are needed from
@@ -114,6 +116,7 @@ private:
         std::set<ValidatorIndex> validators;
         std::optional<Root> block;
         bool block_was_head{false};  // of any node
+        bool proposal_failed{false};
     };
     struct Tally {
         std::vector<beacon::AttesterDuty> duties;

@@ -196,6 +196,39 @@ TEST_F(PairOutcomeTest, WithoutTheLinkHeartbeatsAreCompared_InBothDirections) {
     EXPECT_FALSE(coordinator.well()) << "which asks the primary to take over";
 }
 
+TEST_F(PairOutcomeTest, WithoutTheLink_AHeadThatJumpsIsNoOtherBranch) {
+    unreachable = Poll::Outcome::kSilent;
+    primary.stuck = true;
+    pass_slots(4);
+    ASSERT_TRUE(rules.on_duty());
+    secondary.stuck = true;
+    pass_slots(4);
+    primary.stuck = false;
+    pass_slots(9);
+    EXPECT_TRUE(check_named("pair_chain").ok);
+    EXPECT_FALSE(coordinator.well());
+}
+
+TEST_F(PairOutcomeTest, WithoutTheLink_MovesThatDoNotHelpBackOff) {
+    unreachable = Poll::Outcome::kSilent;
+    const auto secondary_tries = [this] {
+        primary.bad = "inclusion";
+        pass_slots(1);
+        ASSERT_TRUE(rules.on_duty());
+        primary.bad.clear();
+        secondary.bad = "inclusion";
+        pass_slots(1);
+    };
+    secondary_tries();
+    ASSERT_FALSE(coordinator.well());
+    secondary.fence = "fenced by the primary";
+    secondary.bad.clear();
+    pass_slots(1);
+    secondary_tries();
+    pass_slots(20);
+    EXPECT_TRUE(coordinator.well());
+}
+
 TEST_F(PairOutcomeTest, ConflictEndsWhenThePrimarysLastHeadIsFoundInOurChain) {
     secondary.branch = 1;
     pass_slots(4);

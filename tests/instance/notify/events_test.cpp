@@ -183,6 +183,11 @@ TEST_F(NotableEventsTest, BlocksThatAreMissed) {
     const auto told = NotableEvents::on_duty(report);
     ASSERT_TRUE(told);
     EXPECT_EQ(told->text, "the block of slot 77 was missed: no beacon node gave a block that may be signed (no node made one)");
+    report.missed.clear();
+    report.miss(duties::MissedReason::kAlreadyRecorded, 1, "another block is recorded");
+    EXPECT_EQ(NotableEvents::on_duty(report).value_or(Notification{}).grade, Grade::kBad);
+    report.taken_over = true;
+    EXPECT_THAT(NotableEvents::on_duty(report).value_or(Notification{}).text, testing::HasSubstr("left to the other instance"));
     report.only_decided = true;
     EXPECT_FALSE(NotableEvents::on_duty(report)) << "another instance was on duty";
     report.only_decided = false;

@@ -438,6 +438,14 @@ TEST_P(InclusionBookTest, LatestSlots_NameOurBlockUntilANodeHasItAsItsHead) {
     EXPECT_FALSE(book.latest(kSlot)[0].block_lost) << "a reorg says nothing about this instance";
 }
 
+TEST_P(InclusionBookTest, LatestSlots_NameAFailedProposal_WhichIsNoOrphanedBlock) {
+    fill(80, 86);
+    book.on_failed_proposal(Slot{87});
+    ASSERT_EQ(book.latest(kSlot).size(), 1U);
+    EXPECT_TRUE(book.latest(kSlot)[0].block_lost);
+    for (const InclusionReport& report : book.settle(Slot{200})) EXPECT_EQ(report.blocks_orphaned, 0U);
+}
+
 TEST_P(InclusionBookTest, LatestSlots_LeaveOutAttestationsThatAReorgHasOrphaned) {
     book.expect(vote_for(kSlot), {duty(kSlot, 1, 0, 2)});
     fill(80, 86);
