@@ -1,6 +1,7 @@
 #include "cli/setup/setup_differences.hpp"
 
 #include <algorithm>
+#include <cstdio>
 #include <set>
 #include <variant>
 
@@ -27,7 +28,10 @@ bool same_beacon_nodes(const std::vector<std::string>& wanted, const OptionValue
 // The source folder may have been removed after the first run.
 std::vector<PublicKey> keys_not_installed(const KeyChoice& source, const std::string& installed_folder) {
     const Result<signing::KeyFolder> wanted = source.look();
-    if (!wanted) return {};
+    if (!wanted) {
+        std::fprintf(stderr, "warning: keystores: not compared with the installed keys: %s\n", wanted.error().message.c_str());
+        return {};
+    }
     std::set<PublicKey> missing;
     for (const signing::FoundKey& key : wanted.value().keys) {
         if (key.named) missing.insert(*key.named);

@@ -6,6 +6,7 @@
 #include "cli/setup/first_duty.hpp"
 #include "cli/setup/machine_files.hpp"
 #include "cli/setup/machine_lock.hpp"
+#include "cli/setup/new_protector.hpp"
 #include "cli/setup/one_machine.hpp"
 #include "cli/setup/setup_commands.hpp"
 #include "cli/setup/setup_differences.hpp"
@@ -133,6 +134,11 @@ int run_setup_one(const Words& words) {
         std::printf("%s is there: it stays as it is, and duty goes on with it\n",
                     wish.place.layout().file_of("primary").c_str());
         if (const auto whole = machine.check_memory(); !whole) return fail(kSetupProgram, whole.error().message);
+        // Records only ever rise, so importing the same file again changes nothing.
+        if (!wish.flags.history.empty() && wish.flags.history != kNothing) {
+            const auto imported = fill_first_protector(wish.place.layout(), kFirstMember, kFirstPerson, wish.flags.history);
+            if (!imported) return fail(kSetupProgram, "history: " + imported.error().message);
+        }
     } else if (const int code = configure(wish, machine); code != kExitDone) {
         return code;
     }
