@@ -210,8 +210,7 @@ bool Coordinator::well() const {
     // A standby that would miss duties, or is on another branch, still replaces a dead instance. Nobody should hand duty to it.
     const bool unsuited = comparison_ && (comparison_->peer_is_better.misses_duties() || !comparison_->conflict.empty());
     if (!role_.on_duty()) return role_.ready() && !unsuited;
-    return checks_.able() && !role_.asks_to_be_replaced() &&
-           (role_.compares() || checks_.first_bad(Impact::kLosesDuties) == nullptr);
+    return checks_.able() && (role_.compares() || checks_.first_bad(Impact::kLosesDuties) == nullptr);
 }
 
 void Coordinator::describe(HealthDocument& document) const {
@@ -252,7 +251,7 @@ validator::HealthCheck Coordinator::check_standby(SteadyTime now) {
     }
     if (comparison_ && comparison_->by_heartbeats && !comparison_->peer_is_worse()) {
         return {"standby", false,
-                other_ + " does not respond: it would take over after a failure, but no planned handover is possible", false};
+                other_ + " does not respond: it would take over after a failure, but it takes no commands from here", false};
     }
     return {"standby", false,
             other_ + " is down, not ready, behind or on another branch, so a failure of this instance is not covered", false};

@@ -81,8 +81,6 @@ public:
     [[nodiscard]] virtual bool other_ready() const = 0;
     // Whether it hands duty over by itself when it loses duties. If not, its heartbeats ask for a takeover.
     [[nodiscard]] virtual bool compares() const { return false; }
-    // On duty, and it would hand over if it could reach the other instance. Its heartbeats then ask for a takeover.
-    [[nodiscard]] virtual bool asks_to_be_replaced() const { return false; }
     // When duty will be given back if nothing changes; nothing if that isn't planned.
     [[nodiscard]] virtual std::optional<SteadyTime> failback_at() const { return std::nullopt; }
 

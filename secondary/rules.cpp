@@ -207,7 +207,6 @@ void Rules::on_drained(SteadyTime now) {
 }
 
 void Rules::on_fenced(const std::string& by, SteadyTime now) {
-    if (asks_to_be_replaced()) outcome_.on_handed_back(std::exchange(move_, std::nullopt), now);
     if (state() == State::kOnDuty && in_force(FailoverRule::kFencedStandsDown)) leave_duty(by);
     if (yielding()) {
         outcome_.on_handed_back(std::exchange(move_, std::nullopt), now);
@@ -450,17 +449,16 @@ void Rules::look_if_due(SteadyTime now) {
 }
 
 void Rules::think_on_duty(SteadyTime now) {
-    move_.reset();
     if (now < yield_not_before_) return;
     if (last_poll_.asks_for_duty) {
         held_ = false;
         return yield("the primary asks for duty: the operator's failback", now);
     }
     // Also against the failback policy and after `holdfast failover`: those don't cover a secondary that fails.
-    move_ = last_poll_.ready && !paused_ && !last_poll_.paused ? outcome_.hand_back(comparison_, now) : std::nullopt;
+    // A primary that we hear through the protectors alone sees there that duty is vacant.
+    const bool primary_ready = last_poll_.ready || comparison_.by_heartbeats;
+    move_ = primary_ready && !paused_ && !last_poll_.paused ? outcome_.hand_back(comparison_, now) : std::nullopt;
     if (move_) return yield(move_->why, now);
-    // No handover can be agreed with a primary that does not respond. It takes over when our heartbeats ask for it.
-    if (comparison_.by_heartbeats && !paused_) move_ = outcome_.hand_back(comparison_, now);
     // A restart of the primary or of its node must not decide which branch the validators follow.
     took_over_in_conflict_ = took_over_in_conflict_ && !comparison_.conflict.empty();
     if (took_over_in_conflict_ && last_poll_.wants_duty && !held_ && !paused_) {
@@ -472,9 +470,9 @@ void Rules::think_on_duty(SteadyTime now) {
 
 void Rules::think_yielding(SteadyTime now) {
     const bool stopping = stop_at_.has_value();
-    const bool gone = last_poll_.outcome == Poll::Outcome::kRefused;
+    const bool gone = refuses() && !comparison_.by_heartbeats;
     // It may have heard from the protectors that we are off duty before we are told so ourselves.
-    const bool lost = !last_poll_.ready && !last_poll_.on_duty;
+    const bool lost = !last_poll_.ready && !last_poll_.on_duty && !comparison_.by_heartbeats;
     const bool over = drained_ ? (gone || now >= wait_until_) && in_force(FailoverRule::kUnansweredHandoverGoesOn)
                                : now >= wait_until_ || lost;
     if (!over) return;

@@ -50,7 +50,6 @@ public:
         return last_poll_.ready && !comparison_.ours_is_better.misses_duties() && comparison_.conflict.empty();
     }
     [[nodiscard]] bool compares() const override { return true; }
-    [[nodiscard]] bool asks_to_be_replaced() const override { return state() == State::kOnDuty && move_; }
     [[nodiscard]] std::optional<SteadyTime> failback_at() const override;
 
     [[nodiscard]] static std::span<const healthcheck::Transition<State>> transitions();
@@ -75,7 +74,7 @@ private:
     // Two live instances.
     healthcheck::Comparison comparison_;
     OutcomeRules outcome_;
-    std::optional<OutcomeRules::Move> move_;  // why it is taking over or yielding, or asks to be replaced, if by the comparison
+    std::optional<OutcomeRules::Move> move_;  // why it is taking over or yielding, if by the comparison
     SteadyTime suspecting_since_{};
     bool took_over_in_conflict_{false};  // the primary was on duty on another branch
     bool primary_lost_duties_{false};    // while able to sign, by its last response

@@ -3,7 +3,9 @@
 Ask a node that the validator client does not use: it has everything by gossip then, and a node tells of gossip only what it has
 verified. Of several aggregates with the same votes nodes pass on the first only, so what is counted is committees and
 subcommittees for which one came, not messages.
-"""
+
+
+Start a Lighthouse observer with --beacon-processor-aggregate-batch-size 1: it emits no event for aggregates verified in a batch."""
 import collections
 import http.client
 import json

@@ -189,11 +189,10 @@ TEST_F(PairOutcomeTest, WithoutTheLinkHeartbeatsAreCompared_InBothDirections) {
     ASSERT_TRUE(rules.on_duty());
     primary.stuck = false;
     pass_slots(20);
-    EXPECT_TRUE(coordinator.well());
+    EXPECT_EQ(moves, 1);
     secondary.stuck = true;
     pass_slots(3);
-    EXPECT_TRUE(rules.on_duty());
-    EXPECT_FALSE(coordinator.well()) << "which asks the primary to take over";
+    EXPECT_TRUE(primary_on_duty);
 }
 
 TEST_F(PairOutcomeTest, WithoutTheLink_AHeadThatJumpsIsNoOtherBranch) {
@@ -206,7 +205,7 @@ TEST_F(PairOutcomeTest, WithoutTheLink_AHeadThatJumpsIsNoOtherBranch) {
     primary.stuck = false;
     pass_slots(9);
     EXPECT_TRUE(check_named("pair_chain").ok);
-    EXPECT_FALSE(coordinator.well());
+    EXPECT_TRUE(primary_on_duty);
 }
 
 TEST_F(PairOutcomeTest, WithoutTheLink_MovesThatDoNotHelpBackOff) {
@@ -220,13 +219,12 @@ TEST_F(PairOutcomeTest, WithoutTheLink_MovesThatDoNotHelpBackOff) {
         pass_slots(1);
     };
     secondary_tries();
-    ASSERT_FALSE(coordinator.well());
-    secondary.fence = "fenced by the primary";
+    ASSERT_TRUE(primary_on_duty);
     secondary.bad.clear();
     pass_slots(1);
     secondary_tries();
     pass_slots(20);
-    EXPECT_TRUE(coordinator.well());
+    EXPECT_EQ(moves, 3);
 }
 
 TEST_F(PairOutcomeTest, ConflictEndsWhenThePrimarysLastHeadIsFoundInOurChain) {
