@@ -298,6 +298,7 @@ private:
     }
 
     void record(std::uint64_t key, const ethereum::AttestationData& data) {
+        context_.recording.publications.at(instance_).push_back(context_.scheduler.now());
         auto& known = context_.signed_data;
         const auto id = static_cast<std::uint64_t>(std::ranges::find(known, data) - known.begin());
         if (id == known.size()) known.push_back(data);

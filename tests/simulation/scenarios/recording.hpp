@@ -1,6 +1,7 @@
 // What the network and the operator saw of a scenario. The judge gets nothing else from the run.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -63,6 +64,7 @@ struct Recording {
     };
 
     std::vector<Attestation> attestations;
+    std::array<std::vector<Time>, 2> publications;  // by instance: when an attestation reached a node, also a repeated one
     std::vector<Block> blocks;
     std::vector<Duty> duties;  // by slot
     std::vector<DutyChange> duty_changes;

@@ -48,11 +48,10 @@ std::vector<Case> cases() {
 // In an epoch's first slot the successor signs the previous epoch's last attestations before it reports that it is on duty. It
 // asked for their approval one round trip before they reached a node, at the latest.
 double first_approval_request_ms(const Recording& recording, const Case& one, Time from) {
-    const auto first = std::ranges::find_if(recording.attestations, [&](const Recording::Attestation& made) {
-        return made.instance == one.successor && made.time >= from;
-    });
-    if (first == recording.attestations.end()) return kNever;
-    return std::chrono::duration<double, std::milli>(first->time - from).count() - one.round_trip_ms;
+    const std::vector<Time>& times = recording.publications.at(one.successor);
+    const auto first = std::ranges::lower_bound(times, from);
+    if (first == times.end()) return kNever;
+    return std::chrono::duration<double, std::milli>(*first - from).count() - one.round_trip_ms;
 }
 
 double measure(const Case& one, const Scenario& scenario) {
