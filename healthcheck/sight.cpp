@@ -48,6 +48,19 @@ std::optional<Duration> performs_for(const Answers& answers, std::string_view in
     return std::min(*lives, *lasts);
 }
 
+// Older protectors don't pass it on.
+std::optional<protection::ChainHead> newest_head(const Answers& answers, std::string_view instance, Duration age_max) {
+    std::optional<protection::ChainHead> head;
+    for (const auto& answer : answers) {
+        for (const Heard& heard : answer) {
+            if (heard.beat.instance != instance || !heard.beat.head || heard.age > age_max) continue;
+            head = heard.beat.head;
+            age_max = heard.age;
+        }
+    }
+    return head;
+}
+
 std::string describe(const Heard& heard) {
     const char* what = heard.beat.on_duty ? (heard.beat.well ? "on duty and well" : "on duty, but not well")
                                           : (heard.beat.well ? "off duty and ready" : "off duty, not ready");
@@ -97,7 +110,7 @@ Sight look(const Answers& answers, const protection::Tenure& highest, std::strin
     }
     const auto other = last.find(sight.other);
     sight.other_lives = other != last.end() && !other->second.closed && other->second.age <= times.witness_age;
-    if (sight.other_lives) sight.other_head = other->second.beat.head;
+    if (sight.other_lives) sight.other_head = newest_head(answers, sight.other, times.witness_age);
     sight.under_our_name = highest.generation > 0 && highest.holder == self;
     sight.other_hung_up = sight.other_performs && !connected;
     // The highest generation may be ours by the promise of a few: then whoever is on duty goes on in the one before.

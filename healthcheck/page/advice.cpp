@@ -38,6 +38,8 @@ constexpr std::array kTexts{
         "Compare their head with a block explorer's. If it is older, check the logs of the consensus and execution clients."},
     CheckText{"inclusion", "our attestations are not reaching the chain",
               "The beacon nodes accept them, but no block includes them. Check the nodes' peer counts and their P2P ports."},
+    CheckText{"proposals", "block proposals keep failing",
+              "The detail has the reason. Check the execution clients and MEV-Boost."},
     CheckText{"missed_attestations", "some validators keep missing attestations",
               "The table of missed duties below has the reason. Check the signers of these validators."},
     CheckText{

@@ -15,6 +15,9 @@ constexpr const char* kDefaults = "default_config";
 KeySettings read_proposer_entry(Fields entry) {
     KeySettings settings;
     settings.fee_recipient = entry.parsed<Address>("fee_recipient", parse_fee_recipient);
+    for (const char* misspelled : {"feeRecipient", "fee-recipient"}) {
+        if (entry.has(misspelled)) entry.blame(misspelled, "is no setting; write fee_recipient");
+    }
     settings.graffiti = entry.parsed<Root>("graffiti", parse_graffiti);
     Fields builder = entry.below("builder");
     settings.builder = builder.truth("enabled");

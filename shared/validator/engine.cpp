@@ -207,9 +207,7 @@ void Engine::on_report(const duties::SlotReport& report) {
 void Engine::on_duty_report(const duties::DutyReport& report) {
     if (report.block) safety_->inclusion().expect_block(report.slot, *report.block);
     if (report.block) heads_->on_own_block(*report.block);
-    const bool nodes_failed =
-        report.missed.contains(duties::MissedReason::kNoBlock) || report.missed.contains(duties::MissedReason::kPublishFailed);
-    if (report.kind == duties::DutyKind::kProposal && nodes_failed) safety_->inclusion().on_failed_proposal(report.slot);
+    if (outcomes_->on_duty_report(report)) safety_->inclusion().on_failed_proposal(report.slot);
     recent_duties_.push_front(report);
     if (recent_duties_.size() > kRecentMax) recent_duties_.pop_back();
     if (hooks_.on_duty) hooks_.on_duty(report);

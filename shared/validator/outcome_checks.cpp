@@ -8,6 +8,9 @@ namespace {
 
 // On a healthy chain about one slot in two hundred is empty.
 constexpr std::uint64_t kHeadAgeMax = 8;
+// One failure may be a relay's. The next proposal may be months away, so the verdict expires.
+constexpr std::size_t kFailedProposalsMin = 2;
+constexpr std::uint64_t kFailedProposalEpochs = 4;
 
 HealthCheck check_chain_head(const OutcomeChecks::Now& now) {
     if (!now.head || now.slot.value <= now.head->value + kHeadAgeMax) return {"chain_head", true, "the head is recent", false};
@@ -48,6 +51,28 @@ void OutcomeChecks::on_report(const duties::SlotReport& report, const std::vecto
     }
 }
 
+bool OutcomeChecks::on_duty_report(const duties::DutyReport& report) {
+    if (report.kind != duties::DutyKind::kProposal) return false;
+    if (report.done > 0) failed_proposals_ = 0;
+    auto failure = report.missed.find(duties::MissedReason::kNoBlock);
+    if (failure == report.missed.end()) failure = report.missed.find(duties::MissedReason::kPublishFailed);
+    if (failure == report.missed.end()) return false;
+    ++failed_proposals_;
+    last_failed_proposal_ = {report.slot, failure->second.detail};
+    return true;
+}
+
+HealthCheck OutcomeChecks::check_proposals(const Now& now) const {
+    const Miss& last = last_failed_proposal_;
+    if (failed_proposals_ < kFailedProposalsMin || now.slot > last.slot + kFailedProposalEpochs * slots_per_epoch_) {
+        return {"proposals", true, "no run of proposals has failed lately", false};
+    }
+    return {
+        "proposals", false,
+        "the last " + std::to_string(failed_proposals_) + " proposals failed; slot " + to_string(last.slot) + ": " + last.text,
+        false};
+}
+
 // A miss concerns some validators only, so it counts until each has had another duty, which is by the end of the next epoch.
 HealthCheck OutcomeChecks::check_miss(const char* name, const std::optional<Miss>& miss, const Now& now) const {
     const bool current = miss && now.on_duty && now.slot.value / slots_per_epoch_ <= miss->slot.value / slots_per_epoch_ + 1;
@@ -64,8 +89,8 @@ HealthCheck OutcomeChecks::check_missed(const Now& now, const InclusionStreak& i
 }
 
 std::vector<HealthCheck> OutcomeChecks::all(const Now& now, const InclusionStreak& inclusion) const {
-    return {check_chain_head(now), check_inclusion(now, inclusion), check_missed(now, inclusion),
-            check_miss("refusals", refused_, now), check_miss("locked_out", locked_out_, now)};
+    return {check_chain_head(now), check_inclusion(now, inclusion),       check_missed(now, inclusion),
+            check_proposals(now),  check_miss("refusals", refused_, now), check_miss("locked_out", locked_out_, now)};
 }
 
 }  // namespace holdfast::validator

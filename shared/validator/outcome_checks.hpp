@@ -4,6 +4,7 @@
 //   inclusion            published attestations and blocks appear in the chain
 //   missed_attestations  no attestations were lost at signing or publishing in two consecutive epochs; off duty:
 //                        `inclusion` was not bad in this epoch or the last
+//   proposals            the beacon nodes did not fail the last two proposals of this instance
 //   refusals             the protectors approve our attestations: no validator is halted or has a conflicting record
 //   locked_out           no validator has signed a later source checkpoint than this chain has justified
 #pragma once
@@ -13,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "shared/duties/duty_report.hpp"
 #include "shared/duties/slot_report.hpp"
 #include "shared/protection/member_status.hpp"
 #include "shared/validator/health.hpp"
@@ -32,6 +34,8 @@ public:
 
     void on_report(const duties::SlotReport& report, const std::vector<protection::MemberStatus>& protectors,
                    std::size_t quorum);
+    // True for a proposal that was missed because no beacon node gave or accepted the block.
+    bool on_duty_report(const duties::DutyReport& report);
     [[nodiscard]] std::vector<HealthCheck> all(const Now& now, const InclusionStreak& inclusion) const;
 
 private:
@@ -45,7 +49,10 @@ private:
     std::optional<Miss> locked_out_;
     std::optional<Miss> lost_;
     bool lost_repeatedly_{false};
+    std::size_t failed_proposals_{0};  // in a row
+    Miss last_failed_proposal_;
 
+    [[nodiscard]] HealthCheck check_proposals(const Now& now) const;
     [[nodiscard]] HealthCheck check_missed(const Now& now, const InclusionStreak& inclusion) const;
     [[nodiscard]] HealthCheck check_miss(const char* name, const std::optional<Miss>& miss, const Now& now) const;
 };

@@ -32,6 +32,13 @@ TEST(Sight, TooFewAnswers_NothingIsSeen) {
     EXPECT_THAT(sight.sentence, HasSubstr("only 2 protectors"));
 }
 
+TEST(Sight, HeadIsTheNewestThatAnyProtectorPassesOn) {
+    Answers answers{{heard(true, true, 10ms)}, {heard(true, true, 100ms)}, {heard(true, true, 600ms)}};
+    answers[1][0].beat.head = {Slot{9}, {}, false};
+    answers[2][0].beat.head = {Slot{8}, {}, false};
+    EXPECT_EQ(see(answers).other_head, answers[1][0].beat.head);
+}
+
 TEST(Sight, PerformsIfAQuorumHearsItWell) {
     EXPECT_TRUE(see(same(heard(true, true, 1s), 3)).other_performs);
     EXPECT_FALSE(see(same(heard(true, true, 1001ms), 4)).other_performs) << "too long ago";

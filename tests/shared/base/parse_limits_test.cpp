@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <fstream>
 #include <string>
+#include <vector>
 
 #include "shared/base/options_file.hpp"
 
@@ -28,17 +29,22 @@ TEST(DeepTomlKey, IsFoundInKeysHeadersAndInlineTables) {
 
 TEST(DeepTomlKey, StringsAndCommentsNeitherCountNorHideOne) {
     const std::string many = dotted(40);
-    for (const std::string& line : {"# it's " + many, R"(x = "\")" + many + "\"", R"(x = '\' # )" + many,
-                                    "x = \"\"\"\n" + many + R"("""")", "x =  + many + ''", std::string{R"(x = "")"}}) {
+    const std::vector<std::string> lines{"# it's " + many,
+                                         "x = \"\\\"" + many + '"',
+                                         "x = '\\' # " + many,
+                                         "x = \"\"\"\n" + many + std::string(4, '"'),
+                                         "x = '''" + many + std::string(5, '\''),
+                                         "x = " + std::string(2, '"')};
+    for (const std::string& line : lines) {
         EXPECT_EQ(find_deep_toml_key(line), std::nullopt) << line;
-        EXPECT_TRUE(find_deep_toml_key(std::string{line}.append("
-").append(many).append(" = 1"))) << line;
+        EXPECT_TRUE(find_deep_toml_key(std::string{line}.append("\n").append(many).append(" = 1"))) << line;
     }
 }
 
 TEST(JsonValues, AreCountedOutsideStrings) {
-    EXPECT_EQ(count_json_values(R"({"a": [1, 2, 3], "b": "[,",{"})"), 6U);
-    EXPECT_EQ(count_json_values(R"("unterminated, \)"), 1U);
+    const std::string text = R"({"a": [1, 2, 3], "b": "[,\",{"})";
+    EXPECT_EQ(count_json_values(text), 6U);
+    EXPECT_EQ(count_json_values("\"unterminated, \\"), 1U);
 }
 
 Result<OptionValues> read_options_text(const std::string& text) {
@@ -50,27 +56,17 @@ Result<OptionValues> read_options_text(const std::string& text) {
 }
 
 TEST(OptionsFile, IsReadInAnySpelling_AndSurvivesRendering) {
-    const OptionValues options =
-        read_options_text("fee_recipient = '0x12'
-notify = [
-  "a",  # one
-  'b"',
-]
-builder = true
-history = 4_00
-").value();
-    EXPECT_EQ(render_options(options), "builder = true
-fee-recipient = "0x12"
-history = 400
-notify = ["a", "b\""]
-");
+    const std::string text =
+        "fee_recipient = '0x12'\nnotify = [\n  \"a\",  # one\n  'b\"',\n]\nbuilder = true\nhistory = 4_00\n";
+    const OptionValues options = read_options_text(text).value();
+    EXPECT_EQ(render_options(options),
+              "builder = true\nfee-recipient = \"0x12\"\nhistory = 400\nnotify = [\"a\", \"b\\\"\"]\n");
     EXPECT_EQ(read_options_text(render_options(options)).value(), options);
     EXPECT_EQ(option_text(options, "graffiti"), "");
 }
 
 TEST(OptionsFile, DeepKeyIsRefused) {
-    EXPECT_THAT(read_options_text(dotted(200'000) + " = 1
-").error().message, testing::HasSubstr("more than 16 dotted parts"));
+    EXPECT_THAT(read_options_text(dotted(200'000) + " = 1\n").error().message, testing::HasSubstr("more than 16 dotted parts"));
 }
 
 }  // namespace

@@ -32,7 +32,7 @@ TEST_F(EngineChecksTest, AllIsWell_OnDutyAndOff) {
     EXPECT_EQ(
         names,
         "beacon_nodes protectors signer duties all_duties duty_loop last_duties clock head_events forks doppelganger slashing "
-        "chain_head inclusion missed_attestations refusals locked_out preparation validators checkpoints ");
+        "chain_head inclusion missed_attestations proposals refusals locked_out preparation validators checkpoints ");
 }
 
 TEST_F(EngineChecksTest, Nodes) {

@@ -85,6 +85,25 @@ TEST_F(OutcomeChecksTest, FailedSignaturesCountFromTheSecondEpoch) {
     EXPECT_TRUE(at(81, "missed_attestations").ok);
 }
 
+TEST_F(OutcomeChecksTest, TwoFailedProposalsInARowCountForFourEpochs_OrUntilOneSucceeds) {
+    const auto propose = [this](std::uint64_t slot, std::optional<duties::MissedReason> reason) {
+        duties::DutyReport report;
+        report.kind = duties::DutyKind::kProposal;
+        report.slot = Slot{slot};
+        report.done = reason ? 0 : 1;
+        if (reason) report.miss(*reason, 1, "why");
+        return checks.on_duty_report(report);
+    };
+    EXPECT_TRUE(propose(10, duties::MissedReason::kNoBlock));
+    EXPECT_FALSE(propose(12, duties::MissedReason::kFenced));
+    EXPECT_TRUE(at(13, "proposals").ok);
+    EXPECT_TRUE(propose(100, duties::MissedReason::kPublishFailed));
+    EXPECT_FALSE(at(132, "proposals").ok);
+    EXPECT_TRUE(at(133, "proposals").ok);
+    propose(101, std::nullopt);
+    EXPECT_TRUE(at(102, "proposals").ok);
+}
+
 TEST_F(OutcomeChecksTest, ReplacedInstanceReportsItsLossUntilTheEndOfTheNextEpoch) {
     InclusionStreak streak{Slot{10}};
     streak.update({{Slot{17}, 3, 2, false}, {Slot{16}, 3, 2, false}});
