@@ -46,7 +46,7 @@ bool is_local(const net::ServerRequest& request) {
 
 // A page in a browser can reach this machine under a name of its own, but under no address.
 bool is_asked_by_address(const net::ServerRequest& request) {
-    return net::is_loopback_host(net::requested_host(request.message.headers));
+    return net::is_loopback_host(net::requested_host(request.message.headers).value_or(""));
 }
 
 bool says_json(const net::ServerRequest& request) {

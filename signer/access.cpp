@@ -89,9 +89,9 @@ bool Access::is_host(std::string_view host) const {
 }
 
 std::optional<net::HttpResponse> Access::refuse(const net::ServerRequest& request) const {
-    const std::string_view host = net::requested_host(request.message.headers);
-    if (!tls_ && !is_host(host)) {
-        return net::make_error(kForbidden, "this signer is not asked under the name '" + std::string{host} +
+    const auto host = net::requested_host(request.message.headers);
+    if (!tls_ && host && !is_host(*host)) {
+        return net::make_error(kForbidden, "this signer is not asked under the name '" + std::string{*host} +
                                                "': name it in --allowed-hosts if it should be");
     }
     if (users_file_.empty()) return std::nullopt;

@@ -79,8 +79,8 @@ std::optional<net::HttpResponse> refuse_without(const std::string& token, const 
 }
 
 std::optional<net::HttpResponse> refuse_web_page(const net::ServerRequest& request) {
-    const std::string_view host = net::requested_host(request.message.headers);
-    if (!net::is_from_web_page(request.message.headers) && (host.empty() || net::is_loopback_host(host))) return std::nullopt;
+    const auto host = net::requested_host(request.message.headers);
+    if (!net::is_from_web_page(request.message.headers) && (!host || net::is_loopback_host(*host))) return std::nullopt;
     return net::make_error(403, "without a token this can't be used from a web page, nor under another name than localhost");
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "shared/base/parse_limits.hpp"
 #include "shared/base/text.hpp"
 
 namespace holdfast {
@@ -67,7 +68,8 @@ std::string usual_slip(std::string_view line) {
 }  // namespace
 
 std::string toml_slip(std::string_view text, std::size_t line, std::string_view description) {
-    const std::string usual = usual_slip(line_in(text, line));
+    const std::string_view wrong = line_in(text, line);
+    const std::string usual = find_deep_toml_key(wrong) ? std::string{} : usual_slip(wrong);
     return "line " + std::to_string(line) + ": " + (usual.empty() ? std::string{description} : usual);
 }
 

@@ -12,7 +12,9 @@ bool is_localhost(std::string_view host) {
                               [](unsigned char a, char b) { return std::tolower(a) == b; });
 }
 
-bool is_ipv4_literal(std::string_view host) { return host.find_first_not_of("0123456789.") == std::string_view::npos; }
+bool is_ipv4_literal(std::string_view host) {
+    return !host.empty() && host.find_first_not_of("0123456789.") == std::string_view::npos;
+}
 
 }  // namespace
 
@@ -21,10 +23,11 @@ bool is_from_web_page(const Headers& headers) {
     return find_header(headers, "origin") || (site && *site != "none");
 }
 
-std::string_view requested_host(const Headers& headers) {
-    const std::string_view host = find_header(headers, "host").value_or(std::string_view{});
-    const std::size_t bracket = host.starts_with('[') ? host.find(']') : 0;
-    return host.substr(0, host.find(':', bracket));
+std::optional<std::string_view> requested_host(const Headers& headers) {
+    const std::optional<std::string_view> host = find_header(headers, "host");
+    if (!host) return std::nullopt;
+    const std::size_t bracket = host->starts_with('[') ? host->find(']') : 0;
+    return host->substr(0, host->find(':', bracket));
 }
 
 bool is_safe_host(std::string_view host) { return host.starts_with('[') || is_ipv4_literal(host) || is_localhost(host); }
@@ -34,7 +37,8 @@ bool is_loopback_host(std::string_view host) {
 }
 
 std::optional<HttpResponse> refuse_web_page(const Headers& headers) {
-    if (!is_from_web_page(headers) && is_safe_host(requested_host(headers))) return std::nullopt;
+    const std::optional<std::string_view> host = requested_host(headers);
+    if (!is_from_web_page(headers) && (!host || is_safe_host(*host))) return std::nullopt;
     return make_error(403,
                       "this listener has no authentication, so it can't be used from a web page, nor under another name than "
                       "localhost or an IP address");

@@ -16,14 +16,14 @@ TEST(BrowserGuard, AcceptsProgramsAndTypedAddresses) {
 TEST(BrowserGuard, RefusesPagesAndForeignNames) {
     EXPECT_TRUE(refuse_web_page({{"host", "localhost"}, {"origin", "null"}}));
     EXPECT_TRUE(refuse_web_page({{"host", "localhost"}, {"sec-fetch-site", "same-origin"}}));
-    for (const char* host : {"page.example", "127.0.0.1.page.example:80", "localhost.page.example"}) {
+    for (const char* host : {"", "page.example", "127.0.0.1.page.example:80", "localhost.page.example"}) {
         EXPECT_TRUE(refuse_web_page({{"host", host}})) << host;
-        EXPECT_FALSE(is_loopback_host(requested_host({{"host", host}}))) << host;
+        EXPECT_FALSE(is_loopback_host(requested_host({{"host", host}}).value_or(""))) << host;
     }
 }
 
 TEST(BrowserGuard, LoopbackIsNarrowerThanSafe) {
-    EXPECT_TRUE(is_loopback_host(requested_host({{"host", "[::1]:80"}})));
+    EXPECT_TRUE(is_loopback_host(requested_host({{"host", "[::1]:80"}}).value_or("")));
     EXPECT_FALSE(is_loopback_host("10.0.0.1"));
     EXPECT_FALSE(is_loopback_host(""));
 }
