@@ -41,7 +41,8 @@ constexpr std::array kTexts{
     CheckText{"proposals", "block proposals keep failing",
               "The detail has the reason. Check the execution clients and MEV-Boost."},
     CheckText{"missed_attestations", "some validators keep missing attestations",
-              "The table of missed duties below has the reason. Check the signers of these validators."},
+              "The table of missed duties below has the reason. Unless it is a doppelganger wait, check the signers of these "
+              "validators."},
     CheckText{
         "refusals", "the protectors refuse attestations",
         "holdfast protection halts lists halted validators. If none is halted, look for another client with the same keys."},

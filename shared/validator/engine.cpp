@@ -250,6 +250,15 @@ std::vector<HealthCheck> Engine::checks() const {
     std::ranges::move(safety_->checks(), std::back_inserter(all));
     const OutcomeChecks::Now now{slots_->slot_at(clock_.now()), gate_open(), heads_->head_slot()};
     std::ranges::move(outcomes_->all(now, safety_->inclusion().streak()), std::back_inserter(all));
+    // The doppelganger wait is no fault, but an operator must learn that an instance on duty does not attest.
+    const auto waits = [&](const auto& watched) {
+        return watched.second < current_epoch() && validators_.active_on_chain().contains(watched.first);
+    };
+    if (now.on_duty && std::ranges::any_of(safety_->doppelganger().rule().watched(), waits)) {
+        HealthCheck& missed = *std::ranges::find(all, "missed_attestations", &HealthCheck::name);
+        missed.ok = false;
+        missed.detail = "doppelganger detection: " + safety_->doppelganger().check().detail;
+    }
     all.push_back(check_preparation());
     all.push_back(lookup_.check(validators_));
     all.push_back(check_checkpoints(duties_->disputes()));

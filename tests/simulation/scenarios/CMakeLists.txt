@@ -17,8 +17,8 @@ holdfast_test(scenario_judge_test SOURCES judge_test.cpp LINKS scenario_judge LA
 add_test(NAME scenarios_test COMMAND holdfast-scenarios --count 100)
 add_test(NAME takeover_times_test COMMAND holdfast-scenarios --takeovers 20)
 # Rare combinations that the first seeds lack: a conflict that ends while the primary has no nodes, a start without nodes, a
-# takeover that does not help, a stuck primary behind a cut link, and one on a sparse chain.
-foreach(seed 3362 1915 3660 3718 4932)
+# takeover that does not help, a stuck primary behind a cut link, one on a sparse chain, and a doppelganger wait.
+foreach(seed 3362 1915 3660 3718 4932 5805)
     add_test(NAME scenario_${seed}_test COMMAND holdfast-scenarios --first ${seed} --count 1)
     set_tests_properties(scenario_${seed}_test PROPERTIES LABELS "unit;simulation")
 endforeach()
