@@ -156,7 +156,8 @@ Task<std::vector<NodeReport>> survey_nodes(Executor executor, Clock& clock, beac
                                            Duration call_timeout) {
     const ethereum::ChainSpec& spec = nodes.spec();
     const ethereum::SlotClock slots{spec, nodes.genesis().time};
-    const Slot slot = slots.slot_at(clock.now());
+    // Prysm gives attestation data for the current slot only, so one that is about to end is skipped.
+    const Slot slot = slots.slot_at(clock.now() + spec.slot_duration() / 4);
     co_await sleep_until(clock, slots.start_of(slot) + spec.attestation_due(slot));
     if (wishes.validators.empty()) wishes.validators.push_back(ValidatorIndex{0});
     Questions questions{std::move(wishes), slot, spec.epoch_of(slot), {}, false, call_timeout};
