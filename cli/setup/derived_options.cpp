@@ -70,7 +70,7 @@ Result<OptionValues> replace_paths(OptionValues options, const fs::path& base, c
             std::string name = option;
             name.append("-").append(std::to_string(i + 1)).append(path.extension().string());
             HOLDFAST_TRY(const std::string replaced, replace(name, content.value()));
-            item.replace(from, std::string::npos, replaced);
+            item.erase(from).append(replaced);
         }
     }
     return options;
