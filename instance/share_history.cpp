@@ -7,9 +7,9 @@
 #include <unordered_map>
 #include <utility>
 
-#include "instance/keymanager/protectors.hpp"
 #include "shared/base/task_group.hpp"
 #include "shared/protection/error_message.hpp"
+#include "shared/protection/key_record.hpp"
 #include "shared/protection/messages.hpp"
 #include "shared/validator/validator_set.hpp"
 
@@ -33,7 +33,7 @@ std::string problem_of(const Result<net::HttpResponse>& response, const std::str
         const std::string sentence = protection::error_message(response.value().body);
         return sentence.empty() ? "it answers with status " + std::to_string(response.value().status) : sentence;
     }
-    const Result<keymanager::MemberRecord> record = keymanager::parse_record(response.value().body);
+    const Result<protection::MemberRecord> record = protection::parse_record(response.value().body);
     if (!record) return record.error().message;
     return record.value().node == member && record.value().record.key == share ? "" : "another protector answers there";
 }

@@ -6,11 +6,11 @@
 #include <optional>
 #include <utility>
 
-#include "shared/base/json_reader.hpp"
 #include "shared/base/task_group.hpp"
 #include "shared/protection/error_message.hpp"
 #include "shared/protection/halts.hpp"
 #include "shared/protection/interchange.hpp"
+#include "shared/protection/key_record.hpp"
 #include "shared/protection/messages.hpp"
 
 namespace holdfast::keymanager {
@@ -25,61 +25,7 @@ std::string sentence_of(const net::HttpResponse& response) {
     return sentence.empty() ? "it answers with status " + std::to_string(response.status) : sentence;
 }
 
-template <class Mark, class ReadOne>
-std::optional<Mark> read_mark(JsonReader& reader, ReadOne read_one) {
-    Mark mark;
-    reader.object([&](std::string_view name) {
-        if (name == "signing_root") {
-            mark.signing_root = reader.bytes<Root>();
-        } else if (!read_one(mark, name)) {
-            reader.skip();
-        }
-    });
-    return mark;
-}
-
 }  // namespace
-
-Result<MemberRecord> parse_record(std::string_view text) {
-    MemberRecord result;
-    JsonReader reader{text};
-    bool has_key = false;
-    reader.object([&](std::string_view name) {
-        if (name == "node") {
-            result.node = reader.string();
-        } else if (name == "pubkey") {
-            result.record.key = reader.bytes<PublicKey>();
-            has_key = true;
-        } else if (name == "attestation") {
-            const auto read = [&reader](protection::AttestationMark& mark, std::string_view member) {
-                if (member == "source_epoch") {
-                    mark.source = Epoch{reader.decimal()};
-                } else if (member == "target_epoch") {
-                    mark.target = Epoch{reader.decimal()};
-                } else {
-                    return false;
-                }
-                return true;
-            };
-            result.record.record.attestation = read_mark<protection::AttestationMark>(reader, read);
-        } else if (name == "halted") {
-            result.record.record.halted = reader.boolean();
-        } else if (name == "block") {
-            const auto read = [&reader](protection::BlockMark& mark, std::string_view member) {
-                if (member != "slot") return false;
-                mark.slot = Slot{reader.decimal()};
-                return true;
-            };
-            result.record.record.block = read_mark<protection::BlockMark>(reader, read);
-        } else {
-            reader.skip();
-        }
-    });
-    reader.end();
-    HOLDFAST_TRY(reader.result());
-    if (has_key && !result.node.empty()) return result;
-    return failure(ErrorCode::kMalformed, "expected a record with its node and pubkey");
-}
 
 struct HttpProtectors::Round {
     Clock& clock;
@@ -186,7 +132,7 @@ Task<void> HttpProtectors::read_one(std::shared_ptr<Round> round, std::size_t me
             round->problems[member] = sentence_of(response.value());
             co_return;
         }
-        Result<MemberRecord> record = parse_record(response.value().body);
+        Result<protection::MemberRecord> record = protection::parse_record(response.value().body);
         if (!record || record.value().node != name || record.value().record.key != key) {
             round->problems[member] = record ? "it answers for another" : record.error().message;
             co_return;

@@ -72,11 +72,4 @@ private:
     [[nodiscard]] Error too_few(const Round& round, std::size_t needed, const std::string& what) const;
 };
 
-// What a member answers to GET /v1/records?pubkey=; kMalformed otherwise.
-struct MemberRecord {
-    std::string node;
-    Record record;
-};
-[[nodiscard]] Result<MemberRecord> parse_record(std::string_view text);
-
 }  // namespace holdfast::keymanager
