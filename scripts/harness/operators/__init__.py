@@ -1,0 +1,1 @@
+"""Generated operator sequences with real processes: `scripts/prove operators`."""
