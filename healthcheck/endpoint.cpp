@@ -9,6 +9,7 @@
 #include "shared/base/json_reader.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/net/browser_guard.hpp"
+#include "shared/net/listener_limits.hpp"
 #include "shared/protection/cluster.hpp"
 
 namespace holdfast::healthcheck {
@@ -132,6 +133,10 @@ Task<HttpResponse> command(const EndpointSources& sources, const ServerRequest& 
 net::Reply drill(const std::shared_ptr<const EndpointSources>& sources, const ServerRequest& request) {
     if (request.message.method != "GET") return wrong_method(request, "GET");
     if (auto refused = refuse_web_page(request)) return std::move(*refused);
+    // After DNS rebinding a page's GET has neither Origin nor Sec-Fetch-Site: only its Host gives it away.
+    if (!sources->mutual_tls && request.peer != net::kUnixPeer) {
+        if (auto refused = net::refuse_web_page(request.message.headers)) return std::move(*refused);
+    }
     const Result<std::uint64_t> slots = parse_decimal(request.parameter("slots").value_or("1"));
     if (!slots || slots.value() == 0 || slots.value() > kDrillSlotsMax) {
         return net::make_error(400, "slots: expected a number from 1 to " + std::to_string(kDrillSlotsMax));
@@ -173,6 +178,14 @@ std::string what_there_is(const EndpointSources& sources) {
     return all;
 }
 
+// A report waits for a worker thread, so it keeps its connection busy as a long poll does.
+Task<HttpResponse> earnings(const EndpointSources& sources, net::LongPolls::Permit permit, ServerRequest request) {
+    if (request.message.method != "GET") co_return wrong_method(request, "GET");
+    if (!permit) co_return net::make_error(503, "too many reports are being made: ask again later");
+    HttpResponse report = co_await sources.earnings(std::move(request));
+    co_return report;
+}
+
 // HAProxy asks so by default: the status alone counts.
 HttpResponse options_of(HttpResponse response) {
     response.body.clear();
@@ -180,7 +193,8 @@ HttpResponse options_of(HttpResponse response) {
     return response;
 }
 
-Task<net::Reply> find_answer(std::shared_ptr<const EndpointSources> sources, ServerRequest request) {
+Task<net::Reply> find_answer(std::shared_ptr<const EndpointSources> sources, std::shared_ptr<const net::LongPolls> reports,
+                             ServerRequest request) {
     if (auto refused = refuse_caller(*sources, request)) co_return std::move(*refused);
     if (request.path == "/v1/commands" && sources->command) {
         HttpResponse done = co_await command(*sources, request);
@@ -188,8 +202,8 @@ Task<net::Reply> find_answer(std::shared_ptr<const EndpointSources> sources, Ser
     }
     if (request.path == "/" && sources->page) co_return sources->page(request);
     if (request.path == "/earnings" && sources->earnings) {
-        if (request.message.method != "GET") co_return wrong_method(request, "GET");
-        net::HttpResponse report = co_await sources->earnings(std::move(request));
+        net::LongPolls::Permit permit = reports->try_acquire();
+        HttpResponse report = co_await earnings(*sources, std::move(permit), std::move(request));
         co_return std::move(report);
     }
     if (request.path == "/v1/drill" && sources->drill) co_return drill(sources, request);
@@ -203,8 +217,9 @@ Task<net::Reply> find_answer(std::shared_ptr<const EndpointSources> sources, Ser
     co_return std::move(*response);
 }
 
-Task<net::Reply> answer(std::shared_ptr<const EndpointSources> sources, ServerRequest request) {
-    Task<net::Reply> work = find_answer(std::move(sources), std::move(request));
+Task<net::Reply> answer(std::shared_ptr<const EndpointSources> sources, std::shared_ptr<const net::LongPolls> reports,
+                        ServerRequest request) {
+    Task<net::Reply> work = find_answer(std::move(sources), std::move(reports), std::move(request));
     net::Reply reply = co_await std::move(work);
     // What is true now isn't a second later.
     auto* response = std::get_if<HttpResponse>(&reply);
@@ -217,7 +232,8 @@ Task<net::Reply> answer(std::shared_ptr<const EndpointSources> sources, ServerRe
 
 net::HttpHandler make_handler(EndpointSources sources) {
     auto shared = std::make_shared<const EndpointSources>(std::move(sources));
-    return [shared](ServerRequest request) { return answer(shared, std::move(request)); };
+    auto reports = std::make_shared<const net::LongPolls>(net::HttpServerOptions{});
+    return [shared, reports](ServerRequest request) { return answer(shared, reports, std::move(request)); };
 }
 
 Result<CommandText> parse_command(std::string_view json) {

@@ -5,6 +5,7 @@
 #include "instance/managed_keys.hpp"
 #include "shared/base/log.hpp"
 #include "shared/net/endpoint.hpp"
+#include "shared/net/listener_limits.hpp"
 
 namespace holdfast::instance {
 
@@ -13,12 +14,6 @@ namespace {
 constexpr std::size_t kRefusedMax = 1000;
 constexpr std::size_t kKeystoresBytesMax = 64U << 20U;
 constexpr std::size_t kKeymanagerConnectionsMax = 64;
-
-net::HttpServerOptions small_bodies() {
-    net::HttpServerOptions options;
-    options.body_bytes_max = 4096;
-    return options;
-}
 
 Task<net::Reply> refused(std::string why) { co_return net::make_error(409, why); }
 
@@ -87,13 +82,13 @@ net::HttpServer& Listeners::add_polled(net::HttpServerOptions options, net::Http
 
 Result<void> Listeners::open_plain() {
     HOLDFAST_TRY(const net::Endpoint address, net::parse_endpoint(settings_.listen));
-    return add_polled(small_bodies(), plain()).listen(address.address, address.port);
+    return add_polled(net::small_body_options(), plain()).listen(address.address, address.port);
 }
 
 Result<void> Listeners::open_control() {
     if (settings_.control_listen.empty()) return success();
     HOLDFAST_TRY(const net::Endpoint address, net::parse_endpoint(settings_.control_listen));
-    net::HttpServerOptions options = small_bodies();
+    net::HttpServerOptions options = net::small_body_options();
     if (sources_.letters) {
         options.body_bytes_max_of = [small = options.body_bytes_max](std::string_view path) {
             return path == kLettersPath ? kLetterBytesMax : small;
@@ -120,7 +115,7 @@ Result<void> Listeners::open_keymanager() {
     HOLDFAST_TRY(const net::Endpoint address, net::parse_endpoint(settings_.keymanager_listen));
     net::HttpServerOptions options;
     options.body_bytes_max = kKeystoresBytesMax;
-    options.body_bytes_max_of = [small = small_bodies().body_bytes_max](std::string_view path) {
+    options.body_bytes_max_of = [small = net::small_body_options().body_bytes_max](std::string_view path) {
         return path.starts_with("/eth/v1/validator/") ? small : kKeystoresBytesMax;
     };
     options.unsized_body_bytes_max = kKeystoresBytesMax;
@@ -132,7 +127,7 @@ Result<void> Listeners::open_keymanager() {
 Result<void> Listeners::open_socket() {
     const std::string path = settings_.control_socket_path();
     if (path.empty()) return success();
-    return add(small_bodies(), control(false)).listen_unix(path);
+    return add(net::small_body_options(), control(false)).listen_unix(path);
 }
 
 }  // namespace holdfast::instance

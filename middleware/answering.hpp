@@ -26,7 +26,8 @@ inline std::optional<net::HttpResponse> refuse_body(const net::ServerRequest& re
     const auto type = net::find_header(request.message.headers, "content-type");
     if (type && type->find("octet-stream") != std::string_view::npos)
         return net::make_error(kUnsupportedMediaType, "only JSON is understood here");
-    if (!body || !body.value().isArray()) return net::make_error(400, "expected a JSON array");
+    if (!body) return net::make_error(400, "expected a JSON array: " + body.error().message);
+    if (!body.value().isArray()) return net::make_error(400, "expected a JSON array");
     return std::nullopt;
 }
 

@@ -5,6 +5,7 @@
 
 #include "middleware/answering.hpp"
 #include "middleware/client_api.hpp"
+#include "middleware/json_body.hpp"
 #include "middleware/returned_block.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/beacon/proposers_types.hpp"
@@ -200,7 +201,7 @@ Task<HttpResponse> ClientApi::signed_envelope(ServerRequest request) {
 // From Gloas on nodes and builders believe these in place of fee recipients and registrations, and each client signs its own:
 // they are whole only where all say what the lock says.
 Task<HttpResponse> ClientApi::preferences(ServerRequest request) {
-    const Result<Json::Value> body = parse_json(request.message.body);
+    const Result<Json::Value> body = parse_json_body(request);
     if (const auto refused = refuse_body(request, body)) co_return *refused;
     const ethereum::TypeTablePtr types = parts_.nodes.types();
     const ethereum::schema::TypePtr type = types->of(ForkName::kGloas).proposer_preferences;

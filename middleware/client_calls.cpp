@@ -5,6 +5,7 @@
 
 #include "middleware/answering.hpp"
 #include "middleware/client_api.hpp"
+#include "middleware/json_body.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/task_group.hpp"
 #include "shared/beacon/ssz_json.hpp"
@@ -76,7 +77,7 @@ struct VoteForm {
 // `shares`: this node's, by their validators.
 Task<HttpResponse> take_votes(ClientDoor& door, std::unordered_map<std::uint64_t, PublicKey> shares, ServerRequest request,
                               VoteForm form) {
-    const Result<Json::Value> body = parse_json(request.message.body);
+    const Result<Json::Value> body = parse_json_body(request);
     if (const auto refused = refuse_body(request, body)) co_return *refused;
     const Json::Value& votes = body.value();
     ByMessage signatures;
@@ -252,7 +253,7 @@ Task<HttpResponse> ClientApi::payload_votes(ServerRequest request) {
 
 // Aggregates and contributions.
 Task<HttpResponse> ClientApi::proofs(ServerRequest request) {
-    const Result<Json::Value> body = parse_json(request.message.body);
+    const Result<Json::Value> body = parse_json_body(request);
     if (const auto refused = refuse_body(request, body)) co_return *refused;
     const Json::Value& given = body.value();
     const bool of_votes = request.path.ends_with("/aggregate_and_proofs");
@@ -295,7 +296,7 @@ SteadyTime ClientApi::selections_end(bool of_votes) const {
 // Shares in, whole proofs out, in the order of the request. Those that other nodes haven't signed in time are left out, and
 // there when they are asked for again.
 Task<HttpResponse> ClientApi::selections(ServerRequest request) {
-    Result<Json::Value> body = parse_json(request.message.body);
+    Result<Json::Value> body = parse_json_body(request);
     if (const auto refused = refuse_body(request, body)) co_return *refused;
     Json::Value& given = body.value();
     const bool of_votes = request.path.ends_with("/beacon_committee_selections");

@@ -3,6 +3,7 @@
 #include <utility>
 #include <vector>
 
+#include "middleware/json_body.hpp"
 #include "shared/base/json_tree.hpp"
 
 namespace holdfast::middleware {
@@ -40,8 +41,8 @@ Result<ReturnedBlock> read_ssz(const net::ServerRequest& request, const ethereum
 
 Result<ReturnedBlock> read_returned_block(const net::ServerRequest& request, const ethereum::TypeTable& types) {
     if (sends_ssz(request)) return read_ssz(request, types);
-    const Result<Json::Value> body = parse_object(request.message.body);
-    if (!body) return failure(ErrorCode::kMalformed, "expected a signed block");
+    const Result<Json::Value> body = parse_json_body(request);
+    if (!body || !body.value().isObject()) return failure(ErrorCode::kMalformed, "expected a signed block");
     const Json::Value& inside = part(body.value(), "signed_block");
     const Json::Value& block = inside.isNull() ? body.value() : inside;
     HOLDFAST_TRY(const Signature signature, parse_hex<Signature>(text_in(block, "signature")));
@@ -51,8 +52,8 @@ Result<ReturnedBlock> read_returned_block(const net::ServerRequest& request, con
 Result<ReturnedEnvelope> read_returned_envelope(const net::ServerRequest& request, const ethereum::TypeTable& types) {
     constexpr const char* kInContents = "signed_execution_payload_envelope";
     if (!sends_ssz(request)) {
-        const Result<Json::Value> body = parse_object(request.message.body);
-        if (!body) return failure(ErrorCode::kMalformed, "expected a signed payload envelope");
+        const Result<Json::Value> body = parse_json_body(request);
+        if (!body || !body.value().isObject()) return failure(ErrorCode::kMalformed, "expected a signed payload envelope");
         const Json::Value& inside = part(body.value(), kInContents);
         const Json::Value& envelope = inside.isNull() ? body.value() : inside;
         HOLDFAST_TRY(const Root block, parse_hex<Root>(text_in(part(envelope, "message"), "beacon_block_root")));

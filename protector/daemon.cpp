@@ -8,6 +8,7 @@
 #include "protector/protector_page.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/systemd.hpp"
+#include "shared/net/listener_limits.hpp"
 #include "shared/protection/interchange.hpp"
 #include "shared/protection/quorum_tally.hpp"
 
@@ -92,7 +93,7 @@ int Daemon::run() {
 Result<void> Daemon::listen() {
     HOLDFAST_TRY(server_.listen(options_.listen.address, options_.listen.port));
     if (!options_.metrics_listen) return success();
-    metrics_server_.emplace(io_.get_executor(), clock_, net::HttpServerOptions{},
+    metrics_server_.emplace(io_.get_executor(), clock_, net::small_body_options(),
                             [this](net::ServerRequest request) { return answer_metrics(std::move(request)); });
     return metrics_server_->listen(options_.metrics_listen->address, options_.metrics_listen->port);
 }

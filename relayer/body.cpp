@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "shared/base/json_tree.hpp"
+#include "shared/base/parse_limits.hpp"
 #include "shared/beacon/json_decode.hpp"
 
 namespace holdfast::relayer {
@@ -21,6 +22,11 @@ net::HttpResponse detail_response(int status, Json::Value detail) {
 }
 
 Body::Body(std::string_view text) {
+    constexpr std::size_t kValuesMax = std::size_t{20} * kElementsMax;
+    if (count_json_values(text) > kValuesMax) {
+        note({}, "the body has more than " + std::to_string(kValuesMax) + " JSON values");
+        return;
+    }
     Result<Json::Value> parsed = beacon::parse_json_object(text);
     if (parsed) {
         root_ = std::move(parsed).value();

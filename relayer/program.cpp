@@ -12,6 +12,7 @@
 #include "shared/base/json_tree.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/systemd.hpp"
+#include "shared/net/listener_limits.hpp"
 
 namespace holdfast::relayer {
 
@@ -143,7 +144,7 @@ Result<void> Program::open_servers() {
     add_metrics();
     if (options_.metrics_listen) {
         page_.emplace(clock_, [this] { return status_page(facts(), book_, reports_, clock_.now()); });
-        health_server_.emplace(io_.get_executor(), clock_, net::HttpServerOptions{},
+        health_server_.emplace(io_.get_executor(), clock_, net::small_body_options(),
                                [this](net::ServerRequest request) { return answer_health(std::move(request)); });
         HOLDFAST_TRY(health_server_->listen(options_.metrics_listen->address, options_.metrics_listen->port));
         std::printf("health on %s\n", net::Endpoint{options_.metrics_listen->address, health_server_->port()}.text().c_str());

@@ -111,6 +111,8 @@ std::optional<net::HttpResponse> Service::refuse_operator(const net::ServerReque
         response.headers.push_back({"www-authenticate", "Bearer"});
         return response;
     }
+    if (net::is_from_web_page(request.message.headers))
+        return refusal(kForbidden, "without --operator-token this can't be used from a web page");
     if (parts_.operators_anywhere) return std::nullopt;
     if (!is_local(request)) {
         return refusal(kForbidden,
@@ -346,7 +348,8 @@ Task<net::Reply> Service::prepare_exits(std::string text) {
 
 Task<net::Reply> Service::list(bool exits_only) {
     const SteadyTime deadline = parts_.clock.steady() + kHeldMax;
-    while (!stopping_ && !has_something_to_sign(parts_.book, exits_only)) {
+    const net::LongPolls::Permit permit = long_polls_.try_acquire();
+    while (permit && !stopping_ && !has_something_to_sign(parts_.book, exits_only)) {
         const bool woken = co_await changed_.wait_until(parts_.clock, deadline);
         if (!woken) break;
     }

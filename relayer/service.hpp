@@ -17,6 +17,7 @@
 #include "shared/base/notifier.hpp"
 #include "shared/base/worker_pool.hpp"
 #include "shared/net/http_server.hpp"
+#include "shared/net/listener_limits.hpp"
 
 namespace holdfast::relayer {
 
@@ -60,6 +61,7 @@ private:
     Notifier work_;     // there may be jobs
     Notifier follow_;   // look at the chain now
     Complaint waiting_;
+    net::LongPolls long_polls_{net::HttpServerOptions{}};
     bool stopping_{false};
 
     struct Asking;

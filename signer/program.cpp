@@ -7,6 +7,7 @@
 
 #include "shared/base/log.hpp"
 #include "shared/base/systemd.hpp"
+#include "shared/net/listener_limits.hpp"
 #include "shared/protection/foreign_members.hpp"
 #include "shared/protection/quorum_tally.hpp"
 #include "signer/signer_page.hpp"
@@ -101,7 +102,7 @@ Task<Result<void>> Program::begin() {
 Result<void> Program::open_health() {
     add_metrics();
     if (!options_.metrics_listen) return success();
-    health_server_.emplace(io_.get_executor(), clock_, net::HttpServerOptions{},
+    health_server_.emplace(io_.get_executor(), clock_, net::small_body_options(),
                            [this](net::ServerRequest request) { return answer_health(std::move(request)); });
     HOLDFAST_TRY(health_server_->listen(options_.metrics_listen->address, options_.metrics_listen->port));
     std::printf("health on %s\n", net::Endpoint{options_.metrics_listen->address, health_server_->port()}.text().c_str());

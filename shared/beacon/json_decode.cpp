@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "shared/base/json_tree.hpp"
+#include "shared/base/parse_limits.hpp"
 
 namespace holdfast::beacon {
 namespace {
@@ -27,8 +28,8 @@ Result<const Json::Value*> member(const Json::Value& object, const char* name) {
 
 Result<Json::Value> parse_json_object(std::string_view text) {
     // A value takes a hundred times the room of its text. The largest answers are duties of 100,000 validators.
-    constexpr std::ptrdiff_t kValuesMax = 2'000'000;
-    if (std::ranges::count(text, ',') > kValuesMax) return failure(ErrorCode::kMalformed, "the answer has too many values");
+    constexpr std::size_t kValuesMax = 2'000'000;
+    if (count_json_values(text) > kValuesMax) return failure(ErrorCode::kMalformed, "the answer has too many values");
     Result<Json::Value> root = parse_json(text);
     if (!root) return failure(ErrorCode::kMalformed, "the answer is not JSON");
     if (!root.value().isObject()) return failure(ErrorCode::kMalformed, "the answer is not a JSON object");

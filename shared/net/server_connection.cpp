@@ -1,7 +1,9 @@
 #include "shared/net/server_connection.hpp"
 
 #include <algorithm>
+#include <boost/asio/this_coro.hpp>
 #include <charconv>
+#include <exception>
 #include <utility>
 
 #include "shared/net/url.hpp"
@@ -117,6 +119,7 @@ ServerConnection::ServerConnection(std::shared_ptr<ServerState> state, std::uniq
 ServerConnection::~ServerConnection() {
     hold(0);
     state_->connections.erase(this);
+    std::erase(state_->streams, this);
     if (leaving_) --state_->leaving;
     if (state_->options.on_closed && !state_->stopping) state_->options.on_closed(peer_);
     state_->changed.notify_all();
@@ -140,7 +143,9 @@ void ServerConnection::cut() {
 void ServerConnection::leave() {
     leaving_ = true;
     ++state_->leaving;
+    std::erase(state_->streams, this);
     drop();
+    if (stream_ != nullptr) stream_->cancel();
 }
 
 void ServerConnection::drop() {
@@ -216,6 +221,7 @@ Task<bool> ServerConnection::read_request() {
     while (true) {
         const Stage stage = reader_.advance();
         idle_ = stage == Stage::kIdle;
+        if (!idle_ && before == Stage::kIdle) transfer_since_ = state_->clock.steady();
         if (idle_ && state_->stopping && !state_->last_requests) co_return false;
         if (stage == Stage::kComplete) {
             hold(0);
@@ -275,7 +281,9 @@ Task<bool> ServerConnection::answer_request() {
         co_return open;
     }
     if (auto* stream = std::get_if<StreamResponse>(&reply)) {
+        if (!transport_->authenticated()) state_->add_stream(*this);
         const bool open = co_await answer_stream(*stream, is_head, is_http_1_0, keep_alive);
+        std::erase(state_->streams, this);
         co_return open;
     }
     transport_->cut();
@@ -287,7 +295,10 @@ Task<bool> ServerConnection::answer(HttpResponse response, bool is_head, bool ke
     const bool no_body = is_head || has_no_body(response.status);
     const std::string_view body = no_body ? std::string_view{} : std::string_view{response.body};
     const ServerTransport::Pieces pieces{bytes(head), bytes(body)};
+    transfer_since_ = state_->clock.steady();
+    responding_ = true;
     const bool written = co_await write(pieces);
+    responding_ = false;
     if (!written) co_return false;
     if (!keep_alive) co_await finish();
     co_return keep_alive;
@@ -299,18 +310,39 @@ Task<bool> ServerConnection::answer_stream(StreamResponse& response, bool is_hea
     const std::string head = format_head(response.head, framing, keep_alive, state_->clock.now());
     const ServerTransport::Pieces pieces{bytes(head)};
     const bool started = co_await write(pieces);
-    if (!started) co_return false;
+    if (!started || leaving_) co_return false;
     if (!is_head) {
         ChunkWriter writer{*this, !is_http_1_0};
         Task<void> work = response.body(writer);
-        co_await std::move(work);
-        if (!writer.alive()) co_return false;
+        co_await run_stream(std::move(work));
+        if (!writer.alive() || leaving_) co_return false;
         const ServerTransport::Pieces last{is_http_1_0 ? asio::const_buffer{} : bytes(kLastChunk)};
         const bool ended = co_await write(last);
         if (!ended) co_return false;
     }
     if (!keep_alive) co_await finish();
     co_return keep_alive;
+}
+
+// In a task of its own, which leave() cancels: a body that waits for its next event would not notice the closed connection, and
+// would keep what it holds. It uses the caller's frame, so it is awaited to its end even if this task is cancelled.
+Task<void> ServerConnection::run_stream(Task<void> body) {
+    const Executor executor = co_await asio::this_coro::executor;
+    TaskGroup group{executor};
+    stream_ = &group;
+    group.spawn("HTTP stream", std::move(body));
+    std::exception_ptr cancelled;
+    try {
+        co_await group.join();
+    } catch (...) {
+        cancelled = std::current_exception();
+    }
+    stream_ = nullptr;
+    if (!cancelled) co_return;
+    group.cancel();
+    co_await asio::this_coro::reset_cancellation_state(asio::disable_cancellation());
+    co_await group.join();
+    std::rethrow_exception(cancelled);
 }
 
 Task<bool> ServerConnection::write(ServerTransport::Pieces pieces) {

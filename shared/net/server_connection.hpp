@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 
+#include "shared/base/task_group.hpp"
 #include "shared/net/http_server.hpp"
 #include "shared/net/request_reader.hpp"
 #include "shared/net/server_state.hpp"
@@ -58,9 +59,16 @@ public:
 
     // A peer that we know: it showed a certificate, or had a request answered.
     [[nodiscard]] bool known() const { return served_ || transport_->authenticated(); }
-    // Nothing is lost but time if it is cut: no request of a known peer is under way, and none of anybody is at the handler.
-    [[nodiscard]] bool dispensable() const { return !leaving_ && !working_ && (idle_ || !known()); }
-    [[nodiscard]] SteadyTime idle_since() const { return idle_since_; }
+    // A peer without a certificate that has yet to send the rest of its request, or to read the rest of its response.
+    [[nodiscard]] bool slow() const {
+        return !leaving_ && !idle_ && (!working_ || responding_) && !transport_->authenticated();
+    }
+    // It may be cut to make room: it is idle or slow.
+    [[nodiscard]] bool dispensable() const { return slow() || (!leaving_ && !working_ && idle_); }
+    // When it became idle, or the request or response under way began.
+    [[nodiscard]] SteadyTime waiting_since() const { return idle_ ? idle_since_ : transfer_since_; }
+    // The peer without its port.
+    [[nodiscard]] std::string_view address() const { return std::string_view{peer_}.substr(0, peer_.rfind(':')); }
     // Cuts it to make room; it counts no more.
     void leave();
 
@@ -75,10 +83,13 @@ private:
     Watchdog pause_;
     Notifier pause_over_;
     SteadyTime idle_since_;
+    SteadyTime transfer_since_{};
+    TaskGroup* stream_{nullptr};    // runs the body of a stream
     std::size_t held_bytes_{0};     // of an unfinished body
     std::size_t unpaced_bytes_{0};  // of large bodies, and after the end
     bool idle_{true};
-    bool working_{false};  // the handler, or its answer
+    bool working_{false};     // the handler, or its answer
+    bool responding_{false};  // a response that is no stream is being written
     bool served_{false};
     bool leaving_{false};
     bool dropped_{false};
@@ -95,6 +106,7 @@ private:
     Task<bool> answer_request();
     Task<bool> answer(HttpResponse response, bool is_head, bool keep_alive);
     Task<bool> answer_stream(StreamResponse& response, bool is_head, bool is_http_1_0, bool keep_alive);
+    Task<void> run_stream(Task<void> body);
     Task<bool> write(ServerTransport::Pieces pieces);
     Task<void> finish();
 };

@@ -145,6 +145,8 @@ class Vault(unittest.TestCase):
         status, _ = http_json.request("POST", self.relayer.url + "/register", {
             "vault": VAULT, "validators_start_index": 100, "amounts": [ONE], "validator_type": "0x01"}, headers={"Host": "evil.example"})
         self.assertEqual(403, status)
+        status, _ = http_json.request("POST", self.relayer.url + "/register", {}, headers={"Origin": "https://evil.example"})
+        self.assertEqual(403, status)
 
 
     def test_8_one_look(self):

@@ -8,6 +8,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "shared/base/config.hpp"
+#include "shared/base/notifier.hpp"
 #include "shared/base/task_group.hpp"
 
 namespace holdfast::healthcheck {
@@ -309,6 +310,34 @@ TEST_F(EndpointTest, WebPages_GetNothingDone) {
         EXPECT_EQ(answer(drill).status, 403) << header.value;
     }
     EXPECT_THAT(commands, IsEmpty());
+}
+
+TEST_F(EndpointTest, ForeignHostName_GetsNoDrill_ButProbesAreAnswered) {
+    allow_commands();
+    for (const auto& [path, status] : {std::pair{"/v1/drill", 403}, std::pair{"/livez", 200}}) {
+        ServerRequest named = request("GET", path);
+        named.message.headers = {{"host", "rebound.example:7772"}};
+        EXPECT_EQ(answer(named).status, status) << path;
+    }
+}
+
+Task<HttpResponse> report_after(Notifier& done) {
+    co_await done.wait();
+    co_return net::make_response(200, "text/plain", "report");
+}
+
+TEST_F(EndpointTest, TooManyWaitingReports_TheNextIsRefusedAtOnce) {
+    Notifier done;
+    sources.earnings = [&done](const ServerRequest&) { return report_after(done); };
+    const net::HttpHandler handler = make_handler(sources);
+    std::vector<std::optional<net::Reply>> replies(257);
+    for (auto& reply : replies) group.spawn("asks", store(handler(request("GET", "/earnings")), reply));
+    io.poll();
+    ASSERT_TRUE(replies.back());
+    EXPECT_EQ(std::get<HttpResponse>(*replies.back()).status, 503);
+    done.notify_all();
+    run();
+    EXPECT_EQ(std::get<HttpResponse>(replies[255].value()).status, 200);
 }
 
 struct CallerRow {

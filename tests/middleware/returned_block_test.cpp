@@ -1,6 +1,7 @@
 // Goal: a signed block counts in each form in which validator clients send it back. Method: requests as Prysm makes them
 // (validator/client/beacon-api/propose_beacon_block.go: SSZ first, and no JSON after a refusal but 406) and as others do.
 #include "middleware/returned_block.hpp"
+#include "middleware/json_body.hpp"
 
 #include <gmock/gmock.h>
 
@@ -44,6 +45,12 @@ void expect_read(const net::ServerRequest& from) {
     ASSERT_TRUE(block) << block.error().message;
     EXPECT_EQ(block.value().slot, Slot{9});
     EXPECT_EQ(block.value().signature, signature());
+}
+
+TEST(JsonBody, TooManyValues_RefusedBeforeParsing) {
+    const Result<Json::Value> body = parse_json_body(request("/", "application/json", std::string(kJsonValuesMax, ',')));
+    ASSERT_FALSE(body);
+    EXPECT_EQ(body.error().message, "the body has more than 500000 JSON values");
 }
 
 TEST(ReturnedBlock, Blinded_AsSszAndAsJson) {

@@ -92,6 +92,14 @@ TEST(Requests, AllThatIsWrongIsTold) {
     }
 }
 
+TEST(Requests, TooManyValues_RefusedBeforeParsing) {
+    std::string text = R"({"unused":[)";
+    for (int i = 0; i < 70'000; ++i) text += "[[0]],";
+    const Body body{text + "0]}"};
+    EXPECT_FALSE(body.good());
+    EXPECT_NE(body.refusal().body.find("more than 200000 JSON values"), std::string::npos);
+}
+
 TEST(Requests, HexadecimalInEveryForm) {
     const std::string key(96, 'A');
     const std::string signature(192, 'b');

@@ -5,6 +5,7 @@
 
 #include "shared/base/log.hpp"
 #include "shared/covalidators/node_record.hpp"
+#include "shared/net/browser_guard.hpp"
 
 namespace holdfast::covalidators {
 namespace {
@@ -143,6 +144,10 @@ void Meeting::hear_answer(std::size_t node, const Result<net::HttpResponse>& ans
 }
 
 Task<net::Reply> Meeting::answer(net::ServerRequest request) {
+    if (!plan_.nodes[me_].link.tls()) {
+        std::optional<net::HttpResponse> page = net::refuse_web_page(request.message.headers);
+        if (page) co_return std::move(*page);
+    }
     if (request.path != kCeremonyPath) co_return net::make_error(404, std::string{"here is only "} + kCeremonyPath);
     if (request.message.method != "POST") co_return net::make_error(405, request.path + " wants POST");
     co_return answer_packet(request);

@@ -3,6 +3,7 @@
 
 #include "shared/base/log.hpp"
 #include "shared/covalidators/links/post_office.hpp"
+#include "shared/net/browser_guard.hpp"
 
 namespace holdfast::covalidators {
 namespace {
@@ -14,6 +15,10 @@ constexpr Duration kBreak = std::chrono::microseconds{100};
 }  // namespace
 
 Task<net::Reply> PostOffice::answer(net::ServerRequest request) {
+    if (settings_.tls.certificate_file.empty()) {
+        std::optional<net::HttpResponse> page = net::refuse_web_page(request.message.headers);
+        if (page) co_return std::move(*page);
+    }
     if (request.path == kMessagesPath) {
         if (request.message.method != "POST") co_return net::make_error(405, request.path + " wants POST");
         co_return take_in(std::move(request));

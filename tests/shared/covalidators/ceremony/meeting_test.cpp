@@ -59,6 +59,14 @@ struct Meetings : net::NetTest {
     }
 };
 
+TEST_F(Meetings, WithoutTls_WebPagesAreRefused) {
+    start(0);
+    start_client();
+    const std::string address = all.plan.nodes[0].link.urls.front() + kCeremonyPath;
+    EXPECT_EQ(send({"POST", address, {{"origin", "https://site.example"}}, packet(1)}).value().status, 403);
+    EXPECT_EQ(send({"POST", address, {}, packet(1)}).value().status, 200);
+}
+
 TEST_F(Meetings, OneAfterTheOther_AllHaveTheSameLock) {
     for (std::size_t node = 0; node < kNodes; ++node) start(node);
     EXPECT_TRUE(run_until([this] {

@@ -159,6 +159,9 @@ TEST_F(PostOffices, Nonsense_ThrownAwayAndCounted) {
     EXPECT_EQ(get("/").value().status, 404);
     EXPECT_EQ(get(kMessagesPath).value().status, 405);
     EXPECT_EQ(parse_nodes_view(get(kNodesPath).value().body).value().threshold, 3U);
+    request.headers = {{"origin", "https://site.example"}};
+    EXPECT_EQ(send(request).value().status, 403);
+    EXPECT_EQ(send({"GET", url(kNodesPath), {{"host", "rebound.example"}}, ""}).value().status, 403);
 }
 
 TEST_F(PostOffices, NodeOfAnotherVersion_SaidToBeOne) {
