@@ -93,7 +93,7 @@ Error nobody_answered(bool in_time, const std::string& why) {
 Task<Result<AnyAnswer>> first_success(std::shared_ptr<NodeSet> set, Question question, SteadyTime deadline,
                                       std::function<bool(const AnyAnswer&)> whole) {
     std::vector<std::size_t> order = set->judge.fit_nodes();
-    std::ranges::stable_partition(order, [&set](std::size_t node) { return !set->outvoted(node); });
+    std::stable_partition(order.begin(), order.end(), [&set](std::size_t node) { return !set->outvoted(node); });
     if (order.empty()) co_return failure(ErrorCode::kUnavailable, why_none_is_fit(*set));
     const auto answers = std::make_shared<Channel<AnyAsking::Answer>>();
     TaskGroup asking{set->executor};

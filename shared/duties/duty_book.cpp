@@ -72,8 +72,10 @@ void DutyBook::keep_only(const OurValidators& validators) {
 std::vector<AttesterDuty> DutyBook::at(Slot slot) const {
     const auto known = epochs_.find(Epoch{slot.value / slots_per_epoch_});
     if (known == epochs_.end()) return {};
-    const auto of_slot = std::ranges::equal_range(known->second.duties, slot, {}, &AttesterDuty::slot);
-    return {of_slot.begin(), of_slot.end()};
+    // Not equal_range: Clang 14 can't compile the subrange that it returns.
+    const auto& duties = known->second.duties;
+    return {std::ranges::lower_bound(duties, slot, {}, &AttesterDuty::slot),
+            std::ranges::upper_bound(duties, slot, {}, &AttesterDuty::slot)};
 }
 
 bool DutyBook::asked_for_all(Epoch epoch, const OurValidators& validators) const {
