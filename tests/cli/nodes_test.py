@@ -28,7 +28,7 @@ class NodesTest(unittest.TestCase):
         return [os.path.join(folder, f"node{i}") for i in range(4)]
 
     def start(self, folder, *args):
-        return self.run_.start(os.path.basename(folder), [program("holdfast-speaking-node"), folder, *args])
+        return self.run_.start(os.path.basename(folder), [program("holdfast-transport-node"), folder, *args])
 
     @staticmethod
     def wait_messages(process, *authors):

@@ -28,7 +28,7 @@ class Distributed(AllDutiesTest):
                         genesis["genesis_fork_version"], "--fee-recipient", FEE_RECIPIENT, "--withdrawal", FEE_RECIPIENT],
                        check=True, stdout=subprocess.DEVNULL)
         middleware = cls.run_.start("middleware", [
-            program("holdfast-stand-in-middleware"), "--lock", os.path.join(folder, "node0", "cluster-lock.json"), "--beacon-node",
+            program("holdfast-mock-middleware"), "--lock", os.path.join(folder, "node0", "cluster-lock.json"), "--beacon-node",
             cls.chain.nodes[0], "--genesis-time", cls.chain.time.genesis_time, "--slot-ms", cls.chain.time.slot_ms])
         middleware.wait_line(r"^\{.*\}$", START_TIMEOUT)
         urls = json.loads(middleware.out().splitlines()[0])["nodes"]

@@ -79,7 +79,7 @@ class ForgottenHistoryTest(unittest.TestCase):
     def test_node_behind_charon_does_not_start_without_history(self):
         node = os.path.join(self.shares, "node1")
         middleware = self.run_.start("middleware", [
-            program("holdfast-stand-in-middleware"), "--lock", os.path.join(node, "cluster-lock.json"), "--beacon-node", self.chain.nodes[0],
+            program("holdfast-mock-middleware"), "--lock", os.path.join(node, "cluster-lock.json"), "--beacon-node", self.chain.nodes[0],
             "--genesis-time", self.chain.time.genesis_time, "--slot-ms", self.chain.time.slot_ms])
         middleware.wait_line(r"^\{.*\}$", TIMEOUT)
         urls = json.loads(middleware.out().splitlines()[0])["nodes"]

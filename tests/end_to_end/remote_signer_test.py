@@ -10,7 +10,7 @@ from all_duties import GLOAS_KINDS, KINDS, AllDutiesTest
 from harness import http_json
 from harness.cluster import Primary
 from harness.processes import free_port, wait_until
-from harness.remote_signer import RemoteSigner, self_signed, stand_in_argv
+from harness.remote_signer import RemoteSigner, self_signed, mock_signer_argv
 from rig import NO_DETECTION, RigTest
 
 FORK = 2  # epoch
@@ -22,7 +22,7 @@ class RemoteSigners(AllDutiesTest):
 
     @classmethod
     def start_instances(cls):
-        argv = stand_in_argv(cls.chain, 0, cls.validators // 2)
+        argv = mock_signer_argv(cls.chain, 0, cls.validators // 2)
         server, client = self_signed(cls.run_, "signer"), self_signed(cls.run_, "holdfast")
         cls.signers = [RemoteSigner(cls.run_, "signer-a", argv), RemoteSigner(cls.run_, "signer-b", argv, (*server, client[0]))]
         cls.urls = [cls.signers[0].url, cls.signers[1].tls_url]
@@ -96,7 +96,7 @@ class SignerOfApiKeys(RigTest):
 
     @classmethod
     def start_instances(cls) -> None:
-        cls.signer = RemoteSigner(cls.run_, "signer", stand_in_argv(cls.chain, 0, 1))
+        cls.signer = RemoteSigner(cls.run_, "signer", mock_signer_argv(cls.chain, 0, 1))
         cls.key = cls.signer.listed()[0]
         for path in glob.glob(os.path.join(cls.keystores, "*.json")):
             with open(path) as file:

@@ -58,7 +58,7 @@ class Case(unittest.TestCase):
 class RemoteSigner(Case):
     def test_same_signatures(self):
         self.start_relayer()
-        signer = self.run_.start("signer", [program("holdfast-stand-in-signer"), "--keys", "0", "--keystores", self.cluster.keystores(1),
+        signer = self.run_.start("signer", [program("holdfast-mock-signer"), "--keys", "0", "--keystores", self.cluster.keystores(1),
                                             "--genesis-version", "0x10000910", "--capella-version", "0x40000910"])
         url = json.loads(signer.wait_line(r"^\{.*\}$")[0])["url"]
         self.sidecar(1, keys=("--cluster-lock", self.cluster.lock, "--remote-signer", url))

@@ -1,7 +1,7 @@
 """Two of three remote signers return anything but a valid signature. The third signs, and no duty is missed."""
 from all_duties import FEE_RECIPIENT, AllDutiesTest
 from harness.cluster import Primary
-from harness.remote_signer import RemoteSigner, stand_in_argv
+from harness.remote_signer import RemoteSigner, mock_signer_argv
 from harness.unruly_signer import FAULTS, UnrulySigner
 
 QUICK = ("a page", "200 with an error", "no such key", "500", "no answer")
@@ -15,7 +15,7 @@ class UnrulySigners(AllDutiesTest):
 
     @classmethod
     def start_instances(cls):
-        signer = RemoteSigner(cls.run_, "signer", stand_in_argv(cls.chain, 0, cls.validators))
+        signer = RemoteSigner(cls.run_, "signer", mock_signer_argv(cls.chain, 0, cls.validators))
         cls.unruly = [UnrulySigner(signer.url) for _ in range(2)]
         for one in cls.unruly:
             cls.addClassCleanup(one.close)

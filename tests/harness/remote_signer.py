@@ -1,4 +1,4 @@
-"""Runs holdfast-stand-in-signer, a Web3Signer mock that also supports TLS with client certificates."""
+"""Runs holdfast-mock-signer, a Web3Signer mock that also supports TLS with client certificates."""
 import json
 import subprocess
 
@@ -7,10 +7,10 @@ from .cluster import Chain, program
 from .processes import Process, Run
 
 
-def stand_in_argv(chain: Chain, first_key: int, keys: int) -> list[str]:
+def mock_signer_argv(chain: Chain, first_key: int, keys: int) -> list[str]:
     """The mock signer's command line for these interop keys and this chain."""
     spec = http_json.get(chain.nodes[0] + "/eth/v1/config/spec")["data"]
-    return [program("holdfast-stand-in-signer"), "--first-key", str(first_key), "--keys", str(keys), "--slots-per-epoch",
+    return [program("holdfast-mock-signer"), "--first-key", str(first_key), "--keys", str(keys), "--slots-per-epoch",
             str(chain.time.slots_per_epoch), "--genesis-version", spec["GENESIS_FORK_VERSION"], "--capella-version",
             spec["CAPELLA_FORK_VERSION"]]
 

@@ -78,7 +78,7 @@ class VaultCluster:
     def __init__(self, folder: str, validators: int, nodes: int = 4, threshold: int = 3, chain: Chain = HOODI, name: str = "home",
                  vault: str = VAULT) -> None:
         self._folder, self.chain, self.vault = os.path.join(folder, "cluster"), chain, vault
-        subprocess.run([program("stand_in_vault_cluster"), str(validators), str(nodes), str(threshold), vault, self._folder, chain.name, name],
+        subprocess.run([program("mock_vault_cluster"), str(validators), str(nodes), str(threshold), vault, self._folder, chain.name, name],
                        check=True)
         self.lock = os.path.join(self._folder, "node0", "cluster-lock.json")
         with open(self.lock, encoding="utf-8") as file:

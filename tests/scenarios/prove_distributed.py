@@ -3,7 +3,7 @@
 The cluster proposes every block of one simulated chain, and every fourth block comes from a builder. The stages, in order:
   plain   epochs without a fault
   faults  one epoch with each fault at one node's beacon node
-  liar    one epoch with a Byzantine node that has valid keys
+  byzantine    one epoch with a Byzantine node that has valid keys
   frozen  one node is frozen at a random moment, and resumes after an epoch
   cut     one node is partitioned from its peers for an epoch
   clock   one node's clock is set two slots ahead for an epoch; then it restarts with its clock two slots behind
@@ -39,7 +39,7 @@ KILLS = 4
 CUT = 2
 CLOCK = 3
 WITH_SIGNER = 3
-STAGES = ("plain", "faults", "liar", "frozen", "cut", "clock", "signer", "kills", "pair", "two")
+STAGES = ("plain", "faults", "byzantine", "frozen", "cut", "clock", "signer", "kills", "pair", "two")
 # Faults that would make a lone node attest incorrectly or late.
 FAULTS = {"lag": {"lag_ms": 1500}, "stale head": {"stale_head": True}, "wrong head": {"wrong_head": True},
           "wrong checkpoints": {"wrong_checkpoints": True}, "hang": {"hang": True}, "frozen data": {"freeze_first": True}}
@@ -129,11 +129,11 @@ class Proof:
     def _liar(self):
         node = self._nodes[0]
         node.instance.kill()  # its protector stays up: as the only one, it would refuse blocks for epochs after an outage
-        liar = self._run.start("liar", [program("holdfast-lying-node"), node.folder, "--genesis-time",
+        byzantine = self._run.start("byzantine", [program("holdfast-byzantine-node"), node.folder, "--genesis-time",
                                         int(self._chain.time.genesis_time), "--slot-ms", self._chain.time.slot_ms])
-        liar.wait_line("lying")
+        byzantine.wait_line("lying")
         self._stretch("node 0 is Byzantine", EPOCH)
-        liar.stop()
+        byzantine.stop()
         node.instance.start()
         node.instance.wait_ready()
 

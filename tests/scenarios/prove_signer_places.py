@@ -14,7 +14,7 @@ from harness import http_json
 from harness.cluster import Chain, Cluster, Primary
 from harness.processes import Run
 from harness.proof import conclude
-from harness.remote_signer import RemoteSigner, stand_in_argv
+from harness.remote_signer import RemoteSigner, mock_signer_argv
 
 MEMBERS, QUORUM, GOAL = 4, 3, 1.1
 
@@ -56,7 +56,7 @@ def prove(options: argparse.Namespace) -> dict[str, object]:
         chain = Chain(run, nodes=2, validators=options.validators, slot_ms=options.slot_ms, keystores=keystores, genesis_delay_ms=15000,
                       options=["--block-ms", options.slot_ms // 6])
         cluster = Cluster(run, MEMBERS, QUORUM, chain.time, chain.info["genesis_validators_root"]).start()
-        signers = [RemoteSigner(run, f"signer-{number}", stand_in_argv(chain, number * third, third)) for number in range(2)]
+        signers = [RemoteSigner(run, f"signer-{number}", mock_signer_argv(chain, number * third, third)) for number in range(2)]
         remote = {key.removeprefix("0x") for signer in signers for key in signer.listed()}
         for path in glob.glob(os.path.join(keystores, "*.json")):
             with open(path) as file:

@@ -2,7 +2,7 @@
 
     HOLDFAST_OLDER_BIN=FOLDER HOLDFAST_BIN=FOLDER PYTHONPATH=tests python3 -B tests/upgrade/write_stored.py
 
-The first folder has the older version's programs, the second holdfast-sim and stand_in_vault_cluster.
+The first folder has the older version's programs, the second holdfast-sim and mock_vault_cluster.
 """
 import contextlib
 import hashlib

@@ -11,7 +11,7 @@ from typing import Any
 from harness import http_json
 from harness.cluster import Chain, program
 from harness.processes import Run, wait_until
-from harness.remote_signer import RemoteSigner, stand_in_argv
+from harness.remote_signer import RemoteSigner, mock_signer_argv
 from rig import FEE_RECIPIENT, Machine
 
 A, B = "0x" + "11" * 20, "0x" + "22" * 20
@@ -83,7 +83,7 @@ class KeySources(unittest.TestCase):
                          (B, False, {"fee_recipient": "fee_recipient_file", "builder": "options"}))
 
     def test_a_proposer_configuration_in_the_folder(self) -> None:
-        signer = RemoteSigner(self.run_, "signer", stand_in_argv(self.chain, 0, 2))
+        signer = RemoteSigner(self.run_, "signer", mock_signer_argv(self.chain, 0, 2))
         own, other = signer.listed()
         folder = pathlib.Path(self.run_.path("teku"))
         folder.mkdir()
@@ -123,7 +123,7 @@ class KeySources(unittest.TestCase):
         self.assertIn(A, (backup / "settings.toml").read_text())
 
     def test_remote_signer_alone(self) -> None:
-        signer = RemoteSigner(self.run_, "signer", stand_in_argv(self.chain, 0, 4))
+        signer = RemoteSigner(self.run_, "signer", mock_signer_argv(self.chain, 0, 4))
         keys = signer.listed()
         history = pathlib.Path(self.run_.path("history.json"))
         history.write_text(json.dumps({
@@ -145,7 +145,7 @@ class KeySources(unittest.TestCase):
         self.assertEqual(wait_until(self.fee_recipients, TIMEOUT, "the keys"), dict.fromkeys(keys[:2], FEE_RECIPIENT))
 
     def test_remote_keys_keep_the_settings_of_their_folder(self) -> None:
-        signer = RemoteSigner(self.run_, "signer", stand_in_argv(self.chain, 0, 3))
+        signer = RemoteSigner(self.run_, "signer", mock_signer_argv(self.chain, 0, 3))
         own, disabled, other = signer.listed()
         output = self.run_setup("--remote-signer", signer.url, "--keystores", self.lighthouse_folder(own, disabled))
         self.assertIn(f"{A}  1 key, from the key folder", output)
@@ -153,7 +153,7 @@ class KeySources(unittest.TestCase):
         self.assertEqual(wait_until(self.fee_recipients, TIMEOUT, "the keys"), {own: A, other: FEE_RECIPIENT})
 
     def test_the_archives_of_a_pair_have_the_signer_and_those_settings(self) -> None:
-        signer = RemoteSigner(self.run_, "signer", stand_in_argv(self.chain, 0, 3))
+        signer = RemoteSigner(self.run_, "signer", mock_signer_argv(self.chain, 0, 3))
         own, disabled, _ = signer.listed()
         made = subprocess.run(
             [program("holdfast"), "setup", "pair", "--yes", "--dir", self.run_.path("pair"), "--primary", "127.0.0.2", "--secondary",

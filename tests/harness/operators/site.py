@@ -116,7 +116,7 @@ class Site:
 
     def start_signer(self) -> Command:
         spec = call(FIRST_NODE_PORT + 2, "/eth/v1/config/spec")[1]["data"]
-        signer = Command([program("holdfast-stand-in-signer"), f"--port={SIGNER_PORT}", f"--keys={KEYS}", "--first-key=0",
+        signer = Command([program("holdfast-mock-signer"), f"--port={SIGNER_PORT}", f"--keys={KEYS}", "--first-key=0",
                           f"--slots-per-epoch={SLOTS_PER_EPOCH}", "--genesis-version", spec["GENESIS_FORK_VERSION"],
                           "--capella-version", spec["CAPELLA_FORK_VERSION"]], self.new_path("signer.log"))
         wait_for(lambda: "}\n" in signer.output(), 60, "the remote signer")

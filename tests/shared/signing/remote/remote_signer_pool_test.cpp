@@ -12,7 +12,7 @@
 #include "shared/ethereum/interop_keys.hpp"
 #include "shared/ethereum/signing_root.hpp"
 #include "shared/signing/remote/added_signers.hpp"
-#include "tests/mocks/stand_in_signer/signer.hpp"
+#include "tests/mocks/mock_signer/signer.hpp"
 #include "tests/shared/beacon/fake_beacon_node.hpp"
 #include "tests/shared/net/net_fixture.hpp"
 #include "tests/shared/protection/test_approvals.hpp"

@@ -13,7 +13,7 @@
 #include "shared/beacon/json_decode.hpp"
 #include "shared/beacon/ssz_json.hpp"
 #include "shared/ethereum/signing_root.hpp"
-#include "tests/mocks/stand_in_signer/signer.hpp"
+#include "tests/mocks/mock_signer/signer.hpp"
 #include "tests/shared/beacon/fake_beacon_node.hpp"
 
 namespace holdfast::signing {

@@ -14,7 +14,7 @@
 #include "shared/distributed/lock/lock.hpp"
 #include "shared/net/http_client.hpp"
 #include "shared/net/http_server.hpp"
-#include "tests/mocks/stand_in_middleware/shares.hpp"
+#include "tests/mocks/mock_middleware/shares.hpp"
 
 namespace holdfast::testing {
 

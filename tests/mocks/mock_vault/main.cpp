@@ -1,4 +1,4 @@
-// stand_in_vault_cluster VALIDATORS NODES THRESHOLD VAULT FOLDER [CHAIN [NAME]]: creates a DV cluster for a vault, with the
+// mock_vault_cluster VALIDATORS NODES THRESHOLD VAULT FOLDER [CHAIN [NAME]]: creates a DV cluster for a vault, with the
 // files of all nodes. The defaults are Hoodi and the name "home". For tests and the demo only, because all keys are generated
 // on one machine.
 #include <cstdio>

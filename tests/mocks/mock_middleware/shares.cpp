@@ -1,4 +1,4 @@
-#include "tests/mocks/stand_in_middleware/shares.hpp"
+#include "tests/mocks/mock_middleware/shares.hpp"
 
 #include <vector>
 

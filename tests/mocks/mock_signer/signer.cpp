@@ -1,4 +1,4 @@
-#include "tests/mocks/stand_in_signer/signer.hpp"
+#include "tests/mocks/mock_signer/signer.hpp"
 
 #include <json/value.h>
 

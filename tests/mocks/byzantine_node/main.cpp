@@ -1,5 +1,5 @@
-// holdfast-lying-node: a Byzantine DV peer with valid keys. As leader it proposes a different invalid value to each peer. It
-// votes both for and against every proposal, sends invalid contents for every block, and responds to every partial signature
+// holdfast-byzantine-node: a Byzantine DV peer with valid keys. As leader it proposes a different invalid value to each peer.
+// It votes both for and against every proposal, sends invalid contents for every block, and responds to every partial signature
 // with an invalid one. In each slot it also sends hundreds of messages that are expensive to verify.
 #include <CLI/CLI.hpp>
 #include <boost/asio/io_context.hpp>
@@ -170,7 +170,7 @@ int run(const PeerOptions& options) {
 
 int main(int argc, char** argv) {
     holdfast::testing::PeerOptions options;
-    CLI::App app{"Run a Byzantine DV peer for scenario tests.", "holdfast-lying-node"};
+    CLI::App app{"Run a Byzantine DV peer for scenario tests.", "holdfast-byzantine-node"};
     app.add_option("folder", options.folder, "DV node directory")->required();
     app.add_option("--genesis-time", options.genesis_time, "genesis time, in Unix seconds")->required();
     app.add_option("--slot-ms", options.slot_ms, "slot duration, in milliseconds")->required();

@@ -1,5 +1,5 @@
-// holdfast-speaking-node: a DV peer that runs only the transport. It broadcasts a counter five times per second and prints each
-// message that it receives, e.g. "node 2: 17".
+// holdfast-transport-node: a DV peer that runs only the transport. It broadcasts a counter five times per second and prints
+// each message that it receives, e.g. "node 2: 17".
 #include <CLI/CLI.hpp>
 #include <boost/asio/io_context.hpp>
 #include <cstdio>
@@ -62,7 +62,7 @@ int run(const std::string& folder, std::uint16_t port) {
 int main(int argc, char** argv) {
     std::string folder;
     std::uint16_t port = 0;
-    CLI::App app{"Run only the peer transport of a DV node, for tests.", "holdfast-speaking-node"};
+    CLI::App app{"Run only the peer transport of a DV node, for tests.", "holdfast-transport-node"};
     app.add_option("folder", folder, "DV node directory")->required();
     app.add_option("--port", port, "port to listen on instead of the advertised one");
     CLI11_PARSE(app, argc, argv);

@@ -1,4 +1,4 @@
-// holdfast-stand-in-middleware: runs Middleware as a process. It prints {"nodes": ["http://127.0.0.1:PORT", ...]} once it
+// holdfast-mock-middleware: runs Middleware as a process. It prints {"nodes": ["http://127.0.0.1:PORT", ...]} once it
 // listens.
 #include <CLI/CLI.hpp>
 #include <boost/asio/io_context.hpp>
@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "shared/base/real_clock.hpp"
-#include "tests/mocks/stand_in_middleware/middleware.hpp"
+#include "tests/mocks/mock_middleware/middleware.hpp"
 
 namespace holdfast::testing {
 namespace {
@@ -51,7 +51,7 @@ int main(int argc, char** argv) {
     double genesis = 0;
     std::int64_t slot_ms = 0;
     holdfast::testing::MiddlewareOptions options;
-    CLI::App app{"Mock Charon's validator API for all nodes of a DV cluster, for tests.", "holdfast-stand-in-middleware"};
+    CLI::App app{"Mock Charon's validator API for all nodes of a DV cluster, for tests.", "holdfast-mock-middleware"};
     app.add_option("--lock", lock, "path of cluster-lock.json")->required();
     app.add_option("--beacon-node", options.beacon_node, "URL of the beacon node")->required();
     app.add_option("--genesis-time", genesis, "genesis time, in Unix seconds")->required();

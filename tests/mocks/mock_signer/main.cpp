@@ -1,4 +1,4 @@
-// holdfast-stand-in-signer: runs MockSigner as a process. It prints {"url": "http://127.0.0.1:PORT"} once it listens. With TLS
+// holdfast-mock-signer: runs MockSigner as a process. It prints {"url": "http://127.0.0.1:PORT"} once it listens. With TLS
 // files it adds {"tls_url": "https://127.0.0.1:PORT"}, which requires a client certificate.
 #include <CLI/CLI.hpp>
 #include <boost/asio/io_context.hpp>
@@ -6,7 +6,7 @@
 
 #include "shared/base/real_clock.hpp"
 #include "shared/signing/keystore_directory.hpp"
-#include "tests/mocks/stand_in_signer/signer.hpp"
+#include "tests/mocks/mock_signer/signer.hpp"
 
 namespace holdfast::testing {
 namespace {
@@ -65,7 +65,7 @@ int main(int argc, char** argv) {
     std::string genesis;
     std::string capella;
     std::string keystores;
-    CLI::App app{"Run a mock Web3Signer with test keys.", "holdfast-stand-in-signer"};
+    CLI::App app{"Run a mock Web3Signer with test keys.", "holdfast-mock-signer"};
     app.add_option("--port", where.port, "HTTP port; 0 picks a free one");
     app.add_option("--tls-port", where.tls_port, "HTTPS port; 0 picks a free one");
     app.add_option("--certificate", where.tls.certificate_file, "TLS certificate, PEM");

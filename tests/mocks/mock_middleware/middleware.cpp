@@ -1,4 +1,4 @@
-#include "tests/mocks/stand_in_middleware/middleware.hpp"
+#include "tests/mocks/mock_middleware/middleware.hpp"
 
 #include <json/json.h>
 

@@ -1,2 +1,0 @@
-# The DV peer transport as a process, for tests.
-holdfast_program(holdfast-speaking-node SOURCES main.cpp LINKS distributed_p2p net base CLI11::CLI11)

@@ -1,1 +1,0 @@
-holdfast_program(stand_in_vault_cluster SOURCES main.cpp LINKS stakewise distributed)
