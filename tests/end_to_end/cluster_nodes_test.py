@@ -11,7 +11,7 @@ from all_duties import AllDutiesTest
 from harness import http_json
 from harness.cluster import program
 from harness.processes import free_ports, wait_until
-from harness.shares import make_outbound_only, share_anew, start_nodes
+from harness.shares import make_outbound_only, reshare_keys, start_nodes
 
 CRASHES_ONLY = ("--fault-model", "crash")
 BUILDER_EVERY = 2  # slots
@@ -33,12 +33,12 @@ class ClusterNodesTest(AllDutiesTest):
     def start_instances(cls):
         cls.ports = free_ports(cls.nodes)
         cls.cluster_nodes = start_nodes(cls.run_, cls.chain, cls.keystores, cls.nodes, cls.options,
-                                       wishes=CRASHES_ONLY, prepare=cls.share_anew)
+                                       wishes=CRASHES_ONLY, prepare=cls.reshare_keys)
         cls.primary = cls.cluster_nodes[0].instance
 
     @classmethod
-    def share_anew(cls, folder):
-        share_anew(folder, cls.nodes, CRASHES_ONLY)
+    def reshare_keys(cls, folder):
+        reshare_keys(folder, cls.nodes, CRASHES_ONLY)
         make_outbound_only(folder, OUTBOUND_ONLY)
 
     @classmethod

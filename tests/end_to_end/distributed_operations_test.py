@@ -11,7 +11,7 @@ from typing import Any
 from harness import http_json
 from harness.cluster import Chain, program
 from harness.processes import Run, free_ports, wait_until
-from harness.shares import FEE_RECIPIENT, share_anew, start_nodes
+from harness.shares import FEE_RECIPIENT, reshare_keys, start_nodes
 
 TIMEOUT = 90.0
 NEW, IGNORED = "0x" + "cd" * 20, "0x" + "ef" * 20
@@ -166,7 +166,7 @@ class DistributedOperationsTest(unittest.TestCase):
     def test_4_the_change_survives_a_resharing(self) -> None:
         for node in self.nodes:
             node.kill()
-        share_anew(str(self.folders[0].parent), 4)
+        reshare_keys(str(self.folders[0].parent), 4)
         for folder in self.folders:
             self.assertEqual(holdfast("distributed", "fee-recipient", "show", folder).lower().count(NEW), OURS)
 

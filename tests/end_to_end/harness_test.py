@@ -18,7 +18,7 @@ from harness.pair import first_move, moves
 from harness.pair_rig import run_rigs
 from harness.processes import ProcessError, Run
 from harness.slot_book import Entry, SlotBook
-from harness.stretch import judge
+from harness.slot_range import judge
 
 SPE = 4
 COMMITTEES = {(slot, 0): [slot * 2, slot * 2 + 1] for slot in range(SPE)} | {(slot, 1): [100 + slot] for slot in range(SPE)}

@@ -5,7 +5,7 @@ from harness import http_json
 from harness.cluster import Primary
 from harness.processes import wait_until
 from rig import BLOCK_MS, NO_DETECTION, RigTest
-from telling_test import Receiver
+from notifications_test import Receiver
 
 OURS_EVERY = 4
 TIMEOUT = 90.0

@@ -10,7 +10,7 @@ from harness.cluster import program
 from harness.processes import free_ports, wait_until
 from harness.ssv import CONTRACT, VALIDATOR_ADDED, SsvCluster
 from harness.vault import ETHER, VAULT, Operator, Relayer
-from harness.vault_ledger import Ledger, Twist
+from harness.vault_ledger import Ledger, Tampering
 from stakewise_keys_test import Case
 
 ONE = 32 * ETHER
@@ -88,20 +88,20 @@ class LaggingNodes(Case):
         self.world.beacon_lag = 6000
         self.relayer = Relayer(self.run_, self.world, self.cluster).start()
         operator = Operator(self.world, self.relayer.operator_url)
-        ledger, twist = Ledger(self.relayer.url), Twist()
+        ledger, tampering = Ledger(self.relayer.url), Tampering()
         self.addCleanup(ledger.close)
-        sidecars = [self.sidecar(1, url=ledger.door(twist)), self.sidecar(2), self.sidecar(3)]
+        sidecars = [self.sidecar(1, url=ledger.start_proxy(tampering)), self.sidecar(2), self.sidecar(3)]
         for url in (self.relayer.health_url, sidecars[0].health_url):
             wait_until(lambda url=url: "is stalled" in http_json.request("GET", url + "/healthz")[1], 60, "the reason")
             self.assertEqual(503, http_json.request("GET", url + "/healthz")[0])
         self.assertEqual(503, operator.ask("/register", validators_start_index=101, amounts=[ONE], validator_type="0x01")[0])
 
-        twist.listed = lambda entry: {**entry, "public_key": self.cluster.keys[0]}
+        tampering.listed = lambda entry: {**entry, "public_key": self.cluster.keys[0]}
         self.world.beacon_lag = 0
         operator.asked([ONE])
         wait_until(lambda: "it already has a pending deposit" in sidecars[0].process.log(), 60, "a refusal")
         self.assertEqual([], ledger.bodies)
-        twist.listed = dict
+        tampering.listed = dict
         self.assertEqual(self.cluster.keys[1:], wait_until(lambda: operator.register([ONE]), 60, "a registration"))
         wait_until(self.relayer.healthy, 60, "a healthy relayer")
 

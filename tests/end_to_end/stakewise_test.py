@@ -203,7 +203,7 @@ class Repeats(unittest.TestCase):
                 return http_json.post(relayer.operator_url + "/validators", {"public_keys": cluster.keys})
 
             self.assertFalse(ask()["ready"])
-            Sidecar(run, [ledger.door()], cluster, 1, "--relayer-api", "1").start()
+            Sidecar(run, [ledger.start_proxy()], cluster, 1, "--relayer-api", "1").start()
             submission = wait_until(lambda: ledger.bodies, 60, "a node's exits")[0]
 
             def written():

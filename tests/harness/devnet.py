@@ -12,7 +12,7 @@ import time
 
 from . import http_json
 from .cluster import Chain
-from .devnet_makes import INTRODUCE, MAKES, Place
+from .devnet_clients import INTRODUCE, CLIENTS, Place
 from .p2p_identity import as_json, new_identity
 from .processes import ProcessError, free_ports, wait_until
 
@@ -61,32 +61,32 @@ def forks():
 class Devnet:
     """Starts the chain and waits until every node responds and is connected to all others. Its processes end with the run."""
 
-    def __init__(self, run, makes, programs, slot_seconds, delay):
+    def __init__(self, run, clients, programs, slot_seconds, delay):
         self._run, self._programs = run, programs
-        self._check(makes)
+        self._check(clients)
         self.keystores = run.path("keystores")
         Chain(run, nodes=1, validators=VALIDATORS, keystores=self.keystores).process.stop()  # it only writes the keys
         self._write(round(time.time()) + delay, slot_seconds)
-        places = self._places(len(makes))
+        places = self._places(len(clients))
         self.urls = [f"http://127.0.0.1:{place.http}" for place in places]
         self.metrics = [f"http://127.0.0.1:{place.metrics}/metrics" for place in places]
-        self.nodes = [self._start(number, make, place) for number, (make, place) in enumerate(zip(makes, places), 1)]
+        self.nodes = [self._start(number, client, place) for number, (client, place) in enumerate(zip(clients, places), 1)]
         for url, node in zip(self.urls, self.nodes):
             wait_until(lambda url=url, node=node: self._peers(url, node) is not None, START_TIMEOUT, f"{node.name} to respond")
-        for make, url, place in zip(makes, self.urls, places):
-            if make in INTRODUCE:
-                INTRODUCE[make](url, place)
+        for client, url, place in zip(clients, self.urls, places):
+            if client in INTRODUCE:
+                INTRODUCE[client](url, place)
         for url, node in zip(self.urls, self.nodes):
-            wait_until(lambda url=url, node=node: (self._peers(url, node) or 0) + 1 >= len(makes), START_TIMEOUT,
+            wait_until(lambda url=url, node=node: (self._peers(url, node) or 0) + 1 >= len(clients), START_TIMEOUT,
                        f"{node.name} to connect to its peers")
 
     def _program(self, name):
         return os.path.join(self._programs, name)
 
-    def _check(self, makes):
+    def _check(self, clients):
         """Checks that all programs exist before anything is started."""
         place = Place("", "", "", "", "", "", 0, 0, 0, ("", ""), (), "")
-        needed = {self._program("geth"), self._program("prysmctl")} | {MAKES[make](self._programs, place)[0] for make in makes}
+        needed = {self._program("geth"), self._program("prysmctl")} | {CLIENTS[client](self._programs, place)[0] for client in clients}
         missing = sorted(path for path in needed if not os.access(path, os.X_OK))
         if missing:
             raise ProcessError("missing programs: " + ", ".join(missing))
@@ -135,7 +135,7 @@ class Devnet:
                      key_file=folder + ".key", engine=f"http://127.0.0.1:{engine}", http=http, p2p=p2p, metrics=metrics,
                      spare=tuple(spare), peers=tuple(peers), fee_recipient=UNWANTED)
 
-    def _start(self, number, make, place):
+    def _start(self, number, client, place):
         """Starts the execution client and then the beacon node, without waiting for either."""
         geth = [self._program("geth"), "--datadir", place.folder + "-geth"]
         self._do(geth[0], "init", *geth[1:], self._run.path("genesis.json"))
@@ -143,7 +143,7 @@ class Devnet:
                                           "--syncmode", "full", "--gcmode", "archive", "--cache", 64, "--nodiscover", "--nat", "none",
                                           "--netrestrict", "127.0.0.0/8", "--ipcdisable", "--authrpc.addr", "127.0.0.1",
                                           "--authrpc.port", place.engine.rpartition(":")[2], "--authrpc.jwtsecret", place.jwt])
-        return self._run.start(f"{make}{number}", MAKES[make](self._programs, place))
+        return self._run.start(f"{client}{number}", CLIENTS[client](self._programs, place))
 
     @staticmethod
     def _peers(url, node):
@@ -156,17 +156,17 @@ class Devnet:
             return None
 
 
-def makes(text):
+def clients(text):
     """Parses a list such as 'prysm,grandine,prysm'."""
     found = text.split(",")
-    if len(found) < 3 or not set(found) <= set(MAKES):
-        raise argparse.ArgumentTypeError(f"expected at least three of {', '.join(MAKES)}, separated by commas")
+    if len(found) < 3 or not set(found) <= set(CLIENTS):
+        raise argparse.ArgumentTypeError(f"expected at least three of {', '.join(CLIENTS)}, separated by commas")
     return found
 
 
-def add_makes(group):
-    group.add_argument("--clients", "--makes", dest="makes", type=makes, metavar="CLIENT,CLIENT,CLIENT",
-                       help=f"the beacon nodes to start ({', '.join(MAKES)}); the last one "
+def add_clients(group):
+    group.add_argument("--clients", "--makes", dest="clients", type=clients, metavar="CLIENT,CLIENT,CLIENT",
+                       help=f"the beacon nodes to start ({', '.join(CLIENTS)}); the last one "
                        "only observes, and the one before it is killed at the end")
     group.add_argument("--programs", metavar="DIR", default=os.environ.get("HOLDFAST_DEVNET_PROGRAMS"),
                        help="directory with geth, prysmctl and the consensus clients (default: HOLDFAST_DEVNET_PROGRAMS)")
@@ -176,7 +176,7 @@ def add_makes(group):
 
 def start_chain(options, run):
     """Starts the chain for --clients, and fills in the options that would otherwise describe an existing chain."""
-    chain = Devnet(run, options.makes, options.programs, options.slot_seconds, options.genesis_delay)
+    chain = Devnet(run, options.clients, options.programs, options.slot_seconds, options.genesis_delay)
     *options.beacon_nodes, options.observer = chain.urls
     options.keystores = chain.keystores
     options.observer_metrics = chain.metrics[-1]

@@ -91,7 +91,7 @@ def take_pictures(folder: pathlib.Path) -> dict[str, object]:
         earners_chain.faults(0, down=True)
         time.sleep(3)
         earners_chain.faults(0)
-        _scenes(album, chain, cluster, pair, link)
+        _capture_states(album, chain, cluster, pair, link)
         album.open(earner.url + "/earnings?form=page", "ETH earned")
         album.take("earnings")
         _other_programs(album, signers, chain, cluster, keystores)
@@ -99,7 +99,7 @@ def take_pictures(folder: pathlib.Path) -> dict[str, object]:
     return {"names": album.names, "barriers": album.barriers}
 
 
-def _scenes(album: Album, chain: Chain, cluster: Cluster, pair: Pair, link: Link) -> None:
+def _capture_states(album: Album, chain: Chain, cluster: Cluster, pair: Pair, link: Link) -> None:
     album.open(pair.primary.url, "no problems")
     album.take_for_readme()
     album.take("healthy")

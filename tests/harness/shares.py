@@ -156,7 +156,7 @@ def make_outbound_only(folder: str, node: int) -> None:
                     f"127.0.0.1:{free_ports(1)[0]}"], check=True, stdout=subprocess.DEVNULL)
 
 
-def share_anew(folder, nodes, wishes=()):
+def reshare_keys(folder, nodes, wishes=()):
     """Reshares the keys of a cluster from deal(), with one process per node, and replaces the old node directories. The old
     shares must not have signed anything."""
     def holdfast(*words):

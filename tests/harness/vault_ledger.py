@@ -21,7 +21,7 @@ def _asked(entry: dict[str, Any]) -> tuple[Any, ...]:
 
 
 @dataclasses.dataclass
-class Twist:
+class Tampering:
     """How a proxy tampers with messages. It may be changed at any time."""
     listed: Callable[[dict[str, Any]], dict[str, Any]] = dict  # an entry of the relayer's list, as the sidecar gets it
     brought: Callable[[dict[str, Any]], dict[str, Any]] = dict  # a sidecar's signatures, as the relayer gets them
@@ -43,18 +43,18 @@ class Ledger:
         self.bodies: list[dict[str, Any]] = []  # the accepted request bodies
         self.said: list[bytes] = []  # all of the relayer's responses
         self._lock = threading.Lock()
-        self._doors: list[ThreadingHTTPServer] = []
+        self._proxies: list[ThreadingHTTPServer] = []
 
-    def door(self, twist: Twist | None = None) -> str:
+    def start_proxy(self, tampering: Tampering | None = None) -> str:
         """Starts a proxy for one sidecar, and returns the URL to use in place of the relayer's."""
-        handler = type("Handler", (_Handler,), {"ledger": self, "seen": {}, "twist": twist})
+        handler = type("Handler", (_Handler,), {"ledger": self, "seen": {}, "tampering": tampering})
         server = _Server(("127.0.0.1", free_ports(1)[0]), handler)
-        self._doors.append(server)
+        self._proxies.append(server)
         threading.Thread(target=server.serve_forever, daemon=True).start()
         return f"http://127.0.0.1:{server.server_port}"
 
     def close(self) -> None:
-        for server in self._doors:
+        for server in self._proxies:
             server.shutdown()
             server.server_close()
 
@@ -82,7 +82,7 @@ class _Handler(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     ledger: Ledger
     seen: dict[str, tuple[Any, ...]]  # the latest message that this sidecar was asked to sign, by key
-    twist: Twist | None
+    tampering: Tampering | None
 
     def log_message(self, format: str, *args: Any) -> None:
         pass
@@ -94,14 +94,14 @@ class _Handler(BaseHTTPRequestHandler):
             listed = json.loads(text)["validators"]
             self.ledger.compare(listed, before)
             self.seen.update({entry["public_key"]: _asked(entry) for entry in listed})
-            if self.twist:
-                text = json.dumps({"validators": [self.twist.listed(entry) for entry in listed]}).encode()
+            if self.tampering:
+                text = json.dumps({"validators": [self.tampering.listed(entry) for entry in listed]}).encode()
         self._answer(status, text)
 
     def do_POST(self) -> None:
         body = self.rfile.read(int(self.headers["Content-Length"]))
-        if self.twist:
-            body = json.dumps(self.twist.brought(json.loads(body))).encode()
+        if self.tampering:
+            body = json.dumps(self.tampering.brought(json.loads(body))).encode()
         status, text = self._pass_on(body)
         if status == 200:
             self.ledger.note(json.loads(body), self.seen)

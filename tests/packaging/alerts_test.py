@@ -15,7 +15,7 @@ from harness.alert_recording import RULES, debian_program, promtool_test, run_pr
 from harness.chaos_scenarios import all_scenarios
 from harness.dashboards import lost_in_grafana, queries
 from harness.recording import aged, notation
-from scenarios.prove_alerts import SCENES
+from scenarios.prove_alerts import SCENARIOS
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 HERE = pathlib.Path(__file__).parent
@@ -44,7 +44,7 @@ def metrics_in(expr):
 class Alerts(unittest.TestCase):
     @needs_promtool
     def test_each_fault_fires_its_alert_once(self):
-        known = {"by-hand", "by-hand-hours", "distributed", "kills-4000-0", *(scene.name for scene in SCENES),
+        known = {"by-hand", "by-hand-hours", "distributed", "kills-4000-0", *(scenario.name for scenario in SCENARIOS),
                  *(f"chaos-{scenario.name}" for scenario in all_scenarios())}
         self.assertLessEqual({file.stem for file in HERE.glob("alerts/*.yml")}, known)
         files = sorted(HERE.glob("alerts/*.yml"))

@@ -32,17 +32,17 @@ from harness.signer import Signer, fork_versions
 
 NODES = 3
 
-Scene = collections.namedtuple("Scene", "name what alerts minutes begin end after signers")
+Scenario = collections.namedtuple("Scenario", "name what alerts minutes begin end after signers")
 
 
 def _nothing(_rig):
     pass
 
 
-def _scene(name, what, alerts, minutes, begin, end, after=AFTER // 60, signers=False):
+def _scenario(name, what, alerts, minutes, begin, end, after=AFTER // 60, signers=False):
     """`alerts` is {name: expected count}. The fault lasts `minutes`, followed by `after` minutes without it. `signers` selects
     the signer's rig instead of the pair's."""
-    return Scene(name, what, alerts, minutes, begin, end, after, signers)
+    return Scenario(name, what, alerts, minutes, begin, end, after, signers)
 
 
 def _restart_primary(rig):
@@ -87,27 +87,27 @@ def _restart_both(rig):
         instance.start()
 
 
-SCENES = [
-    _scene("health", "an hour of health", {}, 60, _nothing, _nothing, after=0),
-    _scene("primary-killed", "the primary is killed, started after 5 minutes, and gets its duty back", {"HoldfastSecondaryOnDuty": 1}, 5,
+SCENARIOS = [
+    _scenario("health", "an hour of health", {}, 60, _nothing, _nothing, after=0),
+    _scenario("primary-killed", "the primary is killed, started after 5 minutes, and gets its duty back", {"HoldfastSecondaryOnDuty": 1}, 5,
            lambda rig: rig.pair.primary.kill(), _restart_primary),
-    _scene("primary-frozen", "the primary is frozen for 5 minutes", {"HoldfastSecondaryOnDuty": 1}, 5,
+    _scenario("primary-frozen", "the primary is frozen for 5 minutes", {"HoldfastSecondaryOnDuty": 1}, 5,
            lambda rig: rig.pair.primary.process.pause(), _thaw_primary),
-    _scene("secondary-killed", "the secondary is killed", {"HoldfastNoRelief": 1}, 8, lambda rig: rig.pair.secondary.kill(),
+    _scenario("secondary-killed", "the secondary is killed", {"HoldfastNoRelief": 1}, 8, lambda rig: rig.pair.secondary.kill(),
            lambda rig: rig.pair.secondary.start()),
-    _scene("both-killed", "both instances are killed", {"HoldfastNobodyOnDuty": 1}, 4, _kill_both, _restart_both, after=6),
-    _scene("protector-down", "one of four protectors is killed", {"HoldfastQuorumAtMinimum": 1}, 8, _kill(0), _restart(0)),
-    _scene("no-quorum", "two of four protectors are killed", {"HoldfastNoQuorum": 1}, 5, _kill(0, 1), _restart(0, 1), after=6),
-    _scene("node-down", "one beacon node of the primary is down", {"HoldfastBeaconNodeUnfit": 1}, 7, _nodes([0], down=True), _nodes([0])),
-    _scene("nodes-of-primary-down", "all beacon nodes of the primary are down", {"HoldfastSecondaryOnDuty": 1}, 8, _nodes(range(NODES), down=True),
+    _scenario("both-killed", "both instances are killed", {"HoldfastNobodyOnDuty": 1}, 4, _kill_both, _restart_both, after=6),
+    _scenario("protector-down", "one of four protectors is killed", {"HoldfastQuorumAtMinimum": 1}, 8, _kill(0), _restart(0)),
+    _scenario("no-quorum", "two of four protectors are killed", {"HoldfastNoQuorum": 1}, 5, _kill(0, 1), _restart(0, 1), after=6),
+    _scenario("node-down", "one beacon node of the primary is down", {"HoldfastBeaconNodeUnfit": 1}, 7, _nodes([0], down=True), _nodes([0])),
+    _scenario("nodes-of-primary-down", "all beacon nodes of the primary are down", {"HoldfastSecondaryOnDuty": 1}, 8, _nodes(range(NODES), down=True),
            _mend_nodes_of_primary),
-    _scene("nodes-of-secondary-down", "all beacon nodes of the secondary are down", {"HoldfastNoRelief": 1}, 8,
+    _scenario("nodes-of-secondary-down", "all beacon nodes of the secondary are down", {"HoldfastNoRelief": 1}, 8,
            _nodes(range(NODES, 2 * NODES), down=True), _nodes(range(NODES, 2 * NODES))),
-    _scene("link-cut", "no link between secondary and primary", {"HoldfastPrimaryNotSeen": 1}, 8, lambda rig: rig.link.cut(),
+    _scenario("link-cut", "no link between secondary and primary", {"HoldfastPrimaryNotSeen": 1}, 8, lambda rig: rig.link.cut(),
            lambda rig: rig.link.restore()),
-    _scene("no-nodes", "all beacon nodes of both are down", {"HoldfastNoBeaconNodes": 1}, 5, _nodes(range(2 * NODES), down=True),
+    _scenario("no-nodes", "all beacon nodes of both are down", {"HoldfastNoBeaconNodes": 1}, 5, _nodes(range(2 * NODES), down=True),
            _nodes(range(2 * NODES)), after=6),
-    _scene("signer-no-quorum", "two of the signer's four protectors are killed", {"HoldfastNoSigner": 1}, 5, _kill(0, 1), _restart(0, 1),
+    _scenario("signer-no-quorum", "two of the signer's four protectors are killed", {"HoldfastNoSigner": 1}, 5, _kill(0, 1), _restart(0, 1),
            after=6, signers=True),
 ]
 
@@ -115,13 +115,13 @@ SCENES = [
 def arguments():
     parser = argparse.ArgumentParser(prog="scripts/prove alerts", description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--only", metavar="NAME,NAME", help="run only these scenarios: " + ", ".join(scene.name for scene in SCENES))
+    parser.add_argument("--only", metavar="NAME,NAME", help="run only these scenarios: " + ", ".join(scenario.name for scenario in SCENARIOS))
     parser.add_argument("--slot-ms", type=int, default=1500, metavar="MS", help="length of a slot (default 1500: 8 times as fast)")
     parser.add_argument("--save", metavar="DIR", type=pathlib.Path, help="save the rule tests with their recordings in this directory")
     options = parser.parse_args()
-    wanted = options.only.split(",") if options.only else [scene.name for scene in SCENES]
-    options.scenes = [scene for scene in SCENES if scene.name in wanted]
-    if len(options.scenes) != len(set(wanted)):
+    wanted = options.only.split(",") if options.only else [scenario.name for scenario in SCENARIOS]
+    options.scenarios = [scenario for scenario in SCENARIOS if scenario.name in wanted]
+    if len(options.scenarios) != len(set(wanted)):
         parser.error(f"--only {options.only}: unknown scenario; --help lists them")
     return options
 
@@ -179,31 +179,31 @@ class SignerRig:
         wait_until(lambda: self.signer.health()[0] == 200, TIMEOUT, "the signer to become healthy")
 
 
-def play(rig, scene, file):
+def play(rig, scenario, file):
     """Records the scenario on the rig, replays it, and returns the result."""
     rig.calm()
     slot_ms = rig.chain.time.slot_ms
     speed = PLAYED_SLOT_MS / slot_ms
     with AlertRecording(rig.targets(), slot_ms) as recording:
         time.sleep(QUIET / speed)
-        scene.begin(rig)
-        time.sleep(60 * scene.minutes / speed)
-        scene.end(rig)
-        time.sleep(60 * scene.after / speed)
-    problem = recording.play(file, "alerts --save", scene.what, scene.alerts)
-    return {"name": scene.name, "minutes": recording.minutes, "alerts": scene.alerts, "problem": problem}
+        scenario.begin(rig)
+        time.sleep(60 * scenario.minutes / speed)
+        scenario.end(rig)
+        time.sleep(60 * scenario.after / speed)
+    problem = recording.play(file, "alerts --save", scenario.what, scenario.alerts)
+    return {"name": scenario.name, "minutes": recording.minutes, "alerts": scenario.alerts, "problem": problem}
 
 
 def prove(options):
     started, records = time.time(), []
     folder = make_folder(options.save or pathlib.Path(tempfile.mkdtemp(prefix="holdfast-alerts-")))
     with Run("alerts") as run, Run("alerts-signer") as other:
-        of_signers = {scene.signers for scene in options.scenes}
+        of_signers = {scenario.signers for scenario in options.scenarios}
         rigs = {signers: SignerRig(other, options.slot_ms) if signers else AlertRig(run, options.slot_ms) for signers in of_signers}
-        for scene in options.scenes:
-            records.append(play(rigs[scene.signers], scene, folder / f"{scene.name}.yml"))
+        for scenario in options.scenarios:
+            records.append(play(rigs[scenario.signers], scenario, folder / f"{scenario.name}.yml"))
             problem = records[-1]["problem"]
-            print(f"{scene.what}: {', '.join(scene.alerts) or 'no alert'}{' FAILED: ' + problem if problem else ''}", flush=True)
+            print(f"{scenario.what}: {', '.join(scenario.alerts) or 'no alert'}{' FAILED: ' + problem if problem else ''}", flush=True)
     if not options.save:
         shutil.rmtree(folder)
     return {"proof": "alerts", "holds": all(not one["problem"] for one in records), "slot_ms": options.slot_ms, "scenes": records,

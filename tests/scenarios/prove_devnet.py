@@ -18,7 +18,7 @@ import time
 
 from harness.block_count import ChainReader
 from harness.cluster import ChainTime, Cluster, Primary
-from harness.devnet import add_makes, start_chain
+from harness.devnet import add_clients, start_chain
 from harness.processes import ProcessError, Run
 from harness.proof import conclude
 from .prove_devnet_all import AllKeysProof
@@ -48,11 +48,11 @@ def arguments():
     parser.add_argument("--kill-at-epoch", type=int, default=2, metavar="N",
                         help="run --kill-node in the middle of the Nth counted epoch (default 2)")
     add_all_keys(parser.add_argument_group("with --all-keys"))
-    add_makes(parser.add_argument_group("starting a new devnet, instead of --beacon-nodes and --keystores; with --all-keys"))
+    add_clients(parser.add_argument_group("starting a new devnet, instead of --beacon-nodes and --keystores; with --all-keys"))
     parser.add_argument("--json", action="store_true", help="print only the JSON line")
     parser.add_argument("--keep-logs", action="store_true", help="keep the programs' logs")
     options = parser.parse_args()
-    if options.makes:
+    if options.clients:
         if options.beacon_nodes or options.keystores or options.observer:
             parser.error("--clients starts a new devnet and cannot be combined with --beacon-nodes, --keystores or --observer")
         if not options.programs:
@@ -183,7 +183,7 @@ def say_unless(silent):
 
 def prove(options):
     with Run("devnet", keep=options.keep_logs) as run:
-        if options.makes:
+        if options.clients:
             start_chain(options, run)
         figures = AllKeysProof(options, run, say_unless(options.json)).go() if options.all_keys else Proof(options, run).go()
         if not figures["holds"]:

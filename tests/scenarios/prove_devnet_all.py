@@ -12,7 +12,7 @@ import time
 from harness import http_json
 from harness.block_count import ChainReader
 from harness.cluster import ChainTime, Cluster
-from harness.devnet_makes import REFUSED
+from harness.devnet_clients import REFUSED
 from harness.gossip_count import GossipCount
 from harness.pair import ON_DUTY, Pair
 from harness.processes import ProcessError

@@ -29,7 +29,7 @@ from harness.relays import Relays
 from harness.shares import lead_through, start_nodes
 from harness.signer import Signer, fork_versions
 from harness.slot_book import SlotBook
-from harness.stretch import describe, judge
+from harness.slot_range import describe, judge
 
 NODES = 4
 PAIR = 1

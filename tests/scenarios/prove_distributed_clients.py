@@ -22,13 +22,13 @@ from harness.processes import ProcessError, Run, free_port
 from harness.proof import conclude
 from harness.shares import deal
 from harness.slot_book import SlotBook
-from harness.stretch import describe, judge
+from harness.slot_range import describe, judge
 
 NODES = 4
 EPOCH = 8  # slots, in the minimal preset
 HEALING_SLOTS = 2
 # The nodes that have a client on each chain. The last client is killed.
-SCENES = {"all": range(NODES), "half": range(NODES // 2)}
+SCENARIOS = {"all": range(NODES), "half": range(NODES // 2)}
 
 
 def arguments() -> argparse.Namespace:
@@ -36,7 +36,7 @@ def arguments() -> argparse.Namespace:
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--client", required=True, metavar="NAME=COMMAND", help=f"the command that starts one of {', '.join(WITH_SHARES)}")
     parser.add_argument("--epochs", type=int, default=5, help="epochs without a fault (default 5)")
-    parser.add_argument("--only", choices=SCENES, help="run only this chain")
+    parser.add_argument("--only", choices=SCENARIOS, help="run only this chain")
     parser.add_argument("--validators", type=int, default=64)
     parser.add_argument("--slot-ms", type=int, default=6000, help="length of a slot, enough for four nodes and four clients (default 6000)")
     parser.add_argument("--json", action="store_true", help="print only the JSON line")
@@ -59,18 +59,18 @@ class Node:
         self.instance = Primary(run, [chain.nodes[number]], None, protectors.start(), ["--cluster-node", folder, *listen], instance=f"node{number}")
 
 
-class Scene:
+class Scenario:
     def __init__(self, run: Run, name: str, options: argparse.Namespace) -> None:
         self._name, self._options = name, options
         keystores = run.path("keystores")
         self.chain = Chain(run, nodes=NODES, validators=options.validators, slot_ms=options.slot_ms, keystores=keystores, genesis_delay_ms=30000,
                            options=["--block-ms", options.slot_ms // 10, "--proposals-of-ours", 1])
         folder = deal(run, self.chain, keystores, NODES)
-        self._nodes = [Node(run, self.chain, os.path.join(folder, f"node{number}"), number, number in SCENES[name]) for number in range(NODES)]
+        self._nodes = [Node(run, self.chain, os.path.join(folder, f"node{number}"), number, number in SCENARIOS[name]) for number in range(NODES)]
         for node in self._nodes:
             node.instance.wait_ready()
         spec = write_spec(run, self.chain)
-        self._clients = [Client(run, options.client, f"client{number}", self._nodes[number].url, spec) for number in SCENES[name]]
+        self._clients = [Client(run, options.client, f"client{number}", self._nodes[number].url, spec) for number in SCENARIOS[name]]
         for client, node in zip(self._clients, self._nodes):
             client.start_with_shares(node.keys)
         self._next = self.chain.time.first_slot(max(1, self.chain.time.epoch_of(self.chain.time.slot()) + 2))
@@ -101,11 +101,11 @@ def prove(options: argparse.Namespace) -> dict[str, object]:
     started = time.time()
     results: list[dict[str, object]] = []
     slashable = 0
-    for name in [options.only] if options.only else SCENES:
+    for name in [options.only] if options.only else SCENARIOS:
         with Run("distributed-clients", keep=options.keep_logs) as run:
-            scene = Scene(run, name, options)
-            results += scene.go()
-            slashable += scene.chain.totals([]).slashable
+            scenario = Scenario(run, name, options)
+            results += scenario.go()
+            slashable += scenario.chain.totals([]).slashable
             if any(result["problems"] for result in results):
                 run.keep()
     return {"proof": "distributed-clients", "holds": slashable == 0 and not any(result["problems"] for result in results),

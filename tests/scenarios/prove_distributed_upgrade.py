@@ -25,7 +25,7 @@ from harness.processes import ProcessError, Run, wait_until
 from harness.proof import conclude
 from harness.shares import ShareNode, start_nodes
 from harness.slot_book import SlotBook
-from harness.stretch import describe, judge
+from harness.slot_range import describe, judge
 
 NODES = 4
 PROGRAMS = ("holdfast", "holdfast-primary", "holdfast-protector")

@@ -16,7 +16,7 @@ from harness.pair_rig import FEE_RECIPIENT
 from harness.processes import ProcessError, Run
 from harness.proof import conclude
 from harness.slot_book import SlotBook
-from harness.stretch import describe, judge
+from harness.slot_range import describe, judge
 
 NODES, PROTECTORS, QUORUM = 3, 4, 3
 EPOCH = 8  # slots, in the minimal preset

@@ -45,7 +45,7 @@ def prove(options: argparse.Namespace) -> dict[str, Any]:
         relayer = Relayer(run, world, cluster).start()
         ledger = Ledger(relayer.url)
         for node in range(1, NODES + 1):
-            Sidecar(run, [ledger.door()], cluster, node, "--beacon-nodes", world.url).start()
+            Sidecar(run, [ledger.start_proxy()], cluster, node, "--beacon-nodes", world.url).start()
         operator = Operator(world, relayer.operator_url)
         wait_until(relayer.healthy, 30, "a relayer that knows chain and oracles")
         killer = Killer(relayer)

@@ -48,7 +48,7 @@ def lodestar(programs, place):
             "--logFile", "none"]
 
 
-MAKES = {"prysm": prysm, "lodestar": lodestar}
+CLIENTS = {"prysm": prysm, "lodestar": lodestar}
 
 
 def introduce_to_lodestar(url, place):

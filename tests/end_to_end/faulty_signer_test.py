@@ -2,24 +2,24 @@
 from all_duties import FEE_RECIPIENT, AllDutiesTest
 from harness.cluster import Primary
 from harness.remote_signer import RemoteSigner, mock_signer_argv
-from harness.unruly_signer import FAULTS, UnrulySigner
+from harness.faulty_signer import FAULTS, FaultySigner
 
 QUICK = ("a page", "200 with an error", "no such key", "500", "no answer")
 # Limit on the bytes sent of an endless response: well above the client's limit plus socket buffers, but below the limit for key lists.
 SENT_BYTES_MAX = 16 << 20
 
 
-class UnrulySigners(AllDutiesTest):
+class FaultySigners(AllDutiesTest):
     nodes = 2
     slot_ms = 3000  # an unresponsive signer delays each message by half a second
 
     @classmethod
     def start_instances(cls):
         signer = RemoteSigner(cls.run_, "signer", mock_signer_argv(cls.chain, 0, cls.validators))
-        cls.unruly = [UnrulySigner(signer.url) for _ in range(2)]
-        for one in cls.unruly:
+        cls.faulty = [FaultySigner(signer.url) for _ in range(2)]
+        for one in cls.faulty:
             cls.addClassCleanup(one.close)
-        urls = [*(one.url for one in cls.unruly), signer.url]
+        urls = [*(one.url for one in cls.faulty), signer.url]
         options = ["--fee-recipient", FEE_RECIPIENT, "--remote-signer", ",".join(urls)]
         cls.primary = Primary(cls.run_, cls.chain.nodes, None, cls.cluster, options).wait_ready()
 
@@ -33,14 +33,14 @@ class UnrulySigners(AllDutiesTest):
         # A signer that was slow or returned a wrong signature is tried last from then on.
         for signer, faults in ((0, QUICK), (0, ("without end",)), (0, ("too slow",)), (1, ("an old signature",))):
             self.next_slot()
-            self.unruly[signer].behave(*faults)
+            self.faulty[signer].behave(*faults)
         last = self.next_slot()
         self.assert_all_done(range(first, last + 1))
         for fault in FAULTS:
-            self.assertGreater(sum(signer.seen(fault) for signer in self.unruly), 0, f"the fault '{fault}' was never triggered")
-        self.assertLess(self.unruly[0].longest, SENT_BYTES_MAX)
-        self.assert_counted(self.unruly[0], "signed", "failed", "timeout")
-        self.assert_counted(self.unruly[1], "signed", "wrong")
+            self.assertGreater(sum(signer.seen(fault) for signer in self.faulty), 0, f"the fault '{fault}' was never triggered")
+        self.assertLess(self.faulty[0].longest, SENT_BYTES_MAX)
+        self.assert_counted(self.faulty[0], "signed", "failed", "timeout")
+        self.assert_counted(self.faulty[1], "signed", "wrong")
 
 
 if __name__ == "__main__":

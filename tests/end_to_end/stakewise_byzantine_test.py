@@ -13,7 +13,7 @@ from harness import http_json
 from harness.curve import Curve
 from harness.processes import free_ports, wait_until
 from harness.vault import ETHER, VAULT, Relayer
-from harness.vault_ledger import Ledger, Twist
+from harness.vault_ledger import Ledger, Tampering
 from stakewise_keys_test import Case
 
 ONE = 32 * ETHER
@@ -76,11 +76,11 @@ class ByzantineNodes(Case):
 
     def tamper_and_register(self, *keys):
         self.start_relayer(keys=keys)
-        honest, byzantine, twist = Ledger(self.relayer.url), Ledger(self.relayer.url), Twist()
+        honest, byzantine, tampering = Ledger(self.relayer.url), Ledger(self.relayer.url), Tampering()
         for ledger in (honest, byzantine):
             self.addCleanup(ledger.close)
-        self.sidecar(4, url=byzantine.door(twist))
-        others = [self.sidecar(node, url=honest.door()) for node in (1, 2, 3)]
+        self.sidecar(4, url=byzantine.start_proxy(tampering))
+        others = [self.sidecar(node, url=honest.start_proxy()) for node in (1, 2, 3)]
         other_key = self.cluster.keys[-1]
         asked = [""]
 
@@ -91,15 +91,15 @@ class ByzantineNodes(Case):
         def as_asked(body):
             return {**body, "shares": [{**one, "public_key": asked[0]} for one in body.get("shares", [])]}
 
-        attacks = [Twist(listed=lambda entry: {**entry, "validator_index": entry["validator_index"] + 1000}),
-                Twist(brought=random_bytes),
-                Twist(listed=for_another_key, brought=as_asked),
-                Twist(brought=lambda body: {**body, "share_index": 1}),
-                Twist(brought=with_forged_shares)]
+        attacks = [Tampering(listed=lambda entry: {**entry, "validator_index": entry["validator_index"] + 1000}),
+                Tampering(brought=random_bytes),
+                Tampering(listed=for_another_key, brought=as_asked),
+                Tampering(brought=lambda body: {**body, "share_index": 1}),
+                Tampering(brought=with_forged_shares)]
         for key, attack in zip(self.cluster.keys, attacks, strict=True):
             for sidecar in others:
                 sidecar.process.pause()
-            twist.listed, twist.brought = attack.listed, attack.brought
+            tampering.listed, tampering.brought = attack.listed, attack.brought
             with ThreadPoolExecutor() as pool:
                 registered = pool.submit(wait_until, lambda: self.operator.register([ONE]), 60, "a registration")
                 wait_until(lambda key=key: self.responded(byzantine, key), 60, "a tampered submission")
@@ -130,7 +130,7 @@ class Replays(Case):
         self.start_relayer()
         ledger = Ledger(self.relayer.url)
         self.addCleanup(ledger.close)
-        sidecars = [self.sidecar(node, url=ledger.door()) for node in (1, 2, 3, 4)]
+        sidecars = [self.sidecar(node, url=ledger.start_proxy()) for node in (1, 2, 3, 4)]
         wait_until(lambda: len(self.operator.asked([ONE, ONE])["validators"]) == 2, 60, "signatures")
 
         def submitted(node):
@@ -161,9 +161,9 @@ class MaliciousRelayer(Case):
 
     def test_gets_nothing(self):
         self.start_relayer()
-        ledger, twist = Ledger(self.relayer.url), Twist()
+        ledger, tampering = Ledger(self.relayer.url), Tampering()
         self.addCleanup(ledger.close)
-        sidecar = self.sidecar(1, url=ledger.door(twist))
+        sidecar = self.sidecar(1, url=ledger.start_proxy(tampering))
         others = [self.sidecar(node) for node in (2, 3)]
         self.assert_registered()
         self.world.queue_seconds = 0
@@ -179,22 +179,22 @@ class MaliciousRelayer(Case):
             return lambda: any(why in reason for reason in refusals())
 
         self.assertEqual({}, refusals())
-        twist.listed = lambda entry: {**entry, "vault": OTHER_ADDRESS}
+        tampering.listed = lambda entry: {**entry, "vault": OTHER_ADDRESS}
         self.operator.asked([ONE])
         wait_until(refused("would belong to " + OTHER_ADDRESS), 60, "a refusal of a foreign vault")
         before = len(ledger.bodies)
-        twist.listed = lambda entry: {**entry, "public_key": active}
+        tampering.listed = lambda entry: {**entry, "public_key": active}
         wait_until(refused("it is already a validator"), 60, "a refusal of an exit")
         # The same request, among the exits that are signed in advance.
         count = sum(refusals().values())
-        twist.listed = lambda entry: {**entry, "public_key": active, "share_indexes_ready": [1],
+        tampering.listed = lambda entry: {**entry, "public_key": active, "share_indexes_ready": [1],
                                       "exit_indexes": [{"validator_index": 100, "share_indexes_ready": []}]}
         wait_until(lambda: sum(refusals().values()) > count + 2, 60, "more refusals")
         self.assertEqual(before, len(ledger.bodies))
         self.assertFalse([one for body in ledger.bodies for one in body.get("shares", []) if one["public_key"] == new])
         self.assertRegex(http_json.request("GET", sidecar.health_url + "/metrics")[1], r"(?m)^holdfast_sidecar_refused\{.*\} [1-9]")
         self.assertIn(": it is already a validator", sidecar.process.log())
-        twist.listed = dict
+        tampering.listed = dict
         wait_until(lambda: len(ledger.bodies) > before, 60, "signatures for a valid request")
 
 
@@ -205,7 +205,7 @@ class Secrets(Case):
         self.start_relayer("--log-level", "debug")
         ledger = Ledger(self.relayer.url)
         self.addCleanup(ledger.close)
-        sidecars = [self.sidecar(node, "--log-level", "debug", url=ledger.door()) for node in (1, 2, 3, 4)]
+        sidecars = [self.sidecar(node, "--log-level", "debug", url=ledger.start_proxy()) for node in (1, 2, 3, 4)]
         response = wait_until(lambda: self.operator.asked([ONE]), 60, "a response")
         response = wait_until(lambda: response if response["validators"] else self.operator.asked([ONE]), 60, "signatures")
         urls = [self.relayer.url + path for path in ("/info", "/validators", "/exits")]

@@ -20,17 +20,17 @@ EARLIER = {"fulu": "electra", "gloas": "fulu"}
 
 
 @dataclasses.dataclass(frozen=True)
-class Scene:
+class Scenario:
     """The consensus clients, the upcoming fork, and the order of the node upgrades (empty: all nodes support the fork
     already)."""
-    makes: tuple[str, ...]
+    clients: tuple[str, ...]
     fork: str
     order: tuple[int, ...] = ()
 
     @property
     def name(self) -> str:
-        nodes = "+".join(self.makes)
-        return f"{nodes} to {self.fork}" + (f", upgraded {'-'.join(self.makes[node] for node in self.order)}" if self.order else "")
+        nodes = "+".join(self.clients)
+        return f"{nodes} to {self.fork}" + (f", upgraded {'-'.join(self.clients[node] for node in self.order)}" if self.order else "")
 
 
 def judge(entries: list[Entry]) -> list[str]:
@@ -66,33 +66,33 @@ def warnings(instance: Instance, excused: tuple[str, ...]) -> list[str]:
 
 # Clients that do not report liveness by default. If they are the majority, doppelganger detection uses blocks instead, and ends
 # only after it has read the blocks that may include attestations from the end of its last epoch.
-SILENT_MAKES = {"teku", "grandine"}
+SILENT_CLIENTS = {"teku", "grandine"}
 BLOCKS_LATER = 3
 
 
-class MakeRun:
+class ClientMixRun:
     """The processes and steps of one scenario."""
 
-    def __init__(self, run: Run, scene: Scene, slot_ms: int, seed: int):
-        self._scene = scene
+    def __init__(self, run: Run, scenario: Scenario, slot_ms: int, seed: int):
+        self._scenario = scenario
         self._keystores = run.path("keystores")
         self._run = run
-        options = ["--clients", ",".join(scene.makes), "--seed", seed, "--block-ms", slot_ms // 10, "--proposals-of-ours", 2,
-                   "--attest-rest", f"{OURS}:{REST}", f"--{scene.fork}-epoch", FORK_EPOCH]
-        if scene.order:
-            options += ["--not-upgraded", f"0:{len(scene.makes)}"]
-        self._chain = Chain(run, nodes=len(scene.makes), validators=OURS + REST, slot_ms=slot_ms, fork=EARLIER[scene.fork],
+        options = ["--clients", ",".join(scenario.clients), "--seed", seed, "--block-ms", slot_ms // 10, "--proposals-of-ours", 2,
+                   "--attest-rest", f"{OURS}:{REST}", f"--{scenario.fork}-epoch", FORK_EPOCH]
+        if scenario.order:
+            options += ["--not-upgraded", f"0:{len(scenario.clients)}"]
+        self._chain = Chain(run, nodes=len(scenario.clients), validators=OURS + REST, slot_ms=slot_ms, fork=EARLIER[scenario.fork],
                             keystores=self._keystores, keys=f"0:{OURS}", options=options)
         self._cluster = Cluster(run, 4, 3, self._chain.time, self._chain.info["genesis_validators_root"]).start()
-        silent = sum(make in SILENT_MAKES for make in scene.makes)
-        self._first = DUTY_EPOCH * EPOCH + (BLOCKS_LATER if 2 * silent > len(scene.makes) else 0)
+        silent = sum(client in SILENT_CLIENTS for client in scenario.clients)
+        self._first = DUTY_EPOCH * EPOCH + (BLOCKS_LATER if 2 * silent > len(scenario.clients) else 0)
         self._book = SlotBook(self._chain, self._first)
 
     def go(self) -> dict[str, object]:
         """Runs the scenario and returns its results, with a message for each problem."""
         self._chain.time.wait_slot(START_EPOCH * EPOCH + 1)
         payee = ["--fee-recipient", FEE_RECIPIENT]
-        if self._scene.order:
+        if self._scenario.order:
             pair = Pair(self._run, self._chain, self._keystores, self._cluster, primary_options=payee, secondary_options=payee)
             instances = [pair.primary, pair.secondary]
             self._upgrades(pair)
@@ -104,20 +104,20 @@ class MakeRun:
         return self._figures(instances, self._book.of(range(self._first, last + 1)))
 
     def _upgrades(self, pair: Pair) -> None:
-        steps = [(slot, node) for slot, node in zip(UPGRADE_AT, self._scene.order)]
+        steps = [(slot, node) for slot, node in zip(UPGRADE_AT, self._scenario.order)]
         for slot, node in sorted([*steps, (TAKEOVER_AT, None)], key=lambda step: step[0]):
             self._book.sleep_to_slot(slot, 0.85)
             if node is None:
                 pair.primary.kill()
             else:
-                self._chain.upgrade(node, DOWN_MS, {f"{self._scene.fork.upper()}_FORK_EPOCH": FORK_EPOCH})
+                self._chain.upgrade(node, DOWN_MS, {f"{self._scenario.fork.upper()}_FORK_EPOCH": FORK_EPOCH})
 
     def _figures(self, instances: list[Instance], entries: list[Entry]) -> dict[str, object]:
         problems = []
-        if self._scene.makes in WITHOUT_PREFERENCES:
+        if self._scenario.clients in WITHOUT_PREFERENCES:
             for entry in entries:
                 entry.kinds.pop("preferences", None)
-            said = WITHOUT_PREFERENCES[self._scene.makes]
+            said = WITHOUT_PREFERENCES[self._scenario.clients]
             if not any(re.search(said, line) for instance in instances for line in warnings(instance, ())):
                 problems.append("no beacon node accepts proposer preferences, but no warning was logged")
         problems += judge(entries)
@@ -132,15 +132,15 @@ class MakeRun:
             if not problems:
                 problems += [f"{instance.name} reports {count} missed duties that were included: {labels}"
                              for labels, count in reported_as_missed(instance).items()]
-        excused = EXCUSED + (EXCUSED_IN_UPGRADES if self._scene.order else ())
-        excused += EXCUSED_WITH_GRANDINE if "grandine" in self._scene.makes else ()
-        excused += (WITHOUT_PREFERENCES[self._scene.makes],) if self._scene.makes in WITHOUT_PREFERENCES else ()
+        excused = EXCUSED + (EXCUSED_IN_UPGRADES if self._scenario.order else ())
+        excused += EXCUSED_WITH_GRANDINE if "grandine" in self._scenario.clients else ()
+        excused += (WITHOUT_PREFERENCES[self._scenario.clients],) if self._scenario.clients in WITHOUT_PREFERENCES else ()
         problems += [f"{instance.name} logged an unexpected warning: {line}" for instance in instances for line in warnings(instance, excused)]
         kinds: dict[str, int] = {}
         for entry in entries:
             for kind, duties in entry.kinds.items():
                 kinds[kind] = kinds.get(kind, 0) + duties.accepted
-        return {"name": self._scene.name, "slots": len(entries), "attestations": sum(entry.included for entry in entries), "kinds": kinds,
+        return {"name": self._scenario.name, "slots": len(entries), "attestations": sum(entry.included for entry in entries), "kinds": kinds,
                 "problems": problems}
 
 

@@ -14,13 +14,13 @@ import os
 import sys
 import time
 
-from harness.make_run import EARLIER, MakeRun, Scene
+from harness.client_mix import EARLIER, ClientMixRun, Scenario
 from harness.pair_rig import run_rigs
 from harness.proof import conclude
 
-MAKES = ("teku", "lighthouse", "prysm", "nimbus", "lodestar", "grandine")
+CLIENTS = ("teku", "lighthouse", "prysm", "nimbus", "lodestar", "grandine")
 # Every pair of clients occurs in one of these sets.
-MIXTURES = tuple(tuple(MAKES[index] for index in indices)
+MIXTURES = tuple(tuple(CLIENTS[index] for index in indices)
                  for indices in ((0, 1, 2), (0, 1, 3), (0, 4, 5), (1, 4, 5), (2, 3, 4), (2, 3, 5)))
 
 
@@ -39,25 +39,25 @@ def arguments():
     options = parser.parse_args()
     if options.slot_ms < 1000 or options.at_once < 1:
         parser.error("--slot-ms must be at least 1000, --at-once at least 1")
-    options.scenes = [scene for scene in scenes(options.every_order) if options.only in scene.name]
-    if not options.scenes:
+    options.scenarios = [scenario for scenario in scenarios(options.every_order) if options.only in scenario.name]
+    if not options.scenarios:
         parser.error(f"no scenario name contains '{options.only}'; see --list")
     return options
 
 
-def scenes(every_order: bool) -> list[Scene]:
+def scenarios(every_order: bool) -> list[Scenario]:
     """All scenarios: cold starts before Gloas, then upgrades before each fork, with each set in one or all of the six
     orders."""
     # No Grandine release supports Gloas.
-    cold = [Scene(makes, "fulu" if makes == ("grandine",) else "gloas") for makes in (*((make,) for make in MAKES), *MIXTURES)]
+    cold = [Scenario(clients, "fulu" if clients == ("grandine",) else "gloas") for clients in (*((client,) for client in CLIENTS), *MIXTURES)]
     orders = list(itertools.permutations(range(3)))
     upgrades = list(itertools.product(MIXTURES, orders) if every_order else zip(MIXTURES, orders))
-    return cold + [Scene(makes, fork, order) for fork in EARLIER for makes, order in upgrades]
+    return cold + [Scenario(clients, fork, order) for fork in EARLIER for clients, order in upgrades]
 
 
-def work(run, say, scene, slot_ms, seed):
+def work(run, say, scenario, slot_ms, seed):
     """Runs one scenario in its own process."""
-    figures = MakeRun(run, scene, slot_ms, seed).go()
+    figures = ClientMixRun(run, scenario, slot_ms, seed).go()
     if figures["problems"]:
         run.keep()
     say("figures", figures)
@@ -73,16 +73,16 @@ def prove(options):
             if not options.json:
                 print(describe(content), flush=True)
 
-    for first in range(0, len(options.scenes), options.at_once):
+    for first in range(0, len(options.scenarios), options.at_once):
         # Names are short because a control socket's path is limited to 107 characters.
-        scenes_now = {f"makes{first + number}": scene for number, scene in enumerate(options.scenes[first:first + options.at_once])}
-        rigs = {name: (scene, options.slot_ms, options.seed) for name, scene in scenes_now.items()}
+        scenarios_now = {f"makes{first + number}": scenario for number, scenario in enumerate(options.scenarios[first:first + options.at_once])}
+        rigs = {name: (scenario, options.slot_ms, options.seed) for name, scenario in scenarios_now.items()}
         for name, problem in run_rigs(work, rigs, hear, options.keep_logs).items():
-            problems.append(f"{scenes_now[name].name}: {problem}")
+            problems.append(f"{scenarios_now[name].name}: {problem}")
             if not options.json:
                 print(f"{problems[-1]}: FAILED", flush=True)
     problems += [f"{result['name']}: {problem}" for result in results for problem in result["problems"]]
-    return {"proof": "makes", "holds": not problems and len(results) == len(options.scenes), "slot_ms": options.slot_ms,
+    return {"proof": "makes", "holds": not problems and len(results) == len(options.scenarios), "slot_ms": options.slot_ms,
             "seed": options.seed, "scenes": results, "problems": problems[:40], "load_before": round(load, 2),
             "took_seconds": round(time.time() - started)}
 
@@ -97,7 +97,7 @@ def describe(figures):
 def main():
     options = arguments()
     if options.list:
-        print("\n".join(scene.name for scene in options.scenes))
+        print("\n".join(scenario.name for scenario in options.scenarios))
         return 0
     return conclude("makes", lambda: prove(options), f"to repeat one scenario: scripts/prove makes --seed {options.seed} --only NAME")
 

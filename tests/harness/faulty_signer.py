@@ -96,7 +96,7 @@ class _Server(ThreadingHTTPServer):
         self.seen: collections.Counter[str] = collections.Counter()
 
 
-class UnrulySigner:
+class FaultySigner:
     """Forwards every request to the signer at this URL until behave() sets faults."""
 
     def __init__(self, signer: str) -> None:
