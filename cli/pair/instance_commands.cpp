@@ -31,7 +31,7 @@ struct Typed {
 };
 
 std::string state_of(const HealthDocument& health) {
-    return health.instance + " is " + words(health.rules_state) + ": " + health.reason;
+    return health.instance + " is " + code_text(health.rules_state) + ": " + health.reason;
 }
 
 // How it ended, for programs.

@@ -231,8 +231,8 @@ void show_outlook(Screen& screen, const Json::Value& status, WallTime now) {
     Json::ArrayIndex shown = 0;
     for (const Json::Value& change : items(part(status, "changes"))) {
         if (shown++ == kChangesShown) break;
-        screen.line(clock_in(change, "when", now) + "  " + words(text_in(change, "from")) + " -> " +
-                        words(text_in(change, "to")) + ": " + text_in(change, "why"),
+        screen.line(clock_in(change, "when", now) + "  " + code_text(text_in(change, "from")) + " -> " +
+                        code_text(text_in(change, "to")) + ": " + text_in(change, "why"),
                     Tone::kFaint);
     }
     screen.gap();

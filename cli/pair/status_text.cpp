@@ -16,7 +16,7 @@ namespace {
 
 // A row of the table of the pair.
 void add_row(TextTable& table, std::vector<Tone>& tones, const HealthDocument& health, const std::string& seen, WallTime now) {
-    table.add({health.instance, health.role, words(health.rules_state), health.on_duty ? "YES" : "-",
+    table.add({health.instance, health.role, code_text(health.rules_state), health.on_duty ? "YES" : "-",
                health.healthy ? "yes" : "NO", health.ready ? "yes" : "NO",
                clock_text(health.since, now) + " (" + age_text(now - health.since) + ")",
                health.generation == 0 ? "-" : std::to_string(health.generation), health.configuration.version, seen});
@@ -106,7 +106,7 @@ void show_self(Screen& screen, const SeenInstance& instance, WallTime now) {
     const InstanceStatus& status = *instance.status;
     const HealthDocument& health = status.health;
     const bool active = health.on_duty && health.rules_state == "on_duty";
-    const std::string state = active ? "active since " + clock_text(health.since, now) : words(health.rules_state);
+    const std::string state = active ? "active since " + clock_text(health.since, now) : code_text(health.rules_state);
     screen.line(health.instance + ": " + state + ": " + health.reason, Tone::kHead);
     if (!instance.problem.empty()) {
         screen.line("! " + instance.problem, Tone::kBad);

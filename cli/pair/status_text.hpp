@@ -15,7 +15,7 @@
 namespace holdfast::cli {
 
 using page::age_text;
-using page::words;
+using page::code_text;
 
 // A status as it came. What is beside the health may be missing: an instance of another version may say less.
 struct InstanceStatus {

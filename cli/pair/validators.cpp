@@ -80,7 +80,7 @@ std::string duty_column(const Json::Value& validator, const Result<WallTime>& no
     };
     if (duty.isNull()) return "-";
     const std::string kind = text_in(duty, "duty");
-    std::string text = page::words(kind) + when(duty);
+    std::string text = page::code_text(kind) + when(duty);
     const Json::Value& proposal = part(validator, "next_proposal");
     if (kind != "proposal" && !proposal.isNull()) text += ", proposal" + when(proposal);
     if (kind != "sync_committee" && bool_in(validator, "sync_committee")) text += ", sync committee";
@@ -91,7 +91,7 @@ std::vector<std::string> validator_columns(const Json::Value& validator, const R
     const Result<PublicKey> key = parse_hex<PublicKey>(text_in(validator, "pubkey"));
     std::string status = text_in(validator, "status");
     if (const std::string why = text_in(validator, "suspended"); !why.empty())
-        status += " (not signing: " + page::words(why) + ")";
+        status += " (not signing: " + page::code_text(why) + ")";
     std::string withdrawal = text_in(validator, "withdrawal_address");
     if (const std::string credentials = text_in(validator, "withdrawal_credentials"); !credentials.empty()) {
         withdrawal = (withdrawal.empty() ? "not set" : withdrawal) + " (" + credentials.substr(0, 4) + ")";

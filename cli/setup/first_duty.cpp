@@ -43,7 +43,7 @@ InstanceProgress first_duty_progress(const InstanceStatus& status) {
                     text_in(first, "block").substr(0, 12) + "...)",
                 true};
     }
-    if (!status.health.on_duty) return {words(status.health.state) + ": " + status.health.reason};
+    if (!status.health.on_duty) return {code_text(status.health.state) + ": " + status.health.reason};
     const std::string failing = failing_check(status);
     if (!failing.empty()) return {"starting (" + failing + ")"};
     const Json::Value& validators = part(status.all, "validators");

@@ -65,7 +65,7 @@ PageStatus overall_status_of(const HealthFacts& health, const std::vector<Proble
 
 // Turns "AGGREGATE_AND_PROOF" into "aggregate and proof".
 std::string type_text(std::string_view type) {
-    std::string text = page::words(type);
+    std::string text = page::code_text(type);
     std::ranges::transform(text, text.begin(),
                            [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
     return text;
@@ -104,7 +104,7 @@ void write_signed(Html& html, const SignerView& view) {
 void write_row(Html& html, std::string_view type, ResultCode result_code, const Tally::Unsigned& row, WallTime now) {
     html.element("tr", {}, [&] {
         html.element("th", {{"scope", "row"}}, type_text(type));
-        html.element("td", {}, page::words(to_string(result_code)));
+        html.element("td", {}, page::code_text(to_string(result_code)));
         html.element("td", {{"class", "number"}, {"data-name", "times"}}, std::to_string(row.count));
         html.element("td", {{"class", "number"}}, clock_text(row.when, now));
         html.element("td", {{"class", "wide"}}, (row.key.empty() ? "" : "key " + row.key + ": ") + row.message);

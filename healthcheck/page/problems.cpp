@@ -16,8 +16,8 @@ namespace holdfast::healthcheck {
 
 namespace {
 
+using page::code_text;
 using page::Problem;
-using page::words;
 
 class ProblemFinder {
 public:
@@ -75,7 +75,7 @@ private:
             // A check keeps failing until several consecutive samples have passed.
             const std::string detail = check.detail + (check.last_sample_good ? ": recovered, awaiting confirmation" : "");
             add({check.moves_duty || fails_health(check.name),
-                 text != nullptr ? std::string{text->what} : words(check.name) + " is failing", detail,
+                 text != nullptr ? std::string{text->what} : code_text(check.name) + " is failing", detail,
                  text != nullptr ? std::string{text->advice} : "", clock(check.since)});
         }
         if (!explained) add({false, "Not ready for duty", health.why_not_ready, {}, {}});

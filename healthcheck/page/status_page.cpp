@@ -16,10 +16,10 @@ namespace holdfast::healthcheck {
 namespace {
 
 using page::age_text;
+using page::code_text;
 using page::Html;
 using page::PageStatus;
 using page::Problem;
-using page::words;
 
 constexpr std::size_t kChangesShown = 3;
 
@@ -63,7 +63,8 @@ std::string when(const StatusDocument& status) {
 std::string reason_text(const StatusDocument& status, std::string why) {
     for (const CheckState& check : status.health.checks) {
         const std::size_t at = why.find(check.name + ":");
-        if (at == 0 || (at != std::string::npos && why[at - 1] == ' ')) why.replace(at, check.name.size(), words(check.name));
+        if (at == 0 || (at != std::string::npos && why[at - 1] == ' '))
+            why.replace(at, check.name.size(), code_text(check.name));
     }
     constexpr std::string_view kTime = "2026-11-21T10:30:00Z";
     for (std::size_t at = why.find('Z'); at != std::string::npos; at = why.find('Z', at + 1)) {
@@ -83,7 +84,7 @@ void write_headline(Html& html, const StatusDocument& status, const std::vector<
     html.element("section", {{"class", "headline"}}, [&] {
         html.element("h1", {}, headline(status, problems));
         html.element("p", {},
-                     words(health.rules_state) + " since " + clock_text(health.since, status.now) + " UTC (" +
+                     code_text(health.rules_state) + " since " + clock_text(health.since, status.now) + " UTC (" +
                          age_text(status.now - health.since) + "): " + reason_text(status, health.reason));
         if (status.failback_at) {
             html.element("p", {},
@@ -151,7 +152,7 @@ void write_check_rows(Html& html, const StatusDocument& status, bool passing) {
             for (const CheckState& check : status.health.checks) {
                 if (check.ok != passing) continue;
                 html.element("tr", {{"class", check.ok ? "" : "bad"}}, [&] {
-                    html.element("th", {{"scope", "row"}}, words(check.name));
+                    html.element("th", {{"scope", "row"}}, code_text(check.name));
                     html.element("td", {}, [&] { page::write_mark(html, check.ok, check.ok ? "ok" : "failing"); });
                     html.element("td", {{"class", "number faint less"}}, clock_text(check.since, status.now));
                     html.element("td", {{"class", "wide"}}, check.detail);
@@ -188,8 +189,8 @@ void write_change(Html& html, const StatusDocument& status, const ChangeAt& at) 
     html.element("li", {}, [&] {
         html.element("time", {{"datetime", time_text(at.when)}}, clock_text(at.when, status.now));
         html.element("span", {}, [&] {
-            html.element("b", {}, words(at.change.to));
-            html.text(" after " + words(at.change.from) + ": " + reason_text(status, at.change.why));
+            html.element("b", {}, code_text(at.change.to));
+            html.text(" after " + code_text(at.change.from) + ": " + reason_text(status, at.change.why));
         });
     });
 }

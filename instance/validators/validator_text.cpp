@@ -169,7 +169,7 @@ std::string status_label(std::string_view status) {
                                  Label{"unknown", "Not on chain"},
                                  Label{"disabled", "Disabled"}};
     const auto* found = std::ranges::find(kLabels, status, &Label::first);
-    return found == kLabels.end() ? page::words(status) : std::string{found->second};
+    return found == kLabels.end() ? page::code_text(status) : std::string{found->second};
 }
 
 std::string_view to_string(Suspension suspension) {
@@ -184,7 +184,7 @@ std::string_view to_string(Suspension suspension) {
 }
 
 std::string suspension_label(Suspension suspension) {
-    return suspension == Suspension::kNone ? "" : "not signing: " + page::words(to_string(suspension));
+    return suspension == Suspension::kNone ? "" : "not signing: " + page::code_text(to_string(suspension));
 }
 
 std::string status_explanation(const ValidatorRow& row, const ViewContext& context) {

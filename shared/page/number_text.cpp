@@ -45,7 +45,7 @@ std::string grouped_text(std::uint64_t number) {
     return text;
 }
 
-std::string words(std::string_view code) {
+std::string code_text(std::string_view code) {
     std::string text{code};
     std::ranges::replace(text, '_', ' ');
     return text;

@@ -20,6 +20,6 @@ namespace holdfast::page {
 // "10,000".
 [[nodiscard]] std::string grouped_text(std::uint64_t number);
 // Converts "on_duty" to "on duty".
-[[nodiscard]] std::string words(std::string_view code);
+[[nodiscard]] std::string code_text(std::string_view code);
 
 }  // namespace holdfast::page

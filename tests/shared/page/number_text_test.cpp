@@ -10,7 +10,7 @@ TEST(Words, Numbers) {
     EXPECT_EQ(ms_text(120.4), "120 ms");
     EXPECT_EQ(count_text(1, "slot"), "1 slot");
     EXPECT_EQ(count_text(0, "slot"), "0 slots");
-    EXPECT_EQ(words("taking_over"), "taking over");
+    EXPECT_EQ(code_text("taking_over"), "taking over");
 }
 
 TEST(Words, Amounts) {
