@@ -1,8 +1,8 @@
 """Two of three remote signers return anything but a valid signature. The third signs, and no duty is missed."""
 from all_duties import FEE_RECIPIENT, AllDutiesTest
 from harness.cluster import Primary
-from harness.remote_signer import RemoteSigner, mock_signer_argv
 from harness.faulty_signer import FAULTS, FaultySigner
+from harness.remote_signer import RemoteSigner, mock_signer_argv
 
 QUICK = ("a page", "200 with an error", "no such key", "500", "no answer")
 # Limit on the bytes sent of an endless response: well above the client's limit plus socket buffers, but below the limit for key lists.

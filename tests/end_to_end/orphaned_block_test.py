@@ -4,8 +4,8 @@ import unittest
 from harness import http_json
 from harness.cluster import Primary
 from harness.processes import wait_until
-from rig import BLOCK_MS, NO_DETECTION, RigTest
 from notifications_test import Receiver
+from rig import BLOCK_MS, NO_DETECTION, RigTest
 
 OURS_EVERY = 4
 TIMEOUT = 90.0

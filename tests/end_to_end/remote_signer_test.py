@@ -10,7 +10,7 @@ from all_duties import GLOAS_KINDS, KINDS, AllDutiesTest
 from harness import http_json
 from harness.cluster import Primary
 from harness.processes import free_port, wait_until
-from harness.remote_signer import RemoteSigner, self_signed, mock_signer_argv
+from harness.remote_signer import RemoteSigner, mock_signer_argv, self_signed
 from rig import NO_DETECTION, RigTest
 
 FORK = 2  # epoch

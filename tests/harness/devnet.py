@@ -12,7 +12,7 @@ import time
 
 from . import http_json
 from .cluster import Chain
-from .devnet_clients import INTRODUCE, CLIENTS, Place
+from .devnet_clients import CLIENTS, INTRODUCE, Place
 from .p2p_identity import as_json, new_identity
 from .processes import ProcessError, free_ports, wait_until
 

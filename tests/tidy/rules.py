@@ -47,7 +47,7 @@ REGISTRY = re.compile(r"(pypi\." + r"org|crates\." + r"io/|proxy\.golang\." + r"
 PROTECTOR_ROUTE = re.compile(
     r'"/v1/(attestations|blocks|check|disputes|generations|halts|heartbeats|interchange|peers|records|resume|status|validators)["?]')
 # Words that the project no longer uses, and their replacements. Names that users or scripts depend on do not match:
-# the metric holdfast_node_misdeeds_total, programs such as holdfast-stand-in-signer, and a field that an older file declares.
+# the metric holdfast_node_misdeeds_total, parts of hyphenated names and paths, and a field that an older file declares.
 RETIRED_WORDS = [(re.compile(pattern, re.I), instead) for pattern, instead in [
     (r"(?<!options\.)covalidator", "distributed validator"),
     (r"post[ _]?office", "peer transport"),
