@@ -1,5 +1,7 @@
 #include "shared/beacon/http_link.hpp"
 
+#include <algorithm>
+#include <array>
 #include <utility>
 
 #include "shared/beacon/response_decode.hpp"
@@ -23,6 +25,18 @@ ErrorCode code_of(int status, std::string_view message) {
 // What a node can't tell of duties says nothing of the data that it gives for votes. So it is "not there", which never counts
 // against a node: else one whose state lacks a committee would be left out, and the votes with it.
 bool is_about_duties(std::string_view path) { return path.find("/validator/duties/") != std::string_view::npos; }
+
+// Nimbus responds with 400, not 404, when it has nothing to aggregate. Only the message tells that from a rejected request.
+bool is_nothing_to_aggregate(std::string_view path, int status, std::string_view message) {
+    constexpr std::array<std::string_view, 4> kMessages{
+        "Unable to retrieve an aggregated attestation", "Unable to produce contribution",  // Nimbus
+        "No matching attestations found", "No subcommittee messages found"};  // Prysm's wording, also used by the simulator
+    const std::string_view route = path.substr(0, path.find('?'));
+    if (status != 400 || !(route.ends_with("/aggregate_attestation") || route.ends_with("/sync_committee_contribution")))
+        return false;
+    return std::ranges::any_of(kMessages,
+                               [message](std::string_view known) { return message.find(known) != std::string_view::npos; });
+}
 
 }  // namespace
 
@@ -74,7 +88,8 @@ Error HttpLink::status_error(std::string_view path, const net::HttpResponse& res
     // Before it is cut to a length that people read: half a secret would be left.
     const std::string said = describe_error(net::strike_out(response.body, secrets_));
     std::string text = std::string{kStatusPrefix} + std::to_string(response.status) + (said.empty() ? "" : ": " + said);
-    const ErrorCode code = is_about_duties(path) ? ErrorCode::kNotFound : code_of(response.status, said);
+    const bool not_found = is_about_duties(path) || is_nothing_to_aggregate(path, response.status, said);
+    const ErrorCode code = not_found ? ErrorCode::kNotFound : code_of(response.status, said);
     return failed(path, Error{code, std::move(text), response.status});
 }
 

@@ -103,6 +103,21 @@ TEST_F(HttpCommitteesTest, NoAggregateIsNotFound) {
     EXPECT_EQ(ask_for(attestation()).error().code, ErrorCode::kNotFound);
 }
 
+TEST_F(HttpCommitteesTest, NothingToAggregateWithStatus400IsNotFound) {
+    const auto expect_code = [this](int status, const std::string& message, ErrorCode code) {
+        answer_with(status, "application/json", R"({"message":")" + message + R"("})");
+        EXPECT_EQ(ask_for(attestation()).error().code, code) << message;
+        EXPECT_EQ(run(node->sync_contribution(Slot{3}, 0, Root{}, soon())).error().code, code) << message;
+    };
+    expect_code(400, "Unable to retrieve an aggregated attestation", ErrorCode::kNotFound);
+    expect_code(400, "Unable to produce contribution using the passed parameters", ErrorCode::kNotFound);
+    expect_code(400, "No matching attestations found", ErrorCode::kNotFound);
+    expect_code(400, "No subcommittee messages found", ErrorCode::kNotFound);
+    expect_code(400, "Invalid slot value", ErrorCode::kRefused);
+    expect_code(500, "Unable to produce contribution", ErrorCode::kInternal);
+    expect_code(503, "Beacon node is currently syncing", ErrorCode::kUnavailable);
+}
+
 TEST_F(HttpCommitteesTest, RecordedAggregate) {
     SAMPLE_OR_SKIP(recorded, "recorded/GET_eth_v2_validator_aggregate_attestation.200");
     answer_recorded(recorded);
