@@ -9,6 +9,7 @@
 #include "instance/monitoring/client_diversity.hpp"
 #include "instance/monitoring/node_survey.hpp"
 #include "shared/base/check_lines.hpp"
+#include "shared/base/text.hpp"
 #include "shared/beacon/unsupported_route.hpp"
 #include "shared/duties/attestation/dispute_watch.hpp"
 #include "shared/net/url.hpp"
@@ -93,7 +94,7 @@ Task<std::vector<ValidatorIndex>> print_keys(beacon::BeaconNodes& nodes, std::ve
                                              std::ostream& out) {
     validator::ValidatorSet set{keys};
     const Result<std::vector<beacon::Validator>> found = co_await nodes.validators(std::move(keys), limit);
-    out << "keys\n  " << set.keys().size() << " keys found";
+    out << "keys\n  " << count_text(set.keys().size(), "key") << " found";
     if (found) {
         set.apply(found.value());
         out << ", " << set.active().size() << " active on chain (" << validator::describe(set) << ")\n";
@@ -146,8 +147,13 @@ bool print_shortages(const std::vector<NodeReport>& reports, std::size_t thresho
     bool ok = true;
     for (const Shortage& shortage : find_shortages(reports, threshold)) {
         ok = ok && !shortage.ends_duty;
-        out << (shortage.ends_duty ? kCheckFailed : kCheckWarning) << beacon::to_string(shortage.ability) << ": supported by "
-            << shortage.have << " of " << reports.size() << " synced beacon nodes, " << shortage.need << " needed";
+        out << (shortage.ends_duty ? kCheckFailed : kCheckWarning) << beacon::to_string(shortage.ability) << ": ";
+        if (reports.empty()) {
+            out << "cannot be checked because no beacon node is synced";
+        } else {
+            out << "supported by " << shortage.have << " of " << reports.size() << " synced beacon nodes, " << shortage.need
+                << " needed";
+        }
         if (!shortage.ends_duty) out << "; " << instead_of(shortage.ability);
         out << "\n";
     }
@@ -159,8 +165,7 @@ bool print_clock(const beacon::BeaconNodes& nodes, WallTime now, std::ostream& o
     const std::string off = validator::compare_clocks(nodes.states(), slots, now, false);
     const std::string suspected = validator::compare_clocks(nodes.states(), slots, now);
     if (off.empty() && !suspected.empty()) {
-        out << kCheckWarning << "clock: the chain has a long run of empty slots, the beacon nodes are stuck, or " << suspected
-            << "\n";
+        out << kCheckWarning << "clock: " << suspected << "\n";
         return true;
     }
     out << (off.empty() ? kCheckOk : kCheckFailed)

@@ -34,16 +34,25 @@ std::string compare_clocks(const std::vector<beacon::NodeState>& nodes, const et
     std::vector<std::pair<std::uint64_t, Slot>> ahead;
     std::vector<std::pair<std::uint64_t, Slot>> behind;
     std::size_t synced = 0;
+    std::size_t ahead_by_distance = 0;
     for (const beacon::NodeState& node : nodes) {
         if (!node.distance) continue;
         ++synced;
         const Slot theirs = node.head_slot + *node.distance;
         const std::uint64_t allowed = *node.distance > 0 ? tolerance : std::max(tolerance, kEmptySlotsMax);
         const bool tells_time = *node.distance > 0 || blocks_arrive;
-        if (tells_time && ours > theirs + allowed) ahead.emplace_back(ours - theirs, theirs);
+        if (tells_time && ours > theirs + allowed) {
+            ahead.emplace_back(ours - theirs, theirs);
+            if (*node.distance > 0) ++ahead_by_distance;
+        }
         if (theirs > latest) behind.emplace_back(theirs - ours, theirs);
     }
-    if (ahead.size() * 2 > synced) return describe_offset("ahead", std::move(ahead), synced, ours, slot);
+    if (ahead.size() * 2 > synced) {
+        // An old head with a sync distance of 0 does not reveal the node's clock.
+        const char* const other_causes =
+            ahead_by_distance * 2 > synced ? "" : "the chain has a long run of empty slots, the beacon nodes are stuck, or ";
+        return other_causes + describe_offset("ahead", std::move(ahead), synced, ours, slot);
+    }
     if (behind.size() * 2 > synced) return describe_offset("behind", std::move(behind), synced, ours, slot);
     return {};
 }

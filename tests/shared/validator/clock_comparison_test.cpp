@@ -41,6 +41,14 @@ TEST_F(ClockComparisonTest, Ahead_ReportsTheOffset) {
     EXPECT_THAT(at(103, {node(98, 2)}), HasSubstr("36 s ahead"));
 }
 
+TEST_F(ClockComparisonTest, OldHeadWithoutSyncDistance_NamesBothCauses) {
+    const std::string message = at(120, {node(100, 0), node(100, 0), node(99, 1)});
+    EXPECT_THAT(message, HasSubstr("long run of empty slots"));
+    EXPECT_THAT(message, HasSubstr("or the system clock is about 240 s ahead"));
+    EXPECT_THAT(at(120, {node(100, 0), node(99, 1), node(99, 1)}), ::testing::StartsWith("the system clock is"));
+    EXPECT_EQ(at(120, {node(100, 20)}), "");
+}
+
 TEST_F(ClockComparisonTest, Behind_ReportsTheOffset) {
     EXPECT_THAT(at(95, {node(100, 0), node(100, 0)}), HasSubstr("60 s behind"));
 }
