@@ -153,7 +153,10 @@ void understand(const Typed& typed, Options& options, Problems& problems) {
 
 net::Endpoint endpoint_of(std::string_view url) {
     const std::uint16_t port = net::port_of(url);
-    const Result<net::Endpoint> numeric = net::parse_endpoint(net::Endpoint{net::host_of(url), port}.text());
+    const net::Endpoint given{net::host_of(url), port};
+    // A mistyped IPv4 address is not a host name: listening on it must fail, not fall back to all interfaces.
+    if (!given.address.empty() && given.address.find_first_not_of("0123456789.") == std::string::npos) return given;
+    const Result<net::Endpoint> numeric = net::parse_endpoint(given.text());
     return numeric ? numeric.value() : net::Endpoint{"0.0.0.0", port};
 }
 

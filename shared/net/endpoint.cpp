@@ -1,5 +1,7 @@
 #include "shared/net/endpoint.hpp"
 
+#include <arpa/inet.h>
+
 #include <algorithm>
 #include <limits>
 
@@ -24,7 +26,9 @@ Result<Endpoint> parse_endpoint(std::string_view text) {
     const bool has_colon = host.find(':') != std::string_view::npos;
     const char* const letters = has_colon ? "0123456789abcdefABCDEF:." : "0123456789.";
     const std::string_view digits = v6 && has_colon ? host.substr(0, host.find('%')) : host;  // without a zone: "%eth0"
-    const bool numeric = !digits.empty() && digits.find_first_not_of(letters) == std::string_view::npos;
+    in6_addr parsed{};                                                                        // large enough for both families
+    const bool numeric = digits.find_first_not_of(letters) == std::string_view::npos &&
+                         ::inet_pton(has_colon ? AF_INET6 : AF_INET, std::string{digits}.c_str(), &parsed) == 1;
     if ((!numeric && host != "localhost") || !port || port.value() > std::numeric_limits<std::uint16_t>::max()) {
         return failure(ErrorCode::kInvalidArgument,
                        "'" + std::string{text} + "' is not ADDRESS:PORT with a numeric address, such as 127.0.0.1:9000");

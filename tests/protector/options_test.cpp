@@ -138,6 +138,7 @@ TEST(Endpoints, OfUrls) {
     EXPECT_EQ(endpoint_of("https://[fd00::1]:7701").text(), "[fd00::1]:7701");
     EXPECT_EQ(endpoint_of("https://p1.example.org:7701").text(), "0.0.0.0:7701");
     EXPECT_EQ(endpoint_of("https://10.0.0.1").text(), "10.0.0.1:443");
+    EXPECT_EQ(endpoint_of("https://10.0.0.999:7701").text(), "10.0.0.999:7701") << "must not listen on all interfaces";
     EXPECT_EQ(endpoint_of("http://localhost:7701").text(), "127.0.0.1:7701");
 }
 

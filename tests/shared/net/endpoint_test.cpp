@@ -21,6 +21,14 @@ TEST(Endpoint, RejectsHostNamesAndInvalidPorts) {
     }
 }
 
+TEST(Endpoint, RejectsMalformedAddresses) {
+    for (const char* typed : {"999.1:80", "127.1:80", "256.0.0.1:80", "1.2.3.4.5:80", "1..2.3:80", ".:80", "7:80", "[:]:80",
+                              "[1::2::3]:80", "[12345::1]:80", "[%eth0:]:80"}) {
+        EXPECT_FALSE(parse_endpoint(typed)) << typed;
+    }
+    EXPECT_TRUE(parse_endpoint("[::ffff:10.0.0.1]:80"));
+}
+
 TEST(Endpoint, Loopback) {
     for (const char* typed : {"127.0.0.1:1", "127.1.2.3:1", "localhost:1", "[::1]:1"}) {
         EXPECT_TRUE(parse_endpoint(typed).value().is_loopback()) << typed;
