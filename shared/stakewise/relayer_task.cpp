@@ -9,6 +9,7 @@
 #include "shared/base/log.hpp"
 #include "shared/beacon/json_decode.hpp"
 #include "shared/net/url.hpp"
+#include "shared/stakewise/error_detail.hpp"
 
 namespace holdfast::stakewise {
 
@@ -185,9 +186,10 @@ Task<Result<std::string>> RelayerTask::call_relayer(std::string method, std::str
     if (!response) co_return response.error();
     if (!response.value().ok()) {
         constexpr std::size_t kShown = 500;
-        co_return failure(ErrorCode::kUnavailable,
-                          path + " returned status " + std::to_string(response.value().status) + ": " +
-                              net::strike_out(response.value().body.substr(0, kShown), net::secrets_of(url_)));
+        co_return failure(
+            ErrorCode::kUnavailable,
+            path + " returned status " + std::to_string(response.value().status) + ": " +
+                net::strike_out(describe_error_detail(response.value().body), net::secrets_of(url_)).substr(0, kShown));
     }
     co_return response.value().body;
 }

@@ -10,6 +10,7 @@
 #include "extras/stakewise/relayer/parallel_map.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/log.hpp"
+#include "shared/stakewise/error_detail.hpp"
 
 namespace holdfast::relayer {
 
@@ -120,7 +121,7 @@ Task<net::Reply> Service::run_operator_call(const std::string& path, std::string
 void Service::log_refusal(const net::ServerRequest& request, const net::HttpResponse& response) {
     const SteadyTime now = deps_.clock.steady();
     std::erase_if(logged_refusals_, [now](const auto& one) { return now - one.second >= kRefusalLogInterval; });
-    const std::string reason = response.body.substr(0, kRefusalBytesLogged);
+    const std::string reason = stakewise::describe_error_detail(response.body).substr(0, kRefusalBytesLogged);
     if (logged_refusals_.size() >= kRefusalsLoggedMax || !logged_refusals_.emplace(request.path + reason, now).second) return;
     log_warn("Refused {} from {} with status {}: {}", request.path, request.peer, response.status, reason);
 }

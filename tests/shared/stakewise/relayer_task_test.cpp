@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "shared/ethereum/bls.hpp"
+#include "shared/stakewise/error_detail.hpp"
 #include "tests/shared/stakewise/samples.hpp"
 
 namespace holdfast::stakewise {
@@ -120,6 +121,16 @@ TEST(SidecarSubmission, HasTheFieldsThatBothRelayersNeed) {
     EXPECT_EQ(body["shares"][0]["exit_signature"].asString(), to_hex(Signature{{7}}));
     EXPECT_EQ(body["shares"][0]["deposit_signature"].asString(), to_hex(Signature{{8}}));
     EXPECT_EQ(body["shares"][0]["public_key_shares"].size(), 4U);
+}
+
+TEST(ErrorDetail, HasFieldsAndReasonsButNoValues) {
+    EXPECT_EQ(describe_error_detail(R"({"detail":[{"loc":["body","shares",0],"msg":"too short","input":"0x5ec2e7"},)"
+                                    R"({"msg":"missing","input":{"exit_signature":"0x5ec2e7"}}]})"),
+              "body.shares.0: too short; missing");
+    EXPECT_EQ(describe_error_detail(R"({"detail":"Stale token"})"), "Stale token");
+    for (const char* body : {"", "0x5ec2e7", R"({"echo":"0x5ec2e7"})", R"({"detail":["0x5ec2e7",{"msg":[]}]})"}) {
+        EXPECT_EQ(describe_error_detail(body), "no reason in a known format") << body;
+    }
 }
 
 }  // namespace
