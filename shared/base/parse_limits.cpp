@@ -1,6 +1,7 @@
 #include "shared/base/parse_limits.hpp"
 
 #include <algorithm>
+#include <string>
 
 namespace holdfast {
 
@@ -15,6 +16,15 @@ std::size_t end_of_string(std::string_view text, std::size_t from, std::string_v
             // The content of a multi-line string may end with quotes.
             return quotes.size() == 1 ? at : std::min(text.find_first_not_of(quotes.front(), at), text.size()) - 1;
         }
+    }
+    return text.size();
+}
+
+// The position of the quote that closes the JSON string opened at `from`: the first one after an even number of backslashes.
+std::size_t end_of_json_string(std::string_view text, std::size_t from) {
+    for (std::size_t at = text.find('"', from + 1); at != std::string_view::npos; at = text.find('"', at + 1)) {
+        const std::size_t backslashes = at - 1 - text.find_last_not_of('\\', at - 1);
+        if (backslashes % 2 == 0) return at;
     }
     return text.size();
 }
@@ -41,7 +51,79 @@ bool has_invalid_name(std::string_view rest) {
     return kAllowed.find(rest[first]) == std::string_view::npos;
 }
 
+bool is_non_ascii_byte(char c) { return static_cast<unsigned char>(c) >= 0x80; }
+
+TextPosition position_of(std::string_view text, std::size_t at) {
+    const std::string_view before = text.substr(0, at);
+    const std::size_t newline = before.rfind('\n');
+    const std::string_view line = newline == std::string_view::npos ? before : before.substr(newline + 1);
+    const auto characters =
+        std::ranges::count_if(line, [](char c) { return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; });
+    return {line_of(text, at), 1 + static_cast<std::size_t>(characters)};
+}
+
+// The offset of the first non-ASCII character that follows a backslash and optional whitespace.
+std::optional<std::size_t> find_non_ascii_after_backslash(std::string_view string) {
+    for (std::size_t at = string.find('\\'); at != std::string_view::npos; at = string.find('\\', at + 2)) {
+        const std::size_t next = string.find_first_not_of(" \t\r\n", at + 1);
+        if (next != std::string_view::npos && is_non_ascii_byte(string[next])) return next;
+    }
+    return std::nullopt;
+}
+
+// Tracks whether a TOML key or a value comes next, given the characters outside strings and comments.
+class TomlContext {
+public:
+    void advance(char c) {
+        const bool ends_value = std::string_view{" \t\r\n,]}"}.find(c) != std::string_view::npos;
+        if (in_bare_value_ && !ends_value) return;
+        in_bare_value_ = false;
+        if (!in_value_ && c == '=') {
+            in_value_ = true;
+        } else if (in_value_ && (c == '[' || c == '{')) {
+            open_.push_back(c);
+            in_value_ = c == '[';
+        } else if (!open_.empty() && (c == ']' || c == '}')) {
+            open_.pop_back();
+        } else if (c == ',' || c == '\n') {
+            in_value_ = open_.ends_with('[');
+        } else {
+            in_bare_value_ = in_value_ && !ends_value;
+        }
+    }
+    // Inside a number, date or boolean, a quote does not open a string.
+    [[nodiscard]] bool in_bare_value() const { return in_bare_value_; }
+
+private:
+    std::string open_;  // brackets of the enclosing arrays and inline tables
+    bool in_value_{false};
+    bool in_bare_value_{false};
+};
+
 }  // namespace
+
+std::optional<TextPosition> find_misplaced_toml_character(std::string_view text) {
+    constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
+    if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
+    TomlContext context;
+    for (std::size_t at = 0; at < text.size(); ++at) {
+        const char c = text[at];
+        if (is_non_ascii_byte(c)) return position_of(text, at);
+        if (!opens_string_or_comment(c) || (c != '#' && context.in_bare_value())) {
+            context.advance(c);
+            continue;
+        }
+        const std::size_t end = end_of_string_or_comment(text, at);
+        const std::string_view token = text.substr(at, end + 1 - at);
+        if (token.starts_with(R"(""")")) {
+            if (const auto offset = find_non_ascii_after_backslash(token)) return position_of(text, at + *offset);
+        } else if (!token.starts_with("'''") && token.find('\n') != std::string_view::npos) {
+            return std::nullopt;  // toml++ stops at the unterminated string and reports it
+        }
+        at = end;
+    }
+    return std::nullopt;
+}
 
 std::optional<std::size_t> find_invalid_toml_header(std::string_view text) {
     bool in_value = false;
@@ -83,7 +165,7 @@ std::size_t count_json_values(std::string_view text) {
     std::size_t values = 1;
     for (std::size_t at = 0; at < text.size(); ++at) {
         const char c = text[at];
-        if (c == '"') at = end_of_string(text, at, "\"");
+        if (c == '"') at = end_of_json_string(text, at);
         if (c == ',' || c == '[' || c == '{') ++values;
     }
     return values;

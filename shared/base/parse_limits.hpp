@@ -1,4 +1,4 @@
-// Limits that are checked on the text, before a parser builds its tree. Neither function validates the syntax.
+// Limits that are checked on the text, before a parser builds its tree. No function validates the syntax.
 #pragma once
 
 #include <cstddef>
@@ -12,6 +12,14 @@ inline constexpr std::size_t kTomlKeyPartsMax = 16;
 [[nodiscard]] std::optional<std::size_t> find_deep_toml_key(std::string_view text);
 // The first line with a table header whose name begins with a character that no key begins with. toml++ 3.3 aborts on it.
 [[nodiscard]] std::optional<std::size_t> find_invalid_toml_header(std::string_view text);
+
+struct TextPosition {
+    std::size_t line{};
+    std::size_t column{};  // in characters, from 1
+};
+// The first non-ASCII character that toml++ 3.3 would test for whitespace, which is undefined behaviour for some of them: one
+// outside strings and comments, or the next visible character after a backslash in a multi-line string.
+[[nodiscard]] std::optional<TextPosition> find_misplaced_toml_character(std::string_view text);
 
 // An upper bound of the number of values. A tree takes about 100 bytes for each.
 [[nodiscard]] std::size_t count_json_values(std::string_view text);

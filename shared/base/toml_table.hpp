@@ -23,6 +23,12 @@ namespace holdfast {
         throw toml::parse_error{"expected the name of a table after '['",
                                 toml::source_position{static_cast<toml::source_index>(*line), 1}};
     }
+    if (const std::optional<TextPosition> at = find_misplaced_toml_character(text)) {
+        const std::string description = "unexpected non-ASCII character in column " + std::to_string(at->column) +
+                                        "; remove it, or put it in a quoted string where it does not follow a backslash";
+        throw toml::parse_error{description.c_str(), toml::source_position{static_cast<toml::source_index>(at->line),
+                                                                           static_cast<toml::source_index>(at->column)}};
+    }
     return toml::parse(text);
 }
 

@@ -44,6 +44,7 @@ TEST(DeepTomlKey, StringsAndCommentsNeitherCountNorHideOne) {
 TEST(JsonValues, AreCountedOutsideStrings) {
     const std::string text = R"({"a": [1, 2, 3], "b": "[,\",{"})";
     EXPECT_EQ(count_json_values(text), 6U);
+    EXPECT_EQ(count_json_values(R"(["\\", "", "\\\",", 1])"), 5U) << "only an odd number of backslashes escapes a quote";
     EXPECT_EQ(count_json_values("\"unterminated, \\"), 1U);
 }
 
@@ -63,6 +64,31 @@ TEST(OptionsFile, IsReadInAnySpelling_AndSurvivesRendering) {
               "builder = true\nfee-recipient = \"0x12\"\nhistory = 400\nnotify = [\"a\", \"b\\\"\"]\n");
     EXPECT_EQ(read_options_text(render_options(options)).value(), options);
     EXPECT_EQ(option_text(options, "graffiti"), "");
+}
+
+std::string misplaced_at(std::string_view text) {
+    const std::optional<TextPosition> at = find_misplaced_toml_character(text);
+    return at ? std::to_string(at->line) + ":" + std::to_string(at->column) : "none";
+}
+
+TEST(MisplacedTomlCharacter, IsFoundWhereTheParserTestsForWhitespace) {
+    EXPECT_EQ(misplaced_at("\u00E9 = 1"), "1:1");
+    EXPECT_EQ(misplaced_at("a = 1\nb = '\u00E9' \u3001"), "2:9");
+    EXPECT_EQ(misplaced_at("a = 1.'\u00E9'"), "1:8");
+    EXPECT_EQ(misplaced_at("a = [{}, 1'\u00E9']"), "1:12");
+    EXPECT_EQ(misplaced_at("a = \"\"\"x\\\n  \u00E9\"\"\""), "2:3");
+}
+
+TEST(MisplacedTomlCharacter, StringsCommentsAndByteOrderMarkAreAllowed) {
+    for (const char* text : {"\uFEFFa = 1# \u00E9", "[a.'\u00E9']\nb.'\u00E9'='\u00E9'", "a = [1,'\u00E9',{b=1,c.'\u00E9'=2}]",
+                             "a = '''\\\n\u00E9'''", "a = \"\"\"\\\\\u00E9\n\u00E9\"\"\"", "a = 'unterminated\nb = '\u00E9'"}) {
+        EXPECT_EQ(misplaced_at(text), "none") << text;
+    }
+}
+
+TEST(OptionsFile, NonAsciiKeyIsRefused) {
+    EXPECT_THAT(read_options_text("a = 1\ncaf\u00E9 = 1\n").error().message,
+                testing::HasSubstr("line 2: unexpected non-ASCII character in column 4"));
 }
 
 TEST(OptionsFile, DeepKeyIsRefused) {
