@@ -94,6 +94,8 @@ Sight look(const Answers& answers, const protection::Tenure& highest, std::strin
     bool connected = false;
     Duration newest = Duration::max();
     for (const auto& [name, heard] : last) newest = std::min(newest, heard.age);
+    const bool one_lives = std::ranges::any_of(
+        last, [&times](const auto& entry) { return !entry.second.closed && entry.second.age <= times.witness_age; });
     for (const auto& [name, heard] : last) {
         const bool on_duty = heard.beat.on_duty && heard.age <= times.vacancy;
         sight.other_on_duty = sight.other_on_duty || on_duty;
@@ -105,6 +107,8 @@ Sight look(const Answers& answers, const protection::Tenure& highest, std::strin
         sight.other_ready = sight.other_ready || ready_by(answers, name, times.witness_age, quorum);
         if (sight.other.empty() || on_duty) sight.other = name;
         if (heard.age > std::max(kToldOfFor, newest)) continue;
+        // Omit an instance that stopped off duty while another runs, such as the temporary standby of `setup grow`.
+        if (one_lives && heard.closed && !heard.beat.on_duty) continue;
         sight.sentence += (sight.sentence.empty() ? "" : "; ") + describe(heard);
         const bool too_few = heard.beat.on_duty && heard.beat.well && heard.age <= times.witness_age &&
                              !protection::witnessed(answers, name, times.witness_age, quorum);

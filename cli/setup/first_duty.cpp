@@ -84,7 +84,8 @@ Result<void> follow_instance(const DutyWait& wait, InstanceProgress (*progress_o
         if (progress.done) return success();
         last_message = progress.message;
         gone = status || wait.is_alive() ? 0 : gone + 1;
-        if (gone >= kMissedPollsMax) return failure(ErrorCode::kUnavailable, "the instance has exited; see " + wait.log);
+        if (gone >= kMissedPollsMax)
+            return failure(ErrorCode::kUnavailable, "the instance has exited; " + wait.describe_exit());
         client.sleep(kStatusPollInterval);
     }
     return failure(ErrorCode::kTimeout, "the instance is not ready after " + format_duration(wait.limit) + ": " + last_message);

@@ -10,10 +10,10 @@
 namespace holdfast::cli {
 
 struct DutyWait {
-    std::string socket;              // of the instance
-    Duration limit;                  // kTimeout after this; the instance keeps running
-    std::function<bool()> is_alive;  // whether its service is running; false ends the wait
-    std::string log;                 // where to find the instance's log, for error messages
+    std::string socket;                          // of the instance
+    Duration limit;                              // kTimeout after this; the instance keeps running
+    std::function<bool()> is_alive;              // whether its service is running; false ends the wait
+    std::function<std::string()> describe_exit;  // the end of its log and where to find the rest, for the error message
 };
 
 // Waits until one of its attestations is included in a block, and prints which. Also succeeds, with a message, if none of its

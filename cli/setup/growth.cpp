@@ -17,6 +17,8 @@
 #include "cli/setup/member_change.hpp"
 #include "cli/setup/one_machine.hpp"
 #include "cli/setup/protector_cluster_view.hpp"
+#include "healthcheck/times.hpp"
+#include "instance/config/options.hpp"
 
 namespace holdfast::cli {
 
@@ -46,6 +48,11 @@ std::uint64_t port_of(const std::string& url) {
 
 std::string quorum_text(const Cluster& cluster) {
     return std::to_string(cluster.quorum) + " of " + std::to_string(cluster.members.size());
+}
+
+bool is_loopback_host(const std::string& host) {
+    const bool is_ipv4 = host.find_first_not_of("0123456789.") == std::string::npos;
+    return (is_ipv4 && host.starts_with("127.")) || host == "::1" || host == "localhost";
 }
 
 // Replaces the installed certificate and key. The key keeps its owner.
@@ -109,6 +116,11 @@ Result<GrowthClusters> plan_growth(const Cluster& first, const GrowthPlan& plan)
     made.last.quorum = plan.hosts.quorum();
     for (std::size_t i = 0; i < hosts.size(); ++i) {
         const std::uint64_t port = i == 0 ? port_of(first.members.front().url) : plan.protector_port;
+        if (i > 0 && is_loopback_host(hosts[i]) && port == port_of(first.members.front().url)) {
+            return failure(ErrorCode::kInvalidArgument,
+                           "protector-port: " + hosts[i] + " is on this host, where the first protector will listen on port " +
+                               std::to_string(port) + " of all addresses; choose another port with --protector-port");
+        }
         made.last.members.push_back({member_name(i), https_url(hosts[i], port)});
     }
     made.middle.members = {made.last.members[0], made.last.members[1]};
@@ -116,6 +128,18 @@ Result<GrowthClusters> plan_growth(const Cluster& first, const GrowthPlan& plan)
     HOLDFAST_TRY(protection::check_cluster_change(first, made.middle));
     HOLDFAST_TRY(protection::check_cluster_change(made.middle, made.last));
     return made;
+}
+
+Result<void> check_secondary_times(const fs::path& primary_file, Duration slot_duration) {
+    instance::Settings settings{instance::Part::kPrimary};
+    // Only the times matter here, and they are read even if other options have problems.
+    static_cast<void>(instance::make_options(settings).parse({"--config", primary_file.string()}));
+    const Problems problems = healthcheck::find_problems(settings.failover_times(), slot_duration);
+    if (problems.empty()) return success();
+    return failure(ErrorCode::kInvalidArgument, "the secondary would not start: " + problems.front() +
+                                                    ". It inherits these options from " + primary_file.string() +
+                                                    ": set them there (or as options of `holdfast run`), and run this again; " +
+                                                    "see \"Short slots\" in docs/start/setup.md. Nothing was changed");
 }
 
 Growth::Growth(Layout layout, Services& services)
@@ -175,6 +199,7 @@ Result<std::string> Growth::begin(const GrowthPlan& plan) {
     HOLDFAST_TRY(const OptionValues primary, read_options_file(layout_.file_of("primary").string()));
     HOLDFAST_TRY(check_option_files(options_for_secondary(primary)));
     HOLDFAST_TRY(restart_.check_no_doppelganger());
+    HOLDFAST_TRY(check_secondary_times(layout_.file_of("primary"), first.chain.slot_duration));
     for (const std::string& name : options_to_review(primary)) {
         print_step("The secondary does not inherit `" + name + "`: set it in its secondary.toml if you need it there");
     }
@@ -259,6 +284,9 @@ Result<void> Growth::finish() const {
         HOLDFAST_TRY(set_value_in(layout_.file_of(part), "cluster", toml_text(layout_.cluster_file().string())));
     }
     std::error_code error;
+    for (const char* extension : {".pem", ".key"}) {
+        fs::remove(layout_.settings() / (std::string{kStandbyInstance} + extension), error);
+    }
     fs::remove(middle_file(), error);
     fs::remove(last_file(), error);
     return success();

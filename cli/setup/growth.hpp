@@ -29,8 +29,12 @@ struct GrowthClusters {
     protection::Cluster middle;
     protection::Cluster last;
 };
-// Fails unless `first` is a cluster that `holdfast setup` creates, and both steps are safe.
+// Fails unless `first` is a cluster that `holdfast setup` creates, both steps are safe, and no new protector on a loopback
+// address needs the port of the first.
 [[nodiscard]] Result<GrowthClusters> plan_growth(const protection::Cluster& first, const GrowthPlan& plan);
+
+// Fails if a secondary that inherits the failover times of `primary_file` would refuse to start.
+[[nodiscard]] Result<void> check_secondary_times(const std::filesystem::path& primary_file, Duration slot_duration);
 
 class Growth {
 public:

@@ -3,7 +3,6 @@
 #include "cli/ask.hpp"
 #include "cli/setup/config_files.hpp"
 #include "cli/setup/machine_files.hpp"
-#include "cli/setup/new_protector.hpp"
 #include "cli/setup/protector_cluster_view.hpp"
 
 namespace holdfast::cli {
@@ -34,12 +33,11 @@ Result<void> change_protector_cluster(const Layout& layout, Services& services, 
     HOLDFAST_TRY(set_value_in(file, "cluster", toml_text(cluster_file.string())));
     const Result<void> restarted = services.restart("protector", "--change-cluster");
     if (restarted && wait_until_joined(view)) return success();
-    const std::string last_message = restarted ? last_line_of(layout.logs() / "protector.log") : restarted.error().message;
+    const std::string reason = restarted ? services.describe_exit("protector") : restarted.error().message;
     HOLDFAST_TRY(set_value_in(file, "cluster", toml_text(before)));
     HOLDFAST_TRY(services.restart("protector"));
     return failure(ErrorCode::kRefused, member + " could not change to the cluster in " + cluster_file.string() +
-                                            (last_message.empty() ? "" : ": " + last_message) +
-                                            "; it stays in the previous cluster");
+                                            ", and stays in the previous cluster; " + reason);
 }
 
 }  // namespace holdfast::cli

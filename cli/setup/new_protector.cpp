@@ -66,6 +66,15 @@ private:
     TemporaryProtector(pid_t process, std::string word) : process_{process}, word_{std::move(word)} {}
 };
 
+std::string last_line_of(const fs::path& log) {
+    std::ifstream file{log};
+    std::string last;
+    for (std::string line; std::getline(file, line);) {
+        if (!line.empty()) last = std::move(line);
+    }
+    return last;
+}
+
 using StatusPredicate = std::function<bool(const protection::StatusAnswer&)>;
 
 Result<void> wait_for_status(const Layout& layout, const ProtectorClusterView& view, const TemporaryProtector& temporary,
@@ -97,15 +106,6 @@ bool has_database(const Layout& layout) {
 
 }  // namespace
 
-std::string last_line_of(const fs::path& log) {
-    std::ifstream file{log};
-    std::string last;
-    for (std::string line; std::getline(file, line);) {
-        if (!line.empty()) last = std::move(line);
-    }
-    return last;
-}
-
 Result<void> make_database(const Layout& layout, const std::string& member, bool joins) {
     if (has_database(layout)) return success();
     HOLDFAST_TRY(const ProtectorClusterView view,
@@ -115,8 +115,10 @@ Result<void> make_database(const Layout& layout, const std::string& member, bool
     if (joins) {
         const std::size_t others = cluster.members.size() - 1;
         const std::size_t needed = protection::blocking_set_size(cluster.members.size(), cluster.quorum);
-        print_protector_progress("Syncing slashing protection to " + member + ": it needs " + std::to_string(needed) +
-                                 " of the " + std::to_string(others) + " other protectors, and waits for them; see " +
+        const std::string sources = others == 1 ? "the other protector, and waits for it"
+                                                : std::to_string(needed) + " of the " + std::to_string(others) +
+                                                      " other protectors, and waits for them";
+        print_protector_progress("Syncing slashing protection to " + member + ": it needs " + sources + "; see " +
                                  (layout.logs() / "protector.log").string());
     } else {
         print_protector_progress("No reachable protector has approved anything yet: creating an empty database for " + member);

@@ -20,7 +20,4 @@ namespace holdfast::cli {
 // Imports into all protectors of the cluster file. Fails unless a quorum has the data, which prevents conflicting signatures.
 [[nodiscard]] Result<void> import_history(const Layout& layout, const std::string& operator_name, const std::string& history);
 
-// The last non-empty line of a log, for error messages.
-[[nodiscard]] std::string last_line_of(const std::filesystem::path& log);
-
 }  // namespace holdfast::cli

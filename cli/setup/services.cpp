@@ -2,7 +2,9 @@
 
 #include <unistd.h>
 
+#include <deque>
 #include <fstream>
+#include <sstream>
 
 #include "cli/ask.hpp"
 #include "cli/setup/machine_files.hpp"
@@ -18,6 +20,20 @@ namespace {
 
 constexpr Duration kStopLimit = std::chrono::seconds{90};
 constexpr Duration kRestartPollInterval = std::chrono::milliseconds{20};
+
+constexpr std::size_t kExitLogLines = 5;
+
+// The last non-empty lines, each indented on a new line.
+std::string indented_tail(std::istream& log) {
+    std::deque<std::string> lines;
+    for (std::string line; std::getline(log, line);) {
+        if (!line.empty()) lines.push_back(line);
+        if (lines.size() > kExitLogLines) lines.pop_front();
+    }
+    std::string text;
+    for (const std::string& line : lines) text.append("\n  ").append(line);
+    return text;
+}
 
 std::string unit_of(const std::string& part) { return "holdfast-" + part + ".service"; }
 
@@ -64,6 +80,21 @@ std::string Services::log_location(const std::string& part) const {
     if (starting_ == StartMethod::kSystemd) return "journalctl -u " + unit_of(part);
     if (supervised(part)) return "the output of `holdfast run`";
     return (layout_.logs() / (part + ".log")).string();
+}
+
+std::string Services::describe_exit(const std::string& part) const {
+    std::string tail;
+    if (starting_ == StartMethod::kSystemd) {
+        // Unlike --unit, this match omits systemd's own messages about the unit.
+        const auto journal = run_program({"journalctl", "--quiet", "--no-pager", "--output=cat",
+                                          "--lines=" + std::to_string(kExitLogLines), "_SYSTEMD_UNIT=" + unit_of(part)});
+        std::istringstream log{journal && journal.value().code == 0 ? journal.value().output : std::string{}};
+        tail = indented_tail(log);
+    } else if (starting_ == StartMethod::kBackground && !supervised(part)) {
+        std::ifstream log{log_location(part)};
+        tail = indented_tail(log);
+    }
+    return "see " + log_location(part) + (tail.empty() ? "" : ", which ends with:" + tail);
 }
 
 bool Services::supervised(const std::string& part) const { return part != "secondary" && MachineLock::is_held_by_run(layout_); }

@@ -31,6 +31,8 @@ public:
     [[nodiscard]] std::string start_instruction(const std::string& part) const;
     [[nodiscard]] std::string restart_instruction(const std::string& part) const;
     [[nodiscard]] std::string log_location(const std::string& part) const;
+    // For a part that has exited: "see LOG", followed by the last lines of that log if they can be read.
+    [[nodiscard]] std::string describe_exit(const std::string& part) const;
 
 private:
     Layout layout_;

@@ -34,8 +34,10 @@ struct GrowOptions {
         set.text({.name = "secondary", .value = "HOST", .help = "address or name of the secondary's machine"},
                  plan.hosts.secondary);
         plan.hosts.declare_protectors(set);
-        set.number({.name = "protector-port", .value = "PORT", .help = "port of the new protectors"}, plan.protector_port,
-                   {1, 65'535});
+        set.number({.name = "protector-port",
+                    .value = "PORT",
+                    .help = "port of the new protectors; on one host, it must differ from the first protector's"},
+                   plan.protector_port, {1, 65'535});
         set.number({.name = "control-port", .value = "PORT", .help = "control port of the instances"}, plan.control_port,
                    {1, 65'535});
         target.declare(set);

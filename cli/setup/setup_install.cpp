@@ -271,7 +271,7 @@ private:
     Result<void> wait_for_instance() {
         const std::string socket = layout_.socket_of(plan_.instance).string();
         const DutyWait wait{socket, options_.wait, [this] { return services_.runs(plan_.instance); },
-                            services_.log_location(plan_.instance)};
+                            [this] { return services_.describe_exit(plan_.instance); }};
         return plan_.instance == kFirstInstance ? wait_for_first_duty(wait) : wait_until_ready(wait);
     }
 };

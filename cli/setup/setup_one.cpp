@@ -111,7 +111,8 @@ int go_on_duty(const SetupOptions& options) {
     const auto is_alive = [&] {
         return services.starting() == StartMethod::kPrint ? responds_at(socket) : services.runs("primary");
     };
-    const auto waited = wait_for_first_duty({socket, options.wait, is_alive, services.log_location("primary")});
+    const auto waited =
+        wait_for_first_duty({socket, options.wait, is_alive, [&] { return services.describe_exit("primary"); }});
     if (!waited) return fail(kSetupProgram, waited.error().message);
     const auto view = ProtectorClusterView::open(layout, layout.cluster_file(), kFirstMember);
     if (view) std::printf("\n%s", describe_fault_tolerance(view.value().cluster().members.size()).c_str());

@@ -98,7 +98,7 @@ Result<void> StandbyRestart::prepare_standby(const fs::path& cluster_file) {
 
 Result<void> StandbyRestart::wait_for(const std::string& part) const {
     return wait_until_ready({layout_.socket_of(part).string(), kReadyLimit, [this, part] { return services_.runs(part); },
-                             services_.log_location(part)});
+                             [this, part] { return services_.describe_exit(part); }});
 }
 
 Result<void> StandbyRestart::restart_primary(const fs::path& cluster_file) {

@@ -157,14 +157,14 @@ std::string MembershipChange::explain() const {
                    " (they may run with the old file or the new one). Until then it serves the previous cluster";
         case Stage::kBoth:
             if (memory_.in_force) {
-                return "it also serves the previous cluster, until no validator client has used that for a minute: "
-                       "restart them with the new file";
+                return "it also serves the previous cluster, until no validator client has used that for a minute; "
+                       "no action is needed unless one still runs with the old file";
             }
             return "a quorum of the new cluster has not responded yet, so it also serves the previous one: start the other "
                    "protectors with the new file and --change-cluster, new ones with --rejoin";
         case Stage::kLeaving: break;
     }
-    return "syncing slashing protection from the previous cluster; missing: " + missing;
+    return "it finishes the membership change automatically once these protectors have left the previous cluster: " + missing;
 }
 
 }  // namespace holdfast::protection

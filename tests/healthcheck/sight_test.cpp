@@ -68,6 +68,15 @@ TEST(Sight, OnesThatAreLongGone_AreToldOfOnlyIfThereIsNobodyElse) {
     EXPECT_THAT(see(same(gone, 4)).sentence, HasSubstr("standby was last seen 61.0 s ago"));
 }
 
+TEST(Sight, AStoppedStandbyIsOmittedWhileAnotherInstanceRuns) {
+    Heard stopped = heard(false, false, 2s);
+    stopped.beat.instance = "standby";
+    stopped.closed = true;
+    EXPECT_EQ(see(Answers(4, {heard(false, true, 100ms), stopped})).sentence,
+              "secondary was last seen 0.1 s ago, off duty and ready");
+    EXPECT_THAT(see(same(stopped, 4)).sentence, HasSubstr("standby was last seen 2.0 s ago"));
+}
+
 TEST(Sight, HungUpIfNoQuorumHasAConnectionLeft) {
     Answers answers = same(heard(true, true, 100ms), 4);
     answers[0][0].closed = true;

@@ -88,7 +88,10 @@ class Grow(unittest.TestCase):
         self.assertEqual((len(fee_recipients), fee_recipients[key]), (64, POOL))
         self.assertEqual(os.listdir(self.first.path("var", "lib", "holdfast", "secondary")), [])
         self.assertIn('quorum = 3', self.first.read("cluster.toml"))
-        self.assertIn("4 of 4 protectors are available, 3 needed", self.first.holdfast("check"))
+        checked = self.first.holdfast("check")
+        self.assertIn("4 of 4 protectors are available, 3 needed", checked)
+        self.assertNotIn("standby.pem", checked)
+        self.assertNotIn("restart them", checked)
 
     def test_refused_while_another_client_signs_with_the_keys(self):
         keystores = self.run_.path("validator_keys")

@@ -5,12 +5,15 @@
 #include <gtest/gtest.h>
 
 #include <bit>
+#include <filesystem>
+#include <fstream>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "cli/setup/advice.hpp"
 #include "shared/protection/membership_change.hpp"
+#include "tests/protector/temporary_directory.hpp"
 
 namespace holdfast::cli {
 namespace {
@@ -75,6 +78,39 @@ TEST(PlanGrowth, APairDoesNotGrowAgain) {
     const auto again = plan_growth(growth_to({}, "10.0.1.3").last, {{"10.0.1.1", "10.0.1.2", {"10.0.1.3", "10.0.1.4"}}});
     ASSERT_FALSE(again);
     EXPECT_THAT(again.error().message, HasSubstr("this one is 2 of 3"));
+}
+
+TEST(PlanGrowth, OnOneHost_TheNewProtectorsNeedAnotherPort) {
+    GrowthPlan plan{{"127.0.0.2", "127.0.0.3", {}, "127.0.0.4"}};
+    const auto refused = plan_growth(one_machine_cluster(), plan);
+    ASSERT_FALSE(refused);
+    EXPECT_THAT(refused.error().message, HasSubstr("choose another port with --protector-port"));
+    plan.protector_port = 7702;
+    EXPECT_TRUE(plan_growth(one_machine_cluster(), plan));
+}
+
+TEST(SecondaryTimes, MustFitInASlot) {
+    const protector::TemporaryDirectory directory;
+    std::filesystem::create_directories(directory / "");
+    const std::string file = directory / "primary.toml";
+    std::ofstream{file} << "graffiti = 'ours'\n";
+    EXPECT_TRUE(check_secondary_times(file, std::chrono::seconds{12}));
+    const auto refused = check_secondary_times(file, std::chrono::seconds{2});
+    ASSERT_FALSE(refused);
+    EXPECT_THAT(refused.error().message, HasSubstr("may take 2300 ms, but a slot lasts 2000 ms"));
+    std::ofstream{file} << "polls-to-suspect = 2\n";
+    EXPECT_TRUE(check_secondary_times(file, std::chrono::seconds{2}));
+}
+
+TEST(DescribeExit, ShowsTheEndOfTheLog) {
+    const protector::TemporaryDirectory directory;
+    const Layout layout{directory / "root"};
+    const Services services{layout, StartMethod::kBackground};
+    const std::string log = services.log_location("secondary");
+    EXPECT_EQ(services.describe_exit("secondary"), "see " + log);
+    std::filesystem::create_directories(layout.logs());
+    std::ofstream{log} << "1\n2\n3\n4\n\n5\n6\n";
+    EXPECT_EQ(services.describe_exit("secondary"), "see " + log + ", which ends with:\n  2\n  3\n  4\n  5\n  6");
 }
 
 TEST(SetupAdvice, NamesTheLimitOfTwoSites) {
