@@ -1,7 +1,6 @@
 #include "cli/identity.hpp"
 
 #include <algorithm>
-#include <cstdlib>
 #include <filesystem>
 #include <iterator>
 #include <utility>
@@ -10,6 +9,7 @@
 #include "cli/certificates.hpp"
 #include "cli/run_directory.hpp"
 #include "shared/base/file.hpp"
+#include "shared/base/program.hpp"
 #include "shared/protection/own_files.hpp"
 
 namespace holdfast::cli {
@@ -21,10 +21,11 @@ namespace fs = std::filesystem;
 constexpr const char* kStandardCluster = "/etc/holdfast/cluster.toml";
 constexpr std::size_t kCertificateBytesMax = 1U << 20U;
 
-std::string standard_cluster(const std::string& run_data_dir) {
-    if (const auto run = find_run_installation(run_data_dir)) return run->cluster_file().string();
-    const char* named = std::getenv("HOLDFAST_CLUSTER");  // NOLINT(concurrency-mt-unsafe)
-    return named == nullptr || *named == '\0' ? kStandardCluster : named;
+Result<std::string> standard_cluster(const std::string& run_data_dir) {
+    HOLDFAST_TRY(const std::optional<Layout> run, find_run_installation(run_data_dir, kClusterVariable));
+    if (run) return run->cluster_file().string();
+    const std::string named = path_variable(kClusterVariable);
+    return named.empty() ? std::string{kStandardCluster} : named;
 }
 
 // Those whose certificates and keys are in the folder.
@@ -78,7 +79,12 @@ void understand(Identity& identity, Identity::Need need, Problems& problems) {
         return;
     }
     if (identity.cluster_file.empty() && cluster_required) {
-        identity.cluster_file = standard_cluster(identity.run_data_dir);
+        const Result<std::string> standard = standard_cluster(identity.run_data_dir);
+        if (!standard) {
+            if (need != Identity::Need::kIfThere) problems.push_back(standard.error().message);
+            return;
+        }
+        identity.cluster_file = standard.value();
         if (!fs::exists(identity.cluster_file)) {
             if (need == Identity::Need::kIfThere) return identity.cluster_file.clear();
             problems.push_back("cluster: is required, because " + identity.cluster_file + " does not exist");

@@ -7,6 +7,7 @@
 #include "cli/keys/keys_commands.hpp"
 #include "cli/run_directory.hpp"
 #include "shared/base/file.hpp"
+#include "shared/base/text.hpp"
 #include "shared/duties/registry/settings_source.hpp"
 #include "shared/signing/fee_recipient_file.hpp"
 #include "shared/signing/keymanager/key_files.hpp"
@@ -20,7 +21,10 @@ namespace {
 
 // --data-dir names either the directory of a `holdfast run`, or an instance's own.
 Result<void> use_run_installation(KeyChoice& choice, std::string& data_dir) {
-    const std::optional<Layout> run = find_run_installation(data_dir);
+    const auto found = find_run_installation(data_dir);
+    if (!found && !choice.keystores.empty()) return success();
+    if (!found) return found.error();
+    const std::optional<Layout>& run = found.value();
     if (!run) return success();
     std::error_code error;
     const bool named_otherwise = !data_dir.empty() || !choice.keystores.empty();
@@ -257,6 +261,19 @@ Result<Installation> read_installation(const KeyChoice& choice, const OptionValu
     return load_installation(choice, options, data_dir, may_be_empty, InvalidSettings::kFail);
 }
 
+std::vector<PublicKey> keystore_keys_of(const std::string& cluster_file, std::string run_data_dir) {
+    KeyChoice choice;
+    if (!use_run_installation(choice, run_data_dir)) return {};
+    if (choice.keystores.empty()) choice.keystores = (fs::path{cluster_file}.parent_path() / "keystores").string();
+    const Result<Installation> installation = find_installation(choice, run_data_dir, true);
+    if (!installation) return {};
+    std::vector<PublicKey> keys;
+    for (const signing::FoundKey& key : installation.value().folder.keys) {
+        if (key.named) keys.push_back(*key.named);
+    }
+    return keys;
+}
+
 Result<Installation> find_installation(const KeyChoice& choice, const std::string& data_dir, bool may_be_empty) {
     return locate_installation(choice, data_dir, may_be_empty, InvalidSettings::kFail);
 }
@@ -273,7 +290,7 @@ Result<signing::KeyFolder> find_installed_keys(const KeyChoice& choice, const st
         std::ranges::count(remote, duties::KeyLocation::kKeymanagerRemote, &duties::RegistryEntry::location));
     if (of_api > 0) installation.unknown.push_back(std::to_string(of_api) + " remote keys of the Keymanager API");
     if (remote.size() > of_api)
-        installation.unknown.push_back(std::to_string(remote.size() - of_api) + " keys at --remote-signer");
+        installation.unknown.push_back(count_text(remote.size() - of_api, "key") + " at --remote-signer");
     for (const PublicKey& key : installation.registry.disabled_keys()) {
         installation.unknown.push_back(to_hex(key) + ", which is disabled");
     }

@@ -16,7 +16,7 @@ namespace {
 InstanceAddress at_socket(const std::string& path) { return {path, "http://localhost", path, {}}; }
 
 Result<InstanceAddress> the_only_socket(const std::string& run_data_dir) {
-    const std::optional<Layout> run = find_run_installation(run_data_dir);
+    HOLDFAST_TRY(const std::optional<Layout> run, find_run_installation(run_data_dir, kRunVariable));
     const std::string folder = run ? run->run().string() : run_folder();
     std::error_code error;
     std::vector<std::string> found;

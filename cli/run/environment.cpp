@@ -6,6 +6,8 @@
 #include <array>
 #include <string_view>
 
+#include "cli/run_directory.hpp"
+
 namespace holdfast::cli {
 
 namespace {
@@ -31,16 +33,6 @@ bool is_service_address(std::string_view value) {
 bool is_service_variable(std::string_view variable) {
     return variable.find("_SERVICE_") != std::string_view::npos || variable.find("_PORT_") != std::string_view::npos ||
            variable == "HOLDFAST_PORT";
-}
-
-// Empty if there is no problem. The message omits the value, which may be a secret.
-std::string shell_syntax_problem(const std::string& value, bool is_path) {
-    const bool opens_quote = value.starts_with('"') || value.starts_with('\'');
-    if (opens_quote && (is_path || (value.size() > 1 && value.back() == value.front()))) {
-        return "the quotes are part of the value, because no shell has removed them; write it without quotes";
-    }
-    if (is_path && value.starts_with('~')) return "only a shell expands ~; write the full path";
-    return {};
 }
 
 bool is_path_option(const OptionInfo& option) {

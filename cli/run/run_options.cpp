@@ -121,6 +121,15 @@ std::optional<int> read_run_options(const Words& words, const std::vector<std::s
               .help = "file with the Keymanager API token; created if missing",
               .standard = "keymanager-token in the data-dir"},
              settings.keymanager_token_file);
+    // The primary's help for these two mentions --require-history, which is always on here.
+    set.toggle({.name = "new-validators",
+                .help = "declare that keys without slashing-protection data have never signed; verified against the chain"},
+               settings.new_validators);
+    set.number({.name = "last-signed-epoch",
+                .value = "EPOCH",
+                .help = "replace lost slashing-protection data by declaring that no key has signed after this recent epoch",
+                .standard = "none"},
+               settings.last_signed_epoch, {0, instance::Settings::kEpochMax});
     set.adopt(instance::make_options(settings), options_not_for_run());
     OptionVariables found = find_option_variables(environment, set.options());
     set.use_variables(std::move(found.variables));

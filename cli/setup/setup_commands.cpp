@@ -52,8 +52,10 @@ void SetupTarget::declare_for_check(OptionSet& set) {
     set.check_with([this](Problems& problems) {
         if (root != "/") {
             if (!run_data_dir.empty()) problems.emplace_back("data-dir: give --root or --data-dir, not both");
-        } else if (const std::optional<Layout> run = find_run_installation(run_data_dir)) {
-            root = run->root.string();
+        } else if (const auto run = find_run_installation(run_data_dir); !run) {
+            problems.push_back(run.error().message);
+        } else if (const std::optional<Layout>& layout = run.value()) {
+            root = layout->root.string();
         }
     });
     declare_target(

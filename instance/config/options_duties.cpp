@@ -5,7 +5,6 @@ namespace holdfast::instance {
 namespace {
 
 constexpr std::uint64_t kHistoryMax = 3650;
-constexpr std::uint64_t kEpochMax = 1ULL << 40U;
 constexpr std::uint64_t kGasLimitMax = ~std::uint64_t{0} >> 1U;
 
 }  // namespace
@@ -82,7 +81,7 @@ void add_duties(OptionSet& options, Settings& settings) {
                     .help = "with --require-history, replace lost slashing-protection data by declaring that no key has signed "
                             "after this recent epoch",
                     .standard = "none"},
-                   settings.last_signed_epoch, {0, kEpochMax});
+                   settings.last_signed_epoch, {0, Settings::kEpochMax});
     options.toggle(
         {.name = "distributed",
          .help = "run behind distributed validator middleware (Charon): --beacon-nodes names the middleware, and the keys "

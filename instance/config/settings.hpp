@@ -79,6 +79,7 @@ struct Settings {
     Duration block_cutoff{};                  // zero: the default of duties::ProposalOptions
 
     // The startup check of history_check.hpp, and what the operator states for it.
+    static constexpr std::uint64_t kEpochMax = 1ULL << 40U;
     static constexpr std::uint64_t kNoEpoch = ~std::uint64_t{0};
     bool require_history{false};
     bool new_validators{false};

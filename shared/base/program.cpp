@@ -3,6 +3,7 @@
 #include <malloc.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <unistd.h>
 
 #include <boost/asio/signal_set.hpp>
 #include <boost/asio/use_awaitable.hpp>
@@ -38,9 +39,16 @@ void give_large_blocks_back() {
 
 }  // namespace
 
+std::string path_variable(const char* name) {
+    const char* value = std::getenv(name);  // NOLINT(concurrency-mt-unsafe): never modified
+    std::string path = value == nullptr ? "" : value;
+    if (path.ends_with('\r') && ::access(path.c_str(), F_OK) != 0) path.pop_back();
+    return path;
+}
+
 std::string run_folder() {
-    const char* named = std::getenv("HOLDFAST_RUN");  // NOLINT(concurrency-mt-unsafe): nobody changes it
-    return named != nullptr && *named != '\0' ? named : "/run/holdfast";
+    const std::string named = path_variable("HOLDFAST_RUN");
+    return named.empty() ? "/run/holdfast" : named;
 }
 
 void prepare_process() {

@@ -21,6 +21,9 @@ inline constexpr int kExitUsage = 2;   // its options or its configuration are w
 // Where instances have their control sockets and `holdfast` finds them: /run/holdfast, or what HOLDFAST_RUN names in the
 // environment.
 [[nodiscard]] std::string run_folder();
+// The path in an environment variable; empty if it is unset. A trailing CR, as an environment file with Windows line endings
+// leaves it, is dropped unless the path exists with it.
+[[nodiscard]] std::string path_variable(const char* name);
 
 // First thing in main, before threads: as many open files as the hard limit allows, no death by SIGPIPE, no core dump or
 // debugger that could show keys (HOLDFAST_CORE_DUMPS=1 in the environment leaves those possible), and memory of large blocks

@@ -3,9 +3,12 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 
+#include "cli/run_directory.hpp"
+#include "shared/base/program.hpp"
 #include "tests/protector/temporary_directory.hpp"
 
 namespace holdfast::cli {
@@ -80,6 +83,45 @@ TEST(RunOptions, VariablesFromAnEnvironmentFile_NeverNameAnotherDirectory) {
     EXPECT_THAT(usage_error(with_required({}), {"HOLDFAST_DATA_DIR=~/data"}), HasSubstr("HOLDFAST_DATA_DIR: only a shell"));
     EXPECT_THAT(usage_error(with_required({}), {"HOLDFAST_GRAFFITI='a b'"}), HasSubstr("HOLDFAST_GRAFFITI: the quotes"));
     EXPECT_EQ(option_text(valid_options(with_required({}), {"HOLDFAST_GRAFFITI=~hi"}).primary, "graffiti"), "~hi");
+}
+
+// NOLINTBEGIN(concurrency-mt-unsafe): one thread
+class PathVariables : public testing::Test {
+protected:
+    void SetUp() override { TearDown(); }
+    void TearDown() override {
+        for (const char* name : {"HOLDFAST_DATA_DIR", "HOLDFAST_CONFIG", kRunVariable, kClusterVariable}) ::unsetenv(name);
+    }
+};
+
+TEST_F(PathVariables, OtherCommandsRejectShellSyntaxToo) {
+    for (const char* name : {"HOLDFAST_DATA_DIR", "HOLDFAST_CONFIG", kRunVariable, kClusterVariable}) {
+        for (const auto& [value, problem] : {std::pair{"\"/data\"\r", ": the quotes"}, std::pair{"~/data", ": only a shell"}}) {
+            ::setenv(name, value, 1);
+            const auto found = find_run_installation("", name == std::string{kRunVariable} ? kRunVariable : kClusterVariable);
+            ASSERT_FALSE(found) << name;
+            EXPECT_THAT(found.error().message, testing::StartsWith(std::string{name} + problem));
+            EXPECT_TRUE(find_run_installation("/data")) << "a flag overrides " << name;
+        }
+        ::unsetenv(name);
+    }
+}
+
+TEST_F(PathVariables, ATrailingCarriageReturnIsDropped_UnlessThePathExists) {
+    const protector::TemporaryDirectory directory;
+    ::setenv(kRunVariable, (directory / "run\r").c_str(), 1);
+    EXPECT_EQ(run_folder(), directory / "run");
+    std::filesystem::create_directories(directory / "run\r");
+    EXPECT_EQ(run_folder(), directory / "run\r");
+}
+// NOLINTEND(concurrency-mt-unsafe)
+
+TEST(RunOptions, Help_DoesNotMentionRequireHistory) {
+    RunOptions options;
+    testing::internal::CaptureStdout();
+    EXPECT_EQ(read_run_options({"--help"}, {}, options), 0);
+    EXPECT_THAT(testing::internal::GetCapturedStdout(),
+                testing::AllOf(HasSubstr("--new-validators"), testing::Not(HasSubstr("require-history"))));
 }
 
 TEST(RunOptions, SlashingProtectionFile_HasBothNames) {
