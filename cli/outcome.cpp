@@ -6,6 +6,7 @@
 #include "cli/command.hpp"
 #include "cli/text_table.hpp"
 #include "shared/base/program.hpp"
+#include "shared/base/text.hpp"
 
 namespace holdfast::cli {
 
@@ -45,10 +46,12 @@ std::string render_json(const std::vector<MemberOutcome>& outcomes, const MoreJs
     return json.take_line();
 }
 
-std::vector<MemberOutcome> keys_outcomes(const protection::Replies<std::uint64_t>& replies, const std::string& words) {
+std::vector<MemberOutcome> keys_outcomes(const protection::Replies<std::uint64_t>& replies, const std::string& words,
+                                         const std::string& singular) {
     std::vector<MemberOutcome> outcomes;
     for (const auto& reply : replies) {
-        outcomes.push_back({reply.member, reply.ok, reply.ok ? std::to_string(reply.value) + " " + words : reply.problem});
+        outcomes.push_back({reply.member, reply.ok,
+                            reply.ok ? count_text(reply.value, singular.empty() ? words : singular, words) : reply.problem});
     }
     return outcomes;
 }

@@ -31,7 +31,7 @@ using MoreJson = std::function<void(JsonWriter& json)>;
 
 // For calls that yield a number of changed validators. `words` follow the number ("halted").
 [[nodiscard]] std::vector<MemberOutcome> keys_outcomes(const protection::Replies<std::uint64_t>& replies,
-                                                       const std::string& words);
+                                                       const std::string& words, const std::string& singular = {});
 // kExit... and what is to be done, printed: for changes that must reach every member.
 [[nodiscard]] int tell(const std::vector<MemberOutcome>& outcomes, std::size_t quorum, bool json, const std::string& meaning,
                        const MoreJson& more = {});

@@ -203,9 +203,11 @@ void read_member(JsonReader& reader, std::size_t member, HealthDocument& documen
 
 // What it says of itself, in one line.
 std::string summary(const HealthDocument& document) {
-    std::string text = document.instance + " is " + document.state;
+    // A reason such as "fenced by generation 2" already names the state.
+    const bool names_state = document.reason.starts_with(document.state + " by ");
+    std::string text = document.instance + " is " + (names_state ? document.reason : document.state);
     if (document.drained) text += " and drained";
-    if (!document.reason.empty()) text += " (" + document.reason + ")";
+    if (!names_state && !document.reason.empty()) text += " (" + document.reason + ")";
     for (const CheckState& check : document.checks) {
         if (!check.ok) text += "; " + check.name + ": " + check.detail;
     }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "shared/base/text.hpp"
 #include "shared/base/time_text.hpp"
 
 namespace holdfast::healthcheck {
@@ -30,7 +31,8 @@ public:
     }
     [[nodiscard]] std::string when(Slot slot) const {
         const Duration left = until(slot);
-        return "in slot " + to_string(slot) + (left == Duration::zero() ? ", now" : ", in " + seconds(left));
+        if (left == Duration::zero()) return "now (slot " + to_string(slot) + ")";
+        return "in " + seconds(left) + " (slot " + to_string(slot) + ")";
     }
     [[nodiscard]] std::optional<Duration> idle(const validator::Upcoming& upcoming) const {
         std::optional<Duration> least;
@@ -105,6 +107,12 @@ void mind_protectors(RestartAdvice& advice, const std::vector<protection::Member
     advice.sentence = advice.safe_now ? kRestartUnsafe + protectors + "; restarting only this instance: " + advice.sentence
                                       : advice.sentence + "; and " + protectors;
     advice.safe_now = false;
+}
+
+void note_never_attested(RestartAdvice& advice, std::size_t count) {
+    if (count == 0) return;
+    advice.sentence += "; " + count_text(count, "validator has", "validators have") +
+                       " not attested yet and would repeat the doppelganger wait after a restart";
 }
 
 void reckon_safe_time(RestartAdvice& advice, Slot now, Duration into_slot, Duration slot_duration, bool covered,

@@ -43,4 +43,7 @@ void reckon_safe_time(RestartAdvice& advice, Slot now, Duration into_slot, Durat
 void mind_protectors(RestartAdvice& advice, const std::vector<protection::MemberStatus>& members, std::size_t quorum,
                      WallTime now);
 
+// Adds to the message that `count` validators would repeat the doppelganger wait. The verdict does not change.
+void note_never_attested(RestartAdvice& advice, std::size_t count);
+
 }  // namespace holdfast::healthcheck

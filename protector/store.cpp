@@ -9,6 +9,7 @@
 #include "protector/store_waiting.hpp"
 #include "shared/base/assert.hpp"
 #include "shared/base/log.hpp"
+#include "shared/base/text.hpp"
 
 namespace holdfast::protector {
 
@@ -269,7 +270,7 @@ void Store::publish(const StoreCounts& counts, bool committed) {
 
 Result<std::string> Store::compare_with_disk() {
     HOLDFAST_TRY(database_.compare(ledger_));
-    return "the database is intact: " + std::to_string(ledger_.validators().size()) + " validators, position " +
+    return "the database is intact: " + count_text(ledger_.validators().size(), "validator") + ", position " +
            std::to_string(ledger_.facts().incarnation) + "." + std::to_string(database_.last_seq());
 }
 

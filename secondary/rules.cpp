@@ -435,7 +435,7 @@ void Rules::think_suspecting(SteadyTime now) {
         // Heartbeats don't say why a live primary is unwell. If it loses duties, the move counts towards the back-off.
         const bool unwell = last_poll_.outcome == Poll::Outcome::kSilent && sight_->other_lives && sight_->other_on_duty;
         if (unwell) move_ = OutcomeRules::Move{OutcomeRules::Move::Cause::kTrial, sight_->sentence};
-        return take_over(suspicion() + "; the protectors: " + sight_->sentence);
+        return take_over(suspicion() + "; according to the protectors, " + sight_->sentence);
     }
     reason_ = sight_ ? suspicion() + "; but " + sight_->sentence : suspicion();
     look_if_due(now);

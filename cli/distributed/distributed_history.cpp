@@ -12,6 +12,7 @@
 #include "shared/base/file.hpp"
 #include "shared/base/json_reader.hpp"
 #include "shared/base/program.hpp"
+#include "shared/base/text.hpp"
 #include "shared/distributed/lock/node_folder.hpp"
 #include "shared/distributed/reshare/history_transfer.hpp"
 #include "shared/protection/import_check.hpp"
@@ -96,7 +97,7 @@ std::size_t histories_needed(const ClusterLock& lock) {
 }
 
 std::string too_few_histories(const ClusterLock& lock, std::size_t nodes) {
-    return "the files contain the data of " + std::to_string(nodes) + " nodes, but only that of " +
+    return "the files contain the data of " + count_text(nodes, "node") + ", but only that of " +
            std::to_string(histories_needed(lock)) + " is certain to include every signature";
 }
 
@@ -159,7 +160,7 @@ Result<std::string> convert_history(const HistoryOptions& options, const Words& 
     std::string report = "Wrote " + std::to_string(renamed.all().size()) + " of " + std::to_string(lock.validators.size()) +
                          " validators to " + options.to + ", under " +
                          (options.node.empty() ? "their validator keys" : "the shares of node " + std::to_string(target.node));
-    if (skipped > 0) report += "; skipped " + std::to_string(skipped) + " other validators";
+    if (skipped > 0) report += "; skipped " + count_text(skipped, "other validator");
     report += ".\n" + describe_age(renamed.all(), *recorded.chain);
     if (old && !old_nodes.empty() && old_nodes.size() < histories_needed(*old))
         report += "Warning: " + too_few_histories(*old, old_nodes.size()) + ". Add the files of more old nodes.\n";

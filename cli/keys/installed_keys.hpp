@@ -43,6 +43,9 @@ void declare_data_dir(OptionSet& set, KeyChoice& choice, std::string& data_dir);
                                                      const std::string& data_dir, bool may_be_empty);
 // Like read_installation(), with the options from find_instance_options().
 [[nodiscard]] Result<Installation> find_installation(const KeyChoice& choice, const std::string& data_dir, bool may_be_empty);
+// The public keys that the keystores of the installation that owns `cluster_file` name; empty if they cannot be read.
+// `run_data_dir`: the data directory of `holdfast run`, if the operator gave one.
+[[nodiscard]] std::vector<PublicKey> keystore_keys_of(const std::string& cluster_file, std::string run_data_dir);
 void warn_not_included(const std::vector<std::string>& parts);
 
 // The keystores of find_installation(), each with all its settings except the instance's defaults. Warns on standard error

@@ -7,6 +7,7 @@
 #include "cli/keys/keys_commands.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/program.hpp"
+#include "shared/base/text.hpp"
 
 namespace holdfast::cli {
 
@@ -50,10 +51,11 @@ int back_up_some(const BackupOptions& options, const std::vector<PublicKey>& key
         return kExitDone;
     }
     std::printf(
-        "Copied %zu keys to %s, with their passwords%s.\n"
+        "Copied %s to %s, with passwords%s.\n"
         "Anyone who can read this folder can sign with the keys: keep it private. To restore them:\n"
         "  holdfast keys import --from %s\n",
-        count.value(), options.to.c_str(), options.without_history ? "" : " and slashing-protection data", options.to.c_str());
+        count_text(count.value(), "key").c_str(), options.to.c_str(),
+        options.without_history ? "" : " and slashing-protection data", options.to.c_str());
     if (!options.without_history) {
         std::printf(
             "The backup does not cover anything signed from now on. If the current protectors are lost too, wait two\n"

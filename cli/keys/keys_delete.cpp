@@ -8,6 +8,7 @@
 #include "cli/keys/keys_commands.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/program.hpp"
+#include "shared/base/text.hpp"
 #include "shared/signing/folder_use.hpp"
 
 namespace holdfast::cli {
@@ -72,9 +73,9 @@ std::vector<std::string> remaining_files(const DeleteOptions& options, const std
 void print_delete_advice(const DeleteOptions& options, const std::vector<PublicKey>& keys, const RecordUnion& history) {
     const char* const to = options.to.c_str();
     std::printf(
-        "Moved %zu keys to %s, with their passwords and slashing-protection data.\n"
+        "Moved %s to %s, with passwords and slashing-protection data.\n"
         "The protectors now refuse them for every instance. Restart each instance that had them, without these keys.\n\n",
-        keys.size(), to);
+        count_text(keys.size(), "key").c_str(), to);
     std::printf(
         "To use them with another client:\n"
         "  1. Import %s/%s into it.\n"

@@ -9,6 +9,7 @@
 #include "cli/keys/keys_commands.hpp"
 #include "cli/protection/history.hpp"
 #include "shared/base/program.hpp"
+#include "shared/base/text.hpp"
 #include "shared/signing/folder_use.hpp"
 
 namespace holdfast::cli {
@@ -114,10 +115,11 @@ std::string describe_found(const signing::KeyFolder& folder, const signing::Keys
     for (const signing::FoundKey& key : folder.keys) {
         if (!key.origin.empty()) clients.insert(key.origin);
     }
-    std::string text = std::to_string(load.loaded.keys.size()) + " keys";
+    std::string text = count_text(load.loaded.keys.size(), "key");
     for (const std::string& client : clients) text += (client == *clients.begin() ? " from " : ", ") + client;
-    if (!load.settings.empty()) text += ", " + std::to_string(load.settings.size()) + " with their own settings";
-    if (!folder.disabled.empty()) text += "; " + std::to_string(folder.disabled.size()) + " more are disabled and skipped";
+    if (!load.settings.empty()) text += ", " + count_text(load.settings.size(), "with its", "with their") + " own settings";
+    if (!folder.disabled.empty())
+        text += "; " + count_text(folder.disabled.size(), "more is", "more are") + " disabled and skipped";
     text += "\n";
     for (const std::string& warning : load.warnings) text += warning + "\n";
     return text;
@@ -137,7 +139,7 @@ std::string drop_followed_addresses(const duties::ValidatorRegistry& target, sig
         if (settings.empty()) load.settings.erase(entry.first);
         return true;
     });
-    return count == 0 ? "" : std::to_string(count) + " keys follow the instance's fee-recipient-file\n";
+    return count == 0 ? "" : count_text(count, "key follows", "keys follow") + " the instance's fee-recipient-file\n";
 }
 
 void warn_of_target(const duties::ValidatorRegistry& target, const signing::KeystoreLoad& load) {
@@ -186,8 +188,8 @@ int apply_import(const KeyImportOptions& options, const signing::KeystoreLoad& l
         std::fputs(render_json(outcomes, counts).c_str(), stdout);
         return send_code;
     }
-    print_import_text(options, "\nImported " + added + " new keys into " + options.to +
-                                   (known == "0" ? "" : "; " + known + " were already present") +
+    print_import_text(options, "\nImported " + added + (added == "1" ? " new key into " : " new keys into ") + options.to +
+                                   (known == "0" ? "" : "; " + known + (known == "1" ? " was" : " were") + " already present") +
                                    ".\n"
                                    "Restart the instance to use them, and copy the folder to the other instance of a pair.\n"
                                    "Remove these keys from the previous client: it must never run with them again.\n");

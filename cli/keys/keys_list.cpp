@@ -8,6 +8,7 @@
 #include "cli/text_table.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/program.hpp"
+#include "shared/base/text.hpp"
 #include "shared/distributed/operations/lock_lookup.hpp"
 #include "shared/distributed/operations/registration_store.hpp"
 #include "shared/duties/registry/cluster_validators.hpp"
@@ -71,8 +72,8 @@ std::string table_of(const Installation& installation) {
     for (const signing::FoundKey& key : folder.keys) add_key_row(table, name_of(key), key.origin, installation.entry_of(key));
     for (const duties::RegistryEntry& entry : remote)
         add_key_row(table, to_hex(entry.key.value_or(PublicKey{})), "remote signer", entry);
-    std::string text = table.text() + "\n" + std::to_string(folder.keys.size() + remote.size()) + " keys";
-    if (!folder.disabled.empty()) text += ", " + std::to_string(folder.disabled.size()) + " more are disabled";
+    std::string text = table.text() + "\n" + count_text(folder.keys.size() + remote.size(), "key");
+    if (!folder.disabled.empty()) text += "; " + count_text(folder.disabled.size(), "more is", "more are") + " disabled";
     text += "\n";
     for (const std::string& note : folder.notes) text += note + "\n";
     return text;

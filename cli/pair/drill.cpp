@@ -32,7 +32,7 @@ std::string side(const Json::Value& vote) {
     std::string text = head.empty() ? "no attestation" : head.substr(0, kHeadShown);
     const Json::Value& decided = part(vote, "decided_ms");
     if (decided.isNumeric()) text += " at " + ms_text(decided.asDouble());
-    return text + ", " + text_in(vote, "due") + " duties";
+    return text + ", " + text_in(vote, "due") + (text_in(vote, "due") == "1" ? " duty" : " duties");
 }
 
 void show_slot(const Json::Value& line, std::uint64_t number, std::uint64_t of) {

@@ -4,7 +4,9 @@
 
 #include "cli/pair/status_text.hpp"
 #include "shared/base/json_tree.hpp"
+#include "shared/base/text.hpp"
 #include "shared/base/time_text.hpp"
+#include "shared/validator/health.hpp"
 
 namespace holdfast::cli {
 
@@ -161,20 +163,30 @@ std::string note_of(const Json::Value& report, bool adopted) {
     return note;
 }
 
-// Why validators that are active on the chain have no duties here.
-std::string why_held_back(const Json::Value& status) {
+// Why validators that are active on the chain have no duties here. Only the doppelganger wait ends by itself.
+std::string held_back_text(const Json::Value& status) {
+    std::string reasons;
+    bool only_waiting = true;
     for (const Json::Value& check : items(part(status, "checks"))) {
-        if (text_in(check, "name") == "doppelganger") return text_in(check, "detail");
+        const std::string name = text_in(check, "name");
+        const std::string detail = text_in(check, "detail");
+        const bool waiting =
+            name == "doppelganger" && detail != validator::kNoKeySuspended && detail != validator::kDetectionOff;
+        const bool slashed = name == "slashing" && detail != validator::kNoValidatorSlashed;
+        if (!waiting && !slashed) continue;
+        only_waiting = only_waiting && waiting && bool_in(check, "ok");
+        reasons += (reasons.empty() ? "" : "; ") + detail;
     }
-    return {};
+    if (reasons.empty()) return "not signing";
+    return (only_waiting ? "not signing yet (" : "not signing (") + reasons + ")";
 }
 
 void show_duties(Screen& screen, const Json::Value& status) {
     const Json::Value& validators = part(status, "validators");
     const std::size_t held_back = count_in(validators, "held_back");
-    std::string title = std::to_string(count_in(validators, "active") + held_back) + " of " + text_in(validators, "known") +
-                        " validators are active";
-    if (held_back > 0) title += ", " + std::to_string(held_back) + " of them not signing yet (" + why_held_back(status) + ")";
+    std::string title = std::to_string(count_in(validators, "active") + held_back) + " of " +
+                        count_text(count_in(validators, "known"), "validator is", "validators are") + " active";
+    if (held_back > 0) title += ", " + std::to_string(held_back) + " of them " + held_back_text(status);
     const Json::Value& epoch = part(status, "last_epoch");
     const bool missed = epoch.isObject() && text_in(epoch, "missed") != "0";
     if (epoch.isObject()) {

@@ -97,8 +97,9 @@ void show_problems(Screen& screen, const InstanceStatus& status, WallTime now) {
     // On standby as it should be while we are on duty.
     const bool stands_by = health.on_duty && bool_in(other, "ready");
     if (poll.isObject() && !bool_in(poll, "performs")) {
-        screen.line((stands_by ? "the primary: " : "! the primary: ") + text_in(poll, "sentence"),
-                    stands_by ? Tone::kPlain : Tone::kBad);
+        const std::string sentence = text_in(poll, "sentence");
+        const std::string line = (sentence.starts_with("primary is ") ? "the " : "the primary: ") + sentence;
+        screen.line(stands_by ? line : "! " + line, stands_by ? Tone::kPlain : Tone::kBad);
     }
 }
 
@@ -115,7 +116,7 @@ void show_self(Screen& screen, const SeenInstance& instance, WallTime now) {
     show_problems(screen, status, now);
     // A secondary asks them before it takes over, and not any more once it is on duty.
     const std::string seen = health.role == "secondary" && health.on_duty ? "" : text_in(status.all, "seen");
-    if (!seen.empty()) screen.line("the protectors: " + seen);
+    if (!seen.empty()) screen.line("according to the protectors, " + seen);
     screen.gap();
 }
 

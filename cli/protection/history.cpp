@@ -140,7 +140,7 @@ std::vector<MemberOutcome> send_history(const Connection& connection, const Hist
     const protection::CallOptions options{
         .timeout = kHistoryLimit, .retry_for = connection.wait, .progress = make_progress_bar("contacting protectors")};
     return keys_outcomes(ask_all(connection.cluster, connection.tls, protection::import_call(history.text), options),
-                         "validators changed");
+                         "validators changed", "validator changed");
 }
 
 }  // namespace holdfast::cli

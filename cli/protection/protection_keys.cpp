@@ -1,7 +1,10 @@
 // `holdfast protection enrol`, `halt` and `lift`.
+#include <algorithm>
 #include <cstdio>
+#include <set>
 
 #include "cli/keys.hpp"
+#include "cli/keys/installed_keys.hpp"
 #include "cli/outcome.hpp"
 #include "cli/protection/halts.hpp"
 #include "cli/protection/protection_commands.hpp"
@@ -20,7 +23,7 @@ struct KeysCommand {
     const char* done{nullptr};     // follows the count in each protector's row
     const char* meaning{nullptr};  // printed if only a quorum succeeded
     bool halts{false};
-    const char* caution{nullptr};  // printed to standard error afterwards
+    const char* caution{nullptr};  // printed to standard error afterwards, if may_include_shares()
 };
 
 // The `keys` that no protector has seen before. Without this check, halting a mistyped key would look like success.
@@ -32,6 +35,14 @@ std::vector<PublicKey> never_seen(const Connection& connection, const std::vecto
         if (found != halts.validators.end() && !found->second.known) unseen.push_back(key);
     }
     return unseen;
+}
+
+// The protectors cannot tell a key share from a validator key. Only keys in this machine's key folder are known not to be
+// shares of a DV node, which keeps them in its own folder.
+bool may_include_shares(const Connection& connection, const std::vector<PublicKey>& keys) {
+    const std::vector<PublicKey> found = keystore_keys_of(connection.cluster_file, connection.run_data_dir);
+    const std::set<PublicKey> installed{found.begin(), found.end()};
+    return !std::ranges::all_of(keys, [&installed](const PublicKey& key) { return installed.contains(key); });
 }
 
 void write_never_seen(JsonWriter& json, const std::vector<PublicKey>& keys) {
@@ -66,7 +77,8 @@ int run_keys(const KeysCommand& command, const Words& words) {
         if (connection.json) break;
         std::printf("! no protector has ever seen %s: check the key\n", to_hex(key).c_str());
     }
-    if (command.caution != nullptr) std::fprintf(stderr, "%s\n", command.caution);
+    if (command.caution != nullptr && may_include_shares(connection, request.keys))
+        std::fprintf(stderr, "%s\n", command.caution);
     return code;
 }
 

@@ -9,6 +9,7 @@
 #include "cli/text_table.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/program.hpp"
+#include "shared/base/text.hpp"
 #include "shared/base/time_text.hpp"
 
 namespace holdfast::cli {
@@ -30,7 +31,7 @@ std::int64_t days_left(std::int64_t ends, WallTime now) {
 std::string days_text(std::optional<std::int64_t> ends, WallTime now) {
     if (!ends) return "-";
     const std::int64_t days = days_left(*ends, now);
-    return days < 0 ? "EXPIRED" : std::to_string(days) + " days";
+    return days < 0 ? "EXPIRED" : std::to_string(days) + (days == 1 ? " day" : " days");
 }
 
 std::string milliseconds_text(double value) {
@@ -67,8 +68,10 @@ void look_at_certificates(const ProtectorProbe& seen, WallTime now, Problems& pr
     const auto warn = [&](const char* what, std::optional<std::int64_t> ends, const char* remedy) {
         if (!ends || days_left(*ends, now) >= kWarnDays) return;
         const std::int64_t days = days_left(*ends, now);
-        problems.push_back(seen.member + ": " + what +
-                           (days < 0 ? " has expired" : " expires in " + std::to_string(days) + " days") + "; " + remedy);
+        problems.push_back(
+            seen.member + ": " + what +
+            (days < 0 ? " has expired" : " expires in " + std::to_string(days) + (days == 1 ? " day" : " days")) + "; " +
+            remedy);
     };
     if (const std::string& why = seen.answer->certificate_problem; !why.empty()) {
         const std::string remedy = owner_remedy(why, "holdfast-protector");
@@ -101,7 +104,7 @@ void compare(const std::vector<ProtectorProbe>& all, Problems& problems) {
     }
     if (versions.empty() || halted_most == 0) return;
     problems.push_back(halted_most == halted_least
-                           ? std::to_string(halted_most) + " validators are halted"
+                           ? count_text(halted_most, "validator is", "validators are") + " halted"
                            : "from " + std::to_string(halted_least) + " to " + std::to_string(halted_most) +
                                  " validators are halted, depending on the protector: run halt or lift again; `holdfast "
                                  "protection halts` lists them");
@@ -131,9 +134,9 @@ void compare_votes(const Cluster& cluster, const std::vector<protection::MemberS
     const protection::Spare spare = protection::find_spare(members, cluster.quorum);
     if (voting < cluster.quorum) {
         // When there will be one more than a quorum less one.
-        problems.push_back("only " + std::to_string(voting) + " protectors are available, and " +
-                           std::to_string(cluster.quorum) +
-                           " are needed: " + (attesting < cluster.quorum ? "nothing" : "no block") + " can be signed" +
+        problems.push_back("only " + count_text(voting, "protector is", "protectors are") + " available, and " +
+                           count_text(cluster.quorum, "is", "are") +
+                           " needed: " + (attesting < cluster.quorum ? "nothing" : "no block") + " can be signed" +
                            before(protection::find_spare(members, cluster.quorum - 1).from));
     } else if (!spare.one_may_stop && voting < members.size()) {
         problems.push_back("no other protector may be stopped" +

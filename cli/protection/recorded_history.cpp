@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "shared/base/progress.hpp"
+#include "shared/base/text.hpp"
 #include "shared/protection/quorum_overlap.hpp"
 
 namespace holdfast::cli {
@@ -48,7 +49,7 @@ RecordedHistory read_recorded_history(const Connection& connection) {
     RecordedHistory history;
     for (auto& reply : ask_all(connection.cluster, connection.tls, protection::export_call(connection.cluster), options)) {
         history.outcomes.push_back(
-            {reply.member, reply.ok, reply.ok ? std::to_string(reply.value.size()) + " validators" : reply.problem});
+            {reply.member, reply.ok, reply.ok ? count_text(reply.value.size(), "validator") : reply.problem});
         history.records.add(std::move(reply.value));
     }
     return history;

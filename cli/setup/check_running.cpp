@@ -12,6 +12,7 @@
 #include "cli/shell_word.hpp"
 #include "shared/base/check_lines.hpp"
 #include "shared/base/program.hpp"
+#include "shared/base/text.hpp"
 
 namespace holdfast::cli {
 
@@ -62,7 +63,10 @@ void report_check_line(const std::string& part, const std::string& line, Finding
     if (text == std::string::npos) return;
     const std::string what = part + ": " + line.substr(text);
     const std::string advice = "for details, run holdfast-" + part + " --check with its " + part + ".toml as --config";
-    if (line.starts_with(kCheckFailed)) findings.fail(what, advice);
+    if (line.starts_with(kCheckFailed)) {
+        if (what.starts_with(part + ": protectors available")) return findings.fail_without_quorum(what, advice);
+        findings.fail(what, advice);
+    }
     if (line.starts_with(kCheckNodeWarning) || line.starts_with(kCheckWarning)) findings.note(what);
     if (line.starts_with(kCheckOk)) findings.pass(what);
 }
@@ -77,6 +81,7 @@ std::string remedy_of(const std::string& problem, const std::string& file) {
 
 void report_check_output(const Layout& layout, const std::string& part, const ProgramResult& finished, Findings& findings) {
     const std::size_t failures_before = findings.failure_count();
+    bool has_failed_line = false;
     std::istringstream lines{finished.output};
     const std::string error_prefix = "holdfast-" + part + ": ";
     for (std::string line; std::getline(lines, line);) {
@@ -84,10 +89,11 @@ void report_check_output(const Layout& layout, const std::string& part, const Pr
             findings.fail(line.substr(error_prefix.size()),
                           remedy_of(line.substr(error_prefix.size()), layout.file_of(part).string()));
         } else if (finished.code != kExitUsage) {
+            has_failed_line = has_failed_line || line.starts_with(kCheckFailed);
             report_check_line(part, line, findings);
         }
     }
-    const bool silent = finished.code != kExitDone && findings.failure_count() == failures_before;
+    const bool silent = finished.code != kExitDone && !has_failed_line && findings.failure_count() == failures_before;
     if (silent) findings.fail(part + ": " + finished.output, "change it in " + layout.file_of(part).string());
 }
 
@@ -104,8 +110,13 @@ void report_running_instance(const Layout& layout, const std::string& part, cons
     for (const healthcheck::CheckState& check : health.checks) {
         if (check.ok) continue;
         healthy = false;
-        findings.fail("the running " + part + ", " + check.name + ": " + check.detail,
-                      "see /usr/share/doc/holdfast/operate/troubleshooting.md");
+        const std::string what = "the running " + part + ", " + check.name + ": " + check.detail;
+        const std::string advice = "see /usr/share/doc/holdfast/operate/troubleshooting.md";
+        if (check.name == "protectors" || check.name == "missed_attestations") {
+            findings.fail_without_quorum(what, advice);
+        } else {
+            findings.fail(what, advice);
+        }
     }
     if (healthy) findings.pass("the " + part + " is healthy, and " + (health.on_duty ? "active" : "on standby"));
 }
@@ -118,17 +129,22 @@ void check_members(const Layout& layout, const std::string& part, const std::str
     const auto view = ProtectorClusterView::open(layout, in_use.empty() ? layout.cluster_file().string() : in_use, who);
     if (!view) return findings.fail(view.error().message, "copy cluster.toml from the cluster folder to this machine");
     const std::vector<ProtectorState> members = view.value().query();
+    const std::size_t failures_before = findings.failure_count();
     for (const ProtectorState& member : members) report_protector(member, view.value().cluster(), own, services, findings);
     const auto voting = std::ranges::count_if(members, &ProtectorState::available);
-    const std::string text = std::to_string(voting) + " of " + std::to_string(members.size()) + " protectors are available, " +
-                             std::to_string(view.value().cluster().quorum) + " needed";
+    const std::string text = std::to_string(voting) + " of " + count_text(members.size(), "protector is", "protectors are") +
+                             " available, " + std::to_string(view.value().cluster().quorum) + " needed";
     const bool enough = static_cast<std::size_t>(voting) >= view.value().cluster().quorum;
     if (enough) return findings.pass(text);
     if (std::ranges::any_of(members, &ProtectorState::tls_failed)) {
         return findings.fail(text + "; the state of those with certificate errors is unknown",
                              "renew the certificates listed above");
     }
-    findings.fail(text + ": nothing can be signed", "restore the protectors listed above");
+    // A protector that is syncing is only a note, so this may be the first failure.
+    if (findings.failure_count() > failures_before) findings.explain_missing_quorum();
+    findings.fail_without_quorum(text + ": nothing can be signed",
+                                 "wait for the syncing protectors; `holdfast protection status` shows until when");
+    findings.explain_missing_quorum();
 }
 
 void check_instance(const Layout& layout, const std::string& part, const Services& services, Findings& findings) {

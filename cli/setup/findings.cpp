@@ -19,7 +19,7 @@ std::size_t Findings::failure_count() const {
 
 std::string Findings::text() const {
     std::string text;
-    for (const std::string_view grade : std::array<std::string_view, 3>{"ok", "note", "WRONG"}) {
+    for (const std::string_view grade : std::array<std::string_view, 4>{"ok", "note", "WRONG", "effect"}) {
         for (const Finding& finding : all_) {
             if (finding.grade != grade) continue;
             text += std::string{grade} + std::string(kGradeWidth - grade.size(), ' ') + finding.what + "\n";

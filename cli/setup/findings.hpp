@@ -13,6 +13,14 @@ public:
     void note(std::string what, std::string remedy = {}) { all_.push_back({"note", std::move(what), std::move(remedy)}); }
     void fail(std::string what, std::string remedy) { all_.push_back({"WRONG", std::move(what), std::move(remedy)}); }
 
+    // Records that a listed failure explains why too few protectors are available.
+    void explain_missing_quorum() { quorum_explained_ = true; }
+    // A failure that follows from having too few protectors. If that is explained, it is listed but not counted again.
+    void fail_without_quorum(std::string what, std::string remedy) {
+        if (!quorum_explained_) return fail(std::move(what), std::move(remedy));
+        all_.push_back({"effect", std::move(what), {}});
+    }
+
     [[nodiscard]] std::size_t failure_count() const;
     // Failures come last, where they are most visible in a terminal.
     [[nodiscard]] std::string text() const;
@@ -24,6 +32,7 @@ private:
         std::string remedy;
     };
     std::vector<Finding> all_;
+    bool quorum_explained_{false};
 };
 
 }  // namespace holdfast::cli

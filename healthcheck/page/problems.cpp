@@ -86,7 +86,7 @@ private:
         if (!status_.other || status_.other->answers || !status_.peer || status_.health.state == "starting") return;
         add({false,
              status_.other->instance + " does not respond",
-             status_.peer->last_poll.sentence + (status_.seen.empty() ? "" : "; the protectors: " + status_.seen),
+             status_.peer->last_poll.sentence + (status_.seen.empty() ? "" : "; according to the protectors, " + status_.seen),
              "This instance takes over once the protectors lose contact with it too. Check the network between the two "
              "instances.",
              {}});

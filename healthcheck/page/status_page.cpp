@@ -112,7 +112,7 @@ std::string other_instance_detail(const StatusDocument& status) {
     }
     // A secondary on duty no longer queries the protectors about the primary.
     const bool heard = !status.health.on_duty && !status.seen.empty();
-    return status.peer->last_poll.sentence + (heard ? "; the protectors: " + status.seen : "");
+    return status.peer->last_poll.sentence + (heard ? "; according to the protectors, " + status.seen : "");
 }
 
 void write_pair(Html& html, const StatusDocument& status) {

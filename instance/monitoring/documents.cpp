@@ -36,6 +36,9 @@ void fill_chain(const Parts& parts, StatusDocument& document) {
     document.restart =
         healthcheck::advise(parts.engine->upcoming(), slot, into_slot, parts.nodes->spec().slot_duration(), covered);
     healthcheck::mind_protectors(document.restart, document.protectors, document.quorum, now);
+    if (parts.engine->safety() != nullptr) {
+        healthcheck::note_never_attested(document.restart, parts.engine->safety()->doppelganger().never_attested());
+    }
     if (parts.engine->duties() == nullptr) return;
     UpcomingSlots coming = parts.coming.update(*parts.engine->duties(), parts.nodes->spec(), slot);
     document.coming = std::move(coming.slots);

@@ -8,6 +8,7 @@
 #include "instance/signing/signer_client.hpp"
 #include "shared/base/check_lines.hpp"
 #include "shared/base/log.hpp"
+#include "shared/base/text.hpp"
 #include "shared/net/url.hpp"
 #include "shared/validator/engine_metrics.hpp"
 
@@ -90,13 +91,14 @@ bool print_verdict(const RemoteSigners& signers, std::ostream& out) {
     const Coverage coverage = coverage_of(signers);
     const std::vector<signing::RemoteSignerState> states = signers.states();
     if (!coverage.complete()) {
-        out << kCheckFailed << "remote signers: " << coverage.keys << " keys" << describe_gaps(coverage) << "\n";
+        out << kCheckFailed << "remote signers: " << count_text(coverage.keys, "key") << describe_gaps(coverage) << "\n";
     } else if (std::ranges::any_of(states, [](const auto& state) { return state.keys == 0; })) {
         out << kCheckWarning
             << "remote signers: the keys of an unreachable signer are unknown; list them with "
                "--remote-signer-keys\n";
     } else {
-        out << kCheckOk << "remote signers: a signer is available for each of " << coverage.keys << " keys\n";
+        out << kCheckOk << "remote signers: a signer is available for " << (coverage.keys == 1 ? "" : "each of ")
+            << count_text(coverage.keys, "key") << "\n";
     }
     if (std::ranges::any_of(backends_of(signers), &signing::RemoteSignerPool::has_health_warning)) {
         out << kCheckWarning << "remote signers: a signer is usable, but its health check fails\n";
@@ -199,8 +201,7 @@ std::optional<validator::HealthCheck> RemoteSigners::check(const signing::Signin
     result.ok = coverage.complete() && std::ranges::none_of(backends_of(*this), &signing::RemoteSignerPool::has_health_warning);
     result.moves_duty = coverage.out_of_reach > 0 && coverage.out_of_reach >= all.key_count();
     result.detail = std::to_string(std::ranges::count_if(known, &signing::RemoteSignerState::well)) + " of " +
-                    std::to_string(known.size()) + " healthy, " + std::to_string(coverage.keys) + " keys" +
-                    describe_gaps(coverage);
+                    std::to_string(known.size()) + " healthy, " + count_text(coverage.keys, "key") + describe_gaps(coverage);
     for (const signing::RemoteSignerState& state : known) {
         if (!state.detail.empty()) result.detail += "; " + state.name + ": " + state.detail;
     }
@@ -216,7 +217,7 @@ Task<bool> print_signers(RemoteSigners signers, std::ostream& out) {
     for (const signing::RemoteSignerState& state : signers.states()) {
         const char* word = !state.reachable ? "unreachable" : state.well ? "healthy" : "unhealthy";
         out << "  " << ++number << "  " << std::left << std::setw(40) << state.name << "  " << std::setw(11) << word << "  "
-            << state.keys << " keys";
+            << count_text(state.keys, "key");
         if (!state.version.empty()) out << ", " << state.version;
         if (!state.detail.empty()) out << ", " << state.detail;
         out << "\n";

@@ -78,6 +78,12 @@ std::string shortened(std::string_view text, std::size_t bytes_max) {
     return std::string{text.substr(0, size)} + "…";
 }
 
+std::string count_text(std::uint64_t count, std::string_view singular, std::string_view plural) {
+    const std::string number = std::to_string(count) + " ";
+    if (count == 1) return number + std::string{singular};
+    return number + (plural.empty() ? std::string{singular} + "s" : std::string{plural});
+}
+
 std::string toml_text(std::string_view text) {
     std::string all{"\""};
     for (const char c : text) {

@@ -1,6 +1,7 @@
-// Text encoding helpers: normalization of text files, truncation and TOML quoting.
+// Text helpers: normalization of text files, truncation, TOML quoting and plurals.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -20,5 +21,8 @@ namespace holdfast {
 
 // Quotes and escapes UTF-8 text as a TOML string.
 [[nodiscard]] std::string toml_text(std::string_view text);
+
+// "1 slot", "2 slots". Pass `plural` if it is not `singular` + "s": count_text(n, "key is", "keys are").
+[[nodiscard]] std::string count_text(std::uint64_t count, std::string_view singular, std::string_view plural = {});
 
 }  // namespace holdfast

@@ -23,10 +23,6 @@ std::string ms_text(double milliseconds) {
     return text.data();
 }
 
-std::string count_text(std::uint64_t count, std::string_view what) {
-    return std::to_string(count) + " " + std::string{what} + (count == 1 ? "" : "s");
-}
-
 std::string eth_text(std::int64_t gwei, int decimals) {
     constexpr int kGweiDigits = 9;
     decimals = std::clamp(decimals, 1, kGweiDigits);

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "shared/base/text.hpp"
 #include "shared/base/time.hpp"
 
 namespace holdfast::page {
@@ -13,8 +14,7 @@ namespace holdfast::page {
 [[nodiscard]] std::string age_text(Duration age);
 // "3.1 ms", "120 ms".
 [[nodiscard]] std::string ms_text(double milliseconds);
-// "1 slot", "2 slots".
-[[nodiscard]] std::string count_text(std::uint64_t count, std::string_view what);
+using holdfast::count_text;
 // "32.0041" or "-0.000012", without the unit; rounded to `decimals` places, 1 to 9.
 [[nodiscard]] std::string eth_text(std::int64_t gwei, int decimals = 4);
 // "10,000".

@@ -30,6 +30,7 @@ Task<Result<SignatureRecords>> DoppelgangerWatch::read_records() {
     if (!records) co_return records;
     for (const PublicKey& key : std::set{halted_}) note_halt(key, records.value().halted(key));
     for (const auto& [key, epoch] : rule_.found()) note_halt(key, records.value().halted(key));
+    std::erase_if(never_attested_, [&records](const PublicKey& key) { return records.value().latest_own(key).has_value(); });
     if (records_read_) co_return records;
 
     // Older protectors report one epoch at a time. For them, read only the last two epochs in which any key attested.
@@ -44,7 +45,9 @@ Task<Result<SignatureRecords>> DoppelgangerWatch::read_records() {
     if (!last) co_return last;
     records_read_ = true;
     for (const auto& [key, since] : rule_.watched()) {
-        if (last.value().latest_own(key)) rule_.on_earlier_use(key);
+        if (!last.value().latest_own(key)) continue;
+        rule_.on_earlier_use(key);
+        never_attested_.erase(key);
     }
     co_return records;
 }

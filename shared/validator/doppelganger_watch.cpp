@@ -6,6 +6,7 @@
 
 #include "shared/base/assert.hpp"
 #include "shared/base/log.hpp"
+#include "shared/base/text.hpp"
 
 namespace holdfast::validator {
 
@@ -45,6 +46,7 @@ void DoppelgangerWatch::add(const std::vector<PublicKey>& keys) {
     const Epoch now = current_epoch();
     rule_.add(keys, now);
     for (const PublicKey& key : keys) {
+        if (!exclusive_from_.contains(key)) never_attested_.insert(key);
         exclusive_from_.try_emplace(key, rule_.allows(key) ? current_slot() + 1 : nodes_.spec().first_slot(now + 1));
     }
     if (std::exchange(options_.maybe_cloned, false) && !rule_.watched().empty()) {
@@ -60,6 +62,7 @@ void DoppelgangerWatch::forget(const std::vector<PublicKey>& keys) {
     rule_.forget(keys);
     for (const PublicKey& key : keys) {
         exclusive_from_.erase(key);
+        never_attested_.erase(key);
         to_halt_.erase(key);
         halted_.erase(key);
         moved_.erase(key);
@@ -91,7 +94,18 @@ void DoppelgangerWatch::begin_slot(Slot slot) {
 }
 
 void DoppelgangerWatch::on_published(Epoch target, const std::vector<beacon::AttesterDuty>& duties) {
-    for (const beacon::AttesterDuty& duty : duties) rule_.renew(duty.key, target);
+    for (const beacon::AttesterDuty& duty : duties) {
+        rule_.renew(duty.key, target);
+        never_attested_.erase(duty.key);
+    }
+}
+
+std::size_t DoppelgangerWatch::never_attested() const {
+    // No key waits in the chain's first two epochs.
+    if (never_attested_.empty() || current_epoch().value < Doppelganger::kSilentEpochs) return 0;
+    const Validators& active = active_();
+    const auto is_active = [&active](const PublicKey& key) { return active.contains(key); };
+    return static_cast<std::size_t>(std::ranges::count_if(never_attested_, is_active));
 }
 
 Task<void> DoppelgangerWatch::begin(SteadyTime deadline) {
@@ -302,9 +316,7 @@ bool DoppelgangerWatch::overdue() const {
 }
 
 std::string DoppelgangerWatch::waiting() const {
-    const std::size_t count = rule_.watched().size();
-    const std::string keys =
-        "doppelganger check: " + std::to_string(count) + (count == 1 ? " validator" : " validators") + " waiting, ";
+    const std::string keys = "doppelganger check: " + count_text(rule_.watched().size(), "validator") + " waiting, ";
     if (rule_.watched().size() == halted_.size())
         return keys + "until their halts are lifted and no other client has signed for two epochs";
     if (!overdue()) {
@@ -327,9 +339,9 @@ std::vector<PublicKey> DoppelgangerWatch::without_moved(const std::map<PublicKey
 
 HealthCheck DoppelgangerWatch::check() const {
     const std::vector<PublicKey> keys = without_moved(rule_.found());
-    HealthCheck check{"doppelganger", keys.empty(), "no key is suspended"};
+    HealthCheck check{"doppelganger", keys.empty(), kNoKeySuspended};
     check.moves_duty = false;
-    if (!options_.enabled) check.detail = "detection is off";
+    if (!options_.enabled) check.detail = kDetectionOff;
     if (!rule_.watched().empty()) {
         check.ok = check.ok && !overdue();
         check.detail = waiting();
@@ -340,8 +352,9 @@ HealthCheck DoppelgangerWatch::check() const {
         check.detail = doubt_ + "; " + check.detail;
     }
     if (const std::size_t moved = rule_.found().size() - keys.size(); moved > 0) {
-        check.detail = std::to_string(moved) + " halted keys are in use by another client; if you moved them, remove them " +
-                       "here and restart; " + check.detail;
+        check.detail = count_text(moved, "halted key is", "halted keys are") +
+                       " in use by another client; remove the keys that you moved " + "from this instance and restart; " +
+                       check.detail;
     }
     if (!keys.empty()) {
         check.detail = "another client signs with " + list_keys(keys) +

@@ -71,6 +71,9 @@ public:
     // The health check `doppelganger` fails once one is found, or while keys are blocked for longer than announced. It causes
     // no failover: the other instance would find the same.
     [[nodiscard]] HealthCheck check() const;
+    // The number of active validators without a known attestation from this installation. No record can clear them after a
+    // restart, so they get the full wait again.
+    [[nodiscard]] std::size_t never_attested() const;
     // Another client has used the key, and it is halted at the protectors.
     [[nodiscard]] bool has_halted(const PublicKey& key) const { return halted_.contains(key); }
 
@@ -99,6 +102,7 @@ private:
     std::uint64_t doubts_{0};  // how often all keys were put in doubt
     // From this slot on, another signer's message proves concurrent use. Earlier ones may come from the previous client.
     std::unordered_map<PublicKey, Slot> exclusive_from_;
+    std::set<PublicKey> never_attested_;  // neither published here nor seen in the protectors' records
     std::set<PublicKey> to_halt_;
     std::set<PublicKey> halted_;       // keys that another client has used; watched until the halt is lifted
     std::map<PublicKey, bool> moved_;  // for keys that another client uses: whether the operator handed them over

@@ -310,7 +310,7 @@ std::vector<HealthCheck> Engine::checks() const {
     if (now.on_duty && std::ranges::any_of(safety_->doppelganger().rule().watched(), waits)) {
         HealthCheck& missed = *std::ranges::find(all, "missed_attestations", &HealthCheck::name);
         missed.ok = false;
-        missed.detail = "doppelganger detection: " + safety_->doppelganger().check().detail;
+        missed.detail = safety_->doppelganger().check().detail;
     }
     all.push_back(check_preparation());
     all.push_back(lookup_.check(validators_));

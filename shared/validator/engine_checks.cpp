@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "shared/base/text.hpp"
 #include "shared/duties/duty_parts.hpp"
 #include "shared/validator/clock_comparison.hpp"
 
@@ -91,7 +92,7 @@ HealthCheck EngineChecks::check_protectors() const {
 
 HealthCheck EngineChecks::check_signer() const {
     const std::size_t keys = parts_.door.key_count();
-    return {"signer", keys > 0, std::to_string(keys) + (keys == 1 ? " key is loaded" : " keys are loaded")};
+    return {"signer", keys > 0, count_text(keys, "key is", "keys are") + " loaded"};
 }
 
 HealthCheck EngineChecks::check_duties() const {
@@ -113,7 +114,7 @@ HealthCheck EngineChecks::check_duties() const {
     if (second_half && !attesters.complete(epoch + 1)) {
         return {"duties", false, "the attester duties of epoch " + to_string(epoch + 1) + " are not known yet", false};
     }
-    return {"duties", true, std::to_string(count) + " attester duties in epoch " + to_string(epoch)};
+    return {"duties", true, count_text(count, "attester duty", "attester duties") + " in epoch " + to_string(epoch)};
 }
 
 HealthCheck EngineChecks::check_all_duties() const {
@@ -205,8 +206,9 @@ HealthCheck EngineChecks::check_head_events() const {
         ++fit;
         if (state.head_slot.value <= last_event_[state.index].value + kEventLagMax) ++heard;
     }
+    if (fit == 0) return {"head_events", false, "no head events arrive because no beacon node is synced"};
     const bool ok = heard * 2 > fit;
-    const char* remedy = ok || fit == 0 ? "" : "; a proxy may be buffering them (nginx: proxy_buffering off)";
+    const char* remedy = ok ? "" : "; a proxy may be buffering them (nginx: proxy_buffering off)";
     return {"head_events", ok, "head events come from " + of(heard, fit) + " synced beacon nodes" + remedy};
 }
 

@@ -14,4 +14,9 @@ struct HealthCheck {
     bool moves_duty{true};
 };
 
+// Details of the checks `doppelganger` and `slashing` while they stop no key. `holdfast status` compares them.
+inline constexpr const char* kNoKeySuspended = "no key is suspended";
+inline constexpr const char* kDetectionOff = "detection is off";
+inline constexpr const char* kNoValidatorSlashed = "no validator is slashed";
+
 }  // namespace holdfast::validator

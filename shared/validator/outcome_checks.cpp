@@ -1,4 +1,5 @@
 #include "shared/validator/outcome_checks.hpp"
+#include "shared/base/text.hpp"
 
 #include <algorithm>
 
@@ -20,9 +21,9 @@ HealthCheck check_chain_head(const OutcomeChecks::Now& now) {
 
 std::string describe(const InclusionStreak& inclusion) {
     const std::string slots = " of the last " + std::to_string(inclusion.missing_slots()) + " slots with duties";
-    const std::string attestations = std::to_string(inclusion.missing_attestations()) + " attestations";
+    const std::string attestations = count_text(inclusion.missing_attestations(), "attestation");
     if (inclusion.lost_blocks() == 0) return "none of the " + attestations + slots + " is in a block with the correct target";
-    return attestations + " and " + std::to_string(inclusion.lost_blocks()) + " blocks" + slots + " are not in the chain";
+    return attestations + " and " + count_text(inclusion.lost_blocks(), "block") + slots + " are not in the chain";
 }
 
 HealthCheck check_inclusion(const OutcomeChecks::Now& now, const InclusionStreak& inclusion) {

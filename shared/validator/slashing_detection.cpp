@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "shared/base/log.hpp"
+#include "shared/base/text.hpp"
 
 namespace holdfast::validator {
 
@@ -207,12 +208,16 @@ HealthCheck SlashingDetection::check() const {
     std::vector<PublicKey> fresh;
     std::ranges::copy_if(stopped_, std::back_inserter(fresh),
                          [this](const PublicKey& key) { return !slashed_before_.contains(key); });
-    HealthCheck check{"slashing", fresh.empty(), "no validator is slashed"};
+    HealthCheck check{"slashing", fresh.empty(), kNoValidatorSlashed};
     check.moves_duty = false;
-    if (!slashed_before_.empty()) check.detail = std::to_string(slashed_before_.size()) + " were already slashed at startup";
+    if (!slashed_before_.empty())
+        check.detail = count_text(slashed_before_.size(), "was", "were") + " already slashed at startup";
     if (!fresh.empty()) check.detail = "slashed: " + names(fresh);
     if (all_stopped()) check.detail += "; all validators are stopped";
-    if (!to_halt_.empty()) check.detail += "; " + std::to_string(to_halt_.size()) + " are still to be halted at the protectors";
+    if (!to_halt_.empty())
+        check.detail += "; " + count_text(to_halt_.size(), "is", "are") + " still to be halted at the protectors";
+    // Only halt-all stops validators that are not slashed, and only a restart resets it.
+    if (all_confirmed_) check.detail += "; to resume the others, lift their halts and then restart this instance";
     return check;
 }
 

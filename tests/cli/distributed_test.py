@@ -143,7 +143,7 @@ class DistributedTest(unittest.TestCase):
         shares = [self.shares(nodes[0], number) for number in (1, 3)]
         back = self.history("back", shares, [[first, second], [second, first]], "--whole", nodes[0])
         self.assertEqual(back, dict.fromkeys(keys, second))
-        self.assertIn("the data of 1 nodes, but only that of 2",
+        self.assertIn("the data of 1 node, but only that of 2",
                       self.history("few", shares[:1], [[first, second]], "--whole", nodes[0], code=1))
 
     def test_history_of_older_shares(self):

@@ -125,6 +125,13 @@ class Status(InstanceTest):
         self.fake(health(checks=[watched]), validators={"known": 256, "active": 254, "held_back": 2})
         self.assertIn("\n256 of 256 validators are active, 2 of them not signing yet (2 keys are watched)", self.holdfast("status"))
 
+    def test_keys_stopped_after_a_slashing_are_not_shown_as_waiting(self):
+        since = "2026-11-21T10:01:00.000Z"
+        checks = [{"name": "doppelganger", "ok": True, "since": since, "detail": "no key is suspended"},
+                  {"name": "slashing", "ok": False, "since": since, "detail": "slashed: 0x01"}]
+        self.fake(health(checks=checks), validators={"known": 256, "active": 255, "held_back": 1})
+        self.assertIn("\n256 of 256 validators are active, 1 of them not signing (slashed: 0x01)", self.holdfast("status"))
+
     def test_what_is_wrong_is_said(self):
         bad_check = {"name": "beacon_nodes", "ok": False, "since": "2026-11-21T10:01:00.000Z", "detail": "1 of 3 fit, 2 needed"}
         silent = {"outcome": "silent", "performs": False, "sentence": "no answer within 400 ms"}
@@ -176,7 +183,7 @@ class Status(InstanceTest):
         self.fake(health("secondary"), peer=polled(health(state="standby", on_duty=False), last_poll=stands_by,
                                                    accepted_differences=["version: 2 here, 1 at the primary"]))
         said = self.holdfast("status")
-        self.assertIn("\nthe primary: primary is standby\n", said)
+        self.assertIn("\nthe primary is standby\n", said)
         self.assertIn("\nconfiguration differs (accepted): version: 2 here, 1 at the primary\n", said)
         self.assertNotIn("!", said)
 

@@ -70,7 +70,7 @@ class Import(KeysTest):
         cluster = Cluster(self.run_, members=1, quorum=1, tls=False).start().wait_voting()
         history = self.history(self.keys)
         output = self.import_(cluster, "--history", history, "--dry-run")
-        self.assertIn("2 keys from Nimbus, 1 with their own settings; 1 more are disabled and skipped", output)
+        self.assertIn("2 keys from Nimbus, 1 with its own settings; 1 more is disabled and skipped", output)
         self.assertFalse(os.path.exists(self.ours))
         self.assertIn("Imported 2 new keys into", self.import_(cluster, "--history", history))
         cluster.protection("export", self.path("out.json"))
@@ -131,7 +131,7 @@ class List(KeysTest):
     def test_lists_the_enabled_keys_of_a_folder(self):
         output = holdfast("keys", "list", "--keystores", self.folder)
         self.assertRegex(output, rf"{self.keys[0]} +Nimbus +{FEE_RECIPIENT}")
-        self.assertIn("2 keys, 1 more are disabled", output)
+        self.assertIn("2 keys; 1 more is disabled", output)
         self.assertNotIn(self.keys[2], output)
         self.assertIn("no keystore", holdfast("keys", "list", "--keystores", self.path("secrets"), code=1))
 
@@ -162,7 +162,7 @@ class Backup(KeysTest):
         self.take_down(cluster, "p1")
         self.assertIn("protectors must respond", self.backup(cluster, "--all", code=1))
         self.assertFalse(os.path.exists(self.path("copies")))
-        self.assertIn("Copied 1 keys to", self.backup(cluster, self.keys[1], "--without-history"))
+        self.assertIn("Copied 1 key to", self.backup(cluster, self.keys[1], "--without-history"))
         self.assertIn("is disabled there", self.backup(cluster, self.keys[2], to="other", code=2))
 
 
@@ -190,8 +190,15 @@ class Delete(KeysTest):
         self.folder = gone
         self.assertIn(f"warning: the protectors have halted 1 of these keys, including {self.keys[0]}",
                       self.import_(cluster, "--dry-run", code=None))
-        self.assertIn("Imported 1 new keys into", self.import_(cluster))
+        self.assertIn("Imported 1 new key into", self.import_(cluster))
         self.assertEqual(self.listed(self.ours), sorted(self.keys[:2]))
+
+    def test_lift_warns_about_shares_only_for_keys_outside_the_key_folder(self):
+        cluster = Cluster(self.run_, members=1, quorum=1, tls=False).start().wait_voting()
+        self.ours = os.path.join(os.path.dirname(cluster.file("admin")), "keystores")
+        self.import_(cluster, "--history", "none")
+        self.assertNotIn("distributed stop", cluster.protection("lift", self.keys[0]))
+        self.assertIn("distributed stop", cluster.protection("lift", self.keys[0], self.keys[2]))
 
     def test_without_a_quorum_nothing_moves(self):
         cluster = Cluster(self.run_, members=4, quorum=3, tls=False).start().wait_voting()
@@ -209,7 +216,7 @@ class Delete(KeysTest):
         fcntl.flock(folder, fcntl.LOCK_SH)
         self.assertIn("stop it first", self.delete(cluster, self.keys[0], code=1))
         self.assertEqual(self.listed(self.ours), sorted(self.keys[:2]))
-        self.assertIn("Moved 1 keys", self.delete(cluster, self.keys[0], "--while-running"))
+        self.assertIn("Moved 1 key to", self.delete(cluster, self.keys[0], "--while-running"))
 
 
 if __name__ == "__main__":

@@ -49,7 +49,7 @@ class Files(ProtectionTest):
     def test_only_upwards_and_again_changes_nothing(self):
         cluster = self.cluster(members=1, quorum=1, tls=False)
         cluster.protection("import", self.file(interchange({1: (10, 20, 30)})))
-        self.assertIn("1 validators changed", cluster.protection("import", self.file(interchange({1: (5, 25, 7)}))))
+        self.assertIn("1 validator changed", cluster.protection("import", self.file(interchange({1: (5, 25, 7)}))))
         self.assertEqual(self.exported(cluster), {key(1): (10, 25, 30)})
         self.assertIn("0 validators changed", cluster.protection("import", self.file(interchange({1: (9, 19, 29)}))))
         self.assertEqual(self.exported(cluster), {key(1): (10, 25, 30)})
@@ -116,7 +116,7 @@ class Files(ProtectionTest):
         self.assertTrue(command.running)
         cluster.start("p4", how=())
         self.assertEqual(command.wait(), 0)
-        self.assertRegex(command.out(), r"p4 +yes +1 validators changed")
+        self.assertRegex(command.out(), r"p4 +yes +1 validator changed")
 
     def test_an_export_is_the_highest_of_all_and_never_lacks_what_was_approved(self):
         cluster = self.cluster()
@@ -291,7 +291,7 @@ class Keys(ProtectionTest):
         refused = self.vote(cluster, 1)
         self.assertEqual(refused["verdict"], "refused")
         self.assertIn("halted", refused["reason"])
-        self.assertIn("1 validators are halted", cluster.protection("status", code=PARTLY))
+        self.assertIn("1 validator is halted", cluster.protection("status", code=PARTLY))
         self.assertIn("0 newly halted", cluster.protection("halt", key(1)))
         self.assertIn("1 no longer halted", cluster.protection("lift", key(1)))
         self.assertEqual(self.vote(cluster, 1)["verdict"], "approved")
@@ -303,7 +303,7 @@ class Keys(ProtectionTest):
         cluster.start("p4", how=()).wait_voting()
         self.assertIn("from 0 to 1 validators are halted, depending on the protector", cluster.protection("status", code=PARTLY))
         cluster.protection("halt", key(1))
-        self.assertIn("! 1 validators are halted", cluster.protection("status", code=PARTLY))
+        self.assertIn("! 1 validator is halted", cluster.protection("status", code=PARTLY))
 
     def test_which_validators_are_halted(self):
         cluster = self.cluster()

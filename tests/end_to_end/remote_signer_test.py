@@ -119,7 +119,7 @@ class SignerOfApiKeys(RigTest):
             headers = {"Authorization": "Bearer " + file.read().strip()}
         body = {"remote_keys": [{"pubkey": self.key, "url": self.signer.url}]}
         self.assertIn("imported", http_json.request("POST", f"http://{self.api}/eth/v1/remotekeys", body, 30.0, headers)[1])
-        self.expect(True, "a signer is available for each of 1 keys")
+        self.expect(True, "a signer is available for 1 key")
 
         def listed() -> list[tuple[str, str]]:
             rows = http_json.get(f"{self.primary.url}/validators?form=json&q={self.key}", 30.0)["validators"]

@@ -16,11 +16,16 @@ using What = Order::What;
 
 class View final : public DutyView {
 public:
-    [[nodiscard]] std::vector<validator::HealthCheck> checks() const override { return {{"beacon_nodes", true, "fit"}}; }
+    [[nodiscard]] std::vector<validator::HealthCheck> checks() const override {
+        std::vector<validator::HealthCheck> all{{"beacon_nodes", true, "fit"}};
+        if (all_halted) all.push_back({"halts", false, "all active validators are halted", false});
+        return all;
+    }
     [[nodiscard]] DrainView drain_view() const override { return {}; }
     [[nodiscard]] std::optional<std::string> fenced_by() const override { return std::nullopt; }
     [[nodiscard]] bool has_twin() const override { return twin; }
     bool twin{false};
+    bool all_halted{false};
 };
 
 class CoordinatorTest : public testing::Test {
@@ -254,6 +259,36 @@ TEST_F(CoordinatorTest, ProcessWithTheSameName_IsReportedAndLeftOnDuty) {
     view.twin = false;
     pass(1s);
     EXPECT_THAT(coordinator->alarm(), IsEmpty());
+}
+
+// healthy() selects 200 or 503 for /healthz. A 0.1.0 secondary, whose heartbeats have no head, replaces any unhealthy primary.
+TEST_F(CoordinatorTest, AllValidatorsHalted_PrimaryIsHealthyOnlyBesideAnOlderSecondary) {
+    make(std::make_unique<primary::Rules>(primary::RulesOptions{}));
+    run_orders();
+    run_orders();
+    coordinator->on_duty_begun(now);
+    ASSERT_TRUE(role->on_duty());
+    ASSERT_TRUE(coordinator->healthy());
+    view.all_halted = true;
+    pass(10s);
+    EXPECT_FALSE(coordinator->healthy()) << "without a secondary";
+    sight.other = "secondary";
+    sight.other_lives = true;
+    sight.other_head = protection::ChainHead{};
+    coordinator->on_sight(sight, now);
+    EXPECT_FALSE(coordinator->healthy()) << "beside a current secondary";
+    sight.other_head.reset();
+    coordinator->on_sight(sight, now);
+    EXPECT_TRUE(coordinator->healthy()) << "beside a 0.1.0 secondary";
+    EXPECT_TRUE(role->on_duty());
+}
+
+TEST(PollSummary, NamesTheFencedStateOnce) {
+    HealthDocument health;
+    health.instance = "primary";
+    health.state = "fenced";
+    health.reason = "fenced by generation 2";
+    EXPECT_EQ(poll_of(health).sentence, "primary is fenced by generation 2");
 }
 
 TEST_F(CoordinatorTest, MalformedOverrides_AreRejected) {

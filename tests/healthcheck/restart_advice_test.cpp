@@ -35,18 +35,18 @@ TEST(RestartAdvice, Table) {
          false,
          false,
          seconds{8},
-         "not now: attestations are due in slot 122, in 8 s, and no other instance is ready to take over"},
+         "not now: attestations are due in 8 s (slot 122), and no other instance is ready to take over"},
         {{},
          121,
          false,
          false,
          seconds{0},
-         "not now: attestations are due in slot 121, now, and no other instance is ready to take over"},
+         "not now: attestations are due now (slot 121), and no other instance is ready to take over"},
         {{}, 121, true, true, seconds{0}, "safe now: another instance is on duty or ready to take over"},
         {{}, {}, false, true, {}, "safe now: no duty is scheduled"},
-        {121, {}, true, false, seconds{0}, "not now: a block proposal is due in slot 121, now; restart after it"},
-        {122, 130, false, false, seconds{8}, "not now: a block proposal is due in slot 122, in 8 s; restart after it"},
-        {123, 121, true, false, seconds{0}, "not now: a block proposal is due in slot 123, in 20 s; restart after it"},
+        {121, {}, true, false, seconds{0}, "not now: a block proposal is due now (slot 121); restart after it"},
+        {122, 130, false, false, seconds{8}, "not now: a block proposal is due in 8 s (slot 122); restart after it"},
+        {123, 121, true, false, seconds{0}, "not now: a block proposal is due in 20 s (slot 123); restart after it"},
         {124, {}, false, true, seconds{32}, "safe now: no duty is due for 32 s"},
         {124, 122, true, true, seconds{8}, "safe now: another instance is on duty or ready to take over"},
     };
@@ -80,13 +80,24 @@ TEST(RestartAdvice, NotKnown_IsNotSafe) {
     EXPECT_EQ(advice.sentence, "not now: the upcoming duties are not known yet");
 }
 
+TEST(RestartAdvice, MentionsValidatorsThatNeverAttested) {
+    RestartAdvice advice = advise({true, {}, {}, {}}, Slot{121}, seconds{4}, seconds{12}, false);
+    note_never_attested(advice, 0);
+    EXPECT_EQ(advice.sentence, "safe now: no duty is scheduled");
+    note_never_attested(advice, 1);
+    EXPECT_TRUE(advice.safe_now);
+    EXPECT_EQ(advice.sentence,
+              "safe now: no duty is scheduled; 1 validator has not attested yet and would repeat the "
+              "doppelganger wait after a restart");
+}
+
 TEST(RestartAdvice, BeforeGenesis_TheTimeUntilThenCounts) {
     const Upcoming upcoming{true, Slot{2}, Slot{0}, {}};
     const RestartAdvice advice = advise(upcoming, Slot{0}, -seconds{57}, seconds{12}, false);
     EXPECT_EQ(advice.idle, Duration{seconds{57}});
     EXPECT_EQ(advice.sentence, "safe now: no duty is due for 57 s");
     const RestartAdvice soon = advise(upcoming, Slot{0}, -seconds{5}, seconds{12}, false);
-    EXPECT_EQ(soon.sentence, "not now: attestations are due in slot 0, in 5 s, and no other instance is ready to take over");
+    EXPECT_EQ(soon.sentence, "not now: attestations are due in 5 s (slot 0), and no other instance is ready to take over");
 }
 
 // One of four has rejoined and refuses votes for some minutes: whoever stops another one, beside an instance, ends all duties.
@@ -111,7 +122,7 @@ TEST(RestartAdvice, NoProtectorToSpare_IsNotSafe) {
               "instance is on duty or ready to take over");
     members[2].reachable = false;
     EXPECT_EQ(advice(3, false).sentence,
-              "not now: attestations are due in slot 121, now, and no other instance is ready to take over; and no other "
+              "not now: attestations are due now (slot 121), and no other instance is ready to take over; and no other "
               "protector may be stopped until p3 is available again");
     members.clear();
     EXPECT_TRUE(advice(0, true).safe_now) << "not asked yet";

@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "shared/base/text.hpp"
 #include "shared/beacon/committees_encode.hpp"
 #include "shared/distributed/qbft/consensus.hpp"
 #include "shared/duties/fullest.hpp"
@@ -309,8 +310,8 @@ void AggregationDuty::note(Work& work) const {
     }
     if (possible == 0) return;
     work.report.decided = since_start_of(parts_, work.slot);
-    work.report.what = std::to_string(work.committees.size()) + " committees with " + std::to_string(votes) + " of " +
-                       std::to_string(possible) + " attestations";
+    work.report.what = count_text(work.committees.size(), "committee") + " with " + std::to_string(votes) + " of " +
+                       count_text(possible, "attestation");
 }
 
 Task<void> AggregationDuty::stop() {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "shared/base/log.hpp"
+#include "shared/base/text.hpp"
 
 namespace holdfast::duties {
 
@@ -271,7 +272,7 @@ std::string AttesterDutiesService::who_has_none(Epoch epoch) const {
     if (left_out == left_out_.end() || left_out->second.empty()) return "";
     if (now() < parts_.nodes.spec().first_slot(epoch) + kEveryoneHasOne) return "";
     return "no beacon node returned a duty for " + std::to_string(left_out->second.size()) + " of " +
-           std::to_string(validators_().size()) + " active validators";
+           count_text(validators_().size(), "active validator");
 }
 
 std::string AttesterDutiesService::not_known() const {

@@ -1,6 +1,7 @@
 #include "shared/duties/sync_committee/sync_contributions.hpp"
 
 #include "shared/base/log.hpp"
+#include "shared/base/text.hpp"
 #include "shared/beacon/committees_encode.hpp"
 #include "shared/distributed/qbft/consensus.hpp"
 #include "shared/duties/attestation/selection_proofs.hpp"
@@ -288,7 +289,7 @@ void SyncContributions::note(Work& work) const {
     }
     if (possible == 0) return;
     work.report.decided = since_start_of(parts_, work.slot);
-    work.report.what = std::to_string(work.subcommittees.size()) + " subcommittees with " + std::to_string(votes) + " of " +
+    work.report.what = count_text(work.subcommittees.size(), "subcommittee") + " with " + std::to_string(votes) + " of " +
                        std::to_string(possible) + " messages";
 }
 

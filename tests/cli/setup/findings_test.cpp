@@ -19,6 +19,21 @@ TEST(Findings, FailuresComeLast_WithTheirFixes) {
     EXPECT_EQ(findings.failure_count(), 1U);
 }
 
+TEST(Findings, EffectsOfAProtectorOutage_AreNotCounted) {
+    Findings findings;
+    findings.fail("p1 does not respond", "start it");
+    findings.explain_missing_quorum();
+    findings.fail_without_quorum("nothing can be signed", "wait");
+    EXPECT_EQ(findings.text(),
+              "WRONG  p1 does not respond\n       -> start it\neffect nothing can be signed\n\n1 problem found.\n");
+}
+
+TEST(Findings, UnexplainedMissingQuorum_IsCounted) {
+    Findings findings;
+    findings.fail_without_quorum("the primary reaches no protector", "check its certificate");
+    EXPECT_EQ(findings.failure_count(), 1U);
+}
+
 TEST(Findings, WithoutFailures_ReportsNoProblems) {
     Findings findings;
     findings.note("a membership change is in progress");

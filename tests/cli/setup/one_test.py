@@ -147,7 +147,7 @@ class OneMachine(unittest.TestCase):
         self.assertIn("MEV-Boost: off; --builder turns it on", setup("--new-validators"))
         files = self.hashes()
         history_of(chain, self.keystores, history)
-        self.assertRegex(setup(), "(?s)is left unchanged.* 1 validators changed")
+        self.assertRegex(setup(), "(?s)is left unchanged.* 1 validator changed")
         output = setup("--builder", keystores=later, fee_recipient="0x" + "11" * 20, code=2)
         self.assertEqual(re.findall(r"([a-z-]+): not applied", output), ["fee-recipient", "builder", "keystores"])
         self.assertEqual(self.hashes(), files)

@@ -97,7 +97,7 @@ TEST(StatusPage, UnresponsivePrimaryIsAWarning) {
     EXPECT_EQ(status_page(status).overall_status, PageStatus::kNotice);
     EXPECT_THAT(text_of(status), HasSubstr("Checking on the primary, with 1 warning"));
     EXPECT_THAT(text_of(status),
-                HasSubstr("beta Not responding connection refused; the protectors: beta was last seen 0.2 s ago"));
+                HasSubstr("beta Not responding connection refused; according to the protectors, beta was last seen 0.2 s ago"));
     status.health.on_duty = true;
     EXPECT_THAT(text_of(status), Not(HasSubstr("beta was last seen"))) << "that was before it went on duty";
 }

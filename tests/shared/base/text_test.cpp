@@ -15,6 +15,13 @@ std::string wide(std::string_view text, bool big_first) {
     return all;
 }
 
+TEST(CountText, UsesTheSingularOnlyForOne) {
+    EXPECT_EQ(count_text(0, "key"), "0 keys");
+    EXPECT_EQ(count_text(1, "key"), "1 key");
+    EXPECT_EQ(count_text(1, "duty is", "duties are"), "1 duty is");
+    EXPECT_EQ(count_text(2, "duty is", "duties are"), "2 duties are");
+}
+
 TEST(TextIn, NormalizesBomAndLineEndings) {
     EXPECT_EQ(text_in("key").value(), "key");
     EXPECT_EQ(text_in("\xEF\xBB\xBFkey\r\n").value(), "key\r\n");

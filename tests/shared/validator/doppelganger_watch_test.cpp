@@ -131,6 +131,18 @@ TEST_F(DoppelgangerWatchTest, AfterAnOutage_TheBlocksClearTheKeysThatWereInUse) 
     EXPECT_EQ(allowed(), (std::vector<std::uint64_t>{0, 1, 2})) << "key 3 has never signed here";
 }
 
+TEST_F(DoppelgangerWatchTest, NeverAttested_CountsActiveKeysUntilTheirFirstAttestation) {
+    with_blocks();
+    quorum.proved[Epoch{9}] = {key_of(0)};
+    quorum.proved[Epoch{8}] = {key_of(1)};
+    begin();
+    EXPECT_EQ(watch->never_attested(), 2U);
+    watch->on_published(Epoch{10}, {says[0].duties(Epoch{10}, ValidatorIndex{2})});
+    EXPECT_EQ(watch->never_attested(), 1U);
+    active.erase(key_of(3));
+    EXPECT_EQ(watch->never_attested(), 0U);
+}
+
 TEST_F(DoppelgangerWatchTest, AfterAnOutage_TheStrictOptionWaits) {
     with_blocks();
     quorum.proved[Epoch{3}] = keys();
@@ -341,7 +353,7 @@ TEST_F(DoppelgangerWatchTest, KeyThatTheOperatorHaltedToMoveIt_LeavesTheOthersOn
     follow_to(85);
     EXPECT_EQ(allowed(), (std::vector<std::uint64_t>{0, 2, 3}));
     EXPECT_TRUE(watch->check().ok);
-    EXPECT_THAT(watch->check().detail, HasSubstr("1 halted keys are in use by another client"));
+    EXPECT_THAT(watch->check().detail, HasSubstr("1 halted key is in use by another client"));
 }
 
 TEST_F(DoppelgangerWatchTest, KeyThatTheOtherInstanceHaltedFirst_SuspendsTheOthersHereToo) {

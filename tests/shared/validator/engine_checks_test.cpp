@@ -228,6 +228,15 @@ TEST_F(EngineChecksTest, EmptySlotsAreNoSilence) {
     EXPECT_TRUE(named("head_events").ok) << named("head_events").detail;
 }
 
+TEST_F(EngineChecksTest, HeadEvents_WithoutASyncedNode) {
+    begin();
+    go_to(18, 0s);
+    for (std::size_t node = 0; node < 3; ++node) controls[node].down = true;
+    go_to(20, 0s);
+    EXPECT_FALSE(named("head_events").ok);
+    EXPECT_EQ(named("head_events").detail, "no head events arrive because no beacon node is synced");
+}
+
 TEST_F(EngineChecksTest, HeadsThatMoveOnWithoutEvents) {
     begin_warm();
     go_to(18, 0s);

@@ -162,6 +162,7 @@ TEST_F(SlashingDetectionTest, HaltAll_StopsAndHaltsEverything) {
     event(1, 2);
     time.advance(5s);
     EXPECT_EQ(quorum.halted.size(), kKeys);
+    EXPECT_THAT(detection->check().detail, HasSubstr("lift their halts and then restart this instance"));
 }
 
 TEST_F(SlashingDetectionTest, HaltAll_FalseAlarmGoesOn) {
