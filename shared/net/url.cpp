@@ -1,5 +1,7 @@
 #include "shared/net/url.hpp"
 
+#include <arpa/inet.h>
+
 #include <algorithm>
 
 namespace holdfast::net {
@@ -77,7 +79,10 @@ bool has_place_in_url(char c) { return c > ' ' && c != 0x7f && c != '"' && c != 
 // By its digits: "127.0.0.1.example" is a name.
 bool is_loopback(std::string_view host) {
     const bool digits = host.find_first_not_of("0123456789.") == kNone.npos;
-    return (digits && host.starts_with("127.")) || host == "::1" || host == "localhost";
+    in_addr address{};
+    // The resolver would look up an invalid address, such as 127.999.1.1, as a name.
+    const bool valid = digits && inet_aton(std::string{host}.c_str(), &address) != 0;
+    return (valid && host.starts_with("127.")) || host == "::1" || host == "localhost";
 }
 
 // Where the port begins, with its colon; the end if there is none.

@@ -120,6 +120,7 @@ TEST(ClusterFile, PlainHttpOnlyOnLoopback_AndNotMixed) {
     EXPECT_TRUE(says(bad(kHead + member("p1", "http://192.168.1.1:1") + member("p2", "https://a:1")), "only on loopback"));
     EXPECT_TRUE(says(bad(kHead + member("p1", "http://127.0.0.1:1") + member("p2", "https://a:1")), "either all members"));
     EXPECT_TRUE(says(bad(kHead + member("p1", "http://127.0.0.1.evil.example:1")), "only on loopback"));
+    EXPECT_TRUE(says(bad(kHead + member("p1", "http://127.999.1.1:1")), "only on loopback"));
     good(R"(name = "laptop"
 quorum = 1
 )" + kHead.substr(kHead.find("[chain]")) +
