@@ -19,7 +19,7 @@ Result<void> from_hex(std::string_view text, std::uint8_t* data, std::size_t siz
         return failure(ErrorCode::kMalformed, "expected " + std::to_string(size) + " bytes in hexadecimal, got " +
                                                   std::to_string(text.size()) + " digits");
     }
-    for (std::size_t i = 0; i < size; ++i) {
+    for (std::size_t i = hex_digits::read_steps(text.data(), size, data); i < size; ++i) {
         const std::uint8_t high = hex_digits::value_of(text[2 * i]);
         const std::uint8_t low = hex_digits::value_of(text[2 * i + 1]);
         if (high == hex_digits::kNone || low == hex_digits::kNone) {

@@ -6,6 +6,7 @@
 
 #include "shared/base/types.hpp"
 #include "shared/beacon/builder_config.hpp"
+#include "shared/beacon/request_bodies.hpp"
 #include "shared/ethereum/chain_spec.hpp"
 #include "shared/ethereum/containers.hpp"
 #include "shared/ethereum/schema.hpp"
@@ -48,6 +49,7 @@ struct SignedBlock {
     bool blinded{false};
     std::string builder_url{};        // from the produced block; the node forwards the block to that builder
     ethereum::schema::Object object;  // signed_block_contents (up to Fulu, not blinded), signed_block or signed_blinded_block
+    RequestBodies bodies{};
 };
 // The outcome for a block that the node does not reject. kSentOn (202): the block was broadcast but is not in the node's
 // database. This happens for builder blocks that the relay publishes and, with some clients, for blocks that are already known.
@@ -56,6 +58,7 @@ enum class BlockReceipt { kTaken, kSentOn };
 struct SignedEnvelope {
     ethereum::ForkName fork{};
     ethereum::schema::Object object;  // signed_envelope_contents
+    RequestBodies bodies{};
 };
 
 // GET /eth/v2/beacon/blocks/{block_id}

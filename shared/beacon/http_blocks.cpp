@@ -1,7 +1,7 @@
 #include "shared/base/offload.hpp"
 #include "shared/beacon/blocks_decode.hpp"
 #include "shared/beacon/http_node.hpp"
-#include "shared/beacon/ssz_json.hpp"
+#include "shared/beacon/request_bodies.hpp"
 
 namespace holdfast::beacon {
 namespace {
@@ -29,11 +29,9 @@ using Body = std::shared_ptr<const std::string>;
 
 // `object` is encoded, and the encoding freed, on a worker thread.
 Task<Result<net::HttpResponse>> post_object(const HttpLink& link, WorkerPool* workers, net::HttpRequest request,
-                                            const ethereum::schema::Object& object, bool json, SteadyTime deadline) {
-    auto encode = [&object, json]() -> Body {
-        if (json) return std::make_shared<const std::string>(json_text(*object.type, object.bytes));
-        return std::make_shared<const std::string>(object.bytes.begin(), object.bytes.end());
-    };
+                                            const ethereum::schema::Object& object, const RequestBodies& bodies, bool json,
+                                            SteadyTime deadline) {
+    auto encode = [&object, &bodies, json] { return bodies.encode(object, json); };
     Body body = co_await offload(workers, encode, kProposalUrgency);
     request.headers.push_back({"content-type", json ? kJson : kSsz});
     request.shared_body = body;
@@ -94,14 +92,15 @@ Task<Result<ChainBlock>> HttpBeaconNode::block(std::string block_id, SteadyTime 
 }
 
 Task<Result<BlockReceipt>> HttpBeaconNode::publish_object(net::HttpRequest request, const ethereum::schema::Object& object,
-                                                          SteadyTime deadline) {
+                                                          const RequestBodies& bodies, SteadyTime deadline) {
     const std::string path = request.url;
     const bool ssz_first = !json_blocks_;
-    Result<net::HttpResponse> response = co_await post_object(link_, options_.workers, request, object, json_blocks_, deadline);
+    Result<net::HttpResponse> response =
+        co_await post_object(link_, options_.workers, request, object, bodies, json_blocks_, deadline);
     if (!response) co_return std::move(response).error();
     if (ssz_first && (response.value().status == 415 || response.value().status == 406)) {
         json_blocks_ = true;
-        response = co_await post_object(link_, options_.workers, std::move(request), object, true, deadline);
+        response = co_await post_object(link_, options_.workers, std::move(request), object, bodies, true, deadline);
         if (!response) co_return std::move(response).error();
     }
     if (!response.value().ok()) co_return link_.status_error(path, response.value());
@@ -112,7 +111,7 @@ Task<Result<BlockReceipt>> HttpBeaconNode::publish_block(std::shared_ptr<const S
     net::HttpRequest request =
         post_of_fork(block->blinded ? "/eth/v2/beacon/blinded_blocks" : "/eth/v2/beacon/blocks", block->fork);
     if (!block->builder_url.empty()) request.headers.push_back({"eth-builder-url", block->builder_url});
-    co_return co_await publish_object(std::move(request), block->object, deadline);
+    co_return co_await publish_object(std::move(request), block->object, block->bodies, deadline);
 }
 
 Task<Result<void>> HttpBeaconNode::publish_envelope(std::shared_ptr<const SignedEnvelope> envelope, SteadyTime deadline) {
@@ -124,9 +123,9 @@ Task<Result<void>> HttpBeaconNode::publish_envelope(std::shared_ptr<const Signed
     net::HttpRequest of_prysm = request;
     of_prysm.headers.push_back({"eth-execution-payload-blinded", "false"});
     net::HttpRequest first = envelope_of_prysm_ ? of_prysm : std::move(request);
-    Result<BlockReceipt> receipt = co_await publish_object(std::move(first), envelope->object, deadline);
+    Result<BlockReceipt> receipt = co_await publish_object(std::move(first), envelope->object, envelope->bodies, deadline);
     if (!receipt && receipt.error().code == ErrorCode::kRefused && !envelope_of_prysm_) {
-        Result<BlockReceipt> again = co_await publish_object(std::move(of_prysm), envelope->object, deadline);
+        Result<BlockReceipt> again = co_await publish_object(std::move(of_prysm), envelope->object, envelope->bodies, deadline);
         if (again) {
             envelope_of_prysm_ = true;
             receipt = std::move(again);

@@ -27,9 +27,7 @@ Result<const Json::Value*> member(const Json::Value& object, const char* name) {
 }  // namespace
 
 Result<Json::Value> parse_json_object(std::string_view text) {
-    // A value takes a hundred times the room of its text. The largest answers are duties of 100,000 validators.
-    constexpr std::size_t kValuesMax = 2'000'000;
-    if (count_json_values(text) > kValuesMax) return failure(ErrorCode::kMalformed, "the response has too many values");
+    if (count_json_values(text) > kTreeValuesMax) return failure(ErrorCode::kMalformed, "the response has too many values");
     Result<Json::Value> root = parse_json(text);
     if (!root) return failure(ErrorCode::kMalformed, "the response is not JSON");
     if (!root.value().isObject()) return failure(ErrorCode::kMalformed, "the response is not a JSON object");

@@ -15,6 +15,10 @@
 
 namespace holdfast::beacon {
 
+// The most values in a response that is parsed into a tree, where a value takes a hundred times the memory of its text. The
+// largest responses are the duties of 100,000 validators.
+inline constexpr std::size_t kTreeValuesMax = 2'000'000;
+
 // The whole of `text` as one JSON object.
 [[nodiscard]] Result<Json::Value> parse_json_object(std::string_view text);
 

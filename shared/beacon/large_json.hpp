@@ -6,6 +6,8 @@
 #include <simdjson.h>
 
 #include <memory>
+#include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -22,9 +24,16 @@ class LargeJson {
 public:
     // Parses all of `text` as one JSON object.
     [[nodiscard]] static Result<LargeJson> parse(std::string_view text);
+    // Like parse(), but does not copy a string that has SIMDJSON_PADDING bytes of spare capacity.
+    [[nodiscard]] static Result<LargeJson> parse_in_place(const std::string& text);
     [[nodiscard]] const LargeValue& root() const { return root_; }
+    // The document as a jsoncpp tree, or nothing if an object has duplicate fields. Long strings are not copied, so the tree is
+    // valid only for the lifetime of this object.
+    [[nodiscard]] std::optional<Json::Value> tree() const;
 
 private:
+    [[nodiscard]] static Result<LargeJson> parse_text(std::string_view text, bool padded);
+
     std::unique_ptr<simdjson::dom::parser> parser_;
     LargeValue root_;
 };

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <limits>
 
+#include "shared/base/parse_limits.hpp"
 #include "shared/beacon/http_link.hpp"
+#include "shared/beacon/large_json.hpp"
 #include "shared/beacon/ssz_json.hpp"
 
 namespace holdfast::beacon {
@@ -68,18 +70,35 @@ std::string describe_error(std::string_view body) {
 
 ResponseReader::ResponseReader(const net::HttpResponse& response) : response_{&response}, ssz_{is_ssz(response)} {}
 
+// jsoncpp takes several times as long as simdjson for a block's megabytes of hex, so it only sees a body that simdjson rejects,
+// and then decides the outcome.
+Result<Json::Value> ResponseReader::parse_body() {
+    const std::string& body = response_->body;
+    if (count_json_values(body) > kTreeValuesMax) return parse_json_object(body);
+    Result<LargeJson> parsed = LargeJson::parse_in_place(body);
+    if (!parsed) return parse_json_object(body);
+    parsed_ = std::make_shared<const LargeJson>(std::move(parsed).value());
+    std::optional<Json::Value> tree = parsed_->tree();
+    if (!tree) return parse_json_object(body);
+    return std::move(*tree);
+}
+
 Result<ResponseReader> ResponseReader::read(const net::HttpResponse& response) {
     ResponseReader reader{response};
     if (reader.ssz_) return reader;
-    HOLDFAST_TRY(reader.root_, parse_json_object(response.body));
+    HOLDFAST_TRY(reader.root_, reader.parse_body());
     HOLDFAST_TRY(refuse_optimistic(reader.root_));
     return reader;
 }
 
 Result<Object> ResponseReader::object(ethereum::schema::TypePtr type) const {
-    if (ssz_) return Object::make(std::move(type), {response_->body.begin(), response_->body.end()});
+    if (ssz_) {
+        // With iterators of another character type, the vector would copy byte by byte.
+        const auto* begin = reinterpret_cast<const std::uint8_t*>(response_->body.data());
+        return Object::make(std::move(type), ethereum::ssz::Bytes(begin, begin + response_->body.size()));
+    }
     HOLDFAST_TRY(const Json::Value* data, object_field(root_, "data"));
-    Result<ethereum::ssz::Bytes> bytes = encode_json(*type, *data);
+    Result<ethereum::ssz::Bytes> bytes = encode_json(*type, *data, response_->body.size() / 2);
     if (!bytes) return with_context("data", std::move(bytes).error());
     return Object{std::move(type), std::move(bytes).value()};
 }

@@ -1,6 +1,7 @@
 // Shared helpers for decoding beacon node responses: lists of requested items, and bodies in either SSZ or JSON. Pure.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -55,6 +56,8 @@ Result<std::vector<T>> decode_requested(const List& list, const std::vector<Key>
     return result;
 }
 
+class LargeJson;
+
 // A response in SSZ or JSON. Metadata comes in headers with SSZ, and in fields with JSON.
 class ResponseReader {
 public:
@@ -72,10 +75,12 @@ public:
 
 private:
     explicit ResponseReader(const net::HttpResponse& response);
+    [[nodiscard]] Result<Json::Value> parse_body();
     [[nodiscard]] Result<std::optional<std::string_view>> text(const char* member, const char* header) const;
 
     const net::HttpResponse* response_;
     bool ssz_;
+    std::shared_ptr<const LargeJson> parsed_;  // owns the long strings of `root_`
     Json::Value root_;
 };
 [[nodiscard]] Result<void> expect_slot(const ethereum::schema::Part& found, Slot slot);

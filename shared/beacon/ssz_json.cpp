@@ -151,8 +151,9 @@ Result<void> append(const Type& type, const Json::Value& value, Bytes& out) {
 
 }  // namespace
 
-Result<Bytes> encode_json(const Type& type, const Json::Value& value) {
+Result<Bytes> encode_json(const Type& type, const Json::Value& value, std::size_t capacity) {
     Bytes bytes;
+    bytes.reserve(capacity);
     HOLDFAST_TRY(append(type, value, bytes));
     // Lengths of lists and bits are judged there.
     HOLDFAST_TRY(ethereum::schema::check(type, bytes));
@@ -214,6 +215,8 @@ void write_members(const Type& type, View bytes, JsonWriter& json) {
 
 std::string json_text(const Type& type, View bytes) {
     JsonWriter json;
+    // Two digits per byte, and room for names and punctuation, so that megabytes are not copied as the text grows.
+    json.reserve(2 * bytes.size() + bytes.size() / 4);
     write_json(type, bytes, json);
     return json.take();
 }

@@ -14,8 +14,9 @@
 namespace holdfast::beacon {
 
 // The encoding of what `value` says; schema::check() accepts it. Members that the type doesn't have are ignored. kMalformed
-// with what is wrong, and where.
-[[nodiscard]] Result<ethereum::ssz::Bytes> encode_json(const ethereum::schema::Type& type, const Json::Value& value);
+// with what is wrong, and where. `capacity` bytes are reserved in advance.
+[[nodiscard]] Result<ethereum::ssz::Bytes> encode_json(const ethereum::schema::Type& type, const Json::Value& value,
+                                                       std::size_t capacity = 0);
 // Of bytes that schema::check() has accepted.
 [[nodiscard]] Json::Value decode_to_json(const ethereum::schema::Type& type, ethereum::schema::View bytes);
 // The same as the next value of `json`; as the next members, if it is a container; as a text.

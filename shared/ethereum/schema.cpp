@@ -274,17 +274,26 @@ Object assemble_fields(TypePtr container, std::span<const View> fields) {
     std::size_t fixed = 0;
     for (const Field& field : container->fields)
         fixed += field.type->fixed_size > 0 ? field.type->fixed_size : ssz::kOffsetSize;
-    ssz::Bytes head;
-    ssz::Bytes tail;
-    auto field = container->fields.begin();
-    for (const View part : fields) {
-        const bool is_fixed = (field++)->type->fixed_size > 0;
-        if (!is_fixed) ssz::append_uint(fixed + tail.size(), ssz::kOffsetSize, head);
-        ssz::Bytes& place = is_fixed ? head : tail;
-        place.insert(place.end(), part.begin(), part.end());
+    std::size_t variable = 0;
+    for (std::size_t i = 0; i < fields.size(); ++i) {
+        if (container->fields[i].type->fixed_size == 0) variable += fields[i].size();
     }
-    head.insert(head.end(), tail.begin(), tail.end());
-    return {std::move(container), std::move(head)};
+    // One allocation and one copy: a block with its blobs has megabytes.
+    ssz::Bytes bytes;
+    bytes.reserve(fixed + variable);
+    std::size_t offset = fixed;
+    for (std::size_t i = 0; i < fields.size(); ++i) {
+        if (container->fields[i].type->fixed_size > 0) {
+            bytes.insert(bytes.end(), fields[i].begin(), fields[i].end());
+        } else {
+            ssz::append_uint(offset, ssz::kOffsetSize, bytes);
+            offset += fields[i].size();
+        }
+    }
+    for (std::size_t i = 0; i < fields.size(); ++i) {
+        if (container->fields[i].type->fixed_size == 0) bytes.insert(bytes.end(), fields[i].begin(), fields[i].end());
+    }
+    return {std::move(container), std::move(bytes)};
 }
 
 std::vector<Part> elements(const Part& sequence) {

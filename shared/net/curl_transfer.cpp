@@ -174,7 +174,10 @@ void CurlTransfer::make_room() {
     const auto said = find_header(headers_, "content-length");
     if (!said || request_.method == "HEAD") return;
     const Result<std::uint64_t> length = parse_decimal(*said);
-    if (length) body_.reserve(std::min<std::size_t>(length.value(), options_.response_bytes_max));
+    // simdjson reads past the end of its input, and needs a copy of a body without spare capacity.
+    constexpr std::size_t kSpareBytes = 64;
+    if (length && length.value() > 0)
+        body_.reserve(std::min<std::size_t>(length.value(), options_.response_bytes_max) + kSpareBytes);
 }
 
 void CurlTransfer::take_header(std::string_view line) {

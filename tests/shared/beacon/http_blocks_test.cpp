@@ -109,6 +109,38 @@ TEST_F(HttpBlocksTest, ABlockIsTheSameInBothForms) {
     EXPECT_THAT(last_header("accept"), HasSubstr("application/json"));
 }
 
+TEST_F(HttpBlocksTest, ABlobInJsonIsDecodedAndValidated) {
+    const Object empty = contents();
+    const ethereum::ssz::Bytes blob(131'072, 0xC5);
+    const Object object = ethereum::schema::assemble(empty.type, {empty.find({"block"}).bytes, {}, blob});
+    HttpResponse response = json(object);
+    answer_always(response);
+    const auto block = produce();
+    ASSERT_TRUE(block.has_value()) << block.error().message;
+    EXPECT_EQ(block.value().object, object);
+    response.body.insert(response.body.find("c5\""), "c5\\u0000");
+    EXPECT_THAT(refused(response).message, HasSubstr("blobs")) << "a NUL does not end the string";
+}
+
+TEST_F(HttpBlocksTest, DuplicateJsonFieldsAreRejected) {
+    HttpResponse response = json(contents());
+    response.body.insert(response.body.find("\"proposer_index\""), R"("slot":"9",)");
+    EXPECT_THAT(refused(response).message, HasSubstr("not JSON"));
+}
+
+TEST_F(HttpBlocksTest, ConcurrentRequestsShareOneEncoding) {
+    const auto block = signed_block();
+    const auto as_ssz = block->bodies.encode(block->object, false);
+    const auto as_json = block->bodies.encode(block->object, true);
+    EXPECT_EQ(*as_ssz, text_of(block->object));
+    EXPECT_EQ(*as_json, json_text(*block->object.type, block->object.bytes));
+    EXPECT_EQ(block->bodies.encode(block->object, false), as_ssz);
+    EXPECT_EQ(block->bodies.encode(block->object, true), as_json);
+    SignedBlock changed = *block;
+    put_uint(changed.object, {"signed_block", "message", "slot"}, 77);
+    EXPECT_EQ(*changed.bodies.encode(changed.object, false), text_of(changed.object));
+}
+
 TEST_F(HttpBlocksTest, ABlindedBlockIsOneInBothForms) {
     Object blinded = default_object(of(ForkName::kFulu).blinded_block);
     put_uint(blinded, {"slot"}, 9);
