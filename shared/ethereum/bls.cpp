@@ -160,6 +160,47 @@ PublicKey derive_public_key(std::span<const std::uint8_t, 32> secret) {
     return key;
 }
 
+// With random weights w: sum(w * key) == sum(w * secret) * generator. The secrets enter only constant-time operations.
+bool secrets_match_keys(std::span<const KeyPairView> pairs, Random& random) {
+    constexpr std::size_t kBatchMin = 8;
+    if (pairs.size() < kBatchMin) {
+        return std::ranges::all_of(pairs, [](const KeyPairView& pair) { return derive_public_key(pair.secret) == pair.key; });
+    }
+    std::vector<blst_p1_affine> points(pairs.size());
+    for (std::size_t i = 0; i < pairs.size(); ++i) {
+        if (blst_p1_uncompress(&points[i], pairs[i].key.data()) != BLST_SUCCESS) return false;
+    }
+    using Weight = std::array<byte, sizeof(std::uint64_t)>;  // little-endian
+    std::vector<Weight> weights(pairs.size());
+    std::vector<limb_t> scratch(blst_p1s_mult_pippenger_scratch_sizeof(pairs.size()) / sizeof(limb_t) + 1);
+    struct {
+        blst_fr term;
+        blst_fr sum;
+        blst_scalar scalar;
+    } secret{};
+    for (std::size_t i = 0; i < pairs.size(); ++i) {
+        const std::array<std::uint64_t, 4> limbs{random.next() | 1U, 0, 0, 0};
+        for (std::size_t at = 0; at < sizeof(Weight); ++at) weights[i][at] = static_cast<byte>(limbs[0] >> (8 * at));
+        blst_fr weight;
+        blst_fr_from_uint64(&weight, limbs.data());
+        blst_fr_from_scalar(&secret.term, Scalar{pairs[i].secret}.get());
+        blst_fr_mul(&secret.term, &secret.term, &weight);
+        blst_fr_add(&secret.sum, &secret.sum, &secret.term);
+    }
+    blst_scalar_from_fr(&secret.scalar, &secret.sum);
+    blst_p1 from_secrets;
+    blst_sk_to_pk_in_g1(&from_secrets, &secret.scalar);
+    OPENSSL_cleanse(&secret, sizeof secret);
+
+    // A null second pointer tells blst that the elements are contiguous.
+    const std::array<const blst_p1_affine*, 2> all_points{points.data(), nullptr};
+    const std::array<const byte*, 2> all_weights{weights.front().data(), nullptr};
+    blst_p1 from_keys;
+    blst_p1s_mult_pippenger(&from_keys, all_points.data(), pairs.size(), all_weights.data(), 8 * sizeof(Weight),
+                            scratch.data());
+    return blst_p1_is_equal(&from_keys, &from_secrets);
+}
+
 Signature bls_sign(std::span<const std::uint8_t, 32> secret, const HashedMessage& message) {
     const Scalar scalar{secret};
     blst_p2 point;

@@ -29,6 +29,14 @@ private:
 // `secret` is 32 bytes, big-endian, the caller's to wipe. kInvalidArgument unless 0 < secret < r.
 [[nodiscard]] Result<void> check_secret_key(std::span<const std::uint8_t, 32> secret);
 [[nodiscard]] PublicKey derive_public_key(std::span<const std::uint8_t, 32> secret);
+
+struct KeyPairView {
+    PublicKey key;
+    std::span<const std::uint8_t, 32> secret;
+};
+// Whether every secret belongs to its public key; for large batches, several times faster than derive_public_key(). A wrong
+// secret passes with probability 2^-63. The keys must be known to be in G1: their subgroup is not checked.
+[[nodiscard]] bool secrets_match_keys(std::span<const KeyPairView> pairs, Random& random);
 [[nodiscard]] Signature bls_sign(std::span<const std::uint8_t, 32> secret, const HashedMessage& message);
 
 // A public key decoded and checked once (on the curve, in the group, not infinity), for many verifications.

@@ -10,6 +10,7 @@
 #include <unordered_set>
 
 #include "shared/base/file.hpp"
+#include "shared/base/parallel.hpp"
 #include "shared/signing/client_files.hpp"
 #include "shared/signing/key_storage.hpp"
 #include "shared/signing/key_tables.hpp"
@@ -26,6 +27,7 @@ constexpr std::size_t kKeyFileBytesMax = 1U << 20U;
 constexpr std::size_t kWalletBytesMax = 64U << 20U;
 // The depth of Rocket Pool's layout, plus one.
 constexpr int kFolderDepthMax = 6;
+constexpr std::size_t kFilesPerThreadMin = 32;
 constexpr const char* kNoKeystore = "not a keystore";
 constexpr const char* kAtRemoteSigner = "held by a remote signer, usable only through --remote-signer";
 constexpr std::array<std::string_view, 12> kRetiredNames{"disabled", "inactive", "exited", "exits",   "old",     "backup",
@@ -91,6 +93,13 @@ std::optional<PublicKey> key_in_name(const fs::path& path) {
     return key ? std::optional{key.value()} : std::nullopt;
 }
 
+// What a file's name and content say about it.
+struct FileContent {
+    enum class Kind : std::uint8_t { kIgnored, kUnrelated, kProposerConfig, kJson };
+    Kind kind{Kind::kIgnored};
+    JsonFacts facts{};  // for kJson
+};
+
 class FolderReader {
 public:
     explicit FolderReader(const KeyFolderOptions& options)
@@ -115,6 +124,8 @@ public:
         merge_duplicates();
         if (!problems_.empty()) return failure(ErrorCode::kInvalidArgument, joined_lines());
         read_proposer_config();
+        parallel_for(found_.keys.size(), std::min(options_.threads, found_.keys.size() / kFilesPerThreadMin),
+                     [this](std::size_t i) { add_password_files(found_.keys[i]); });
         for (FoundKey& key : found_.keys) complete(key);
         if (!problems_.empty()) return failure(ErrorCode::kInvalidArgument, joined_lines());
         complete_remote_settings();
@@ -162,7 +173,10 @@ private:
             if (extension == ".yaml" || extension == ".yml") read_signer_file(file);
         }
         const bool disabled = listing.has(kNimbusDisabled);  // it looks at every file, and there may be many
-        for (const fs::path& file : listing.files) inspect_file(file, disabled);
+        std::vector<FileContent> contents(listing.files.size());
+        parallel_for(contents.size(), std::min(options_.threads, contents.size() / kFilesPerThreadMin),
+                     [&](std::size_t i) { contents[i] = classify(listing.files[i]); });
+        for (std::size_t i = 0; i < contents.size(); ++i) add_file(listing.files[i], contents[i], disabled);
         // Subdirectories next to keystores are never loaded: keys may have been moved there to disable them.
         if (depth == 0 && found_.keys.size() + found_.disabled.size() > before) return report_keys_below(listing);
         for (const fs::path& link : listing.links) {
@@ -260,20 +274,29 @@ private:
         }
     }
 
-    void inspect_file(const fs::path& file, bool disabled) {
+    // Called by several threads at once.
+    [[nodiscard]] FileContent classify(const fs::path& file) const {
+        using Kind = FileContent::Kind;
         const std::string name = file.filename().string();
-        if (file.extension() != ".json" && !is_uuid(name)) return;
-        if (name.starts_with('.') || name == "api-proposer-config.json") return skip(kNoKeystore, shown(file));
-        if (claimed_.contains(file)) return;
-        FoundKey key;
-        key.file = file;
+        if (file.extension() != ".json" && !is_uuid(name)) return {Kind::kIgnored};
+        if (name.starts_with('.') || name == "api-proposer-config.json") return {Kind::kUnrelated};
+        if (claimed_.contains(file)) return {Kind::kIgnored};
         std::error_code error;
         const std::uintmax_t size = fs::file_size(file, error);
-        if (!error && size > kWalletBytesMax) return skip(kNoKeystore, shown(file));
+        if (!error && size > kWalletBytesMax) return {Kind::kUnrelated};
         const Result<std::string> text = read_text_file(file.string(), kWalletBytesMax);
-        if (text && is_interchange(text.value())) return skip(kNoKeystore, shown(file));
-        if (text && is_proposer_config(text.value())) return proposer_files_.push_back(file);
-        const JsonFacts facts = text ? look_at_json(text.value()) : JsonFacts{};
+        if (text && is_interchange(text.value())) return {Kind::kUnrelated};
+        if (text && is_proposer_config(text.value())) return {Kind::kProposerConfig};
+        return {Kind::kJson, text ? look_at_json(text.value()) : JsonFacts{}};
+    }
+
+    void add_file(const fs::path& file, const FileContent& content, bool disabled) {
+        if (content.kind == FileContent::Kind::kIgnored) return;
+        if (content.kind == FileContent::Kind::kUnrelated) return skip(kNoKeystore, shown(file));
+        if (content.kind == FileContent::Kind::kProposerConfig) return proposer_files_.push_back(file);
+        FoundKey key;
+        key.file = file;
+        const JsonFacts& facts = content.facts;
         if (facts.kind == JsonKind::kSomethingElse) return skip(kNoKeystore, shown(file));
         if (facts.kind == JsonKind::kRemoteKey) return skip(kAtRemoteSigner, shown(file));
         if (facts.kind == JsonKind::kShare) return skip("key share, not a full key", shown(file));
@@ -329,16 +352,20 @@ private:
                                " can override this choice");
     }
 
-    void complete(FoundKey& key) {
-        std::vector<fs::path> places = password_candidates(key);
-        if (options_.password_file.empty()) {
-            // The locations in the client's own files come first, unless the user specified a password directory.
-            key.passwords.insert(options_.passwords.empty() ? key.passwords.end() : key.passwords.begin(), places.begin(),
-                                 places.end());
-        } else {
+    // Called by several threads at once.
+    void add_password_files(FoundKey& key) const {
+        if (!options_.password_file.empty()) {
             key.passwords = {options_.password_file};
             key.own_password.reset();
+            return;
         }
+        std::vector<fs::path> places = password_candidates(key);
+        // The locations in the client's own files come first, unless the user specified a password directory.
+        key.passwords.insert(options_.passwords.empty() ? key.passwords.end() : key.passwords.begin(),
+                             std::make_move_iterator(places.begin()), std::make_move_iterator(places.end()));
+    }
+
+    void complete(FoundKey& key) {
         const auto own = key.named ? own_.by_key.find(*key.named) : own_.by_key.end();
         if (own != own_.by_key.end()) {
             KeySettings strongest = own->second;

@@ -3,6 +3,7 @@
 // here.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <filesystem>
 #include <map>
@@ -73,6 +74,7 @@ struct KeyFolderOptions {
     std::filesystem::path password_file;  // one password for all keys; overrides everything else; may be empty
     std::vector<PublicKey> disabled{};    // keys disabled by settings outside the directory
     bool may_be_empty{false};             // finding no enabled key is not an error
+    std::size_t threads{1};               // for reading and parsing the files of one directory
 };
 
 // Also applies the directory's settings.toml (key_storage.hpp). Returns kNotFound if there is no key, kIo if the directory

@@ -5,14 +5,18 @@
 #include <algorithm>
 #include <atomic>
 #include <fstream>
+#include <functional>
 #include <mutex>
 #include <optional>
 #include <thread>
 #include <unordered_map>
 #include <unordered_set>
+#include <utility>
 
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
+#include "shared/base/parallel.hpp"
+#include "shared/base/random.hpp"
 #include "shared/base/resource_limits.hpp"
 #include "shared/base/secret_files.hpp"
 #include "shared/base/text.hpp"
@@ -48,8 +52,10 @@ Result<std::string> read_secret_file(const fs::path& file, std::uintmax_t bytes_
 // The first of its places; empty if there is none.
 fs::path password_file_of(const FoundKey& key) {
     std::error_code error;
-    const auto found = std::ranges::find_if(
-        key.passwords, [&error](const fs::path& place) { return fs::exists(place, error) && !fs::is_directory(place, error); });
+    const auto found = std::ranges::find_if(key.passwords, [&error](const fs::path& place) {
+        const fs::file_status status = fs::status(place, error);
+        return fs::exists(status) && !fs::is_directory(status);
+    });
     return found == key.passwords.end() ? fs::path{} : *found;
 }
 
@@ -90,8 +96,12 @@ std::string usual_reason(std::string_view password) {
     return {};
 }
 
-Result<Secret> open_keystore(std::string_view json, std::string_view password, KeystoreCache& opened) {
-    const bool slow = look_at_json(json).ordinary;
+// `stated` receives the public key in the file. decrypt_keystore() has verified it, now or before the secret was cached.
+Result<Secret> open_keystore(std::string_view json, std::string_view password, KeystoreCache& opened,
+                             std::optional<PublicKey>& stated) {
+    const JsonFacts facts = look_at_json(json);
+    const bool slow = facts.ordinary;
+    stated = facts.named;
     std::optional<Secret> known = slow ? opened.find(json, password) : std::nullopt;
     if (known) return *std::move(known);
     Result<Secret> secret = decrypt_keystore(json, password);
@@ -100,9 +110,9 @@ Result<Secret> open_keystore(std::string_view json, std::string_view password, K
 }
 
 Result<std::vector<Secret>> open_with(const FoundKey& key, std::string_view json, std::string_view password,
-                                      KeystoreCache& opened) {
+                                      KeystoreCache& opened, std::optional<PublicKey>& stated) {
     if (key.form == KeyForm::kWallet) return decrypt_wallet(json, password);
-    Result<Secret> secret = open_keystore(json, password, opened);
+    Result<Secret> secret = open_keystore(json, password, opened, stated);
     if (!secret) return secret.error();
     std::vector<Secret> all;
     all.push_back(std::move(secret).value());
@@ -120,12 +130,12 @@ Result<std::vector<Secret>> plain_secret(const FoundKey& key) {
     return all;
 }
 
-Result<std::vector<Secret>> secrets_of(const FoundKey& key, KeystoreCache& opened) {
+Result<std::vector<Secret>> secrets_of(const FoundKey& key, KeystoreCache& opened, std::optional<PublicKey>& stated) {
     if (key.form == KeyForm::kPlain) return plain_secret(key);
     const bool wallet = key.form == KeyForm::kWallet;
     HOLDFAST_TRY(const std::string json, read_secret_file(key.file, wallet ? kWalletFileBytesMax : kFileBytesMax));
     HOLDFAST_TRY(Password password, password_of(key));
-    Result<std::vector<Secret>> secrets = open_with(key, json, password.text, opened);
+    Result<std::vector<Secret>> secrets = open_with(key, json, password.text, opened, stated);
     const bool refused = !secrets && secrets.error().code == ErrorCode::kRefused;
     const std::string reason = refused ? usual_reason(password.text) : "";
     OPENSSL_cleanse(password.text.data(), password.text.size());
@@ -141,19 +151,49 @@ struct Item {
     const FoundKey* found{nullptr};
     Result<void> decrypted{failure(ErrorCode::kInternal, "not decrypted")};
     PublicKey key{};
+    bool unchecked{false};  // `key` is taken from the file, and check_keys() has yet to compare it with the vault
 };
 
-Result<void> decrypt_into(Item& item, KeyVault& vault, std::size_t number, KeystoreCache& opened) {
-    HOLDFAST_TRY(const auto secrets, secrets_of(*item.found, opened));
-    vault.set(number, secrets.front().view());
-    item.key = ethereum::derive_public_key(secrets.front().view());
+Result<void> derive_key(Item& item, SecretView secret) {
+    item.key = ethereum::derive_public_key(secret);
     if (!item.found->named || *item.found->named == item.key) return success();
     return failure(ErrorCode::kMalformed, item.found->file.string() + " contains the key " + to_hex(item.key) +
                                               ", but is listed as " + to_hex(*item.found->named));
 }
 
+Result<void> decrypt_into(Item& item, KeyVault& vault, std::size_t number, KeystoreCache& opened) {
+    std::optional<PublicKey> stated;
+    HOLDFAST_TRY(const auto secrets, secrets_of(*item.found, opened, stated));
+    vault.set(number, secrets.front().view());
+    if (!stated || stated != item.found->named) return derive_key(item, secrets.front().view());
+    item.key = *stated;
+    item.unchecked = true;
+    return success();
+}
+
+// Compares the secrets in the vault with the public keys taken from the files, in batches. Only a batch that fails needs one
+// derivation per key.
+void check_keys(const KeystoreSource& source, std::vector<Item>& items, const KeyVault& vault) {
+    constexpr std::size_t kBatch = 512;
+    parallel_for((items.size() + kBatch - 1) / kBatch, source.threads, [&](std::size_t batch) {
+        if (source.stop.stop_requested()) return;
+        const std::size_t end = std::min(items.size(), (batch + 1) * kBatch);
+        std::vector<ethereum::KeyPairView> pairs;
+        for (std::size_t i = batch * kBatch; i < end; ++i) {
+            if (items[i].unchecked) pairs.push_back({items[i].key, vault.at(i)});
+        }
+        SystemRandom random;
+        const bool match = ethereum::secrets_match_keys(pairs, random);
+        for (std::size_t i = batch * kBatch; i < end; ++i) {
+            if (std::exchange(items[i].unchecked, false) && !match) items[i].decrypted = derive_key(items[i], vault.at(i));
+        }
+    });
+}
+
+// Runs `meanwhile` on the calling thread; if it returns false, no further keystore is decrypted. With a key cache, the other
+// threads spend that time waiting for one derivation.
 void decrypt_all(const KeystoreSource& source, std::vector<Item>& items, KeyVault& vault, KeystoreCache& opened,
-                 const Progress& progress) {
+                 const Progress& progress, const std::function<bool()>& meanwhile) {
     std::atomic<std::size_t> next{0};
     std::size_t done = 0;
     std::mutex progress_lock;
@@ -167,11 +207,13 @@ void decrypt_all(const KeystoreSource& source, std::vector<Item>& items, KeyVaul
     std::vector<std::jthread> threads;
     const std::size_t count = std::min(decryption_threads(source.threads, usable_memory()), items.size());
     for (std::size_t i = 0; i < count; ++i) threads.emplace_back(work);
+    if (!meanwhile()) next = items.size();
 }
 
 // How many keys a wallet has is known only when it is open: they come after all others.
 void open_wallet(const FoundKey& wallet, std::vector<Item>& items, KeyVault& vault, KeystoreCache& opened) {
-    const Result<std::vector<Secret>> secrets = secrets_of(wallet, opened);
+    std::optional<PublicKey> stated;
+    const Result<std::vector<Secret>> secrets = secrets_of(wallet, opened, stated);
     if (!secrets) {
         items.push_back({&wallet, secrets.error(), {}});
         vault.add(Secret{}.view());
@@ -228,11 +270,14 @@ void keep(std::vector<Item>& items, KeyVault& vault, const std::vector<PublicKey
     }
 }
 
-std::vector<std::string> find_warnings(const KeyFolder& folder, const KeyVault& vault) {
-    std::vector<std::string> warnings;
-    const auto open = std::ranges::count_if(folder.keys, [](const FoundKey& key) {
+std::ptrdiff_t count_readable_by_others(const KeyFolder& folder) {
+    return std::ranges::count_if(folder.keys, [](const FoundKey& key) {
         return open_to_other_users(key.file) || (!key.own_password && open_to_other_users(password_file_of(key)));
     });
+}
+
+std::vector<std::string> find_warnings(const KeyFolder& folder, const KeyVault& vault, std::ptrdiff_t open) {
+    std::vector<std::string> warnings;
     if (open > 0) {
         warnings.push_back(std::to_string(open) + " keystores or passwords can be read by other users: chmod 600 them (" +
                            kRestrictSecretAdvice + ")");
@@ -255,18 +300,24 @@ enum class Doubles : std::uint8_t { kRefuse, kTakeOnce };
 Result<KeystoreLoad> open_all(const KeyFolder& folder, const KeystoreSource& source, const Progress& progress,
                               Doubles doubles) {
     std::vector<std::string> problems;
-    for (const FoundKey& key : folder.keys) {
-        std::string held = source.beside_others ? std::string{} : held_by_another(key, source.now);
-        if (!held.empty()) problems.push_back(std::move(held));
-    }
-    if (!problems.empty()) return failure(ErrorCode::kInvalidArgument, join_lines(problems));
+    std::ptrdiff_t readable_by_others = 0;
+    const auto check_files = [&] {
+        for (const FoundKey& key : folder.keys) {
+            std::string held = source.beside_others ? std::string{} : held_by_another(key, source.now);
+            if (!held.empty()) problems.push_back(std::move(held));
+        }
+        if (problems.empty()) readable_by_others = count_readable_by_others(folder);
+        return problems.empty();
+    };
     std::vector<Item> items;
     for (const FoundKey& key : folder.keys) {
         if (key.form != KeyForm::kWallet) items.push_back({&key});
     }
     KeyVault vault{items.size()};
     KeystoreCache opened{source.opened};
-    decrypt_all(source, items, vault, opened, progress);
+    decrypt_all(source, items, vault, opened, progress, check_files);
+    if (!problems.empty()) return failure(ErrorCode::kInvalidArgument, join_lines(problems));
+    check_keys(source, items, vault);
     const Result<void> saved = save_opened(source, items, opened);
     for (const FoundKey& key : folder.keys) {
         if (key.form == KeyForm::kWallet && !source.stop.stop_requested()) open_wallet(key, items, vault, opened);
@@ -279,7 +330,7 @@ Result<KeystoreLoad> open_all(const KeyFolder& folder, const KeystoreSource& sou
     if (load.loaded.keys.empty() && !source.may_be_empty) {
         return failure(ErrorCode::kNotFound, "all keys in the directory are disabled");
     }
-    load.warnings = find_warnings(folder, load.loaded.vault);
+    load.warnings = find_warnings(folder, load.loaded.vault, readable_by_others);
     if (!saved)
         load.warnings.push_back("cannot save the key cache, so the next start will be slow again: " + saved.error().message);
     load.opened_before = opened.known();
@@ -302,8 +353,9 @@ std::size_t decryption_threads(std::size_t wanted, std::uint64_t machine_bytes) 
 }
 
 Result<KeystoreLoad> load_keystores(const KeystoreSource& source, const Progress& progress) {
-    HOLDFAST_TRY(const KeyFolder folder, read_key_folder({source.keystores, source.passwords, source.password_file,
-                                                          source.disabled, source.may_be_empty}));
+    HOLDFAST_TRY(const KeyFolder folder,
+                 read_key_folder({source.keystores, source.passwords, source.password_file, source.disabled,
+                                  source.may_be_empty, decryption_threads(source.threads, usable_memory())}));
     KeystoreLoad load;
     if (folder.keys.empty()) {
         load.warnings = folder.notes;

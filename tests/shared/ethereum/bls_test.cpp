@@ -31,6 +31,28 @@ TEST(Bls, InteropKeys_KnownPublicKeyOfTheFirst) {
               "0xa99a76ed7796f7be22d5b7e85deeb7c5677e88e511e0b337618f8c4eb61349b4bf2d153f649f7b53359fe8b94a38e44c");
 }
 
+TEST(Bls, SecretsMatchKeys_AnyWrongPair_Refused) {
+    SystemRandom random;
+    for (const std::size_t count : {2U, 8U, 70U}) {
+        std::vector<Secret> secrets(count);
+        std::vector<KeyPairView> pairs;
+        for (std::size_t i = 0; i < count; ++i) {
+            secrets[i] = interop_secret(i);
+            pairs.push_back({derive_public_key(secrets[i]), secrets[i]});
+        }
+        EXPECT_TRUE(secrets_match_keys(pairs, random)) << count;
+        // An unweighted sum would not notice this.
+        std::swap(pairs.front().key, pairs.back().key);
+        EXPECT_FALSE(secrets_match_keys(pairs, random)) << count;
+        std::swap(pairs.front().key, pairs.back().key);
+        secrets.back().back() ^= 1U;
+        EXPECT_FALSE(secrets_match_keys(pairs, random)) << count;
+        pairs.back().key = PublicKey{};
+        EXPECT_FALSE(secrets_match_keys(pairs, random)) << count;
+    }
+    EXPECT_TRUE(secrets_match_keys({}, random));
+}
+
 TEST(Bls, Verify_OtherMessageKeyOrSignature_Refused) {
     const HashedMessage message{Root{{1}}};
     const PublicKey key = derive_public_key(interop_secret(1));

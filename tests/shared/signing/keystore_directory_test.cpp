@@ -13,6 +13,7 @@
 #include "shared/ethereum/bls.hpp"
 #include "shared/ethereum/interop_keys.hpp"
 #include "shared/signing/keystore.hpp"
+#include "shared/signing/keystore_cache.hpp"
 
 namespace holdfast::signing {
 namespace {
@@ -280,6 +281,38 @@ TEST_F(KeystoreDirectory, KubernetesSecret_ReadAsThePlainTree) {
         EXPECT_EQ(result.value().loaded.keys.size(), 1U);
         EXPECT_THAT(result.value().warnings, testing::Each(testing::HasSubstr("RLIMIT_MEMLOCK"))) << prefix;
     }
+}
+
+TEST_F(KeystoreDirectory, ManyKeys_SeveralThreads_EachSecretHasItsKey) {
+    constexpr std::uint64_t kCount = 70;
+    for (std::uint64_t i = 0; i < kCount; ++i) write_key(std::to_string(100 + i), i);
+    const auto result = load();
+    ASSERT_TRUE(result) << result.error().message;
+    ASSERT_EQ(result.value().loaded.keys.size(), kCount);
+    for (std::uint64_t i = 0; i < kCount; ++i) {
+        EXPECT_EQ(result.value().loaded.keys[i], ethereum::derive_public_key(ethereum::interop_secret(i)));
+        EXPECT_TRUE(std::ranges::equal(result.value().loaded.vault.at(i), ethereum::interop_secret(i)));
+    }
+}
+
+TEST_F(KeystoreDirectory, CacheWithSecretOfAnotherKey_Refused) {
+    constexpr std::uint64_t kCount = 10;
+    KeystoreSource source{folder, {}, {}, 2};
+    source.opened = folder / "cache";
+    write("password.txt", "pw");
+    KeystoreCache cache{source.opened};
+    for (std::uint64_t i = 0; i < kCount; ++i) {
+        // Only slow keystores are cached. These are never decrypted, so it is enough to change their parameter.
+        std::string json = encrypt_keystore(ethereum::interop_secret(i), "pw", KeyDerivation::kPbkdf2, true);
+        json.replace(json.find("1024", json.find("\"c\"")), 4, "262144");
+        write(std::to_string(i) + ".json", json);
+        cache.keep(json, "pw", ethereum::interop_secret(i == 3 ? kCount : i));
+    }
+    ASSERT_TRUE(cache.save(true));
+    const auto result = load_keystores(source, {});
+    ASSERT_FALSE(result);
+    EXPECT_THAT(result.error().message, testing::HasSubstr("3.json contains the key"));
+    EXPECT_THAT(result.error().message, testing::Not(testing::HasSubstr("\n")));
 }
 
 TEST_F(KeystoreDirectory, Progress_ReachesTheEnd) {
