@@ -41,6 +41,12 @@ def lone_vote_ms(parts: dict[str, float]) -> float:
     return parts["round_trip_ms"] + parts["quorum_ms"] + parts["signature_ms"] * (os.cpu_count() or 1)
 
 
+def block_limit_ms(parts: dict[str, float], transfer_ms: float) -> float:
+    """The lower bound for one proposal: the transfer of its bytes, three of four protectors that respond after a flush, and one
+    signature. It excludes decoding and the block's hash_tree_root."""
+    return transfer_ms + parts["quorum_ms"] + parts["signature_ms"] * (os.cpu_count() or 1)
+
+
 def commits(cluster: Cluster, part: str = COMMITS) -> dict[float, float]:
     """The cumulative histogram `part` as {upper bound in ms: count}, summed over all protectors since their start."""
     counts: dict[float, float] = {}

@@ -1,0 +1,122 @@
+"""HTTP proxies in front of simulated beacon nodes that time block production and publication on the wire."""
+import contextlib
+import dataclasses
+import io
+import re
+import socket
+import statistics
+import threading
+import time
+import urllib.parse
+
+PRODUCE = re.compile(rb"GET /eth/v3/validator/blocks/(\d+)")
+PUBLISH = re.compile(rb"POST /eth/v2/beacon/(blinded_)?blocks\b")
+CONTENT_LENGTH = re.compile(rb"^content-length: *(\d+)", re.IGNORECASE | re.MULTILINE)
+
+
+@dataclasses.dataclass
+class Proposal:
+    """One slot's block on the wire. Times are seconds since 1970."""
+    response_bytes: list[int] = dataclasses.field(default_factory=list)
+    released: float = 0.0   # the proxies began to send the produce responses
+    published: float = 0.0  # the first publish request had been received in full
+    released_together: int = 0  # responses
+    request_bytes: int = 0
+    ssz: bool = False
+    blinded: bool = False
+
+
+def read_message(stream: io.BufferedReader) -> tuple[bytes, bytes]:
+    """The header and body of the next HTTP message. Raises ConnectionError at the end of the stream."""
+    head = b""
+    while not head.endswith(b"\r\n\r\n"):
+        line = stream.readline()
+        if not line:
+            raise ConnectionError("connection closed")
+        head += line
+    length = CONTENT_LENGTH.search(head)
+    return head, stream.read(int(length[1])) if length else b""
+
+
+class ProposalTimer:
+    """Holds a slot's produce responses until every node has one, for at most `hold_seconds`, and then sends them together. This
+    keeps the simulator's own work out of the measured interval. Use as a context manager."""
+
+    def __init__(self, nodes: list[str], hold_seconds: float) -> None:
+        self.proposals: dict[int, Proposal] = {}
+        self._hold_seconds = hold_seconds
+        self._changed = threading.Condition()
+        self._listeners = [socket.create_server(("127.0.0.1", 0)) for _ in nodes]
+        self.urls = [f"http://127.0.0.1:{listener.getsockname()[1]}" for listener in self._listeners]
+        for listener, node in zip(self._listeners, nodes):
+            threading.Thread(target=self._accept, args=(listener, urllib.parse.urlsplit(node).port), daemon=True).start()
+
+    def __enter__(self) -> "ProposalTimer":
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        for listener in self._listeners:
+            with listener, contextlib.suppress(OSError):
+                listener.shutdown(socket.SHUT_RDWR)
+
+    def _accept(self, listener: socket.socket, port: int) -> None:
+        with contextlib.suppress(OSError):
+            while True:
+                threading.Thread(target=self._serve, args=(listener.accept()[0], port), daemon=True).start()
+
+    def _serve(self, client: socket.socket, port: int) -> None:
+        with contextlib.suppress(OSError), client, socket.create_connection(("127.0.0.1", port)) as node:
+            for end in (client, node):
+                end.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            with client.makefile("rb") as requests, node.makefile("rb") as responses:
+                while True:
+                    head, body = read_message(requests)
+                    self._note_request(head, len(body))
+                    node.sendall(head)
+                    node.sendall(body)
+                    if head.startswith(b"GET /eth/v1/events"):
+                        while data := responses.read1():
+                            client.sendall(data)
+                        return
+                    produce = PRODUCE.match(head)
+                    head, body = read_message(responses)
+                    if produce and head.startswith(b"HTTP/1.1 200"):
+                        self._hold(int(produce[1]), len(body))
+                    client.sendall(head)
+                    client.sendall(body)
+
+    def _hold(self, slot: int, size: int) -> None:
+        with self._changed:
+            proposal = self.proposals.setdefault(slot, Proposal())
+            proposal.response_bytes.append(size)
+            self._changed.wait_for(lambda: proposal.released or len(proposal.response_bytes) >= len(self.urls),
+                                   self._hold_seconds)
+            if not proposal.released:
+                proposal.released, proposal.released_together = time.time(), len(proposal.response_bytes)
+            self._changed.notify_all()
+
+    def _note_request(self, head: bytes, size: int) -> None:
+        now, publish = time.time(), PUBLISH.match(head)
+        with self._changed:
+            if not publish or not self.proposals:
+                return
+            proposal = self.proposals[max(self.proposals)]
+            if proposal.released and not proposal.published:
+                proposal.published, proposal.request_bytes = now, size
+                proposal.ssz, proposal.blinded = b"content-type: application/octet-stream" in head.lower(), bool(publish[1])
+
+
+def loopback_ms(size: int, repeats: int = 9) -> float:
+    """The median time to transfer `size` bytes over an open loopback connection into an allocated buffer."""
+    data, buffer, times = bytes(size), bytearray(size), []
+    with socket.create_server(("127.0.0.1", 0)) as listener, socket.create_connection(listener.getsockname()) as sender:
+        sender.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        with listener.accept()[0] as receiver:
+            for _ in range(repeats):
+                thread = threading.Thread(target=sender.sendall, args=(data,))
+                start = time.perf_counter()
+                thread.start()
+                receiver.recv_into(buffer, size, socket.MSG_WAITALL)
+                times.append((time.perf_counter() - start) * 1000)
+                thread.join()
+    return statistics.median(times)
