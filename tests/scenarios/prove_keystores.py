@@ -60,14 +60,18 @@ def secret(index: int) -> bytes:
     return (int.from_bytes(hashlib.sha256(index.to_bytes(32, "little")).digest(), "little") % ORDER).to_bytes(32, "big")
 
 
+def aes_ctr(key: bytes, counter: bytes, data: bytes) -> bytes:
+    argv = ["openssl", "enc", f"-aes-{8 * len(key)}-ctr", "-K", key.hex(), "-iv", counter.hex()]
+    return subprocess.run(argv, input=data, stdout=subprocess.PIPE, check=True).stdout
+
+
 def write_keystores(folder: str, sources: str, count: int, n: int) -> None:
     """Re-encrypts the chain's first `count` keystores with scrypt. They share password, salt and nonce, so one derivation
     suffices."""
     os.mkdir(folder)
     salt, nonce = os.urandom(32), os.urandom(16)
     key = derive(salt, n)
-    stream = subprocess.run(["openssl", "enc", "-aes-128-ctr", "-K", key[:16].hex(), "-iv", nonce.hex()], input=bytes(32), stdout=subprocess.PIPE,
-                            check=True).stdout
+    stream = aes_ctr(key[:16], nonce, bytes(32))
     for index in range(count):
         name = f"keystore-{index:04}.json"
         with open(os.path.join(sources, name)) as file:
