@@ -1,6 +1,6 @@
-"""Measures the time from the exec of holdfast-primary until its keys are loaded, it is ready (/readyz), and the chain has accepted
-its first attestation. The chain is already running: the mainnet preset, 3 simulated beacon nodes, and 4 protectors with fsync
-and a quorum of 3.
+"""Measures the time from the exec of holdfast-primary until its keys are loaded, it is ready (/readyz), and the chain has
+accepted its first attestation. The chain is already running: the mainnet preset, 3 simulated beacon nodes, and 4 protectors
+with fsync and a quorum of 3.
 
 The first start has an empty data directory and no doppelganger detection, which would add two to three epochs. Its keystores
 use scrypt with n = 2, so it measures everything except the key derivations; `scripts/prove keystores` measures those.
@@ -119,9 +119,9 @@ class Rig:
         os.sync()  # so that the protectors' flushes do not wait for these files
         # Leaves time for the first start before EPOCH begins.
         lead = 1 + (10_000 + self.count) // options.slot_ms
-        self.chain = Chain(run, nodes=NODES, validators=self.count, preset="mainnet", slot_ms=options.slot_ms, genesis_delay_ms=0,
-                           options=["--block-ms", BLOCK_MS, "--others", OTHER_VALIDATORS,
-                                    "--start-slot", EPOCH * SLOTS_PER_EPOCH - lead])
+        self.chain = Chain(run, nodes=NODES, validators=self.count, preset="mainnet", slot_ms=options.slot_ms,
+                           genesis_delay_ms=0, options=["--block-ms", BLOCK_MS, "--others", OTHER_VALIDATORS,
+                                                        "--start-slot", EPOCH * SLOTS_PER_EPOCH - lead])
         self.cluster = Cluster(run, MEMBERS, QUORUM, self.chain.time, self.chain.info["genesis_validators_root"]).start()
 
     def primary(self, keystores: str, *options: str) -> Instance:
@@ -167,12 +167,14 @@ class Rig:
         missing = [self.chain.slot_totals(slot).due - len(times) for slot, times in arrivals.items()]
         return {"start": name, "into_slot": round((begun - clock.start_of(first)) * 1000 / clock.slot_ms, 2),
                 **{key: round(value, 2) for key, value in seconds.items()},
-                "slots_missed": sum(count > 0 for count in missing), "attestations_missed": sum(max(0, count) for count in missing)}
+                "slots_missed": sum(count > 0 for count in missing),
+                "attestations_missed": sum(max(0, count) for count in missing)}
 
 
 def describe(start: Figures) -> str:
     return (f"{start['start']:>13} at {start['into_slot']:.2f} of the slot: keys loaded {start['keys_loaded_s']:.2f} s "
-            f"(bound {start['keys_loaded_bound_s']:.2f}), ready {start['ready_s']:.2f} s ({start['cpu_until_ready_s']:.2f} s CPU), "
+            f"(bound {start['keys_loaded_bound_s']:.2f}), ready {start['ready_s']:.2f} s "
+            f"({start['cpu_until_ready_s']:.2f} s CPU), "
             f"first attestation {start['first_attestation_s']:.2f} s (bound {start['first_attestation_bound_s']:.2f}), "
             f"{start['slots_missed']} slots missed")
 
