@@ -22,9 +22,10 @@ if(HOLDFAST_BENCHMARKS)
     find_package(benchmark REQUIRED)
 endif()
 
-# Asio and Beast are header-only. These definitions leave out unused parts that every object file would otherwise compile.
-add_library(holdfast_boost INTERFACE)
-target_link_libraries(holdfast_boost INTERFACE Boost::headers Threads::Threads)
-target_compile_definitions(holdfast_boost INTERFACE BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_DISABLE_BOOST_COROUTINE)
+# Asio's non-template code is compiled once, here. The other definitions leave out unused parts.
+file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/asio.cpp CONTENT "#include <boost/asio/impl/src.hpp>\n")
+add_library(holdfast_boost STATIC ${CMAKE_BINARY_DIR}/asio.cpp)
+target_link_libraries(holdfast_boost PUBLIC Boost::headers Threads::Threads)
+target_compile_definitions(holdfast_boost PUBLIC BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_DISABLE_BOOST_COROUTINE BOOST_ASIO_SEPARATE_COMPILATION)
 
 include(blst)

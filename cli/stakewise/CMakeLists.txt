@@ -1,4 +1,3 @@
-holdfast_alone(ssv_command.cpp status_command.cpp)
 holdfast_module(cli_stakewise
     SOURCES ssv_command.cpp stakewise_commands.cpp status_command.cpp vault_text.cpp
     LINKS cli stakewise beacon page net base)

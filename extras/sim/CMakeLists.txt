@@ -1,4 +1,6 @@
-holdfast_alone(node_payloads.cpp node_preparation.cpp sync_book.cpp)
+holdfast_local_names(sync_book.cpp kTargetAggregators)
+holdfast_local_names(node_payloads.cpp read_list)
+holdfast_local_names(node_preparation.cpp read_list)
 # The model: pure, no I/O.
 holdfast_module(sim_chain
     SOURCES aggregate_book.cpp block_forge.cpp chain.cpp chain_config.cpp committees.cpp digest.cpp duty_score.cpp exits.cpp fork_view.cpp forms.cpp ledger.cpp merkle.cpp payload_book.cpp pool.cpp preparation_book.cpp proposal_book.cpp proposers.cpp signature_check.cpp slashing_watch.cpp

@@ -1,4 +1,3 @@
-holdfast_alone(lock/deposit_file.cpp)
 holdfast_module(distributed
     SOURCES
         node.cpp peer_messages.cpp

@@ -1,4 +1,6 @@
-holdfast_alone(request_reader.cpp server_transport.cpp tls_transport.cpp)
+holdfast_local_names(request_reader.cpp lower)
+holdfast_local_names(server_transport.cpp kToken)
+holdfast_local_names(tls_transport.cpp kToken)
 holdfast_module(net
     SOURCES certificate_watch.cpp certificates.cpp client_tls.cpp curl_handles.cpp curl_loop.cpp curl_transfer.cpp failures.cpp http.cpp http_client_curl.cpp http_server.cpp openssl.cpp
             request_reader.cpp server_connection.cpp server_state.cpp server_transport.cpp sse.cpp tls_context.cpp

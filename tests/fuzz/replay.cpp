@@ -11,27 +11,29 @@
 
 #include "tests/fuzz/fuzz.hpp"
 
+namespace holdfast::fuzz {
 namespace {
 
-namespace fs = std::filesystem;
+using Target = int(const std::uint8_t*, std::size_t);
 
-std::vector<fs::path> corpus() {
-    std::vector<fs::path> files;
-    for (const auto& entry : fs::directory_iterator{HOLDFAST_CORPUS}) files.push_back(entry.path());
+std::vector<std::filesystem::path> corpus(const char* directory) {
+    std::vector<std::filesystem::path> files;
+    for (const auto& entry : std::filesystem::directory_iterator{directory}) files.push_back(entry.path());
     std::sort(files.begin(), files.end());
     return files;
 }
 
-TEST(Corpus, IsDigested) {
-    const auto files = corpus();
+void replay(const char* directory, Target* target) {
+    const auto files = corpus(directory);
     EXPECT_FALSE(files.empty());
-    for (const fs::path& file : files) {
+    for (const std::filesystem::path& file : files) {
         std::ifstream stream{file, std::ios::binary};
         const std::vector<char> bytes{std::istreambuf_iterator<char>{stream}, {}};
         // Before it, so that a crash can be told from its name.
         std::printf("%s\n", file.filename().c_str());
         std::fflush(stdout);
-        LLVMFuzzerTestOneInput(reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size());
+        last_input_accepted() = false;
+        target(reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size());
         if (file.filename().string().starts_with("valid-")) {
             EXPECT_TRUE(holdfast::fuzz::last_input_accepted()) << file.filename();
         }
@@ -39,3 +41,4 @@ TEST(Corpus, IsDigested) {
 }
 
 }  // namespace
+}  // namespace holdfast::fuzz

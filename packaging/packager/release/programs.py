@@ -48,7 +48,7 @@ def configure(source: pathlib.Path, sysroot: Sysroot, build: pathlib.Path) -> No
     flags = {name: run([*debian, "--get", name], source).strip() for name in ("CPPFLAGS", "CFLAGS", "CXXFLAGS", "LDFLAGS")}
     # No path of this machine may end up in the programs or their debug information.
     paths = f"-ffile-prefix-map={build}=build -ffile-prefix-map={sysroot.root}= -ffile-prefix-map={blst}=blst"
-    settings = {"CMAKE_BUILD_TYPE": "Release", "HOLDFAST_UNITY": "24", "MOLD": "OFF", "CMAKE_SKIP_RPATH": "ON",
+    settings = {"CMAKE_BUILD_TYPE": "Release", "HOLDFAST_UNITY": "ON", "MOLD": "OFF", "CMAKE_SKIP_RPATH": "ON",
                 "BUILD_TESTING": "OFF", "HOLDFAST_BLST_DIR": blst, "CMAKE_EXE_LINKER_FLAGS": flags["LDFLAGS"],
                 "CMAKE_C_FLAGS": f"{flags['CFLAGS']} {flags['CPPFLAGS']} {paths}",
                 "CMAKE_ASM_FLAGS": f"{flags['CFLAGS']} {flags['CPPFLAGS']} {paths}",

@@ -2,7 +2,8 @@ set(pair_sources campaign.cpp engine.cpp ground.cpp own_clock.cpp party.cpp part
                  scenes.cpp setup.cpp stories.cpp trace.cpp troubles.cpp watch.cpp world.cpp)
 
 # Uses the production failover code.
-holdfast_alone(quorum_takeover.cpp stories.cpp)
+holdfast_local_names(quorum_takeover.cpp kGrace)
+holdfast_local_names(stories.cpp kWarmUp)
 holdfast_module(pair_simulation SOURCES ${pair_sources} LINKS simulation primary_rules secondary_rules healthcheck validator)
 holdfast_test(pair_test
     SOURCES pair_test.cpp

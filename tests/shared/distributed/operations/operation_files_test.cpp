@@ -35,7 +35,7 @@ TEST(OperationFiles, Overrides_AreInCharonsFormat) {
     ASSERT_EQ(parsed.value().size(), 1U);
     EXPECT_EQ(parsed.value()[0].message.gas_limit, 36'000'000U);
     EXPECT_EQ(parsed.value()[0].message.timestamp, 1'767'225'600U);
-    EXPECT_EQ(parse_json(render_overrides(parsed.value())).value(), parse_json(text).value());
+    EXPECT_EQ(holdfast::parse_json(render_overrides(parsed.value())).value(), holdfast::parse_json(text).value());
     for (std::size_t size = 0; size < text.size(); ++size) EXPECT_FALSE(parse_overrides(text.substr(0, size))) << size;
     EXPECT_THAT(parse_overrides(R"([{"version":"v2"}])").error().message, HasSubstr("entry 0: version"));
     EXPECT_THAT(parse_overrides("[null]").error().message, HasSubstr("fee_recipient"));
@@ -47,7 +47,7 @@ TEST(OperationFiles, PartialExits) {
     ASSERT_TRUE(parsed);
     EXPECT_EQ(parsed.value().node, 2U);
     EXPECT_EQ(parsed.value().parts.at(0).message, (ExitMessage{PublicKey{{1}}, {Epoch{5}, ValidatorIndex{7}}, Domain{{4}}}));
-    EXPECT_EQ(parse_json(render_partial_exits(parsed.value())).value(), parse_json(text).value());
+    EXPECT_EQ(holdfast::parse_json(render_partial_exits(parsed.value())).value(), holdfast::parse_json(text).value());
     EXPECT_THAT(parse_partial_exits(exits_text(Domain{{1}})).error().message,
                 HasSubstr("partial_signatures[0]: message: domain"));
 }
@@ -56,7 +56,7 @@ TEST(OperationFiles, PartialRegistrations) {
     const std::string text = partial_text("holdfast-partial-registrations-1", registration_text());
     const auto parsed = parse_partial_registrations(text);
     ASSERT_TRUE(parsed);
-    EXPECT_EQ(parse_json(render_partial_registrations(parsed.value())).value(), parse_json(text).value());
+    EXPECT_EQ(holdfast::parse_json(render_partial_registrations(parsed.value())).value(), holdfast::parse_json(text).value());
     EXPECT_THAT(parse_partial_exits(text).error().message, HasSubstr("format: expected \"holdfast-partial-exits-1\""));
 }
 
