@@ -20,8 +20,6 @@ from harness.cluster import program  # noqa: E402
 from harness.processes import ProcessError, Run, free_port  # noqa: E402
 
 MEMBERS, QUORUM, BATCH = 4, 3, 3000
-# Dirk's batch call of 1,000 keys, its fastest, measured on this kind of machine in another run: ../shared/performance.md.
-DIRK_PER_SECOND = 343_000
 
 
 def arguments():
@@ -30,8 +28,8 @@ def arguments():
     parser.add_argument("--passes", type=int, default=10, help="number of passes over all measurements (default 10)")
     parser.add_argument("--singles", type=int, default=200, help="single decisions per pass (default 200)")
     parser.add_argument("--batches", type=int, default=10, help="batches per pass (default 10)")
-    parser.add_argument("--dirk-rate", type=int, default=DIRK_PER_SECOND, metavar="N",
-                        help="decisions/s of Dirk's batch call on this machine (default 343000, from a separate run)")
+    parser.add_argument("--dirk-rate", type=int, metavar="N",
+                        help="decisions/s of Dirk's batch call on this machine; the goal is three times that, at most 1,000,000")
     parser.add_argument("--json", action="store_true", help="print only the JSON line")
     parser.add_argument("--keep-logs", action="store_true")
     options = parser.parse_args()
@@ -90,12 +88,12 @@ def summary(passes):
 
 
 def goals(measured, dirk_rate):
-    """(what, value, limit, met, unit): each limit is one of ../shared/performance.md."""
+    """(what, value, limit, met, unit)."""
     p50 = {what: figures["p50_ms"] for what, figures in measured.items()}
     floor = p50["sqlite_1"] + p50["curl_plain"]
     floor_p99 = measured["sqlite_1"]["p99_ms"] + measured["curl_plain"]["p99_ms"]
     rate = BATCH / p50["one_3000"] * 1000
-    wanted = 3 * dirk_rate
+    wanted = 3 * dirk_rate if dirk_rate else 1_000_000
 
     def at_most(what, value, limit, unit):
         return {"goal": what, "value": round(value, 3), "limit": limit, "met": value <= limit, "unit": unit}

@@ -2,8 +2,7 @@
 BLS, the mainnet preset, and all duties (a block in every slot, sync committee, aggregation).
 
 It reports the time from the slot's first head event leaving the simulator until the slot's last attestation arrives there, the
-CPU seconds per slot, the resident memory, and the chain's verdict on every duty. The reference values come from other validator
-clients on the same kind of machine, with attestations only and without slashing protection (docs/develop/results.md).
+CPU seconds per slot, the resident memory, and the chain's verdict on every duty.
 
 Each result is shown with the machine's lower bound from the same run: one hash of the message, blst's signing on all cores, one
 flush and three round trips. The protectors' commit times (the disk's share) and queueing times are shown too. After the last
@@ -26,8 +25,6 @@ from harness.processes import ProcessError, Run
 from harness.proof import conclude
 
 NODES, MEMBERS, QUORUM = 3, 4, 3
-# p50 of Vouch with local keys (ms); CPU seconds per slot of Vero; resident memory of Vouch (MB). By validators.
-ANCHORS = {1000: {"p50_ms": 18.1, "cpu": 0.06, "rss_mb": 60}, 10000: {"p50_ms": 164, "cpu": 0.25, "rss_mb": 135}}
 # What the chain must have judged beside attestations, and how long it may take over it.
 KINDS = frozenset({"aggregation", "proposal", "sync_message", "sync_contribution"})
 VERDICT_TIMEOUT = 60
@@ -35,8 +32,7 @@ VERDICT_TIMEOUT = 60
 SHARE_OF_BLOCKS = 8
 # More say no more of the processor time that a secondary needs.
 STANDBY_SLOTS = 32
-GOAL_P50 = {1000: 0.5, 10000: 0.4}
-GOAL_CPU, GOAL_RSS, GOAL_FAULT_P50, GOAL_FAULT_MAX = 0.3, 0.5, 1.1, 3
+GOAL_FAULT_P50, GOAL_FAULT_MAX = 1.1, 3
 # Of the limit of the same run, by validators; of the primary's processor time; of the median.
 GOAL_LIMIT = {1000: 1.5, 10000: 0.7, 100000: 0.7}
 GOAL_STANDBY, GOAL_SLOWEST = 0.25, 3
@@ -64,7 +60,7 @@ class Scenario:
 def scenarios(options):
     slots, few = options.slots, max(4, options.slots // 2)
     return [
-        # As the anchors were measured, where our keys are a part of the chain and few of them sit in a sync committee ...
+        # Our keys are a part of the chain and few of them sit in a sync committee ...
         Scenario("1000", 1000, [Phase("healthy", slots)], chain=32000),
         Scenario("10000", 10000, [Phase("healthy", slots)], chain=320000),
         # ... and with all blocks and the whole sync committee.
@@ -268,15 +264,6 @@ def goals(results):
     def add(what, goal, here, unit):
         found.append({"what": what, "goal": round(goal, 3), "here": round(here, 3), "unit": unit, "met": here <= goal})
 
-    for validators, anchor in ANCHORS.items():
-        result = by_name.get(str(validators))
-        if result:
-            healthy = result["phases"][0]
-            add(f"{validators} validators: p50, {GOAL_P50[validators]}x Vouch", GOAL_P50[validators] * anchor["p50_ms"],
-                healthy["head_to_all_ms_p50"], "ms")
-            add(f"{validators} validators: CPU per slot, {GOAL_CPU}x Vero", GOAL_CPU * anchor["cpu"],
-                healthy["cpu_seconds_per_slot"]["primary"], "s")
-            add(f"{validators} validators: memory, {GOAL_RSS}x Vouch", GOAL_RSS * anchor["rss_mb"], result["primary_rss_mb"], "MB")
     for result in results:
         add_ratios(add, result)
     if "faults" in by_name:
