@@ -129,6 +129,8 @@ std::string DkgTransport::write_packet(const Peer& to) const {
 
 void DkgTransport::handle_packet(std::size_t from, CeremonyPacket packet) {
     Peer& peer = peers_[from];
+    // Requests and responses use separate connections, so a peer's last packet may be older than the one before it.
+    if (ceremony_.store().missing_in(peer.has).empty()) peer.complete_revision = revision_;
     peer.has = std::move(packet.has);
     peer.seen = clock_.steady();
     peer.problem.emplace();
@@ -236,7 +238,9 @@ bool DkgTransport::peers_in_sync() const {
 std::vector<std::size_t> DkgTransport::lagging_peers() const {
     std::vector<std::size_t> lagging;
     for (std::size_t node = 0; node < peers_.size(); ++node) {
-        if (peers_[node].seen && !ceremony_.store().missing_in(peers_[node].has).empty()) lagging.push_back(node);
+        const Peer& peer = peers_[node];
+        if (!peer.seen || peer.complete_revision == revision_) continue;
+        if (!ceremony_.store().missing_in(peer.has).empty()) lagging.push_back(node);
     }
     return lagging;
 }

@@ -70,8 +70,9 @@ private:
         std::optional<SteadyTime> seen{};
         std::optional<std::string> problem{};  // of the last request; unset before the first response
         std::vector<DkgMessageId> has{};
-        std::uint64_t sent_revision{0};  // `revision_` when the peer last received this node's ids
-        SteadyTime window{};             // start of its rate limit window
+        std::uint64_t complete_revision{0};  // `revision_` when an earlier packet showed that it had all messages
+        std::uint64_t sent_revision{0};      // `revision_` when the peer last received this node's ids
+        SteadyTime window{};                 // start of its rate limit window
         std::size_t requests{0};
         LogThrottle refused{};
         std::string responding_url{};  // while it responds, the peer's other URLs are not polled

@@ -102,6 +102,14 @@ TEST_F(DkgTransports, APeerLagsUntilItReportsEveryMessage) {
     EXPECT_THAT(transport.lagging_peers(), testing::IsEmpty());
 }
 
+TEST_F(DkgTransports, DelayedOlderPacket_DoesNotMakeAPeerLag) {
+    const DkgTransport& transport = start(0);
+    const CeremonyPacket complete{plan_hash(all.plan), 2, ceremonies[0].store().ids(), {}};
+    EXPECT_EQ(status_of("POST", kCeremonyPath, write_ceremony_packet(complete)), 200);
+    EXPECT_EQ(status_of("POST", kCeremonyPath, packet(2)), 200);
+    EXPECT_THAT(transport.lagging_peers(), testing::IsEmpty());
+}
+
 TEST(DkgFallbackPort, StaysInRange) {
     EXPECT_EQ(fallback_port(3610), 4610);
     EXPECT_EQ(fallback_port(64535), 65535);
