@@ -197,8 +197,10 @@ class Delete(KeysTest):
         cluster = Cluster(self.run_, members=1, quorum=1, tls=False).start().wait_voting()
         self.ours = os.path.join(os.path.dirname(cluster.file("admin")), "keystores")
         self.import_(cluster, "--history", "none")
-        self.assertNotIn("distributed stop", cluster.protection("lift", self.keys[0]))
-        self.assertIn("distributed stop", cluster.protection("lift", self.keys[0], self.keys[2]))
+        output = cluster.protection("lift", self.keys[0], code=None)  # includes standard error
+        self.assertIn("no longer halted", output)
+        self.assertNotIn("distributed stop", output)
+        self.assertIn("distributed stop", cluster.protection("lift", self.keys[0], self.keys[2], code=None))
 
     def test_without_a_quorum_nothing_moves(self):
         cluster = Cluster(self.run_, members=4, quorum=3, tls=False).start().wait_voting()

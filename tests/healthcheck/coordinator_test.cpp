@@ -263,6 +263,7 @@ TEST_F(CoordinatorTest, ProcessWithTheSameName_IsReportedAndLeftOnDuty) {
 
 // healthy() selects 200 or 503 for /healthz. A 0.1.0 secondary, whose heartbeats have no head, replaces any unhealthy primary.
 TEST_F(CoordinatorTest, AllValidatorsHalted_PrimaryIsHealthyOnlyBesideAnOlderSecondary) {
+    sight = vacant();
     make(std::make_unique<primary::Rules>(primary::RulesOptions{}));
     run_orders();
     run_orders();
