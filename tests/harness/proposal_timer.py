@@ -8,6 +8,7 @@ import statistics
 import threading
 import time
 import urllib.parse
+from typing import Self
 
 PRODUCE = re.compile(rb"GET /eth/v3/validator/blocks/(\d+)")
 PUBLISH = re.compile(rb"POST /eth/v2/beacon/(blinded_)?blocks\b")
@@ -51,7 +52,7 @@ class ProposalTimer:
         for listener, node in zip(self._listeners, nodes):
             threading.Thread(target=self._accept, args=(listener, urllib.parse.urlsplit(node).port), daemon=True).start()
 
-    def __enter__(self) -> "ProposalTimer":
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *_: object) -> None:

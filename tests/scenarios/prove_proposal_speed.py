@@ -49,7 +49,8 @@ def spread(times: list[float]) -> dict[str, float] | None:
 
 def measure_case(chain: Chain, timer: ProposalTimer, block: str, ssz: bool, slots: range) -> dict[str, Any]:
     """Makes the nodes JSON-only at the end of the last slot. The instance detects that in the next, unmeasured slot."""
-    arrivals, missed, timed = [], [], []
+    arrivals, timed = [], []
+    missed: list[str] = []
     for slot in slots:
         if slot == slots[-1]:
             chain.time.wait_slot(slot, 0.9)

@@ -27,7 +27,15 @@ from harness.processes import Run, wait_until
 from harness.proof import conclude
 
 from .prove_duty_speed import MEMBERS, NODES, QUORUM
-from .prove_keystores import LIGHT, ORDINARY, aes_ctr, derive, scrypt_alone, secret, write_keystores
+from .prove_keystores import (
+    LIGHT,
+    ORDINARY,
+    aes_ctr,
+    derive,
+    scrypt_alone,
+    secret,
+    write_keystores,
+)
 
 Figures = dict[str, Any]
 

@@ -9,8 +9,10 @@ FOLDERS = ["shared/base", "shared/storage", "shared/net", "shared/page", "shared
 PROGRAMS = {"primary": "instance", "secondary": "instance", "protector": "shared/protection", "cli": "healthcheck",
             "extras/signer": "healthcheck", "extras/sim": "shared/ethereum",
             "extras/stakewise/relayer": "shared/stakewise", "extras/stakewise/sidecar": "shared/stakewise"}
-# `holdfast run` accepts the primary's options, and reaches the beacon nodes as the primary will.
-EXCEPTIONS = {"cli/run/": {"instance/config/options.hpp", "instance/config/settings.hpp", "instance/node_clients.hpp"}}
+# `holdfast run` accepts the primary's options, and reaches the beacon nodes as the primary will. `setup grow` checks the
+# failover times that the secondary will inherit.
+EXCEPTIONS = {"cli/run/": {"instance/config/options.hpp", "instance/config/settings.hpp", "instance/node_clients.hpp"},
+              "cli/setup/": {"instance/config/options.hpp"}}
 # Directions within a folder: the files that match the first pattern include no header that matches the second.
 SUBFOLDERS = [
     (r"shared/duties/[^/]+$", r"shared/duties/[^/]+/"),
