@@ -214,12 +214,13 @@ def _primary_never_fenced(rig):
 
 def _stopped(seconds, offsets):
     for at in offsets:
-        taken = seconds >= 5
+        # With two heartbeats a second and a --witness-age of 1 s, a freeze of 0.5 to 2 s may or may not move duty.
+        holder, then = (("primary", _primary_never_fenced) if seconds < 0.5 else (None, None) if seconds <= 2
+                        else ("secondary", _zombie_is_on_standby))
         yield Scenario(f"primary-stopped-{seconds:g}s-at-{at:g}",
                        f"SIGSTOP of the primary for {seconds:g} s, from {at:g} of a slot on",
                        _signal("primary", signal.SIGSTOP), _signal("primary", signal.SIGCONT), seconds=seconds, at=at, minutes=0,
-                       holder="secondary" if taken else "primary", takeovers=1 if taken else 0,
-                       then=_zombie_is_on_standby if taken else _primary_never_fenced)
+                       holder=holder, takeovers=0 if holder == "primary" else 1, then=then)
 
 
 def _links():
@@ -329,7 +330,8 @@ def _unrest():
 
 
 def all_scenarios():
-    return [*_stopped(1, (0.02, 0.18, 0.6)), *_stopped(5, (0.02, 0.18, 0.6)), *_stopped(20, (0.1, 0.9)), *_stopped(60, (0.15,)),
+    return [*_stopped(0.3, (0.02, 0.18, 0.6)), *_stopped(1, (0.02, 0.18, 0.6)),
+            *_stopped(5, (0.02, 0.18, 0.6)), *_stopped(20, (0.1, 0.9)), *_stopped(60, (0.15,)),
             Scenario("secondary-stopped", "SIGSTOP of the secondary", _signal("secondary", signal.SIGSTOP),
                      _signal("secondary", signal.SIGCONT), alert="HoldfastNoRelief"),
             *_links(), *_bad_links(), *_protectors_gone(), *_nodes_gone(), *_clocks(), *_disks(), *_unrest()]
