@@ -64,6 +64,12 @@ Task<void> SyncCommitteeDuty::perform(Slot slot) {
     if (!members_.exist()) co_return;
     heads_.erase(heads_.begin(), heads_.lower_bound(slot));
     blocks_.erase(blocks_.begin(), blocks_.lower_bound(slot));
+    // Just after a start, the slot's other duties may be known before the committee is.
+    const SteadyTime end = last_moment(parts_, slot);
+    while (!members_.known(parts_.epoch_of(slot + 1))) {
+        if (parts_.clock.steady() >= end) co_return;
+        co_await sleep_for(parts_.clock, kLook);
+    }
     SideBySide both{tasks_};
     both.add("sync committee messages", send_messages(slot));
     both.add("sync committee contributions", contribute(slot));

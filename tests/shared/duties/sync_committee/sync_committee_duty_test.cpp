@@ -17,14 +17,14 @@ protected:
     SyncOptions options;
     std::unique_ptr<SyncCommitteeDuty> duty;
 
-    void begin() {
+    void begin(bool fetch_members = true) {
         connect_with_committees();
         for (auto* fake : fakes) {
             fake->head = root_of(1000);
             gives(fake, 3);
         }
         duty = std::make_unique<SyncCommitteeDuty>(parts(), service->members(), options, observer());
-        spawn(service->run());
+        if (fetch_members) spawn(service->run());
         time.advance(100ms);
     }
     void TearDown() override {
@@ -110,6 +110,22 @@ TEST_F(SyncCommitteeDutyTest, BlockAnnouncedByTheThreshold_AllMembersSendAtOnce_
     EXPECT_EQ(report->deadline, 3999600us);
     EXPECT_THAT(report->what, HasSubstr("head of 2 of 3 nodes"));
     EXPECT_LT(*report->posted, 500ms);
+}
+
+TEST_F(SyncCommitteeDutyTest, MembersKnownOnlyAfterTheDeadline_MessagesAndContributionsAreStillSent) {
+    begin(false);
+    all_heads(root_of(1));
+    go_to(1, 5s);
+    spawn(duty->perform(Slot{1}));
+    time.advance(100ms);
+    spawn(service->run());
+    go_to(1, 11s);
+    ASSERT_EQ(fakes[0]->sync_messages.size(), 1U);
+    EXPECT_EQ(messages_in(*fakes[0]->sync_messages[0], 1).at(0), to_hex(root_of(1)));
+    const DutyReport* report = report_of(DutyKind::kSyncContribution, 1);
+    ASSERT_NE(report, nullptr);
+    EXPECT_GT(report->due, 0U);
+    EXPECT_EQ(report->done, report->due);
 }
 
 // Shares of messages that name different heads make no signature.
