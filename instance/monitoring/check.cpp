@@ -160,10 +160,12 @@ bool print_shortages(const std::vector<NodeReport>& reports, std::size_t thresho
     return ok;
 }
 
-bool print_clock(const beacon::BeaconNodes& nodes, WallTime now, std::ostream& out) {
+// `states`: the nodes' states at `now`.
+bool print_clock(const beacon::BeaconNodes& nodes, const std::vector<beacon::NodeState>& states, WallTime now,
+                 std::ostream& out) {
     const ethereum::SlotClock slots{nodes.spec(), nodes.genesis().time};
-    const std::string off = validator::compare_clocks(nodes.states(), slots, now, false);
-    const std::string suspected = validator::compare_clocks(nodes.states(), slots, now);
+    const std::string off = validator::compare_clocks(states, slots, now, false);
+    const std::string suspected = validator::compare_clocks(states, slots, now);
     if (off.empty() && !suspected.empty()) {
         out << kCheckWarning << "clock: " << suspected << "\n";
         return true;
@@ -240,10 +242,13 @@ Task<bool> run_check(Executor executor, Clock& clock, beacon::BeaconNodes& nodes
     const std::vector<protection::MemberStatus> members = quorum.members();
     const auto voting = static_cast<std::size_t>(std::ranges::count_if(members, &protection::MemberStatus::votes));
     const std::size_t fit = nodes.fit_count();
+    // Polling stops here, and the later steps can wait for timeouts. The clock check needs the states and time of one moment.
+    const std::vector<beacon::NodeState> last_states = nodes.states();
+    const WallTime last_states_time = clock.now();
     // From here on their events are free for a look.
     co_await nodes.stop();
     std::vector<NodeReport> reports;
-    const bool begun = clock.now() >= nodes.genesis().time;
+    const bool begun = last_states_time >= nodes.genesis().time;
     if (begun) reports = co_await survey_nodes(std::move(executor), clock, nodes, std::move(survey), limits.connect);
     if (begun) print_survey(reports, out);
     const bool same = co_await print_peer(clock, std::move(peer), limits.connect, out);
@@ -253,7 +258,7 @@ Task<bool> run_check(Executor executor, Clock& clock, beacon::BeaconNodes& nodes
     const std::string diversity = client_diversity_warning(nodes.states(), wishes.threshold);
     if (!diversity.empty()) out << kCheckWarning << diversity << "\n";
     co_await print_disputes(quorum, clock.steady() + limits.connect, out);
-    if (begun) ok = print_clock(nodes, clock.now(), out) && ok;
+    if (begun) ok = print_clock(nodes, last_states, last_states_time, out) && ok;
     ok = print_shortages(reports, wishes.threshold, out) && ok;
     ok = print_verdict("protectors available", voting, members.size(), quorum.quorum(), out) && ok;
     ok = print_verdict("keys loaded", key_count, key_count, 1, out) && ok;
