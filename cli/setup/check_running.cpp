@@ -1,6 +1,7 @@
 #include "cli/setup/check_running.hpp"
 
 #include <algorithm>
+#include <filesystem>
 #include <sstream>
 #include <variant>
 
@@ -8,6 +9,7 @@
 #include "cli/protector_probe.hpp"
 #include "cli/setup/config_files.hpp"
 #include "cli/setup/machine_files.hpp"
+#include "cli/setup/machine_lock.hpp"
 #include "cli/setup/protector_cluster_view.hpp"
 #include "cli/shell_word.hpp"
 #include "shared/base/check_lines.hpp"
@@ -18,25 +20,44 @@ namespace holdfast::cli {
 
 namespace {
 
-std::string unreachable_advice(const ProtectorState& member, const std::string& own, const Services& services) {
+// `holdfast run` starts the protector and the primary of its data directory, and writes no log files.
+std::string stopped_part_advice(const Layout& layout, const std::string& part, const Services& services) {
+    if (part != "secondary") {
+        if (MachineLock::is_held_by_run(layout)) return "`holdfast run` is running and starts it automatically; see its output";
+        std::error_code error;
+        if (std::filesystem::exists(layout.file_of("run"), error))
+            return "start `holdfast run` again with the same options; if it exits again, see its output";
+    }
+    return services.start_instruction(part) + "; if it exits again: " + services.log_location(part);
+}
+
+std::string failed_check_advice(const healthcheck::CheckState& check) {
+    const std::string manual = "see /usr/share/doc/holdfast/operate/troubleshooting.md";
+    if (check.name != "halts" && check.detail.find("halted") == std::string::npos) return manual;
+    return "list the halts with `holdfast protection halts`, and run `holdfast protection lift` only after their cause is "
+           "fixed; " +
+           manual;
+}
+
+std::string unreachable_advice(const Layout& layout, const ProtectorState& member, const std::string& own,
+                               const Services& services) {
     if (member.tls_failed) {
         return "a certificate on either side has expired or is from another CA: run holdfast cluster renew, and copy the new "
                "files";
     }
-    if (member.name == own)
-        return services.start_instruction("protector") + "; if it exits again: " + services.log_location("protector");
+    if (member.name == own) return stopped_part_advice(layout, "protector", services);
     return "run `sudo holdfast check` on its machine";
 }
 
-void report_protector(const ProtectorState& member, const protection::Cluster& cluster, const std::string& own,
-                      const Services& services, Findings& findings) {
+void report_protector(const Layout& layout, const ProtectorState& member, const protection::Cluster& cluster,
+                      const std::string& own, const Services& services, Findings& findings) {
     const std::string name = member.name + " at " + cluster.member(member.name)->url;
     if (member.elsewhere) {
         return findings.fail(
             name + ": " + member.problem,
             "copy the newest cluster.toml to every machine; `holdfast cluster steps` shows which ones lack it");
     }
-    if (!member.status) return findings.fail(name + ": " + member.problem, unreachable_advice(member, own, services));
+    if (!member.status) return findings.fail(name + ": " + member.problem, unreachable_advice(layout, member, own, services));
     if (!member.available()) {
         const std::string why = member.status->detail.empty() ? "" : ": " + member.status->detail;
         if (member.status->state == "rejoining")
@@ -111,7 +132,7 @@ void report_running_instance(const Layout& layout, const std::string& part, cons
         if (check.ok) continue;
         healthy = false;
         const std::string what = "the running " + part + ", " + check.name + ": " + check.detail;
-        const std::string advice = "see /usr/share/doc/holdfast/operate/troubleshooting.md";
+        const std::string advice = failed_check_advice(check);
         if (check.name == "protectors" || check.name == "missed_attestations") {
             findings.fail_without_quorum(what, advice);
         } else {
@@ -130,7 +151,8 @@ void check_members(const Layout& layout, const std::string& part, const std::str
     if (!view) return findings.fail(view.error().message, "copy cluster.toml from the cluster folder to this machine");
     const std::vector<ProtectorState> members = view.value().query();
     const std::size_t failures_before = findings.failure_count();
-    for (const ProtectorState& member : members) report_protector(member, view.value().cluster(), own, services, findings);
+    for (const ProtectorState& member : members)
+        report_protector(layout, member, view.value().cluster(), own, services, findings);
     const auto voting = std::ranges::count_if(members, &ProtectorState::available);
     const std::string text = std::to_string(voting) + " of " + count_text(members.size(), "protector is", "protectors are") +
                              " available, " + std::to_string(view.value().cluster().quorum) + " needed";
@@ -160,8 +182,7 @@ void check_instance(const Layout& layout, const std::string& part, const Service
     InstanceClient client{{socket, "http://localhost", socket, {}}};
     const auto health = client.health(std::chrono::seconds{5});
     if (health) return report_running_instance(layout, part, health.value(), services, findings);
-    findings.fail("the " + part + " is not running",
-                  services.start_instruction(part) + "; if it exits again: " + services.log_location(part));
+    findings.fail("the " + part + " is not running", stopped_part_advice(layout, part, services));
 }
 
 }  // namespace holdfast::cli
