@@ -262,6 +262,12 @@ Result<Installation> read_installation(const KeyChoice& choice, const OptionValu
 }
 
 std::vector<PublicKey> keystore_keys_of(const std::string& cluster_file, std::string run_data_dir) {
+    // With only --cluster or HOLDFAST_CLUSTER, the file's path identifies a `holdfast run` installation: DIR/etc/holdfast/FILE.
+    std::error_code error;
+    const Layout owner{fs::weakly_canonical(cluster_file, error).parent_path().parent_path().parent_path()};
+    if (run_data_dir.empty() && fs::equivalent(owner.cluster_file(), cluster_file, error) &&
+        fs::exists(owner.file_of("run"), error))
+        run_data_dir = owner.root.string();
     KeyChoice choice;
     if (!use_run_installation(choice, run_data_dir)) return {};
     if (choice.keystores.empty()) choice.keystores = (fs::path{cluster_file}.parent_path() / "keystores").string();
