@@ -324,6 +324,10 @@ Result<KeystoreLoad> open_all(const KeyFolder& folder, const KeystoreSource& sou
     }
     if (source.stop.stop_requested()) return failure(ErrorCode::kCancelled, "stopped before all keystores were decrypted");
     problems = find_problems(items, doubles == Doubles::kRefuse);
+    const auto wrong = std::ranges::find_if(
+        problems, [](const std::string& problem) { return problem.find(": wrong password (") != std::string::npos; });
+    if (wrong != problems.end() && !source.password_file.empty())
+        *wrong += "; omit --password-file if the key folder has its own passwords";
     if (!problems.empty()) return failure(ErrorCode::kInvalidArgument, join_lines(problems));
     KeystoreLoad load;
     keep(items, vault, folder.disabled, load);

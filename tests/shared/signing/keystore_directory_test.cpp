@@ -119,6 +119,14 @@ TEST_F(KeystoreDirectory, EveryProblem_NamedAtOnce) {
     EXPECT_NE(message.find("without.json: no password"), std::string::npos) << message;
 }
 
+TEST_F(KeystoreDirectory, WrongPasswordFile_SuggestsOmittingIt) {
+    write_key("a", 0);
+    write("all.txt", "other");
+    const auto result = load_keystores({folder, {}, folder / "all.txt"}, {});
+    ASSERT_FALSE(result);
+    EXPECT_NE(result.error().message.find("omit --password-file"), std::string::npos) << result.error().message;
+}
+
 TEST_F(KeystoreDirectory, AKeyThatIsThereTwice_ComesOverOnce) {
     write_key("a", 0);
     write_key("b", 0);
