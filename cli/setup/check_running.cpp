@@ -32,7 +32,7 @@ std::string stopped_part_advice(const Layout& layout, const std::string& part, c
 }
 
 std::string failed_check_advice(const healthcheck::CheckState& check) {
-    const std::string manual = "see /usr/share/doc/holdfast/operate/troubleshooting.md";
+    std::string manual = "see /usr/share/doc/holdfast/operate/troubleshooting.md";
     if (check.name != "halts" && check.detail.find("halted") == std::string::npos) return manual;
     return "list the halts with `holdfast protection halts`, and run `holdfast protection lift` only after their cause is "
            "fixed; " +
