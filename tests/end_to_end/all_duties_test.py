@@ -41,6 +41,7 @@ class Gnosis(AllDutiesTest):
     """Gnosis Chain: 16 slots an epoch, and sizes of its own. Its slots take 5 s, these do not."""
 
     preset = "gnosis"
+    slot_ms = 2500  # the simulator aggregates 512 sync committee messages per slot, within a quarter of it
 
     def test_an_epoch_of_all_duties(self):
         first = self.next_slot()
@@ -52,6 +53,7 @@ class ForkToGloas(AllDutiesTest):
 
     makes = ("teku", "lighthouse", "lodestar")
     sim_options = ("--gloas-epoch", 2)
+    slot_ms = 2000  # the simulator verifies all aggregates in the last third of the slot
 
     def test_nothing_is_missed_across_the_fork(self):
         fork = self.chain.time.first_slot(2)
