@@ -152,12 +152,9 @@ TEST_F(EngineDutiesTest, SyncCommitteeMessagesFollowTheSlotsAttestations) {
     chain.sync_members = {3, 5};
     begin();
     go_to(18, 0s);
-    const auto first_sync = std::ranges::find(controls[0].told, "sync messages");
-    ASSERT_NE(first_sync, controls[0].told.end());
-    for (std::size_t i = 0; i + 1 < controls[0].told.size(); i += 2) {
-        EXPECT_EQ(controls[0].told[i], "votes");
-        EXPECT_EQ(controls[0].told[i + 1], "sync messages");
-    }
+    // The engine starts late in slot 15, and sends only that slot's sync committee messages.
+    const std::vector<std::string> expected{"sync messages", "votes", "sync messages", "votes", "sync messages"};
+    EXPECT_EQ(controls[0].told, expected);
 }
 
 TEST_F(EngineDutiesTest, SyncCommitteeMessagesFollowTheHeadEvent) {
