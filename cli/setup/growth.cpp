@@ -19,6 +19,7 @@
 #include "cli/setup/protector_cluster_view.hpp"
 #include "healthcheck/times.hpp"
 #include "instance/config/options.hpp"
+#include "shared/net/browser_guard.hpp"
 
 namespace holdfast::cli {
 
@@ -48,11 +49,6 @@ std::uint64_t port_of(const std::string& url) {
 
 std::string quorum_text(const Cluster& cluster) {
     return std::to_string(cluster.quorum) + " of " + std::to_string(cluster.members.size());
-}
-
-bool is_loopback_host(const std::string& host) {
-    const bool is_ipv4 = host.find_first_not_of("0123456789.") == std::string::npos;
-    return (is_ipv4 && host.starts_with("127.")) || host == "::1" || host == "localhost";
 }
 
 // Replaces the installed certificate and key. The key keeps its owner.
@@ -116,7 +112,8 @@ Result<GrowthClusters> plan_growth(const Cluster& first, const GrowthPlan& plan)
     made.last.quorum = plan.hosts.quorum();
     for (std::size_t i = 0; i < hosts.size(); ++i) {
         const std::uint64_t port = i == 0 ? port_of(first.members.front().url) : plan.protector_port;
-        if (i > 0 && is_loopback_host(hosts[i]) && port == port_of(first.members.front().url)) {
+        const bool on_this_host = net::is_loopback_host(hosts[i]) || hosts[i] == "::1";
+        if (i > 0 && on_this_host && port == port_of(first.members.front().url)) {
             return failure(ErrorCode::kInvalidArgument,
                            "protector-port: " + hosts[i] + " is on this host, where the first protector will listen on port " +
                                std::to_string(port) + " of all addresses; choose another port with --protector-port");
