@@ -45,9 +45,7 @@ class Outcome(RigTest):
         self.chain.time.wait_slot(self.next_slot() + 1)
         if not self.primary.active():
             self.pair.wait_primary_standby(TIMEOUT)
-            # Not hand_over(), which requires a planned handover: after these faults the primary may also take over by itself.
-            self.primary.must("failback", timeout=TIMEOUT)
-            wait_until(self.primary.active, TIMEOUT, "the primary to be on duty again")
+            self.pair.hand_over(self.primary, timeout=TIMEOUT)
         self.pair.wait_armed(TIMEOUT)
 
     def assert_takes_over(self, instance, why):
