@@ -23,10 +23,10 @@ struct ParallelSigning::State {
     Notifier changed{};
 };
 
-ParallelSigning::ParallelSigning(Executor executor, Clock& clock, const signing::SigningDoor& door, std::vector<PublicKey> keys,
-                                 Sign sign)
+ParallelSigning::ParallelSigning(Executor executor, Clock& clock, const signing::SigningDoor& signer,
+                                 std::vector<PublicKey> keys, Sign sign)
     : clock_{clock}, sign_{std::move(sign)}, state_{std::make_shared<State>()}, group_{std::move(executor)} {
-    if (!keys.empty()) backends_ = door.by_place(std::move(keys));
+    if (!keys.empty()) backends_ = signer.by_place(std::move(keys));
 }
 
 Task<std::optional<SignedBatch>> ParallelSigning::next() {

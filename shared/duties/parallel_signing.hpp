@@ -25,8 +25,9 @@ public:
     // Signs with keys of one backend. Whatever it references must outlive this object by one event loop iteration.
     using Sign = std::function<Task<SignedBatch>(std::vector<PublicKey> keys)>;
 
-    // `clock` and `door` must outlive the object.
-    ParallelSigning(Executor executor, Clock& clock, const signing::SigningDoor& door, std::vector<PublicKey> keys, Sign sign);
+    // `clock` and `signer` must outlive the object.
+    ParallelSigning(Executor executor, Clock& clock, const signing::SigningDoor& signer, std::vector<PublicKey> keys,
+                    Sign sign);
 
     // The next signatures, batched with those that follow shortly: most signers respond together. Empty when all are done.
     Task<std::optional<SignedBatch>> next();

@@ -85,7 +85,7 @@ public:
         tasks_.spawn("connect", connect());
         time_.advance(seconds{1});
         api_ = std::make_unique<validator_api::ClientApi>(validator_api::ClientApiDependencies{
-            io_.get_executor(), clock_, door_, door_, keys_, agreement_, nodes_, {}, &indices, registrations_});
+            io_.get_executor(), clock_, signer_, signer_, keys_, agreement_, nodes_, {}, &indices, registrations_});
     }
     Middleware(const Middleware&) = delete;
     Middleware& operator=(const Middleware&) = delete;
@@ -111,7 +111,7 @@ private:
     distributed::ShareKeys keys_{lock(), 0};
     distributed::TestNetwork network_{4, clock_, random_};
     distributed::Consensus agreement_{clock_, network_.transport(0), {4, 0, seconds{12}}};
-    validator_api::DelegatingSigner door_{clock_, workers_, random_, {lock().validators[0].public_shares[0]}, seconds{12}};
+    validator_api::DelegatingSigner signer_{clock_, workers_, random_, {lock().validators[0].public_shares[0]}, seconds{12}};
     validator_api::RegistrationsByKey registrations_;
     std::unique_ptr<validator_api::ClientApi> api_;
     TaskGroup tasks_{io_.get_executor()};

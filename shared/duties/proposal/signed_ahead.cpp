@@ -8,10 +8,10 @@
 
 namespace holdfast::duties {
 
-Task<std::optional<Signature>> sign_ahead(signing::SigningDoor& door, signing::Message message, PublicKey key, bool again) {
+Task<std::optional<Signature>> sign_ahead(signing::SigningDoor& signer, signing::Message message, PublicKey key, bool again) {
     std::vector<PublicKey> keys{key};
     const Result<std::vector<signing::SignedKey>> made =
-        co_await door.sign(std::move(message), std::move(keys), signing::Urgency::kAhead);
+        co_await signer.sign(std::move(message), std::move(keys), signing::Urgency::kAhead);
     if (made && made.value().size() == 1) co_return made.value().front().signature;
     const std::string why = made ? "the key is not loaded" : made.error().message;
     again ? log_debug("Cannot sign with key {} yet: {}", to_short_hex(key), why)

@@ -22,7 +22,7 @@ signing::Message message_of(signing::MessageKind kind, const T& object, const Do
 }
 
 // Empty if signing fails. Logs the reason as a warning, or at debug level if the caller will retry (`again`).
-Task<std::optional<Signature>> sign_ahead(signing::SigningDoor& door, signing::Message message, PublicKey key,
+Task<std::optional<Signature>> sign_ahead(signing::SigningDoor& signer, signing::Message message, PublicKey key,
                                           bool again = false);
 
 // A value that changes when validators are added or removed, independent of the map's order.

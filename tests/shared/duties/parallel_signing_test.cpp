@@ -43,9 +43,9 @@ private:
     Clock& clock_;
 };
 
-Task<SignedBatch> sign_part(signing::SigningDoor& door, std::vector<PublicKey> keys) {
+Task<SignedBatch> sign_part(signing::SigningDoor& signer, std::vector<PublicKey> keys) {
     signing::Message message;
-    SignedAll all = co_await sign_with_all(door, std::move(message), keys, signing::Urgency::kAttestation);
+    SignedAll all = co_await sign_with_all(signer, std::move(message), keys, signing::Urgency::kAttestation);
     co_return SignedBatch{std::move(keys), std::move(all.made), std::move(all.why_not)};
 }
 
@@ -53,15 +53,15 @@ struct ParallelSigningTest : ::testing::Test {
     boost::asio::io_context io;
     VirtualTime time{io};
     VirtualClock clock{time};
-    SlowSigner door{clock};
+    SlowSigner signer{clock};
     std::vector<std::vector<PublicKey>> parts;  // in order of arrival
     std::vector<std::string> errors;
     bool over{false};
     TaskGroup group{io.get_executor()};
 
     static Task<void> sign(ParallelSigningTest& test, std::vector<PublicKey> keys) {
-        ParallelSigning backends{test.io.get_executor(), test.clock, test.door, std::move(keys),
-                                 [&test](std::vector<PublicKey> part) { return sign_part(test.door, std::move(part)); }};
+        ParallelSigning backends{test.io.get_executor(), test.clock, test.signer, std::move(keys),
+                                 [&test](std::vector<PublicKey> part) { return sign_part(test.signer, std::move(part)); }};
         for (;;) {
             const std::optional<SignedBatch> part = co_await backends.next();
             if (!part) break;
@@ -75,7 +75,7 @@ struct ParallelSigningTest : ::testing::Test {
 };
 
 TEST_F(ParallelSigningTest, SlowBackendsAreReturnedLater) {
-    door.delays = {{key_of(1), 20ms}, {key_of(2), 30ms}, {key_of(3), 900ms}};
+    signer.delays = {{key_of(1), 20ms}, {key_of(2), 30ms}, {key_of(3), 900ms}};
     group.spawn("sign", sign(*this, {key_of(1), key_of(2), key_of(3)}));
     time.advance(100ms);
     EXPECT_THAT(parts, ElementsAre(UnorderedElementsAre(key_of(1), key_of(2))))
@@ -87,7 +87,7 @@ TEST_F(ParallelSigningTest, SlowBackendsAreReturnedLater) {
 }
 
 TEST_F(ParallelSigningTest, ADeadBackendDelaysTheOthersByAtMostTheirOwnSigningTime) {
-    door.delays = {{key_of(1), 8ms}, {key_of(2), 900ms}};
+    signer.delays = {{key_of(1), 8ms}, {key_of(2), 900ms}};
     group.spawn("sign", sign(*this, {key_of(1), key_of(2)}));
     time.advance(17ms);
     EXPECT_THAT(parts, ElementsAre(ElementsAre(key_of(1))));
@@ -96,7 +96,7 @@ TEST_F(ParallelSigningTest, ADeadBackendDelaysTheOthersByAtMostTheirOwnSigningTi
 }
 
 TEST_F(ParallelSigningTest, AnUnavailableBackendIsReported) {
-    door.unavailable = {key_of(2)};
+    signer.unavailable = {key_of(2)};
     group.spawn("sign", sign(*this, {key_of(1), key_of(2)}));
     time.advance(1s);
     EXPECT_THAT(parts, ElementsAre(ElementsAre(key_of(1))));

@@ -51,7 +51,7 @@ public:
           member_{DistributedNode::create({parts.clock, parts.network.transport(me), parts.workers, parts.random,
                                            parts.cluster.lock, me, kSlotTime, FakeChain::kSlotsPerEpoch})
                       .value()},
-          door_{local_, member_->keys(), member_->shares(), parts.clock, kSlotTime},
+          signer_{local_, member_->keys(), member_->shares(), parts.clock, kSlotTime},
           quorum_{protectors, member_->keys()},
           group_{parts.io.get_executor()} {
         std::vector<std::unique_ptr<beacon::BeaconNode>> list;
@@ -63,8 +63,8 @@ public:
         options.covalidator = member_.get();
         EngineHooks hooks;
         hooks.on_report = [this](const duties::SlotReport& report) { reports.push_back(report); };
-        engine_ =
-            std::make_unique<Engine>(parts.io.get_executor(), parts.clock, *nodes_, door_, quorum_, options, std::move(hooks));
+        engine_ = std::make_unique<Engine>(parts.io.get_executor(), parts.clock, *nodes_, signer_, quorum_, options,
+                                           std::move(hooks));
         group_.spawn("engine", run_engine(*nodes_, *engine_, parts.clock, 1, false, start));
     }
     void request_stop() { engine_->request_stop(); }
@@ -77,7 +77,7 @@ public:
 private:
     signing::LocalDoor local_;
     std::unique_ptr<DistributedNode> member_;
-    distributed::ThresholdSigner door_;
+    distributed::ThresholdSigner signer_;
     distributed::ShareQuorum quorum_;
     std::unique_ptr<beacon::BeaconNodes> nodes_;
     std::unique_ptr<Engine> engine_;
