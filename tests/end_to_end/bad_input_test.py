@@ -98,7 +98,9 @@ class BadInput(unittest.TestCase):
         file = self.keystore_files(folder)[1]
         with open(file[:-len(".json")] + ".txt", "w") as password:
             password.write("not the password")
-        self.assert_refused(self.primary(keystores=folder), os.path.basename(file), "password")
+        done = self.primary(keystores=folder, options=[])
+        self.assert_refused(done, os.path.basename(file), "password")
+        self.assertEqual(done.returncode, 1, "systemd and `holdfast run` retry: the key folder may be in the middle of an update")
 
     def test_broken_keystore(self):
         folder = self.copied_keys("broken")
