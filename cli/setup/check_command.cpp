@@ -5,7 +5,10 @@
 #include "cli/setup/check_files.hpp"
 #include "cli/setup/check_running.hpp"
 #include "cli/setup/config_files.hpp"
+#include "cli/setup/growth.hpp"
+#include "cli/setup/machine_lock.hpp"
 #include "cli/setup/setup_commands.hpp"
+#include "cli/shell_word.hpp"
 #include "shared/base/program.hpp"
 
 namespace holdfast::cli {
@@ -25,12 +28,33 @@ std::vector<std::string> parts_here(const Layout& layout) {
     return parts;
 }
 
+std::string next_growth_step(const Layout& layout, StartMethod starting) {
+    const std::string install =
+        "install each archive in " + (layout.cluster_folder() / "archives").string() + " on its machine, unless that is done";
+    if (MachineLock::is_held(layout)) return "leave it running, and " + install;
+    std::string command =
+        layout.is_system() ? "sudo holdfast setup grow" : "holdfast setup grow --root " + shell_word(layout.root.string());
+    if (starting != StartMethod::kSystemd) command += " --start background";
+    return "it was interrupted: resume it with `" + command + "`, and " + install;
+}
+
 void check_machine(const Layout& layout, const std::vector<std::string>& parts, StartMethod starting, Findings& findings) {
     const bool has_protector = parts.front() == "protector";
     const std::string own = has_protector ? value_in(layout.file_of("protector"), "node-id") : "";
-    const Services services{layout, starting};
+    Services services{layout, starting};
     check_secrets(layout, findings);
     check_certificates(layout, wall_now(), findings);
+    std::error_code error;
+    if (Growth{layout, services}.has_begun()) {
+        const std::string next_step = next_growth_step(layout, starting);
+        findings.note("`holdfast setup grow` is in progress", next_step);
+        // During a growth, a secondary on this machine is the temporary standby.
+        if (parts.back() == "secondary") return check_duty_during_switch(layout, next_step, findings);
+    } else if (fs::exists(layout.settings() / kFirstClusterFile, error)) {
+        findings.note(
+            "`holdfast setup grow` is in progress",
+            "keep it running on the primary's machine and `holdfast setup install` here; rerun either if it has ended");
+    }
     // Check the instance's cluster, because the instance needs the approvals. During a growth its protector uses another file.
     check_members(layout, parts.back(), own.empty() ? parts.front() : own, own, services, findings);
     for (const std::string& part : parts) {

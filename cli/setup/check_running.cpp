@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <sstream>
+#include <string_view>
 #include <variant>
 
 #include "cli/pair/instance_client.hpp"
@@ -34,8 +35,8 @@ std::string stopped_part_advice(const Layout& layout, const std::string& part, c
 std::string failed_check_advice(const healthcheck::CheckState& check) {
     std::string manual = "see /usr/share/doc/holdfast/operate/troubleshooting.md";
     if (check.name != "halts" && check.detail.find("halted") == std::string::npos) return manual;
-    return "list the halts with `holdfast protection halts`, and run `holdfast protection lift` only after their cause is "
-           "fixed; " +
+    return "list the halted keys with `holdfast protection halts`, and run `holdfast protection lift KEY` for each only after "
+           "the cause is fixed; " +
            manual;
 }
 
@@ -78,6 +79,13 @@ void report_protector(const Layout& layout, const ProtectorState& member, const 
     if (!member.status->change.empty()) findings.note(name + ": " + member.status->change);
 }
 
+// The state of a machine that was installed early in a growth. Its files do not show that a growth is in progress.
+bool waits_alone(const std::vector<ProtectorState>& members, const std::string& own) {
+    const auto waits = [&own](const ProtectorState& member) { return member.name == own && member.waits_to_rejoin; };
+    const auto tells_more = [](const ProtectorState& member) { return member.status.has_value() || member.tls_failed; };
+    return members.size() > 1 && std::ranges::any_of(members, waits) && std::ranges::none_of(members, tells_more);
+}
+
 // Parses a line such as "FAILED  beacon nodes synced: 0 of 1, 1 needed".
 void report_check_line(const std::string& part, const std::string& line, Findings& findings) {
     const std::size_t text = line.find_first_not_of(' ', line.find(' '));
@@ -118,15 +126,7 @@ void report_check_output(const Layout& layout, const std::string& part, const Pr
     if (silent) findings.fail(part + ": " + finished.output, "change it in " + layout.file_of(part).string());
 }
 
-void report_running_instance(const Layout& layout, const std::string& part, const healthcheck::HealthDocument& health,
-                             const Services& services, Findings& findings) {
-    auto loaded = protection::load_cluster(value_in(layout.file_of(part), "cluster"));
-    const auto* cluster = std::get_if<protection::Cluster>(&loaded);
-    const std::string running = health.configuration.cluster;
-    if (cluster != nullptr && !running.empty() && running != to_hex(cluster->id())) {
-        findings.fail("the " + part + " is running with an older cluster file than the configured one",
-                      services.restart_instruction(part) + "; it first hands duty over if another instance is ready");
-    }
+void report_health(const std::string& part, const healthcheck::HealthDocument& health, Findings& findings) {
     bool healthy = true;
     for (const healthcheck::CheckState& check : health.checks) {
         if (check.ok) continue;
@@ -142,6 +142,18 @@ void report_running_instance(const Layout& layout, const std::string& part, cons
     if (healthy) findings.pass("the " + part + " is healthy, and " + (health.on_duty ? "active" : "on standby"));
 }
 
+void report_running_instance(const Layout& layout, const std::string& part, const healthcheck::HealthDocument& health,
+                             const Services& services, Findings& findings) {
+    auto loaded = protection::load_cluster(value_in(layout.file_of(part), "cluster"));
+    const auto* cluster = std::get_if<protection::Cluster>(&loaded);
+    const std::string running = health.configuration.cluster;
+    if (cluster != nullptr && !running.empty() && running != to_hex(cluster->id())) {
+        findings.fail("the " + part + " is running with an older cluster file than the configured one",
+                      services.restart_instruction(part) + "; it first hands duty over if another instance is ready");
+    }
+    report_health(part, health, findings);
+}
+
 }  // namespace
 
 void check_members(const Layout& layout, const std::string& part, const std::string& who, const std::string& own,
@@ -150,6 +162,12 @@ void check_members(const Layout& layout, const std::string& part, const std::str
     const auto view = ProtectorClusterView::open(layout, in_use.empty() ? layout.cluster_file().string() : in_use, who);
     if (!view) return findings.fail(view.error().message, "copy cluster.toml from the cluster folder to this machine");
     const std::vector<ProtectorState> members = view.value().query();
+    if (waits_alone(members, own)) {
+        findings.fail(own + " is waiting to join, and no other protector serves its cluster yet",
+                      "this is expected until `holdfast setup grow` reaches step 2: keep it running, and install the other "
+                      "archives. Otherwise, run `sudo holdfast check` on the other machines");
+        return findings.explain_missing_quorum();
+    }
     const std::size_t failures_before = findings.failure_count();
     for (const ProtectorState& member : members)
         report_protector(layout, member, view.value().cluster(), own, services, findings);
@@ -167,6 +185,18 @@ void check_members(const Layout& layout, const std::string& part, const std::str
     findings.fail_without_quorum(text + ": nothing can be signed",
                                  "wait for the syncing protectors; `holdfast protection status` shows until when");
     findings.explain_missing_quorum();
+}
+
+void check_duty_during_switch(const Layout& layout, const std::string& next_step, Findings& findings) {
+    for (const std::string_view name : {"primary", "secondary"}) {
+        const std::string part{name};
+        const std::string socket = layout.socket_of(part).string();
+        InstanceClient client{{socket, "http://localhost", socket, {}}};
+        const auto health = client.health(std::chrono::seconds{5});
+        if (!health || !health.value().on_duty) continue;
+        return report_health(part == "primary" ? part : "temporary standby", health.value(), findings);
+    }
+    findings.fail("neither the primary nor the temporary standby is on duty", next_step);
 }
 
 void check_instance(const Layout& layout, const std::string& part, const Services& services, Findings& findings) {

@@ -13,6 +13,9 @@ namespace holdfast::cli {
 // none.
 void check_members(const Layout& layout, const std::string& part, const std::string& who, const std::string& own,
                    const Services& services, Findings& findings);
+// While `holdfast setup grow` moves the primary to another cluster, the two instances differ and restart by design. Checks only
+// that one of them is on duty and healthy.
+void check_duty_during_switch(const Layout& layout, const std::string& next_step, Findings& findings);
 // Runs `holdfast-PART --check`, then checks that the running instance is healthy and uses the configured cluster.
 void check_instance(const Layout& layout, const std::string& part, const Services& services, Findings& findings);
 

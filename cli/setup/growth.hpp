@@ -19,6 +19,9 @@
 
 namespace holdfast::cli {
 
+// On the secondary's machine, next to cluster.toml: the intermediate cluster, until its protector has left it.
+inline constexpr const char* kFirstClusterFile = "cluster-first.toml";
+
 struct GrowthPlan {
     PairHosts hosts;  // `primary`: this machine, as the others reach it
     std::uint64_t protector_port{7701};

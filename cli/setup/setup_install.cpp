@@ -8,6 +8,7 @@
 #include "cli/setup/advice.hpp"
 #include "cli/setup/config_files.hpp"
 #include "cli/setup/first_duty.hpp"
+#include "cli/setup/growth.hpp"
 #include "cli/setup/key_transfer.hpp"
 #include "cli/setup/local_address.hpp"
 #include "cli/setup/machine_files.hpp"
@@ -170,7 +171,7 @@ private:
                 "Keeping the existing database. To replace a stale one, stop the protector, move %s away, and run this again\n",
                 layout_.data_of("protector").c_str());
         }
-        const fs::path first = layout_.settings() / "cluster-first.toml";
+        const fs::path first = layout_.settings() / kFirstClusterFile;
         if (fs::exists(bundle_ / "first.toml", error) && !fs::exists(layout_.database(), error)) {
             // After the growth, the intermediate cluster no longer exists: a protector that lost its disk joins the final one.
             HOLDFAST_TRY(const ProtectorClusterView view,

@@ -55,6 +55,9 @@ class Grow(unittest.TestCase):
             "setup", "grow", "--address", "127.0.0.2", "--secondary", HOSTS["secondary"], "--protector", HOSTS["p3"], "--protector",
             HOSTS["p4"], "--protector-port", ports[0], "--control-port", ports[1]))
         growing.wait_line("goes on by itself", 60)
+        growing.wait_line("^Waiting for p2", LONG)
+        self.assertIn("note   `holdfast setup grow` is in progress\n       -> leave it running, and install each archive in",
+                      self.first.holdfast("check"))
         installs = []
         for path, host, name in re.findall(r"(\S+)\.tar\.gz +(\S+) +sudo holdfast setup install (\w+)\.tar\.gz", growing.out()):
             self.assertEqual(host, HOSTS[name])
@@ -62,6 +65,11 @@ class Grow(unittest.TestCase):
             more = ["--status-port", machine.status_port, "--beacon-nodes", ",".join(chain.nodes)] if name == "secondary" else []
             installs.append(self.run_.start("install-" + name, machine.argv("setup", "install", path + ".tar.gz", *more)))
         self.assertEqual(len(installs), 3, growing.out())
+        wait_until(lambda: os.path.exists(self.first.settings("secondary.toml")), LONG, "the temporary standby")
+        with self.subTest("the temporary standby is not reported as a secondary with problems"):
+            checked = subprocess.run(self.first.argv("check"), capture_output=True, text=True, check=False).stdout
+            self.assertIn("`holdfast setup grow` is in progress", checked)
+            self.assertNotRegex(checked, "WRONG.*secondary")
         growing.wait_line(r"^Waiting for p3 at \S+ \(syncing slashing protection", LONG)
         with self.subTest("during the growth, the local files describe the working cluster"):
             self.assertIn("2 of 2 protectors are available, 2 needed", self.first.holdfast("check"))
@@ -91,6 +99,7 @@ class Grow(unittest.TestCase):
         checked = self.first.holdfast("check")
         self.assertIn("4 of 4 protectors are available, 3 needed", checked)
         self.assertNotIn("standby.pem", checked)
+        self.assertNotIn("is in progress", checked)
         self.assertNotIn("restart them", checked)
 
     def test_refused_while_another_client_signs_with_the_keys(self):
