@@ -6,6 +6,7 @@
 #include "cli/pair/instance_client.hpp"
 #include "cli/pair/instance_commands.hpp"
 #include "cli/pair/status_text.hpp"
+#include "shared/base/json_tree.hpp"
 #include "shared/base/program.hpp"
 
 namespace holdfast::cli {
@@ -17,13 +18,30 @@ constexpr Duration kLimit = std::chrono::seconds{5};
 constexpr Duration kWatchLimit = std::chrono::milliseconds{900};
 constexpr Duration kWatchInterval = std::chrono::seconds{1};
 
+// Null while the instance is starting, or if its version does not report this.
+Json::Value fetch_not_signing(InstanceClient& client, Duration limit) {
+    const auto body = client.get("/validators?form=json&per_page=1", limit);
+    if (!body) return {};
+    const Result<Json::Value> list = parse_object(body.value());
+    if (!list) return {};
+    return part(list.value(), "not_signing");
+}
+
 void look(InstanceClient& client, SeenInstance& seen, Duration limit) {
     const SteadyTime asked = client.clock().steady();
     const auto body = client.get("/status", limit);
     auto status = body ? parse_status(body.value()) : Result<InstanceStatus>{body.error()};
     seen.latency = client.clock().steady() - asked;
     if (status) {
+        // Off duty, an instance's knowledge of halts may be outdated.
+        Json::Value not_signing;
+        if (status.value().health.on_duty) {
+            not_signing = fetch_not_signing(client, limit);
+            // With many validators the list can take longer than a refresh of --watch.
+            if (not_signing.isNull() && seen.status) not_signing = seen.status->not_signing;
+        }
         seen.status = std::move(status.value());
+        seen.status->not_signing = std::move(not_signing);
         seen.problem.clear();
         seen.last_answer = client.clock().now();
         return;

@@ -181,12 +181,30 @@ std::string held_back_text(const Json::Value& status) {
     return (only_waiting ? "not signing yet (" : "not signing (") + reasons + ")";
 }
 
-void show_duties(Screen& screen, const Json::Value& status) {
+void show_halted(Screen& screen, const Json::Value& not_signing) {
+    std::size_t named = 0;
+    for (const Json::Value& validator : items(part(not_signing, "first_halted"))) {
+        ++named;
+        screen.line("! " + text_in(validator, "pubkey") + ": " + code_text(text_in(validator, "suspended")), Tone::kBad);
+    }
+    const std::size_t halted = count_in(not_signing, "halted");
+    if (halted > named)
+        screen.line("! and " + std::to_string(halted - named) + " more; `holdfast validators` lists them", Tone::kBad);
+}
+
+void show_duties(Screen& screen, const Json::Value& status, const Json::Value& not_signing) {
     const Json::Value& validators = part(status, "validators");
     const std::size_t held_back = count_in(validators, "held_back");
     std::string title = std::to_string(count_in(validators, "active") + held_back) + " of " +
                         count_text(count_in(validators, "known"), "validator is", "validators are") + " active";
-    if (held_back > 0) title += ", " + std::to_string(held_back) + " of them " + held_back_text(status);
+    // `held_back` omits keys that are halted only at the protectors.
+    if (const std::size_t halted = count_in(not_signing, "halted"); halted > 0) {
+        const std::size_t suspended = count_in(not_signing, "count");
+        title += " on the chain, " + std::to_string(halted) + " of them halted";
+        if (suspended > halted) title += " and " + std::to_string(suspended - halted) + " not signing yet";
+    } else if (held_back > 0) {
+        title += ", " + std::to_string(held_back) + " of them " + held_back_text(status);
+    }
     const Json::Value& epoch = part(status, "last_epoch");
     const bool missed = epoch.isObject() && text_in(epoch, "missed") != "0";
     if (epoch.isObject()) {
@@ -194,6 +212,7 @@ void show_duties(Screen& screen, const Json::Value& status) {
                  " attested here";
     }
     screen.line(title, missed ? Tone::kBad : Tone::kPlain);
+    show_halted(screen, not_signing);
     TextTable table{{"SLOT", "DUE", "ATTESTED", "DECIDED", "APPROVED", "POSTED", ""}};
     std::vector<Tone> tones;
     for (const Row& row : rows_of(part(status, "recent"))) {
@@ -252,11 +271,11 @@ void show_outlook(Screen& screen, const Json::Value& status, WallTime now) {
 
 }  // namespace
 
-void show_parts(Screen& screen, const Json::Value& status, WallTime now) {
+void show_parts(Screen& screen, const Json::Value& status, const Json::Value& not_signing, WallTime now) {
     show_protectors(screen, status, now);
     show_nodes(screen, status);
     show_signers(screen, status);
-    show_duties(screen, status);
+    show_duties(screen, status, not_signing);
     show_other_duties(screen, status);
     show_outlook(screen, status, now);
 }

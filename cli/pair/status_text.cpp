@@ -155,7 +155,7 @@ Screen show(const std::vector<SeenInstance>& instances, WallTime now) {
             continue;
         }
         show_self(screen, each, now);
-        show_parts(screen, each.status->all, now);
+        show_parts(screen, each.status->all, each.status->not_signing, now);
     }
     return screen;
 }

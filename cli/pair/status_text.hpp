@@ -21,6 +21,7 @@ using page::code_text;
 struct InstanceStatus {
     healthcheck::HealthDocument health;
     Json::Value all;
+    Json::Value not_signing{};  // from the validator list; null if that is not available
 };
 [[nodiscard]] Result<InstanceStatus> parse_status(std::string_view json);
 

@@ -98,6 +98,16 @@ std::string validator_list_json(const ListQuery& query, const ListResult& result
         json.count("matches", result.matches);
         json.count("page", query.page);
         json.count("pages", result.pages);
+        json.object("not_signing", [&] {
+            json.count("count", result.suspended);
+            json.count("halted", result.halted);
+            json.list("first_halted", result.first_halted, [&](const ValidatorRow* row) {
+                json.object([&] {
+                    json.member("pubkey", row->key);
+                    json.member("suspended", to_string(row->suspension));
+                });
+            });
+        });
         json.list("validators", result.rows,
                   [&](const ValidatorRow* row) { json.object([&] { write_row_members(json, *row, context); }); });
     });

@@ -115,6 +115,11 @@ ListResult ValidatorList::select(const ListQuery& query) const {
     ListResult result;
     for (const std::uint32_t position : order_) {
         const ValidatorRow& row = rows_[position];
+        if (row.suspension != Suspension::kNone) {
+            ++result.suspended;
+            if (row.suspension != Suspension::kDoppelgangerCheck && ++result.halted <= ListResult::kHaltedRowsMax)
+                result.first_halted.push_back(&row);
+        }
         if (query.group && healthcheck::group_of_status(row.status()) != *query.group) continue;
         const auto matches = [&row](const SearchTerm& term) { return term.matches(row); };
         if (!query.terms.empty() && std::ranges::none_of(query.terms, matches)) continue;

@@ -76,6 +76,11 @@ struct ListResult {
     std::vector<const ValidatorRow*> rows;  // of the requested page; they point into the list
     std::size_t matches{0};
     std::size_t pages{1};
+    // The following cover the whole list, whatever the query.
+    static constexpr std::size_t kHaltedRowsMax = 5;
+    std::size_t suspended{0};
+    std::size_t halted{0};  // suspended for any reason but the doppelganger wait
+    std::vector<const ValidatorRow*> first_halted{};
 };
 
 class ValidatorList {

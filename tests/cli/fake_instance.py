@@ -103,6 +103,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.reply(200 if fake.health["healthy"] else 503, json.dumps(fake.health))
         elif url.path == "/status":
             self.reply(200, fake.garbage or json.dumps({**fake.health, **fake.more}))
+        elif url.path == "/validators" and fake.not_signing is not None:
+            self.reply(200, json.dumps({"not_signing": fake.not_signing}))
         elif url.path == "/v1/drill" and fake.drill is not None:
             self.stream(fake.drill)
         else:
@@ -146,6 +148,7 @@ class FakeInstance:
         self.health = document or health()
         self.more = status(**more)
         self.garbage = None
+        self.not_signing = None
         self.drill = None
         self.refuse_with = (409, "a drill is for the secondary")
         self.takes_commands = True

@@ -132,6 +132,12 @@ class Status(InstanceTest):
         self.fake(health(checks=checks), validators={"known": 256, "active": 255, "held_back": 1})
         self.assertIn("\n256 of 256 validators are active, 1 of them not signing (slashed: 0x01)", self.holdfast("status"))
 
+    def test_halted_keys_are_counted_and_named(self):
+        key = "0x" + "ab" * 48
+        self.fake().not_signing = {"count": 3, "halted": 2, "first_halted": [{"pubkey": key, "suspended": "halted"}]}
+        self.assertIn("\n256 of 256 validators are active on the chain, 2 of them halted and 1 not signing yet; epoch 2: "
+                      f"256 of 256 attested here\n! {key}: halted\n! and 1 more;", self.holdfast("status"))
+
     def test_what_is_wrong_is_said(self):
         bad_check = {"name": "beacon_nodes", "ok": False, "since": "2026-11-21T10:01:00.000Z", "detail": "1 of 3 fit, 2 needed"}
         silent = {"outcome": "silent", "performs": False, "sentence": "no answer within 400 ms"}
