@@ -1,13 +1,17 @@
 #include "cli/setup/check_files.hpp"
 
 #include <cstdint>
+#include <map>
+#include <set>
 #include <vector>
 
 #include "cli/certificates.hpp"
 #include "cli/setup/machine_files.hpp"
 #include "cli/shell_word.hpp"
 #include "shared/base/file.hpp"
+#include "shared/base/options_file.hpp"
 #include "shared/base/secret_files.hpp"
+#include "shared/signing/key_folder.hpp"
 
 namespace holdfast::cli {
 
@@ -16,6 +20,7 @@ namespace fs = std::filesystem;
 namespace {
 
 constexpr std::size_t kPemBytesMax = 1U << 20U;
+constexpr std::size_t kExposedFilesListedMax = 4;  // per folder
 constexpr Duration kWarnBefore = std::chrono::hours{24 * 30};
 
 std::vector<fs::path> files_in(const fs::path& folder, const char* extension) {
@@ -25,6 +30,47 @@ std::vector<fs::path> files_in(const fs::path& folder, const char* extension) {
         if (entry.path().extension() == extension) files.push_back(entry.path());
     }
     return files;
+}
+
+// The files that an instance warns about when it loads its keys. Its --check reports a key folder that cannot be read.
+std::set<fs::path> keystores_and_passwords(const Layout& layout) {
+    std::set<fs::path> files;
+    std::error_code error;
+    for (const char* part : {"primary", "secondary"}) {
+        const Result<OptionValues> options = read_options_file(layout.file_of(part).string());
+        if (!options || option_text(options.value(), "keystores").empty()) continue;
+        const auto option = [&options](const char* name) { return option_text(options.value(), name); };
+        const auto folder =
+            signing::read_key_folder({option("keystores"), option("passwords"), option("password-file"), {}, true});
+        if (!folder) continue;
+        for (const signing::FoundKey& key : folder.value().keys) {
+            files.insert(key.file);
+            if (key.own_password) continue;
+            for (const fs::path& password : key.passwords) {
+                if (!fs::exists(password, error) || fs::is_directory(password, error)) continue;
+                files.insert(password);
+                break;
+            }
+        }
+    }
+    return files;
+}
+
+// Applies open_to_other_users() as the instance does: in a system installation, its group is not this process's.
+bool is_open_for_instance(const Layout& layout, const fs::path& file) {
+    if (!open_to_other_users(file)) return false;
+    std::error_code error;
+    const bool open_to_all = (fs::status(file, error).permissions() & fs::perms::others_all) != fs::perms::none;
+    return open_to_all || !layout.is_system() || !has_group_of(file, kInstanceUser);
+}
+
+void report_exposed(const fs::path& folder, const std::vector<fs::path>& files, Findings& findings) {
+    if (files.size() > kExposedFilesListedMax) {
+        return findings.fail(std::to_string(files.size()) + " files in " + folder.string() + " can be read by other users",
+                             "find -L " + shell_word(folder.string()) + " -maxdepth 1 -type f -exec chmod 600 {} +");
+    }
+    for (const fs::path& file : files)
+        findings.fail(file.string() + " can be read by other users", "chmod 600 " + shell_word(file.string()));
 }
 
 void check_pair(const Layout& layout, const fs::path& key, const std::string& authority, WallTime now, Findings& findings) {
@@ -50,17 +96,25 @@ void check_pair(const Layout& layout, const fs::path& key, const std::string& au
 }  // namespace
 
 void check_secrets(const Layout& layout, Findings& findings) {
-    std::vector<fs::path> secrets = files_in(layout.settings(), ".key");
-    std::error_code error;
-    if (fs::exists(layout.keystores(), error)) secrets.push_back(layout.keystores());
-    std::size_t open = 0;
-    for (const fs::path& secret : secrets) {
-        if (!open_to_other_users(secret)) continue;
-        ++open;
-        findings.fail(secret.string() + " can be read by other users",
-                      std::string{fs::is_directory(secret, error) ? "chmod 700 " : "chmod 600 "} + shell_word(secret.string()));
+    const std::vector<fs::path> tls_keys = files_in(layout.settings(), ".key");
+    const std::set<fs::path> validator_files = keystores_and_passwords(layout);
+    const std::size_t failures_before = findings.failure_count();
+    for (const fs::path& key : tls_keys) {
+        if (open_to_other_users(key)) report_exposed(layout.settings(), {key}, findings);
     }
-    if (open == 0 && !secrets.empty()) findings.pass("keys and passwords are readable only by their owners");
+    std::map<fs::path, std::vector<fs::path>> exposed;
+    for (const fs::path& file : validator_files) {
+        if (is_open_for_instance(layout, file)) exposed[file.parent_path()].push_back(file);
+    }
+    for (const auto& [folder, files] : exposed) report_exposed(folder, files, findings);
+    if (findings.failure_count() == failures_before && !(tls_keys.empty() && validator_files.empty()))
+        findings.pass("keys and passwords are readable only by their owners");
+    std::error_code error;
+    const fs::file_status keystores = fs::status(layout.keystores(), error);
+    if (fs::exists(keystores) && (keystores.permissions() & fs::perms::others_write) != fs::perms::none) {
+        findings.fail(layout.keystores().string() + " can be changed by other users",
+                      "chmod 700 " + shell_word(layout.keystores().string()));
+    }
 }
 
 void check_certificates(const Layout& layout, WallTime now, Findings& findings) {

@@ -52,6 +52,12 @@ Result<bool> write_new_file(const fs::path& file, std::string_view content, Acce
 
 bool user_exists(const char* user) { return find_user(user) != nullptr; }
 
+bool has_group_of(const fs::path& file, const char* user) {
+    const passwd* owner = find_user(user);
+    struct stat status {};
+    return owner != nullptr && ::stat(file.c_str(), &status) == 0 && status.st_gid == owner->pw_gid;
+}
+
 Result<void> change_owner(const fs::path& what, const char* user) {
     const passwd* owner = find_user(user);
     if (owner == nullptr || ::geteuid() != 0) return success();

@@ -24,6 +24,8 @@ inline constexpr const char* kProtectorUser = "holdfast-protector";
 // Changes the owner of a file, or of a folder recursively. Does nothing unless the user exists and this process is root.
 [[nodiscard]] Result<void> change_owner(const std::filesystem::path& what, const char* user);
 [[nodiscard]] bool user_exists(const char* user);
+// Whether the file's group is the user's primary group. Follows links.
+[[nodiscard]] bool has_group_of(const std::filesystem::path& file, const char* user);
 
 // Formats a TOML array of strings.
 [[nodiscard]] std::string toml_list(const std::vector<std::string>& texts);

@@ -99,11 +99,20 @@ class OneMachine(unittest.TestCase):
 
         with self.subTest("check reports problems with their fixes"):
             os.chmod(self.machine.settings("p1.key"), 0o644)
+            folder = self.machine.settings("keystores")
+            password = os.path.join(folder, min(name for name in os.listdir(folder) if name.endswith(".txt")))
+            os.chmod(folder, 0o755)
+            os.chmod(password, 0o644)
             os.kill(self.machine.pids()["primary"], 9)
             output = self.machine.holdfast("check", code=1)
             self.assertIn(f"WRONG  {self.machine.settings('p1.key')} can be read by other users\n"
                           f"       -> chmod 600 {self.machine.settings('p1.key')}", output)
             self.assertIn("WRONG  the primary is not running", output)
+            # As in the instance's log, the mode of each file counts, and not that of its folder.
+            self.assertEqual(re.findall(r"WRONG  (\S+) can be read by other users", output),
+                             [self.machine.settings("p1.key"), password])
+            os.chmod(folder, 0o700)
+            os.chmod(password, 0o600)
             os.chmod(self.machine.settings("p1.key"), 0o600)
 
         with self.subTest("setup starts the programs again after a reboot"):
