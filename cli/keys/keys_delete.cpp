@@ -6,6 +6,7 @@
 #include "cli/keys/key_choice.hpp"
 #include "cli/keys/key_copies.hpp"
 #include "cli/keys/keys_commands.hpp"
+#include "cli/shell_word.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
@@ -24,6 +25,21 @@ struct DeleteOptions {
     bool while_running{false};
 };
 
+// The command that undoes halt(), with the same cluster and identity.
+std::string lift_command(const Connection& connection, const std::vector<PublicKey>& keys) {
+    std::string command = "holdfast protection lift";
+    for (const PublicKey& key : keys) command += " " + to_hex(key);
+    const auto add = [&command](const char* option, const std::string& value) {
+        if (!value.empty()) command += std::string{" --"} + option + " " + shell_word(value);
+    };
+    add("cluster", connection.cluster_file);
+    add("operator", connection.person);
+    add("ca", connection.ca);
+    add("certificate", connection.certificate);
+    add("key", connection.key);
+    return command;
+}
+
 // After this the protectors approve nothing for these keys, even for another instance that still has them, so the exported
 // records are final.
 Result<void> halt(const Connection& connection, const std::vector<PublicKey>& keys) {
@@ -35,7 +51,8 @@ Result<void> halt(const Connection& connection, const std::vector<PublicKey>& ke
     return failure(ErrorCode::kUnavailable,
                    render_table(outcomes) +
                        "no keys were moved: fewer than a quorum of protectors halted them. Retry when the protectors are "
-                       "available, or undo the halt with `holdfast protection lift`");
+                       "available, or undo the halt with `" +
+                       lift_command(connection, keys) + "`");
 }
 
 // Before this epoch, a new client without the slashing-protection data could conflict with the last attestations of these keys.
@@ -83,9 +100,9 @@ void print_delete_advice(const DeleteOptions& options, const std::vector<PublicK
         "  3. Start it no earlier than epoch %s.\n"
         "To restore them here:\n"
         "  holdfast keys import --from %s\n"
-        "  holdfast protection lift %s%s\n",
-        to, kCopiedHistoryFile, std::to_string(first_safe_epoch(history)).c_str(), to, to_hex(keys.front()).c_str(),
-        keys.size() > 1 ? " ..." : "");
+        "  %s\n",
+        to, kCopiedHistoryFile, std::to_string(first_safe_epoch(history)).c_str(), to,
+        lift_command(options.connection, keys).c_str());
 }
 
 int delete_keys(const DeleteOptions& options, const std::vector<PublicKey>& keys) {

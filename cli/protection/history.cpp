@@ -122,7 +122,9 @@ Problems report_findings(const protection::ImportFindings& findings, bool allow_
     if (!findings.halted.empty()) {
         messages.push_back("the protectors have halted " + std::to_string(findings.halted.size()) +
                            " of these keys, including " + to_hex(findings.halted.front()) +
-                           ". Once no other client signs with them, run `holdfast protection lift` to let them sign here");
+                           ". Once no other client signs with it, run `holdfast protection lift " +
+                           to_hex(findings.halted.front()) + "` to let it sign here" +
+                           (findings.halted.size() > 1 ? "; `holdfast protection halts` lists the others" : ""));
     }
     for (const std::string& message : messages) std::fprintf(stderr, "warning: %s\n", message.c_str());
     return {};

@@ -26,7 +26,7 @@ constexpr const char* kError = "error";
 constexpr const char* kDisabled =
     "a settings file disables this key (enabled = false, or another client's equivalent); remove that setting and "
     "restart the instance to use the key";
-constexpr const char* kHaltedKey = "this key is halted at the protectors and cannot sign; run holdfast protection lift first";
+constexpr const char* kHaltedKey = "this key is halted at the protectors and cannot sign; first run holdfast protection lift ";
 constexpr const char* kFutureHistory =
     "the slashing-protection data has an attestation or block in the future, which would block signing until then; if it "
     "is correct, import the file with holdfast protection import --allow-future";
@@ -127,7 +127,7 @@ Task<Manager::Enrolment> Manager::enrol(std::vector<PublicKey> keys, std::vector
     const std::set<PublicKey> imported{keys.begin(), keys.end()};
     std::erase_if(history, [&imported](const Record& record) { return !imported.contains(record.key); });
     const auto findings = protection::check_import(keys, history, halted.value(), deps_.chain, deps_.clock.now());
-    for (const PublicKey& key : findings.halted) problems.emplace(key, kHaltedKey);
+    for (const PublicKey& key : findings.halted) problems.emplace(key, kHaltedKey + to_hex(key));
     for (const protection::FutureRecord& record : findings.future) problems.emplace(record.key, kFutureHistory);
     for (const PublicKey& key : findings.uncovered) {
         enrolment.uncovered.insert(key);
@@ -339,7 +339,7 @@ Task<Result<std::string>> Manager::stop_signing(std::vector<PublicKey> keys) {
     }
     co_return std::string{
         "the other instance did not confirm the deletion, so the key is halted at the protectors; run holdfast protection "
-        "lift before using it with them again"};
+        "lift with its public key before using it with them again"};
 }
 
 Task<Result<void>> Manager::erase_keys(std::vector<PublicKey> keys) {

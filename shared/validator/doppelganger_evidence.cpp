@@ -273,7 +273,8 @@ Task<void> DoppelgangerWatch::halt_found() {
     if (to_halt_.size() == open) co_return;
     log_error(
         "Doppelganger detection: halted {} keys at the protectors (first: {}) because another client signs "
-        "with them. Stop that client, then run holdfast protection lift",
+        "with them. Stop that client, then run holdfast protection lift KEY for each; "
+        "holdfast protection halts lists the keys",
         keys.size(), to_hex(keys.front()));
 }
 

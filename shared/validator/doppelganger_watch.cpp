@@ -358,7 +358,8 @@ HealthCheck DoppelgangerWatch::check() const {
     }
     if (!keys.empty()) {
         check.detail = "another client signs with " + list_keys(keys) +
-                       ": stop it, then lift the halts with holdfast protection lift; " + waiting();
+                       ": stop it, then run holdfast protection lift KEY for each key that holdfast protection halts lists; " +
+                       waiting();
     }
     return check;
 }

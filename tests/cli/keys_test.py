@@ -2,6 +2,7 @@
 import fcntl
 import json
 import os
+import shlex
 import shutil
 import socket
 import unittest
@@ -192,6 +193,8 @@ class Delete(KeysTest):
                       self.import_(cluster, "--dry-run", code=None))
         self.assertIn("Imported 1 new key into", self.import_(cluster))
         self.assertEqual(self.listed(self.ours), sorted(self.keys[:2]))
+        lift = next(line for line in output.splitlines() if line.startswith("  holdfast protection lift "))
+        self.assertIn("1 no longer halted", holdfast(*shlex.split(lift)[1:]), "the advice must work as printed")
 
     def test_lift_warns_about_shares_only_for_keys_outside_the_key_folder(self):
         cluster = Cluster(self.run_, members=1, quorum=1, tls=False).start().wait_voting()

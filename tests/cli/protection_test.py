@@ -293,6 +293,8 @@ class Keys(ProtectionTest):
         self.assertIn("halted", refused["reason"])
         self.assertIn("1 validator is halted", cluster.protection("status", code=PARTLY))
         self.assertIn("0 newly halted", cluster.protection("halt", key(1)))
+        self.assertRegex(cluster.protection("lift", f"{key(1)[:8]}..{key(1)[-4:]}", code=2),
+                         "is an abbreviated public key.*`holdfast protection halts` lists the halted keys in full")
         self.assertIn("1 no longer halted", cluster.protection("lift", key(1)))
         self.assertEqual(self.vote(cluster, 1)["verdict"], "approved")
 
