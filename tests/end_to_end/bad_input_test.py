@@ -60,6 +60,17 @@ class BadInput(unittest.TestCase):
             self.assertIn(url, said)
         self.assertRegex(said, r"\b4\b.*(key|validator)")
 
+    def test_waiting_for_a_hung_protector_is_not_a_clock_error(self):
+        """The slots are so short that the protector's timeout lasts longer than the tolerance of the clock check."""
+        run = Run("hung-protector")
+        self.addCleanup(run.end)
+        chain = Chain(run, nodes=1, validators=64, slot_ms=400, genesis_delay_ms=1000)
+        cluster = Cluster(run, 1, 1, chain.time, chain.info["genesis_validators_root"]).start()
+        cluster.members[0].process.pause()
+        done = self.primary(nodes=chain.nodes, cluster=cluster.file)
+        self.assert_refused(done, "FAILED", "protectors available: 0 of 1")
+        self.assertRegex(done.stdout, r"(?m)^ok +clock: ")
+
     def test_all_beacon_nodes_unreachable(self):
         url = f"http://127.0.0.1:{free_port()}"
         self.assert_refused(self.primary(nodes=[url]), url)

@@ -44,6 +44,10 @@ class Service(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         return done.stdout
 
+    def check(self) -> str:
+        argv = [program("holdfast"), "check", "--root", self.data]
+        return subprocess.run(argv, capture_output=True, text=True, timeout=LONG, check=False).stdout
+
     def probe(self, path: str) -> int:
         try:
             return int(http_json.request("GET", f"http://127.0.0.1:{self.status_port}{path}")[0])
@@ -97,8 +101,24 @@ class Service(unittest.TestCase):
         service = self.start(*args)
         service.wait_line("Imported the slashing-protection data", LONG)
         self.wait_for_attestation(service)
+        keys = [entry["pubkey"] for entry in json.loads(self.run_cli("keys", "list", "--json"))["keys"]]
+        self.run_cli("protection", "halt", *keys)
+        wait_until(lambda: "16 of them halted" in self.run_cli("status"), LONG, "the halts to show in the status")
+        status = self.run_cli("status")
+        self.assertEqual(len([key for key in keys if f"\n! {key}: halted\n" in status]), 5, status)
+        wait_until(lambda: "\n! halts, since" in self.run_cli("status"), LONG, "the halts check to fail")
+        advice = "-> list the halted keys with `holdfast protection halts`, and run `holdfast protection lift KEY`"
+        self.assertIn(advice, self.check())
+        cluster = os.path.join(self.data, "etc", "holdfast", "cluster.toml")
+        lifted = subprocess.run([program("holdfast"), "protection", "lift", *keys, "--cluster", cluster], capture_output=True,
+                                text=True, timeout=LONG, check=False)
+        self.assertEqual((lifted.returncode, lifted.stderr), (0, ""), "keys from --keystores need no warning about key shares")
         service.signal(signal.SIGTERM)
         self.assertEqual(service.wait(LONG), 0, service.printed())
+
+        checked = self.check()
+        self.assertIn("WRONG  the primary is not running\n       -> start `holdfast run` again with the same options", checked)
+        self.assertEqual(checked.count("-> start `holdfast run` again"), 2, checked)
 
         export = [program("holdfast"), "protection", "export", "-", "--wait", "0s", "--data-dir", self.data]
         stopped = subprocess.run(export, capture_output=True, text=True, timeout=LONG, check=False)
