@@ -190,6 +190,12 @@ class Figures(unittest.TestCase):
         self.assertEqual(first_move(status, first + 0.5, "on_duty").when, first + 2)
         self.assertIsNone(first_move(status, first + 2.5, "on_duty"))
 
+    def test_a_kill_may_cost_only_the_block_of_its_slot(self):
+        entries = [Entry(7, kinds={"proposal": Duties(1, 0), "aggregate": Duties(4, 4), "sync_contribution": Duties(8, 5)}),
+                   Entry(8, kinds={"proposal": Duties(1, 0)})]
+        self.assertEqual(kill_cycle.missed_duties(entries, {7}),
+                         ["slot 7: 3 of 8 sync_contribution missed []", "slot 8: 1 of 1 proposal missed []"])
+
     def test_moments_of_kills(self):
         moments = kill_cycle.spread(60, 1, 4000, 667)
         self.assertEqual(moments, kill_cycle.spread(60, 1, 4000, 667))

@@ -79,6 +79,14 @@ def spread_in_handovers(count, seed):
     return [Moment((i + chosen.random()) / count, False, "handover", round(lead)) for i, lead in enumerate(leads)]
 
 
+def missed_duties(entries, killed_in):
+    """A message for each kind of duty, other than attestations, that was missed in a slot. A kill may cost only the block of
+    a slot in `killed_in`, and a planned handover nothing."""
+    return [f"slot {entry.slot}: {entry.missing_of(kind)} of {duties.expected} {kind} missed {duties.missed[:3]}"
+            for entry in entries for kind, duties in entry.kinds.items()
+            if entry.missing_of(kind) > 0 and not (kind == "proposal" and entry.slot in killed_in)]
+
+
 class KillRig:
     """Says ("kill", record), ("handover", record) and ("rig", figures) with what was found wrong in "problems". `recording`: the file for
     what promtool plays, or None."""
@@ -93,6 +101,7 @@ class KillRig:
         self._open = []      # records whose slots are not all booked yet
         self._touched = set()  # slots of kills and handovers
         self._late = set()     # slots whose block was held back
+        self._killed_in = set()  # slots from a kill to the takeover
         self._kills = 0
 
     def go(self):
@@ -150,6 +159,7 @@ class KillRig:
         self._touched.update(range(slot, slot + SLOTS_AFTER + 1))
         try:
             pair.secondary.wait_for(lambda health: health["on_duty"], TIMEOUT, "to take over")
+            self._killed_in.update(range(slot, self._time.slot() + 1))
             rig.book.sleep_to_slot(slot + SLOTS_AFTER, 0.6)
             if pair.on_duty() != [pair.secondary]:
                 record["problems"].append("the secondary should be the one on duty: " + pair.describe())
@@ -213,6 +223,7 @@ class KillRig:
         if record["proposals_missed"] > (1 if kind == "kill" else 0):
             missed = [sentence for entry in entries for sentence in entry.kinds.get("proposal", Duties()).missed]
             record["problems"].append(f"{record['proposals_missed']} proposals missed: {missed}")
+        record["problems"] += missed_duties(entries, self._killed_in)
         # Without its block a slot's votes wait for the next one.
         baseline = self._baseline()["distance_max"]
         if record["distance_max"] > baseline + 1 + record["proposals_missed"]:

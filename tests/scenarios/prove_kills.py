@@ -8,12 +8,11 @@ spread over the whole slot. A third cluster around the block's arrival, when att
 cluster around the attestation deadline (1/3 of the slot) in slots whose block is late.
 
 With --proposals-of-ours N, our validators propose every Nth block, and half of the kills cluster around the start of the slot,
-when the block is produced. A kill may then cost the one proposal that it interrupts, but no attestation. Missed aggregates and
-sync committee duties are counted.
+when the block is produced. A kill may then cost the one proposal that it interrupts, but no other duty.
 
-It passes if in every run no attestation was missed, each had its slot's block as head, the inclusion distance was at most 1
-more than in slots without a kill, nothing was slashable, only the secondary was on duty afterwards, and the failback cost
-nothing.
+It passes if in every run no attestation, aggregate, sync committee message or contribution was missed, each attestation had its
+slot's block as head, the inclusion distance was at most 1 more than in slots without a kill, nothing was slashable, only the
+secondary was on duty afterwards, and the failback cost nothing.
 
 With --record, no alert of packaging/prometheus/holdfast.rules.yml may fire for a primary that restarts at once, and
 HoldfastDutyMoves must fire once if the primary dies repeatedly.
