@@ -11,6 +11,7 @@
 #include "shared/base/file.hpp"
 #include "shared/base/options_file.hpp"
 #include "shared/base/secret_files.hpp"
+#include "shared/base/text.hpp"
 #include "shared/signing/key_folder.hpp"
 
 namespace holdfast::cli {
@@ -64,10 +65,14 @@ bool is_open_for_instance(const Layout& layout, const fs::path& file) {
     return open_to_all || !layout.is_system() || !has_group_of(file, kInstanceUser);
 }
 
+std::string restrict_files_command(const fs::path& folder) {
+    return "find -L " + shell_word(folder.string()) + " -maxdepth 1 -type f -exec chmod 600 {} +";
+}
+
 void report_exposed(const fs::path& folder, const std::vector<fs::path>& files, Findings& findings) {
     if (files.size() > kExposedFilesListedMax) {
         return findings.fail(std::to_string(files.size()) + " files in " + folder.string() + " can be read by other users",
-                             "find -L " + shell_word(folder.string()) + " -maxdepth 1 -type f -exec chmod 600 {} +");
+                             restrict_files_command(folder));
     }
     for (const fs::path& file : files)
         findings.fail(file.string() + " can be read by other users", "chmod 600 " + shell_word(file.string()));
@@ -106,7 +111,15 @@ void check_secrets(const Layout& layout, Findings& findings) {
     for (const fs::path& file : validator_files) {
         if (is_open_for_instance(layout, file)) exposed[file.parent_path()].push_back(file);
     }
-    for (const auto& [folder, files] : exposed) report_exposed(folder, files, findings);
+    for (const auto& [folder, files] : exposed) {
+        if (is_open_for_instance(layout, folder)) {
+            report_exposed(folder, files, findings);
+        } else {
+            findings.note("only the mode of " + folder.string() + " protects " + count_text(files.size(), "file", "files") +
+                              " in it, so the instance logs a warning",
+                          restrict_files_command(folder));
+        }
+    }
     if (findings.failure_count() == failures_before && !(tls_keys.empty() && validator_files.empty()))
         findings.pass("keys and passwords are readable only by their owners");
     std::error_code error;

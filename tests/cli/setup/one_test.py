@@ -108,10 +108,13 @@ class OneMachine(unittest.TestCase):
             self.assertIn(f"WRONG  {self.machine.settings('p1.key')} can be read by other users\n"
                           f"       -> chmod 600 {self.machine.settings('p1.key')}", output)
             self.assertIn("WRONG  the primary is not running", output)
-            # As in the instance's log, the mode of each file counts, and not that of its folder.
+            # An open folder is harmless for the files that have a strict mode of their own.
             self.assertEqual(re.findall(r"WRONG  (\S+) can be read by other users", output),
                              [self.machine.settings("p1.key"), password])
             os.chmod(folder, 0o700)
+            output = self.machine.holdfast("check", code=1)
+            self.assertEqual(re.findall(r"WRONG  (\S+) can be read by other users", output), [self.machine.settings("p1.key")])
+            self.assertIn(f"only the mode of {folder} protects 1 file in it", output)
             os.chmod(password, 0o600)
             os.chmod(self.machine.settings("p1.key"), 0o600)
 
