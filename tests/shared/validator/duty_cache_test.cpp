@@ -42,7 +42,8 @@ protected:
         kept.chain = chain.genesis.validators_root;
         for (std::uint64_t i = 0; i < kKeys; ++i) kept.validators.push_back({ValidatorIndex{i}, key_of(i), "active_ongoing"});
         for (const Epoch epoch : {Epoch{1}, Epoch{2}}) {
-            beacon::AttesterDuties& duties = kept.attesters.emplace_back(epoch, chain.dependent_root(epoch));
+            beacon::AttesterDuties& duties =
+                kept.attesters.emplace_back(beacon::AttesterDuties{epoch, chain.dependent_root(epoch), {}});
             for (std::uint64_t i = 0; i < kKeys; ++i) {
                 duties.duties.push_back(
                     {key_of(i), ValidatorIndex{i}, chain.duty_slot(epoch, i), CommitteeIndex{i % 2}, 4, 2, i % 4});
