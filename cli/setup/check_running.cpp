@@ -82,8 +82,10 @@ void report_protector(const Layout& layout, const ProtectorState& member, const 
 // The state of a machine that was installed early in a growth. Its files do not show that a growth is in progress.
 bool waits_alone(const std::vector<ProtectorState>& members, const std::string& own) {
     const auto waits = [&own](const ProtectorState& member) { return member.name == own && member.waits_to_rejoin; };
-    const auto tells_more = [](const ProtectorState& member) { return member.status.has_value() || member.tls_failed; };
-    return members.size() > 1 && std::ranges::any_of(members, waits) && std::ranges::none_of(members, tells_more);
+    const auto responded_or_failed_tls = [](const ProtectorState& member) {
+        return member.status.has_value() || member.tls_failed;
+    };
+    return members.size() > 1 && std::ranges::any_of(members, waits) && std::ranges::none_of(members, responded_or_failed_tls);
 }
 
 // Parses a line such as "FAILED  beacon nodes synced: 0 of 1, 1 needed".

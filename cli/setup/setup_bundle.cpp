@@ -89,7 +89,8 @@ void PairHosts::check(Problems& problems) const {
         problems.emplace_back("witness: give one --witness (three machines) or two --protector (four machines), not both");
     } else if (witness.empty() && protectors.empty()) {
         problems.emplace_back(
-            "witness: is required, or two --protector. Two machines alone cannot fail over safely, because neither can tell "
+            "witness: give --witness, or --protector twice. Two machines alone cannot fail over safely, because neither can "
+            "tell "
             "a failed peer from a broken link. A witness is a small third machine without keys or a beacon node");
     } else if (witness.empty() && protectors.size() != 2) {
         problems.emplace_back(

@@ -98,7 +98,7 @@ Task<std::vector<ValidatorIndex>> print_keys(beacon::BeaconNodes& nodes, std::ve
     if (found) {
         set.apply(found.value());
         out << ", " << set.active().size() << " active on chain (" << validator::describe(set) << ")\n";
-        for (const PublicKey& key : set.unknown()) out << "  " << to_hex(key) << " is not known to the chain\n";
+        for (const PublicKey& key : set.unknown()) out << "  " << to_hex(key) << " is not a validator on this chain\n";
     } else {
         out << ", could not be looked up: " << found.error().message << "\n";
     }
