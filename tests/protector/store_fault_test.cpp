@@ -21,6 +21,7 @@
 #include "tests/protector/fault_vfs.hpp"
 #include "tests/protector/temporary_directory.hpp"
 #include "tests/shared/protection/protection_fixtures.hpp"
+#include "tests/shared/sanitizers.hpp"
 
 namespace holdfast::protector {
 namespace {
@@ -215,11 +216,7 @@ private:
 constexpr std::uint64_t kBefore = 10;
 constexpr std::uint64_t kCommands = 9;
 // Sanitized processes take long to fork.
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-constexpr std::uint64_t kStride = 7;
-#else
-constexpr std::uint64_t kStride = 1;
-#endif
+constexpr std::uint64_t kStride = kSanitized ? 7 : 1;
 
 struct EveryCallTest : StoreFaultTest, testing::WithParamInterface<DiskFault> {
     void SetUp() override {

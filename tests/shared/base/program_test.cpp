@@ -22,6 +22,7 @@
 #include "shared/base/log.hpp"
 #include "shared/base/systemd.hpp"
 #include "shared/base/task_group.hpp"
+#include "tests/shared/sanitizers.hpp"
 
 namespace holdfast {
 namespace {
@@ -64,11 +65,8 @@ bool gives_back() {
 }
 
 TEST(ProgramDeathTest, Prepare_LargeBlocksGoBack) {
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-    GTEST_SKIP() << "sanitizers have allocators of their own";
-#else
+    if (kSanitized) GTEST_SKIP() << "sanitizers have allocators of their own";
     EXPECT_EXIT(std::_Exit(gives_back() ? 0 : 1), testing::ExitedWithCode(0), "");
-#endif
 }
 
 Task<void> wait_for_signal(StopSignal& stop, int& number) { number = co_await stop.wait(); }

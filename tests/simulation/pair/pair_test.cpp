@@ -2,13 +2,14 @@
 // duty moves no more often than it must.
 #include <gtest/gtest.h>
 
+#include "tests/shared/sanitizers.hpp"
 #include "tests/simulation/pair/campaign.hpp"
 #include "tests/simulation/pair/scenes.hpp"
 
 namespace holdfast::simulation::pair {
 namespace {
 
-constexpr std::uint64_t kSeeds = 300;
+constexpr std::uint64_t kSeeds = kSanitized ? 40 : 300;
 constexpr std::uint64_t kSeedsOfAScene = 4;
 constexpr std::size_t kTraceLines = 60;
 
@@ -29,6 +30,7 @@ void expect_stories_hold(Story story, std::uint64_t seeds) {
 TEST(Pair, AnythingThatMayHappen_IsSafeAndLive) {
     const Report report = run_campaign(1, kSeeds);
     ASSERT_FALSE(report.failure) << describe_failure(report);
+    if (kSanitized) return;  // too few seeds for the coverage checks below
     // It has seen what it is about: every arrow of both state diagrams, too.
     EXPECT_EQ(never_seen(report.changes), std::vector<std::string>{});
     const PairCounts& counts = report.counts;
