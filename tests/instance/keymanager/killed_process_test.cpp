@@ -7,6 +7,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <array>
 #include <filesystem>
 #include <fstream>
 #include <thread>
@@ -20,7 +21,8 @@ namespace {
 constexpr std::uint64_t kKeys = 3;
 constexpr int kKills = 200;
 
-[[noreturn]] void import_and_delete(const std::string& folder, const std::string& journal) {
+// Closes `first_turn` after the first import and deletion.
+[[noreturn]] void import_and_delete(const std::string& folder, const std::string& journal, int first_turn) {
     const int file = ::open(journal.c_str(), O_WRONLY | O_APPEND | O_CREAT, 0600);
     const auto note = [file](const std::string& what, const PublicKey& key) {
         const std::string line = what + " " + to_hex(key) + "\n";
@@ -38,6 +40,7 @@ constexpr int kKills = 200;
         // The protectors start empty in each run. That changes the status, but not the result.
         const std::string outcome = instance.remove(gone).statuses.front().outcome;
         if (outcome != "error") note("deleted", gone);
+        if (turn == 0) ::close(first_turn);
     }
 }
 
@@ -68,9 +71,18 @@ TEST(KilledProcess, NoUnenrolledOrDeletedKeySigns) {
     SeededRandom random{7};
     std::size_t found = 0;
     for (int kill = 0; kill < kKills; ++kill) {
+        std::array<int, 2> first_turn{};
+        ASSERT_EQ(::pipe(first_turn.data()), 0);
         const pid_t child = ::fork();
-        if (child == 0) import_and_delete(directory / "keys", journal);
+        if (child == 0) import_and_delete(directory / "keys", journal, first_turn[1]);
         ASSERT_GT(child, 0);
+        ::close(first_turn[1]);
+        // Some kills wait for an import, which a slow machine may never finish within the delay below.
+        char unused = 0;
+        if (kill % 4 == 0) {
+            ASSERT_EQ(::read(first_turn[0], &unused, 1), 0);
+        }
+        ::close(first_turn[0]);
         std::this_thread::sleep_for(std::chrono::microseconds{2000 + random.below(20'000)});
         ::kill(child, SIGKILL);
         ASSERT_EQ(::waitpid(child, nullptr, 0), child);
