@@ -15,7 +15,7 @@ Slot slot_of(const Object& signed_aggregate) {
 std::optional<std::uint64_t> committee_of(const Part& committee_bits) {
     std::optional<std::uint64_t> committee;
     for (std::size_t bit = 0; bit < committee_bits.bytes.size() * 8; ++bit) {
-        if ((committee_bits.bytes[bit / 8] >> (bit % 8) & 1U) == 0) continue;
+        if ((committee_bits.bytes[bit / 8] & (1U << (bit % 8))) == 0) continue;
         if (committee) return std::nullopt;
         committee = bit;
     }

@@ -156,7 +156,7 @@ Task<HttpResponse> ClientApi::aggregate(ServerRequest request) {
         const signing::Message* message = message_of(wanted, MessageKind::kAggregateAndProof, slot);
         if (message == nullptr) return false;
         const auto bits = ethereum::schema::find(type, message->object, {"aggregate", "committee_bits"}).bytes;
-        return place / 8 < bits.size() && (bits[place / 8] >> (place % 8) & 1U) != 0;
+        return place / 8 < bits.size() && (bits[place / 8] & (1U << (place % 8))) != 0;
     };
     const auto found = co_await deps_.client_signer.wanted(std::move(fits), into_slot(*slot, 3));
     if (!found) co_return no_consensus(*slot, "the aggregate");

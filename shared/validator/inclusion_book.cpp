@@ -13,7 +13,7 @@ namespace {
 namespace schema = ethereum::schema;
 
 bool bit(const std::vector<std::uint8_t>& bits, std::uint64_t place) {
-    return place / 8 < bits.size() && (bits[place / 8] >> (place % 8) & 1U) != 0;
+    return place / 8 < bits.size() && (bits[place / 8] & (1U << (place % 8))) != 0;
 }
 
 // Of a bitlist: its highest set bit ends it.
@@ -27,7 +27,7 @@ std::uint64_t length_of(const std::vector<std::uint8_t>& bits) {
 std::vector<std::uint64_t> places_of(schema::View bits) {
     std::vector<std::uint64_t> places;
     for (std::uint64_t place = 0; place < bits.size() * 8; ++place) {
-        if ((bits[place / 8] >> (place % 8) & 1U) != 0) places.push_back(place);
+        if ((bits[place / 8] & (1U << (place % 8))) != 0) places.push_back(place);
     }
     return places;
 }

@@ -87,7 +87,7 @@ TEST_F(Mainnet, OurAttestationIsOneBitAmongThoseOfAllCommittees) {
     const Part first =
         elements(simulation->desk().signed_block(simulation->head().root)->find({"message", "body", "attestations"})).at(0);
     const View bits = find(*first.type, first.bytes, {"aggregation_bits"}).bytes;
-    const auto is_set = [&bits](std::uint64_t bit) { return (bits[bit / 8] >> (bit % 8) & 1U) != 0; };
+    const auto is_set = [&bits](std::uint64_t bit) { return (bits[bit / 8] & (1U << (bit % 8))) != 0; };
     EXPECT_TRUE(is_set(bit_of(ours[0])));
     EXPECT_FALSE(is_set(bit_of(ours[1])));
     int attesters = 0;
