@@ -85,7 +85,9 @@ TEST(KilledProcess, NoUnenrolledOrDeletedKeySigns) {
         ::close(first_turn[0]);
         std::this_thread::sleep_for(std::chrono::microseconds{2000 + random.below(20'000)});
         ::kill(child, SIGKILL);
-        ASSERT_EQ(::waitpid(child, nullptr, 0), child);
+        int status = 0;
+        ASSERT_EQ(::waitpid(child, &status, 0), child);
+        ASSERT_TRUE(WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL) << "the child ended before kill " << kill;
         const std::map<PublicKey, std::string> last = last_outcomes(journal);
         TestEnvironment env;
         const ManagedInstance next{env, "primary", directory / "keys"};
