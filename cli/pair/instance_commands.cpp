@@ -1,5 +1,6 @@
 #include "cli/pair/instance_commands.hpp"
 
+#include <algorithm>
 #include <cstdio>
 
 #include "cli/pair/instance_client.hpp"
@@ -19,6 +20,7 @@ constexpr Duration kAskLimit = std::chrono::seconds{10};
 constexpr Duration kHealthLimit = std::chrono::seconds{1};
 constexpr Duration kPollPause = std::chrono::milliseconds{200};
 constexpr Duration kWaitMax = std::chrono::hours{1};
+constexpr Duration kHeartbeatWait = std::chrono::seconds{5};
 
 // One command, as it is typed.
 struct Typed {
@@ -118,6 +120,23 @@ int wait_for(InstanceClient& client, Story& story, const HealthDocument& before,
     return story.failed(unfinished(client, last, wait));
 }
 
+// False also if the status cannot be read, or is from a version without this field.
+bool reports_no_ready_standby(InstanceClient& client) {
+    const auto body = client.get("/status", kAskLimit);
+    if (!body) return false;
+    const auto status = parse_object(body.value());
+    return status && status.value().isMember("other") && !bool_in(part(status.value(), "other"), "ready");
+}
+
+// The primary learns from heartbeats at the protectors that the secondary is ready, about a second after the secondary reports
+// it. It refuses a failover until then.
+void wait_for_ready_standby(InstanceClient& client, Story& story, Duration limit) {
+    while (story.elapsed() < limit && reports_no_ready_standby(client)) {
+        story.state("waiting for the secondary to be ready");
+        client.sleep(kPollPause);
+    }
+}
+
 int run_handover(const Typed& typed, const Words& words) {
     InstanceOptions options;
     bool force = false;
@@ -137,7 +156,11 @@ int run_handover(const Typed& typed, const Words& words) {
     const auto before = client.health(kAskLimit);
     if (!before) return story.failed(before.error().message);
     story.state(state_of(before.value()));
-    const auto said = client.command({force ? typed.by_force : typed.command}, kAskLimit);
+    const healthcheck::Command command = force ? typed.by_force : typed.command;
+    if (command == healthcheck::Command::kFailover && before.value().role == "primary" && before.value().on_duty) {
+        wait_for_ready_standby(client, story, std::min(wait / 2, kHeartbeatWait));
+    }
+    const auto said = client.command({command}, kAskLimit);
     if (!said) return story.failed(said.error().message);
     story.tell(said.value());
     if (wait == Duration::zero()) return json ? print_outcome(true, said.value()) : kExitDone;

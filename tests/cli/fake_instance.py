@@ -102,6 +102,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             fake.on_poll(fake)
             self.reply(200 if fake.health["healthy"] else 503, json.dumps(fake.health))
         elif url.path == "/status":
+            fake.on_status(fake)
             self.reply(200, fake.garbage or json.dumps({**fake.health, **fake.more}))
         elif url.path == "/validators" and fake.not_signing is not None:
             self.reply(200, json.dumps({"not_signing": fake.not_signing}))
@@ -158,6 +159,7 @@ class FakeInstance:
         self.connections = set()
         self.ended = False
         self.on_poll = lambda fake: None
+        self.on_status = lambda fake: None
         self.on_command = lambda fake: (200, "as you wish")
         self.path = path
         if path:

@@ -285,6 +285,22 @@ class Handovers(InstanceTest):
                                  "primary is standby: secondary is on duty in generation 4", "done: primary is off duty"])
         self.assertRegex(said, r"^[0-9:]{8}  \+0\.\d s  ")
 
+    def test_failover_waits_until_the_primary_sees_the_secondary_ready(self):
+        fake = self.fake()
+        others = iter([None, {"instance": "secondary", "ready": False}, {"instance": "secondary", "ready": True}])
+        fake.on_status = lambda _: fake.more.update(other=next(others))
+        self.script(fake, {"state": "standby", "rules_state": "standby", "on_duty": False})
+        said = self.holdfast("failover")
+        self.assertEqual(fake.asked[:4], ["/healthz", "/status", "/status", "/status"])
+        self.assertEqual(said.count("waiting for the secondary to be ready\n"), 1)
+        self.assertIn("done: primary is off duty", said)
+
+    def test_failover_without_a_ready_secondary_shows_the_refusal(self):
+        fake = self.fake(other=None)
+        fake.on_command = lambda _: (409, "no other instance is ready to take over")
+        self.assertIn("no other instance is ready to take over\n", self.holdfast("failover", "--wait", "1s", code=1))
+        self.assertEqual(len(fake.commands), 1)
+
     def test_failover_that_is_given_up(self):
         fake = self.fake()
         self.script(fake, {"state": "draining", "rules_state": "draining"},
