@@ -11,7 +11,9 @@ class AllDutiesTest(RigTest):
 
     makes = ("lighthouse", "prysm", "nimbus")
     preset = "minimal"
-    slot_ms = SLOT_MS
+    # The simulator verifies all aggregates and contributions in the last third of a slot. A backlog delays the next block, and with it
+    # the head that attestations and sync committee messages must name.
+    slot_ms = SLOT_MS * 4 // 3
     sim_options = ()
     primary_options = ("--fee-recipient", FEE_RECIPIENT)
 

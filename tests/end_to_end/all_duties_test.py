@@ -10,8 +10,6 @@ from rig import NO_DETECTION
 
 
 class AllDuties(AllDutiesTest):
-    slot_ms = 2000  # every block is ours, and a late one delays the sync committee messages past their aggregation
-
     def test_1_two_epochs_of_all_duties(self):
         last = self.chain.time.first_slot(2) - 1
         self.assert_all_done(range(1, last + 1))
@@ -53,7 +51,6 @@ class ForkToGloas(AllDutiesTest):
 
     makes = ("teku", "lighthouse", "lodestar")
     sim_options = ("--gloas-epoch", 2)
-    slot_ms = 2000  # the simulator verifies all aggregates in the last third of the slot
 
     def test_nothing_is_missed_across_the_fork(self):
         fork = self.chain.time.first_slot(2)

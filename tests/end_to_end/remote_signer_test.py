@@ -11,7 +11,7 @@ from harness import http_json
 from harness.cluster import Primary
 from harness.processes import free_port, wait_until
 from harness.remote_signer import RemoteSigner, mock_signer_argv, self_signed
-from rig import NO_DETECTION, RigTest
+from rig import NO_DETECTION, SLOT_MS, RigTest
 
 FORK = 2  # epoch
 
@@ -19,6 +19,7 @@ FORK = 2  # epoch
 class RemoteSigners(AllDutiesTest):
     makes = ("teku", "lighthouse", "lodestar")
     sim_options = ("--gloas-epoch", FORK)
+    slot_ms = 2 * SLOT_MS  # the signers make each signature in a request of its own, on the same processors
 
     @classmethod
     def start_instances(cls):
