@@ -9,8 +9,8 @@
 namespace holdfast::simulation::pair {
 namespace {
 
-constexpr std::uint64_t kSeeds = kSanitized ? 40 : 300;
-constexpr std::uint64_t kSeedsOfAScene = 4;
+constexpr std::uint64_t kSeeds = kSanitized ? 20 : 300;
+constexpr std::uint64_t kSeedsOfAScene = kSanitized ? 1 : 4;
 constexpr std::size_t kTraceLines = 60;
 
 std::string describe_failure(const Report& report) {
@@ -20,7 +20,7 @@ std::string describe_failure(const Report& report) {
 }
 
 void expect_stories_hold(Story story, std::uint64_t seeds) {
-    for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    for (std::uint64_t seed = 1; seed <= (kSanitized ? seeds / 5 : seeds); ++seed) {
         const PairSetup setup = make_pair_setup(seed, story);
         const Outcome outcome = run_world(setup);
         EXPECT_EQ(outcome.failure, "") << outcome.trace << describe(setup);

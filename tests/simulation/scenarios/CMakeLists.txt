@@ -17,32 +17,39 @@ target_link_options(holdfast-scenarios PRIVATE LINKER:--allow-multiple-definitio
 
 holdfast_test(scenario_judge_test SOURCES judge_test.cpp cluster_judge_test.cpp LINKS scenario_judge LABELS unit simulation)
 holdfast_label_needs("unit;simulation" holdfast-scenarios)
-add_test(NAME scenarios_test COMMAND holdfast-scenarios --count 100)
-add_test(NAME cluster_scenarios_test COMMAND holdfast-scenarios --clusters --count 8)
-add_test(NAME takeover_times_test COMMAND holdfast-scenarios --takeovers 20)
-add_test(NAME second_signer_test COMMAND holdfast-scenarios --count 20 --faults "second-signer:0@36+16x3")
-add_test(NAME power_cut_test COMMAND holdfast-scenarios --count 20 --faults "power-off:3@42+32 protector-down:31@42+32")
+
+function(scenario_test name)
+    add_test(NAME ${name}_test COMMAND holdfast-scenarios ${ARGN})
+    set_tests_properties(${name}_test PROPERTIES LABELS "unit;simulation" TIMEOUT 600)
+    holdfast_cost(${name}_test)
+endfunction()
+# Sanitizers make each run ten to twenty times slower, so they get a fifth of the seeds.
+function(sampled_scenario_test name option seeds)
+    if(HOLDFAST_SANITIZE)
+        math(EXPR seeds "(${seeds} + 4) / 5")
+    endif()
+    scenario_test(${name} ${option} ${seeds} ${ARGN})
+endfunction()
+
+sampled_scenario_test(scenarios --count 100)
+sampled_scenario_test(cluster_scenarios --count 8 --clusters)
+sampled_scenario_test(takeover_times --takeovers 20)
+sampled_scenario_test(second_signer --count 20 --faults "second-signer:0@36+16x3")
+sampled_scenario_test(power_cut --count 20 --faults "power-off:3@42+32 protector-down:31@42+32")
 # Rare combinations that the first seeds lack: a conflict that ends while the primary has no nodes, a start without nodes, a
 # takeover that does not help, a stuck primary behind a cut link, one on a sparse chain, a doppelganger wait, and orphaned
 # blocks after a split, and a builder registration after a doppelganger check.
 foreach(seed 3362 1915 3660 3718 4932 5805 6375 2964)
-    add_test(NAME scenario_${seed}_test COMMAND holdfast-scenarios --first ${seed} --count 1)
-    set_tests_properties(scenario_${seed}_test PROPERTIES LABELS "unit;simulation")
+    scenario_test(scenario_${seed} --first ${seed} --count 1)
 endforeach()
 # Few cluster seeds have a proposal or an empty slot whose first leaders are the faulty peers.
-function(cluster_scenario_test name scenario)
-    add_test(NAME cluster_${name}_test COMMAND holdfast-scenarios --shrink "epochs=2 keys=8 ${scenario}")
-    set_tests_properties(cluster_${name}_test PROPERTIES LABELS "unit;simulation")
-endfunction()
-cluster_scenario_test(forked_leader "seed=5 peers=3 split:2@33+14x100")
-cluster_scenario_test(leaders_without_block "peers=4 wrong-recipient:7@33+14")
+scenario_test(cluster_forked_leader --shrink "epochs=2 keys=8 seed=5 peers=3 split:2@33+14x100")
+scenario_test(cluster_leaders_without_block --shrink "epochs=2 keys=8 peers=4 wrong-recipient:7@33+14")
 # A reorg to a head two epochs back, before a proposal.
-add_test(NAME cluster_old_head_test COMMAND holdfast-scenarios --clusters --first 754 --count 1)
+scenario_test(cluster_old_head --clusters --first 754 --count 1)
 # Stuck beacon nodes of other peers make the cluster attest to a wrong target, which health must show.
-add_test(NAME cluster_wrong_target_test COMMAND holdfast-scenarios --clusters --first 1258 --count 1)
+scenario_test(cluster_wrong_target --clusters --first 1258 --count 1)
 # After a reorg, the duties are requested from a node that has not imported the new head yet.
-add_test(NAME cluster_late_import_test COMMAND holdfast-scenarios --clusters --first 1557 --count 1)
+scenario_test(cluster_late_import --clusters --first 1557 --count 1)
 # Beacon nodes return shortly before a duty, while the request for duties is backing off.
-add_test(NAME cluster_returning_nodes_test COMMAND holdfast-scenarios --clusters --first 1704 --count 1)
-set_tests_properties(cluster_returning_nodes_test cluster_late_import_test
-    cluster_old_head_test cluster_wrong_target_test scenarios_test cluster_scenarios_test takeover_times_test second_signer_test power_cut_test PROPERTIES LABELS "unit;simulation" TIMEOUT 600)
+scenario_test(cluster_returning_nodes --clusters --first 1704 --count 1)
