@@ -31,6 +31,7 @@ constexpr std::array kCheckRows{
     // One instance cannot distinguish a stuck node from empty slots. The two instances' heads are compared instead.
     CheckRow{"chain_head", Impact::kWarning, Impact::kWarning, true},
     CheckRow{"missed_attestations", Impact::kWarning, Impact::kWarning},
+    CheckRow{"sync_committee", Impact::kWarning, Impact::kWarning},
     CheckRow{"all_duties", Impact::kWarning, Impact::kWarning},
     CheckRow{"preparation", Impact::kWarning, Impact::kWarning},
     CheckRow{"proposer_settings", Impact::kWarning, Impact::kWarning},

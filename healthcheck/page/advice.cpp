@@ -38,6 +38,8 @@ constexpr std::array kTexts{
               "The beacon nodes accept them, but no block includes them. Check the nodes' peer counts and their P2P ports."},
     CheckText{"proposals", "block proposals keep failing",
               "The detail shows the reason. Check the execution clients and MEV-Boost."},
+    CheckText{"sync_committee", "sync committee messages keep failing",
+              "The detail shows the error of the beacon node or the signer; check its log."},
     CheckText{"missed_attestations", "some validators keep missing attestations",
               "The table of missed duties below has the reason. Unless it is a doppelganger wait, check the signers of these "
               "validators."},

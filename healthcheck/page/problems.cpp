@@ -58,8 +58,8 @@ private:
 
     // These checks also fail without beacon nodes, and then need no separate remedy.
     [[nodiscard]] static bool depends_on_beacon_nodes(std::string_view check) {
-        constexpr std::array<std::string_view, 6> kChecks{"duties",     "all_duties",  "head_events",
-                                                          "chain_head", "preparation", "validators"};
+        constexpr std::array<std::string_view, 7> kChecks{"duties",      "all_duties", "head_events",   "chain_head",
+                                                          "preparation", "validators", "sync_committee"};
         return std::ranges::find(kChecks, check) != kChecks.end();
     }
 

@@ -12,6 +12,9 @@ constexpr std::uint64_t kHeadAgeMax = 8;
 // One failure may be a relay's. The next proposal may be months away, so the verdict expires.
 constexpr std::size_t kFailedProposalsMin = 2;
 constexpr std::uint64_t kFailedProposalEpochs = 4;
+constexpr std::size_t kFailedSyncSlotsMin = 3;
+// A slot's failure may be reported in the next one. After that, the validators have left the committee or duty has moved.
+constexpr std::uint64_t kFailedSyncSlotAge = 2;
 
 HealthCheck check_chain_head(const OutcomeChecks::Now& now) {
     if (!now.head || now.slot.value <= now.head->value + kHeadAgeMax) return {"chain_head", true, "the head is recent", false};
@@ -23,7 +26,9 @@ std::string describe(const InclusionStreak& inclusion) {
     const std::string slots = " of the last " + std::to_string(inclusion.missing_slots()) + " slots with duties";
     const std::string attestations = count_text(inclusion.missing_attestations(), "attestation");
     if (inclusion.lost_blocks() == 0) return "none of the " + attestations + slots + " is in a block with the correct target";
-    return attestations + " and " + count_text(inclusion.lost_blocks(), "block") + slots + " are not in the chain";
+    const std::string blocks = count_text(inclusion.lost_blocks(), "block");
+    return (inclusion.missing_attestations() == 0 ? blocks : attestations + " and " + blocks) + slots +
+           " did not reach the chain";
 }
 
 HealthCheck check_inclusion(const OutcomeChecks::Now& now, const InclusionStreak& inclusion) {
@@ -52,7 +57,31 @@ void OutcomeChecks::on_report(const duties::SlotReport& report, const std::vecto
     }
 }
 
+void OutcomeChecks::on_sync_messages(const duties::DutyReport& report) {
+    auto failure = report.missed.find(duties::MissedReason::kPublishFailed);
+    if (failure == report.missed.end()) failure = report.missed.find(duties::MissedReason::kSigningFailed);
+    if (failure == report.missed.end()) {
+        if (report.done > 0) failed_sync_slots_ = 0;
+        return;
+    }
+    if (report.slot > last_failed_sync_slot_.slot + 1) failed_sync_slots_ = 0;
+    if (report.slot != last_failed_sync_slot_.slot) ++failed_sync_slots_;
+    last_failed_sync_slot_ = {report.slot, std::to_string(failure->second.count) + " of " + std::to_string(report.due) +
+                                               " in slot " + to_string(report.slot) + ": " + failure->second.detail};
+}
+
+HealthCheck OutcomeChecks::check_sync_committee(const Now& now) const {
+    const Miss& last = last_failed_sync_slot_;
+    if (failed_sync_slots_ < kFailedSyncSlotsMin || now.slot > last.slot + kFailedSyncSlotAge) {
+        return {"sync_committee", true, "no sync committee messages were missed in consecutive slots", false};
+    }
+    return {"sync_committee", false,
+            "sync committee messages were missed in the last " + std::to_string(failed_sync_slots_) + " slots; " + last.text,
+            false};
+}
+
 bool OutcomeChecks::on_duty_report(const duties::DutyReport& report) {
+    if (report.kind == duties::DutyKind::kSyncMessage) on_sync_messages(report);
     if (report.kind != duties::DutyKind::kProposal) return false;
     if (report.done > 0) failed_proposals_ = 0;
     auto failure = report.missed.find(duties::MissedReason::kNoBlock);
@@ -90,8 +119,9 @@ HealthCheck OutcomeChecks::check_missed(const Now& now, const InclusionStreak& i
 }
 
 std::vector<HealthCheck> OutcomeChecks::all(const Now& now, const InclusionStreak& inclusion) const {
-    return {check_chain_head(now), check_inclusion(now, inclusion),       check_missed(now, inclusion),
-            check_proposals(now),  check_miss("refusals", refused_, now), check_miss("locked_out", locked_out_, now)};
+    return {check_chain_head(now),    check_inclusion(now, inclusion),       check_missed(now, inclusion),
+            check_proposals(now),     check_miss("refusals", refused_, now), check_miss("locked_out", locked_out_, now),
+            check_sync_committee(now)};
 }
 
 }  // namespace holdfast::validator

@@ -5,6 +5,7 @@
 //   missed_attestations  no attestations were lost at signing or publishing in two consecutive epochs; off duty:
 //                        `inclusion` did not fail in this or the previous epoch
 //   proposals            the beacon nodes did not fail the last two proposals of this instance
+//   sync_committee       sync committee messages were not lost at signing or publishing in the last three slots
 //   refusals             the protectors approve our attestations: no validator is halted or has a conflicting record
 //   locked_out           no validator has signed a later source checkpoint than this chain has justified
 #pragma once
@@ -51,7 +52,11 @@ private:
     bool lost_repeatedly_{false};
     std::size_t failed_proposals_{0};  // in a row
     Miss last_failed_proposal_;
+    std::size_t failed_sync_slots_{0};  // in a row
+    Miss last_failed_sync_slot_;
 
+    void on_sync_messages(const duties::DutyReport& report);
+    [[nodiscard]] HealthCheck check_sync_committee(const Now& now) const;
     [[nodiscard]] HealthCheck check_proposals(const Now& now) const;
     [[nodiscard]] HealthCheck check_missed(const Now& now, const InclusionStreak& inclusion) const;
     [[nodiscard]] HealthCheck check_miss(const char* name, const std::optional<Miss>& miss, const Now& now) const;

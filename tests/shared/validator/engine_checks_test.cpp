@@ -32,7 +32,8 @@ TEST_F(EngineChecksTest, AllIsWell_OnDutyAndOff) {
     EXPECT_EQ(
         names,
         "beacon_nodes protectors signer duties all_duties duty_loop last_duties clock head_events forks doppelganger slashing "
-        "chain_head inclusion missed_attestations proposals refusals locked_out preparation validators checkpoints halts ");
+        "chain_head inclusion missed_attestations proposals refusals locked_out sync_committee preparation validators "
+        "checkpoints halts ");
 }
 
 TEST_F(EngineChecksTest, Halts_IsBadOnlyWhileAllValidatorsAreHalted) {

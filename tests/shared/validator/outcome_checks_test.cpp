@@ -104,6 +104,29 @@ TEST_F(OutcomeChecksTest, TwoFailedProposalsInARowCountForFourEpochs_OrUntilOneS
     EXPECT_TRUE(at(102, "proposals").ok);
 }
 
+TEST_F(OutcomeChecksTest, SyncCommitteeMessagesCountFromTheThirdFailedSlot_UntilOneSucceeds) {
+    const auto send = [this](std::uint64_t slot, std::optional<duties::MissedReason> reason) {
+        duties::DutyReport report;
+        report.kind = duties::DutyKind::kSyncMessage;
+        report.slot = Slot{slot};
+        report.due = 2;
+        report.done = reason ? 1 : 2;
+        if (reason) report.miss(*reason, 1, "why");
+        EXPECT_FALSE(checks.on_duty_report(report));
+        return at(slot, "sync_committee");
+    };
+    for (const std::uint64_t slot : {7U, 10U, 11U, 11U})
+        EXPECT_TRUE(send(slot, duties::MissedReason::kPublishFailed).ok) << slot;
+    const HealthCheck third = send(12, duties::MissedReason::kSigningFailed);
+    EXPECT_FALSE(third.ok);
+    EXPECT_FALSE(third.moves_duty);
+    EXPECT_EQ(third.detail, "sync committee messages were missed in the last 3 slots; 1 of 2 in slot 12: why");
+    EXPECT_FALSE(at(14, "sync_committee").ok);
+    EXPECT_TRUE(at(15, "sync_committee").ok);
+    EXPECT_TRUE(send(13, std::nullopt).ok);
+    for (const std::uint64_t slot : {14U, 15U, 16U}) EXPECT_TRUE(send(slot, duties::MissedReason::kFenced).ok) << slot;
+}
+
 TEST_F(OutcomeChecksTest, ReplacedInstanceReportsItsLossUntilTheEndOfTheNextEpoch) {
     InclusionStreak streak{Slot{10}};
     streak.update({{Slot{17}, 3, 2, false}, {Slot{16}, 3, 2, false}});
