@@ -24,6 +24,7 @@ struct KeysCommand {
     const char* meaning{nullptr};  // printed if only a quorum succeeded
     bool halts{false};
     const char* caution{nullptr};  // printed to standard error afterwards, if may_include_shares()
+    const char* note{nullptr};     // printed after a success
 };
 
 // The `keys` that no protector has seen before. Without this check, halting a mistyped key would look like success.
@@ -77,6 +78,7 @@ int run_keys(const KeysCommand& command, const Words& words) {
         if (connection.json) break;
         std::printf("! no protector has ever seen %s: check the key\n", to_hex(key).c_str());
     }
+    if (command.note != nullptr && code == kExitDone && !connection.json) std::printf("%s\n", command.note);
     if (command.caution != nullptr && may_include_shares(connection, request.keys))
         std::fprintf(stderr, "%s\n", command.caution);
     return code;
@@ -108,7 +110,9 @@ int run_protection_lift(const Words& words) {
                      "Example:\n  holdfast protection lift 0x8f.. --cluster /etc/holdfast/cluster.toml --operator admin\n",
                      protection::lift_call, "no longer halted", "A quorum approves these validators' messages again.", false,
                      "If one of these keys is a share stopped by `holdfast distributed stop`, halt it again immediately: new "
-                     "shares have replaced it, and signing with both gets the validator slashed."},
+                     "shares have replaced it, and signing with both gets the validator slashed.",
+                     "A key that was halted because another client used it resumes after two epochs without activity. Until "
+                     "then, `holdfast status` may still report it as halted."},
                     words);
 }
 

@@ -296,7 +296,7 @@ void DoppelgangerWatch::on_cleared(const std::vector<PublicKey>& keys, std::stri
     }
     if (rule_.doubted() == 0) doubt_.clear();
     if (rule_.watched().empty()) failing_since_.reset();
-    log_info("Doppelganger detection: {} keys are cleared to sign, {} are still watched: {}", keys.size(),
+    log_info("Doppelganger detection: {} cleared to sign, {} still watched: {}", count_text(keys.size(), "key is", "keys are"),
              rule_.watched().size(), why);
     if (on_change_) on_change_();
 }
@@ -357,9 +357,11 @@ HealthCheck DoppelgangerWatch::check() const {
                        check.detail;
     }
     if (!keys.empty()) {
-        check.detail = "another client signs with " + list_keys(keys) +
-                       ": stop it, then run holdfast protection lift KEY for each key that holdfast protection halts lists; " +
-                       waiting();
+        const char* advice =
+            halted_.empty() && to_halt_.empty()
+                ? ", or did until recently: make sure that it is stopped; "
+                : ": stop it, then run holdfast protection lift KEY for each key that holdfast protection halts lists; ";
+        check.detail = "another client signs with " + list_keys(keys) + advice + waiting();
     }
     return check;
 }

@@ -295,7 +295,7 @@ class Keys(ProtectionTest):
         self.assertIn("0 newly halted", cluster.protection("halt", key(1)))
         self.assertRegex(cluster.protection("lift", f"{key(1)[:8]}..{key(1)[-4:]}", code=2),
                          "is an abbreviated public key.*`holdfast protection halts` lists the halted keys in full")
-        self.assertIn("1 no longer halted", cluster.protection("lift", key(1)))
+        self.assertRegex(cluster.protection("lift", key(1)), r"(?s)1 no longer halted.*resumes after two epochs")
         self.assertEqual(self.vote(cluster, 1)["verdict"], "approved")
 
     def test_a_halt_that_not_all_members_have(self):

@@ -298,6 +298,7 @@ TEST_F(DoppelgangerWatchTest, MessageFromBeforeALift_CausesNoNewHalt) {
     follow_to(105);
     EXPECT_EQ(watch->rule().found().at(key_of(1)), Epoch{11});
     EXPECT_TRUE(quorum.halted.empty());
+    EXPECT_THAT(watch->check().detail, HasSubstr("make sure that it is stopped; doppelganger check: "));
 }
 
 TEST_F(DoppelgangerWatchTest, RestartSoonAfterALongOutage_KeysThatHaveNotAttestedSinceNeedNoFullWait) {
