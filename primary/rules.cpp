@@ -279,7 +279,9 @@ void Rules::think_standby(SteadyTime now) {
     // What the other hands over on purpose is taken also while paused.
     if (sight_.vacant && in_force(FailoverRule::kVacancyTaken)) {
         const char* cause = sight_.other_ready ? "; it has handed over duty, and its log shows why" : "";
-        return go_on_duty("no instance is active: " + sight_.sentence + cause, "took over while no instance was on duty");
+        return go_on_duty("no instance is active: " + sight_.sentence + cause, sight_.other_ready
+                                                                                   ? "the other instance handed over duty"
+                                                                                   : "took over while no instance was on duty");
     }
     if (paused_ && in_force(FailoverRule::kPausedDoesNothing)) return;
     if (!in_force(FailoverRule::kUnwellHolderReplaced)) return;

@@ -140,7 +140,7 @@ void Takeover::take(Epoch target, protection::AdoptionPlan plan) {
     const Slot now = slots_.slot_at(clock_.now());
     const std::vector<PublicKey> lost = ours(plan.lost);
     leave_out(lost, target);
-    report_lost(now, target, lost.size(), "recorded without its data");
+    report_lost(now, target, lost.size(), "the protectors' record does not contain the attestation data");
     for (const protection::AdoptedGroup& group : plan.adopt) {
         std::vector<PublicKey> keys = ours(group.keys);
         if (keys.empty()) continue;
