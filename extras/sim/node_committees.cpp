@@ -104,7 +104,12 @@ Task<HttpResponse> Node::contribution(net::ServerRequest request) {
     if (faults_.optimistic) co_return net::make_error(503, "Beacon node is currently syncing");
     const Slot slot{slot_number.value()};
     SyncBook& book = world_.desk.sync();
-    const auto draft = book.draft(slot, subcommittee.value(), root.value(), faults_.half_aggregates);
+    auto draft = book.draft(slot, subcommittee.value(), root.value(), faults_.half_aggregates);
+    if (!draft) {
+        // On a busy machine, accepted messages may still wait for their signature check.
+        co_await world_.desk.claims().flush();
+        draft = book.draft(slot, subcommittee.value(), root.value(), faults_.half_aggregates);
+    }
     if (!draft) co_return net::make_error(404, "No subcommittee messages found");
     std::vector<Signature> signatures = draft->signatures;
     const Signature sum = co_await world_.desk.claims().sum(std::move(signatures));
