@@ -83,7 +83,7 @@ class SecondSigner(OneMachine):
         self.protectors[0].launch().ready()
         wait_until(lambda: int(self.protectors[0].status()["halted"]) > 0, TIMEOUT, "a halt")
         self.assertEqual(self.primary.status()["validators"]["held_back"], self.validators)
-        self.assertIn("another client signs with them", self.primary.process.log())
+        self.primary.process.wait_line("another client signs with them", TIMEOUT)
 
 
 class Replacement(RigTest):
