@@ -9,6 +9,7 @@
 #include "cli/protection/halts.hpp"
 #include "cli/protection/protection_commands.hpp"
 #include "shared/base/json_writer.hpp"
+#include "shared/base/program.hpp"
 
 namespace holdfast::cli {
 
