@@ -53,7 +53,8 @@ void check_machine(const Layout& layout, const std::vector<std::string>& parts, 
     } else if (fs::exists(layout.settings() / kFirstClusterFile, error)) {
         findings.note(
             "`holdfast setup grow` is in progress",
-            "keep it running on the primary's machine and `holdfast setup install` here; rerun either if it has ended");
+            "keep it running on the primary's machine and `holdfast setup install` here; rerun either if it has ended. The "
+            "lines below concern this machine's new cluster; run `holdfast status` on the primary's machine to see its duties");
     }
     // Check the instance's cluster, because the instance needs the approvals. During a growth its protector uses another file.
     check_members(layout, parts.back(), own.empty() ? parts.front() : own, own, services, findings);

@@ -184,16 +184,8 @@ void check_members(const Layout& layout, const std::string& part, const std::str
     }
     // A protector that is syncing is only a note, so this may be the first failure.
     if (findings.failure_count() > failures_before) findings.explain_missing_quorum();
-    const auto own_is_syncing = [&own](const ProtectorState& member) {
-        return member.name == own && member.status && member.status->state == "rejoining";
-    };
-    const char* growth =
-        std::ranges::any_of(members, own_is_syncing)
-            ? ". This is expected during `holdfast setup grow`: the primary signs with its previous cluster meanwhile"
-            : "";
-    findings.fail_without_quorum(
-        text + ": nothing can be signed",
-        std::string{"wait for the syncing protectors; `holdfast protection status` shows until when"} + growth);
+    findings.fail_without_quorum(text + ": nothing can be signed",
+                                 "wait for the syncing protectors; `holdfast protection status` shows until when");
     findings.explain_missing_quorum();
 }
 
