@@ -121,8 +121,8 @@ int wait_for(InstanceClient& client, Story& story, const HealthDocument& before,
 }
 
 // False also if the status cannot be read, or is from a version without this field.
-bool reports_no_ready_standby(InstanceClient& client) {
-    const auto body = client.get("/status", kAskLimit);
+bool reports_no_ready_standby(InstanceClient& client, Duration limit) {
+    const auto body = client.get("/status", limit);
     if (!body) return false;
     const auto status = parse_object(body.value());
     return status && status.value().isMember("other") && !bool_in(part(status.value(), "other"), "ready");
@@ -131,7 +131,8 @@ bool reports_no_ready_standby(InstanceClient& client) {
 // The primary learns from heartbeats at the protectors that the secondary is ready, about a second after the secondary reports
 // it. It refuses a failover until then.
 void wait_for_ready_standby(InstanceClient& client, Story& story, Duration limit) {
-    while (story.elapsed() < limit && reports_no_ready_standby(client)) {
+    for (Duration spent = story.elapsed(); spent < limit; spent = story.elapsed()) {
+        if (!reports_no_ready_standby(client, limit - spent)) return;
         story.state("waiting for the secondary to be ready");
         client.sleep(kPollPause);
     }

@@ -3,6 +3,7 @@ import json
 import os
 import signal
 import subprocess
+import threading
 import time
 import unittest
 
@@ -294,6 +295,14 @@ class Handovers(InstanceTest):
         self.assertEqual(fake.asked[:4], ["/healthz", "/status", "/status", "/status"])
         self.assertEqual(said.count("waiting for the secondary to be ready\n"), 1)
         self.assertIn("done: primary is off duty", said)
+
+    def test_failover_is_sent_although_the_status_hangs(self):
+        fake = self.fake()
+        released = threading.Event()
+        self.addCleanup(released.set)
+        fake.on_status = lambda _: released.wait()
+        self.script(fake, {"state": "standby", "rules_state": "standby", "on_duty": False})
+        self.assertIn("done: primary is off duty", self.holdfast("failover", "--wait", "8s"))
 
     def test_failover_without_a_ready_secondary_shows_the_refusal(self):
         fake = self.fake(other=None)
