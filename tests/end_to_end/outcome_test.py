@@ -86,6 +86,12 @@ class Outcome(RigTest):
         self.chain.faults(0, drop_posts=True)
         self.assert_takes_over(self.secondary, "the primary is missing duties: inclusion")
 
+    def test_sync_committee_messages_that_time_out_fail_a_check(self):
+        self.chain.faults(0, path_latency_ms={"pool/sync_committees": 2 * self.chain.time.slot_ms})
+        wait_until(lambda: bad_checks(self.primary).get("sync_committee") == "degraded", TIMEOUT, "the check to fail")
+        self.chain.faults(0)
+        wait_until(lambda: "sync_committee" not in bad_checks(self.primary), TIMEOUT, "the check to pass again")
+
     def test_secondary_without_events_replaces_a_dead_primary(self):
         self.chain.faults(1, no_events=True)
         wait_until(lambda: bad_checks(self.secondary).get("head_events") == "degraded", TIMEOUT, "the missing events to be noticed")

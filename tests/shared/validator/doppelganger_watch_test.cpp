@@ -273,6 +273,7 @@ TEST_F(DoppelgangerWatchTest, AttestationWithoutARecord_HaltsTheKeyAndSuspendsTh
     EXPECT_TRUE(allowed().empty());
     EXPECT_EQ(quorum.halted, std::set{key_of(1)});
     EXPECT_THAT(watch->check().detail, HasSubstr("another client signs with " + to_hex(key_of(1))));
+    EXPECT_THAT(watch->check().detail, HasSubstr("then run holdfast protection lift KEY"));
 }
 
 TEST_F(DoppelgangerWatchTest, HaltedKey_FailsTheCheckUntilTheHaltIsLifted) {
