@@ -453,7 +453,7 @@ Task<Result<void>> Program::Impl::warm_up() {
     }
     HOLDFAST_CO_TRY(protection::check_foreign_members(quorum_->members(), quorum_->quorum()));
     co_await vault_.begin(signer_->guarded(), *nodes_, background_);
-    log_info("warm: {} keys, {} beacon nodes (threshold {}), {} protectors (quorum {})", signer_->guarded().key_count(),
+    log_info("initialized: {} keys, {} beacon nodes (threshold {}), {} protectors (quorum {})", signer_->guarded().key_count(),
              nodes_->size(), settings_.threshold(), settings_.cluster->members.size(), settings_.cluster->quorum);
     background_.spawn("start limit", give_up_start(deadline));
     background_.spawn("free memory", give_back_memory(clock_, *engine_->slots(), nodes_->spec(), workers_));

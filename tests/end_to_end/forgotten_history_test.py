@@ -43,7 +43,7 @@ class ForgottenHistoryTest(unittest.TestCase):
             self.assert_refused(start("checked", "--check"))
         subprocess.run([program("holdfast"), "distributed", "take", node, "--no-receipts", "--yes", "--cluster", protectors.file], check=True,
                        capture_output=True, timeout=60)
-        start("accepted").wait_line("warm: 16 keys", TIMEOUT)
+        start("accepted").wait_line("initialized: 16 keys", TIMEOUT)
 
     def test_a_node_does_not_start_without_history(self):
         node = os.path.join(self.shares, "node0")
@@ -74,7 +74,7 @@ class ForgottenHistoryTest(unittest.TestCase):
                     subprocess.run([program("holdfast"), "distributed", "take", node, "--no-receipts", "--yes", "--cluster", protectors.file],
                                    check=True, capture_output=True, timeout=60)
                     process = Primary(run, chain.nodes, None, protectors, ["--cluster-node", node]).process
-                process.wait_line("warm: 16 keys", TIMEOUT)
+                process.wait_line("initialized: 16 keys", TIMEOUT)
 
     def test_node_behind_charon_does_not_start_without_history(self):
         node = os.path.join(self.shares, "node1")

@@ -89,7 +89,7 @@ class VaultNode(RigTest):
         """A lock for other keys disables signing for the vault, but does not block duties."""
         self.primary.kill()
         again = Primary(self.run_, self.chain.nodes, None, self.cluster, [*self.options, "--stakewise-lock", self.others.lock])
-        wait_until(lambda: "warm: 9 keys" in again.process.log(), 60, "an instance that is ready for duties")
+        wait_until(lambda: "initialized: 9 keys" in again.process.log(), 60, "an instance that is ready for duties")
         self.assertIn("NOTHING IS SIGNED FOR THE VAULT", again.process.log())
         self.assertRegex(again.metrics(), r'(?m)^holdfast_sidecar_relayer_answers\{relayer="http://127.0.0.1:\d+"\} 0$')
 

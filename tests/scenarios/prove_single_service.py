@@ -65,7 +65,7 @@ def prove(options: argparse.Namespace) -> dict[str, object]:
             return int(chain.time.epoch_of(chain.time.slot()))
 
         service = run.start("run", command)
-        service.wait_line("warm: 0 keys", LONG)
+        service.wait_line("initialized: 0 keys", LONG)
         import_keys(api, data, keys)
         wait_until(lambda: chain.totals(range(epoch() + 1)).included > 0, LONG, "the first attestation", describe=service.last_lines)
         begun = epoch() + 1

@@ -319,7 +319,7 @@ class Proof:
             ("its protector starting", after.moment(STARTING, protector)),
             ("its protector ready", after.moment(STARTED, protector)),
             ("the instance starting", after.moment(STARTING, unit)),
-            ("its duties known", after.said(unit, "warm: ")),
+            ("its duties known", after.said(unit, "initialized: ")),
             ("the instance ready", after.moment(STARTED, unit)))]
         self._expect(move.when < down, f"{machine.name} was down before the {other.name} was on duty")
         self._note(f"reboot_{ours.name}", {

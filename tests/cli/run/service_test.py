@@ -135,7 +135,7 @@ class Service(unittest.TestCase):
         shutil.rmtree(self.data)
         self.assert_refused(self.start(*args), "the chain shows that validator .* signed in epoch|too long ago")
         service = self.start(*args, "--last-signed-epoch", self.chain.time.epoch_of(self.chain.time.slot()))
-        service.wait_line("the --last-signed-epoch|warm: 16 keys", LONG)
+        service.wait_line("the --last-signed-epoch|initialized: 16 keys", LONG)
         self.assertEqual(self.chain.totals(range(1000)).slashable, 0)
 
     def test_without_a_beacon_node_and_without_keys(self) -> None:
