@@ -278,10 +278,11 @@ void Rules::think_standby(SteadyTime now) {
     if (!readiness_.ready || !sight_.enough) return;
     // What the other hands over on purpose is taken also while paused.
     if (sight_.vacant && in_force(FailoverRule::kVacancyTaken)) {
-        const char* cause = sight_.other_ready ? "; it has handed over duty, and its log shows why" : "";
-        return go_on_duty("no instance is active: " + sight_.sentence + cause, sight_.other_ready
-                                                                                   ? "the other instance handed over duty"
-                                                                                   : "took over while no instance was on duty");
+        // The first heartbeats after a handover may not report readiness yet.
+        const bool handed_over = sight_.other_ready || (sight_.other_lives && !sight_.under_our_name);
+        const char* cause = handed_over ? "; it has handed over duty, and its log shows why" : "";
+        return go_on_duty("no instance is active: " + sight_.sentence + cause,
+                          handed_over ? "the other instance handed over duty" : "took over while no instance was on duty");
     }
     if (paused_ && in_force(FailoverRule::kPausedDoesNothing)) return;
     if (!in_force(FailoverRule::kUnwellHolderReplaced)) return;

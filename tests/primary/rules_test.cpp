@@ -141,6 +141,15 @@ TEST_F(PrimaryRulesTest, VacantDutyIsTakenAtOnce) {
     EXPECT_EQ(rules().word(), "on_duty");
 }
 
+TEST_F(PrimaryRulesTest, DutyFromARunningInstanceThatIsNotReadyYet_IsReportedAsAHandover) {
+    be_fenced();
+    Sight sight = vacant();
+    sight.other_lives = true;
+    see(sight);
+    rules().on_duty_begun(now);
+    EXPECT_EQ(rules().reason(), "the other instance handed over duty");
+}
+
 TEST_F(PrimaryRulesTest, DutyFromAReadyInstance_IsReportedAsAHandover) {
     be_fenced();
     Sight sight = vacant();
