@@ -117,9 +117,9 @@ Task<void> DoppelgangerWatch::begin(SteadyTime deadline) {
         log_warn("Cannot read the protectors' records yet; keys are blocked until it is known who last signed with them");
     if (rule_.watched().empty()) co_return;
     log_warn(
-        "Doppelganger detection: {} keys will not sign until the end of epoch {}, or a quarter of an epoch "
+        "Doppelganger detection: {} will not sign until the end of epoch {}, or a quarter of an epoch "
         "later if liveness must be read from blocks",
-        rule_.watched().size(), to_string(expected_end()));
+        count_text(rule_.watched().size(), "key", "keys"), to_string(expected_end()));
 }
 
 Task<void> DoppelgangerWatch::run() {
@@ -296,7 +296,7 @@ void DoppelgangerWatch::on_cleared(const std::vector<PublicKey>& keys, std::stri
     }
     if (rule_.doubted() == 0) doubt_.clear();
     if (rule_.watched().empty()) failing_since_.reset();
-    log_info("Doppelganger detection: {} cleared to sign, {} still watched: {}", count_text(keys.size(), "key is", "keys are"),
+    log_info("Doppelganger detection: {} can sign now, {} still waiting: {}", count_text(keys.size(), "key", "keys"),
              rule_.watched().size(), why);
     if (on_change_) on_change_();
 }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "shared/base/log.hpp"
+#include "shared/base/text.hpp"
 
 namespace holdfast::validator {
 
@@ -49,9 +50,9 @@ void InclusionCheck::look_for_first_vote() {
     first_vote_ = book_.first_in_chain();
     if (!first_vote_) return;
     log_info(
-        "The first attestation since startup is in the chain: slot {}, {} validators, included in the block "
+        "The first attestation since startup is in the chain: slot {}, {}, included in the block "
         "of slot {}",
-        first_vote_->slot.value, first_vote_->validators, first_vote_->block_slot.value);
+        first_vote_->slot.value, count_text(first_vote_->validators, "validator", "validators"), first_vote_->block_slot.value);
 }
 
 // Once a slot, when its own duties are done.

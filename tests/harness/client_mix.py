@@ -146,7 +146,7 @@ class ClientMixRun:
 
 # Patterns of expected warnings.
 EXCUSED: tuple[str, ...] = (
-    r"Doppelganger detection: \d+ keys will not sign until",
+    r"Doppelganger detection: \d+ keys? will not sign until",
     r"Doppelganger detection: a beacon node does not report liveness: .*(liveness-tracking-enabled|track-liveness)",
     r"Doppelganger detection: fewer than \d beacon nodes report liveness for epoch \d+; using its blocks")
 # No Grandine release supports Gloas.
