@@ -200,7 +200,7 @@ void show_duties(Screen& screen, const Json::Value& status, const Json::Value& n
     // `held_back` omits keys that are halted only at the protectors.
     if (const std::size_t halted = count_in(not_signing, "halted"); halted > 0) {
         const std::size_t suspended = count_in(not_signing, "count");
-        title += " on the chain, " + std::to_string(halted) + " of them halted";
+        title += " on the chain, " + std::to_string(halted) + " of them blocked";
         if (suspended > halted) title += " and " + std::to_string(suspended - halted) + " not signing yet";
     } else if (held_back > 0) {
         title += ", " + std::to_string(held_back) + " of them " + held_back_text(status);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "cli/pair/status_parts.hpp"
+#include "healthcheck/duty_checks.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/time_text.hpp"
 
@@ -28,6 +29,23 @@ std::string seen_directly(const SeenInstance& instance, WallTime now) {
     return "responded in " + ms_text(to_ms(instance.latency));
 }
 
+// Fails unless the latest poll got a response: an earlier document may be out of date.
+Result<HealthDocument> polled_health(const InstanceStatus& status) {
+    const Json::Value& peer = part(status.all, "peer");
+    const Json::Value& health = part(peer, "health");
+    const bool responded = text_in(part(peer, "last_poll"), "outcome") == "answered";
+    return healthcheck::parse_health(responded && health.isObject() ? json_line(health) : "");
+}
+
+bool has_role(const std::vector<SeenInstance>& instances, std::string_view role) {
+    return std::ranges::any_of(instances,
+                               [&](const SeenInstance& each) { return each.status && each.status->health.role == role; });
+}
+
+std::string check_text(const CheckState& check, WallTime now) {
+    return check.name + ", since " + clock_text(check.since, now) + ": " + check.detail;
+}
+
 // The other one as `status` polled it, unless it was asked itself.
 void add_peer(TextTable& table, std::vector<Tone>& tones, const InstanceStatus& status,
               const std::vector<SeenInstance>& instances, WallTime now) {
@@ -35,13 +53,9 @@ void add_peer(TextTable& table, std::vector<Tone>& tones, const InstanceStatus& 
     const Json::Value& health = part(peer, "health");
     if (!peer.isObject()) return;
     const std::string role = status.health.role == "secondary" ? "primary" : "secondary";
-    const bool known = std::ranges::any_of(
-        instances, [&](const SeenInstance& each) { return each.status && each.status->health.role == role; });
-    if (known) return;
+    if (has_role(instances, role)) return;
     const std::string seen = "polled by " + status.health.instance + ": " + text_in(part(peer, "last_poll"), "outcome");
-    // As a text of its own it is read like any health document. Of one that doesn't answer now it would be an old one.
-    const bool answers = text_in(part(peer, "last_poll"), "outcome") == "answered";
-    const auto parsed = healthcheck::parse_health(answers && health.isObject() ? json_line(health) : "");
+    const auto parsed = polled_health(status);
     if (parsed) return add_row(table, tones, parsed.value(), seen, now);
     const std::string name = text_in(health, "instance");
     table.add({name.empty() ? "?" : name, role, "?", "?", "?", "?", "?", "?", "?", seen});
@@ -64,6 +78,11 @@ void show_pair(Screen& screen, const std::vector<SeenInstance>& instances, WallT
         if (each.status) add_peer(table, tones, *each.status, instances, now);
     }
     screen.table(table, tones);
+    for (const SeenInstance& each : instances) {
+        if (!each.status || !each.problem.empty() || has_role(instances, "primary")) continue;
+        for (const CheckState& check : failing_checks_of_primary(*each.status))
+            screen.line("! at the primary: " + check_text(check, now), Tone::kBad);
+    }
     screen.gap();
 }
 
@@ -88,7 +107,7 @@ void show_problems(Screen& screen, const InstanceStatus& status, WallTime now) {
     }
     if (!health.ready && !health.why_not_ready.empty()) bad("not ready for duty: " + health.why_not_ready);
     for (const CheckState& check : health.checks) {
-        if (!check.ok) bad(check.name + ", since " + clock_text(check.since, now) + ": " + check.detail);
+        if (!check.ok) bad(check_text(check, now));
     }
     for (const Json::Value& difference : items(part(peer, "differences"))) bad("configuration differs: " + text_of(difference));
     for (const Json::Value& difference : items(part(peer, "accepted_differences"))) {
@@ -129,6 +148,11 @@ Result<InstanceStatus> parse_status(std::string_view json) {
     if (!all) return with_context("cannot parse the instance's status", all.error());
     status.all = std::move(all).value();
     return status;
+}
+
+std::vector<CheckState> failing_checks_of_primary(const InstanceStatus& status) {
+    const auto primary = polled_health(status);
+    return primary ? healthcheck::failing_duty_checks(primary.value()) : std::vector<CheckState>{};
 }
 
 Screen show(const std::vector<SeenInstance>& instances, WallTime now) {

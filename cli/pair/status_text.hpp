@@ -24,6 +24,8 @@ struct InstanceStatus {
     Json::Value not_signing{};  // from the validator list; null if that is not available
 };
 [[nodiscard]] Result<InstanceStatus> parse_status(std::string_view json);
+// The failing checks of a primary on duty, as the secondary with this status last polled them. Empty for any other status.
+[[nodiscard]] std::vector<healthcheck::CheckState> failing_checks_of_primary(const InstanceStatus& status);
 
 // An instance, as it was found when it was asked.
 struct SeenInstance {

@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "cli/pair/instance_client.hpp"
+#include "cli/pair/status_text.hpp"
 #include "cli/protector_probe.hpp"
 #include "cli/setup/config_files.hpp"
 #include "cli/setup/machine_files.hpp"
@@ -128,12 +129,15 @@ void report_check_output(const Layout& layout, const std::string& part, const Pr
     if (silent) findings.fail(part + ": " + finished.output, "change it in " + layout.file_of(part).string());
 }
 
-void report_health(const std::string& part, const healthcheck::HealthDocument& health, Findings& findings) {
-    bool healthy = true;
-    for (const healthcheck::CheckState& check : health.checks) {
-        if (check.ok) continue;
-        healthy = false;
-        const std::string what = "the running " + part + ", " + check.name + ": " + check.detail;
+void report_failing_checks(const std::string& instance, const std::vector<healthcheck::CheckState>& checks,
+                           Findings& findings) {
+    for (const healthcheck::CheckState& check : checks) {
+        // A doppelganger also fails missed_attestations, with the same detail.
+        const auto is_cause = [&check](const healthcheck::CheckState& other) {
+            return !other.ok && other.name != check.name && other.detail == check.detail;
+        };
+        if (check.ok || (check.name == "missed_attestations" && std::ranges::any_of(checks, is_cause))) continue;
+        const std::string what = instance + ", " + check.name + ": " + check.detail;
         const std::string advice = failed_check_advice(check);
         if (check.name == "protectors" || check.name == "missed_attestations") {
             findings.fail_without_quorum(what, advice);
@@ -141,7 +145,20 @@ void report_health(const std::string& part, const healthcheck::HealthDocument& h
             findings.fail(what, advice);
         }
     }
-    if (healthy) findings.pass("the " + part + " is healthy, and " + (health.on_duty ? "active" : "on standby"));
+}
+
+void report_health(const std::string& part, const healthcheck::HealthDocument& health, Findings& findings) {
+    report_failing_checks("the running " + part, health.checks, findings);
+    if (std::ranges::all_of(health.checks, &healthcheck::CheckState::ok))
+        findings.pass("the " + part + " is healthy, and " + (health.on_duty ? "active" : "on standby"));
+}
+
+// A healthy secondary does not mean that duties are done: some failures of the primary cause no takeover.
+void report_polled_primary(InstanceClient& secondary, Findings& findings) {
+    const auto body = secondary.get("/status", std::chrono::seconds{5});
+    if (!body) return;
+    if (const auto status = parse_status(body.value()))
+        report_failing_checks("the primary on duty", failing_checks_of_primary(status.value()), findings);
 }
 
 void report_running_instance(const Layout& layout, const std::string& part, const healthcheck::HealthDocument& health,
@@ -213,8 +230,9 @@ void check_instance(const Layout& layout, const std::string& part, const Service
     const std::string socket = layout.socket_of(part).string();
     InstanceClient client{{socket, "http://localhost", socket, {}}};
     const auto health = client.health(std::chrono::seconds{5});
-    if (health) return report_running_instance(layout, part, health.value(), services, findings);
-    findings.fail("the " + part + " is not running", stopped_part_advice(layout, part, services));
+    if (!health) return findings.fail("the " + part + " is not running", stopped_part_advice(layout, part, services));
+    report_running_instance(layout, part, health.value(), services, findings);
+    if (part == "secondary") report_polled_primary(client, findings);
 }
 
 }  // namespace holdfast::cli

@@ -5,6 +5,7 @@
 #include <functional>
 #include <utility>
 
+#include "healthcheck/duty_checks.hpp"
 #include "healthcheck/page/advice.hpp"
 #include "healthcheck/page/missed.hpp"
 #include "healthcheck/page/protectors_section.hpp"
@@ -63,6 +64,11 @@ private:
         return std::ranges::find(kChecks, check) != kChecks.end();
     }
 
+    [[nodiscard]] static std::string failure_text(const CheckState& check) {
+        const CheckText* text = text_for(check.name);
+        return text != nullptr ? std::string{text->what} : code_text(check.name) + " is failing";
+    }
+
     void add_check_problems() {
         const HealthDocument& health = status_.health;
         bool explained = health.ready || health.state == "starting";
@@ -74,8 +80,7 @@ private:
             const CheckText* text = text_for(check.name);
             // A check keeps failing until several consecutive samples have passed.
             const std::string detail = check.detail + (check.last_sample_good ? ": recovered, awaiting confirmation" : "");
-            add({check.moves_duty || fails_health(check.name),
-                 text != nullptr ? std::string{text->what} : code_text(check.name) + " is failing", detail,
+            add({check.moves_duty || fails_health(check.name), failure_text(check), detail,
                  text != nullptr ? std::string{text->advice} : "", clock(check.since)});
         }
         if (!explained) add({false, "Not ready for duty", health.why_not_ready, {}, {}});
@@ -92,7 +97,16 @@ private:
              {}});
     }
 
+    void add_checks_of_primary() {
+        if (!status_.peer || !status_.peer->health || status_.peer->last_poll.outcome != Poll::Outcome::kAnswered) return;
+        for (const CheckState& check : failing_duty_checks(*status_.peer->health)) {
+            add({false, "At the primary: " + failure_text(check), check.detail, "See the primary's status page.",
+                 clock(check.since)});
+        }
+    }
+
     void add_peer_problems() {
+        add_checks_of_primary();
         if (status_.peer) {
             for (const Difference& difference : status_.peer->differences) {
                 if (difference.accepted) continue;

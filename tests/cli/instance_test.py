@@ -106,6 +106,17 @@ class Status(InstanceTest):
         self.assertRegex(said, r"primary +primary +on duty +YES .*polled by secondary: answered\n")
         self.assertRegex(said, "failback to the primary at [0-9- ]*10:20:00\n")
 
+    def test_secondary_shows_the_failing_checks_of_the_primary_on_duty(self):
+        checks = [{"name": name, "ok": False, "since": "2026-11-21T10:05:00.000Z", "detail": "missed in the last 11 slots"}
+                  for name in ("sync_committee", "standby")]
+        secondary = self.fake(health("secondary", "standby"), name="secondary", peer=polled(health(checks=checks)))
+        self.assertRegex(self.holdfast("status"),
+                         r"answered\n! at the primary: sync_committee, since [0-9- ]*10:05:00: missed in the last 11 slots\n\n")
+        for peer in (polled(health(state="standby", checks=checks)),
+                     polled(health(checks=checks), last_poll={"outcome": "refused", "performs": False})):
+            secondary.more["peer"] = peer
+            self.assertNotIn("sync_committee", self.holdfast("status"))
+
     def test_a_primary_that_is_gone_is_not_shown_on_duty(self):
         gone = {"outcome": "refused", "performs": False, "sentence": "no connection: connection refused"}
         self.fake(health("secondary", rules_state="on_duty"), name="secondary", peer=polled(health(), last_poll=gone))
@@ -136,7 +147,7 @@ class Status(InstanceTest):
     def test_halted_keys_are_counted_and_named(self):
         key = "0x" + "ab" * 48
         self.fake().not_signing = {"count": 3, "halted": 2, "first_halted": [{"pubkey": key, "suspended": "halted"}]}
-        self.assertIn("\n256 of 256 validators are active on the chain, 2 of them halted and 1 not signing yet; epoch 2: "
+        self.assertIn("\n256 of 256 validators are active on the chain, 2 of them blocked and 1 not signing yet; epoch 2: "
                       f"256 of 256 attested here\n! {key}: halted\n! and 1 more;", self.holdfast("status"))
 
     def test_what_is_wrong_is_said(self):

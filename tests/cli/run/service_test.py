@@ -103,7 +103,7 @@ class Service(unittest.TestCase):
         self.wait_for_attestation(service)
         keys = [entry["pubkey"] for entry in json.loads(self.run_cli("keys", "list", "--json"))["keys"]]
         self.run_cli("protection", "halt", *keys)
-        wait_until(lambda: "16 of them halted" in self.run_cli("status"), LONG, "the halts to show in the status")
+        wait_until(lambda: "16 of them blocked" in self.run_cli("status"), LONG, "the halts to show in the status")
         status = self.run_cli("status")
         self.assertEqual(len([key for key in keys if f"\n! {key}: halted\n" in status]), 5, status)
         wait_until(lambda: "\n! halts, since" in self.run_cli("status"), LONG, "the halts check to fail")

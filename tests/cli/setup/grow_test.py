@@ -102,6 +102,14 @@ class Grow(unittest.TestCase):
         self.assertNotIn("is in progress", checked)
         self.assertNotIn("restart them", checked)
 
+        with self.subTest("the secondary's machine reports a failure of the primary that causes no takeover"):
+            for node in range(2):
+                chain.faults(node, path_latency_ms={"pool/sync_committees": 2 * chain.time.slot_ms})
+            status = [program("holdfast"), "status", "--socket", secondary.socket("secondary")]
+            wait_until(lambda: "! at the primary: sync_committee" in subprocess.check_output(status, text=True), LONG,
+                       "the primary's check to fail")
+            self.assertIn("WRONG  the primary on duty, sync_committee: ", secondary.holdfast("check", code=1))
+
     def test_refused_while_another_client_signs_with_the_keys(self):
         keystores = self.run_.path("validator_keys")
         chain = Chain(self.run_, nodes=1, validators=16, slot_ms=1000, keystores=keystores)
@@ -116,6 +124,7 @@ class Grow(unittest.TestCase):
         health = f"http://127.0.0.1:{self.first.status_port}/healthz"
         wait_until(lambda: any(check["name"] == "doppelganger" and not check["ok"]
                                for check in json.loads(http_json.request("GET", health)[1])["checks"]), LONG, "the check to fail")
+        self.assertEqual(self.first.holdfast("check", code=1).count("another client signs with"), 1)
         before = self.first.read("primary.toml")
         output = self.first.holdfast("setup", "grow", "--address", "127.0.0.2", "--secondary", HOSTS["secondary"], "--protector",
                                    HOSTS["p3"], "--protector", HOSTS["p4"], code=1)

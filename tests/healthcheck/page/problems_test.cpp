@@ -110,6 +110,20 @@ TEST(Problems, SecondaryWithAnUnresponsivePrimary) {
     EXPECT_THAT(find_problems(status), IsEmpty()) << "it has not polled yet";
 }
 
+TEST(Problems, SecondaryShowsTheFailingChecksOfThePrimaryOnDuty) {
+    StatusDocument status = some_status();
+    HealthDocument primary = status.health;
+    primary.checks = {{"sync_committee", false, status.now, "missed in 11 slots"}, {"standby", false, status.now, "not ready"}};
+    status.health.on_duty = false;
+    status.peer = PeerDocument{};
+    status.peer->health = primary;
+    EXPECT_THAT(find_problems(status), IsEmpty()) << "without a response, the document is out of date";
+    status.peer->last_poll.outcome = Poll::Outcome::kAnswered;
+    const Problem problem = only(status);
+    EXPECT_EQ(problem.what, "At the primary: sync committee messages keep failing");
+    EXPECT_EQ(problem.detail, "missed in 11 slots");
+}
+
 TEST(Problems, ProtectorsAndNodes) {
     StatusDocument status = some_status();
     status.protectors[2].reachable = false;
