@@ -7,7 +7,7 @@ from typing import Any
 from .judge import due_from
 from .key_plan import KeyPlan
 from .machine import Machine, cut_power, wait_for
-from .observer import ADMIN_PORT, FIRST_NODE_PORT, SPARE_NODE, call
+from .observer import ADMIN_PORT, FIRST_NODE_PORT, SPARE_NODE, call, health_of
 from .record import SLOTS_PER_EPOCH, Trouble
 from .site import Command, Site
 
@@ -17,6 +17,7 @@ SHORT_TIMES = {"poll-interval": "350ms", "poll-timeout": "300ms", "polls-to-susp
 PROTECTOR_PORT = 7711
 GROW_SLOTS = 12 * SLOTS_PER_EPOCH
 SAFETY_STOP_HOLD_SECONDS = 10
+KEY_SYNC_SECONDS = 5
 NOT_YET = (0, 1)  # exit codes of a setup that does not wait for the first attestation
 
 
@@ -198,7 +199,12 @@ class Actions:
             site.restart_instances("keys,fee_recipients")
         else:
             keys.import_through_api([key], modifier)
+            # Each instance begins its doppelganger wait when it receives the key, which can be in the next epoch.
+            wait_for(self._instances_have_same_keys, KEY_SYNC_SECONDS, "the other instance to receive the key")
         keys.record_import([key])
+
+    def _instances_have_same_keys(self) -> bool:
+        return len({health_of(machine).get("configuration", {}).get("keys") for machine in self._site.instances()}) == 1
 
     def delete(self, modifier: str) -> None:
         site, keys = self._site, self.keys
