@@ -21,6 +21,8 @@ holdfast_label_needs("unit;simulation" holdfast-scenarios)
 function(scenario_test name)
     add_test(NAME ${name}_test COMMAND holdfast-scenarios ${ARGN})
     set_tests_properties(${name}_test PROPERTIES LABELS "unit;simulation" TIMEOUT 600)
+    # The substitutes are second definitions on purpose.
+    set_tests_properties(${name}_test PROPERTIES ENVIRONMENT_MODIFICATION "ASAN_OPTIONS=string_append::detect_odr_violation=0")
     holdfast_cost(${name}_test)
 endfunction()
 # Sanitizers make each run ten to twenty times slower, so they get a fifth of the seeds.
