@@ -1,4 +1,4 @@
-// SSZ roots, BLS and keystores: holdfast_ethereum_bench. Performance goals and the peers' figures: docs/develop/results.md.
+// SSZ roots, BLS and keystores: holdfast_ethereum_bench.
 #include <benchmark/benchmark.h>
 
 #include <vector>

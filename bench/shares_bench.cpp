@@ -1,5 +1,5 @@
 // One slot's attestations of 10,000 distributed validators at one of four nodes. Compares combining and verifying three partial
-// signatures with verifying each one received from the three peers. docs/develop/results.md has the results.
+// signatures with verifying each one received from the three peers.
 #include <benchmark/benchmark.h>
 
 #include <vector>
