@@ -151,12 +151,21 @@ TEST_F(ServerTest, PeerThatDoesNotRead_IsCut) {
     boost::asio::ip::tcp::socket socket{io};
     socket.connect({boost::asio::ip::address_v4::loopback(), port});
     boost::asio::write(socket, boost::asio::buffer(std::string_view{"GET / HTTP/1.1\r\n\r\n"}));
+    // The write timeout starts with the response, which a slow machine can take long to build.
+    ASSERT_TRUE(run_until([&] { return socket.available() > 0; }));
     turn_for(milliseconds{400});
     // What the system had taken is all that comes; then the end, and not the 32 MiB.
     boost::system::error_code error;
     std::vector<char> buffer(40U << 20U);
-    const std::size_t received = boost::asio::read(socket, boost::asio::buffer(buffer), error);
-    EXPECT_TRUE(error);
+    std::size_t received = 0;
+    boost::asio::async_read(socket, boost::asio::buffer(buffer), [&](boost::system::error_code result, std::size_t size) {
+        error = result;
+        received = size;
+    });
+    const bool ended = run_until([&] { return error.failed(); });
+    socket.close();
+    turn_for(milliseconds{10});
+    EXPECT_TRUE(ended);
     EXPECT_LT(received, 32U << 20U);
 }
 
