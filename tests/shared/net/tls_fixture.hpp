@@ -45,7 +45,6 @@ struct TlsTest : NetTest {
     HttpClient& start_client_as(const std::string& its_ca, const std::string& name) {
         HttpClientOptions options;
         options.tls = files(its_ca, name);
-        options.connect_timeout = kLong;  // under a sanitizer, loading the system's CAs can take seconds
         return start_client(options);
     }
     Result<HttpResponse> get_as(const std::string& its_ca, const std::string& name) {

@@ -81,7 +81,11 @@ TEST_F(TlsTest, CaFileWithTwoAuthorities_BothAreLetIn) {
 TEST_F(TlsTest, ServerOfAnotherCa_IsRefusedByTheClient) {
     start_tls_server("ca");
     for (const char* trusted : {"other_ca", ""}) {
-        const auto response = get_as(trusted, "client");
+        HttpClientOptions options;
+        options.tls = files(trusted, "client");
+        options.connect_timeout = kLong;  // under a sanitizer, loading the system's CAs can take seconds
+        start_client(options);
+        const auto response = get("/x");
         ASSERT_FALSE(response.has_value());
         EXPECT_EQ(response.error().code, ErrorCode::kUnavailable);
         EXPECT_NE(response.error().message.find("certificate"), std::string::npos) << response.error().message;
