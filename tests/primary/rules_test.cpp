@@ -150,6 +150,16 @@ TEST_F(PrimaryRulesTest, DutyFromARunningInstanceThatIsNotReadyYet_IsReportedAsA
     EXPECT_EQ(rules().reason(), "the other instance handed over duty");
 }
 
+TEST_F(PrimaryRulesTest, VacantDutyUnderOurOwnName_IsNotReportedAsAHandover) {
+    be_fenced();
+    Sight sight = vacant();
+    sight.other_lives = true;
+    sight.under_our_name = true;
+    see(sight);
+    rules().on_duty_begun(now);
+    EXPECT_EQ(rules().reason(), "took over while no instance was on duty");
+}
+
 TEST_F(PrimaryRulesTest, DutyFromAReadyInstance_IsReportedAsAHandover) {
     be_fenced();
     Sight sight = vacant();
