@@ -9,6 +9,7 @@
 #include "cli/pair/instance_client.hpp"
 #include "cli/pair/status_text.hpp"
 #include "cli/protector_probe.hpp"
+#include "cli/setup/advice.hpp"
 #include "cli/setup/config_files.hpp"
 #include "cli/setup/machine_files.hpp"
 #include "cli/setup/machine_lock.hpp"
@@ -31,14 +32,6 @@ std::string stopped_part_advice(const Layout& layout, const std::string& part, c
             return "start `holdfast run` again with the same options; if it exits again, see its output";
     }
     return services.start_instruction(part) + "; if it exits again: " + services.log_location(part);
-}
-
-std::string failed_check_advice(const healthcheck::CheckState& check) {
-    std::string manual = "see /usr/share/doc/holdfast/operate/troubleshooting.md";
-    if (check.name != "halts" && check.detail.find("halted") == std::string::npos) return manual;
-    return "list the halted keys with `holdfast protection halts`, and run `holdfast protection lift KEY` for each only after "
-           "the cause is fixed; " +
-           manual;
 }
 
 std::string unreachable_advice(const Layout& layout, const ProtectorState& member, const std::string& own,
@@ -96,7 +89,7 @@ void report_check_line(const std::string& part, const std::string& line, Finding
     const std::string what = part + ": " + line.substr(text);
     const std::string advice = "for details, run holdfast-" + part + " --check with its " + part + ".toml as --config";
     if (line.starts_with(kCheckFailed)) {
-        if (what.starts_with(part + ": protectors available")) return findings.fail_without_quorum(what, advice);
+        if (line.substr(text).starts_with(kCheckQuorum)) return findings.fail_without_quorum(what, advice);
         findings.fail(what, advice);
     }
     if (line.starts_with(kCheckNodeWarning) || line.starts_with(kCheckWarning)) findings.note(what);
@@ -138,7 +131,7 @@ void report_failing_checks(const std::string& instance, const std::vector<health
         };
         if (check.ok || (check.name == "missed_attestations" && std::ranges::any_of(checks, is_cause))) continue;
         const std::string what = instance + ", " + check.name + ": " + check.detail;
-        const std::string advice = failed_check_advice(check);
+        const std::string advice = failed_check_advice(check.name);
         if (check.name == "protectors" || check.name == "missed_attestations") {
             findings.fail_without_quorum(what, advice);
         } else {

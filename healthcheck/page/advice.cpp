@@ -48,7 +48,8 @@ constexpr std::array kTexts{
         "holdfast protection halts lists halted validators. If none is halted, look for another client with the same keys."},
     CheckText{"halts", "all validators are halted",
               "Nothing is signed. Find the cause first, then list the halts with holdfast protection halts and end them with "
-              "holdfast protection lift."},
+              "holdfast protection lift. Never lift the halt of a key that you moved to another client, or of a replaced "
+              "key share."},
     CheckText{"locked_out", "validators are locked out of this chain",
               "Wait until the named epoch is justified. Do not delete the slashing-protection data: the validators would be "
               "slashed."},

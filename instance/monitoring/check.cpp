@@ -260,7 +260,7 @@ Task<bool> run_check(Executor executor, Clock& clock, beacon::BeaconNodes& nodes
     co_await print_disputes(quorum, clock.steady() + limits.connect, out);
     if (begun) ok = print_clock(nodes, last_states, last_states_time, out) && ok;
     ok = print_shortages(reports, wishes.threshold, out) && ok;
-    ok = print_verdict("protectors available", voting, members.size(), quorum.quorum(), out) && ok;
+    ok = print_verdict(kCheckQuorum, voting, members.size(), quorum.quorum(), out) && ok;
     ok = print_verdict("keys loaded", key_count, key_count, 1, out) && ok;
     co_return ok;
 }

@@ -12,6 +12,9 @@ inline constexpr std::string_view kCheckWarning = "warning ";
 inline constexpr std::string_view kCheckNodeWarning = "WARNING ";
 inline constexpr std::string_view kCheckFailed = "FAILED  ";
 
+// Follows the tag in the result for the protector quorum.
+inline constexpr const char* kCheckQuorum = "protectors available";
+
 // Follows the path in a configuration problem: "key: /etc/holdfast/primary.key can't be read by this user".
 inline constexpr std::string_view kUnreadablePath = " can't be read by this user";
 
