@@ -37,6 +37,7 @@
 #include "shared/base/log_lines.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/systemd.hpp"
+#include "shared/base/text.hpp"
 #include "shared/base/worker_pool.hpp"
 #include "shared/net/certificate_watch.hpp"
 #include "shared/page/shared_page.hpp"
@@ -453,8 +454,9 @@ Task<Result<void>> Program::Impl::warm_up() {
     }
     HOLDFAST_CO_TRY(protection::check_foreign_members(quorum_->members(), quorum_->quorum()));
     co_await vault_.begin(signer_->guarded(), *nodes_, background_);
-    log_info("initialized: {} keys, {} beacon nodes (threshold {}), {} protectors (quorum {})", signer_->guarded().key_count(),
-             nodes_->size(), settings_.threshold(), settings_.cluster->members.size(), settings_.cluster->quorum);
+    log_info("initialized: {}, {} (threshold {}), {} (quorum {})", count_text(signer_->guarded().key_count(), "key"),
+             count_text(nodes_->size(), "beacon node"), settings_.threshold(),
+             count_text(settings_.cluster->members.size(), "protector"), settings_.cluster->quorum);
     background_.spawn("start limit", give_up_start(deadline));
     background_.spawn("free memory", give_back_memory(clock_, *engine_->slots(), nodes_->spec(), workers_));
     co_return success();

@@ -46,6 +46,12 @@ std::string check_text(const CheckState& check, WallTime now) {
     return check.name + ", since " + clock_text(check.since, now) + ": " + check.detail;
 }
 
+std::string poll_text(const std::string& outcome) {
+    if (outcome == "answered") return "responded";
+    if (outcome == "refused") return "connection failed";
+    return outcome == "silent" ? "no response" : outcome;
+}
+
 // The other one as `status` polled it, unless it was asked itself.
 void add_peer(TextTable& table, std::vector<Tone>& tones, const InstanceStatus& status,
               const std::vector<SeenInstance>& instances, WallTime now) {
@@ -54,7 +60,8 @@ void add_peer(TextTable& table, std::vector<Tone>& tones, const InstanceStatus& 
     if (!peer.isObject()) return;
     const std::string role = status.health.role == "secondary" ? "primary" : "secondary";
     if (has_role(instances, role)) return;
-    const std::string seen = "polled by " + status.health.instance + ": " + text_in(part(peer, "last_poll"), "outcome");
+    const std::string seen =
+        "polled by " + status.health.instance + ": " + poll_text(text_in(part(peer, "last_poll"), "outcome"));
     const auto parsed = polled_health(status);
     if (parsed) return add_row(table, tones, parsed.value(), seen, now);
     const std::string name = text_in(health, "instance");

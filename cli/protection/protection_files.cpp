@@ -12,6 +12,7 @@
 #include "shared/base/file.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/program.hpp"
+#include "shared/base/text.hpp"
 #include "shared/protection/interchange.hpp"
 
 namespace holdfast::cli {
@@ -33,7 +34,7 @@ int import_file(const Connection& connection, const std::string& file, bool allo
     if (!problems.empty()) return complain(kProgram, problems);
     const std::vector<MemberOutcome> outcomes = send_history(connection, history.value());
     const std::size_t count = history.value().entries.size();
-    if (!connection.json) std::printf("%zu validators in %s\n\n", count, file.c_str());
+    if (!connection.json) std::printf("%s in %s\n\n", count_text(count, "validator").c_str(), file.c_str());
     return tell(outcomes, connection.cluster.quorum, connection.json,
                 "A quorum has imported the file, so nothing that conflicts with it can be signed.", count_of_validators(count));
 }
@@ -94,9 +95,9 @@ int export_to(const ExportWish& wish, const std::string& file) {
     }
     std::printf(
         "%s\n"
-        "Exported %zu validators to %s. The file does not cover anything signed from now on: stop your\n"
+        "Exported %s to %s. The file does not cover anything signed from now on: stop your\n"
         "validator clients before the export, or halt the validators that you are moving.\n",
-        table.c_str(), merged.all().size(), file.c_str());
+        table.c_str(), count_text(merged.all().size(), "validator").c_str(), file.c_str());
     if (code == kExitFailed) std::printf("The file may lack the latest approvals: too few protectors responded.\n");
     return code;
 }

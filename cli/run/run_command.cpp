@@ -19,6 +19,7 @@
 #include "shared/base/program.hpp"
 #include "shared/base/real_clock.hpp"
 #include "shared/base/systemd.hpp"
+#include "shared/base/text.hpp"
 #include "shared/ethereum/hash.hpp"
 #include "shared/net/endpoint.hpp"
 #include "shared/net/http_server.hpp"
@@ -218,7 +219,8 @@ Task<Result<void>> SingleService::import(protection::Cluster cluster, History hi
     protection::CallOptions how{.timeout = kImportTimeout, .retry_for = kImportRetry, .quorum_suffices = true};
     const auto replies = co_await client.send(std::move(call), std::move(how));
     HOLDFAST_CO_TRY(protection::require_ok(replies, cluster.quorum, "have imported " + options_.history));
-    log_info("Imported the slashing-protection data of {} validators from {}", history.entries.size(), options_.history);
+    log_info("Imported the slashing-protection data of {} from {}", count_text(history.entries.size(), "validator"),
+             options_.history);
     co_return installation_.note_imported(digest_of(history));
 }
 

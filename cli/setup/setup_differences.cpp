@@ -7,6 +7,7 @@
 
 #include "cli/keys/installed_keys.hpp"
 #include "cli/shell_word.hpp"
+#include "shared/base/text.hpp"
 #include "shared/net/url.hpp"
 #include "shared/signing/key_storage.hpp"
 
@@ -43,8 +44,9 @@ bool same_settings(const signing::KeySettings& one, const signing::KeySettings& 
 }
 
 std::string settings_not_applied(const std::vector<PublicKey>& keys, const std::filesystem::path& installed_folder) {
-    return "keystores: not applied; " + std::to_string(keys.size()) + " keys are installed with other settings, including " +
-           to_hex(keys.front()) + ". Change them in " + (installed_folder / signing::kKeySettingsFile).string();
+    return "keystores: not applied; " + count_text(keys.size(), "key is", "keys are") +
+           " installed with other settings, including " + to_hex(keys.front()) + ". Change them in " +
+           (installed_folder / signing::kKeySettingsFile).string();
 }
 
 // Settings that only the installed folder has were added there, and do not count as a difference.

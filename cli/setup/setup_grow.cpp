@@ -51,7 +51,7 @@ Result<void> grow(const GrowOptions& options, Growth& growth) {
         HOLDFAST_TRY(const std::string table, growth.begin(options.plan));
         std::printf(
             "%s\nIn any order, on machines that have the package holdfast; holdfast-protector is enough where only a\n"
-            "protector runs. Leave this command running: it goes on by itself when those machines are ready.\n\n",
+            "protector runs. Leave this command running: it continues automatically when those machines are ready.\n\n",
             table.c_str());
     } else {
         std::printf("Resuming. The archives for the other machines are in %s\n",

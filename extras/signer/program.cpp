@@ -8,6 +8,7 @@
 #include "extras/signer/signer_page.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/systemd.hpp"
+#include "shared/base/text.hpp"
 #include "shared/net/listener_limits.hpp"
 #include "shared/protection/foreign_members.hpp"
 #include "shared/protection/quorum_tally.hpp"
@@ -148,7 +149,7 @@ Result<void> Program::open_server() {
     const std::string where = net::Endpoint{options_.listen.address, server_->port()}.text();
     std::printf("listening on %s\n", where.c_str());
     std::fflush(stdout);
-    log_info("Signing for {} keys on {}, with a quorum of {} of {} protectors", keys_.keys()->known.size(), where,
+    log_info("Signing for {} on {}, with a quorum of {} of {} protectors", count_text(keys_.keys()->known.size(), "key"), where,
              options_.cluster.quorum, options_.cluster.members.size());
     return success();
 }

@@ -5,6 +5,7 @@
 
 #include "shared/base/log.hpp"
 #include "shared/base/program.hpp"
+#include "shared/base/text.hpp"
 #include "shared/distributed/reshare/past_shares.hpp"
 
 namespace holdfast::instance {
@@ -39,7 +40,7 @@ Result<DistributedRuntime::Files> DistributedRuntime::read(const std::string& fo
     HOLDFAST_TRY(const bool stopped, distributed::has_stopped(opened));
     if (stopped) {
         return failure(ErrorCode::kRefused, folder +
-                                                ": its shares have stopped for good and were replaced by new ones; start "
+                                                ": its shares have stopped permanently and were replaced by new ones; start "
                                                 "with the folder of the new DV cluster");
     }
     HOLDFAST_TRY(std::vector<PublicKey> reshared, distributed::replacement_shares(opened));
@@ -85,8 +86,9 @@ Result<void> DistributedRuntime::begin(const ethereum::Genesis& genesis, const e
     quorum_ = std::make_unique<distributed::ShareQuorum>(protectors, node_->keys());
     transport_.set_generation(0);  // until this instance is on duty
     HOLDFAST_TRY(transport_.start());
-    log_info("Running as node {} of a DV cluster of {}: {} validators, signing threshold {}, consensus quorum {}", folder_.node,
-             lock.definition.operators.size(), lock.validators.size(), lock.definition.threshold, consensus_quorum_);
+    log_info("Running as node {} of a DV cluster of {}: {}, signing threshold {}, consensus quorum {}", folder_.node,
+             lock.definition.operators.size(), count_text(lock.validators.size(), "validator"), lock.definition.threshold,
+             consensus_quorum_);
     return success();
 }
 
@@ -113,7 +115,7 @@ Task<void> DistributedRuntime::watch_for_stop(Duration slot) {
         node_->set_stopped(stopped || halted);
         if (std::exchange(reported, stopped || halted) || !reported) continue;
         log_error(
-            "The shares in {} have stopped for good or are all halted, and no longer sign. If they were replaced by new "
+            "The shares in {} have stopped permanently or are all halted, and no longer sign. If they were replaced by new "
             "shares, start this node with the folder of the new DV cluster",
             folder_.path.string());
     }

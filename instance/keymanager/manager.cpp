@@ -9,6 +9,7 @@
 
 #include "shared/base/log.hpp"
 #include "shared/base/task_group.hpp"
+#include "shared/base/text.hpp"
 #include "shared/net/url.hpp"
 #include "shared/protection/import_check.hpp"
 #include "shared/protection/interchange.hpp"
@@ -224,7 +225,7 @@ Task<std::vector<Status>> Manager::import_keystores(std::vector<EncryptedKey> ke
         statuses[index] = used ? Status{kImported, {}} : Status{kError, used.error().message};
     }
     if (!used) co_return statuses;
-    log_info("Imported {} keys through the Keymanager API", which.size());
+    log_info("Imported {} through the Keymanager API", count_text(which.size(), "key"));
     std::vector<PublicKey> unprotected;
     for (const PublicKey& key : enrolment.uncovered) {
         if (problems.contains(key)) continue;
@@ -284,7 +285,7 @@ Task<std::vector<Status>> Manager::import_remote(std::vector<RemoteKey> keys) {
     }
     notify_changed(true, false);
     const Result<void> saved = co_await save();
-    if (added > 0) log_info("Imported {} remote keys through the Keymanager API", added);
+    if (added > 0) log_info("Imported {} through the Keymanager API", count_text(added, "remote key"));
     for (Status& status : statuses) {
         if (!saved && status.outcome == kImported)
             status = {kError, "cannot save the key, so it signs only until the next restart: " + saved.error().message};
@@ -479,7 +480,7 @@ Task<void> Manager::erase_requested_keys(std::shared_ptr<DeleteRequest> request)
     for (const auto& [key, indices] : request->leaving) {
         if (!request->recorded(key)) request->history.push_back({key, {}});
     }
-    log_info("{} keys were deleted through the Keymanager API", request->leaving.size());
+    log_info("{} deleted through the Keymanager API", count_text(request->leaving.size(), "key was", "keys were"));
 }
 
 Task<Deletion> Manager::remove(std::vector<std::string> keys, bool remote) {

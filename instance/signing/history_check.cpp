@@ -12,6 +12,7 @@
 #include "instance/signing/history_rules.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
+#include "shared/base/text.hpp"
 #include "shared/protection/admin_client.hpp"
 #include "shared/protection/import_check.hpp"
 #include "shared/protection/quorum_overlap.hpp"
@@ -189,7 +190,8 @@ Task<Result<void>> HistoryCheck::check(std::vector<PublicKey> keys) {
     while (statement.last_signed == now()) co_await sleep_for(input_.clock, kSyncPause);
     const auto without = std::ranges::count(active.value(), false, &ActiveKey::imported);
     if (without > 0) {
-        log_warn("{} active validators start without slashing-protection data, as {} allows", without,
+        log_warn("{} without slashing-protection data, as {} allows",
+                 count_text(static_cast<std::uint64_t>(without), "active validator starts", "active validators start"),
                  statement.last_signed ? "--last-signed-epoch" : "--new-validators");
     }
     co_return success();

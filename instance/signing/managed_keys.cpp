@@ -8,6 +8,7 @@
 #include "shared/base/log.hpp"
 #include "shared/base/random.hpp"
 #include "shared/base/resource_limits.hpp"
+#include "shared/base/text.hpp"
 #include "shared/ethereum/ssz.hpp"
 #include "shared/ethereum/voluntary_exit.hpp"
 #include "shared/net/url.hpp"
@@ -118,7 +119,8 @@ Task<Result<void>> ManagedKeys::begin() {
     loaded_ = std::move(*loaded).value();
     settings_.registry.set_keymanager(manager_.key_registry());
     const std::size_t count = loaded_.keys.size() + manager_.remote_keys().size();
-    if (count > 0) log_info("Loaded {} keys that were imported through the Keymanager API", count);
+    if (count > 0)
+        log_info("Loaded {} imported through the Keymanager API", count_text(count, "key that was", "keys that were"));
     co_return success();
 }
 

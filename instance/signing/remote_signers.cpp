@@ -176,7 +176,7 @@ std::unique_ptr<signing::RemoteSignerPool> make_added_backend(const Executor& ex
 }
 
 void log_keys(const signing::RemoteSignerPool& backend) {
-    log_info("Found {} keys at remote signers", backend.key_count());
+    log_info("Found {} at remote signers", count_text(backend.key_count(), "key"));
     const std::vector<PublicKey> both = backend.listed_and_excluded();
     if (!both.empty()) {
         log_warn("Ignoring {} keys at remote signers that are disabled or also in local keystores: {}{}", both.size(),

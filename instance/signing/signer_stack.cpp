@@ -6,6 +6,7 @@
 #include "instance/monitoring/measured.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/systemd.hpp"
+#include "shared/base/text.hpp"
 #include "shared/distributed/partial_signatures/charon_signer.hpp"
 #include "shared/signing/guarded_signer.hpp"
 #include "shared/signing/keystore_progress.hpp"
@@ -182,7 +183,7 @@ Task<Result<signing::LoadedKeys>> SignerStack::load_keystores(std::stop_token st
     if (!result) co_return result.error();
     signing::KeystoreLoad load = std::move(result).value();
     signing::log_load(load);
-    if (!load.settings.empty()) log_info("Using settings from the key folder for {} keys", load.settings.size());
+    if (!load.settings.empty()) log_info("Using settings from the key folder for {}", count_text(load.settings.size(), "key"));
     settings.registry.add_folder(load);
     co_return std::move(load.loaded);
 }

@@ -346,8 +346,9 @@ Result<KeystoreLoad> open_all(const KeyFolder& folder, const KeystoreSource& sou
 
 void log_load(const KeystoreLoad& load) {
     for (const std::string& warning : load.warnings) log_warn("{}", warning);
-    log_info("{} keys loaded", load.loaded.keys.size());
-    if (load.opened_before > 0) log_info("{} keystores were loaded from the key cache", load.opened_before);
+    log_info("{} loaded", count_text(load.loaded.keys.size(), "key"));
+    if (load.opened_before > 0)
+        log_info("{} loaded from the key cache", count_text(load.opened_before, "keystore was", "keystores were"));
 }
 
 std::size_t decryption_threads(std::size_t wanted, std::uint64_t machine_bytes) {

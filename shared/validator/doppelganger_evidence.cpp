@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "shared/base/log.hpp"
+#include "shared/base/text.hpp"
 #include "shared/validator/doppelganger_watch.hpp"
 
 namespace holdfast::validator {
@@ -263,7 +264,8 @@ Task<void> DoppelgangerWatch::halt_found() {
     std::vector<PublicKey> request = keys;
     const Result<void> halted = co_await quorum_.halt(std::move(request), clock_.steady() + options_.call_timeout);
     if (!halted) {
-        log_error("Doppelganger detection: cannot halt {} keys at the protectors yet: {}", keys.size(), halted.error().message);
+        log_error("Doppelganger detection: cannot halt {} at the protectors yet: {}", count_text(keys.size(), "key"),
+                  halted.error().message);
         co_return;
     }
     const std::size_t open = to_halt_.size();

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "shared/base/log.hpp"
+#include "shared/base/text.hpp"
 #include "shared/base/tick.hpp"
 #include "shared/distributed/node.hpp"
 #include "shared/duties/validator_names.hpp"
@@ -93,7 +94,7 @@ Task<Result<void>> Engine::refresh_validators() {
     validators_updated_ = clock_.now();
     const std::string after = describe(validators_);
     if (after != before) {
-        log_info("Validators: {} keys: {}", validators_.keys().size(), after);
+        log_info("Validators: {}: {}", count_text(validators_.keys().size(), "key"), after);
         for (const PublicKey& key : validators_.unknown()) log_warn("Key {} is not a validator on this chain", to_hex(key));
     }
     tell_of_exits();

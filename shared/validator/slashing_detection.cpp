@@ -195,12 +195,13 @@ Task<void> SlashingDetection::halt() {
     const Result<void> halted = co_await quorum_.halt(std::move(keys), clock_.steady() + options_.call_timeout);
     if (!halted) {
         const std::string why = halted.error().message;
-        if (why != halt_failure_) log_error("Cannot halt {} validators yet: {}", count, why);
+        if (why != halt_failure_) log_error("Cannot halt {} yet: {}", count_text(count, "validator"), why);
         halt_failure_ = why;
         co_return;
     }
     halt_failure_.clear();
-    log_warn("{} validators are halted at a quorum of protectors until an operator lifts the halt", count);
+    log_warn("{} halted at a quorum of protectors until an operator lifts the halt",
+             count_text(count, "validator is", "validators are"));
     for (const PublicKey& key : now) to_halt_.erase(key);
 }
 

@@ -103,7 +103,7 @@ class Status(InstanceTest):
                   peer=polled(health()), failback_at="2026-11-21T10:20:00.000Z")
         said = self.holdfast("status")
         self.assertRegex(said, r"secondary +secondary +armed +- +yes +yes ")
-        self.assertRegex(said, r"primary +primary +on duty +YES .*polled by secondary: answered\n")
+        self.assertRegex(said, r"primary +primary +on duty +YES .*polled by secondary: responded\n")
         self.assertRegex(said, "failback to the primary at [0-9- ]*10:20:00\n")
 
     def test_secondary_shows_the_failing_checks_of_the_primary_on_duty(self):
@@ -111,7 +111,7 @@ class Status(InstanceTest):
                   for name in ("sync_committee", "standby")]
         secondary = self.fake(health("secondary", "standby"), name="secondary", peer=polled(health(checks=checks)))
         self.assertRegex(self.holdfast("status"),
-                         r"answered\n! at the primary: sync_committee, since [0-9- ]*10:05:00: missed in the last 11 slots\n\n")
+                         r"responded\n! at the primary: sync_committee, since [0-9- ]*10:05:00: missed in the last 11 slots\n\n")
         for peer in (polled(health(state="standby", checks=checks)),
                      polled(health(checks=checks), last_poll={"outcome": "refused", "performs": False})):
             secondary.more["peer"] = peer
@@ -121,7 +121,7 @@ class Status(InstanceTest):
         gone = {"outcome": "refused", "performs": False, "sentence": "no connection: connection refused"}
         self.fake(health("secondary", rules_state="on_duty"), name="secondary", peer=polled(health(), last_poll=gone))
         said = self.holdfast("status")
-        self.assertRegex(said, r"primary +primary +\? +\? .*polled by secondary: refused\n")
+        self.assertRegex(said, r"primary +primary +\? +\? .*polled by secondary: connection failed\n")
         self.assertIn("! the primary: no connection: connection refused\n", said)
         self.assertNotIn("the protectors:", said)
 

@@ -92,7 +92,7 @@ class ReplacingTest(unittest.TestCase):
         silent = [slot for slot in range(last, first) if self.chain.accepted(slot) == 0]
         print(f"nothing was signed in {len(silent)} slots of {SLOT_MS / 1000:g} s")
         # One operator switches late. The old instance reports why it signs nothing.
-        self.old[0].instance.process.wait_line("have stopped for good", TIMEOUT)
+        self.old[0].instance.process.wait_line("have stopped permanently", TIMEOUT)
         self.old[0].instance.wait_for(lambda health: "key shares are permanently stopped" in json.dumps(health), TIMEOUT,
                                       "to report the stop in its health")
         new.append(self.start_new(0))
@@ -101,7 +101,7 @@ class ReplacingTest(unittest.TestCase):
 
         # The departed operator's node still runs, alone. An instance that is started on a stopped folder is refused.
         self.assertTrue(self.old[LEAVING].instance.process.running)
-        self.assertIn("its shares have stopped for good", self.refused(0, self.old[0].folder))
+        self.assertIn("its shares have stopped permanently", self.refused(0, self.old[0].folder))
         self.assertTrue(all(node.instance.process.running for node in new))
         self.assertEqual(self.chain.totals(range(1000)).slashable, 0)
 

@@ -31,7 +31,7 @@ Body::Body(std::string_view text) {
     if (parsed) {
         root_ = std::move(parsed).value();
     } else {
-        add_error({}, "the body is no JSON object");
+        add_error({}, "the body is not a JSON object");
     }
 }
 

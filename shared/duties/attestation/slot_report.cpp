@@ -14,7 +14,7 @@ std::string offset(Duration duration) {
 std::string nodes(std::size_t count) { return std::to_string(count) + (count == 1 ? " node" : " nodes"); }
 
 std::string how(const Decided& vote) {
-    if (!vote.by_event) return "deadline, " + nodes(vote.confirmed_by) + " agree";
+    if (!vote.by_event) return "deadline, " + nodes(vote.confirmed_by) + (vote.confirmed_by == 1 ? " agrees" : " agree");
     if (vote.from_cache) return "event, checkpoints known";
     return "event, confirmed by " + nodes(vote.confirmed_by);
 }

@@ -54,7 +54,7 @@ class Grow(unittest.TestCase):
         growing = self.run_.start("grow", self.first.argv(
             "setup", "grow", "--address", "127.0.0.2", "--secondary", HOSTS["secondary"], "--protector", HOSTS["p3"], "--protector",
             HOSTS["p4"], "--protector-port", ports[0], "--control-port", ports[1]))
-        growing.wait_line("goes on by itself", 60)
+        growing.wait_line("continues automatically", 60)
         growing.wait_line("^Waiting for p2", LONG)
         self.assertIn("note   `holdfast setup grow` is in progress\n       -> leave it running, and install each archive in",
                       self.first.holdfast("check"))

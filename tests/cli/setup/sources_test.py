@@ -99,7 +99,7 @@ class KeySources(unittest.TestCase):
         self.run_setup(*args)
 
         config.write_text(text.replace(B, A))
-        conflict = f"1 keys are installed with other settings, including {other}"
+        conflict = f"1 key is installed with other settings, including {other}"
         self.assertIn(conflict, self.run_setup(*args, code=2))
         pathlib.Path(self.machine.settings("primary.toml")).unlink()  # as after an interrupted run
         self.assertIn(conflict, self.run_setup(*args, code=2))

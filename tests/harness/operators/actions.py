@@ -157,7 +157,7 @@ class Actions:
         site.step.handovers += 4  # to the temporary standby and back, twice
         words = ["setup", "grow", *first.place, "--address", site.host(first), *self._hosts(others)]
         growing = site.begin(*words)
-        wait_for(lambda: "goes on by itself" in growing.output() or not growing.running, 60, "grow to write the archives")
+        wait_for(lambda: "holdfast setup install" in growing.output() or not growing.running, 60, "grow to write the archives")
         if not growing.running:
             growing.finish(0, (1,) if site.record.old_client else (0,))
             return
