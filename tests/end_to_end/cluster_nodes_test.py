@@ -33,7 +33,7 @@ class ClusterNodesTest(AllDutiesTest):
     def start_instances(cls):
         cls.ports = free_ports(cls.nodes)
         cls.cluster_nodes = start_nodes(cls.run_, cls.chain, cls.keystores, cls.nodes, cls.options,
-                                       wishes=CRASHES_ONLY, prepare=cls.reshare_keys)
+                                       dv_options=CRASHES_ONLY, prepare=cls.reshare_keys)
         cls.primary = cls.cluster_nodes[0].instance
 
     @classmethod

@@ -198,7 +198,7 @@ class TwoSigners(unittest.TestCase):
     def test_3_over_tls_clients_authenticate(self):
         """By a certificate, as Lighthouse and Teku do, or by a password, as Prysm and Vero do."""
         run = self.shared_run
-        server, client, stranger = (self_signed(run, name) for name in ("server", "client", "stranger"))
+        server, client, unknown = (self_signed(run, name) for name in ("server", "client", "unknown"))
         users = run.path("users")
         with open(os.open(users, os.O_WRONLY | os.O_CREAT, 0o600), "w", encoding="ascii") as file:
             file.write("prysm:a:b\r\n")
@@ -220,7 +220,7 @@ class TwoSigners(unittest.TestCase):
 
         tls = ["--fork-versions", self.versions, "--server-certificate", server[0], "--server-key", server[1]]
         by_certificate = Signer(run, "by-certificate", run.path("keystores"), self.cluster.file, *tls, "--client-ca", client[0]).start()
-        self.assertEqual([200, None, None], [ask(by_certificate, one) for one in (client, stranger, None)])
+        self.assertEqual([200, None, None], [ask(by_certificate, one) for one in (client, unknown, None)])
         by_password = Signer(run, "by-password", run.path("keystores"), self.cluster.file, *tls, "--users", users).start()
         self.assertEqual([200, 401], [ask(by_password, password=one) for one in ("prysm:a:b", "prysm:a")])
 

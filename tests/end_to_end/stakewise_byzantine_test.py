@@ -140,7 +140,7 @@ class Replays(Case):
         for sidecar in sidecars:
             sidecar.process.stop()
         for _ in range(10):  # more than are signed ahead
-            self.world.strangers_deposit()
+            self.world.add_unrelated_deposit()
         self.assertEqual([], self.operator.asked([ONE, ONE])["validators"])
 
         def submit(shares):

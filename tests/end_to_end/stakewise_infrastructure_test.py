@@ -126,7 +126,7 @@ class ChangingChain(Case):
         self.start_relayer()
         self.world.still = self.world.head()
         self.world.logs_lag = 1
-        self.world.strangers_deposit()
+        self.world.add_unrelated_deposit()
         status, response = self.operator.ask("/register", validators_start_index=101, amounts=[ONE], validator_type="0x01")
         self.assertEqual(503, status)
         self.assertIn("lack deposits", json.dumps(response))

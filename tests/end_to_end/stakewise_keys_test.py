@@ -227,7 +227,7 @@ class Nodes(Case):
         for sidecar in sidecars:
             sidecar.process.stop()
         for _ in range(5):
-            self.world.strangers_deposit()
+            self.world.add_unrelated_deposit()
         response = wait_until(lambda: self.operator.asked([ONE])["validators"], 60, "signatures without any node")
         self.assertEqual(2 + 2 * 96, len(response[0]["exit_signature"]))  # required by operators before 4.1.8
         self.assert_registered()

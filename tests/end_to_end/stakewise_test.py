@@ -70,7 +70,7 @@ class Vault(unittest.TestCase):
         self.operator.accept(self.world.nonce.to_bytes(32, "big"), listed, response["validators_manager_signature"])
 
     def test_2_an_unrelated_deposit(self):
-        self.world.strangers_deposit()
+        self.world.add_unrelated_deposit()
         self.assert_registered([ONE])
 
     def test_3_repeated_restarts(self):
@@ -104,7 +104,7 @@ class Vault(unittest.TestCase):
             status, text = http_json.request("POST", self.relayer.url + "/signatures", {"share_index": 4, "shares": shares})
             return status == 422 and "its exit signature" in text
 
-        self.world.strangers_deposit()  # shifts the index, so the pending keys must be signed again
+        self.world.add_unrelated_deposit()  # shifts the index, so the pending keys must be signed again
         self.operator.asked([ONE])
         self.assertTrue(wait_until(rejected, 60, "a refusal"))
         self.assert_registered([ONE])
@@ -231,7 +231,7 @@ class FirstGeneration(unittest.TestCase):
             cluster = VaultCluster(run.folder, validators=2)
             world = VaultWorld(cluster.manager)
             stack.callback(world.close)
-            world.strangers_deposit()
+            world.add_unrelated_deposit()
             certificate, key = run.path("server.pem"), run.path("server.key")
             subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "2",
                             "-subj", "/CN=relayer", "-addext", "subjectAltName=IP:127.0.0.1", "-out", certificate, "-keyout", key],

@@ -91,14 +91,14 @@ class ClientMixRun:
     def go(self) -> dict[str, object]:
         """Runs the scenario and returns its results, with a message for each problem."""
         self._chain.time.wait_slot(START_EPOCH * EPOCH + 1)
-        payee = ["--fee-recipient", FEE_RECIPIENT]
+        fees = ["--fee-recipient", FEE_RECIPIENT]
         if self._scenario.order:
-            pair = Pair(self._run, self._chain, self._keystores, self._cluster, primary_options=payee, secondary_options=payee)
+            pair = Pair(self._run, self._chain, self._keystores, self._cluster, primary_options=fees, secondary_options=fees)
             instances = [pair.primary, pair.secondary]
             self._upgrades(pair)
         else:
             instances = [Primary(self._run, self._chain.nodes, self._keystores, self._cluster,
-                                 [*times_for(self._chain.time.slot_ms), *payee], control=True)]
+                                 [*times_for(self._chain.time.slot_ms), *fees], control=True)]
         last = END_EPOCH * EPOCH - 1
         self._book.close(last)
         return self._figures(instances, self._book.of(range(self._first, last + 1)))

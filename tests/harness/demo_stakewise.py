@@ -46,7 +46,7 @@ def play(run: Run) -> bool:
     say("the vault has 64 ETH: the operator requests two validators")
     register(operator, 2)
     say("an unrelated deposit takes the next validator index")
-    world.strangers_deposit()
+    world.add_unrelated_deposit()
     register(operator, 1)
     say("the relayer is killed and restarted while the nodes sign")
     operator.asked([32 * ETHER])

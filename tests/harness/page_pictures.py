@@ -20,7 +20,7 @@ from .vault import ETHER, Operator, Relayer, Sidecar, VaultCluster, VaultWorld
 
 TIMEOUT = 60.0
 SLOT_MS = 1500
-PAYEE = "0x" + "ab" * 20
+FEE_RECIPIENT = "0x" + "ab" * 20
 SLOTS_TO_TRUST_ITS_CLOCK = 12  # after a process was frozen, it must see timely blocks again
 EPOCHS = 1  # shown in the first screenshot
 LOOKS = {"desk": {"width": 1100}, "desk-dark": {"width": 1100, "dark": True}, "phone": {"width": 390}, "phone-dark": {"width": 390, "dark": True},
@@ -80,7 +80,7 @@ def take_pictures(folder: pathlib.Path) -> dict[str, object]:
                       genesis_delay_ms=12000,
                       options=["--block-ms", 200, "--makes", "lighthouse,teku,prysm", "--score", f"0:{OURS}", "--proposals-of-ours", 9])
         cluster = Cluster(run, 4, 3, chain.time, chain.info["genesis_validators_root"]).start()
-        options = [*NO_DETECTION, "--fee-recipient", PAYEE]
+        options = [*NO_DETECTION, "--fee-recipient", FEE_RECIPIENT]
         link = Link()
         pair = Pair(run, chain, keystores, cluster, primary_options=options, secondary_options=[*options, "--failback", "manual"],
                     primary_url=link.url)

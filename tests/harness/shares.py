@@ -90,7 +90,7 @@ class ShareNode:
                                    [*times_for(slot_ms), *self._options], instance=f"node{self.number}-secondary").start()
         self.secondary.wait_state(ARMED)
 
-    def letters(self):
+    def frame_count(self):
         """The number of peer messages that the primary has accepted since it started."""
         found = re.search(r'^holdfast_node_letters_total\{result="new"\} (\S+)$', self.instance.metrics(), re.MULTILINE)
         return float(found[1]) if found else 0.0
@@ -104,20 +104,20 @@ def _distributed(*words, cluster):
         raise ProcessError(f"holdfast distributed {' '.join(words)} exited with code {done.returncode}: {done.stdout}{done.stderr}")
 
 
-def take(folder, letters, protectors):
+def take(folder, receipts, protectors):
     """Imports the old nodes' stop receipts into a new node's protectors."""
-    _distributed("take", folder, *letters, cluster=protectors)
+    _distributed("take", folder, *receipts, cluster=protectors)
 
 
-def deal(run, chain, keystores, nodes, pairs=(), wishes=(), scheme="http"):
+def deal(run, chain, keystores, nodes, pairs=(), dv_options=(), scheme="http"):
     """Splits the keys and returns the directory with node0, node1, ... The nodes in `pairs` get two addresses, one for each
-    instance. `wishes` are extra options for `holdfast distributed create`."""
+    instance. `dv_options` are extra options for `holdfast distributed create`."""
     folder = run.path("shares")
     genesis = http_json.get(chain.nodes[0] + "/eth/v1/beacon/genesis")["data"]
     urls = [f"{scheme}://127.0.0.1:{port}" for port in free_ports(nodes)]
     subprocess.run([program("holdfast"), "distributed", "create", "--dir", folder, "--split", keystores, "--nodes", str(nodes),
                     "--fork-version", genesis["genesis_fork_version"], "--fee-recipient", FEE_RECIPIENT, "--withdrawal",
-                    FEE_RECIPIENT, "--urls", ",".join(urls), *wishes], check=True, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE)
+                    FEE_RECIPIENT, "--urls", ",".join(urls), *dv_options], check=True, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE)
     for node in range(nodes):
         path = os.path.join(folder, f"node{node}", "nodes.toml")
         with open(path, encoding="utf-8") as file:
@@ -156,7 +156,7 @@ def make_outbound_only(folder: str, node: int) -> None:
                     f"127.0.0.1:{free_ports(1)[0]}"], check=True, stdout=subprocess.DEVNULL)
 
 
-def reshare_keys(folder, nodes, wishes=()):
+def reshare_keys(folder, nodes, dv_options=()):
     """Reshares the keys of a cluster from deal(), with one process per node, and replaces the old node directories. The old
     shares must not have signed anything."""
     def holdfast(*words):
@@ -174,7 +174,7 @@ def reshare_keys(folder, nodes, wishes=()):
     with open(os.path.join(old[0], "nodes.toml"), encoding="utf-8") as file:
         urls = [f"http://{host}:{port}" for host, port in _LINK.findall(file.read())]
     for node in range(nodes):
-        finish(holdfast("identity", new[node], "--url", urls[node], "--old", old[node], *wishes))
+        finish(holdfast("identity", new[node], "--url", urls[node], "--old", old[node], *dv_options))
     plan = os.path.join(folder, "plan.toml")
     finish(holdfast("plan", *(os.path.join(path, "identity.toml") for path in new), "--old-lock", os.path.join(old[0], "cluster-lock.json"),
                     "--out", plan))
@@ -185,11 +185,11 @@ def reshare_keys(folder, nodes, wishes=()):
         os.rename(new[node], old[node])
 
 
-def start_nodes(run, chain, keystores, nodes=4, options=(), pairs=(), wishes=(), environments=None, prepare=None, scheme="http"):
+def start_nodes(run, chain, keystores, nodes=4, options=(), pairs=(), dv_options=(), environments=None, prepare=None, scheme="http"):
     """Starts one node for each beacon node of the chain, and waits until all are ready. `options` is a list for all instances,
     or a function of the node number. `environments` is {node: extra variables}. `prepare` is called with the cluster's
     directory before the nodes start."""
-    folder = deal(run, chain, keystores, nodes, pairs, wishes, scheme)
+    folder = deal(run, chain, keystores, nodes, pairs, dv_options, scheme)
     if prepare:
         prepare(folder)
     root = chain.info["genesis_validators_root"]

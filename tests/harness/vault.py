@@ -191,7 +191,7 @@ class VaultWorld:
         with self._lock:
             self._events.pop()
 
-    def strangers_deposit(self) -> None:
+    def add_unrelated_deposit(self) -> None:
         self.deposit("0x" + secrets.token_hex(48))
 
     def rpc(self, method: str, parameters: list[Any]) -> Any:

@@ -127,8 +127,8 @@ def prove(options):
     for file in [] if options.files else files:
         problems += [f"{file.name}: Grafana does not accept {place}" for place in lost_in_grafana(file) or []]
     with Run("dashboards") as run, Run("dashboards-signer") as signer_run, Run("dashboards-distributed") as distributed_run:
-        payee = ["--fee-recipient", FEE_RECIPIENT]
-        rig = Rig(run, signer_run, ["--proposals-of-ours", 2, "--builder-every", 4], payee)
+        fees = ["--fee-recipient", FEE_RECIPIENT]
+        rig = Rig(run, signer_run, ["--proposals-of-ours", 2, "--builder-every", 4], fees)
         prometheus = Prometheus(run, [*rig.targets(), *distributed_targets(distributed_run)])
         rig.calm()
         rig.pair.primary.kill()

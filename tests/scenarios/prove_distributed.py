@@ -255,7 +255,7 @@ class Proof:
 
     def _effort(self):
         """The peer messages received and the CPU time used so far by each running instance, by process name."""
-        return {node.instance.process.name: {"letters": node.letters(), "cpu_ms": 1000 * node.instance.process.cpu_seconds()}
+        return {node.instance.process.name: {"letters": node.frame_count(), "cpu_ms": 1000 * node.instance.process.cpu_seconds()}
                 for node in self._nodes if node.instance.process.running and not node.paused}
 
 

@@ -30,7 +30,7 @@ from harness.shares import start_nodes
 
 NODES = 4
 SLOT_MS = 12000
-STRANGERS = 1792  # other validators, so that few sync committee members are in these clusters
+OTHERS = 1792  # other validators, so that few sync committee members are in these clusters
 FASTER = 5
 HEALING_SLOTS = 2
 LAG_MS = 5 * SLOT_MS // 12  # past the attestation deadline
@@ -77,9 +77,9 @@ class Measurement:
         self._options = options
         each = options.validators
         keystores = run.path("keystores")
-        self._chain = Chain(run, nodes=NODES, validators=2 * each + STRANGERS, preset="mainnet", slot_ms=SLOT_MS, keystores=keystores,
+        self._chain = Chain(run, nodes=NODES, validators=2 * each + OTHERS, preset="mainnet", slot_ms=SLOT_MS, keystores=keystores,
                             keys=f"0:{2 * each}", genesis_delay_ms=60000,
-                            options=["--score", f"0:{2 * each}", "--attest-rest", f"{2 * each}:{STRANGERS}"])
+                            options=["--score", f"0:{2 * each}", "--attest-rest", f"{2 * each}:{OTHERS}"])
         theirs = run.path("their-keystores")
         os.mkdir(theirs)
         for number in range(each):
@@ -131,7 +131,7 @@ class Measurement:
         """Each validator's attestation slot within `slots`, and the head that it attested to according to the blocks so far."""
         committees: dict[tuple[int, int], list[int]] = {}
         slot_of: dict[int, int] = {}
-        everybody = [str(number) for number in range(2 * self._options.validators + STRANGERS)]
+        everybody = [str(number) for number in range(2 * self._options.validators + OTHERS)]
         for epoch in sorted({self._chain.time.epoch_of(slot) for slot in slots}):
             for duty in http_json.post(f"{self._chain.nodes[0]}/eth/v1/validator/duties/attester/{epoch}", everybody)["data"]:
                 slot, validator = int(duty["slot"]), int(duty["validator_index"])

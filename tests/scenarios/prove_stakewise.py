@@ -55,7 +55,7 @@ def prove(options: argparse.Namespace) -> dict[str, Any]:
         # The operator keeps requesting after all are registered: no key with a deposit may be offered again.
         while time.monotonic() < end and (killer.kills < options.kills or not set(cluster.keys) <= set(world.deposits)):
             if random.random() < 0.3:
-                world.strangers_deposit()
+                world.add_unrelated_deposit()
             try:
                 operator.register([32 * ETHER])
                 time.sleep(random.uniform(0, 3))  # the vault receives its next 32 ETH

@@ -1,7 +1,7 @@
 """A rolling upgrade from an older release while duties continue, with real processes on the simulated chain.
 
 The older release creates the protector cluster, its certificates and its databases, and starts as primary and secondary. The
-programs are then upgraded one at a time, as docs/operate/pair.md describes: the protectors, the secondary, the primary. Finally
+programs are then upgraded one at a time, as docs/operate/upgrade.md describes: the protectors, the secondary, the primary. Finally
 the secondary is rolled back. Whenever the instances' versions differ, a failover and a failback are requested at each of them.
 All connections use mutual TLS. Every attestation must be included, and nothing may be slashable.
 """
