@@ -132,6 +132,13 @@ class Status(InstanceTest):
         self.assertRegex(said, r"\n96 +8 +- +904 ms .* decided, off duty; adopted\n95 +8 +8 +904 ms +910 ms +915 ms\n"
                                r"94 +8 +8 +- +910 ms +915 ms +adopted\n93 +8 +8 +904 ms +910 ms +915 ms +adopted\n\n")
 
+    def test_a_block_that_the_other_instance_recorded_is_explained(self):
+        self.fake(other_duties=[{"slot": number, "duty": "block-proposal", "due": 1, "done": 0, "missed": {reason: 1},
+                                 "missed_details": {reason: "0 approved"}}
+                                for number, reason in (("96", "already_recorded"), ("95", "refused"))])
+        self.assertRegex(self.holdfast("status"), r"\n96 +block-proposal .* already_recorded: .*check that it is in the chain\n"
+                                                  r"95 +block-proposal .* missed 1: 0 approved\n")
+
     def test_keys_that_are_silent_are_active_all_the_same(self):
         watched = {"name": "doppelganger", "ok": True, "since": "2026-11-21T10:01:00.000Z", "detail": "2 keys are watched"}
         self.fake(health(checks=[watched]), validators={"known": 256, "active": 254, "held_back": 2})
