@@ -52,7 +52,8 @@ int back_up_some(const BackupOptions& options, const std::vector<PublicKey>& key
     }
     std::printf(
         "Copied %s to %s, with passwords%s.\n"
-        "Anyone who can read this folder can sign with the keys: keep it private. To restore them:\n"
+        "Anyone who can read this folder can sign with the keys: keep it private.\n"
+        "To restore them, once every other client with these keys has stopped permanently:\n"
         "  holdfast keys import --from %s\n",
         count_text(count.value(), "key").c_str(), options.to.c_str(),
         options.without_history ? "" : " and slashing-protection data", options.to.c_str());

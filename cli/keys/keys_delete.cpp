@@ -91,14 +91,16 @@ void print_delete_advice(const DeleteOptions& options, const std::vector<PublicK
     const char* const to = options.to.c_str();
     std::printf(
         "Moved %s to %s, with passwords and slashing-protection data.\n"
-        "The protectors now refuse them for every instance. Restart each instance that had them, without these keys.\n\n",
+        "The protectors now refuse these keys for every instance. Restart each instance that had them, without them.\n"
+        "For a pair, follow \"Change the configuration\" in docs/operate/pair.md.\n\n",
         count_text(keys.size(), "key").c_str(), to);
     std::printf(
         "To use them with another client:\n"
         "  1. Import %s/%s into it.\n"
         "  2. Import the keys.\n"
         "  3. Start it no earlier than epoch %s.\n"
-        "To restore them here:\n"
+        "To restore them here, first stop every other client that has used them, remove them from it, and import its\n"
+        "slashing-protection data with `holdfast protection import`. Otherwise the validators can be slashed. Then run:\n"
         "  holdfast keys import --from %s\n"
         "  %s\n",
         to, kCopiedHistoryFile, std::to_string(first_safe_epoch(history)).c_str(), to,

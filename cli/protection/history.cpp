@@ -135,7 +135,8 @@ Result<void> check_covers(const protection::ImportFindings& findings, const std:
     if (lacking.empty()) return success();
     return failure(ErrorCode::kInvalidArgument, file + " has no records for " + std::to_string(lacking.size()) +
                                                     " of these keys, including " + to_hex(lacking.front()) +
-                                                    "; if they have never signed, give --new-validators");
+                                                    "; export it again from the client that signed with them. "
+                                                    "Give --new-validators only if they have never signed");
 }
 
 std::vector<MemberOutcome> send_history(const Connection& connection, const History& history) {

@@ -221,7 +221,9 @@ class Delete(KeysTest):
         fcntl.flock(folder, fcntl.LOCK_SH)
         self.assertIn("stop it first", self.delete(cluster, self.keys[0], code=1))
         self.assertEqual(self.listed(self.ours), sorted(self.keys[:2]))
-        self.assertIn("Moved 1 key to", self.delete(cluster, self.keys[0], "--while-running"))
+        output = self.delete(cluster, self.keys[0], "--while-running")
+        self.assertIn("Moved 1 key to", output)
+        self.assertRegex(output, r"(?s)first stop every other client.*holdfast protection import.*holdfast protection lift")
 
 
 if __name__ == "__main__":
