@@ -159,7 +159,7 @@ std::string note_of(const Json::Value& report, bool adopted) {
     const Json::Value& details = part(report, "missed_details");
     for (const std::string& reason : details.isObject() ? details.getMemberNames() : std::vector<std::string>{}) {
         if (reason == "already_recorded") {
-            add("already_recorded: another block was approved for this slot, which is expected in the slot of a handover; "
+            add("already_recorded: another block was approved for this slot, usually just before a takeover; "
                 "check that it is in the chain");
             continue;
         }

@@ -107,6 +107,14 @@ Task<void> ProposalDuty::perform(Slot slot) {
         if (may && proposer_at_(slot)) co_await propose(work);
     }
     if (work->report.missed_count() > 0) gave_up_ = slot;
+    if (work->recorded && work->report.taken_over) {
+        // A handover can be faster than the previous instance's block.
+        const bool in_chain = co_await wait_for_block(work, work->end);
+        if (in_chain) {
+            work->report.missed.clear();
+            work->report.what = "proposed by the previous instance";
+        }
+    }
     if (work->report.done + work->report.missed_count() == 0) leave_to_others(work->report, 1);
     finish_report(work->report, observer_);
     co_await work->payload.join();
@@ -160,7 +168,10 @@ Task<std::optional<signing::Approval>> ProposalDuty::approve(Work& work, Root si
         if (!decision.approvals.empty()) co_return std::move(decision.approvals.front());
         const Denial denial = decision.denials.empty() ? Denial{} : decision.denials.front();
         if (denial.kind != Denial::Kind::kNoQuorum) {
-            work.report.miss(reason_of(denial, slot), 1, denial.reason);
+            const MissedReason reason = reason_of(denial, slot);
+            if (reason == MissedReason::kAlreadyRecorded)
+                work.recorded = std::get<protection::BlockMark>(denial.record).signing_root;
+            work.report.miss(reason, 1, denial.reason);
             co_return std::nullopt;
         }
         // No quorum yet: the same question again is harmless, and a protector may come back.

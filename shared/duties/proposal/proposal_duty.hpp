@@ -93,6 +93,8 @@ private:
         bool of_another{false};          // node of the cluster
         bool by_builder{false};          // that node's block needs no contents to be published
         std::set<std::size_t> blamed{};  // nodes, for their blocks
+        // The signing root of another block that the protectors have approved for this slot.
+        std::optional<Root> recorded{};
         bool payload_begun{false};
         SideBySide payload;
     };
@@ -133,6 +135,7 @@ private:
     Task<std::optional<Signature>> sign(Work& work);
     Task<std::optional<signing::Approval>> approve(Work& work, Root signing_root);
     Task<void> publish(WorkPtr work, Signature signature);
+    [[nodiscard]] bool is_approved_block(const Work& work, const Root& root) const;
     Task<bool> wait_for_block(WorkPtr work, SteadyTime until);
     Task<void> deliver_payload(WorkPtr work);
     Task<Result<Signature>> sign_payload(const Work& work);

@@ -58,6 +58,12 @@ Task<void> ProposalDuty::publish(WorkPtr work, Signature signature) {
     }
 }
 
+bool ProposalDuty::is_approved_block(const Work& work, const Root& root) const {
+    if (!work.recorded) return root == work.root;
+    const Domain domain = parts_.domain_at(ethereum::kDomainBeaconProposer, work.report.epoch);
+    return ethereum::compute_signing_root(root, domain) == *work.recorded;
+}
+
 // Whether the chain has it before `until`; looked at least once.
 Task<bool> ProposalDuty::wait_for_block(WorkPtr work, SteadyTime until) {
     for (;;) {
@@ -67,7 +73,7 @@ Task<bool> ProposalDuty::wait_for_block(WorkPtr work, SteadyTime until) {
         while (asking->open() > 0) {
             const std::optional<beacon::NodeAnswer<Root>> answer = co_await asking->next(look);
             if (!answer) break;
-            if (answer->result && answer->result.value() == work->root) co_return true;
+            if (answer->result && is_approved_block(*work, answer->result.value())) co_return true;
         }
         if (look >= until) co_return false;
         co_await sleep_until(parts_.clock, look);

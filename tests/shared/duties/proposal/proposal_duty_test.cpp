@@ -159,6 +159,40 @@ TEST_F(ProposalDutyTest, AnotherBlockOfTheSlotIsRecorded_AReasonOfItsOwn) {
     expect_missed(MissedReason::kAlreadyRecorded, "conflicts");
 }
 
+class ProposalAfterTakeoverTest : public ProposalDutyTest {
+protected:
+    const Root previous_block = testing::root_of(9);
+
+    // Goes on duty after the previous instance's block was approved. Two seconds later, one node has `imported`.
+    void take_over(const Root& imported) {
+        quorum.recorded_block = protection::BlockMark{
+            kSlot, ethereum::compute_signing_root(previous_block, domain(ethereum::kDomainBeaconProposer, Epoch{0}))};
+        gate.close();
+        go_to(kSlot);
+        perform(kSlot);
+        time.advance(1s);
+        gate.open();
+        time.advance(2s);
+        EXPECT_THAT(quorum.block_requests, SizeIs(1));
+        EXPECT_TRUE(duty->idle()) << "waiting for the block must not delay a handover";
+        fakes[0]->head = imported;
+        time.advance(10s);
+        EXPECT_THAT(door.made, SizeIs(0));
+    }
+};
+
+TEST_F(ProposalAfterTakeoverTest, RecordedBlockArrives_NotMissed) {
+    take_over(previous_block);
+    EXPECT_EQ(report().missed_count(), 0U);
+    EXPECT_EQ(report().done, 0U);
+    EXPECT_TRUE(report().only_decided);
+}
+
+TEST_F(ProposalAfterTakeoverTest, DifferentBlockArrives_Missed) {
+    take_over(testing::root_of(8));
+    expect_missed(MissedReason::kAlreadyRecorded, "conflicts");
+}
+
 TEST_F(ProposalDutyTest, BlockOfALaterSlotIsRecorded_Refused) {
     quorum.recorded_block = protection::BlockMark{kSlot + 1, testing::root_of(9)};
     perform_whole(kSlot);
