@@ -83,10 +83,13 @@ class Pair:
         started = time.time()
         (at or to).must("failover" if to is self.secondary else "failback", timeout=timeout)
         wait_until(to.active, timeout, f"{to.name} to be on duty after the operator's command")
-        self.holder()
         move = first_move(to.status() or {"changes": []}, started, ON_DUTY)
         if move is None:
             raise ProcessError(f"{to.name} is on duty, but its status shows no such transition since the operator's command")
+        if move.why.startswith("no instance is active"):
+            # The other instance has stopped signing and told the protectors. Its /activez follows at its next drain step.
+            wait_until(lambda: self.on_duty() == [to], timeout, "the drained instance to report that it is off duty")
+        self.holder()
         return move.when - started
 
 
