@@ -113,6 +113,9 @@ class Runner:
         with concurrent.futures.ThreadPoolExecutor(self._options.jobs) as pool:
             try:
                 return [each for each in pool.map(lambda one: self._run_one(one, stop_at_failure), sequences) if each]
+            except KeyboardInterrupt:
+                run.interrupted.set()
+                raise
             finally:
                 self._stopping.set()
 

@@ -11,6 +11,7 @@ import signal
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 from pathlib import Path
 
@@ -30,6 +31,8 @@ UNSHARE = ["unshare", "--user", "--map-root-user", "--net", "--mount", "--pid", 
 SLOT_MS = 1250
 QUIET_SLOTS = 2
 TIMEOUT_SLOTS_PER_STEP = 200
+# Ends all running sequences, which do not receive the terminal's Ctrl-C.
+interrupted = threading.Event()
 
 
 @dataclasses.dataclass
@@ -54,10 +57,17 @@ def run(sequence: Sequence, older: str = "", slot_ms: int = SLOT_MS, keep: bool 
     slot_ms += sequence.seed * 7 % 61
     environment = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
     environment |= {"PYTHONPATH": str(Path(__file__).parents[2]), "PATH": os.environ["PATH"] + ":/usr/sbin:/sbin"}
-    with open(folder / "harness.log", "wb") as log, contextlib.suppress(subprocess.TimeoutExpired):
-        subprocess.run([*UNSHARE, sys.executable, "-B", "-m", __name__, str(sequence), folder, older, str(slot_ms)],
-                       stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=environment, check=False,
-                       timeout=TIMEOUT_SLOTS_PER_STEP * len(sequence.steps) * slot_ms / 1000)
+    deadline = time.monotonic() + TIMEOUT_SLOTS_PER_STEP * len(sequence.steps) * slot_ms / 1000
+    # Linux shares the processors equally among process sessions, and each program has its own. In a common one, the TLS
+    # proxies of all sequences together would get the share of a single program.
+    with open(folder / "harness.log", "wb") as log, subprocess.Popen(
+            [*UNSHARE, sys.executable, "-B", "-m", __name__, str(sequence), folder, older, str(slot_ms)],
+            stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=environment, start_new_session=True) as process:
+        try:
+            while process.poll() is None and time.monotonic() < deadline and not interrupted.is_set():
+                time.sleep(0.2)
+        finally:
+            process.kill()
     if not (folder / "result.json").exists():
         last_line = (folder / "harness.log").read_text().strip().rpartition("\n")[2]
         return Result(sequence, "broken", [judge.Violation("harness", 0, last_line or "no result")], {}, str(folder))
