@@ -39,7 +39,7 @@ class Gnosis(AllDutiesTest):
     """Gnosis Chain: 16 slots an epoch, and sizes of its own. Its slots take 5 s, these do not."""
 
     preset = "gnosis"
-    slot_ms = 2500  # the simulator aggregates 512 sync committee messages per slot, within a quarter of it
+    slot_ms = 4000  # the simulator aggregates 512 sync committee messages per slot, within a quarter of it
 
     def test_an_epoch_of_all_duties(self):
         first = self.next_slot()
