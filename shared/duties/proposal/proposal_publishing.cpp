@@ -66,9 +66,12 @@ bool ProposalDuty::is_approved_block(const Work& work, const Root& root) const {
 
 // Whether the chain has it before `until`; looked at least once.
 Task<bool> ProposalDuty::wait_for_block(WorkPtr work, SteadyTime until) {
+    // Head events cannot identify a block by its signing root, so slow nodes need time to respond.
+    const Duration timeout = work->recorded ? parts_.nodes.spec().slot_duration() / 6 : options_.retry;
     for (;;) {
         if (known_head_(work->root)) co_return true;
-        const SteadyTime look = parts_.clock.steady() + options_.retry;
+        const SteadyTime now = parts_.clock.steady();
+        const SteadyTime look = std::max(now + options_.retry, std::min(now + timeout, until));
         const auto asking = parts_.nodes.each(&beacon::BeaconNode::block_root, look, to_string(work->duty.slot));
         while (asking->open() > 0) {
             const std::optional<beacon::NodeAnswer<Root>> answer = co_await asking->next(look);

@@ -188,8 +188,30 @@ TEST_F(ProposalAfterTakeoverTest, RecordedBlockArrives_NotMissed) {
     EXPECT_TRUE(report().only_decided);
 }
 
+TEST_F(ProposalAfterTakeoverTest, SlowNodeHasItAndAnotherHangs_NotMissed) {
+    fakes[0]->behaviour["block_root"].delay = 1s;
+    fakes[1]->behaviour["block_root"].hang = true;
+    take_over(previous_block);
+    EXPECT_EQ(report().missed_count(), 0U);
+}
+
+TEST_F(ProposalAfterTakeoverTest, AllNodesHang_Missed) {
+    for (auto* fake : fakes) fake->behaviour["block_root"].hang = true;
+    take_over(previous_block);
+    expect_missed(MissedReason::kAlreadyRecorded, "conflicts");
+}
+
 TEST_F(ProposalAfterTakeoverTest, DifferentBlockArrives_Missed) {
     take_over(testing::root_of(8));
+    expect_missed(MissedReason::kAlreadyRecorded, "conflicts");
+}
+
+// Without a takeover, the recorded block is another client's.
+TEST_F(ProposalDutyTest, RecordedBlockIsInTheChainWithoutATakeover_Missed) {
+    fakes[0]->head = testing::root_of(9);
+    quorum.recorded_block = protection::BlockMark{
+        kSlot, ethereum::compute_signing_root(fakes[0]->head, domain(ethereum::kDomainBeaconProposer, Epoch{0}))};
+    perform_whole(kSlot);
     expect_missed(MissedReason::kAlreadyRecorded, "conflicts");
 }
 
