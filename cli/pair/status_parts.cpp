@@ -158,12 +158,9 @@ std::string note_of(const Json::Value& report, bool adopted) {
     if (const Json::Value& gave_up = part(report, "gave_up"); gave_up.isObject()) add(text_in(gave_up, "detail"));
     const Json::Value& details = part(report, "missed_details");
     for (const std::string& reason : details.isObject() ? details.getMemberNames() : std::vector<std::string>{}) {
-        if (reason == "already_recorded") {
-            add("already_recorded: another block was approved for this slot, usually just before a takeover; "
-                "check that it is in the chain");
-            continue;
-        }
         add("missed " + text_in(part(report, "missed"), reason.c_str()) + ": " + text_of(details[reason]));
+        if (reason == "already_recorded")
+            add("already_recorded: another block was approved for this slot; check that it is in the chain");
     }
     return note;
 }

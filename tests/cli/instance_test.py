@@ -136,7 +136,7 @@ class Status(InstanceTest):
         self.fake(other_duties=[{"slot": number, "duty": "block-proposal", "due": 1, "done": 0, "missed": {reason: 1},
                                  "missed_details": {reason: "0 approved"}}
                                 for number, reason in (("96", "already_recorded"), ("95", "refused"))])
-        self.assertRegex(self.holdfast("status"), r"\n96 +block-proposal .* already_recorded: .*check that it is in the chain\n"
+        self.assertRegex(self.holdfast("status"), r"\n96 +block-proposal .* missed 1: 0 approved; already_recorded: .*check that it is in the chain\n"
                                                   r"95 +block-proposal .* missed 1: 0 approved\n")
 
     def test_keys_that_are_silent_are_active_all_the_same(self):
