@@ -22,5 +22,9 @@ TEST(FailedCheckAdvice, AdviceToLift_NamesItsExceptions) {
     }
 }
 
+TEST(FailedCheckAdvice, Refusals_MayComeFromAnotherClient) {
+    EXPECT_THAT(failed_check_advice("refusals"), HasSubstr("if no key is halted, look for another client"));
+}
+
 }  // namespace
 }  // namespace holdfast::cli
