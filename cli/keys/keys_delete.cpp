@@ -91,7 +91,8 @@ void print_delete_advice(const DeleteOptions& options, const std::vector<PublicK
     const char* const to = options.to.c_str();
     std::printf(
         "Moved %s to %s, with passwords and slashing-protection data.\n"
-        "The protectors now refuse these keys for every instance. Restart each instance that had them, without them.\n"
+        "The protectors now refuse these keys for every instance. Remove them from any other instance too,\n"
+        "and restart each instance that had them.\n"
         "For a pair, follow \"Change the configuration\" in docs/operate/pair.md.\n\n",
         count_text(keys.size(), "key").c_str(), to);
     std::printf(

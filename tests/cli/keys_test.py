@@ -89,7 +89,7 @@ class Import(KeysTest):
         cluster = Cluster(self.run_, members=1, quorum=1, tls=False).start().wait_voting()
         self.assertIn("nimbus_beacon_node slashingdb export FILE", self.import_(cluster, code=2))
         output = self.import_(cluster, "--history", self.history(self.keys[:1]), code=2)
-        self.assertIn(f"has no records for 1 of these keys, including {self.keys[1]}", output)
+        self.assertIn(f"has no records for 1 of these keys, including {self.keys[1]}; export it again", output)
         self.assertIn("--allow-future", self.import_(cluster, "--history", self.history(self.keys, target=1021220), code=2))
         cluster.stop("p1")
         self.assertIn("no keys were imported", self.import_(cluster, "--history", self.history(self.keys), code=1))
