@@ -18,11 +18,13 @@ from pathlib import Path
 MODEL = Path(__file__).with_name("quorum.pml")
 CHANGES = Path(__file__).with_name("membership.pml")  # its flags begin with -DSTARTS
 RECOVERY = Path(__file__).with_name("recovery.pml")  # its flags begin with -DRECOVERY
+HALTS = Path(__file__).with_name("halts.pml")  # its flags begin with -DHALTS
 SKIPPED = 77
 
 # Flags, what they stand for; whether something must be found. Requests that outlive the wait may also carry a promise, so that the
 # fence (which is not about safety) is not checked with them.
 INTACT = [
+    ("-DHALTS -DN=1 -DQ=1 -DFAULTS=3", "halts: 1 of 1, three restores"),
     ("", "2 of 3"),
     ("-DLOSSES=1", "2 of 3, a disk is lost"),
     ("-DSTARTS=3", "changes of members: 2 of 3, two operators, three restarts with another file"),
@@ -30,6 +32,7 @@ INTACT = [
     ("-DRECOVERY -DN=1 -DQ=1 -DSNAPSHOT", "1 of 1: a snapshot is restored"),
 ]
 INTACT_LARGE = [
+    ("-DHALTS -DN=3 -DQ=2 -DFAULTS=3", "halts: 2 of 3, three rejoins, or restores of any protectors together"),
     ("-DRECOVERY -DN=5 -DQ=4 -DREPLACE", "4 of 5: each side of a partition replaces members that live"),
     ("-DRECOVERY -DN=3 -DQ=2 -DSNAPSHOT", "2 of 3: all are restored from one snapshot"),
     ("-DSTARTS=5", "changes of members: 2 of 3, two operators, five restarts"),
@@ -43,6 +46,9 @@ INTACT_LARGE = [
     ("-DN=4 -DQ=3 -DRESTORES=1", "3 of 4, an old backup that the others have seen beyond"),
 ]
 MUTANTS = [
+    ("-DHALTS -DN=1 -DQ=1 -DFAULTS=1 -DNO_RESEND", "halts: the instance does not resend a halt after a restore"),
+    ("-DHALTS -DN=1 -DQ=1 -DFAULTS=1 -DNO_LIFT_RELAY", "halts: the instance does not resend a lift after a restore"),
+    ("-DHALTS -DN=3 -DQ=2 -DFAULTS=1 -DNO_REJOIN_RECORDS", "halts: a rejoin copies flags without their halts"),
     ("-DNO_OTHER_VOTE", "another vote for a target replaces the first"),
     ("-DNO_TARGET_BELOW", "a target below the record is voted"),
     ("-DNO_SOURCE_BELOW", "a source below the record is voted"),
@@ -63,6 +69,10 @@ MUTANTS = [
     ("-DRECOVERY -DN=1 -DQ=1 -DSNAPSHOT -DNO_LIMIT_AHEAD", "a restored snapshot had approved the next epoch"),
 ]
 MUTANTS_LARGE = [
+    ("-DHALTS -DN=1 -DQ=1 -DFAULTS=1 -DNO_INSTANCE_STORE", "halts: the instance keeps them in memory only"),
+    ("-DHALTS -DN=1 -DQ=1 -DFAULTS=1 -DNO_LIFT_RECORD", "halts: a lift deletes the halt instead of naming it"),
+    ("-DHALTS -DN=1 -DQ=1 -DFAULTS=1 -DNO_OTHER_HALTS", "halts: a lift clears the flag although another halt remains"),
+    ("-DHALTS -DN=3 -DQ=2 -DFAULTS=1 -DNO_REJOIN_COPY", "halts: a rejoin copies no halts"),
     ("-DLOSSES=1 -DNO_WAIT -DNO_FENCING_CHECK", "a rejoin does not wait for requests in flight"),
     ("-DLOSSES=1 -DNO_READS_ENOUGH", "a rejoin reads one member"),
     ("-DLOSSES=1 -DNO_TAKES_HIGHEST", "a rejoin takes the first answer"),
@@ -80,6 +90,7 @@ def search(flags):
     with tempfile.TemporaryDirectory() as folder:
         model = CHANGES if flags.startswith("-DSTARTS") else MODEL
         model = RECOVERY if flags.startswith("-DRECOVERY") else model
+        model = HALTS if flags.startswith("-DHALTS") else model
         made = run(["spin", "-a", *flags.split(), str(model)], folder)
         built = run(["gcc", "-O1", "-w", "-DSAFETY", "-DCOLLAPSE", "-DMEMLIM=8000", "-o", "pan", "pan.c"], folder)
         if made.returncode or built.returncode:
