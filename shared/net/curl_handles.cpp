@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "shared/base/assert.hpp"
+#include "shared/net/failures.hpp"
 #include "shared/net/system_trust.hpp"
 #include "shared/net/url.hpp"
 
@@ -24,7 +25,7 @@ constexpr long kKeepaliveIdleSeconds = 2;
 constexpr long kKeepaliveIntervalSeconds = 1;
 // Well within a slot, yet three retransmissions at a round-trip time of 300 ms.
 constexpr Duration kUnacknowledgedMax = std::chrono::seconds{5};
-// A changed address is found at once, and a peer that is down causes about one lookup per second.
+// For the few names that NameCache leaves to libcurl.
 constexpr long kDnsCacheSeconds = 1;
 // Large responses need fewer turns of the loop than with the default of 16 KiB.
 constexpr long kReceiveBufferBytes = 100L << 10U;
@@ -48,9 +49,18 @@ std::string_view pool_origin(std::string_view url) {
     return url.substr(0, url.find_first_of("/?#", scheme == std::string_view::npos ? 0 : scheme + 3));
 }
 
+bool CurlHandle::connected() const { return socket != CURL_SOCKET_BAD && !is_closed_by_peer(socket); }
+
+std::string name_to_resolve(std::string_view url, const HttpClientOptions& options) {
+    if (!options.unix_socket.empty()) return {};
+    const std::string host = lower(host_of(url));
+    const bool local = host == "localhost" || host.ends_with(".localhost");
+    return local || is_ip_address(host) || host.find('%') != std::string::npos ? std::string{} : host;
+}
+
 Duration connect_limit(std::string_view url, const HttpClientOptions& options) {
-    const bool needs_lookup = options.unix_socket.empty() && !is_ip_address(host_of(url));
-    return options.connect_timeout * (1 + (needs_lookup ? 1 : 0) + (url.starts_with("https") ? 2 : 0));
+    const bool named = options.unix_socket.empty() && !is_ip_address(host_of(url));
+    return options.connect_timeout * (1 + (named ? 1 : 0) + (url.starts_with("https") ? 2 : 0));
 }
 
 void detect_dead_peer(curl_socket_t socket, Duration connect_limit) {
@@ -110,6 +120,7 @@ void CurlHandles::give_back(std::unique_ptr<CurlHandle> handle, SteadyTime now) 
     curl_easy_setopt(easy, CURLOPT_HEADERDATA, nullptr);
     curl_easy_setopt(easy, CURLOPT_WRITEDATA, nullptr);
     curl_easy_setopt(easy, CURLOPT_HTTPHEADER, nullptr);
+    curl_easy_setopt(easy, CURLOPT_RESOLVE, nullptr);
     curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, nullptr);
     curl_easy_setopt(easy, CURLOPT_POSTFIELDS, nullptr);
     curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE_LARGE, curl_off_t{-1});

@@ -18,7 +18,12 @@ namespace holdfast::net {
 // Scheme, credentials, host and port of a valid URL. Only requests with the same origin share connections.
 [[nodiscard]] std::string_view pool_origin(std::string_view url);
 
-// The limit for opening a connection: `connect_timeout` for each round trip. The name lookup and TCP take one each, TLS two.
+// The host of a valid URL, if it must be looked up. Empty for an IP address, a Unix socket, and the names of localhost, which
+// libcurl resolves without a name server.
+[[nodiscard]] std::string name_to_resolve(std::string_view url, const HttpClientOptions& options);
+
+// The limit for opening a connection: `connect_timeout` for each round trip. TCP takes one and TLS two. A host name gets
+// another, because it may have several addresses.
 [[nodiscard]] Duration connect_limit(std::string_view url, const HttpClientOptions& options);
 
 // Makes the kernel close a TCP connection whose peer stopped acknowledging, whether it is idle, streaming or sending.
@@ -39,6 +44,9 @@ struct CurlHandle {
     curl_socket_t socket{CURL_SOCKET_BAD};  // of the connection that the last request left open
     SteadyTime idle_since{};
     int resends{0};  // requests that curl repeated because the server had closed the connection
+
+    // Whether it has a connection that the server has not closed.
+    [[nodiscard]] bool connected() const;
 };
 
 class CurlHandles {

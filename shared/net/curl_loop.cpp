@@ -51,6 +51,10 @@ CurlLoop::CurlLoop(Executor executor, Clock& clock, const HttpClientOptions& opt
       multi_{(init_curl_once(), curl_multi_init())},
       tls_{options.tls},
       handles_{options},
+      names_{executor_, clock_,
+             [this] {
+                 for (CurlJob* job : jobs_) job->changed.notify_all();
+             }},
       connections_max_{options.connections_per_host_max} {
     HOLDFAST_ASSERT(multi_ != nullptr);
     curl_multi_setopt(multi_, CURLMOPT_SOCKETFUNCTION, &CurlLoop::on_socket);
@@ -162,6 +166,7 @@ void CurlLoop::close() {
         job->changed.notify_all();
     }
     handles_.close_all();
+    names_.close();
     curl_multi_cleanup(multi_);
     multi_ = nullptr;
     watches_.clear();

@@ -18,6 +18,7 @@
 #include "shared/base/time.hpp"
 #include "shared/net/curl_handles.hpp"
 #include "shared/net/http_client.hpp"
+#include "shared/net/name_cache.hpp"
 
 namespace holdfast::net {
 
@@ -75,6 +76,8 @@ public:
     // As of ClientTls, now. Requests that leave in one turn of the loop look at the files once.
     [[nodiscard]] std::shared_ptr<const TlsPemData> tls_texts();
     [[nodiscard]] CurlHandles& handles() { return handles_; }
+    // Its changes wake every job that has an alarm.
+    [[nodiscard]] NameCache& names() { return names_; }
 
 private:
     struct Watch;
@@ -87,6 +90,7 @@ private:
     std::shared_ptr<const TlsPemData> tls_texts_;
     bool tls_looked_at_{false};
     CurlHandles handles_;
+    NameCache names_;
     std::size_t connections_max_;  // per origin
     std::map<std::string, OriginQueue, std::less<>> queues_;
     std::vector<std::shared_ptr<Watch>> deferred_;  // sockets of patient requests, read together

@@ -47,6 +47,7 @@ CurlTransfer::~CurlTransfer() {
     }
     handle_.reset();
     curl_slist_free_all(header_list_);
+    curl_slist_free_all(address_list_);
 }
 
 bool CurlTransfer::reuses_connection() const { return job_.sends > 0 && sockets_opened_ == 0; }
@@ -75,9 +76,29 @@ Result<void> CurlTransfer::prepare() {
     return set_headers();
 }
 
-Result<void> CurlTransfer::start() {
+void CurlTransfer::take_connection() {
     CurlHandles& handles = loop_->handles();
     handle_ = job_.admitted ? handles.take(request_.url, loop_->tls_texts()) : handles.make(request_.url, loop_->tls_texts());
+    host_name_ = name_to_resolve(request_.url, options_);
+    needs_address_ = !host_name_.empty() && !handle_->connected();
+    if (needs_address_) loop_->names().refresh(host_name_);
+}
+
+// Also for an open connection, which curl may have to replace. The entry overrides the previous one in curl's DNS cache.
+Result<void> CurlTransfer::set_addresses() {
+    if (host_name_.empty()) return success();
+    const Result<std::string> addresses = loop_->names().addresses(host_name_);
+    if (!addresses && needs_address_) return error(addresses.error().code, addresses.error().message);
+    if (!addresses || addresses.value().empty()) return success();
+    const std::string entry = host_name_ + ":" + std::to_string(port_of(request_.url)) + ":" + addresses.value();
+    address_list_ = curl_slist_append(nullptr, entry.c_str());
+    HOLDFAST_ASSERT(address_list_ != nullptr);
+    curl_easy_setopt(handle_->easy.get(), CURLOPT_RESOLVE, address_list_);
+    return success();
+}
+
+Result<void> CurlTransfer::start() {
+    HOLDFAST_TRY(set_addresses());
     started_ = loop_->clock().steady();
     job_.patient = request_.patient;
     CURL* easy = job_.easy = handle_->easy.get();

@@ -21,10 +21,13 @@ public:
 
     // kInvalidArgument for a request that can't be sent as it is.
     Result<void> prepare();
-    // Joins the queue of its origin. start() may follow once admitted().
+    // Joins the queue of its origin. take_connection() may follow once admitted().
     void enqueue() { loop_->enqueue(job_, pool_origin(request_.url)); }
     [[nodiscard]] bool admitted() const { return job_.admitted; }
     // After prepare(). Without enqueue(), the transfer opens a connection of its own, outside the pool and its limit.
+    void take_connection();
+    // Whether start() must wait for the lookup of the host's name.
+    [[nodiscard]] bool resolving() const { return needs_address_ && loop_->names().pending(host_name_); }
     Result<void> start();
     // Rings once: the task wakes and finds alarm_rang().
     void set_alarm(SteadyTime when) { loop_->set_alarm(job_, when); }
@@ -57,7 +60,10 @@ private:
     std::shared_ptr<CurlLoop> loop_;
     const HttpClientOptions& options_;
     HttpRequest request_;
-    std::unique_ptr<CurlHandle> handle_;  // once it has started
+    std::unique_ptr<CurlHandle> handle_;  // from take_connection() on
+    std::string host_name_;               // name_to_resolve()
+    bool needs_address_{false};           // it has a host name, and no open connection
+    curl_slist* address_list_{nullptr};
     SteadyTime started_{};
     int sockets_opened_{0};
     int refusal_{0};  // errno of an address that refused the connection before another address was tried
@@ -80,6 +86,7 @@ private:
     void take_header(std::string_view line);
     void make_room();
     void resume_in_next_turn();
+    Result<void> set_addresses();
     Result<void> set_headers();
     void add_header(const std::string& line);
     void set_method();

@@ -12,6 +12,7 @@ struct Shared {
 };
 
 constexpr std::string_view kClientClosed = "the client was closed";
+constexpr std::string_view kStillResolving = ": the lookup of the host name has not finished; check the name servers";
 
 // The task that asks may be cancelled at any time.
 struct Asked {
@@ -36,6 +37,10 @@ Task<Result<HttpResponse>> send_with(std::shared_ptr<const Shared> shared, HttpR
     transfer.set_alarm(deadline);
     transfer.enqueue();
     while (!transfer.admitted() && !is_interrupted(transfer)) co_await transfer.wait();
+    if (!is_interrupted(transfer)) transfer.take_connection();
+    while (transfer.resolving() && !is_interrupted(transfer)) co_await transfer.wait();
+    if (transfer.resolving())
+        co_return transfer.error(ErrorCode::kTimeout, no_response_within(allowed).append(kStillResolving));
     if (!is_interrupted(transfer)) {
         HOLDFAST_CO_TRY(transfer.start());
     }
@@ -57,8 +62,13 @@ Task<Result<void>> stream_with(std::shared_ptr<const Shared> shared, HttpRequest
     CurlTransfer transfer{shared->loop, shared->options, std::move(request)};
     if (shared->loop->closed()) co_return transfer.error(ErrorCode::kCancelled, kClientClosed);
     HOLDFAST_CO_TRY(transfer.prepare());
-    HOLDFAST_CO_TRY(transfer.start());
     transfer.set_alarm(shared->loop->clock().steady() + silence_max);
+    transfer.take_connection();
+    while (transfer.resolving() && !is_interrupted(transfer)) co_await transfer.wait();
+    if (transfer.client_closed()) co_return transfer.error(ErrorCode::kCancelled, kClientClosed);
+    if (transfer.resolving())
+        co_return transfer.error(ErrorCode::kTimeout, no_data_within(silence_max).append(kStillResolving));
+    HOLDFAST_CO_TRY(transfer.start());
     while (true) {
         const int status = transfer.status();
         const bool answered = status >= 200;

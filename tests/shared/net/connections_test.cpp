@@ -19,6 +19,7 @@ struct MockResolver {
     std::atomic<const char*> address{"127.0.0.1"};
     std::atomic<bool> blocked{false};
     std::atomic<int> running{0};
+    std::atomic<int> error{0};
 };
 
 MockResolver& mock_resolver() {
@@ -35,7 +36,7 @@ extern "C" int getaddrinfo(const char* name, const char* service, const addrinfo
     MockResolver& resolver = mock_resolver();
     ++resolver.running;
     resolver.blocked.wait(true);
-    const int status = real(resolver.address, service, hints, result);
+    const int status = resolver.error != 0 ? resolver.error.load() : real(resolver.address, service, hints, result);
     --resolver.running;
     return status;
 }
@@ -89,6 +90,7 @@ struct ConnectionsFixture : TlsTest {
     ConnectionsFixture() {
         write_leaf("server", ca, {.hosts = "IP:127.0.0.1,DNS:localhost,DNS:peer.test"});
         mock_resolver().address = "127.0.0.1";
+        mock_resolver().error = 0;
     }
     ~ConnectionsFixture() override {
         cancel(group);
@@ -130,6 +132,17 @@ struct ConnectionsFixture : TlsTest {
         std::function<bool(std::string_view)> on_data = [this](std::string_view) { return ++streams_open > 0; };
         const Result<void> ended = co_await client->stream(std::move(stream), std::chrono::hours{1}, std::move(on_data));
         if (!ended && ended.error().code == ErrorCode::kUnavailable) ++streams_ended;
+    }
+    void release_resolver() {
+        mock_resolver().blocked = false;
+        mock_resolver().blocked.notify_all();
+        EXPECT_TRUE(run_until([] { return mock_resolver().running == 0; }));
+    }
+    // Closes the connections, and lets the known address become due for another lookup.
+    void restart_server(const std::string& address = "127.0.0.1") {
+        stop_server();
+        listen(address);
+        turn_for(milliseconds{1100});
     }
     void expect_success(HttpRequest message) {
         const auto response = send(std::move(message));
@@ -228,12 +241,43 @@ TEST_F(ConnectionsFixture, PacketsVanish_RequestIsResentAndStreamEnds) {
 TEST_F(ConnectionsFixture, ChangedAddress_IsResolvedAgain) {
     listen();
     expect_success(request("/"));
-    stop_server();
-    expect_failure(request("/"), kLong, ErrorCode::kNobodyThere);
     mock_resolver().address = "127.0.0.2";
-    listen("127.0.0.2");
-    turn_for(milliseconds{2100});  // libcurl measures the age of its DNS entries in whole seconds
+    restart_server("127.0.0.2");
     expect_success(request("/"));
+}
+
+TEST_F(ConnectionsFixture, HangingResolver_TheLastKnownAddressIsUsed) {
+    listen();
+    expect_success(request("/"));
+    mock_resolver().blocked = true;
+    restart_server();
+    expect_success(request("/"));
+    group.spawn("stream", follow_stream());
+    EXPECT_TRUE(run_until([&] { return streams_open == 1; }));
+    EXPECT_EQ(mock_resolver().running, 1);
+    release_resolver();
+}
+
+TEST_F(ConnectionsFixture, SlowLookup_OutlivesItsRequest_AndServesTheNext) {
+    listen();
+    mock_resolver().blocked = true;
+    expect_failure(request("/", "POST"), milliseconds{50}, ErrorCode::kTimeout);
+    EXPECT_TRUE(run_until([] { return mock_resolver().running == 1; }));
+    release_resolver();
+    mock_resolver().blocked = true;
+    expect_success(request("/", "POST"));
+    release_resolver();
+}
+
+TEST_F(ConnectionsFixture, AnAddressOutlastsFailingNameServers_ButNotTheRemovalOfItsName) {
+    listen();
+    expect_success(request("/"));
+    mock_resolver().error = EAI_AGAIN;
+    restart_server();
+    expect_success(request("/"));
+    mock_resolver().error = EAI_NONAME;
+    restart_server();
+    expect_failure(request("/"), kLong, ErrorCode::kUnavailable);
 }
 
 TEST_F(ConnectionsFixture, HangingResolver_DoesNotBlockTheLoop) {
