@@ -133,8 +133,9 @@ std::vector<NodeState> BeaconNodes::states() const {
 }
 
 std::size_t BeaconNodes::size() const { return impl_->set->nodes.size(); }
-std::size_t BeaconNodes::fit_count() const { return impl_->set->judge.fit_nodes().size(); }
-bool BeaconNodes::fit(std::size_t index) const { return impl_->set->judge.fitness(index) == Fitness::kFit; }
+std::size_t BeaconNodes::fit_count() const { return impl_->set->judge.fit_count(); }
+bool BeaconNodes::fit(std::size_t index) const { return impl_->set->judge.usable(index); }
+Task<void> BeaconNodes::wait_for_change() { return impl_->set->usable_changed.wait(); }
 bool BeaconNodes::isolated(std::size_t index) const { return impl_->set->isolated(index); }
 bool BeaconNodes::outvoted(std::size_t index) const { return impl_->set->outvoted(index); }
 

@@ -110,9 +110,13 @@ public:
 
     [[nodiscard]] std::vector<NodeState> states() const;
     [[nodiscard]] std::size_t size() const;
+    // Includes nodes that are optimistic for the moment of a block import, which is no outage.
     [[nodiscard]] std::size_t fit_count() const;
     [[nodiscard]] BeaconNode& node(std::size_t index);
+    // Whether the node may be used now: it is fit, and its head is verified. first() and each() ask only such nodes.
     [[nodiscard]] bool fit(std::size_t index) const;
+    // Until fit() changes for some node.
+    Task<void> wait_for_change();
     // Fewer nodes than the threshold have its head, and the others did not have its previous head a slot later either.
     [[nodiscard]] bool isolated(std::size_t index) const;
     // Isolated, while a threshold of fit nodes is not: duties follow those.

@@ -109,6 +109,7 @@ void adopt(NodeSet& set, const Connecting& state) {
     set.vote = state.vote;
     set.judge.set_threshold(state.vote.threshold());
     set.chain = state.vote.winner();
+    set.judge.set_optimistic_max(set.chain->spec.slot_duration() / 2);
     set.types = std::make_shared<const ethereum::TypeTable>(set.chain->spec);
     for (const auto& node : set.nodes) node->use_types(set.types);
     for (std::size_t i = 0; i < set.nodes.size(); ++i) {

@@ -50,7 +50,7 @@ void NodeJudge::on_chain(std::size_t node, std::string difference) {
     judge(it);
 }
 
-void NodeJudge::on_sync(std::size_t node, const SyncStatus& status, Slot now, bool late) {
+void NodeJudge::on_sync(std::size_t node, const SyncStatus& status, Slot now, bool late, SteadyTime at) {
     Node& it = nodes_[node];
     if (it.chain != Chain::kOurs) return;
     it.poll_failure.reset();
@@ -61,6 +61,8 @@ void NodeJudge::on_sync(std::size_t node, const SyncStatus& status, Slot now, bo
     if (!it.polled || it.polled_head != status.head_slot) it.head_since = now;
     it.polled_head = status.head_slot;
     it.sync = status;
+    it.optimistic_since = status.is_optimistic ? std::optional{it.optimistic_since.value_or(at)} : std::nullopt;
+    it.stays_optimistic = it.optimistic_since && at - *it.optimistic_since >= optimistic_max_;
     it.slow = late;
     now_ = now;
     score(it, true);
@@ -88,9 +90,17 @@ void NodeJudge::on_poll_failure(std::size_t node, const Error& error) {
     judge(it);
 }
 
-void NodeJudge::on_head(std::size_t node, Slot slot) {
+void NodeJudge::on_head(std::size_t node, Slot slot, bool optimistic) {
     Node& it = nodes_[node];
-    if (it.chain != Chain::kOurs || slot <= it.sync.head_slot) return;
+    if (it.chain != Chain::kOurs) return;
+    // A verified block says nothing about a later head.
+    if (optimistic != it.sync.is_optimistic && slot >= it.sync.head_slot) {
+        it.sync.is_optimistic = optimistic;
+        it.optimistic_since.reset();
+        it.stays_optimistic = false;
+        judge(it);
+    }
+    if (optimistic || slot <= it.sync.head_slot) return;
     it.sync.distance -= std::min(it.sync.distance, slot - it.sync.head_slot);
     it.sync.head_slot = slot;
     const auto best = best_head(node, std::nullopt);
@@ -116,7 +126,7 @@ void NodeJudge::on_use(std::size_t node, const Result<void>& outcome) {
         if (it.failed_uses < limits_.failures_max) it.failed_uses = 0;
         return;
     }
-    const bool needed = it.fitness == Fitness::kFit && fit_nodes().size() <= threshold_;
+    const bool needed = it.fitness == Fitness::kFit && fit_count() <= threshold_;
     if (needed && outcome.error().code == ErrorCode::kTimeout) return;
     ++it.failed_uses;
     it.last_failure = outcome.error().message;
@@ -134,10 +144,14 @@ bool NodeJudge::syncing(std::size_t node) const {
     return sync.is_syncing && now_ > sync.head_slot + limits_.syncing_slots_max && !somebody_vouches(sync.head_slot);
 }
 
+std::size_t NodeJudge::fit_count() const {
+    return static_cast<std::size_t>(std::ranges::count(nodes_, Fitness::kFit, &Node::fitness));
+}
+
 std::vector<std::size_t> NodeJudge::fit_nodes() const {
     std::vector<std::size_t> order(nodes_.size());
     std::iota(order.begin(), order.end(), std::size_t{0});
-    std::erase_if(order, [this](std::size_t i) { return nodes_[i].fitness != Fitness::kFit; });
+    std::erase_if(order, [this](std::size_t i) { return !usable(i); });
     std::ranges::stable_sort(order, {}, [this](std::size_t i) { return std::pair{nodes_[i].slow, -nodes_[i].score}; });
     return order;
 }
@@ -256,14 +270,17 @@ void NodeJudge::judge(Node& node) {
         return set(Fitness::kFailing,
                    std::to_string(node.failed_uses) + " consecutive requests failed; last error: " + node.last_failure);
     }
-    if (node.sync.is_optimistic) return set(Fitness::kOptimistic, "its execution client has not verified its head");
+    if (node.sync.is_optimistic && (node.stays_optimistic || node.fitness != Fitness::kFit)) {
+        return set(Fitness::kOptimistic, "its execution client has not verified its head");
+    }
     const std::size_t enough = node.fitness == Fitness::kFit ? 2 : 1;
     if (node.lagging_polls >= enough) {
         const bool by_execution = node.sync.el_offline;
         return set(by_execution ? Fitness::kOptimistic : Fitness::kBehind,
                    by_execution ? "its execution client is offline and " + node.lag : node.lag);
     }
-    set(Fitness::kFit, "head at slot " + to_string(node.sync.head_slot) + (node.slow ? ", slow to respond" : ""));
+    set(Fitness::kFit, "head at slot " + to_string(node.sync.head_slot) + (node.slow ? ", slow to respond" : "") +
+                           (node.sync.is_optimistic ? ", being verified" : ""));
 }
 
 }  // namespace holdfast::beacon

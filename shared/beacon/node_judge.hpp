@@ -7,7 +7,9 @@
 //                compared again before it is used: another node may have taken its address
 //   failing      its last poll got an error, or `failures_max` uses in a row failed: until its next poll, or, while it says
 //                that it is syncing (most makes refuse duties then), for `refusing_polls_max` polls
-//   optimistic   says so; or its execution node is offline and its head is not the best
+//   optimistic   has said so for `optimistic_max`; or its execution node is offline and its head is not the best. Some clients
+//                are optimistic during every block import. Such a node stays fit, but is not usable until a poll or a head
+//                event shows a verified head
 //   behind       head more than `behind_slots_max` below the best head of the others, at two polls in a row (a block that came
 //                after empty slots is not everywhere at once); one that was out is fit again only one slot below it. Where
 //                every node says that it is syncing, none can vouch for the others: then more than `syncing_slots_max` behind
@@ -46,14 +48,17 @@ public:
     // How many nodes must agree on an attestation; 1 until set.
     void set_threshold(std::size_t threshold) { threshold_ = threshold; }
 
+    // How long a fit node may be optimistic; zero until set.
+    void set_optimistic_max(Duration duration) { optimistic_max_ = duration; }
+
     // Genesis and spec were compared: `difference` says in what they differ from ours, empty if in nothing.
     void on_chain(std::size_t node, std::string difference);
-    // The answer to a poll, at the clock's slot `now`. `late`: it took longer than a healthy node needs.
-    void on_sync(std::size_t node, const SyncStatus& status, Slot now, bool late = false);
+    // The answer to a poll, at time `at` in slot `now`. `late`: it took longer than a healthy node needs.
+    void on_sync(std::size_t node, const SyncStatus& status, Slot now, bool late = false, SteadyTime at = {});
     // A poll, or the asking for genesis and spec, failed.
     void on_poll_failure(std::size_t node, const Error& error);
-    // A head event of a verified head.
-    void on_head(std::size_t node, Slot slot);
+    // A head event.
+    void on_head(std::size_t node, Slot slot, bool optimistic = false);
     // Its head at slot `head` was compared with the branch of the node that leader_to_compare() named.
     void on_branch(std::size_t node, Slot head, bool conflicts);
     // A use went well or failed. What the caller took back (kCancelled) says nothing.
@@ -62,6 +67,11 @@ public:
     [[nodiscard]] std::size_t size() const { return nodes_.size(); }
     [[nodiscard]] std::size_t threshold() const { return threshold_; }
     [[nodiscard]] Fitness fitness(std::size_t node) const { return nodes_[node].fitness; }
+    // Fit, and its head is verified. Only such a node is asked for anything that is signed.
+    [[nodiscard]] bool usable(std::size_t node) const {
+        return nodes_[node].fitness == Fitness::kFit && !nodes_[node].sync.is_optimistic;
+    }
+    [[nodiscard]] std::size_t fit_count() const;
     [[nodiscard]] const std::string& detail(std::size_t node) const { return nodes_[node].detail; }
     [[nodiscard]] int score(std::size_t node) const { return nodes_[node].score; }
     [[nodiscard]] bool slow(std::size_t node) const { return nodes_[node].slow; }
@@ -75,7 +85,7 @@ public:
     // Whether its genesis and spec are to be asked for before its next poll.
     [[nodiscard]] bool chain_unknown(std::size_t node) const { return nodes_[node].chain == Chain::kUnknown; }
 
-    // The fit ones: slow ones last, otherwise best score first, then in the order of the configuration.
+    // The usable ones: slow ones last, otherwise best score first, then in the order of the configuration.
     [[nodiscard]] std::vector<std::size_t> fit_nodes() const;
 
 private:
@@ -87,6 +97,8 @@ private:
         bool ever_polled{false};
         bool slow{false};
         SyncStatus sync;
+        std::optional<SteadyTime> optimistic_since;  // the first optimistic poll since its last verified head
+        bool stays_optimistic{false};
         Slot polled_head;
         Slot head_since;  // the clock's slot when a poll first showed `polled_head`
         std::size_t lagging_polls{0};
@@ -101,6 +113,7 @@ private:
     };
     Limits limits_;
     std::size_t threshold_{1};
+    Duration optimistic_max_{};
     std::vector<Node> nodes_;
     Slot now_;  // at the last poll
 

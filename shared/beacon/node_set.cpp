@@ -65,7 +65,7 @@ void NodeSet::review_forks(std::optional<std::size_t> answered) {
         const bool unknown = judge.chain_unknown(i);
         if (i == answered ? !(unknown || foreign || changed) : unknown || !changed) continue;
         judge.on_chain(i, std::move(differs));
-        log_change(i, before);
+        report_change(i, before);
     }
     warn_of_forks();
 }
@@ -103,21 +103,21 @@ void NodeSet::warn_of_forks() {
 
 void NodeSet::on_sync(std::size_t node, const SyncStatus& status, Duration took) {
     const Fitness before = judge.fitness(node);
-    judge.on_sync(node, status, current_slot(), took >= kShortTimeout);
-    log_change(node, before);
+    judge.on_sync(node, status, current_slot(), took >= kShortTimeout, clock.steady());
+    report_change(node, before);
     if (judge.fitness(node) == Fitness::kFit && std::exchange(seen[node].away, false)) push(node, ReturnEvent{});
 }
 
 void NodeSet::on_branch(std::size_t node, Slot head, bool conflicts) {
     const Fitness before = judge.fitness(node);
     judge.on_branch(node, head, conflicts);
-    log_change(node, before);
+    report_change(node, before);
 }
 
 void NodeSet::on_poll_failure(std::size_t node, const Error& error) {
     const Fitness before = judge.fitness(node);
     judge.on_poll_failure(node, error);
-    log_change(node, before);
+    report_change(node, before);
     const bool only_slow = judge.fitness(node) == Fitness::kFit && error.code == ErrorCode::kTimeout;
     if (only_slow) log_info("Beacon node {} is slow but remains in use: {}", nodes[node]->url(), error.message);
     if (judge.fitness(node) == Fitness::kUnreachable) seen[node].away = true;
@@ -139,7 +139,7 @@ Duration NodeSet::fair_wait() const {
 
 bool NodeSet::is_heard(std::size_t node) const {
     const std::optional<Slot>& head = seen[node].announced;
-    return judge.fitness(node) == Fitness::kFit && !judge.slow(node) && head && *head + 1 >= current_slot();
+    return judge.usable(node) && !judge.slow(node) && head && *head + 1 >= current_slot();
 }
 
 bool NodeSet::isolated(std::size_t node) const {
@@ -159,7 +159,7 @@ void NodeSet::on_use(std::size_t node, const Result<void>& outcome, Duration giv
     if (!outcome && outcome.error().code == ErrorCode::kTimeout && given < fair_wait()) return;
     const Fitness before = judge.fitness(node);
     judge.on_use(node, outcome);
-    log_change(node, before);
+    report_change(node, before);
     if (judge.fitness(node) != before) seen[node].look->notify_all();
 }
 
@@ -170,11 +170,14 @@ void NodeSet::on_event(std::size_t node, const NodeEvent& event) {
         seen[node].last_event_slot = head->slot;
         seen[node].announced = head->slot;
         const Fitness before = judge.fitness(node);
-        if (!head->execution_optimistic) {
-            judge.on_head(node, head->slot);
+        judge.on_head(node, head->slot, head->execution_optimistic);
+        if (head->execution_optimistic) {
+            // Most clients send no second event when the head has been verified.
+            seen[node].look->notify_all();
+        } else {
             heads.add(node, head->slot, head->block);
         }
-        log_change(node, before);
+        report_change(node, before);
     }
     push(node, event);
 }
@@ -185,7 +188,8 @@ void NodeSet::push(std::size_t node, const NodeEvent& event) {
     events.push({node, clock.steady(), event});
 }
 
-void NodeSet::log_change(std::size_t node, Fitness before) const {
+void NodeSet::report_change(std::size_t node, Fitness before) {
+    if (std::exchange(seen[node].usable, judge.usable(node)) != judge.usable(node)) usable_changed.notify_all();
     const Fitness after = judge.fitness(node);
     if (after == before) return;
     if (after == Fitness::kFit) {

@@ -36,6 +36,8 @@ struct NodeSet {
         Slot last_event_slot;
         std::size_t deaf_polls{0};      // polls in a row that saw a head of which no event came
         bool away{false};               // could not be reached since it was fit last
+        bool resubscribed{false};       // since its genesis was last read
+        bool usable{false};             // as last reported through `usable_changed`
         std::optional<Slot> announced;  // the head of its last event
         // Something has happened: it is polled as soon as those of whom nothing is heard.
         std::unique_ptr<Notifier> look{std::make_unique<Notifier>()};
@@ -54,6 +56,7 @@ struct NodeSet {
     std::vector<Seen> seen;
     Channel<NodeEventAt> events;
     std::size_t events_dropped{0};
+    Notifier usable_changed;
     TaskGroup watching;
     std::vector<std::unique_ptr<TaskGroup>> following;  // one a node: a stream that went deaf is begun anew
     TaskGroup sending;
@@ -74,7 +77,7 @@ struct NodeSet {
     // What an answer may take: a twelfth of a slot, at least 250 ms.
     [[nodiscard]] Duration fair_wait() const;
 
-    // It is fit, and its events tell its heads.
+    // It is usable, and its events tell its heads.
     [[nodiscard]] bool is_heard(std::size_t node) const;
 
     // As BeaconNodes has them.
@@ -101,7 +104,7 @@ private:
     std::map<std::string, std::uint64_t> warned_;  // by text: how many epochs were left
 
     void push(std::size_t node, const NodeEvent& event);
-    void log_change(std::size_t node, Fitness before) const;
+    void report_change(std::size_t node, Fitness before);
     void follow(const ethereum::ChainSpec& spec);
     void warn_of_forks();
 };

@@ -1,6 +1,7 @@
 #include "shared/beacon/node_watch.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "shared/base/log.hpp"
 #include "shared/base/tick.hpp"
@@ -19,6 +20,7 @@ constexpr int kPollsToHear = 3;
 
 void follow_anew(const std::shared_ptr<NodeSet>& set, std::size_t node) {
     set->seen[node].deaf_polls = 0;
+    set->seen[node].resubscribed = true;
     set->seen[node].stream_opened = set->clock.steady();
     set->following[node]->cancel();
     set->following[node]->spawn("events", follow_node(set, node));
@@ -37,6 +39,25 @@ Duration chain_every(const NodeSet& set) {
     return spec.slot_duration() * static_cast<std::int64_t>(spec.slots_per_epoch());
 }
 
+void record_chain(const std::shared_ptr<NodeSet>& set, std::size_t node, ChainIdentity identity) {
+    const auto before = set->vote.answer(node);
+    const bool others = before && before->spec.forks() != identity.spec.forks();
+    set->on_chain(node, std::move(identity));
+    if (others) follow_anew(set, node);
+}
+
+// Another node may have taken the address between two polls. Runs after a successful poll, so that it does not delay the
+// detection of an outage.
+Task<void> recheck_chain(std::shared_ptr<NodeSet> set, std::size_t node) {
+    if (!std::exchange(set->seen[node].resubscribed, false)) co_return;
+    Result<ChainIdentity> identity = co_await ask_chain(set, node, set->poll_timeout(node));
+    if (identity) {
+        record_chain(set, node, std::move(identity).value());
+    } else {
+        set->seen[node].resubscribed = true;
+    }
+}
+
 // Compares the node's chain with ours where that is due; whether the node is on it.
 Task<bool> check_chain(std::shared_ptr<NodeSet> set, std::size_t node) {
     const bool foreign = set->judge.fitness(node) == Fitness::kForeign;
@@ -47,13 +68,11 @@ Task<bool> check_chain(std::shared_ptr<NodeSet> set, std::size_t node) {
     if (!unknown && !due) co_return !foreign;
     seen.chain_asked = set->clock.steady();
     const bool whole = unknown || foreign;
+    if (whole) seen.resubscribed = false;
     Task<Result<ChainIdentity>> asking = whole ? ask_chain(set, node, set->long_timeout()) : ask_for_forks(set, node);
     Result<ChainIdentity> identity = co_await std::move(asking);
     if (identity) {
-        const auto before = set->vote.answer(node);
-        const bool others = before && before->spec.forks() != identity.value().spec.forks();
-        set->on_chain(node, std::move(identity).value());
-        if (others) follow_anew(set, node);
+        record_chain(set, node, std::move(identity).value());
     } else if (whole) {
         set->on_poll_failure(node, identity.error());
     }
@@ -116,6 +135,7 @@ Task<void> poll(std::shared_ptr<NodeSet> set, std::size_t node) {
     if (refuses) co_return;
     set->on_sync(node, status.value(), took);
     restart_deaf_stream(set, node, status.value().head_slot);
+    co_await recheck_chain(set, node);
     co_await compare_branch(set, node);
     co_await ask_version(set, node);
 }
@@ -152,10 +172,14 @@ Task<void> watch_forks(std::shared_ptr<NodeSet> set) {
 Task<void> follow_node(std::shared_ptr<NodeSet> set, std::size_t node) {
     NodeSet::Seen& seen = set->seen[node];
     Duration pause = set->options.reconnect_min;
-    while (true) {
+    for (bool again = false;; again = true) {
         if (set->judge.fitness(node) == Fitness::kForeign) {
             co_await sleep_for(set->clock, set->options.reconnect_max);
             continue;
+        }
+        if (again) {
+            seen.resubscribed = true;
+            seen.look->notify_all();
         }
         seen.stream_opened = set->clock.steady();
         seen.last_event_slot = set->judge.head_slot(node);

@@ -8,8 +8,8 @@
 
 namespace holdfast::beacon {
 
-// Without end: polls the node's sync status; reads its genesis and spec whenever it may have become another node, and
-// its spec once an epoch.
+// Without end: polls the node's sync status; reads its genesis and spec whenever it may have become another node (after an
+// outage, and when its event stream reconnects), and its spec once an epoch.
 Task<void> watch_node(std::shared_ptr<NodeSet> set, std::size_t node);
 // Without end: looks at the chain's forks at the start of each epoch.
 Task<void> watch_forks(std::shared_ptr<NodeSet> set);

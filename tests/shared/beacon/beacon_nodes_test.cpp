@@ -544,5 +544,26 @@ TEST_F(BeaconNodesTest, TheObjectMayGoWhileItsTasksRun) {
     EXPECT_EQ(fakes[0]->asked.size(), 0U);
 }
 
+TEST_F(BeaconNodesTest, GenesisIsRecheckedWhenTheEventStreamReconnects) {
+    connect_and_start();
+    fakes[1]->genesis_said = other_genesis();
+    time.advance(seconds{5});
+    ASSERT_EQ(fitness(1), Fitness::kFit);
+    fakes[1]->end_events(success());
+    time.advance(milliseconds{1100});
+    EXPECT_EQ(fitness(1), Fitness::kForeign);
+    EXPECT_EQ(fakes[0]->asked["genesis"], 1U);
+}
+
+TEST_F(BeaconNodesTest, ANodeIsLeftOutAfterHalfASlotOfBeingOptimistic) {
+    connect_and_start();
+    fakes[1]->sync.is_optimistic = true;
+    time.advance(seconds{5});
+    EXPECT_FALSE(nodes->fit(1));
+    EXPECT_EQ(nodes->fit_count(), 3U);
+    time.advance(seconds{3});
+    EXPECT_EQ(fitness(1), Fitness::kOptimistic);
+}
+
 }  // namespace
 }  // namespace holdfast::beacon

@@ -350,5 +350,37 @@ TEST_F(NodeJudgeTest, ScoresFallByFiveRiseByOneAndOrderTheNodes) {
     EXPECT_EQ(judge.score(1), 0);
 }
 
+TEST_F(NodeJudgeTest, ABrieflyOptimisticNodeIsNoOutage_ButIsNotUsed) {
+    judge.set_optimistic_max(std::chrono::seconds{6});
+    start(100, 100, 100);
+    SyncStatus status = at(101);
+    status.is_optimistic = true;
+    const auto poll_at = [&](int second) { judge.on_sync(0, status, now, false, SteadyTime{} + std::chrono::seconds{second}); };
+    poll_at(1);
+    poll_at(6);
+    EXPECT_EQ(judge.fit_count(), 3U);
+    EXPECT_EQ(judge.fit_nodes(), (std::vector<std::size_t>{1, 2}));
+    judge.on_head(0, Slot{100});
+    EXPECT_FALSE(judge.usable(0)) << "only the parent is verified";
+    judge.on_head(0, Slot{101});
+    EXPECT_TRUE(judge.usable(0));
+
+    poll_at(13);
+    EXPECT_EQ(judge.fitness(0), Fitness::kFit) << "each import has its own time";
+    poll_at(19);
+    EXPECT_EQ(judge.fitness(0), Fitness::kOptimistic);
+    judge.on_head(0, Slot{101});
+    EXPECT_TRUE(judge.usable(0));
+}
+
+TEST_F(NodeJudgeTest, AnOptimisticHeadEventSuspendsTheNodeUntilAPollShowsAVerifiedHead) {
+    start(100, 100, 100);
+    judge.on_head(0, Slot{101}, true);
+    EXPECT_EQ(judge.fitness(0), Fitness::kFit);
+    EXPECT_FALSE(judge.usable(0));
+    poll(0, at(101));
+    EXPECT_TRUE(judge.usable(0));
+}
+
 }  // namespace
 }  // namespace holdfast::beacon

@@ -212,7 +212,7 @@ TEST_F(SyncCommitteeDutyTest, OptimisticUnfitAndOtherSlotsEvents_DoNotCount) {
     EXPECT_TRUE(fakes[0]->sync_messages.empty());
     fakes[2]->sync.is_optimistic = true;
     time.advance(1100ms);
-    ASSERT_EQ(nodes->fit_count(), 2U);
+    ASSERT_FALSE(nodes->fit(2));
     announce(2, 1, root_of(1));
     time.advance(100ms);
     EXPECT_TRUE(fakes[0]->sync_messages.empty());
