@@ -69,7 +69,8 @@ const Dispute* Disputes::blocking(Epoch target) const {
 
 const Dispute* Disputes::resolved_against(const ethereum::Checkpoint& target) const {
     const auto found = std::ranges::find_if(records_, [&target](const Dispute& one) {
-        return one.agreed && one.epoch() <= target.epoch && target.epoch <= one.agreed->epoch && *one.agreed != target;
+        const bool resolved = one.state == Dispute::State::kResolved && one.agreed;
+        return resolved && one.epoch() <= target.epoch && target.epoch <= one.agreed->epoch && *one.agreed != target;
     });
     return found == records_.end() ? nullptr : &*found;
 }

@@ -25,7 +25,7 @@ struct Dispute {
     enum class State : std::uint8_t {
         kOpen,
         kDismissed,  // by an operator; the witness opens no other until its nodes have agreed again
-        kResolved,   // a threshold of the witness's nodes agrees again
+        kResolved,   // a threshold of the witness's nodes agrees again, or another instance's has confirmed `agreed`
     };
     // The checkpoints of one side.
     struct Claim {
@@ -37,8 +37,9 @@ struct Dispute {
     std::string witness;
     std::uint64_t sequence{0};  // higher for each new dispute of the witness
     State state{State::kOpen};
-    std::vector<Claim> claims;                     // at least two
-    std::optional<ethereum::Checkpoint> agreed{};  // the target that resolved it
+    std::vector<Claim> claims;  // at least two
+    // The target that resolved it. While it is open: the target of the witness's only live branch, if the others have ended.
+    std::optional<ethereum::Checkpoint> agreed{};
 
     [[nodiscard]] Epoch epoch() const { return claims.front().target.epoch; }
     [[nodiscard]] bool open() const { return state == State::kOpen; }

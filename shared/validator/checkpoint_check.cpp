@@ -9,6 +9,13 @@ HealthCheck check_checkpoints(const duties::DisputeWatch& watch) {
     for (const protection::Dispute& dispute : watch.disputes().all()) {
         if (dispute.open()) detail += (detail.empty() ? "" : "; ") + duties::explain_open_dispute(dispute);
     }
+    const auto refused = watch.recently_refused();
+    if (detail.empty() && refused) {
+        return {"checkpoints", false,
+                "attestations for target " + to_string(refused->epoch) + "/" + to_hex(refused->root) +
+                    " were not signed, because a dispute was resolved for another target after they had been decided",
+                false};
+    }
     if (detail.empty()) return {"checkpoints", true, "no checkpoint dispute is open", false};
     if (watch.unrecorded()) {
         detail +=

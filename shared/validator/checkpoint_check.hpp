@@ -1,4 +1,5 @@
-// The health check `checkpoints` fails while any instance has an open dispute. As a safety stop it causes no failover.
+// The health check `checkpoints` fails while any instance has an open dispute, and for a slot after a resolved one has
+// cost attestations. As a safety stop it causes no failover.
 #pragma once
 
 #include "shared/duties/attestation/dispute_watch.hpp"

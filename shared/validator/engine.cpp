@@ -261,7 +261,8 @@ void Engine::remember(const duties::SlotReport& report) {
 }
 
 HealthCheck Engine::check_preparation() const {
-    const std::vector<std::string> complaints = duties_->notices().problems();
+    std::vector<std::string> complaints = duties_->proposal().problems();
+    std::ranges::move(duties_->notices().problems(), std::back_inserter(complaints));
     if (complaints.empty()) return {"preparation", true, "fee recipients registered", false};
     const std::string others = complaints.size() > 1 ? " (and " + std::to_string(complaints.size() - 1) + " more)" : "";
     return {"preparation", false, complaints.front() + others, false};

@@ -148,6 +148,7 @@ public:
     [[nodiscard]] bool fenced() const { return quorum_.fenced_by().has_value(); }
     // Nothing before start().
     [[nodiscard]] const ethereum::SlotClock* slots() const { return slots_ ? &*slots_ : nullptr; }
+    [[nodiscard]] std::uint64_t slots_per_epoch() const { return nodes_.spec().slots_per_epoch(); }
     [[nodiscard]] const duties::AttesterDutiesService* attester_duties() const {
         return duties_ ? &duties_->attester_duties() : nullptr;
     }

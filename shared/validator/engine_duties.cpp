@@ -189,6 +189,18 @@ void EngineDuties::follow(TaskGroup& background) {
     background.spawn("duty cross-check", cross_check_.run());
     background.spawn("checkpoint disputes", disputes_.keep_in_sync());
     background.spawn("beacon node disagreements", disputes_.examine_disagreements());
+    background.spawn("beacon node changes", wake_on_node_changes());
+}
+
+// The other duties use RetryingRequest, which looks for usable nodes at every retry.
+Task<void> EngineDuties::wake_on_node_changes() {
+    for (;;) {
+        co_await parts_.nodes.wait_for_change();
+        attestation_.on_nodes_changed();
+        attester_duties_.wake();
+        outlook_.wake();
+        sync_duties_.wake();
+    }
 }
 
 void EngineDuties::on_event(const beacon::NodeEventAt& at) {

@@ -95,6 +95,7 @@ public:
     [[nodiscard]] const duties::AttesterDutiesService& attester_duties() const { return attester_duties_; }
     [[nodiscard]] const duties::SyncMembers& sync_members() const { return sync_duties_.members(); }
     [[nodiscard]] const duties::DisputeWatch& disputes() const { return disputes_; }
+    [[nodiscard]] const duties::ProposalDuty& proposal() const { return proposal_; }
     [[nodiscard]] const duties::DutyOutlook& outlook() const { return outlook_; }
     [[nodiscard]] const duties::DutyCrossCheck& cross_check() const { return cross_check_; }
     [[nodiscard]] const duties::ProposerPreparation& preparation() const { return preparation_; }
@@ -129,6 +130,7 @@ private:
                                         std::vector<beacon::SyncSubscription> sync, SteadyTime deadline);
     [[nodiscard]] duties::ProposalOptions proposal_options(duties::ProposalOptions options);
     Task<void> prepare_ahead();
+    Task<void> wake_on_node_changes();
     Task<void> look_at_heads();
     void on_head(std::size_t node, const beacon::HeadEvent& head);
     [[nodiscard]] std::optional<beacon::ProposerDuty> proposer_at(Slot slot) const;

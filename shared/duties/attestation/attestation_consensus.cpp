@@ -213,6 +213,14 @@ std::vector<NodeData> AttestationConsensus::disagreement() const {
     return answers;
 }
 
+std::vector<NodeData> AttestationConsensus::responses() const {
+    std::vector<NodeData> all;
+    for (std::size_t i = 0; i < nodes_.size(); ++i) {
+        if (nodes_[i].fit && nodes_[i].data) all.push_back({i, *nodes_[i].data});
+    }
+    return all;
+}
+
 GaveUp AttestationConsensus::give_up() const {
     const std::string threshold = std::to_string(settings_.threshold);
     const std::size_t fit = count_fit();

@@ -122,6 +122,8 @@ public:
     // One answer for each pair of source and target, if there are several and none has the threshold, once all fit nodes have
     // answered or have had `confirmation_wait` after the deadline. Otherwise empty.
     [[nodiscard]] std::vector<NodeData> disagreement() const;
+    // The last response of each fit node that has one.
+    [[nodiscard]] std::vector<NodeData> responses() const;
 
     [[nodiscard]] bool finished() const { return phase_ == Phase::kFinished; }
     [[nodiscard]] std::optional<SteadyTime> next_time() const;

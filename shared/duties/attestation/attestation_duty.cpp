@@ -54,7 +54,7 @@ Task<void> AttestationDuty::perform(Slot slot) {
     report.deadline = nodes_.spec().attestation_due(slot);
     report.started = clock_.now() - slots_.start_of(slot);
     report.due = pending_at(slot).size();
-    if (options_.disputes != nullptr && options_.disputes->awaits_agreement()) cache_.drop();
+    if (options_.disputes != nullptr && options_.disputes->needs_confirmation()) cache_.drop();
     // Others may need us to agree.
     if (report.due == 0 && cache_.knows(report.epoch) && options_.agreement == nullptr) co_return;
     const std::optional<GaveUp> hopeless = why_hopeless(report);
@@ -126,6 +126,15 @@ void AttestationDuty::on_event(const beacon::NodeEventAt& at) {
     }
 }
 
+// A head event that was ignored while its node was left out counts once the node is back.
+void AttestationDuty::on_nodes_changed() {
+    if (!current_ || current_->outcome()) return;
+    for (const SeenHead& head : seen_heads_) {
+        if (nodes_.fit(head.node) && !head.event.execution_optimistic) current_->on_head(head.node, head.event);
+    }
+    current_->wake();
+}
+
 void AttestationDuty::remember(const beacon::NodeEventAt& at, const beacon::HeadEvent& event) {
     // Also events of a slot that has not begun by our clock: they count when it begins.
     if (event.slot < slots_.slot_at(clock_.now())) return;
@@ -191,7 +200,7 @@ Task<AttestationDuty::Work> AttestationDuty::decide(SlotReport& report, std::sha
     run->close();
     report.decided = clock_.now() - slots_.start_of(report.slot);
     note_head(report, run->machine());
-    note_for_disputes(report.epoch, outcome);
+    note_for_disputes(*run, outcome);
     const auto* decided = std::get_if<Decided>(&outcome);
     if (decided != nullptr && options_.wait_for_duties) {
         const bool valid = co_await options_.wait_for_duties(report.epoch, decided->data.beacon_block_root, run->end());
@@ -203,13 +212,14 @@ Task<AttestationDuty::Work> AttestationDuty::decide(SlotReport& report, std::sha
 }
 
 // Cached checkpoints say nothing about whether the nodes agree now.
-void AttestationDuty::note_for_disputes(Epoch epoch, ConsensusOutcome& outcome) {
+void AttestationDuty::note_for_disputes(const ConsensusRun& run, ConsensusOutcome& outcome) {
     if (options_.disputes == nullptr) return;
     if (const auto* decided = std::get_if<Decided>(&outcome)) {
         if (decided->agreeing.size() >= options_.threshold) options_.disputes->on_agreement(decided->data.target);
         return;
     }
-    const std::optional<std::string> obstacle = options_.disputes->obstacle(epoch);
+    options_.disputes->on_no_agreement(run.machine().responses());
+    const std::optional<std::string> obstacle = options_.disputes->obstacle(nodes_.spec().epoch_of(run.slot()));
     if (obstacle && std::get<GaveUp>(outcome).reason == MissedReason::kNoAgreement) {
         outcome = GaveUp{MissedReason::kDisputedCheckpoints, *obstacle};
     }

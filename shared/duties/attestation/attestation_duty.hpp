@@ -91,6 +91,8 @@ public:
     void leave_out(ValidatorIndex validator, Epoch target);
     // Every event of every node, as it comes.
     void on_event(const beacon::NodeEventAt& event);
+    // BeaconNodes::fit() has changed for some node.
+    void on_nodes_changed();
     // Until all is caught up with, or can't be.
     Task<void> join() { return catching_up_.join(); }
     // Ends what is still being sent; after the last perform().
@@ -175,8 +177,8 @@ private:
     Task<void> vote(SlotReport& report);
     Task<Work> decide(SlotReport& report, std::shared_ptr<ConsensusRun> run);
     Task<ConsensusOutcome> agree(std::shared_ptr<ConsensusRun> run);
-    void note_for_disputes(Epoch epoch, ConsensusOutcome& outcome);
-    [[nodiscard]] std::optional<std::string> disputed(const SlotReport& report, const Work& work) const;
+    void note_for_disputes(const ConsensusRun& run, ConsensusOutcome& outcome);
+    [[nodiscard]] std::optional<std::string> disputed(const Work& work) const;
     [[nodiscard]] AttestationConsensus::KnownBlocks known_blocks(const ethereum::AttestationData& data) const;
     Task<void> confirm_previous_epoch(Epoch previous);
     Task<void> agree_late(Slot now);

@@ -80,16 +80,15 @@ void AttestationDuty::keep(SlotReport& report, const Work& work) {
     }
 }
 
-std::optional<std::string> AttestationDuty::disputed(const SlotReport& /*report*/, const Work& work) const {
+std::optional<std::string> AttestationDuty::disputed(const Work& work) const {
     if (options_.disputes == nullptr) return std::nullopt;
-    // Also the current slot's data may have been decided before the dispute was resolved against it.
-    return options_.disputes->obstacle_for_kept(work.data.target);
+    return options_.disputes->obstacle_for(work.data.target);
 }
 
 Task<void> AttestationDuty::approve_and_publish(SlotReport& report, Work& work) {
     for (;;) {
         // The current slot's attestation waits for the dispute to end: it may be a brief one.
-        const bool blocked = disputed(report, work).has_value();
+        const bool blocked = disputed(work).has_value();
         if (blocked && (report.caught_up || report.adopted)) break;
         if (!blocked) co_await attempt(report, work);
         if (work.pending.empty() || !may_go_on(work)) co_return;
@@ -100,7 +99,8 @@ Task<void> AttestationDuty::approve_and_publish(SlotReport& report, Work& work) 
         co_await sleep_for(clock_, options_.quorum_retry);
         if (!may_go_on(work)) co_return;
     }
-    const std::optional<std::string> dispute = disputed(report, work);
+    const std::optional<std::string> dispute = disputed(work);
+    if (dispute) options_.disputes->on_refusal(work.data.target);
     report.miss(dispute ? MissedReason::kDisputedCheckpoints : MissedReason::kNoQuorum, names_of_duties(work.pending),
                 dispute.value_or(work.no_quorum));
     work.pending.clear();

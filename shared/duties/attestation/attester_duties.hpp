@@ -47,6 +47,8 @@ public:
     Task<void> run();
     // Others are active than before: drops duties of those who aren't, and fetches those of who has become it.
     void on_validators_changed();
+    // Retries failed requests now.
+    void wake() { wake_.notify_all(); }
     // It is known now who aggregates in `slot`: the nodes are told.
     void on_aggregators_known(Slot slot);
     // What is known otherwise: kept from an earlier run, or said by most nodes. As DutyBook::put(). `confirm`: it is asked for

@@ -31,6 +31,8 @@ public:
     // Called when AttestationConsensus::disagreement() has changed and is not empty.
     void on_disagreement(std::function<void(std::vector<NodeData>)> observer) { on_disagreement_ = std::move(observer); }
     void on_head(std::size_t node, const beacon::HeadEvent& event);
+    // The set of usable nodes has changed.
+    void wake() { changed_.notify_all(); }
     // The other nodes of the cluster were faster: this is what everybody votes for.
     void settle(const ethereum::AttestationData& data);
     // No more actions from here on; questions under way are cancelled.

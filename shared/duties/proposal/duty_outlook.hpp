@@ -37,6 +37,8 @@ public:
     // Has proposers asked for again when a head names another block than their epoch's duties stand on. Where nodes don't say
     // on which (v1 of the call): when a head names another one than the head before it.
     void on_head(const beacon::HeadEvent& event);
+    // Retries failed requests now.
+    void wake() { wake_.notify_all(); }
     // What is known otherwise: kept from an earlier run, or said by most nodes. Slots that it leaves out keep the proposer that
     // is known, if both stand on the same block. kMalformed, and nothing is changed, if a slot lies outside the epoch or is
     // there twice. `confirm`: it is asked for all the same.

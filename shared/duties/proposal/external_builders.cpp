@@ -11,11 +11,13 @@ using beacon::BuilderConfig;
 using beacon::BuilderPreferences;
 using beacon::SignedRequestAuth;
 
+BuilderConfig ExternalBuilders::config_without_list(const PublicKey& key) const {
+    return {settings_.builder_min_bid, settings_.uses_builder(key) ? settings_.boost_factor(key) : 0};
+}
+
 Task<BuilderConfig> ExternalBuilders::config(beacon::ProposerDuty duty) {
-    BuilderConfig config;
-    config.min_bid = settings_.builder_min_bid;
+    BuilderConfig config = config_without_list(duty.key);
     if (!settings_.uses_builder(duty.key)) co_return config;
-    config.builder_boost_factor = settings_.boost_factor(duty.key);
     const std::vector<ExternalBuilder> builders = settings_.builders;  // the settings may change while this waits
     for (const ExternalBuilder& builder : builders) {
         const std::optional<SignedRequestAuth> made = co_await auth(duty, builder.auth_data);

@@ -23,6 +23,8 @@ public:
     // The configuration for the block of `duty`. A builder is omitted if its authentication cannot be signed. Without --builder
     // the list is empty and the locally built payload is preferred.
     Task<beacon::BuilderConfig> config(beacon::ProposerDuty duty);
+    // The same with an empty list, which needs no signature.
+    [[nodiscard]] beacon::BuilderConfig config_without_list(const PublicKey& key) const;
     // The preferences to send ahead of the proposal, one per builder.
     Task<std::vector<beacon::BuilderPreferences>> preferences(beacon::ProposerDuty duty);
 

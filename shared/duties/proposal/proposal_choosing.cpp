@@ -37,6 +37,24 @@ Cutoffs cutoffs_of(const ethereum::ChainSpec& spec, const BlockExpectation& expe
     return {usual, always ? std::max(usual, latest * 3 / 4) : usual};
 }
 
+// Proposals are rare, so a rejection stays visible long after its slot.
+constexpr Duration kRejectionShown = std::chrono::hours{24};
+
+// Removes the next optional part that may have caused `error`, and names it. Null if there is none.
+const char* drop_optional_part(BlockRequest& request, const Error& error) {
+    if (error.http_status == 0) return nullptr;
+    // The node queries the builders, so their failures may come back with any status.
+    if (!request.builders.builders.empty()) {
+        request.builders.builders.clear();
+        return "the builder list";
+    }
+    if (error.code != ErrorCode::kRefused) return nullptr;
+    if (std::exchange(request.graffiti, std::nullopt)) return "the graffiti";
+    const bool has_factor = request.fork < ethereum::ForkName::kGloas && request.builder_boost_factor;
+    request.builder_boost_factor.reset();
+    return has_factor ? "the builder boost factor" : nullptr;
+}
+
 std::string in_ether(beacon::Wei value) {
     char text[64];
     (void)std::snprintf(text, sizeof text, "%.6f ETH", static_cast<double>(value) / 1e18);
@@ -83,6 +101,37 @@ BlockRequest ProposalDuty::request(const Work& work) const {
     return request;
 }
 
+// After a rejection, repeats the request at once without its optional parts, one by one.
+Task<Result<ProducedBlock>> ProposalDuty::request_block(std::size_t node, BlockRequest request, SteadyTime deadline) {
+    std::string rejected;
+    for (;;) {
+        Result<ProducedBlock> block = co_await parts_.nodes.node(node).produce_block(request, deadline);
+        if (!block) {
+            const char* part = drop_optional_part(request, block.error());
+            if (part == nullptr) co_return block;
+            rejected = std::string{part} + "; check that setting, or upgrade the node. Its response: " + block.error().message;
+            continue;
+        }
+        if (rejected.empty()) {
+            rejections_.erase(node);
+        } else {
+            const std::string message = "beacon node " + parts_.nodes.node(node).url() + " produced the block of slot " +
+                                        to_string(request.slot) + " only without " + rejected;
+            log_warn("Slot {}: {}", request.slot.value, message);
+            rejections_.insert_or_assign(node, Rejection{message, parts_.clock.steady() + kRejectionShown});
+        }
+        co_return block;
+    }
+}
+
+std::vector<std::string> ProposalDuty::problems() const {
+    std::vector<std::string> messages;
+    for (const auto& [node, rejection] : rejections_) {
+        if (parts_.clock.steady() < rejection.shown_until) messages.push_back(rejection.message);
+    }
+    return messages;
+}
+
 // A node that pays the wrong fee recipient has restarted or never received ours. Sends it the fee recipient, gives it a moment
 // to start a new payload, and requests a block again.
 Task<Result<ProducedBlock>> ProposalDuty::remind_and_ask(std::size_t node, BlockRequest request,
@@ -91,7 +140,7 @@ Task<Result<ProducedBlock>> ProposalDuty::remind_and_ask(std::size_t node, Block
     const Result<void> prepared = co_await parts_.nodes.node(node).prepare_proposers(std::move(payees), deadline);
     if (!prepared) co_return prepared.error();
     co_await sleep_for(parts_.clock, options_.retry);
-    co_return co_await parts_.nodes.node(node).produce_block(request, deadline);
+    co_return co_await request_block(node, std::move(request), deadline);
 }
 
 RetryingRequest<ProducedBlock>::Send ProposalDuty::question(const Work& work,
@@ -100,7 +149,7 @@ RetryingRequest<ProducedBlock>::Send ProposalDuty::question(const Work& work,
                                             settings_.fee_recipient(work.duty.key).value_or(Address{})};
     return [this, astray = std::move(astray), payee, request = request(work), end = work.end](std::size_t node) {
         if (astray->contains(node)) return remind_and_ask(node, request, payee, end);
-        return parts_.nodes.node(node).produce_block(request, end);
+        return request_block(node, request, end);
     };
 }
 

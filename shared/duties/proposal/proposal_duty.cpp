@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "shared/base/channel.hpp"
 #include "shared/base/log.hpp"
 #include "shared/duties/performing.hpp"
 #include "shared/ethereum/signing_root.hpp"
@@ -25,6 +26,11 @@ Result<Signature> signature_of(const Result<std::vector<signing::SignedKey>>& ma
     const auto found = std::ranges::find(made.value(), key, &signing::SignedKey::key);
     if (found == made.value().end()) return failure(ErrorCode::kNotFound, "the key is not loaded");
     return found->signature;
+}
+
+Task<void> deliver_config(Task<beacon::BuilderConfig> task, std::shared_ptr<Channel<beacon::BuilderConfig>> result) {
+    beacon::BuilderConfig config = co_await std::move(task);
+    result->push(std::move(config));
 }
 
 }  // namespace
@@ -120,6 +126,18 @@ Task<void> ProposalDuty::perform(Slot slot) {
     co_await work->payload.join();
 }
 
+// The builders' request authentications are normally signed ahead. If they are not, a slow signer must not cost the block.
+Task<beacon::BuilderConfig> ProposalDuty::builders_in_time(WorkPtr work) {
+    const auto result = std::make_shared<Channel<beacon::BuilderConfig>>();
+    work->payload.add("builder authentication", deliver_config(builders_.config(work->duty), result));
+    const SteadyTime until = parts_.clock.steady() + parts_.nodes.fair_wait();
+    std::optional<beacon::BuilderConfig> config = co_await result->pop_until(parts_.clock, until);
+    if (config) co_return std::move(*config);
+    log_warn("Slot {}: requesting the block without the builder list, because the signer is slow to authenticate it",
+             work->duty.slot.value);
+    co_return builders_.config_without_list(work->duty.key);
+}
+
 Task<void> ProposalDuty::propose(WorkPtr work) {
     const Counted performing{performing_};
     const Result<Signature> randao = co_await reveal(work->duty);
@@ -128,7 +146,7 @@ Task<void> ProposalDuty::propose(WorkPtr work) {
         co_return;
     }
     work->randao = randao.value();
-    if (parts_.fork_of(work->duty.slot) >= ethereum::ForkName::kGloas) work->builders = co_await builders_.config(work->duty);
+    if (parts_.fork_of(work->duty.slot) >= ethereum::ForkName::kGloas) work->builders = co_await builders_in_time(work);
     if (parts_.agreement == nullptr) {
         co_await choose(*work);
     } else {

@@ -71,6 +71,8 @@ public:
     [[nodiscard]] bool to_come(Slot slot) const { return gave_up_ != slot && proposer_at_(slot).has_value(); }
     // Nothing is under way that would still ask, sign or publish.
     [[nodiscard]] bool idle() const { return performing_ == 0; }
+    // A message for each node that produced its last block, within a day, only without an optional part of the request.
+    [[nodiscard]] std::vector<std::string> problems() const;
 
 private:
     struct Randao {
@@ -99,6 +101,10 @@ private:
         SideBySide payload;
     };
     using WorkPtr = std::shared_ptr<Work>;
+    struct Rejection {
+        std::string message;
+        SteadyTime shown_until;
+    };
 
     DutyParts parts_;
     const ProposerSettings& settings_;
@@ -108,6 +114,7 @@ private:
     KnownHead known_head_;
     DutyObserver observer_;
     std::map<Slot, Randao> randaos_;
+    std::map<std::size_t, Rejection> rejections_;  // by node
     std::optional<Slot> published_;
     std::optional<Slot> gave_up_;
     std::size_t performing_{0};
@@ -118,12 +125,14 @@ private:
     Task<std::optional<beacon::ProposerDuty>> find_duty(Slot slot);
     Task<Result<Signature>> reveal(beacon::ProposerDuty duty);
     Task<void> propose(WorkPtr work);
+    Task<beacon::BuilderConfig> builders_in_time(WorkPtr work);
     [[nodiscard]] BlockExpectation expectation(const Work& work) const;
     [[nodiscard]] beacon::BlockRequest request(const Work& work) const;
     [[nodiscard]] RetryingRequest<beacon::ProducedBlock>::Send question(const Work& work,
                                                                         std::shared_ptr<const std::set<std::size_t>> astray);
     Task<Result<beacon::ProducedBlock>> remind_and_ask(std::size_t node, beacon::BlockRequest request,
                                                        beacon::ProposerPreparation payee, SteadyTime deadline);
+    Task<Result<beacon::ProducedBlock>> request_block(std::size_t node, beacon::BlockRequest request, SteadyTime deadline);
     struct Choosing;
     Task<void> choose(Work& work);
     void warn_of_cutoff(const Work& work, const Choosing& choosing) const;

@@ -31,6 +31,8 @@ public:
     Task<void> run();
     // Drops removed validators and immediately fetches the duties of new ones.
     void on_validators_changed();
+    // Retries failed requests now.
+    void wake() { wake_.notify_all(); }
 
     [[nodiscard]] const SyncMembers& members() const { return members_; }
     // The last epoch of our membership: the end of this period, or of the next if we have a member there too. Empty if we have

@@ -142,6 +142,82 @@ TEST_F(EngineDisputesTest, AWaitingAttestationForTheLosingTargetIsNotSigned) {
     go_to(27, 0s);
     EXPECT_EQ(signed_in_epoch(3), 0U);
     EXPECT_TRUE(missed_as(26, MissedReason::kDisputedCheckpoints));
+    EXPECT_THAT(check().detail, HasSubstr("resolved for another target"));
+    EXPECT_FALSE(check().ok);
+    go_to(28, 0s);
+    EXPECT_EQ(signed_in_epoch(3), 2U) << "a threshold has confirmed the target after the resolution";
+    EXPECT_TRUE(check().ok);
+}
+
+TEST_F(EngineDisputesTest, AReorgAfterTheResolutionCostsNoAttestation) {
+    split();
+    begin();
+    go_to(25, 0s);
+    controls[0].own_branch_from = Slot{24};
+    go_to(26, 0s);
+    ASSERT_EQ(quorum.disputes.all().at(0).agreed->root, FakeChain::root(0xB1, 24));
+    controls[0].own_branch_from = controls[1].own_branch_from = std::nullopt;
+    go_to(32, 0s);
+    EXPECT_EQ(signed_in_epoch(3), 14U);
+}
+
+TEST_F(EngineDisputesTest, ARivalBranchWhoseNodeIsGone_EndsAfterHalfAnEpoch_AndCountsAgainWhenItReturns) {
+    split();
+    begin_warm();
+    go_to(25, 1s);
+    controls[1].down = true;
+    go_to(28, 6s);
+    EXPECT_FALSE(quorum.disputes.all().at(0).agreed);
+    go_to(29, 1s);
+    EXPECT_EQ(quorum.disputes.all().at(0).agreed, chain.data(Slot{28}, Slot{28}).target);
+    EXPECT_TRUE(quorum.disputes.all().at(0).open()) << "the other instance may follow the rival branch";
+    controls[1].down = false;
+    go_to(31, 1s);
+    EXPECT_FALSE(quorum.disputes.all().at(0).agreed);
+}
+
+TEST_F(EngineDisputesTest, ARivalBranchWithoutABlockForTwoEpochs_Ends_AndOpensNoOtherDispute) {
+    split();
+    controls[1].last_block = Slot{24};
+    begin_warm();
+    go_to(40, 6s);
+    EXPECT_FALSE(quorum.disputes.all().at(0).agreed);
+    go_to(41, 1s);
+    Dispute dispute = quorum.disputes.all().at(0);
+    EXPECT_EQ(dispute.agreed, chain.data(Slot{40}, Slot{40}).target);
+    dispute.state = Dispute::State::kResolved;
+    quorum.disputes.merge({dispute});
+    go_to(50, 0s);
+    EXPECT_EQ(quorum.disputes.all(), std::vector{dispute});
+    EXPECT_TRUE(check().ok);
+}
+
+TEST_F(EngineDisputesTest, ARivalBranchThatGrows_NeverEnds_NorDoesOneWhileAllNodesAreGone) {
+    split();
+    begin_warm();
+    go_to(50, 0s);
+    EXPECT_FALSE(quorum.disputes.all().at(0).agreed);
+    controls[0].down = controls[1].down = true;
+    go_to(60, 0s);
+    controls[1].down = false;
+    go_to(62, 1s);
+    EXPECT_FALSE(quorum.disputes.all().at(0).agreed);
+    EXPECT_TRUE(quorum.disputes.all().at(0).open());
+}
+
+TEST_F(EngineDisputesTest, TheOtherInstancesDisputeIsResolved_OnlyIfOurNodesConfirmItsRemainingTarget) {
+    begin();
+    Dispute dispute = dispute_of_the_other(Dispute::State::kOpen);
+    dispute.agreed = dispute.claims[1].target;
+    quorum.disputes.merge({dispute});
+    go_to(27, 6s);
+    EXPECT_EQ(signed_in_epoch(3), 0U);
+    ++dispute.sequence;
+    dispute.agreed = dispute.claims[0].target;
+    quorum.disputes.merge({dispute});
+    go_to(29, 0s);
+    EXPECT_EQ(quorum.disputes.all().at(0).state, Dispute::State::kResolved);
+    EXPECT_EQ(signed_in_epoch(3), 2U);
 }
 
 TEST_F(EngineDisputesTest, ADisputeThatNoQuorumHasRecordedSaysSo_AndIsRecordedLater) {

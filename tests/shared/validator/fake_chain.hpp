@@ -127,6 +127,7 @@ public:
         Duration duties_delay{};  // of attester duties
         bool wrong_head{false};
         std::optional<Slot> own_branch_from;  // its blocks from that slot on are others than the chain's
+        std::optional<Slot> last_block;       // it imports no later one
         bool forked_source{false};            // its attestation data names a source that the chain has not justified
         bool events{true};
         bool freezes{false};  // the first answer of a slot is the answer for the slot
@@ -307,7 +308,7 @@ public:
         for (;;) {
             co_await sleep_until(clock_, slots_.start_of(slot) + control_.block_delay);
             if (control_.down) co_return refused();
-            if (control_.events && !chain_.missing_blocks.contains(slot.value)) {
+            if (control_.events && !chain_.missing_blocks.contains(slot.value) && slot <= control_.last_block.value_or(slot)) {
                 const Epoch epoch = chain_.spec.epoch_of(slot);
                 on_event(beacon::HeadEvent{slot, root_at(slot), chain_.dependent_root(epoch), chain_.dependent_root(epoch + 1),
                                            false});
@@ -331,7 +332,8 @@ private:
     }
     [[nodiscard]] Slot head() const {
         const Slot now = slots_.slot_at(clock_.now());
-        return chain_.head_at(sees(now) || now.value == 0 ? now : now - 1);
+        const Slot seen = sees(now) || now.value == 0 ? now : now - 1;
+        return chain_.head_at(std::min(seen, control_.last_block.value_or(seen)));
     }
 
     // Of a node that doesn't have it yet, and is fit for all else.

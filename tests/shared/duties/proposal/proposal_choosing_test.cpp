@@ -258,5 +258,48 @@ TEST_F(ProposalNodesTest, NoListedNodeIsUsable_TheOthersAreQueried) {
     EXPECT_EQ(fakes[1]->asked["produce_block"], 0U);
 }
 
+class ProposalRejectionTest : public ProposalDutyTest {
+protected:
+    void reject_if(bool (*rejects)(const beacon::BlockRequest&), const Error& error) {
+        for (FakeBeaconNode* fake : fakes) {
+            fake->on_produce_block = [=, produce = fake->on_produce_block](const beacon::BlockRequest& request) {
+                return rejects(request) ? Result<beacon::ProducedBlock>{error} : produce(request);
+            };
+        }
+    }
+};
+
+TEST_F(ProposalRejectionTest, RejectedBuilderList_TheBlockIsRequestedAtOnceWithoutIt) {
+    settings.use_builder = true;
+    settings.builders = {builder_at("https://builder.example").value()};
+    reject_if([](const beacon::BlockRequest& request) { return !request.builders.builders.empty(); },
+              Error{ErrorCode::kInternal, "status 500: illegal character", 500});
+    perform_whole(kGloasSlot);
+    EXPECT_EQ(report().done, 1U);
+    EXPECT_EQ(report().decided, Duration{});
+    EXPECT_TRUE(requests.at(0).graffiti.has_value());
+    ASSERT_EQ(duty->problems().size(), 3U);
+    EXPECT_THAT(duty->problems().front(), HasSubstr("only without the builder list"));
+    EXPECT_THAT(duty->problems().front(), HasSubstr("illegal character"));
+}
+
+TEST_F(ProposalRejectionTest, RejectedGraffiti_IsAProblemUntilAWholeRequestIsAccepted) {
+    reject_if([](const beacon::BlockRequest& request) { return request.slot == kSlot && request.graffiti; },
+              Error{ErrorCode::kRefused, "status 400", 400});
+    perform_whole(kSlot);
+    EXPECT_EQ(report().done, 1U);
+    EXPECT_EQ(requests.at(0).builder_boost_factor, 0U);
+    EXPECT_EQ(duty->problems().size(), 3U);
+    perform_whole(kGloasSlot);
+    EXPECT_TRUE(duty->problems().empty());
+}
+
+TEST_F(ProposalRejectionTest, ANodeThatRejectsEveryRequest_IsNoProblemOfAnOptionalPart) {
+    reject_if([](const beacon::BlockRequest& /*request*/) { return true; }, Error{ErrorCode::kRefused, "status 400", 400});
+    perform_whole(kSlot);
+    expect_missed(MissedReason::kNoBlock, "status 400");
+    EXPECT_TRUE(duty->problems().empty());
+}
+
 }  // namespace
 }  // namespace holdfast::duties
