@@ -18,6 +18,8 @@ constexpr std::ptrdiff_t kBehindBlocksUnrelated = 8;
 constexpr Duration kHeadSkew = std::chrono::seconds{1};
 constexpr Duration kAdvantageHoldMin = std::chrono::seconds{2};
 constexpr int kConflictSlots = 2;
+// A branch that gains no block for this long is a stuck beacon node, not a rival.
+constexpr std::uint64_t kRivalBranchEpochs = 2;
 // An instance that has just started needs several blocks to find out that it is impaired too.
 constexpr int kImpairedSlots = 10;
 
@@ -90,7 +92,8 @@ bool Comparer::is_behind(const validator::Progress& leader, const validator::Pro
     return missing >= kBehindBlocks || (lag.head && now - lag.since >= (kBehindBlocks - 1) * slot + slot / 4);
 }
 
-void Comparer::track_conflict(const validator::Progress& ours, const std::optional<Performance>& peer, SteadyTime now) {
+void Comparer::track_conflict(const validator::Progress& ours, const std::optional<Performance>& peer,
+                              std::uint64_t slots_per_epoch, SteadyTime now) {
     if (peer && !ours.heads.empty() && !peer->progress.heads.empty()) {
         const HeadList& there = peer->progress.heads;
         peer_head_ = network_head(there);
@@ -98,6 +101,9 @@ void Comparer::track_conflict(const validator::Progress& ours, const std::option
         if (!conflict_since_ && on_different_branches(ours.heads, there)) conflict_since_ = now;
     }
     if (peer_head_ && ours.verified == peer_head_->root) conflict_since_.reset();
+    if (!peer_head_ || ours.heads.empty()) return;
+    const auto [older, newer] = std::minmax(peer_head_->slot, network_head(ours.heads).slot);
+    if (older + kRivalBranchEpochs * slots_per_epoch < newer) conflict_since_.reset();
 }
 
 Advantage Comparer::hold(Advantage found, Held& held, Duration slot, SteadyTime now) {
@@ -108,13 +114,14 @@ Advantage Comparer::hold(Advantage found, Held& held, Duration slot, SteadyTime 
     return now - held.since >= needed ? std::move(found) : Advantage{};
 }
 
-Comparison Comparer::compare(const Performance& ours, const std::optional<Performance>& peer, Duration slot, SteadyTime now) {
+Comparison Comparer::compare(const Performance& ours, const std::optional<Performance>& peer, Duration slot,
+                             std::uint64_t slots_per_epoch, SteadyTime now) {
     Comparison result;
     result.we_lose = ours.losing_duties;
     result.we_are_unable = !ours.able;
     result.ours_included = ours.progress.included;
     const HeadList& here = ours.progress.heads;
-    track_conflict(ours.progress, peer, now);
+    track_conflict(ours.progress, peer, slots_per_epoch, now);
     if (conflict_since_) result.unknown_head = peer_head_;
     result.diverged = conflict_since_ || ours.disputed || (peer && peer->disputed);
     // A conflict that was confirmed does not end when the primary goes down.

@@ -59,7 +59,7 @@ class Comparer {
 public:
     // `peer` is empty if the other instance did not respond, is starting, or is an older version.
     [[nodiscard]] Comparison compare(const Performance& ours, const std::optional<Performance>& peer, Duration slot,
-                                     SteadyTime now);
+                                     std::uint64_t slots_per_epoch, SteadyTime now);
 
 private:
     struct Held {
@@ -78,11 +78,12 @@ private:
     Lag our_lag_;
     Lag peer_lag_;
     std::optional<validator::RecentHead> peer_head_;
-    // Kept until the branches join: the older head soon drops out of the range that the other instance reports.
+    // Kept until the branches join or one of them ends: the older head soon drops out of the range that the other reports.
     std::optional<SteadyTime> conflict_since_;
     std::string conflict_;
 
-    void track_conflict(const validator::Progress& ours, const std::optional<Performance>& peer, SteadyTime now);
+    void track_conflict(const validator::Progress& ours, const std::optional<Performance>& peer, std::uint64_t slots_per_epoch,
+                        SteadyTime now);
     [[nodiscard]] static bool is_behind(const validator::Progress& leader, const validator::Progress& follower, Lag& lag,
                                         Duration slot, SteadyTime now);
     [[nodiscard]] static Advantage hold(Advantage found, Held& held, Duration slot, SteadyTime now);

@@ -134,7 +134,7 @@ void Coordinator::compare_performance(const PolledAnswer& answer, SteadyTime now
     }
     if (peer) peer_heads_ = peer->progress.heads;
     const bool was_better = comparison_ && comparison_->ours_is_better.exists();
-    comparison_ = comparer_.compare(ours, peer, duty_.slot_duration(), now);
+    comparison_ = comparer_.compare(ours, peer, duty_.slot_duration(), duty_.slots_per_epoch(), now);
     // Which of two fee recipients is right is known only if exactly one instance cannot read its source.
     if (role_.on_duty() && answer.health && !comparison_->ours_is_better.exists() &&
         answer.health->configuration.fee_recipients != options_.configuration.fee_recipients &&

@@ -41,6 +41,7 @@ public:
     [[nodiscard]] virtual std::vector<validator::HealthCheck> checks() const = 0;
     [[nodiscard]] virtual validator::Progress progress() const { return {}; }
     [[nodiscard]] virtual Duration slot_duration() const { return std::chrono::seconds{12}; }
+    [[nodiscard]] virtual std::uint64_t slots_per_epoch() const { return 32; }
     [[nodiscard]] virtual DrainView drain_view() const = 0;
     // If this instance is fenced, a message that names the instance on duty.
     [[nodiscard]] virtual std::optional<std::string> fenced_by() const = 0;

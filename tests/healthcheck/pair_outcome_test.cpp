@@ -268,6 +268,28 @@ TEST_F(PairOutcomeTest, ConflictEndsWhenThePrimarysLastHeadIsFoundInOurChain) {
     EXPECT_TRUE(rules.on_duty());
 }
 
+TEST_F(PairOutcomeTest, ConflictEndsWhenThePrimarysBranchHasNoBlockForTwoEpochs) {
+    secondary.branch = 1;
+    pass_slots(4);
+    primary.stuck = true;
+    pass_slots(63);
+    EXPECT_FALSE(check_named("pair_chain").ok);
+    EXPECT_EQ(moves, 0);
+    pass_slots(4);
+    EXPECT_TRUE(check_named("pair_chain").ok);
+    EXPECT_TRUE(rules.on_duty());
+}
+
+TEST_F(PairOutcomeTest, ConflictLastsWhileBothBranchesGrow_AndEndsWhenTheStandbysStops) {
+    secondary.branch = 1;
+    pass_slots(100);
+    EXPECT_FALSE(check_named("pair_chain").ok);
+    secondary.stuck = true;
+    pass_slots(67);
+    EXPECT_TRUE(check_named("pair_chain").ok);
+    EXPECT_EQ(moves, 0);
+}
+
 TEST_F(PairOutcomeTest, OwnBlockOnAnIsolatedNodeIsNotAnotherBranch) {
     primary.stuck = true;
     primary.import_block(++slot, true);
