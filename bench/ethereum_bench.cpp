@@ -10,6 +10,7 @@
 #include "shared/ethereum/message_table.hpp"
 #include "shared/ethereum/signing_root.hpp"
 #include "shared/signing/keystore.hpp"
+#include "shared/signing/prepared_message.hpp"
 
 namespace holdfast::ethereum {
 namespace {
@@ -48,21 +49,24 @@ void sign_same_message(benchmark::State& state) {
 }
 BENCHMARK(sign_same_message)->Unit(benchmark::kMicrosecond);
 
-// A slot's votes on one thread, table included; `sign_same_message` times as many is what they would cost one by one.
-void sign_with_many_keys(benchmark::State& state) {
+// One message signed by many keys on one thread, including the hash to the curve and the table, if any.
+void sign_with_many_keys(benchmark::State& state, signing::Arithmetic arithmetic) {
     std::vector<std::array<std::uint8_t, 32>> secrets;
     for (std::int64_t i = 0; i < state.range(0); ++i) secrets.push_back(interop_secret(static_cast<std::uint64_t>(i)));
     const std::vector<MessageTable::SecretView> views(secrets.begin(), secrets.end());
     std::vector<Signature> signatures(secrets.size());
-    const HashedMessage message{Root{{1}}};
     for (auto _ : state) {
-        MessageTable{message, secrets.size()}.sign(views, signatures);
+        signing::PreparedMessage{Root{{1}}, secrets.size(), arithmetic}.sign(views, signatures);
         benchmark::DoNotOptimize(signatures.data());
     }
     state.counters["each"] = benchmark::Counter(static_cast<double>(state.iterations() * state.range(0)),
                                                 benchmark::Counter::kIsRate | benchmark::Counter::kInvert);
 }
-BENCHMARK(sign_with_many_keys)->Arg(4)->Arg(31)->Arg(313)->Arg(3125)->Unit(benchmark::kMicrosecond);
+void key_counts(benchmark::internal::Benchmark* run) {
+    run->Arg(4)->Arg(31)->Arg(313)->Arg(3125)->Unit(benchmark::kMicrosecond);
+}
+BENCHMARK_CAPTURE(sign_with_many_keys, blst, signing::Arithmetic::kBlst)->Apply(key_counts);
+BENCHMARK_CAPTURE(sign_with_many_keys, table, signing::Arithmetic::kUnauditedTable)->Apply(key_counts);
 
 void make_table(benchmark::State& state) {
     const HashedMessage message{Root{{1}}};

@@ -46,7 +46,7 @@ Task<Result<void>> KeyRing::load() {
     auto keys = std::make_shared<KeySet>();
     keys->known.insert(load.loaded.keys.begin(), load.loaded.keys.end());
     keys->listed = list_of(load.loaded.keys);
-    keys->signer = std::make_shared<signing::LocalDoor>(std::move(load.loaded), workers_);
+    keys->signer = std::make_shared<signing::LocalDoor>(std::move(load.loaded), workers_, arithmetic_);
     keys_ = std::move(keys);
     co_return success();
 }

@@ -31,8 +31,9 @@ public:
     };
 
     // `workers` do the signing. `clock` and `workers` must outlive the object. Call stop() before destroying it.
-    KeyRing(Executor executor, Clock& clock, WorkerPool& workers, signing::KeystoreSource source)
-        : clock_{clock}, workers_{workers}, source_{std::move(source)}, tasks_{std::move(executor)} {}
+    KeyRing(Executor executor, Clock& clock, WorkerPool& workers, signing::KeystoreSource source,
+            signing::Arithmetic arithmetic)
+        : clock_{clock}, workers_{workers}, arithmetic_{arithmetic}, source_{std::move(source)}, tasks_{std::move(executor)} {}
 
     // Returns kCancelled after cancel_load(), otherwise the errors of load_keystores(). Progress is logged and available from
     // loading().
@@ -53,6 +54,7 @@ public:
 private:
     Clock& clock_;
     WorkerPool& workers_;
+    signing::Arithmetic arithmetic_;
     // A separate thread, so that signing never waits for keystore decryption.
     WorkerPool loader_{1};
     signing::KeystoreSource source_;

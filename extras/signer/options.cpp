@@ -11,6 +11,7 @@
 #include "shared/net/common_options.hpp"
 #include "shared/net/listener_options.hpp"
 #include "shared/protection/own_files.hpp"
+#include "shared/signing/arithmetic.hpp"
 
 namespace holdfast::signer {
 namespace {
@@ -120,6 +121,8 @@ void declare(OptionSet& set, Options& options, RawOptions& raw) {
                 .help = "number of signing and decryption threads",
                 .standard = "one per core"},
                options.worker_threads, {1, kThreadsMax});
+    set.toggle({.name = signing::kUnauditedArithmeticOption, .help = signing::kUnauditedArithmeticHelp},
+               options.unaudited_arithmetic);
     net::add_log_level(set, options.log_level);
     set.toggle({.name = "check", .help = "load the keys, query the protectors, print the results and exit", .in_file = false},
                options.check);

@@ -32,6 +32,7 @@ struct Options {
     std::vector<std::string> allowed_hosts;
     std::optional<net::Endpoint> metrics_listen;
     std::uint64_t worker_threads{0};  // 0: one per core
+    bool unaudited_arithmetic{false};
     bool refuse_exits{false};
     bool check{false};
     LogLevel log_level{LogLevel::kInfo};

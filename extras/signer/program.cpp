@@ -60,7 +60,7 @@ std::optional<net::TlsFiles> watched_server(const Options& options) {
 Program::Program(Options options)
     : options_{std::move(options)},
       workers_{options_.threads()},
-      keys_{io_.get_executor(), clock_, workers_, source_of(options_)},
+      keys_{io_.get_executor(), clock_, workers_, source_of(options_), signing::arithmetic_for(options_.unaudited_arithmetic)},
       access_{options_.users_file, options_.server_tls.has_value(), options_.allowed_hosts},
       decoder_{options_.chain},
       http_{net::make_http_client(io_.get_executor(), clock_, client_options(options_))},

@@ -7,6 +7,7 @@
 #include "healthcheck/drift.hpp"
 #include "instance/config/node_access.hpp"
 #include "shared/net/common_options.hpp"
+#include "shared/signing/arithmetic.hpp"
 
 namespace holdfast::instance {
 
@@ -220,6 +221,8 @@ void add_process(OptionSet& options, Settings& settings) {
                     .help = "number of threads for signing and keystore decryption",
                     .standard = "one per core"},
                    settings.worker_threads, {1, kMany});
+    options.toggle({.name = signing::kUnauditedArithmeticOption, .help = signing::kUnauditedArithmeticHelp},
+                   settings.unaudited_arithmetic);
     options.number({.name = "start-timeout", .value = "SECONDS", .help = "time to wait at startup for enough beacon nodes"},
                    settings.start_timeout, {1, kDay});
     net::add_log_level(options, settings.log_level);

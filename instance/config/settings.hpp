@@ -60,7 +60,8 @@ struct Settings {
     bool keymanager_no_token{false};
     std::vector<std::string> keymanager_retired;  // names of instances that never come back
     std::uint64_t worker_threads{0};              // 0: one for each core
-    std::uint64_t start_timeout{300};             // seconds
+    bool unaudited_arithmetic{false};
+    std::uint64_t start_timeout{300};  // seconds
     LogLevel log_level{LogLevel::kInfo};
     std::vector<std::string> notify;  // who is told what an operator should know, as parse_receiver() takes them
     bool check{false};

@@ -83,7 +83,8 @@ SignerPointer SignerStack::join_backends(signing::LoadedKeys loaded, SignerPoint
         backends.joints.push_back(both.get());
         return both;
     };
-    auto local = std::make_unique<signing::LocalDoor>(std::move(loaded), deps_.workers);
+    auto local = std::make_unique<signing::LocalDoor>(std::move(loaded), deps_.workers,
+                                                      signing::arithmetic_for(deps_.settings.unaudited_arithmetic));
     backends.local = local.get();
     if (managed_) {
         auto added =

@@ -16,7 +16,7 @@ namespace {
 
 // Signatures made in one go. Small, because what is urgent waits until a thread has finished its piece: some ten milliseconds.
 constexpr std::size_t kPieceMax = 16;
-// One signature by itself costs 1.8 times what it does in a piece of 16, in one of 4 1.15 times.
+// With a table, one signature by itself costs 1.8 times what it does in a piece of 16, in one of 4 1.15 times.
 constexpr std::size_t kPieceMin = 4;
 // Each thread's share comes in so many pieces: what a thread that is held up (the machine has other work) leaves undone is
 // little.
@@ -37,7 +37,9 @@ struct LocalDoor::Job {
         : vault{std::move(from)}, message{std::move(what)}, places{std::move(which)} {}
 };
 
-LocalDoor::LocalDoor(LoadedKeys keys, WorkerPool& workers) : workers_{workers} { use(std::move(keys)); }
+LocalDoor::LocalDoor(LoadedKeys keys, WorkerPool& workers, Arithmetic arithmetic) : workers_{workers}, arithmetic_{arithmetic} {
+    use(std::move(keys));
+}
 
 void LocalDoor::use(LoadedKeys keys) {
     keys_ = std::move(keys.keys);
@@ -102,12 +104,12 @@ void LocalDoor::sign_piece(Job& job, std::size_t first, std::size_t last) {
     for (std::size_t i = first; i < last; ++i) job.signatures[i].signature = made[i - first];
 }
 
-std::size_t LocalDoor::piece_size(std::size_t signatures, std::size_t threads, Urgency urgency) {
-    // So few are made one by one, and cost the same in any piece.
-    if (signatures < ethereum::MessageTable::kMinSignatures) return 1;
-    if (urgency >= Urgency::kSoon) return kPieceMax;
+std::size_t LocalDoor::piece_size(std::size_t signatures, std::size_t threads, Urgency urgency, Arithmetic arithmetic) {
+    // Without a table, a signature costs the same in any piece.
+    const bool table = PreparedMessage::uses_table(signatures, arithmetic);
+    if (table && urgency >= Urgency::kSoon) return kPieceMax;
     const std::size_t shares = std::max<std::size_t>(1, threads) * kPiecesPerThread;
-    return std::clamp<std::size_t>((signatures + shares - 1) / shares, kPieceMin, kPieceMax);
+    return std::clamp<std::size_t>((signatures + shares - 1) / shares, table ? kPieceMin : 1, kPieceMax);
 }
 
 Task<void> LocalDoor::run_piece(WorkerPool& workers, std::shared_ptr<Job> job, std::size_t first, std::size_t last,
@@ -120,7 +122,7 @@ Task<void> LocalDoor::run_piece(WorkerPool& workers, std::shared_ptr<Job> job, s
 }
 
 std::shared_ptr<PreparedMessage> LocalDoor::message(const Root& root, std::size_t signatures) const {
-    auto made = std::make_shared<PreparedMessage>(root, signatures);
+    auto made = std::make_shared<PreparedMessage>(root, signatures, arithmetic_);
     const auto known = std::ranges::find(recent_, root, [](const auto& one) { return one->signing_root(); });
     return known != recent_.end() && ((*known)->for_many() || !made->for_many()) ? *known : made;
 }
@@ -160,7 +162,7 @@ Task<Result<std::vector<SignedKey>>> LocalDoor::sign_root(Root root, std::vector
     for (const PublicKey& key : keys) job->signatures.push_back({key, {}});
     const GiveUp at_the_end{job};
     const std::size_t count = keys.size();
-    const std::size_t piece = piece_size(count, workers_.threads(), urgency);
+    const std::size_t piece = piece_size(count, workers_.threads(), urgency, arithmetic_);
     const Executor executor = co_await boost::asio::this_coro::executor;
     TaskGroup group{executor};
     for (std::size_t first = 0; first < count; first += piece) {

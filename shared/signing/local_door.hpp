@@ -23,7 +23,7 @@ struct LoadedKeys {
 class LocalDoor final : public SigningDoor {
 public:
     // `workers` must outlive the door.
-    LocalDoor(LoadedKeys keys, WorkerPool& workers);
+    LocalDoor(LoadedKeys keys, WorkerPool& workers, Arithmetic arithmetic = Arithmetic::kBlst);
 
     // More keys from now on; those that are here already are passed over.
     void add(const LoadedKeys& more);
@@ -38,13 +38,15 @@ public:
     Task<Result<std::vector<SignedKey>>> sign(Message message, std::vector<PublicKey> keys, Urgency urgency) override;
 
     // How many signatures of one message a thread makes in one go: many are cheap, few are done sooner.
-    [[nodiscard]] static std::size_t piece_size(std::size_t signatures, std::size_t threads, Urgency urgency);
+    [[nodiscard]] static std::size_t piece_size(std::size_t signatures, std::size_t threads, Urgency urgency,
+                                                Arithmetic arithmetic);
 
 private:
     std::vector<PublicKey> keys_;
     // Shared with what is being signed: a thread may still be at it when a cancelled duty, and then the door, are gone.
     std::shared_ptr<const KeyVault> vault_;
     WorkerPool& workers_;
+    Arithmetic arithmetic_;
     std::unordered_map<PublicKey, std::size_t> places_;
     // The last messages that were prepared or that many keys signed: a slot's keys may come in several parts.
     std::deque<std::shared_ptr<PreparedMessage>> recent_;

@@ -72,13 +72,14 @@ TEST_P(LocalDoorTest, Approved_SignedByEachKeyInOrder) {
 
 // Prepared for as many, for fewer, for none: the same signatures.
 TEST_P(LocalDoorTest, PreparedMessage_SignedAsOtherwise) {
+    LocalDoor with_table{interop_keys(5), workers, Arithmetic::kUnauditedTable};
     const auto keys = door.keys();
     for (const std::size_t prepared_for : {0U, 1U, 5U}) {
         const Root root{{8, static_cast<std::uint8_t>(prepared_for)}};
-        if (prepared_for > 0) door.prepare(root, prepared_for);
+        if (prepared_for > 0) with_table.prepare(root, prepared_for);
         for (const std::size_t count : {1U, 5U, 2U}) {
             const std::vector<PublicKey> some(keys.begin(), keys.begin() + static_cast<std::ptrdiff_t>(count));
-            const auto result = run(door.sign_approved(protection::ApprovalIssuer::issue(root, some)));
+            const auto result = run(with_table.sign_approved(protection::ApprovalIssuer::issue(root, some)));
             ASSERT_TRUE(result);
             ASSERT_EQ(result.value().size(), count);
             for (std::size_t i = 0; i < count; ++i) {
@@ -87,6 +88,21 @@ TEST_P(LocalDoorTest, PreparedMessage_SignedAsOtherwise) {
             }
         }
     }
+}
+
+TEST_P(LocalDoorTest, OnlyBlstSignsUnlessTheTableIsChosen) {
+    const auto table_signatures_of = [this](LocalDoor& signer) {
+        const std::size_t before = PreparedMessage::table_signatures();
+        signer.prepare(Root{{1}}, signer.key_count());
+        for (const Root& root : {Root{{1}}, Root{{2}}}) {
+            EXPECT_TRUE(run(signer.sign_approved(protection::ApprovalIssuer::issue(root, signer.keys()))));
+        }
+        return PreparedMessage::table_signatures() - before;
+    };
+    LocalDoor by_default{interop_keys(40), workers};
+    LocalDoor with_table{interop_keys(40), workers, Arithmetic::kUnauditedTable};
+    EXPECT_EQ(table_signatures_of(by_default), 0U);
+    EXPECT_EQ(table_signatures_of(with_table), 80U);
 }
 
 TEST_P(LocalDoorTest, ApprovedKeyThatIsNotHere_NotFound) {
@@ -218,17 +234,22 @@ TEST_F(BusyDoorTest, UrgentMessages_OvertakeWhatWasAskedBefore) {
 }
 
 TEST_F(BusyDoorTest, PiecesAreSmall_AndEveryThreadHasWork) {
-    EXPECT_EQ(LocalDoor::piece_size(10'000, 2, Urgency::kBlock), 16U);
-    EXPECT_EQ(LocalDoor::piece_size(30, 2, Urgency::kAttestation), 8U);
-    EXPECT_EQ(LocalDoor::piece_size(13, 2, Urgency::kBlock), 4U);
-    EXPECT_EQ(LocalDoor::piece_size(1, 8, Urgency::kBlock), 1U);
-    EXPECT_EQ(LocalDoor::piece_size(2, 2, Urgency::kAhead), 1U) << "no table: nothing is shared";
-    EXPECT_EQ(LocalDoor::piece_size(24, 0, Urgency::kBlock), 12U);
+    EXPECT_EQ(LocalDoor::piece_size(10'000, 2, Urgency::kBlock, Arithmetic::kUnauditedTable), 16U);
+    EXPECT_EQ(LocalDoor::piece_size(30, 2, Urgency::kAttestation, Arithmetic::kUnauditedTable), 8U);
+    EXPECT_EQ(LocalDoor::piece_size(13, 2, Urgency::kBlock, Arithmetic::kUnauditedTable), 4U);
+    EXPECT_EQ(LocalDoor::piece_size(1, 8, Urgency::kBlock, Arithmetic::kUnauditedTable), 1U);
+    EXPECT_EQ(LocalDoor::piece_size(2, 2, Urgency::kAhead, Arithmetic::kUnauditedTable), 1U) << "no table: nothing is shared";
+    EXPECT_EQ(LocalDoor::piece_size(24, 0, Urgency::kBlock, Arithmetic::kUnauditedTable), 12U);
+}
+
+TEST_F(BusyDoorTest, WithoutATable_EvenFewSignaturesAreSpreadOverTheThreads) {
+    EXPECT_EQ(LocalDoor::piece_size(4, 2, Urgency::kBlock, Arithmetic::kBlst), 1U);
+    EXPECT_EQ(LocalDoor::piece_size(10'000, 2, Urgency::kAhead, Arithmetic::kBlst), 16U);
 }
 
 TEST_F(BusyDoorTest, WhatNobodyWaitsFor_IsMadeInLargePieces) {
-    EXPECT_EQ(LocalDoor::piece_size(4, 2, Urgency::kSoon), 16U);
-    EXPECT_EQ(LocalDoor::piece_size(64, 8, Urgency::kAhead), 16U);
+    EXPECT_EQ(LocalDoor::piece_size(4, 2, Urgency::kSoon, Arithmetic::kUnauditedTable), 16U);
+    EXPECT_EQ(LocalDoor::piece_size(64, 8, Urgency::kAhead, Arithmetic::kUnauditedTable), 16U);
 }
 
 TEST_F(BusyDoorTest, DoorAndDutyGone_ThreadsFinishWithoutThem) {
