@@ -30,11 +30,14 @@ INTACT = [
     ("-DSTARTS=3", "changes of members: 2 of 3, two operators, three restarts with another file"),
     ("-DRECOVERY -DN=4 -DQ=3 -DREPLACE", "3 of 4: each side of a partition replaces members that live"),
     ("-DRECOVERY -DN=1 -DQ=1 -DSNAPSHOT", "1 of 1: a snapshot is restored"),
+    ("-DRECOVERY -DN=1 -DQ=1 -DRESTORE", "1 of 1: two backups are restored, with source epochs"),
 ]
 INTACT_LARGE = [
     ("-DHALTS -DN=3 -DQ=2 -DFAULTS=3", "halts: 2 of 3, three rejoins, or restores of any protectors together"),
     ("-DRECOVERY -DN=5 -DQ=4 -DREPLACE", "4 of 5: each side of a partition replaces members that live"),
     ("-DRECOVERY -DN=3 -DQ=2 -DSNAPSHOT", "2 of 3: all are restored from one snapshot"),
+    ("-DRECOVERY -DN=3 -DQ=2 -DRESTORE", "2 of 3: restarts, and two restores or rejoins, with source epochs"),
+    ("-DRECOVERY -DN=3 -DQ=2 -DRESTORE -DLOSSES=3", "2 of 3: the same with three"),
     ("-DSTARTS=5", "changes of members: 2 of 3, two operators, five restarts"),
     ("-DSTARTS=4 -DFOUR", "changes of members: each half of 3 of 4 wants to be the cluster"),
     ("-DLOSSES=2", "2 of 3, two disks are lost, one after another"),
@@ -67,6 +70,11 @@ MUTANTS = [
     ("-DSTARTS=4 -DNO_TAKES_RECORDS", "changes of members: nobody says what he knows"),
     ("-DRECOVERY -DN=4 -DQ=3 -DREPLACE -DNO_MAJORITY", "a replacement needs only N - Q + 1 members"),
     ("-DRECOVERY -DN=1 -DQ=1 -DSNAPSHOT -DNO_LIMIT_AHEAD", "a restored snapshot had approved the next epoch"),
+    ("-DRECOVERY -DN=1 -DQ=1 -DRESTORE -DNO_SOURCE_BOUND", "a bound limits only the target"),
+    ("-DRECOVERY -DN=3 -DQ=2 -DRESTORE -DONE_CONFIRMS", "one peer confirms a start"),
+    ("-DRECOVERY -DN=3 -DQ=2 -DRESTORE -DPENDING_CONFIRMS", "a peer whose own start is unconfirmed confirms another"),
+    ("-DRECOVERY -DN=3 -DQ=2 -DRESTORE -DNO_BOUND_FROM_PEERS", "a confirmed start does not take the peers' bounds"),
+    ("-DRECOVERY -DN=3 -DQ=2 -DRESTORE -DNO_BOUND_IN_REJOIN", "a rejoin does not take the peers' bounds"),
 ]
 MUTANTS_LARGE = [
     ("-DHALTS -DN=1 -DQ=1 -DFAULTS=1 -DNO_INSTANCE_STORE", "halts: the instance keeps them in memory only"),
