@@ -1,6 +1,7 @@
 #include "tests/simulation/scenarios/capability.hpp"
 
 #include <algorithm>
+#include <vector>
 
 namespace holdfast::scenarios {
 
@@ -64,22 +65,40 @@ bool Capability::has_nodes(std::size_t instance, std::uint64_t slot, bool propos
     return working >= scenario_.threshold(instance) && gossips && recent_fault(kCutNodes, instance, slot) == nullptr;
 }
 
-// A protector that was down for more than an epoch may have been restored from a snapshot. Unless enough others vouch for it,
-// it approves nothing until the next epoch (docs/operate/protectors.md).
+// A protector may have been restored from a snapshot. Until N - Q + 1 others without such a doubt have confirmed its start, it
+// approves nothing in that epoch (invariant S1). A sole protector is in doubt only after a gap of more than an epoch.
 bool Capability::protector_waits(std::size_t protector, std::uint64_t slot) const {
+    if (scenario_.protectors == 1) return waits_after_gap(protector, slot);
+    const std::size_t first = protector - protector % scenario_.protectors;
+    std::vector<std::uint64_t> doubt_ends(scenario_.protectors, 0);  // the first slot after each one's bound
+    for (std::uint64_t at = slot - std::min(slot, 3 * kSlotsPerEpoch); at <= slot; ++at) {
+        for (const Fault& fault : scenario_.faults) {
+            if (fault.kind != kProtectorDown || slot_at(fault.end()) != at) continue;
+            for (std::size_t member = 0; member < scenario_.protectors; ++member) {
+                if (fault.hits(first + member)) doubt_ends[member] = ((at + 1) / kSlotsPerEpoch + 1) * kSlotsPerEpoch;
+            }
+        }
+        const std::size_t confirming = count_below(scenario_.protectors, [&](std::size_t member) {
+            return doubt_ends[member] <= at && recent_fault(kProtectorDown, first + member, at) == nullptr &&
+                   recent_fault(kDiskHang, first + member, at) == nullptr;
+        });
+        if (confirming <= scenario_.protectors - scenario_.quorum()) continue;
+        for (std::size_t member = 0; member < scenario_.protectors; ++member) {
+            if (!throughout(kProtectorDown, first + member, at)) doubt_ends[member] = 0;
+        }
+    }
+    return slot < doubt_ends[protector - first];
+}
+
+bool Capability::waits_after_gap(std::size_t protector, std::uint64_t slot) const {
     return std::ranges::any_of(scenario_.faults, [&](const Fault& fault) {
         if (fault.kind != kProtectorDown && fault.kind != kDiskHang) return false;
-        const std::uint64_t epoch = slot / kSlotsPerEpoch;
         const Fault* restart = scenario_.find(kProtectorDown, protector, fault.start, fault.end());
         if (!fault.hits(protector) || restart == nullptr) return false;
         const Time from = std::min(fault.start, restart->start);
         const Time to = std::max(fault.end(), restart->end());
-        const std::size_t first = protector - protector % scenario_.protectors;
-        const std::size_t others = count_below(scenario_.protectors, [&](std::size_t other) {
-            return scenario_.find(kProtectorDown, first + other, from, to) == nullptr;
-        });
         const bool long_gap = to - from > start_of(kSlotsPerEpoch - 2);
-        return long_gap && others < scenario_.quorum() && start_of(slot) >= from && epoch <= epoch_at(to + kSlotTime);
+        return long_gap && start_of(slot) >= from && slot / kSlotsPerEpoch <= epoch_at(to + kSlotTime);
     });
 }
 

@@ -35,6 +35,7 @@ private:
     [[nodiscard]] bool throughout(FaultKind kind, std::size_t target, std::uint64_t slot) const;
     [[nodiscard]] bool has_nodes(std::size_t instance, std::uint64_t slot, bool proposal) const;
     [[nodiscard]] bool protector_waits(std::size_t protector, std::uint64_t slot) const;
+    [[nodiscard]] bool waits_after_gap(std::size_t protector, std::uint64_t slot) const;
     [[nodiscard]] bool split_stops(std::uint64_t slot) const;
     [[nodiscard]] bool key_stopped(const Recording::Duty& duty) const;
     [[nodiscard]] bool gap_cannot_be_checked(const Recording::Duty& duty) const;
