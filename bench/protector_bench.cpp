@@ -32,7 +32,7 @@ AttestationBatch batch_of(std::vector<PublicKey> keys, std::uint64_t target) {
     protector::Asker asker;
     asker.generation = 1;
     asker.instance = "primary";
-    asker.now = {Epoch{1'000'000'000}, Slot{32'000'000'000}};
+    asker.latest = {Epoch{1'000'000'000}, Slot{32'000'000'000}};
     return {std::move(keys), {mark}, std::move(data), std::move(asker)};
 }
 

@@ -60,6 +60,8 @@ public:
         options.cluster = load(cluster + "/primary/cluster.toml");
         options.instance = "primary";
         client_ = protection::HttpQuorumClient::create(io_.get_executor(), clock_, random_, *http_, options).value();
+        // Before genesis, so that no history counts as missing.
+        client_->note_keys(all_keys(), clock_.steady() - (clock_.now() - options.cluster.chain.genesis_time));
         run(acquire(*client_, deadline(), target_));
         approve(all_keys());
     }

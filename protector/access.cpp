@@ -31,6 +31,7 @@ constexpr std::array kRoutes{
     Route{"POST", "/v1/peers", kNoParameter, Call::kPeers, kMembers, In::kBody, When::kAlways},
     Route{"POST", "/v1/check", kNoParameter, Call::kCheck, kOperators, In::kHeader, When::kAlways},
     Route{"POST", "/v1/resume", kNoParameter, Call::kResume, kOperators, In::kBody, When::kVoting},
+    Route{"POST", "/v1/complete", kNoParameter, Call::kComplete, kOperators, In::kBody, When::kVoting},
     Route{"GET", "/v1/status", kNoParameter, Call::kStatus, kEverybody, In::kNowhere, When::kAlways},
     Route{"GET", "/healthz", kNoParameter, Call::kHealth, kEverybody, In::kNowhere, When::kAlways},
     Route{"GET", "/metrics", kNoParameter, Call::kMetrics, kEverybody, In::kNowhere, When::kAlways},

@@ -32,6 +32,7 @@ enum class Call : std::uint8_t {
     kMetrics,
     kDisputes,
     kResume,
+    kComplete,
 };
 
 // Roles as bits.

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "shared/protection/import_check.hpp"
+#include "shared/protection/bound.hpp"
 
 namespace holdfast::protector {
 
@@ -41,11 +41,17 @@ bool shows_history(const protection::StatusAnswer& status) {
            status.state == "stale";
 }
 
-protection::RejoinPlan new_cluster_plan(const protection::ChainIdentity& chain, WallTime now) {
+protection::RejoinPlan new_database_plan(const protection::ChainIdentity& chain, WallTime now) {
     protection::RejoinPlan plan;
     plan.position = {1, 0};
+    plan.bound = protection::bound_at(chain, now);
+    return plan;
+}
+
+protection::RejoinPlan new_cluster_plan(const protection::ChainIdentity& chain, WallTime now) {
+    protection::RejoinPlan plan = new_database_plan(chain, now);
     if (now + chain.slot_duration < chain.genesis_time) return plan;
-    const protection::ChainTime last = protection::chain_time_at(chain, now + chain.slot_duration);
+    const protection::ChainTime last = protection::latest_approvable(chain, now);
     // A floor of 0 means no floor.
     plan.floor = {std::max(last.epoch, Epoch{1}), std::max(last.slot, Slot{1})};
     return plan;

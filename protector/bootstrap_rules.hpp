@@ -46,7 +46,10 @@ struct BootstrapDecision {
 // Whether this status shows that the protector's cluster is not new.
 [[nodiscard]] bool shows_history(const protection::StatusAnswer& status);
 
-// The contents of a new cluster's database. The loss of all volumes looks like a new cluster, so its floor covers everything
+// The contents of a database that --init creates: the bound of `now`, because earlier databases may have been lost.
+[[nodiscard]] protection::RejoinPlan new_database_plan(const protection::ChainIdentity& chain, WallTime now);
+
+// The same for --bootstrap. The loss of all volumes looks like a new cluster, so its floor covers everything
 // that a protector can have approved until `now`: the next slot and its epoch.
 [[nodiscard]] protection::RejoinPlan new_cluster_plan(const protection::ChainIdentity& chain, WallTime now);
 

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "shared/protection/bound.hpp"
 #include "shared/protection/quorum_overlap.hpp"
+#include "shared/protection/rejoin.hpp"
 
 namespace holdfast::protector {
 
@@ -14,10 +16,12 @@ constexpr Duration kTimestampSlack = std::chrono::seconds{2};
 }  // namespace
 
 Continuity::Continuity(const protection::Cluster& cluster, std::optional<WallTime> alive, SteadyTime started)
-    : chain_{cluster.chain},
+    : identity_{cluster.chain},
+      chain_{cluster.chain},
       gap_max_{static_cast<std::int64_t>(cluster.chain.slots_per_epoch) * cluster.chain.slot_duration + kTimestampSlack},
-      needed_{std::max<std::size_t>(
-          std::min(protection::blocking_set_size(cluster.members.size(), cluster.quorum), cluster.quorum - 1), 1)} {
+      needed_{protection::blocking_set_size(cluster.members.size(), cluster.quorum)},
+      start_unconfirmed_{alive.has_value() && cluster.members.size() > 1} {
+    if (start_unconfirmed_) noticed_ = started;
     if (alive) alive_ = Moment{*alive, started};
 }
 
@@ -28,7 +32,7 @@ void Continuity::update(WallTime now, SteadyTime steady) {
         if (!behind_since_) behind_since_ = steady;
         if (steady - *behind_since_ < gap_max_) return;
     }
-    if (now > expected + gap_max_ && !vouched_) {
+    if ((start_unconfirmed_ || now > expected + gap_max_) && !vouched_) {
         if (!noticed_) noticed_ = steady;
         behind_since_.reset();
         return;
@@ -38,6 +42,7 @@ void Continuity::update(WallTime now, SteadyTime steady) {
     behind_since_.reset();
     vouchers_.clear();
     vouched_ = false;
+    start_unconfirmed_ = false;
 }
 
 std::optional<WallTime> Continuity::alive(WallTime now) const {
@@ -45,7 +50,7 @@ std::optional<WallTime> Continuity::alive(WallTime now) const {
 }
 
 void Continuity::on_chain_head(Slot head, WallTime now, SteadyTime steady) {
-    if (head > chain_.at(now).slot + protection::kBlockSlotsAheadMax || head.value == 0) return;
+    if (head > chain_.at(now).slot + protection::kMarginSlots || head.value == 0) return;
     if (chain_.start_of(head) > corrected(now, steady) - chain_.slot_duration() && chain_.start_of(head) > now) {
         chain_time_ = Moment{std::max(chain_.start_of(head), corrected(now, steady)), steady};
     }
@@ -57,18 +62,20 @@ WallTime Continuity::corrected(WallTime now, SteadyTime steady) const {
 }
 
 protection::ChainTime Continuity::latest(WallTime now, SteadyTime steady) const {
-    return chain_.at(corrected(now, steady) + chain_.slot_duration());
+    return protection::latest_approvable(identity_, corrected(now, steady));
 }
 
-protection::Floor Continuity::floor(WallTime now, SteadyTime steady) const {
-    if (!noticed_) return {};
-    const protection::ChainTime last = chain_.at(corrected(now, steady) - (steady - *noticed_) + chain_.slot_duration());
-    // A floor of 0 means no floor.
-    return {std::max(last.epoch, Epoch{1}), last.slot};
+protection::Bound Continuity::bound_at(WallTime now, SteadyTime steady, Duration age) const {
+    return protection::bound_at(identity_, corrected(now, steady) - age);
 }
 
-void Continuity::vouched_by(const std::string& member) {
+protection::Bound Continuity::pending(WallTime now, SteadyTime steady) const {
+    return noticed_ ? bound_at(now, steady, steady - *noticed_) : protection::Bound{};
+}
+
+void Continuity::vouched_by(const std::string& member, const protection::Bound& its_bound) {
     if (!interrupted()) return;
+    inherited_ = std::max(inherited_, its_bound);
     vouchers_.insert(member);
     vouched_ = vouched_ || vouchers_.size() >= needed_;
 }

@@ -1,8 +1,8 @@
-// Detects that a protector's database may have been rolled back. Positions (protection/position.hpp) expose an old copy if the
-// other protectors kept running. If all of them are restored from one snapshot, they agree with each other, and only the time
-// reveals it. So each protector periodically stores an "alive" timestamp. If that is more than an epoch old and too few others
-// kept running, the protector refuses everything that may have been signed in the gap. That is everything up to the current
-// epoch and slot, because nothing later is ever approved. Pure.
+// Decides when a protector's own records may be incomplete (shared/protection/bound.hpp). Positions (protection/position.hpp)
+// expose an old copy only to protectors that kept running; copies that are restored together agree with each other. So every
+// start is in doubt until N - Q + 1 others confirm it, and so is a gap of more than an epoch, which a stored "alive" timestamp
+// reveals. Meanwhile, and for good if too few confirm, the bound of that moment applies. A sole protector is in doubt only
+// after a gap. Pure.
 #pragma once
 
 #include <cstddef>
@@ -25,7 +25,7 @@ public:
     // Call at least once a second, and before each verdict. A wall clock that was temporarily wrong, at startup or later, has
     // no lasting effect.
     void update(WallTime now, SteadyTime steady);
-    // As of the last update(): there is a gap, and too few other protectors have confirmed this database.
+    // As of the last update(): there was a start or a gap, and too few other protectors have confirmed this database.
     [[nodiscard]] bool interrupted() const { return noticed_.has_value(); }
     // The timestamp to store at `now`; empty while the database or the clock is in doubt.
     [[nodiscard]] std::optional<WallTime> alive(WallTime now) const;
@@ -33,13 +33,19 @@ public:
     void on_chain_head(Slot head, WallTime now, SteadyTime steady);
     // The last epoch and slot that may be approved now: those of the next slot.
     [[nodiscard]] protection::ChainTime latest(WallTime now, SteadyTime steady) const;
-    // While interrupted, the floor according to the current clock: nothing at or below it may be approved. Otherwise zero.
-    [[nodiscard]] protection::Floor floor(WallTime now, SteadyTime steady) const;
+    // The bound for a doubt that arose `age` ago.
+    [[nodiscard]] protection::Bound bound_at(WallTime now, SteadyTime steady, Duration age = {}) const;
+    // While interrupted, the bound of the interruption according to the current clock. Otherwise none.
+    [[nodiscard]] protection::Bound pending(WallTime now, SteadyTime steady) const;
+    // The highest bound of the protectors that have confirmed this one: they may have been restored with it.
+    [[nodiscard]] protection::Bound inherited() const { return inherited_; }
 
-    // Another protector, with no gap of its own and a correct clock, has seen no later position of ours than the current one.
-    void vouched_by(const std::string& member);
-    // Call when the floor has passed and is on disk, or when the operator states that the database was not restored.
+    // Another protector, with no doubt of its own and a correct clock, has seen no later position of ours than the current one.
+    void vouched_by(const std::string& member, const protection::Bound& its_bound);
+    // Call when the bound has passed and is on disk, or when the operator states that the database was not restored.
     void settle() { vouched_ = true; }
+    // Call when the operator has lowered or ended the bounds.
+    void forget_inherited() { inherited_ = {}; }
 
 private:
     struct Moment {
@@ -47,6 +53,7 @@ private:
         SteadyTime steady;
     };
 
+    protection::ChainIdentity identity_;
     ChainClock chain_;
     Duration gap_max_;
     std::size_t needed_;
@@ -55,7 +62,9 @@ private:
     std::optional<SteadyTime> noticed_;
     std::optional<SteadyTime> behind_since_;  // since when the wall clock has been implausibly early
     std::set<std::string> vouchers_;
+    protection::Bound inherited_{};
     bool vouched_{false};
+    bool start_unconfirmed_;
 
     [[nodiscard]] WallTime corrected(WallTime now, SteadyTime steady) const;
 };

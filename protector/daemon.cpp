@@ -107,6 +107,7 @@ Result<void> Daemon::listen() {
 }
 
 Result<void> Daemon::start(std::optional<protection::RejoinPlan> plan) {
+    if (options_.start == Start::kInit) plan = new_database_plan(options_.cluster.chain, clock_.now());
     StoreOptions store;
     store.directory = options_.data_directory;
     store.identity = identity();

@@ -4,6 +4,7 @@
 #include <sstream>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "protector/rows.hpp"
 #include "protector/schema.hpp"
@@ -13,6 +14,9 @@ namespace {
 
 // By name.
 using Texts = std::map<std::string_view, std::string>;
+
+// Empty or absent without a bound, and then not in the checksum, as in schema 2.
+constexpr std::string_view kBoundFact = "bound";
 
 std::string render_seen(const protection::SeenPositions& seen) {
     std::string text;
@@ -43,6 +47,7 @@ Texts texts_of(const WrittenFacts& written) {
             {"since", std::to_string(seconds_of(facts.tenure.since))},
             {"floor_target", to_string(facts.floor.target)},
             {"floor_slot", to_string(facts.floor.slot)},
+            {kBoundFact, facts.bound.is_set() ? to_string(facts.bound.target) + " " + to_string(facts.bound.slot) : ""},
             {"incarnation", std::to_string(facts.incarnation)},
             {"seen", render_seen(facts.seen)},
             {"folded_seq", std::to_string(written.folded_seq)},
@@ -51,7 +56,9 @@ Texts texts_of(const WrittenFacts& written) {
 
 std::string sum_of_texts(const Texts& texts) {
     std::string all;
-    for (const auto& [name, text] : texts) all.append(name).append("=").append(text).append("\n");
+    for (const auto& [name, text] : texts) {
+        if (name != kBoundFact || !text.empty()) all.append(name).append("=").append(text).append("\n");
+    }
     return std::to_string(sum_of(all));
 }
 
@@ -69,6 +76,7 @@ Result<WrittenFacts> parse(Texts& texts) {
     facts.tenure.since = WallTime{std::chrono::seconds{since}};
     HOLDFAST_TRY(facts.floor.target.value, parse_decimal(texts["floor_target"]));
     HOLDFAST_TRY(facts.floor.slot.value, parse_decimal(texts["floor_slot"]));
+    std::istringstream{texts[kBoundFact]} >> facts.bound.target.value >> facts.bound.slot.value;
     HOLDFAST_TRY(facts.incarnation, parse_decimal(texts["incarnation"]));
     HOLDFAST_TRY(facts.seen, parse_seen(texts["seen"]));
     HOLDFAST_TRY(written.folded_seq, parse_sequence(texts["folded_seq"]));
@@ -89,7 +97,9 @@ Result<void> write_facts(sqlite3* database, const WrittenFacts& written) {
 Result<WrittenFacts> read_facts(sqlite3* database) {
     Texts texts = texts_of({});
     for (auto& [name, text] : texts) {
-        HOLDFAST_TRY(text, get_meta(database, name));
+        Result<std::string> stored = get_meta(database, name);
+        if (name == kBoundFact && !stored && stored.error().code == ErrorCode::kNotFound) continue;
+        HOLDFAST_TRY(text, std::move(stored));
     }
     HOLDFAST_TRY(const std::string sum, get_meta(database, "facts_sum"));
     if (sum != sum_of_texts(texts)) {

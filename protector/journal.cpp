@@ -87,6 +87,7 @@ void write_record(std::string& to, const Records::One& one) {
     if (record.attestation) wire::append_mark(to, *record.attestation);
     if ((parts & protection::kHasData) != 0) wire::append_data(to, *record.data);
     if (record.block) wire::append_mark(to, *record.block);
+    if (record.bound.is_set()) protection::append_bound(to, record.bound);
 }
 Records::One read_record(OctetReader& from) {
     Records::One one{from.number<ValidatorId>(), {}};
@@ -96,6 +97,7 @@ Records::One read_record(OctetReader& from) {
     if ((parts & protection::kHasAttestation) != 0) wire::read_mark(from, record.attestation.emplace());
     if ((parts & protection::kHasData) != 0) record.data = wire::read_data(from);
     if ((parts & protection::kHasBlock) != 0) wire::read_mark(from, record.block.emplace());
+    if ((parts & protection::kHasBound) != 0) record.bound = protection::read_bound(from);
     record.halted = (parts & protection::kIsHalted) != 0;
     record.enrolled = (parts & protection::kIsEnrolled) != 0;
     return one;
@@ -144,6 +146,21 @@ Begun read_begun(OctetReader& from) {
     return group;
 }
 
+void write(std::string& to, const Bounds& group) {
+    to += 'n';
+    protection::append_bound(to, group.bound);
+    write_ids(to, group.ids);
+}
+Bounds read_bounds(OctetReader& from) {
+    const protection::Bound bound = protection::read_bound(from);
+    return {bound, read_ids(from)};
+}
+
+void write(std::string& to, const OwnBound& group) {
+    to += 'o';
+    protection::append_bound(to, group.bound);
+}
+
 std::optional<Group> read_one(OctetReader& from) {
     switch (from.number<std::uint8_t>()) {
         case 'v': return read_new_validators(from);
@@ -155,6 +172,8 @@ std::optional<Group> read_one(OctetReader& from) {
         case 'g': return wire::read_tenure(from);
         case 's': return read_seen(from);
         case 'f': return read_begun(from);
+        case 'n': return read_bounds(from);
+        case 'o': return OwnBound{protection::read_bound(from)};
         default: return std::nullopt;
     }
 }

@@ -62,8 +62,19 @@ struct Begun {
     std::uint64_t incarnation{1};
 };
 
+// Replaces the bounds of these validators.
+struct Bounds {
+    protection::Bound bound;
+    Ids ids;
+};
+// Replaces the protector's bound for all validators.
+struct OwnBound {
+    protection::Bound bound;
+};
+
 // A Tenure: the generation in force from now on.
-using Group = std::variant<NewValidators, Votes, Blocks, Halts, Enrolments, Records, protection::Tenure, Seen, Begun>;
+using Group =
+    std::variant<NewValidators, Votes, Blocks, Halts, Enrolments, Records, protection::Tenure, Seen, Begun, Bounds, OwnBound>;
 
 void append(std::string& row, const Group& group);
 // Nothing if what follows is no group; the reader has failed then, or is at a kind that this version doesn't know.

@@ -11,6 +11,7 @@ namespace holdfast::protector {
 
 using protection::AttestationMark;
 using protection::BlockMark;
+using protection::Bound;
 using protection::Fence;
 using protection::in_force;
 using protection::KeyIndex;
@@ -32,17 +33,6 @@ Verdict decide_one(const ValidatorRecord& record, const AttestationMark& mark, c
 }
 Verdict decide_one(const ValidatorRecord& record, const BlockMark& mark, const VotingTerms& terms) {
     return decide_block(record, mark, terms);
-}
-
-// A restored snapshot refuses only the current epoch and slot, so nothing later may ever have been approved.
-void refuse_if_early(Verdict& verdict, const AttestationMark& mark, const protection::ChainTime& latest) {
-    if (verdict.outcome == Outcome::kApproved && mark.target > latest.epoch)
-        verdict = {Outcome::kRefused, Reason::kTargetInFuture, {}};
-}
-
-void refuse_if_early(Verdict& verdict, const BlockMark& mark, const protection::ChainTime& latest) {
-    if (verdict.outcome == Outcome::kApproved && mark.slot > latest.slot)
-        verdict = {Outcome::kRefused, Reason::kSlotInFuture, {}};
 }
 
 void set(ValidatorRecord& record, const AttestationMark& mark, const DataPointer& data) {
@@ -96,7 +86,8 @@ std::vector<Verdict> refuse_all(std::size_t keys, Reason reason) {
 }
 
 bool same(const ValidatorRecord& a, const ValidatorRecord& b) {
-    return a.attestation == b.attestation && a.block == b.block && a.halted == b.halted && a.enrolled == b.enrolled;
+    return a.attestation == b.attestation && a.block == b.block && a.halted == b.halted && a.enrolled == b.enrolled &&
+           a.bound == b.bound;
 }
 
 }  // namespace
@@ -177,6 +168,7 @@ Applied Ledger::apply_one(const HaltCommand& command, std::string& row) {
     journal::Ids ids = change_flag(command.keys, &ValidatorRecord::halted, command.halt, row);
     Applied applied;
     applied.changed = ids.size();
+    if (!command.halt && in_force(Rule::kLiftSetsBound)) raise_bounds(ids, command.bound, row);
     if (!ids.empty()) journal::append(row, journal::Halts{command.halt, std::move(ids)});
     return applied;
 }
@@ -185,6 +177,7 @@ Applied Ledger::apply_one(const EnrolCommand& command, std::string& row) {
     journal::Ids ids = change_flag(command.keys, &ValidatorRecord::enrolled, true, row);
     Applied applied;
     applied.changed = ids.size();
+    bound_imported(ids, command.bound, row);
     if (!ids.empty()) journal::append(row, journal::Enrolments{std::move(ids)});
     return applied;
 }
@@ -194,6 +187,11 @@ Applied Ledger::apply_one(const ImportCommand& command, std::string& row) {
     if (generation > facts_.tenure.generation && !protection::leaps(facts_.tenure.generation, generation))
         hold(command.tenure, row);
     const std::size_t known = validators_.size();
+    journal::Ids ids;
+    for (const auto& entry : command.entries) ids.push_back(id_of(entry.key));
+    append_new_validators(known, row);
+    // Before the merge, which may replace the record that shows a key in use.
+    bound_imported(std::move(ids), command.bound, row);
     journal::Records records;
     for (const auto& entry : command.entries) {
         const ValidatorId id = id_of(entry.key);
@@ -209,7 +207,6 @@ Applied Ledger::apply_one(const ImportCommand& command, std::string& row) {
         note_changed(id);
         records.all.push_back({id, validators_[id].record});
     }
-    append_new_validators(known, row);
     Applied applied;
     applied.changed = records.all.size();
     if (!records.all.empty()) journal::append(row, std::move(records));
@@ -222,6 +219,7 @@ Applied Ledger::apply_one(const SeenCommand& command, std::string&) {
 }
 
 Applied Ledger::apply_one(const FloorCommand& command, std::string& row) {
+    set_own_bound(command.may_lower ? command.bound : std::max(facts_.bound, command.bound), row);
     const protection::Floor floor = command.may_lower ? command.floor : higher(facts_.floor, command.floor);
     if (floor == facts_.floor) return {};
     facts_.floor = floor;
@@ -229,7 +227,54 @@ Applied Ledger::apply_one(const FloorCommand& command, std::string& row) {
     return {};
 }
 
+Applied Ledger::apply_one(const CompleteCommand& command, std::string& row) {
+    std::vector<PublicKey> keys = command.keys;
+    if (command.all) {
+        for (const Validator& validator : validators_) {
+            if (validator.record.bound > command.limit) keys.push_back(validator.key);
+        }
+    }
+    // Otherwise a key without records would count as new again. Where unknown keys are refused, only `enrol` admits them.
+    if (!command.limit.is_set() && !settings_.refuse_unknown) apply_one(EnrolCommand{keys}, row);
+    journal::Ids ids;
+    for (const PublicKey& key : keys) {
+        const ValidatorId id = known_id(key);
+        if (id != KeyIndex::kNone && validators_[id].record.bound > command.limit) ids.push_back(id);
+    }
+    Applied applied;
+    applied.changed = ids.size();
+    set_bounds(std::move(ids), command.limit, row);
+    return applied;
+}
+
+// A key that attested here in this epoch or the previous one does not enter the installation, so a repeated import costs
+// nothing.
+void Ledger::bound_imported(journal::Ids ids, const Bound& bound, std::string& row) {
+    std::erase_if(ids, [&](ValidatorId id) {
+        const ValidatorRecord& record = validators_[id].record;
+        return record.attestation && record.data && record.attestation->target + 1 >= bound.target;
+    });
+    if (in_force(Rule::kImportSetsBound)) raise_bounds(std::move(ids), bound, row);
+}
+
+void Ledger::raise_bounds(journal::Ids ids, const Bound& bound, std::string& row) {
+    std::erase_if(ids, [&](ValidatorId id) { return validators_[id].record.bound >= bound; });
+    set_bounds(std::move(ids), bound, row);
+}
+
+void Ledger::set_bounds(journal::Ids ids, const Bound& bound, std::string& row) {
+    if (ids.empty()) return;
+    journal::Bounds group{bound, std::move(ids)};
+    take(group);
+    journal::append(row, std::move(group));
+}
+
+void Ledger::set_own_bound(const Bound& bound, std::string& row) {
+    if (std::exchange(facts_.bound, bound) != bound) journal::append(row, journal::OwnBound{bound});
+}
+
 void Ledger::rejoin(const protection::RejoinPlan& plan, std::string& row) {
+    set_own_bound(plan.bound, row);
     facts_.floor = plan.floor;
     facts_.incarnation = plan.position.incarnation;
     journal::append(row, journal::Begun{facts_.floor, facts_.incarnation});
@@ -270,7 +315,9 @@ journal::Ids Ledger::change_flag(const std::vector<PublicKey>& keys, bool Valida
 template <class Mark, class BatchOf>
 std::vector<Verdict> Ledger::decide_all(const BatchOf& batch, std::string& row) {
     const DataPointer data = data_of(batch);
-    const VotingTerms terms{batch.asker.now, higher(facts_.floor, batch.asker.floor), settings_.refuse_unknown};
+    const VotingTerms terms{batch.asker.latest, facts_.floor, settings_.refuse_unknown,
+                            std::max(facts_.bound, batch.asker.bound), batch.asker.new_key_bound};
+    journal::Ids locked_out;
     const std::size_t known = validators_.size();
     std::vector<Verdict> verdicts;
     verdicts.reserve(batch.keys.size());
@@ -282,8 +329,10 @@ std::vector<Verdict> Ledger::decide_all(const BatchOf& batch, std::string& row) 
             const Mark& mark = batch.marks.size() == 1 ? batch.marks.front() : batch.marks[i];
             ValidatorId id = known_id(batch.keys[i]);
             static const ValidatorRecord kNothing;
-            verdicts.push_back(decide_one(id == KeyIndex::kNone ? kNothing : validators_[id].record, mark, terms));
-            if (batch.asker.latest) refuse_if_early(verdicts.back(), mark, *batch.asker.latest);
+            const ValidatorRecord& record = id == KeyIndex::kNone ? kNothing : validators_[id].record;
+            verdicts.push_back(decide_one(record, mark, terms));
+            if (record.is_new() && verdicts.back().reason == Reason::kSourceBelowRecord)
+                locked_out.push_back(id_of(batch.keys[i]));
             if (verdicts.back().outcome != Outcome::kApproved) continue;
             if (id == KeyIndex::kNone) id = id_of(batch.keys[i]);
             set(validators_[id].record, mark, data);
@@ -293,6 +342,8 @@ std::vector<Verdict> Ledger::decide_all(const BatchOf& batch, std::string& row) 
     }
     append_new_validators(known, row);
     row += groups;
+    // A bound that outlasts its epoch is stored, so that it is exported and the operator can end it.
+    raise_bounds(std::move(locked_out), std::max(terms.new_key_bound, terms.bound), row);
     return verdicts;
 }
 
@@ -338,7 +389,7 @@ bool operator==(const Ledger& a, const Ledger& b) {
     const auto equal = [](const Validator& left, const Validator& right) {
         return left.key == right.key && same(left.record, right.record);
     };
-    return a.facts_.tenure == b.facts_.tenure && a.facts_.floor == b.facts_.floor &&
+    return a.facts_.tenure == b.facts_.tenure && a.facts_.floor == b.facts_.floor && a.facts_.bound == b.facts_.bound &&
            a.facts_.incarnation == b.facts_.incarnation && std::ranges::equal(a.validators_, b.validators_, equal);
 }
 

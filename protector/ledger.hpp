@@ -27,11 +27,11 @@ namespace holdfast::protector {
 struct Asker {
     std::uint64_t generation{0};
     std::string instance;
-    protection::ChainTime now;
+    protection::ChainTime latest;  // Continuity::latest(): nothing later is approved
     WallTime wall;
-    protection::Floor floor{};                      // besides the ledger's own, that of a rejoin
-    std::optional<protection::Mode> mode{};         // of the cluster in which it asks; nothing: the ledger's
-    std::optional<protection::ChainTime> latest{};  // Continuity::latest(): nothing later is approved
+    protection::Bound bound{};               // besides the ledger's own: that of an unconfirmed start
+    std::optional<protection::Mode> mode{};  // of the cluster in which it asks; nothing: the ledger's
+    protection::Bound new_key_bound{};       // from when the client loaded the keys
 };
 
 struct AttestationBatch {
@@ -56,11 +56,13 @@ struct AcquireCommand {
 
 struct HaltCommand {
     std::vector<PublicKey> keys;
-    bool halt{true};  // false: lift it
+    bool halt{true};            // false: lift it
+    protection::Bound bound{};  // for the keys whose halt is lifted
 };
 
 struct EnrolCommand {
     std::vector<PublicKey> keys;
+    protection::Bound bound{};  // as for an import
 };
 
 // Merges upwards (protection/rejoin.hpp). All of it, in one commit. From a file, or what another member knows.
@@ -68,6 +70,7 @@ struct ImportCommand {
     std::vector<protection::MemberRecords::Entry> entries;
     bool enrol{true};             // from a file: all of them
     protection::Tenure tenure{};  // taken over if it is higher than the one in force
+    protection::Bound bound{};    // for each of the keys, unless this installation is signing with it
 };
 
 // How far peers have been seen: written with the next commit that has anything else to write, never alone.
@@ -80,16 +83,24 @@ struct SeenCommand {
 struct FloorCommand {
     protection::Floor floor;
     bool may_lower{false};
+    protection::Bound bound{};  // the protector's own
+};
+
+// The operator states that no record of these keys is missing beyond `limit`; without a limit, none at all.
+struct CompleteCommand {
+    std::vector<PublicKey> keys;
+    bool all{false};
+    protection::Bound limit{};
 };
 
 using Command = std::variant<AttestationBatch, BlockBatch, AcquireCommand, HaltCommand, EnrolCommand, ImportCommand,
-                             SeenCommand, FloorCommand>;
+                             SeenCommand, FloorCommand, CompleteCommand>;
 
 // What came of a command, when it is on disk.
 struct Applied {
     std::vector<protection::Verdict> verdicts;  // of batches, in order; all kRefused for one reason if the fence says so
     bool promised{false};                       // of acquire
-    std::uint64_t changed{0};                   // validators, of halt, enrol and import
+    std::uint64_t changed{0};                   // validators, of halt, enrol, import and complete
     protection::Tenure tenure;                  // in force afterwards
     protection::Position position;              // after the commit; filled in by the store
 };
@@ -128,6 +139,7 @@ public:
         protection::Floor floor;
         std::uint64_t incarnation{1};
         protection::SeenPositions seen;
+        protection::Bound bound{};
     };
     [[nodiscard]] const Facts& facts() const { return facts_; }
     void load(Facts facts) { facts_ = std::move(facts); }
@@ -168,6 +180,7 @@ private:
     Applied apply_one(const ImportCommand& command, std::string& row);
     Applied apply_one(const SeenCommand& command, std::string& row);
     Applied apply_one(const FloorCommand& command, std::string& row);
+    Applied apply_one(const CompleteCommand& command, std::string& row);
     template <class Mark, class BatchOf>
     Applied apply_batch(const BatchOf& batch, std::string& row);
     template <class Mark, class BatchOf>
@@ -175,6 +188,10 @@ private:
     // Their numbers; those that have it already are left out.
     journal::Ids change_flag(const std::vector<PublicKey>& keys, bool protection::ValidatorRecord::*flag, bool value,
                              std::string& row);
+    void raise_bounds(journal::Ids ids, const protection::Bound& bound, std::string& row);
+    void bound_imported(journal::Ids ids, const protection::Bound& bound, std::string& row);
+    void set_bounds(journal::Ids ids, const protection::Bound& bound, std::string& row);
+    void set_own_bound(const protection::Bound& bound, std::string& row);
     void hold(protection::Tenure tenure, std::string& row);
     void append_new_validators(std::size_t from, std::string& row) const;
 
@@ -190,6 +207,8 @@ private:
     bool take(const protection::Tenure& tenure);
     bool take(const journal::Seen& group);
     bool take(const journal::Begun& group);
+    bool take(const journal::Bounds& group);
+    bool take(const journal::OwnBound& group);
 };
 
 }  // namespace holdfast::protector

@@ -84,4 +84,13 @@ bool Ledger::take(const journal::Begun& group) {
     return true;
 }
 
+bool Ledger::take(const journal::Bounds& group) {
+    return change_each(group.ids, [&group](ValidatorRecord& record) { record.bound = group.bound; });
+}
+
+bool Ledger::take(const journal::OwnBound& group) {
+    facts_.bound = group.bound;
+    return true;
+}
+
 }  // namespace holdfast::protector

@@ -9,6 +9,7 @@
 
 namespace holdfast::protector {
 
+using protection::Bound;
 using protection::Floor;
 using protection::Standing;
 
@@ -76,19 +77,28 @@ Task<void> Membership::note_peer(std::string node, protection::Position position
     co_await store_.apply(std::move(command));
 }
 
-void Membership::vouched_by(const std::string& name) {
-    continuity_.vouched_by(name);
+void Membership::vouched_by(const std::string& name, const Bound& its_bound) {
+    if (succession_.known_in().member(name) != nullptr) continuity_.vouched_by(name, its_bound);
     look();
+}
+
+void Membership::on_chain_head(Slot head) {
+    continuity_.on_chain_head(head, clock_.now(), clock_.steady());
+    on_target(Epoch{head.value / chain_.slots_per_epoch()});
 }
 
 Task<void> Membership::maintain() {
     look();
     // A floor from a clock that is ahead would stop all signing once the clock is corrected.
-    if (interrupted() && !is_ahead(floor()) && confirmed_epoch_ == now().epoch) {
-        Command command = FloorCommand{floor()};
+    if (votes() && interrupted() && !is_ahead(floor()) && confirmed_epoch_ == now().epoch) {
+        Command command = FloorCommand{floor(), false, bound()};
         co_await store_.apply(std::move(command));
         continuity_.settle();
         look();
+    }
+    if (votes() && continuity_.inherited() > store_.facts().bound) {
+        Command command = FloorCommand{{}, false, continuity_.inherited()};
+        co_await store_.apply(std::move(command));
     }
     const SteadyTime steady = clock_.steady();
     const bool overdue = !maintained_ || steady - *maintained_ >= 2 * chain_.slot_duration();
@@ -110,15 +120,39 @@ Task<bool> Membership::resume() {
     if (interrupted()) continuity_.settle();
     look();
     const std::optional<Floor> lower = corrected_floor();
-    if (lower) {
-        Command command = FloorCommand{*lower, true};
-        co_await store_.apply(std::move(command));
-    }
+    // No correct clock has set a bound beyond the present one.
+    const Bound own = std::min(bound(), bound_now());
+    const bool lowers_own = own != bound();
+    continuity_.forget_inherited();
+    Command command = FloorCommand{lower.value_or(store_.facts().floor), true, own};
+    co_await store_.apply(std::move(command));
+    Command limit = CompleteCommand{{}, true, bound_now()};
+    const Applied limited = co_await store_.apply(std::move(limit));
     note_alive();
-    co_return waited || lower.has_value();
+    co_return waited || lower.has_value() || lowers_own || limited.changed > 0;
 }
 
-Floor Membership::floor() const { return higher(store_.facts().floor, continuity_.floor(clock_.now(), clock_.steady())); }
+Task<std::uint64_t> Membership::declare_complete() {
+    look();
+    const bool had_own = bound().is_set();
+    if (interrupted()) continuity_.settle();
+    continuity_.forget_inherited();
+    look();
+    // The floor of a rejoin covers requests that were in flight, which no operator can know of.
+    Command own = FloorCommand{position().incarnation > 1 ? store_.facts().floor : Floor{}, true, {}};
+    co_await store_.apply(std::move(own));
+    Command keys = CompleteCommand{{}, true, {}};
+    const Applied applied = co_await store_.apply(std::move(keys));
+    note_alive();
+    co_return applied.changed + (had_own ? 1U : 0U);
+}
+
+Floor Membership::floor() const {
+    const Bound pending = pending_bound();
+    return higher(store_.facts().floor, {pending.target, pending.slot});
+}
+
+Bound Membership::bound() const { return std::max({store_.facts().bound, continuity_.inherited(), pending_bound()}); }
 
 bool Membership::is_ahead(const Floor& floor) const {
     const protection::ChainTime at = now();
@@ -175,8 +209,8 @@ std::string Membership::detail(const protection::ClusterId& cluster) const {
     }
     if (waits_as_new()) return "its database is new: " + above;
     if (rejoining()) return "it has rejoined: " + above;
-    return "it was down for more than an epoch and too few others kept running, so all may have been rolled back to one "
-           "snapshot; " +
+    return "too few other protectors kept running to confirm its database after a start or an outage, so they may have been "
+           "rolled back to one snapshot; " +
            above + "; if they were not, holdfast protection resume --not-restored ends the wait";
 }
 

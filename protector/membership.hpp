@@ -70,10 +70,10 @@ public:
     // It may have been rolled back, together with too many others (continuity.hpp).
     [[nodiscard]] bool interrupted() const { return continuity_.interrupted(); }
     // Another member, without such a doubt of its own, has answered.
-    void vouched_by(const std::string& name);
+    void vouched_by(const std::string& name, const protection::Bound& its_bound);
     // As interrupted(), until the epoch in which that was noticed is over.
     [[nodiscard]] bool waits_after_gap() const { return interrupted() && is_ahead(floor()); }
-    void on_chain_head(Slot head) { continuity_.on_chain_head(head, clock_.now(), clock_.steady()); }
+    void on_chain_head(Slot head);
     [[nodiscard]] protection::ChainTime latest() const { return continuity_.latest(clock_.now(), clock_.steady()); }
     // A client asks for an attestation with this target. If it is the current epoch, that confirms the clock.
     void on_target(Epoch target) {
@@ -81,6 +81,8 @@ public:
     }
     // The operator says that this memory was not restored and that the clock is right. True if that shortens a wait.
     Task<bool> resume();
+    // The operator states that all records are complete. Returns the number of bounds that end, with the protector's own.
+    Task<std::uint64_t> declare_complete();
     // `path`: a file of the database that was deleted or replaced; empty: none. Nothing is approved while there is one.
     void set_lost_file(const std::string& path) { lost_file_ = path; }
     [[nodiscard]] bool has_lost_file() const { return !lost_file_.empty(); }
@@ -93,6 +95,12 @@ public:
     void note_alive() { store_.maintain(continuity_.alive(clock_.now())); }
     // Nothing at or below is voted, for either reason.
     [[nodiscard]] protection::Floor floor() const;
+    // Up to where the records of all keys may be incomplete (protection/bound.hpp).
+    [[nodiscard]] protection::Bound bound() const;
+    // The bound for a key that enters the installation now, or did `age` ago.
+    [[nodiscard]] protection::Bound bound_now(Duration age = {}) const {
+        return continuity_.bound_at(clock_.now(), clock_.steady(), age);
+    }
     // "starting", "voting", "rejoining", "stale" or "stalled"; in the newest cluster, unless told.
     [[nodiscard]] std::string state() const { return state(cluster_id()); }
     [[nodiscard]] std::string state(const protection::ClusterId& cluster) const;
@@ -119,6 +127,7 @@ private:
     std::optional<Epoch> confirmed_epoch_;
     std::optional<SteadyTime> maintained_;  // the store
 
+    [[nodiscard]] protection::Bound pending_bound() const { return continuity_.pending(clock_.now(), clock_.steady()); }
     // A write has been pending for longer than a slot.
     [[nodiscard]] bool stalled() const;
     [[nodiscard]] bool is_ahead(const protection::Floor& floor) const;

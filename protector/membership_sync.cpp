@@ -55,6 +55,8 @@ Task<void> MembershipSync::fetch_records(protection::ClusterMember member) {
         last_error = records.error().message;
         co_return;
     }
+    Command bound = FloorCommand{{}, false, records.value().bound};
+    co_await dependencies_.store.apply(std::move(bound));
     Command merge = ImportCommand{std::move(records.value().entries), false, records.value().tenure};
     co_await dependencies_.store.apply(std::move(merge));
     co_await dependencies_.membership.on_told(member.name, stage);
@@ -64,7 +66,8 @@ Task<Result<MemberRecords>> MembershipSync::fetch_records_in(const protection::C
                                                              protection::ClusterId cluster) {
     const MembershipChange& succession = dependencies_.membership.succession();
     const MembershipChange::Memory& memory = succession.memory();
-    net::HttpRequest request = member_request("GET", member.url + "/v1/records", cluster, dependencies_.membership.member());
+    net::HttpRequest request =
+        member_request("GET", member.url + "/v1/records?bounds=true", cluster, dependencies_.membership.member());
     request.headers.push_back({"accept", std::string{protection::kOctetType}});
     const bool agreeing = memory.stage == MembershipChange::Stage::kAgreeing;
     if (agreeing) {

@@ -78,6 +78,10 @@ std::uint64_t sum_of(ValidatorId id, const Validator& validator) {
         summer.add(record.block->slot.value);
         summer.add_bytes(record.block->signing_root);
     }
+    if (record.bound.is_set()) {
+        summer.add(record.bound.target.value);
+        summer.add(record.bound.slot.value);
+    }
     return summer.sum();
 }
 
@@ -112,6 +116,7 @@ Result<Validator> read_validator(const Statement& row) {
     }
     validator.record.halted = row.number(8) != 0;
     validator.record.enrolled = row.number(9) != 0;
+    validator.record.bound = {Epoch{unsigned_of(row, 10)}, Slot{unsigned_of(row, 11)}};
     return validator;
 }
 
@@ -134,6 +139,8 @@ Result<void> write_validator(Statement& statement, ValidatorId id, const Validat
     }
     statement.bind(9, record.halted ? 1 : 0);
     statement.bind(10, record.enrolled ? 1 : 0);
+    statement.bind(11, static_cast<std::int64_t>(record.bound.target.value));
+    statement.bind(12, static_cast<std::int64_t>(record.bound.slot.value));
     return statement.run();
 }
 

@@ -16,10 +16,10 @@ namespace holdfast::protector {
 // Of a table of validators: its rows' sums added up, modulo 2^64. This one reads it from the disk.
 [[nodiscard]] Result<std::uint64_t> sum_of_table(sqlite3* database);
 
-// "SELECT * FROM validators": id, pubkey, source, target, signing_root, data, slot, block_root, halted, enrolled. kMalformed: a
-// column has a value that it can't have.
+// "SELECT * FROM validators": id, pubkey, source, target, signing_root, data, slot, block_root, halted, enrolled,
+// bound_target, bound_slot. kMalformed: a column has a value that it can't have.
 [[nodiscard]] Result<Validator> read_validator(const Statement& row);
-// The statement has ten parameters in that order.
+// The statement has twelve parameters in that order.
 [[nodiscard]] Result<void> write_validator(Statement& statement, ValidatorId id, const Validator& validator);
 
 }  // namespace holdfast::protector

@@ -17,7 +17,8 @@ namespace {
 constexpr const char* kTables =
     "CREATE TABLE meta(name TEXT PRIMARY KEY, value TEXT NOT NULL) STRICT, WITHOUT ROWID;"
     "CREATE TABLE validators(id INTEGER PRIMARY KEY, pubkey BLOB NOT NULL, source INTEGER, target INTEGER, signing_root BLOB,"
-    " data BLOB, slot INTEGER, block_root BLOB, halted INTEGER NOT NULL DEFAULT 0, enrolled INTEGER NOT NULL DEFAULT 0) STRICT;"
+    " data BLOB, slot INTEGER, block_root BLOB, halted INTEGER NOT NULL DEFAULT 0, enrolled INTEGER NOT NULL DEFAULT 0,"
+    " bound_target INTEGER NOT NULL DEFAULT 0, bound_slot INTEGER NOT NULL DEFAULT 0) STRICT;"
     "CREATE TABLE journal(seq INTEGER PRIMARY KEY, changes BLOB NOT NULL, sum INTEGER NOT NULL) STRICT;";
 
 Result<void> add_journal_sums(sqlite3* database) {
@@ -43,18 +44,30 @@ Result<WrittenFacts> facts_of_journal(sqlite3* database) {
     return written;
 }
 
+// A row without a bound keeps its checksum.
+Result<void> add_bound_columns(sqlite3* database) {
+    return execute(database,
+                   "ALTER TABLE validators ADD COLUMN bound_target INTEGER NOT NULL DEFAULT 0;"
+                   "ALTER TABLE validators ADD COLUMN bound_slot INTEGER NOT NULL DEFAULT 0");
+}
+
 // Version 1 knew neither clusters, halts nor sums: its data belongs to the cluster that opens it first.
 Result<void> migrate_from_1(sqlite3* database, const Identity& identity) {
-    HOLDFAST_TRY(execute(database, "BEGIN IMMEDIATE"));
     HOLDFAST_TRY(execute(database, "ALTER TABLE validators ADD COLUMN halted INTEGER NOT NULL DEFAULT 0"));
     HOLDFAST_TRY(execute(database, "ALTER TABLE validators ADD COLUMN enrolled INTEGER NOT NULL DEFAULT 0"));
+    HOLDFAST_TRY(add_bound_columns(database));
     HOLDFAST_TRY(add_journal_sums(database));
     HOLDFAST_TRY(const std::uint64_t sum, sum_of_table(database));
     HOLDFAST_TRY(set_meta(database, "table_sum", std::to_string(sum)));
     HOLDFAST_TRY(const WrittenFacts facts, facts_of_journal(database));
     HOLDFAST_TRY(write_facts(database, facts));
-    HOLDFAST_TRY(write_clusters(database, {identity.cluster}));
-    HOLDFAST_TRY(set_meta(database, "schema_version", "2"));
+    return write_clusters(database, {identity.cluster});
+}
+
+Result<void> migrate(sqlite3* database, std::uint64_t version, const Identity& identity) {
+    HOLDFAST_TRY(execute(database, "BEGIN IMMEDIATE"));
+    HOLDFAST_TRY(version < 2 ? migrate_from_1(database, identity) : add_bound_columns(database));
+    HOLDFAST_TRY(set_meta(database, "schema_version", std::to_string(kSchemaVersion)));
     return execute(database, "COMMIT");
 }
 
@@ -145,8 +158,8 @@ Result<Memory> claim_database(sqlite3* database, const std::string& file, const 
     HOLDFAST_TRY(const std::uint64_t version, read_version(database, file));
     HOLDFAST_TRY(check_same(database, file, "node_id", identity.node_id));
     HOLDFAST_TRY(check_same(database, file, "genesis_validators_root", to_hex(identity.cluster.chain.genesis_validators_root)));
-    if (version < 2) {
-        if (const auto done = migrate_from_1(database, identity); !done) return unusable(file, done.error());
+    if (version < static_cast<std::uint64_t>(kSchemaVersion)) {
+        if (const auto done = migrate(database, version, identity); !done) return unusable(file, done.error());
     }
     return check_cluster(database, file, identity.cluster, may_change);
 }

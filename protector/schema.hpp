@@ -11,7 +11,7 @@
 
 namespace holdfast::protector {
 
-inline constexpr std::int64_t kSchemaVersion = 2;
+inline constexpr std::int64_t kSchemaVersion = 3;
 
 struct Identity {
     std::string node_id;

@@ -81,6 +81,7 @@ Service::Answer Service::perform(Question& question) {
         case Call::kDisputes: return disputes(question);
         case Call::kPeers: return peers(question);
         case Call::kResume: return resume(question);
+        case Call::kComplete: return complete(question);
         case Call::kCheck: return check(question);
         case Call::kStatus: return answer_status(question);
         case Call::kHealth: return health(question);

@@ -108,6 +108,7 @@ private:
     Task<Refused> refuse_history(const Question& question, const std::vector<protection::MemberRecords::Entry>& history);
     Answer check(Question& question);
     Answer resume(Question& question);
+    Answer complete(Question& question);
 
     // What is wrong with the request before its body is looked at, or with the body's head; nothing if nothing is.
     Refused refuse(Question& question);

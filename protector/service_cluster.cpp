@@ -82,6 +82,22 @@ Service::Answer Service::resume(Question& question) {
     co_return json_response(render(protection::KeysAnswer{parts_.membership.node(), changed ? 1U : 0U}));
 }
 
+Service::Answer Service::complete(Question& question) {
+    auto parsed = co_await parse(question, &protection::parse_keys_request);
+    if (!parsed) co_return make_error(400, parsed.error().message);
+    Refused refused = refuse(question, parsed.value().head);
+    if (refused) co_return std::move(*refused);
+    Command command = CompleteCommand{std::move(parsed.value().keys)};
+    const Applied applied = co_await parts_.store.apply(std::move(command));
+    std::uint64_t ended = applied.changed;
+    if (question.request.parameter("all") == "true") {
+        const std::uint64_t others = co_await parts_.membership.declare_complete();
+        ended += others;
+    }
+    log_warn("{} declared records complete; bounds ended: {}", question.client.text(), ended);
+    co_return json_response(render(protection::KeysAnswer{parts_.membership.node(), ended}));
+}
+
 Service::Answer Service::heartbeats(Question& /*question*/) {
     const SteadyTime now = parts_.clock.steady();
     co_return json_response(render(protection::HeartbeatAnswer{answer_head(), heartbeats_.heard(now)}));
@@ -109,6 +125,7 @@ Service::Answer Service::peers(Question& question) {
     answer.rejoining = membership.rejoining();
     membership.look();
     answer.interrupted = membership.interrupted();
+    answer.bound = membership.bound();
     answer.slot = membership.now().slot;
     const std::string place = place_of(question.request.message, question.client.address);
     answer.twin = twins_.note(name, place, parts_.clock.steady()).value_or("");
@@ -139,6 +156,7 @@ protection::StatusAnswer Service::status(const protection::ClusterId& cluster) c
     answer.highest_target = Epoch{counts.highest_target};
     answer.highest_slot = Slot{counts.highest_slot};
     answer.floor = membership.floor();
+    answer.bound = membership.bound();
     answer.uptime_seconds = static_cast<std::uint64_t>((parts_.clock.steady() - started_) / std::chrono::seconds{1});
     answer.certificate_expires = unix_seconds(parts_.certificates.certificate_expires());
     answer.ca_expires = unix_seconds(parts_.certificates.ca_expires());

@@ -6,6 +6,7 @@
 #include "protector/service.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/log.hpp"
+#include "shared/protection/bound.hpp"
 #include "shared/protection/halts.hpp"
 #include "shared/protection/import_check.hpp"
 #include "shared/protection/interchange.hpp"
@@ -27,9 +28,13 @@ bool accepts_octets(const net::ServerRequest& request) {
     return accept && accept->find(protection::kOctetType) != std::string_view::npos;
 }
 
-Command make_command(Call call, std::vector<PublicKey> keys) {
-    if (call == Call::kEnrol) return EnrolCommand{std::move(keys)};
-    return HaltCommand{std::move(keys), call == Call::kHalt};
+Command make_command(Call call, std::vector<PublicKey> keys, const protection::Bound& bound) {
+    if (call == Call::kEnrol) return EnrolCommand{std::move(keys), bound};
+    return HaltCommand{std::move(keys), call == Call::kHalt, bound};
+}
+
+void turn_bounds_into_records(std::vector<protection::MemberRecords::Entry>& entries, const protection::Bound& own) {
+    for (auto& entry : entries) entry.record = with_bound_as_record(std::move(entry.record), own);
 }
 
 std::string render_before(const protection::Cluster& cluster) {
@@ -52,7 +57,7 @@ Service::Answer Service::change_keys(Question& question) {
     if (refused) co_return std::move(*refused);
     const Call call = question.route.call;
     const std::string first = parsed.value().keys.empty() ? "" : to_short_hex(parsed.value().keys.front());
-    Command command = make_command(call, std::move(parsed.value().keys));
+    Command command = make_command(call, std::move(parsed.value().keys), parts_.membership.bound_now());
     const Applied applied = co_await parts_.store.apply(std::move(command));
     if (applied.changed > 0) {
         log_warn("{} validators {} by {}, first {}", applied.changed, done_word(call), question.client.text(), first);
@@ -80,8 +85,9 @@ Service::Answer Service::records_of_epoch(Question& question) {
 Service::Answer Service::record_of_key(Question& question) {
     const auto key = parse_hex<PublicKey>(question.request.parameter("pubkey").value_or(""));
     if (!key) co_return make_error(400, "pubkey: expected 0x and 96 hexadecimal digits");
-    const auto record = co_await parts_.store.record(key.value());
+    auto record = co_await parts_.store.record(key.value());
     if (!record) co_return make_error(404, "no record of validator " + to_hex(key.value()));
+    record->bound = std::max(record->bound, parts_.membership.bound());
     co_return json_response(protection::render_record(parts_.membership.node(), key.value(), *record));
 }
 
@@ -119,10 +125,13 @@ Service::Answer Service::all_records(Question& question) {
     records.rejoining = parts_.membership.rejoining() || parts_.membership.waits_after_gap();
     records.now = parts_.membership.now();
     records.tenure = facts.tenure;
+    records.bound = parts_.membership.bound();
+    if (question.request.parameter("bounds") != "true")
+        turn_bounds_into_records(records.entries, std::exchange(records.bound, {}));
     records.seen_of_asker = facts.seen.of(asker);
     records.highest_target = counts.highest_asked_target;
     // A member of an older version takes it for its floor as it is.
-    records.highest_slot = std::min(counts.highest_slot, records.now.slot.value + protection::kBlockSlotsAheadMax);
+    records.highest_slot = std::min(counts.highest_slot, records.now.slot.value + protection::kMarginSlots);
     auto work = [records = std::move(records)] { return protection::wire::encode_all_records(records); };
     std::string bytes = co_await parts_.workers.run(std::move(work));
     HttpResponse response = octet_response(std::move(bytes));
@@ -170,6 +179,7 @@ Task<Service::Refused> Service::refuse_records(const Question& question, const s
 
 Service::Answer Service::export_interchange(Question& /*question*/) {
     auto entries = co_await parts_.store.all_records();
+    turn_bounds_into_records(entries, parts_.membership.bound());
     auto work = [entries = std::move(entries), root = parts_.membership.cluster().chain.genesis_validators_root] {
         return protection::render_interchange(entries, root);
     };
@@ -213,7 +223,7 @@ Service::Answer Service::import_interchange(Question& question) {
     Refused refused = co_await refuse_history(question, parsed.value());
     if (refused) co_return std::move(*refused);
     const std::size_t validators = parsed.value().size();
-    Command command{ImportCommand{std::move(parsed.value())}};
+    Command command{ImportCommand{std::move(parsed.value()), true, {}, parts_.membership.bound_now()}};
     const Applied applied = co_await parts_.store.apply(std::move(command));
     log_warn("Imported slashing-protection data for {} validators from {}; {} changed", validators, question.client.text(),
              applied.changed);

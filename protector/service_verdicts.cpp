@@ -73,9 +73,16 @@ Service::Answer Service::render_verdicts(Question& question, protection::Request
 Asker Service::make_asker(const Question& question, const protection::RequestHead& head) const {
     Membership& membership = parts_.membership;
     membership.look();
-    return {head.generation,    question.asker(head), membership.now(),
-            membership.wall(),  membership.floor(),   membership.succession().find(question.cluster)->mode,
-            membership.latest()};
+    Asker asker{head.generation, question.asker(head), membership.latest(), membership.wall(), membership.bound()};
+    asker.mode = membership.succession().find(question.cluster)->mode;
+    if (const auto age = question.request.parameter(protection::kKeysAgeParameter)) {
+        // An unreadable age counts as none, and the limit prevents an overflow.
+        constexpr std::uint64_t kAgeMax = std::chrono::milliseconds{std::chrono::years{100}}.count();
+        const auto milliseconds = parse_decimal(*age);
+        const auto limited = static_cast<std::int64_t>(milliseconds ? std::min(milliseconds.value(), kAgeMax) : 0);
+        asker.new_key_bound = membership.bound_now(std::chrono::milliseconds{limited});
+    }
+    return asker;
 }
 
 Service::Answer Service::attestations(Question& question) {

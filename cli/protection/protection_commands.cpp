@@ -2,6 +2,7 @@
 
 #include "cli/connection.hpp"
 #include "cli/outcome.hpp"
+#include "cli/protection/protection_complete.hpp"
 #include "cli/protection/protection_disputes.hpp"
 #include "cli/protection/protection_resume.hpp"
 
@@ -13,6 +14,7 @@ CommandGroup protection_group() {
             {{"status", "show the state of each protector, and any problems", run_protection_status},
              {"wait", "wait until all protectors, or the named ones, are available", run_protection_wait},
              {"resume", "end the waiting period after a power cut or a wrong clock", run_protection_resume},
+             {"complete", "state that no record is missing, to end a lockout during non-finality", run_protection_complete},
              {"import", "import an EIP-3076 file into all protectors", run_protection_import},
              {"export", "export the protectors' records as an EIP-3076 file", run_protection_export},
              {"enrol", "enrol validators in a cluster that refuses unknown ones", run_protection_enrol},

@@ -31,6 +31,7 @@ paths:
         request with a lower generation gets 200 with every key refused.
       x-roles: [instance]
       parameters:
+        - $ref: '#/components/parameters/KeysAge'
         - $ref: '#/components/parameters/Seen'
       requestBody:
         required: true
@@ -70,6 +71,7 @@ paths:
       description: For instances.
       x-roles: [instance]
       parameters:
+        - $ref: '#/components/parameters/KeysAge'
         - $ref: '#/components/parameters/Seen'
       requestBody:
         required: true
@@ -377,6 +379,11 @@ paths:
           schema:
             type: string
             enum: ['true']
+        - name: bounds
+          in: query
+          description: With all records. If `true`, bounds are sent as such; otherwise they are merged into the records.
+          schema:
+            type: string
         - name: holdfast-member
           in: header
           description: When requesting all records without TLS, the caller's name. With TLS, the certificate's name is used.
@@ -538,6 +545,46 @@ paths:
           $ref: '#/components/responses/UnsupportedForm'
         '503':
           $ref: '#/components/responses/NotVoting'
+  /v1/complete:
+    post:
+      operationId: complete
+      summary: Declare records complete
+      description: For operators. States that no record of these keys is missing, which ends their bounds.
+      x-roles: [operator]
+      parameters:
+        - $ref: '#/components/parameters/Seen'
+        - name: all
+          in: query
+          description: If `true`, also ends the bounds of all other keys and the protector's own.
+          schema:
+            type: string
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/KeysRequest'
+      responses:
+        '200':
+          description: The field `changed` counts the bounds that ended
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/KeysAnswer'
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '405':
+          $ref: '#/components/responses/WrongMethod'
+        '409':
+          $ref: '#/components/responses/Conflict'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedForm'
+        '503':
+          $ref: '#/components/responses/NotVoting'
   /v1/check:
     post:
       operationId: checkIntegrity
@@ -657,6 +704,12 @@ paths:
           $ref: '#/components/responses/WrongMethod'
 components:
   parameters:
+    KeysAge:
+      name: keys_age_ms
+      in: query
+      description: How long ago the client loaded the newest of the keys. Keys that are new to the protector get that time's bound.
+      schema:
+        $ref: '#/components/schemas/Number'
     Cluster:
       name: holdfast-cluster
       in: header
@@ -1231,6 +1284,10 @@ components:
           type: boolean
         enrolled:
           type: boolean
+        bound_target_epoch:
+          $ref: '#/components/schemas/Number'
+        bound_slot:
+          $ref: '#/components/schemas/Number'
     CheckAnswer:
       type: object
       required: [node, whole, detail]
@@ -1253,8 +1310,12 @@ components:
           $ref: '#/components/schemas/Position'
         rejoining:
           type: boolean
+        bound_target_epoch:
+          $ref: '#/components/schemas/Number'
+        bound_slot:
+          $ref: '#/components/schemas/Number'
         interrupted:
-          description: The protector was down for over an epoch and may have been rolled back with its peers
+          description: Too few peers have confirmed its start, so it may have been rolled back with them
           type: boolean
         slot:
           $ref: '#/components/schemas/Number'
@@ -1325,6 +1386,10 @@ components:
         floor_target_epoch:
           $ref: '#/components/schemas/Number'
         floor_slot:
+          $ref: '#/components/schemas/Number'
+        bound_target_epoch:
+          $ref: '#/components/schemas/Number'
+        bound_slot:
           $ref: '#/components/schemas/Number'
         uptime_seconds:
           $ref: '#/components/schemas/Number'

@@ -13,7 +13,7 @@
 #include "shared/base/notifier.hpp"
 #include "shared/base/task_group.hpp"
 #include "shared/base/time.hpp"
-#include "shared/protection/quorum_client.hpp"
+#include "shared/protection/approver.hpp"
 #include "shared/signing/door.hpp"
 
 namespace holdfast::signer {
@@ -34,7 +34,7 @@ class AttestationBatcher {
 public:
     // Each key attests once in `slots_per_epoch` slots. All references must outlive the object. Call stop() before destroying
     // it.
-    AttestationBatcher(Executor executor, Clock& clock, protection::QuorumClient& quorum, SignerSource signer,
+    AttestationBatcher(Executor executor, Clock& clock, protection::Approver& quorum, SignerSource signer,
                        std::uint64_t slots_per_epoch)
         : clock_{clock},
           quorum_{quorum},
@@ -51,7 +51,7 @@ private:
     struct Message;
 
     Clock& clock_;
-    protection::QuorumClient& quorum_;
+    protection::Approver& quorum_;
     SignerSource signer_;
     std::uint64_t slots_per_epoch_;
     std::unordered_map<Root, std::shared_ptr<Message>> messages_;  // in progress, by signing root

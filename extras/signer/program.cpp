@@ -170,7 +170,12 @@ Result<void> Program::print_check() const {
 
 Task<void> Program::watch_members() {
     std::string last_state;
+    std::weak_ptr<const KeySet> noted;
     for (;;) {
+        if (const std::shared_ptr<const KeySet> keys = keys_.keys(); keys != noted.lock()) {
+            quorum_->note_keys({keys->known.begin(), keys->known.end()}, clock_.steady());
+            noted = keys;
+        }
         const std::string state = health().state();
         if (state != last_state) notify_status(state);
         if (state != last_state && !last_state.empty()) log_info("Signer state changed: {}", state);

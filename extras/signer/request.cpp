@@ -304,7 +304,8 @@ Result<SigningRequest> read_attestation(const Object& object, const Domain& doma
 Result<SigningRequest> read_block(const Json::Value& block, const Domain& domain, Slot slot, const RequestShapes& shapes) {
     HOLDFAST_TRY(const Json::Value* header, beacon::object_field(block, "block_header"));
     HOLDFAST_TRY(const schema::Object encoded, encode(shapes.block_header, *header));
-    return SigningRequest{{}, ethereum::compute_signing_root(encoded.root(), domain), Proposal{slot}, slot};
+    HOLDFAST_TRY(const auto decoded, ethereum::ssz::deserialize<ethereum::BeaconBlockHeader>(encoded.bytes));
+    return SigningRequest{{}, ethereum::compute_signing_root(encoded.root(), domain), Proposal{decoded, domain}, slot};
 }
 
 ForkVersion version_of(const Row& row, const ForkInfo& fork, Epoch epoch, const Chain& chain) {

@@ -14,6 +14,7 @@
 #include "shared/base/result.hpp"
 #include "shared/base/types.hpp"
 #include "shared/ethereum/attestation.hpp"
+#include "shared/ethereum/containers.hpp"
 #include "shared/signing/message.hpp"
 
 namespace holdfast::signer {
@@ -24,7 +25,8 @@ struct AttestationToSign {
     Domain domain;
 };
 struct Proposal {
-    Slot slot;
+    ethereum::BeaconBlockHeader header;
+    Domain domain;
 };
 
 inline constexpr std::string_view kVoluntaryExitType = "VOLUNTARY_EXIT";

@@ -14,8 +14,8 @@ constexpr std::size_t kCachedMax = 1'000'000;
 
 }  // namespace
 
-Signatures::Signatures(Executor executor, Clock& clock, const protection::ChainIdentity& chain,
-                       protection::QuorumClient& quorum, SignerSource signer, std::size_t keys)
+Signatures::Signatures(Executor executor, Clock& clock, const protection::ChainIdentity& chain, protection::Approver& quorum,
+                       SignerSource signer, std::size_t keys)
     : clock_{clock},
       chain_{chain},
       quorum_{quorum},
@@ -36,10 +36,11 @@ Task<std::vector<Outcome>> Signatures::sign(SigningRequest request, std::vector<
 
 // A slot has one proposer, so several keys indicate a client error.
 Task<std::vector<Outcome>> Signatures::sign_blocks(SigningRequest request, std::vector<PublicKey> keys) {
+    const Proposal block = std::get<Proposal>(request.what);
     std::vector<Outcome> outcomes;
     for (const PublicKey& key : keys) {
         const SteadyTime deadline = clock_.steady() + kQuorumTime;
-        protection::Decision decision = co_await quorum_.approve_block(request.slot, request.signing_root, key, deadline);
+        protection::Decision decision = co_await quorum_.approve_block(block.header, block.domain, key, deadline);
         std::string what = describe(request);
         std::shared_ptr<signing::SigningDoor> signer = signer_();
         const std::unordered_map<PublicKey, Outcome> made =

@@ -10,15 +10,15 @@
 #include "extras/signer/request.hpp"
 #include "extras/signer/signature_cache.hpp"
 #include "shared/base/time.hpp"
+#include "shared/protection/approver.hpp"
 #include "shared/protection/cluster.hpp"
-#include "shared/protection/quorum_client.hpp"
 
 namespace holdfast::signer {
 
 class Signatures {
 public:
     // All references must outlive the object. Call stop() before destroying it. `keys` is the approximate number of keys.
-    Signatures(Executor executor, Clock& clock, const protection::ChainIdentity& chain, protection::QuorumClient& quorum,
+    Signatures(Executor executor, Clock& clock, const protection::ChainIdentity& chain, protection::Approver& quorum,
                SignerSource signer, std::size_t keys);
 
     // outcomes[i] belongs to keys[i].
@@ -31,7 +31,7 @@ public:
 private:
     Clock& clock_;
     protection::ChainIdentity chain_;
-    protection::QuorumClient& quorum_;
+    protection::Approver& quorum_;
     SignerSource signer_;
     SignatureCache cache_;
     AttestationBatcher attestations_;

@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "shared/protection/bound.hpp"
 #include "shared/protection/interchange.hpp"
 #include "shared/protection/quorum_overlap.hpp"
 
@@ -40,7 +41,7 @@ Task<Result<std::vector<Record>>> HttpProtectors::read(std::vector<PublicKey> ke
     }
     std::vector<Record> result;
     result.reserve(highest.size());
-    for (auto& [key, record] : highest) result.push_back({key, std::move(record)});
+    for (auto& [key, record] : highest) result.push_back({key, protection::with_bound_as_record(std::move(record))});
     co_return result;
 }
 

@@ -6,5 +6,6 @@ holdfast_module(protection
             wire_parts.cpp wire_records.cpp witness.cpp own_files.cpp
             disputes.cpp dispute_messages.cpp http_quorum_disputes.cpp http_quorum_records.cpp key_record.cpp
             admin_calls.cpp admin_client.cpp import_check.cpp
+            bound.cpp
     LINKS base net ethereum)
 target_link_libraries(holdfast_protection PRIVATE PkgConfig::TOMLPLUSPLUS)

@@ -91,6 +91,10 @@ AdminCall<std::uint64_t> resume_call(const RequestHead& head) {
     return change_call("POST", "/v1/resume", render(KeysRequest{head, {}}));
 }
 
+AdminCall<std::uint64_t> complete_call(const KeysRequest& request, bool all) {
+    return change_call("POST", all ? "/v1/complete?all=true" : "/v1/complete", render(request));
+}
+
 AdminCall<RecordList> export_call(const Cluster& cluster) {
     const auto read = [id = cluster.id(), chain = cluster.chain.genesis_validators_root](
                           const std::string& member, std::size_t request, std::string_view body,

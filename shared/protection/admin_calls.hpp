@@ -55,6 +55,10 @@ struct IntegrityReport {
 // Yields 1 if the member shortened or ended its waiting period, otherwise 0.
 [[nodiscard]] AdminCall<std::uint64_t> resume_call(const RequestHead& head);
 
+// States that the records of the request's keys are complete, which ends their bounds (bound.hpp). With `all`, it ends those of
+// all keys and the member's own. Yields the number of bounds ended.
+[[nodiscard]] AdminCall<std::uint64_t> complete_call(const KeysRequest& request, bool all);
+
 // The records of all validators. Fails for a member that reports another cluster id.
 [[nodiscard]] AdminCall<RecordList> export_call(const Cluster& cluster);
 // The records of those `keys` that the member knows. Also works while the cluster's members change.

@@ -158,6 +158,16 @@ std::string render(const PeerRequest& request) {
                                 [&](JsonWriter& out) { out.member("position", to_string(request.position)); });
 }
 
+namespace {
+
+void write_bound(JsonWriter& out, const Bound& bound) {
+    if (!bound.is_set()) return;
+    out.member("bound_target_epoch", bound.target);
+    out.member("bound_slot", bound.slot);
+}
+
+}  // namespace
+
 std::string render(const PeerAnswer& answer) {
     JsonWriter out;
     out.object([&] {
@@ -168,6 +178,7 @@ std::string render(const PeerAnswer& answer) {
         out.member("interrupted", answer.interrupted);
         if (answer.slot) out.member("slot", *answer.slot);
         if (!answer.twin.empty()) out.member("twin", answer.twin);
+        write_bound(out, answer.bound);
     });
     return out.take();
 }
@@ -186,6 +197,7 @@ std::string render_record(std::string_view node, const PublicKey& key, const Val
         if (record.block) out.object("block", [&] { json::write_mark(out, *record.block); });
         out.member("halted", record.halted);
         out.member("enrolled", record.enrolled);
+        write_bound(out, record.bound);
     });
     return out.take();
 }
@@ -302,6 +314,10 @@ Result<PeerAnswer> parse_peer_answer(std::string_view text) {
             answer.slot = Slot{reader.decimal()};
         } else if (name == "twin") {
             answer.twin = reader.string();
+        } else if (name == "bound_target_epoch") {
+            answer.bound.target = Epoch{reader.decimal()};
+        } else if (name == "bound_slot") {
+            answer.bound.slot = Slot{reader.decimal()};
         } else {
             return false;
         }

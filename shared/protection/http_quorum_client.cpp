@@ -7,6 +7,7 @@
 
 #include "shared/base/notifier.hpp"
 #include "shared/ethereum/signing_root.hpp"
+#include "shared/ethereum/ssz.hpp"
 #include "shared/protection/approval_issuer.hpp"
 #include "shared/protection/key_index.hpp"
 #include "shared/protection/quorum_tally.hpp"
@@ -122,8 +123,10 @@ Task<Decision> HttpQuorumClient::approve_attestation(ethereum::AttestationData d
     co_return decision;
 }
 
-Task<Decision> HttpQuorumClient::approve_block(Slot slot, Root signing_root, PublicKey key, SteadyTime deadline) {
-    const BlockMark mark{slot, signing_root};
+Task<Decision> HttpQuorumClient::approve_block(ethereum::BeaconBlockHeader header, Domain domain, PublicKey key,
+                                               SteadyTime deadline) {
+    const Root signing_root = ethereum::compute_signing_root(ethereum::ssz::hash_tree_root(header), domain);
+    const BlockMark mark{header.slot, signing_root};
     const RequestHead head = make_head();
     std::vector<PublicKey> keys{key};
     const std::vector<BlockMark> marks{mark};
@@ -136,7 +139,21 @@ Task<Decision> HttpQuorumClient::approve_block(Slot slot, Root signing_root, Pub
     co_return decision;
 }
 
+void HttpQuorumClient::note_keys(const std::vector<PublicKey>& keys, SteadyTime when) {
+    std::unordered_map<PublicKey, SteadyTime> loaded;
+    for (const PublicKey& key : keys) {
+        const auto known = loaded_.find(key);
+        loaded.emplace(key, known == loaded_.end() ? when : known->second);
+    }
+    loaded_ = std::move(loaded);
+}
+
 Task<Decision> HttpQuorumClient::ask(std::shared_ptr<Round> round, std::string path, Body body, SteadyTime deadline) {
+    // An age does not depend on this machine's wall clock. It is in the query, which older protectors ignore.
+    const SteadyTime now = clock_.steady();
+    Duration age = Duration::max();
+    for (const PublicKey& key : round->keys) age = std::min(age, now - loaded_.try_emplace(key, now).first->second);
+    path += "?" + std::string{kKeysAgeParameter} + "=" + std::to_string(age / std::chrono::milliseconds{1});
     promises_.reset();
     round->counted_until = clock_.steady() + options_.cluster.chain.slot_duration;
     round->counted_until_wall = clock_.now() + options_.cluster.chain.slot_duration;
@@ -192,7 +209,8 @@ Decision HttpQuorumClient::conclude(Round& round) {
         const auto kind = round.tally.fenced(i)    ? Denial::Kind::kFenced
                           : round.tally.refused(i) ? Denial::Kind::kRefused
                                                    : Denial::Kind::kNoQuorum;
-        decision.denials.push_back({round.keys[i], kind, round.tally.explain(i, round.explain), round.tally.record(i)});
+        decision.denials.push_back(
+            {round.keys[i], kind, round.tally.explain(i, round.explain), round.tally.record(i), round.tally.bounded(i)});
     }
     return decision;
 }

@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <unordered_map>
 #include <unordered_set>
 #include <vector>
 
@@ -40,7 +41,9 @@ public:
 
     Task<Decision> approve_attestation(ethereum::AttestationData data, Domain domain, std::vector<PublicKey> keys,
                                        SteadyTime deadline) override;
-    Task<Decision> approve_block(Slot slot, Root signing_root, PublicKey key, SteadyTime deadline) override;
+    Task<Decision> approve_block(ethereum::BeaconBlockHeader header, Domain domain, PublicKey key,
+                                 SteadyTime deadline) override;
+    void note_keys(const std::vector<PublicKey>& keys, SteadyTime when) override;
     Task<Result<Promise>> acquire(SteadyTime deadline) override;
     Task<Result<AdoptionPlan>> adoption(Epoch target, SteadyTime deadline) override;
     Task<Result<std::vector<PublicKey>>> used_since(Epoch first, SteadyTime deadline) override;
@@ -83,6 +86,7 @@ private:
     Random& random_;
     std::uint64_t generation_{0};
     std::uint64_t next_request_;
+    std::unordered_map<PublicKey, SteadyTime> loaded_;
     std::vector<MemberPtr> members_;
     TaskGroup requests_;
     TaskGroup beating_;

@@ -43,11 +43,11 @@ ChainTime chain_time_at(const ChainIdentity& chain, WallTime when) {
 }
 
 bool attestation_in_future(const ValidatorRecord& record, ChainTime now) {
-    return record.attestation && highest_epoch(*record.attestation) > now.epoch + kTargetEpochsAheadMax;
+    return record.attestation && highest_epoch(*record.attestation) > now.epoch + kMarginEpochs;
 }
 
 bool block_in_future(const ValidatorRecord& record, ChainTime now) {
-    return record.block && record.block->slot > now.slot + kBlockSlotsAheadMax;
+    return record.block && record.block->slot > now.slot + kMarginSlots;
 }
 
 bool in_future(const ValidatorRecord& record, ChainTime now) {

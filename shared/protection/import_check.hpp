@@ -18,7 +18,7 @@ namespace holdfast::protection {
 // Slot 0 before genesis.
 [[nodiscard]] ChainTime chain_time_at(const ChainIdentity& chain, WallTime when);
 
-// Whether a record lies beyond what a protector would approve at `now`. Records never decrease, so importing it stops its
+// Whether a record lies beyond `now` by more than the margin (rejoin.hpp). Records never decrease, so importing it stops its
 // validator until then.
 [[nodiscard]] bool attestation_in_future(const ValidatorRecord& record, ChainTime now);
 [[nodiscard]] bool block_in_future(const ValidatorRecord& record, ChainTime now);

@@ -47,6 +47,10 @@ Result<MemberRecord> parse_record(std::string_view text) {
             result.record.record.attestation = read_mark<AttestationMark>(reader, read);
         } else if (name == "halted") {
             result.record.record.halted = reader.boolean();
+        } else if (name == "bound_target_epoch") {
+            result.record.record.bound.target = Epoch{reader.decimal()};
+        } else if (name == "bound_slot") {
+            result.record.record.bound.slot = Slot{reader.decimal()};
         } else if (name == "block") {
             const auto read = [&reader](BlockMark& mark, std::string_view member) {
                 if (member != "slot") return false;

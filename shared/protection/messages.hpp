@@ -37,6 +37,8 @@ inline constexpr std::string_view kOctetType = "application/octet-stream";
 inline constexpr std::string_view kSeenHeader = "holdfast-seen";
 // Of a request whose body doesn't say it (GET, interchange): the cluster id in hex.
 inline constexpr std::string_view kClusterHeader = "holdfast-cluster";
+// Query parameter of a request for approval: how many milliseconds ago the client loaded the newest of the request's keys.
+inline constexpr std::string_view kKeysAgeParameter = "keys_age_ms";
 // Seconds since 1970: the latest time that a WallTime can hold.
 inline constexpr std::uint64_t kWireTimeMax = static_cast<std::uint64_t>(Duration::max().count()) / 1'000'000'000;
 
@@ -135,6 +137,7 @@ struct PeerAnswer {
     bool interrupted{false};   // it may have been rolled back itself, with others
     std::optional<Slot> slot;  // by its clock
     std::string twin{};        // another machine calls it under the asking member's name, too: from there
+    Bound bound{};             // its own
 };
 
 struct StatusAnswer {
@@ -157,6 +160,7 @@ struct StatusAnswer {
     Epoch highest_target;
     Slot highest_slot;
     Floor floor;
+    Bound bound;  // its own; older versions send none
     std::uint64_t uptime_seconds{0};
     std::optional<std::int64_t> certificate_expires;  // Unix seconds; of its own certificate. Nothing without TLS
     std::optional<std::int64_t> ca_expires;

@@ -1,5 +1,4 @@
-// The validator's side of the quorum: asks all protectors at once with one request for a slot's keys, goes on for each key as
-// soon as Q have said yes, and never waits for the slow one.
+// An instance's side of the protector cluster: approval (approver.hpp), generations, heartbeats, halts, disputes and status.
 #pragma once
 
 #include <cstddef>
@@ -17,6 +16,7 @@
 #include "shared/ethereum/attestation.hpp"
 #include "shared/protection/acquisition.hpp"
 #include "shared/protection/adoption.hpp"
+#include "shared/protection/approver.hpp"
 #include "shared/protection/disputes.hpp"
 #include "shared/protection/generation.hpp"
 #include "shared/protection/member_status.hpp"
@@ -26,22 +26,6 @@
 
 namespace holdfast::protection {
 
-struct Denial {
-    PublicKey key;
-    // kRefused: so many members have refused that no quorum is possible. kFenced: the same, because a higher generation is in
-    // force. kNoQuorum: anything else; asking again may help.
-    enum class Kind { kRefused, kFenced, kNoQuorum } kind{Kind::kNoQuorum};
-    std::string reason;  // a sentence: who said what
-    // The record that stands in the way, of the first member that named one.
-    std::variant<std::monostate, AttestationMark, BlockMark> record;
-};
-
-struct Decision {
-    // Keys that got their quorum, in the order in which it was reached; one Approval per group that became ready together.
-    std::vector<signing::Approval> approvals;
-    std::vector<Denial> denials;
-};
-
 // What an instance says of itself in a heartbeat.
 struct Beat {
     bool on_duty{false};
@@ -49,22 +33,8 @@ struct Beat {
     std::optional<ChainHead> head{};
 };
 
-class QuorumClient {
+class QuorumClient : public Approver {
 public:
-    QuorumClient() = default;
-    QuorumClient(const QuorumClient&) = delete;
-    QuorumClient& operator=(const QuorumClient&) = delete;
-    virtual ~QuorumClient() = default;
-
-    // May `keys` sign this attestation? Returns when every key is decided, or at `deadline` (what is open then is kNoQuorum).
-    // When some keys have their quorum, others (refused by one protector, say) hold them up only for a short grace: then they
-    // are kNoQuorum.
-    virtual Task<Decision> approve_attestation(ethereum::AttestationData data, Domain domain, std::vector<PublicKey> keys,
-                                               SteadyTime deadline) = 0;
-
-    // One block for one key (a slot has one proposer).
-    virtual Task<Decision> approve_block(Slot slot, Root signing_root, PublicKey key, SteadyTime deadline) = 0;
-
     // Goes on duty: asks for a generation above all that members know until Q have promised it, or the deadline. From then on
     // every request carries it. kRefused: another instance won; kUnavailable: no quorum promised. Shared mode: nothing to do.
     virtual Task<Result<Promise>> acquire(SteadyTime deadline) = 0;

@@ -120,6 +120,12 @@ bool QuorumTally::halted(std::size_t key) const {
     });
 }
 
+bool QuorumTally::bounded(std::size_t key) const {
+    return record(key).index() == 0 && !halted(key) && std::ranges::any_of(members_, [key](const Member& member) {
+               return !member.verdicts.empty() && member.verdicts.at(key).reason == Reason::kBelowFloor;
+           });
+}
+
 std::variant<std::monostate, AttestationMark, BlockMark> QuorumTally::record(std::size_t key) const {
     for (const Member& member : members_) {
         if (!member.verdicts.empty() && member.verdicts.at(key).record.index() != 0) return member.verdicts[key].record;

@@ -47,6 +47,8 @@ public:
     [[nodiscard]] bool fenced(std::size_t key) const;
     // Whether a member says that an operator, or slashing detection, has halted it.
     [[nodiscard]] bool halted(std::size_t key) const;
+    // A protector refused it for a floor or bound, and none for a record or a halt.
+    [[nodiscard]] bool bounded(std::size_t key) const;
     // The record that stands in the way, of the first member that named one.
     [[nodiscard]] std::variant<std::monostate, AttestationMark, BlockMark> record(std::size_t key) const;
     // Who said what, for a key without quorum.

@@ -112,7 +112,7 @@ Floor make_floor(const std::vector<const MemberRecords*>& answers, ChainTime now
 
 Floor floor_above(Slot now, std::uint64_t slots_per_epoch) {
     const std::uint64_t slot = now.value + kClockMarginSlots;
-    return {Epoch{slot / slots_per_epoch + kTargetEpochsAheadMax}, Slot{slot + kBlockSlotsAheadMax}};
+    return {Epoch{slot / slots_per_epoch + kMarginEpochs}, Slot{slot + kMarginSlots}};
 }
 
 std::size_t rejoin_answers_needed(std::size_t members, std::size_t quorum) { return blocking_set_size(members, quorum); }
@@ -128,6 +128,7 @@ Result<RejoinPlan> plan_rejoin(const std::vector<MemberRecords>& answers, std::s
     RejoinPlan plan;
     plan.entries = merge_entries(usable);
     plan.floor = make_floor(usable, now, slots_per_epoch);
+    for (const MemberRecords* answer : usable) plan.bound = std::max(plan.bound, answer->bound);
     std::uint64_t incarnation = 1;
     std::vector<Tenure> tenures;
     for (const MemberRecords& answer : answers) {
@@ -144,6 +145,7 @@ void merge_upwards(ValidatorRecord& into, const ValidatorRecord& from) {
     merge_block(into, from);
     into.halted = into.halted || from.halted;
     into.enrolled = into.enrolled || from.enrolled;
+    into.bound = std::max(into.bound, from.bound);
 }
 
 void merge_imported(ValidatorRecord& into, ValidatorRecord from) {

@@ -14,6 +14,11 @@
 
 namespace holdfast::protection {
 
+// How far ahead of the clock a record may plausibly be: release 0.1.0 approved that far. For the floor of a rejoin and the
+// checks of imports only; verdicts use latest_approvable() (bound.hpp).
+inline constexpr std::uint64_t kMarginEpochs = 1;
+inline constexpr std::uint64_t kMarginSlots = 32;
+
 // What one member knows of everything.
 struct MemberRecords {
     std::string node;
@@ -28,6 +33,7 @@ struct MemberRecords {
         ValidatorRecord record;
     };
     std::vector<Entry> entries;
+    Bound bound{};  // its own, for all keys
 };
 
 struct RejoinPlan {
@@ -35,6 +41,7 @@ struct RejoinPlan {
     Tenure tenure;
     Floor floor;
     Position position;  // a new incarnation
+    Bound bound{};      // the highest of the others, or that of a new database
 };
 
 // Above all that a quorum can have approved by slot `now`: an epoch, and 32 slots, ahead of a clock that may be a little fast.
@@ -50,7 +57,7 @@ struct RejoinPlan {
                                              ChainTime now, std::uint64_t slots_per_epoch);
 
 // Merges upwards only: the highest source, target and slot of both; the signing root and data survive only where the merged
-// mark is one of the two; a halt of either stays.
+// mark is one of the two; a halt of either stays, and so does the higher bound.
 void merge_upwards(ValidatorRecord& into, const ValidatorRecord& from);
 // The same for a history that is imported. Most clients write no signing roots: what is recorded already, with its root, stays
 // as it is, so that it can still be repeated and adopted.

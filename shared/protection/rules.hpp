@@ -48,7 +48,14 @@ enum class Rule : std::uint8_t {
     kAgreeingLeavesBefore,
     kChangeTakesRecords,
     kRejoinAfterChange,
-    kLast = kRejoinAfterChange,
+    // missing history
+    kBoundLimitsTarget,
+    kBoundLimitsSource,
+    kBoundLimitsSlot,
+    kImportSetsBound,
+    kLiftSetsBound,
+    kNewKeyBounded,
+    kLast = kNewKeyBounded,
 };
 
 #ifdef HOLDFAST_MUTATION_TEST

@@ -68,6 +68,8 @@ bool read_status_number(JsonReader& reader, std::string_view name, StatusAnswer&
         {"highest_block_slot", answer.highest_slot.value},
         {"floor_target_epoch", answer.floor.target.value},
         {"floor_slot", answer.floor.slot.value},
+        {"bound_target_epoch", answer.bound.target.value},
+        {"bound_slot", answer.bound.slot.value},
         {"uptime_seconds", answer.uptime_seconds},
     };
     const auto* found = std::ranges::find_if(numbers, [name](const auto& number) { return number.first == name; });
@@ -122,6 +124,8 @@ std::string render(const StatusAnswer& answer) {
         out.member("highest_block_slot", answer.highest_slot);
         out.member("floor_target_epoch", answer.floor.target);
         out.member("floor_slot", answer.floor.slot);
+        out.member("bound_target_epoch", answer.bound.target);
+        out.member("bound_slot", answer.bound.slot);
         out.decimal("uptime_seconds", answer.uptime_seconds);
         write_seconds(out, "certificate_expires", answer.certificate_expires);
         write_seconds(out, "ca_expires", answer.ca_expires);

@@ -1,5 +1,7 @@
 #include "shared/protection/verdict.hpp"
 
+#include <algorithm>
+
 #include "shared/protection/rules.hpp"
 
 namespace holdfast::protection {
@@ -28,6 +30,11 @@ std::optional<Reason> barred(const ValidatorRecord& record, const VotingTerms& t
     return std::nullopt;
 }
 
+Bound bound_of(const ValidatorRecord& record, const VotingTerms& terms) {
+    const bool is_new = record.is_new() && in_force(Rule::kNewKeyBounded);
+    return std::max({record.bound, terms.bound, is_new ? terms.new_key_bound : Bound{}});
+}
+
 std::string describe(const AttestationMark& mark) {
     return "source epoch " + to_string(mark.source) + ", target epoch " + to_string(mark.target) + ", signing root " +
            to_hex(mark.signing_root);
@@ -51,12 +58,16 @@ Verdict decide_attestation(const ValidatorRecord& record, const AttestationMark&
     if (const auto reason = barred(record, terms)) return refused(*reason);
     const bool floored = terms.floor.target.value > 0 && in_force(Rule::kRejoinSetsFloor);
     if (floored && asked.target <= terms.floor.target) return refused(Reason::kBelowFloor);
+    if (const Bound bound = bound_of(record, terms); bound.is_set()) {
+        if (asked.target <= bound.target && in_force(Rule::kBoundLimitsTarget)) return refused(Reason::kBelowFloor);
+        if (asked.source < bound.attestation().source && in_force(Rule::kBoundLimitsSource)) {
+            return refused(Reason::kSourceBelowRecord, bound.attestation());
+        }
+    }
     const auto& last = record.attestation;
     if (last && same_message(*last, asked)) return kRepeatedVerdict;
     if (asked.source > asked.target && in_force(Rule::kSourceAfterTarget)) return refused(Reason::kSourceAfterTarget);
-    if (asked.target > terms.now.epoch + kTargetEpochsAheadMax && in_force(Rule::kTargetInFuture)) {
-        return refused(Reason::kTargetInFuture);
-    }
+    if (asked.target > terms.latest.epoch && in_force(Rule::kTargetInFuture)) return refused(Reason::kTargetInFuture);
     if (!last) return kApprovedVerdict;
     if (asked.target == last->target && in_force(Rule::kOtherVoteForTarget)) {
         return refused(Reason::kOtherVoteForTarget, *last);
@@ -70,11 +81,11 @@ Verdict decide_block(const ValidatorRecord& record, const BlockMark& asked, cons
     if (const auto reason = barred(record, terms)) return refused(*reason);
     const bool floored = terms.floor.slot.value > 0 && in_force(Rule::kRejoinSetsFloor);
     if (floored && asked.slot <= terms.floor.slot) return refused(Reason::kBelowFloor);
+    const Bound bound = bound_of(record, terms);
+    if (bound.is_set() && asked.slot <= bound.slot && in_force(Rule::kBoundLimitsSlot)) return refused(Reason::kBelowFloor);
     const auto& last = record.block;
     if (last && same_message(*last, asked)) return kRepeatedVerdict;
-    if (asked.slot > terms.now.slot + kBlockSlotsAheadMax && in_force(Rule::kSlotInFuture)) {
-        return refused(Reason::kSlotInFuture);
-    }
+    if (asked.slot > terms.latest.slot && in_force(Rule::kSlotInFuture)) return refused(Reason::kSlotInFuture);
     if (!last) return kApprovedVerdict;
     if (asked.slot == last->slot && in_force(Rule::kOtherBlockForSlot)) return refused(Reason::kOtherBlockForSlot, *last);
     if (asked.slot < last->slot && in_force(Rule::kSlotBelowRecord)) return refused(Reason::kSlotBelowRecord, *last);
@@ -92,6 +103,9 @@ std::string_view to_string(Outcome outcome) {
 }
 
 namespace {
+
+constexpr const char* kMayBeMissing =
+    " is not above the floor up to which records may be missing after an import, a lift, or a protector's start";
 
 // Reasons that have nothing to do with what the message says.
 std::string explain_common(Reason reason) {
@@ -118,8 +132,7 @@ std::string explain(const Verdict& verdict, const AttestationMark& asked) {
         case Reason::kOtherVoteForTarget: return "another attestation is recorded for " + target + recorded(verdict);
         case Reason::kTargetBelowRecord: return target + " is below the recorded one" + recorded(verdict);
         case Reason::kSourceBelowRecord: return source + " is below the recorded one" + recorded(verdict);
-        case Reason::kBelowFloor:
-            return target + " is not above the floor that this protector has set for a new database or after a gap";
+        case Reason::kBelowFloor: return target + kMayBeMissing;
         default: return explain_common(verdict.reason);
     }
 }
@@ -130,8 +143,7 @@ std::string explain(const Verdict& verdict, const BlockMark& asked) {
         case Reason::kSlotInFuture: return slot + " is ahead of the protector's clock";
         case Reason::kOtherBlockForSlot: return "another block is recorded for " + slot + recorded(verdict);
         case Reason::kSlotBelowRecord: return slot + " is below the recorded one" + recorded(verdict);
-        case Reason::kBelowFloor:
-            return slot + " is not above the floor that this protector has set for a new database or after a gap";
+        case Reason::kBelowFloor: return slot + kMayBeMissing;
         default: return explain_common(verdict.reason);
     }
 }

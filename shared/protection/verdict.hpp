@@ -2,6 +2,7 @@
 // exception: exactly the message that is recorded is approved again, so that retries and takeovers are harmless.
 #pragma once
 
+#include <compare>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -28,6 +29,18 @@ struct BlockMark {
     friend bool operator==(const BlockMark&, const BlockMark&) = default;
 };
 
+// Missing history (bound.hpp): records may be incomplete up to this epoch and slot. It counts as an attestation with source
+// `target` - 1 and this target, and as a block in this slot. Zero means that nothing is missing.
+struct Bound {
+    Epoch target;
+    Slot slot;
+    friend constexpr auto operator<=>(const Bound&, const Bound&) = default;
+
+    [[nodiscard]] constexpr bool is_set() const { return target.value > 0; }
+    // Requires is_set().
+    [[nodiscard]] AttestationMark attestation() const { return {target - 1, target, Root{}}; }
+};
+
 // The last messages that one validator was allowed to sign.
 struct ValidatorRecord {
     std::optional<AttestationMark> attestation;
@@ -36,6 +49,10 @@ struct ValidatorRecord {
     std::optional<BlockMark> block;
     bool halted{false};    // refused to everyone until an operator lifts it
     bool enrolled{false};  // imported or enrolled: known where unknown validators are refused
+    Bound bound{};         // from its last import or lift
+
+    // Whether this installation has neither imported the key nor approved an attestation of it.
+    [[nodiscard]] bool is_new() const { return !attestation && !enrolled && !bound.is_set(); }
 };
 
 // Where the chain is by the protector's clock.
@@ -57,13 +74,12 @@ struct Floor {
 
 // What a verdict depends on besides the validator's record.
 struct VotingTerms {
-    ChainTime now;
+    ChainTime latest;  // latest_approvable(): anything later is too far ahead
     Floor floor;
     bool refuse_unknown{false};
+    Bound bound{};          // the protector's own, for all keys
+    Bound new_key_bound{};  // for keys that are new here: from when the client loaded them
 };
-
-inline constexpr std::uint64_t kTargetEpochsAheadMax = 1;
-inline constexpr std::uint64_t kBlockSlotsAheadMax = 32;
 
 enum class Outcome : std::uint8_t {
     kUnknown = 0,  // no verdict: do not sign
@@ -83,7 +99,7 @@ enum class Reason : std::uint8_t {
     kOtherBlockForSlot,
     kSlotBelowRecord,
     kHalted,
-    kBelowFloor,  // this protector lost its disk and does not vote for what may have been in flight then
+    kBelowFloor,  // at or below the floor of a rejoin, or a bound of missing history
     kUnknownValidator,
     kFenced,     // a higher generation is in force
     kWrongMode,  // generation 0 in a fenced cluster, another in a shared one, or one that leaps

@@ -12,6 +12,8 @@ namespace {
 
 constexpr std::string_view kRecords = "HFR1";
 constexpr std::string_view kAllRecords = "HFM1";
+// With the protector's own bound after the facts.
+constexpr std::string_view kAllRecordsWithBound = "HFM2";
 
 constexpr std::size_t kEntrySizeMin = PublicKey::kSize + 1;
 constexpr std::size_t kGroupSizeMin = kVoteSize + 1 + 4;
@@ -43,6 +45,13 @@ void append_entry(std::string& to, const MemberRecords::Entry& entry, std::uint3
     if (record.attestation) append_mark(to, *record.attestation);
     if (has_data) append_number(to, data_number);
     if (record.block) append_mark(to, *record.block);
+    if (record.bound.is_set()) append_bound(to, record.bound);
+}
+
+Bound read_set_bound(OctetReader& reader) {
+    const Bound bound = read_bound(reader);
+    if (!bound.is_set()) reader.fail("a bound has target epoch 0");
+    return bound;
 }
 
 MemberRecords::Entry read_entry(OctetReader& reader, const std::vector<SharedData>& table) {
@@ -58,6 +67,7 @@ MemberRecords::Entry read_entry(OctetReader& reader, const std::vector<SharedDat
         if (!reader.failed()) entry.record.data = table[number];
     }
     if ((parts & kHasBlock) != 0) read_mark(reader, entry.record.block.emplace());
+    if ((parts & kHasBound) != 0) entry.record.bound = read_set_bound(reader);
     entry.record.halted = (parts & kIsHalted) != 0;
     entry.record.enrolled = (parts & kIsEnrolled) != 0;
     return entry;
@@ -113,8 +123,9 @@ Result<RecordsAnswer> decode_records(std::string_view bytes) {
 
 std::string encode_all_records(const MemberRecords& records) {
     const DataTable table{records.entries};
-    std::string bytes = begin(
-        kAllRecords, table.list.size() * kDataSize + records.entries.size() * (kEntrySizeMin + kVoteSize + 4 + kBlockSize));
+    std::string bytes =
+        begin(records.bound.is_set() ? kAllRecordsWithBound : kAllRecords,
+              table.list.size() * kDataSize + records.entries.size() * (kEntrySizeMin + kVoteSize + 4 + kBlockSize));
     append_name(bytes, records.node);
     append_flag(bytes, records.rejoining);
     append_number(bytes, records.now.epoch.value);
@@ -123,6 +134,7 @@ std::string encode_all_records(const MemberRecords& records) {
     append_position(bytes, records.seen_of_asker);
     append_number(bytes, records.highest_target);
     append_number(bytes, records.highest_slot);
+    if (records.bound.is_set()) append_bound(bytes, records.bound);
     append_count(bytes, table.list.size());
     for (const std::string& data : table.list) bytes += data;
     append_count(bytes, records.entries.size());
@@ -133,8 +145,10 @@ std::string encode_all_records(const MemberRecords& records) {
 Result<MemberRecords> decode_all_records(std::string_view bytes) {
     MemberRecords records;
     OctetReader reader{bytes};
-    read_magic(reader, kAllRecords);
+    const bool with_bound = bytes.starts_with(kAllRecordsWithBound);
+    read_magic(reader, with_bound ? kAllRecordsWithBound : kAllRecords);
     read_facts(reader, records);
+    if (with_bound) records.bound = read_set_bound(reader);
     std::vector<SharedData> table(reader.count(kDataSize, kNoLimit));
     for (SharedData& data : table) data = read_data(reader);
     const std::size_t count = reader.count(kEntrySizeMin, kNoLimit);

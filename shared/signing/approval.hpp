@@ -1,4 +1,4 @@
-// Leave to sign one slashable message with certain keys. Only the quorum makes one (protection::QuorumClient, after Q
+// Leave to sign one slashable message with certain keys. Only the quorum makes one (protection::Approver, after Q
 // protectors have durably recorded the message), and the door signs nothing slashable without one.
 #pragma once
 

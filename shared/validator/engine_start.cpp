@@ -77,6 +77,7 @@ void Engine::take_keys() {
     if (change.empty()) return;
     log_info("Keys changed: {} added, {} removed, {} in total", change.added.size(), change.removed.size(),
              validators_.keys().size());
+    quorum_.note_keys(validators_.keys(), clock_.steady());
     safety_->on_keys(change);
     on_validators_changed();
     if (hooks_.on_keys) hooks_.on_keys();
@@ -143,6 +144,7 @@ void Engine::make_safety() {
     EngineSafetyOptions options = options_.safety;
     options.doppelganger.threshold = options_.attestation.threshold;
     options.slashing.threshold = options_.attestation.threshold;
+    quorum_.note_keys(validators_.keys(), clock_.steady());
     safety_ = std::make_unique<EngineSafety>(
         parts(), validators_, [this] { on_validators_changed(); }, options, std::move(inclusion));
     validators_.hold_back([this](const PublicKey& key) { return safety_->allows(key); });

@@ -6,6 +6,7 @@
 
 #include "shared/base/log.hpp"
 #include "shared/ethereum/signing_root.hpp"
+#include "shared/protection/rejoin.hpp"
 
 namespace holdfast::validator {
 
@@ -21,7 +22,7 @@ constexpr Duration kPause = std::chrono::milliseconds{500};
 
 // Nothing so far ahead is approved: a history that was imported names it, and it says nothing of what our predecessor signed.
 bool is_imported(Epoch highest_target, Epoch now) {
-    return highest_target.value > now.value && highest_target.value - now.value > protection::kTargetEpochsAheadMax;
+    return highest_target.value > now.value && highest_target.value - now.value > protection::kMarginEpochs;
 }
 
 }  // namespace

@@ -99,6 +99,12 @@ class Daemon:
             self.context = self.certificates.client("operator/anna")
         wait_until(self._answers, TIMEOUT, f"the protector's answer; it says:\n{self.process.last_lines()}")
         self.cluster_id = json.loads(self.call("GET", "/v1/status").body)["cluster"]
+        if len(cluster.ports) == 1:
+            self.declare_complete()
+
+    def declare_complete(self):
+        """Ends the bounds of the new database and of imports, so that earlier epochs can be requested."""
+        self.post("/v1/complete?all=true", {**self.head(), "pubkeys": []})
 
     def _answers(self):
         if not self.process.running:

@@ -1,4 +1,5 @@
-"""The official EIP-3076 interchange tests, each against a fresh protector, over its API. What a protector keeps is the last message with its
+"""The official EIP-3076 interchange tests, each against a fresh protector, over its API, with the records declared complete.
+What a protector keeps is the last message with its
 signing root: where the tests name two right answers (a complete database's and a minimal one's) it may give either, and the
 table in eip3076_differences.txt, which is compared here, says which."""
 import glob
@@ -47,6 +48,7 @@ class Runner:
     def run(self, steps):
         for number, step in enumerate(steps):
             taken = import_file(self._daemon, step["interchange"])
+            self._daemon.declare_complete()
             if not step["should_succeed"]:
                 self._test.assertFalse(taken, f"step {number}: the import")
             elif not step["contains_slashable_data"]:

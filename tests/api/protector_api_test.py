@@ -211,6 +211,9 @@ class Records(DaemonTest):
     def test_interchange(self):
         self.assertEqual(self.import_file(interchange([(20, 70, 5, 6)]))["changed"], "1")
         self.assertEqual(self.import_file(interchange([(20, 60, 4, 5)]))["changed"], "0")  # never lower
+        bounded, = [one for one in self.daemon.get("/v1/interchange")["data"] if one["pubkey"] == to_hex(key(20))]
+        self.assertEqual(bounded["signed_attestations"], [{"source_epoch": str(EPOCH - 1), "target_epoch": str(EPOCH)}])
+        self.daemon.declare_complete()
         refused = self.daemon.post("/v1/attestations", votes(self.daemon, [(20, 5, 6, 1)]))
         self.assertEqual(self.words(refused), ["refused"])
         exported = self.daemon.get("/v1/interchange")
@@ -218,6 +221,11 @@ class Records(DaemonTest):
         self.assertEqual(entry["signed_blocks"], [{"slot": "70"}])
         self.assertEqual(entry["signed_attestations"], [{"source_epoch": "5", "target_epoch": "6"}])
         self.assertEqual(exported["metadata"]["genesis_validators_root"], to_hex(CHAIN_ROOT))
+
+    def test_a_key_that_the_client_has_just_loaded_is_bounded(self):
+        old = self.daemon.post("/v1/attestations?keys_age_ms=0", votes(self.daemon, [(22, 5, 6, 1)]))
+        self.assertEqual(self.words(old), ["refused"])
+        self.assertEqual(self.words(self.daemon.post("/v1/blocks?keys_age_ms=0", proposals(self.daemon, [(22, 5, 1)]))), ["refused"])
 
     def test_foreign_and_broken_interchange(self):
         self.import_file(interchange([(21, 1, 2, 3)], chain_root=root(1)), expect=409)

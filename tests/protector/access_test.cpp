@@ -35,6 +35,7 @@ constexpr Asked kAll[] = {
     {"POST", "/v1/interchange", ""},
     {"POST", "/v1/peers", ""},
     {"POST", "/v1/check", ""},
+    {"POST", "/v1/complete", ""},
     {"GET", "/v1/status", ""},
     {"GET", "/v1/records", "halted=true"},
     {"GET", "/healthz", ""},
@@ -75,7 +76,8 @@ TEST(Access, Member_ReadsAllRecords) {
 TEST(Access, Operator) {
     EXPECT_EQ(allowed("operator/anna"),
               with({"POST /v1/halts", "DELETE /v1/halts", "POST /v1/validators", "GET /v1/interchange", "POST /v1/interchange",
-                    "POST /v1/check", "GET /v1/records?x=1&pubkey=0x00", "GET /v1/records?halted=true", "POST /v1/disputes"}));
+                    "POST /v1/check", "POST /v1/complete", "GET /v1/records?x=1&pubkey=0x00", "GET /v1/records?halted=true",
+                    "POST /v1/disputes"}));
 }
 
 TEST(Access, NoRole_OnlyWhatIsForAll) {

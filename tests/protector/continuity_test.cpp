@@ -20,8 +20,8 @@ using std::chrono::seconds;
 constexpr WallTime kGenesis{seconds{1'700'000'000}};
 constexpr WallTime kNow = kGenesis + seconds{12 * 3200};
 constexpr SteadyTime kStart{seconds{5000}};
-const protection::Floor kNone{};
-const protection::Floor kFloor{Epoch{100}, Slot{3201}};
+const protection::Bound kNone{};
+const protection::Bound kBound{Epoch{100}, Slot{3201}};
 
 struct ContinuityTest : testing::Test {
     static protection::Cluster cluster(std::size_t members = 4, std::size_t quorum = 3) {
@@ -36,19 +36,37 @@ struct ContinuityTest : testing::Test {
     }
 };
 
-TEST_F(ContinuityTest, RestartWithinAnEpoch_OrANewDatabase_IsNoGap) {
+TEST_F(ContinuityTest, NewDatabase_OrQuickRestartOfASoleProtector_IsNoInterruption) {
     EXPECT_FALSE(started(std::nullopt).interrupted());
-    EXPECT_FALSE(started(minutes{6}).interrupted());
-    EXPECT_EQ(started(minutes{6}).floor(kNow, kStart), kNone);
+    EXPECT_FALSE(started(minutes{6}, cluster(1, 1)).interrupted());
+    EXPECT_EQ(started(minutes{6}, cluster(1, 1)).pending(kNow, kStart), kNone);
+}
+
+TEST_F(ContinuityTest, QuickRestart_IsBoundedUntilABlockingSetConfirmsIt) {
+    Continuity memory = started(seconds{3}, cluster(3, 2));
+    const protection::Bound of_peer{Epoch{90}, Slot{2881}};
+    memory.vouched_by("p2", of_peer);
+    memory.update(kNow, kStart);
+    EXPECT_EQ(memory.pending(kNow, kStart), kBound);
+    memory.vouched_by("p3", {});
+    memory.update(kNow, kStart);
+    EXPECT_EQ(memory.pending(kNow, kStart), kNone);
+    EXPECT_EQ(memory.inherited(), of_peer);
+}
+
+TEST_F(ContinuityTest, FirstTwoEpochs_HaveNoBound) {
+    const Continuity memory = started(std::nullopt);
+    EXPECT_EQ(memory.bound_at(kGenesis + seconds{12 * 64 - 1}, kStart), kNone);
+    EXPECT_EQ(memory.bound_at(kGenesis + seconds{12 * 64}, kStart), (protection::Bound{Epoch{2}, Slot{65}}));
 }
 
 TEST_F(ContinuityTest, OlderThanAnEpoch_RefusesWhatMayHaveBeenSignedSince) {
     Continuity memory = started(hours{8});
     EXPECT_TRUE(memory.interrupted());
-    EXPECT_EQ(memory.floor(kNow, kStart), kFloor);
+    EXPECT_EQ(memory.pending(kNow, kStart), kBound);
     const Duration later = minutes{5};
     memory.update(kNow + later, kStart + later);
-    EXPECT_EQ(memory.floor(kNow + later, kStart + later), kFloor) << "the floor does not advance";
+    EXPECT_EQ(memory.pending(kNow + later, kStart + later), kBound) << "the bound does not advance";
     memory.settle();
     memory.update(kNow + later, kStart + later);
     EXPECT_FALSE(memory.interrupted());
@@ -56,11 +74,11 @@ TEST_F(ContinuityTest, OlderThanAnEpoch_RefusesWhatMayHaveBeenSignedSince) {
 
 TEST_F(ContinuityTest, EnoughPeersThatKeptRunning_EndTheWait) {
     Continuity memory = started(hours{8});
-    memory.vouched_by("p2");
-    memory.vouched_by("p2");
+    memory.vouched_by("p2", {});
+    memory.vouched_by("p2", {});
     memory.update(kNow, kStart);
     EXPECT_TRUE(memory.interrupted()) << "a single peer may have been partitioned";
-    memory.vouched_by("p3");
+    memory.vouched_by("p3", {});
     memory.update(kNow, kStart);
     EXPECT_FALSE(memory.interrupted());
     memory.update(kNow + hours{1}, kStart + hours{1});
@@ -71,17 +89,17 @@ TEST_F(ContinuityTest, SingleProtector_HasNoPeerToConfirmIt) { EXPECT_TRUE(start
 
 // For example, one bad response from a time server.
 TEST_F(ContinuityTest, BrieflyWrongClock_HasNoLastingEffect) {
-    Continuity memory = started(seconds{3});
+    Continuity memory = started(seconds{3}, cluster(1, 1));
     memory.update(kNow + hours{24}, kStart + seconds{1});
     EXPECT_TRUE(memory.interrupted());
     memory.update(kNow + seconds{2}, kStart + seconds{2});
     EXPECT_FALSE(memory.interrupted());
-    EXPECT_EQ(memory.floor(kNow + seconds{2}, kStart + seconds{2}), kNone);
+    EXPECT_EQ(memory.pending(kNow + seconds{2}, kStart + seconds{2}), kNone);
 }
 
 TEST_F(ContinuityTest, MachineThatStartsIn1970) {
     for (const Duration away : {Duration{seconds{3}}, Duration{hours{8}}}) {
-        Continuity memory{cluster(), kNow - away, kStart};
+        Continuity memory{cluster(1, 1), kNow - away, kStart};
         memory.update(WallTime{seconds{1}}, kStart);
         EXPECT_FALSE(memory.alive(WallTime{seconds{1}}));
         memory.update(kNow + minutes{1}, kStart + minutes{1});
@@ -99,7 +117,7 @@ TEST_F(ContinuityTest, ProcessThatIsRolledBackWhileItRuns) {
     Continuity memory = started(std::nullopt);
     memory.update(kNow + hours{8}, kStart + seconds{1});
     EXPECT_TRUE(memory.interrupted());
-    EXPECT_EQ(memory.floor(kNow + hours{8}, kStart + seconds{1}).target, Epoch{100 + 75});
+    EXPECT_EQ(memory.pending(kNow + hours{8}, kStart + seconds{1}).target, Epoch{100 + 75});
 }
 
 TEST_F(ContinuityTest, SlowClock_TheChainsHeadCountsForAnEpoch) {
@@ -109,7 +127,7 @@ TEST_F(ContinuityTest, SlowClock_TheChainsHeadCountsForAnEpoch) {
     EXPECT_EQ(memory.latest(kNow, kStart).slot, Slot{3201}) << "more than 32 slots ahead";
     memory.on_chain_head(Slot{3231}, kNow, kStart);
     EXPECT_EQ(memory.latest(kNow, kStart).slot, Slot{3232});
-    EXPECT_EQ(memory.floor(kNow, kStart), (protection::Floor{Epoch{101}, Slot{3232}}));
+    EXPECT_EQ(memory.pending(kNow, kStart), (protection::Bound{Epoch{101}, Slot{3232}}));
     EXPECT_EQ(memory.latest(kNow + minutes{7}, kStart + minutes{7}).slot, Slot{3236});
 }
 
@@ -127,15 +145,15 @@ TEST_F(ContinuityTest, RestoredSnapshots_NeverApproveASecondMessage) {
             }
             const WallTime now = kNow + passed;
             memory.update(now, kStart + passed);
-            Asker asker{0, "primary", ChainClock{cluster().chain}.at(now), now, memory.floor(now, kStart + passed)};
-            asker.latest = memory.latest(now, kStart + passed);
-            const Slot slot = asker.now.slot + random.below(40);
+            const Asker asker{0, "primary", memory.latest(now, kStart + passed), now, memory.pending(now, kStart + passed)};
+            const Slot slot = ChainClock{cluster().chain}.at(now).slot + random.below(40);
             Root root;
             root.bytes[0] = static_cast<std::uint8_t>(1 + random.below(2));
             const bool block = random.below(2) == 0;
             const Command command =
-                block ? Command{BlockBatch{{PublicKey{}}, {{slot, root}}, asker}}
-                      : AttestationBatch{{PublicKey{}}, {{Epoch{1}, Epoch{slot.value / 32}, root}}, {}, asker};
+                block
+                    ? Command{BlockBatch{{PublicKey{}}, {{slot, root}}, asker}}
+                    : AttestationBatch{{PublicKey{}}, {{Epoch{slot.value / 32 - 1}, Epoch{slot.value / 32}, root}}, {}, asker};
             std::string row;
             if (!ledger.apply(command, row).verdicts.front().yes()) continue;
             const auto first = approved.try_emplace({block, block ? slot.value : slot.value / 32}, root).first;

@@ -19,6 +19,7 @@ using namespace protection;
 
 namespace {
 
+constexpr std::size_t kKeysMax = 5000;
 constexpr Duration kLong = std::chrono::seconds{20};
 
 std::string program() {
@@ -120,6 +121,7 @@ void DaemonTest::use_cluster(std::size_t members, std::size_t quorum) {
     options.cluster = cluster;
     options.instance = "primary";
     client = HttpQuorumClient::create(io.get_executor(), clock, random, *http, std::move(options)).value();
+    client->note_keys(keys(kKeysMax), clock.steady() - kSlot * kSlotTime);
 }
 
 net::TlsFiles DaemonTest::files_of(const std::string& name) const {
@@ -159,6 +161,24 @@ void DaemonTest::start_all(const std::string& how) {
     for (const ClusterMember& member : cluster.members) {
         launch(member.name, how);
         names.push_back(member.name);
+    }
+    declare_complete(names);
+}
+
+void DaemonTest::declare_complete(const std::vector<std::string>& names) {
+    const std::unique_ptr<net::HttpClient> anna = client_of("anna");
+    const std::string body = render(KeysRequest{{cluster.id(), "anna", 0, cluster.chain.genesis_validators_root, 0}, {}});
+    for (const std::string& name : names) {
+        ASSERT_TRUE(run_until([&] { return daemons.at(name)->said().find("listening on ") != std::string::npos; }));
+    }
+    for (const std::string& name : names) {
+        const SteadyTime end = in(kLong);
+        while (status(name).value_or(StatusAnswer{}).state == "starting" && clock.steady() < end) {
+            const SteadyTime next = in(std::chrono::milliseconds{20});
+            run_until([&] { return clock.steady() >= next; });
+        }
+        const auto response = send(*anna, "POST", name, "/v1/complete?all=true", body);
+        ASSERT_TRUE(response && response.value().ok()) << name << ": " << daemons.at(name)->said();
     }
     wait_until_voting(names);
 }

@@ -71,7 +71,9 @@ struct DaemonTest : testing::Test {
     void start(const std::string& name, const std::string& how = "", std::vector<std::string> more = {});
     // Doesn't wait.
     DaemonProcess& launch(const std::string& name, const std::string& how, std::vector<std::string> more = {});
+    // Also declares their records complete, so that they approve the current epoch and earlier ones.
     void start_all(const std::string& how);
+    void declare_complete(const std::vector<std::string>& names);
     int stop(const std::string& name, int signal);
     void copy_data(const std::string& from, const std::string& to) const;
 

@@ -166,7 +166,8 @@ TEST_F(PeersTest, AllRolledBackToOneSnapshot_RefuseWhatMayHaveBeenSignedSince) {
     for (const std::string& name : names) copy_data(name, "snapshot-" + name);
     for (const std::string& name : names) join(name, Start::kExisting);
     for (const std::string& name : names) {
-        ASSERT_TRUE(becomes(name, "voting")) << "a short stop costs nothing";
+        ASSERT_TRUE(becomes(name, "rejoining")) << "nobody kept running";
+        EXPECT_TRUE(run(nodes.at(name)->membership.resume()));
         EXPECT_EQ(vote_at(name, vote(99, 100, 1)).outcome, Outcome::kApproved);
     }
     for (const std::string& name : names) stop(name);

@@ -48,6 +48,7 @@ struct ServiceTest : NodesTest {
         headers.push_back({std::string{kClusterHeader}, to_hex(cluster.id())});
         return ask("p1", who, "GET", path, {}, std::move(headers));
     }
+    void declare_complete() { EXPECT_EQ(post("/v1/complete?all=true", render(KeysRequest{head, {}}), kAnna).status, 200); }
     // In octet-stream form.
     VerdictAnswer decide(std::string body, const char* path = "/v1/attestations", const char* who = kPrimary) {
         const auto response = ask("p1", who, "POST", path, std::move(body), {{"content-type", std::string{kOctetType}}});
@@ -182,6 +183,8 @@ TEST_F(ServiceTest, Halt_RefusesUntilAnOperatorLiftsIt) {
     EXPECT_EQ(ask("p1", kPrimary, "DELETE", "/v1/halts", render(request)).status, 403);
     EXPECT_EQ(vote_once(vote(99, 100, 1)).reason, Reason::kHalted);
     EXPECT_EQ(parse_keys_answer(ask("p1", kAnna, "DELETE", "/v1/halts", render(request)).body).value().changed, 1U);
+    EXPECT_EQ(vote_once(vote(99, 100, 1)).reason, Reason::kBelowFloor);
+    declare_complete();
     EXPECT_EQ(vote_once(vote(99, 100, 1)).outcome, Outcome::kApproved);
 }
 
@@ -215,6 +218,7 @@ TEST_F(ServiceTest, Interchange_OutAndIn) {
     const auto imported = ask("p1", kAnna, "POST", "/v1/interchange", more, headers);
     EXPECT_EQ(imported.status, 200) << imported.body;
     EXPECT_EQ(parse_keys_answer(imported.body).value().changed, 1U);
+    declare_complete();
     EXPECT_EQ(vote_once(vote(97, 98, 5), 1, 5).outcome, Outcome::kRefused);
     EXPECT_EQ(ask("p1", kAnna, "POST", "/v1/interchange", render_interchange(std::vector{entry}, root(1)), headers).status,
               409);
@@ -248,6 +252,7 @@ TEST_F(ServiceTest, ImportedMarkFarAhead_IsNobodyElses) {
     EXPECT_EQ(ask("p1", kAnna, "POST", "/v1/interchange", render_interchange(std::vector{entry}, root(99)), headers).status,
               200);
     EXPECT_EQ(acquire(7, kSecondary).highest_target, Epoch{99});
+    declare_complete();
     EXPECT_EQ(vote_once(vote(98, 100, 1), 7, 5).reason, Reason::kTargetBelowRecord);
 }
 
@@ -269,6 +274,8 @@ TEST_F(ServiceTest, UnknownValidators_AreRefusedUntilEnrolled) {
     EXPECT_EQ(by_instance.status, 409);
     EXPECT_THAT(by_instance.body, HasSubstr("holdfast protection enrol"));
     EXPECT_EQ(post("/v1/validators", render(KeysRequest{head, keys(1)}), kAnna).status, 200);
+    EXPECT_EQ(vote_once(vote(99, 100, 1)).reason, Reason::kBelowFloor);
+    declare_complete();
     EXPECT_EQ(vote_once(vote(99, 100, 1)).outcome, Outcome::kApproved);
 }
 

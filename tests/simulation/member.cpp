@@ -110,10 +110,11 @@ void Member::on_verdicts(const VerdictRequest& request, Position seen, OnAnswer 
     note_seen("client", false, seen);
     if (!votes_in(request.cluster)) return;
     if (request.cluster != succession_->id()) before_used_ = world_.events.now();
-    const protector::Asker asker{request.generation, request.instance, clock(), wall_of(world_.events.now())};
+    const protection::ChainTime latest = chain_at(world_.setup, world_.events.now() + clock_ahead_ + world_.setup.slot);
+    const protector::Asker asker{request.generation, request.instance, latest, wall_of(world_.events.now())};
     Waiting waiting;
     waiting.request = std::make_shared<const VerdictRequest>(request);
-    waiting.clock = asker.now;
+    waiting.clock = asker.latest;
     if (request.ballot.is_block) {
         waiting.command = protector::BlockBatch{request.keys, {request.ballot.block}, asker};
     } else {

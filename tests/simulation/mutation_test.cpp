@@ -68,7 +68,7 @@ INSTANTIATE_TEST_SUITE_P(
     [](const testing::TestParamInfo<Mutation>& mutation) { return std::string{mutation.param.name}; });
 #undef MUTATION
 
-static_assert(static_cast<int>(Rule::kLast) == 33, "a new rule needs a line above");
+static_assert(static_cast<int>(Rule::kLast) == 39, "a new rule needs a line above, or in bound_mutation_test.cpp");
 
 TEST(Mutations, WithNone_NothingFails) {
     for (std::uint64_t seed = 1; seed <= 40; ++seed) EXPECT_EQ(run_world(make_setup(seed)).failure, "");

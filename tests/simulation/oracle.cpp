@@ -40,11 +40,11 @@ void Oracle::on_verdict(std::size_t member, const Ballot& ballot, const protecti
     known = std::max(known, generation);
     if (verdict.outcome != Outcome::kApproved) return;
     if (ballot.is_block) {
-        if (ballot.block.slot > clock.slot + protection::kBlockSlotsAheadMax) fail("verdict: a block from the future");
+        if (ballot.block.slot > clock.slot) fail("verdict: a block from the future");
         return;
     }
     const AttestationMark& mark = ballot.attestation;
-    if (mark.target > clock.epoch + protection::kTargetEpochsAheadMax) fail("verdict: an attestation from the future");
+    if (mark.target > clock.epoch) fail("verdict: an attestation from the future");
     if (mark.source > mark.target) fail("verdict: the source is after the target");
 }
 

@@ -1,2 +1,3 @@
 holdfast_python_test(upgrade MODULE upgrade_test LABELS process upgrade)
 holdfast_python_test(upgrade_stored MODULE stored_test LABELS process upgrade)
+holdfast_python_test(upgrade_protectors MODULE protectors_5114cf6_test LABELS process upgrade PROGRAMS holdfast-protector)

@@ -19,9 +19,10 @@ Task<Decision> ShareQuorum::approve_attestation(ethereum::AttestationData data, 
     co_return name(std::move(decision));
 }
 
-Task<Decision> ShareQuorum::approve_block(Slot slot, Root signing_root, PublicKey key, SteadyTime deadline) {
+Task<Decision> ShareQuorum::approve_block(ethereum::BeaconBlockHeader header, Domain domain, PublicKey key,
+                                          SteadyTime deadline) {
     const PublicKey share = keys_.share_of(key);
-    Decision decision = co_await quorum_.approve_block(slot, signing_root, share, deadline);
+    Decision decision = co_await quorum_.approve_block(header, domain, share, deadline);
     co_return name(std::move(decision));
 }
 

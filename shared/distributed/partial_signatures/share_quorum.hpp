@@ -17,7 +17,11 @@ public:
 
     Task<protection::Decision> approve_attestation(ethereum::AttestationData data, Domain domain, std::vector<PublicKey> keys,
                                                    SteadyTime deadline) override;
-    Task<protection::Decision> approve_block(Slot slot, Root signing_root, PublicKey key, SteadyTime deadline) override;
+    Task<protection::Decision> approve_block(ethereum::BeaconBlockHeader header, Domain domain, PublicKey key,
+                                             SteadyTime deadline) override;
+    void note_keys(const std::vector<PublicKey>& keys, SteadyTime when) override {
+        quorum_.note_keys(keys_.shares_of(keys), when);
+    }
     Task<Result<protection::Promise>> acquire(SteadyTime deadline) override { return quorum_.acquire(deadline); }
     Task<Result<protection::AdoptionPlan>> adoption(Epoch target, SteadyTime deadline) override;
     Task<Result<std::vector<PublicKey>>> used_since(Epoch first, SteadyTime deadline) override;

@@ -64,8 +64,7 @@ Result<HistoryTransfer> transfer_history(const ClusterLock& old, const std::vect
 
 Result<void> check_not_ahead(const StopReceipt& stopped, const ClusterLock& lock, const protection::ChainTime& now) {
     // A protector's clock and this one may differ.
-    const protection::ChainTime latest{now.epoch + protection::kTargetEpochsAheadMax,
-                                       now.slot + protection::kBlockSlotsAheadMax};
+    const protection::ChainTime latest{now.epoch + protection::kMarginEpochs, now.slot + protection::kMarginSlots};
     for (std::size_t i = 0; i < stopped.watermarks.size(); ++i) {
         const ValidatorRecord& watermark = stopped.watermarks[i];
         if (!protection::in_future(watermark, latest)) continue;

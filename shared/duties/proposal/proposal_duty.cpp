@@ -165,8 +165,7 @@ Task<void> ProposalDuty::propose(WorkPtr work) {
 
 Task<std::optional<Signature>> ProposalDuty::sign(Work& work) {
     const Domain domain = parts_.domain_at(ethereum::kDomainBeaconProposer, work.report.epoch);
-    const Root signing_root = ethereum::compute_signing_root(work.root, domain);
-    std::optional<signing::Approval> approval = co_await approve(work, signing_root);
+    std::optional<signing::Approval> approval = co_await approve(work, domain);
     if (!approval || !parts_.may_perform(work.duty.slot)) co_return std::nullopt;
     approval->show({work.header, domain});
     work.report.approved = since_start_of(parts_, work.duty.slot);
@@ -177,12 +176,12 @@ Task<std::optional<Signature>> ProposalDuty::sign(Work& work) {
     co_return std::nullopt;
 }
 
-Task<std::optional<signing::Approval>> ProposalDuty::approve(Work& work, Root signing_root) {
+Task<std::optional<signing::Approval>> ProposalDuty::approve(Work& work, Domain domain) {
     const Slot slot = work.duty.slot;
     const Duration timeout = std::max<Duration>(parts_.nodes.spec().slot_duration() / 6, options_.quorum_timeout_min);
     for (;;) {
         const SteadyTime deadline = std::min(work.end, parts_.clock.steady() + timeout);
-        protection::Decision decision = co_await parts_.quorum.approve_block(slot, signing_root, work.duty.key, deadline);
+        protection::Decision decision = co_await parts_.quorum.approve_block(work.header, domain, work.duty.key, deadline);
         if (!decision.approvals.empty()) co_return std::move(decision.approvals.front());
         const Denial denial = decision.denials.empty() ? Denial{} : decision.denials.front();
         if (denial.kind != Denial::Kind::kNoQuorum) {

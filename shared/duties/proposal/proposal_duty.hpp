@@ -142,7 +142,7 @@ private:
     Task<bool> choose_together(WorkPtr work);
     Task<bool> wait_for_contents(WorkPtr work);
     Task<std::optional<Signature>> sign(Work& work);
-    Task<std::optional<signing::Approval>> approve(Work& work, Root signing_root);
+    Task<std::optional<signing::Approval>> approve(Work& work, Domain domain);
     Task<void> publish(WorkPtr work, Signature signature);
     [[nodiscard]] bool is_approved_block(const Work& work, const Root& root) const;
     Task<bool> wait_for_block(WorkPtr work, SteadyTime until);

@@ -154,7 +154,7 @@ TEST(RequestTest, BlockDecodesToProposalWithSlot) {
                                        kOnes + R"(", "state_root": ")" + kTwos + R"(", "body_root": ")" + kOnes + "\"}}"));
     ASSERT_TRUE(result) << message_of(result);
     ASSERT_TRUE(std::holds_alternative<Proposal>(result.value().what));
-    EXPECT_EQ(Slot{40}, std::get<Proposal>(result.value().what).slot);
+    EXPECT_EQ(Slot{40}, std::get<Proposal>(result.value().what).header.slot);
     EXPECT_EQ(
         ethereum::compute_signing_root(ethereum::ssz::hash_tree_root(header), domain(ethereum::kDomainBeaconProposer, 0x70)),
         result.value().signing_root);

@@ -61,7 +61,8 @@ SigningRequest attestation(std::uint64_t source, std::uint64_t target, std::uint
 }
 
 SigningRequest block(std::uint64_t slot, std::uint64_t root) {
-    return {"BLOCK_V2", protection::root(root), Proposal{Slot{slot}}, Slot{slot}};
+    const Proposal proposal{{Slot{slot}, {}, {}, {}, protection::root(root)}, {}};
+    return {"BLOCK_V2", signing::signing_root_of({proposal.header, proposal.domain}), proposal, Slot{slot}};
 }
 
 SigningRequest selection_proof(std::uint64_t slot) {

@@ -46,8 +46,8 @@ struct FakeProtector {
         }
         const bool idles = state == "starting" || state == "stale" || state == "stalled";
         if (idles && !path.starts_with("/v1/heartbeats")) return net::make_error(503, state + ": no votes");
-        if (path == "/v1/attestations") return attestations(request);
-        if (path == "/v1/blocks") return blocks(request);
+        if (path.starts_with("/v1/attestations")) return attestations(request);
+        if (path.starts_with("/v1/blocks")) return blocks(request);
         if (path.starts_with("/v1/generations")) return generation(request);
         if (path == "/v1/halts") return halts(request);
         if (path.starts_with("/v1/heartbeats")) return heartbeat(request, now);

@@ -136,17 +136,22 @@ TEST_F(QuorumClientTest, SameVoteAgain_Approved) {
 }
 
 TEST_F(QuorumClientTest, Block_ApprovedOnceForASlot) {
-    const auto ask = [this](std::uint64_t slot, std::uint64_t of) {
-        return run(client->approve_block(Slot{slot}, root(of), key(0), clock.steady() + seconds{1}));
+    const Domain domain{{0, 0, 0, 0, 7}};
+    const auto header = [](std::uint64_t slot, std::uint64_t body) {
+        return ethereum::BeaconBlockHeader{Slot{slot}, {}, {}, {}, root(body)};
     };
+    const auto ask = [&](std::uint64_t slot, std::uint64_t body) {
+        return run(client->approve_block(header(slot, body), domain, key(0), clock.steady() + seconds{1}));
+    };
+    const Root signing_root = ethereum::compute_signing_root(ethereum::ssz::hash_tree_root(header(10, 1)), domain);
     const Decision first = ask(10, 1);
     ASSERT_THAT(first.approvals, SizeIs(1));
-    EXPECT_EQ(first.approvals[0].signing_root(), root(1));
+    EXPECT_EQ(first.approvals[0].signing_root(), signing_root);
     EXPECT_THAT(ask(10, 1).approvals, SizeIs(1));
     const Decision other = ask(10, 2);
     ASSERT_THAT(other.denials, SizeIs(1));
     EXPECT_EQ(other.denials[0].kind, Denial::Kind::kRefused);
-    EXPECT_EQ(std::get<BlockMark>(other.denials[0].record), block(10, 1));
+    EXPECT_EQ(std::get<BlockMark>(other.denials[0].record), (BlockMark{Slot{10}, signing_root}));
 }
 
 TEST_F(QuorumClientTest, OneKeyRefusedByOneWhileOneHangs_OthersWaitForTheGraceOnly) {

@@ -33,8 +33,8 @@ const AttestationCase kAttestationCases[] = {
     {"surrounded", vote(5, 10, 1), vote(6, 9, 2), Outcome::kRefused, Reason::kTargetBelowRecord},
     {"surrounding", vote(9, 10, 1), vote(8, 11, 2), Outcome::kRefused, Reason::kSourceBelowRecord},
     {"source after target", {}, vote(11, 10, 1), Outcome::kRefused, Reason::kSourceAfterTarget},
-    {"one epoch ahead", {}, vote(20, 21, 1), Outcome::kApproved, Reason::kNone},
-    {"two epochs ahead", {}, vote(20, 22, 1), Outcome::kRefused, Reason::kTargetInFuture},
+    {"the latest epoch", {}, vote(19, 20, 1), Outcome::kApproved, Reason::kNone},
+    {"one epoch later", {}, vote(20, 21, 1), Outcome::kRefused, Reason::kTargetInFuture},
     {"highest number", {}, vote(0, ~std::uint64_t{0}, 1), Outcome::kRefused, Reason::kTargetInFuture},
     {"repeat, though ahead of a clock set back", vote(30, 31, 1), vote(30, 31, 1), Outcome::kRepeated, Reason::kNone},
 };
@@ -79,8 +79,8 @@ const BlockCase kBlockCases[] = {
     {"repeat", block(5, 1), block(5, 1), Outcome::kRepeated, Reason::kNone},
     {"other block", block(5, 1), block(5, 2), Outcome::kRefused, Reason::kOtherBlockForSlot},
     {"older", block(5, 1), block(4, 1), Outcome::kRefused, Reason::kSlotBelowRecord},
-    {"32 slots ahead", {}, block(672, 1), Outcome::kApproved, Reason::kNone},
-    {"33 slots ahead", {}, block(673, 1), Outcome::kRefused, Reason::kSlotInFuture},
+    {"the latest slot", {}, block(640, 1), Outcome::kApproved, Reason::kNone},
+    {"one slot later", {}, block(641, 1), Outcome::kRefused, Reason::kSlotInFuture},
 };
 
 TEST(BlockRules, EveryCase) {

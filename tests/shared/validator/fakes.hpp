@@ -88,7 +88,10 @@ public:
         co_return decision;
     }
 
-    Task<protection::Decision> approve_block(Slot slot, Root root, PublicKey key, SteadyTime /*deadline*/) override {
+    Task<protection::Decision> approve_block(ethereum::BeaconBlockHeader header, Domain domain, PublicKey key,
+                                             SteadyTime /*deadline*/) override {
+        const Slot slot = header.slot;
+        const Root root = signing::signing_root_of({header, domain});
         using Kind = protection::Denial::Kind;
         block_requests.push_back({slot, root, key});
         if (on_request) on_request();

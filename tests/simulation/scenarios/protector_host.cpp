@@ -48,7 +48,9 @@ void record_request(Environment& world, std::size_t instance, const net::ServerR
     }
 }
 
-Task<void> maintain(Clock& clock, protector::Membership& membership) {
+// A scenario begins with protectors that have been running, so their first start is no interruption.
+Task<void> maintain(Clock& clock, protector::Membership& membership, bool first_start) {
+    if (first_start) co_await membership.resume();
     for (;;) {
         co_await membership.maintain();
         co_await sleep_for(clock, kMaintenancePause);
@@ -127,7 +129,8 @@ void ProtectorHost::start(Running& running) {
         [&running](const std::string& name) { running.peers->called_by(name); }, protector::load_disputes(name_).value()});
     running.peers.emplace(protector::Peers::Parts{process, *running.http, membership, running.refusals, running.metrics});
     running.peers->start(process.tasks());
-    process.tasks().spawn("maintenance", maintain(process, membership));
+    process.tasks().spawn("maintenance",
+                          maintain(process, membership, runs_.size() == 1 && world_.scheduler.now() < start_of(kFirstSlot)));
     world_.network.listen(
         process,
         [this, &running](net::ServerRequest request) {

@@ -1,0 +1,59 @@
+// The only way to get a signing::Approval. An implementation asks all protectors at once, and approves a key as soon as a
+// quorum has recorded the message. It takes whole messages and derives the signing root itself, so that what is recorded is
+// what is signed.
+#pragma once
+
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "shared/base/task.hpp"
+#include "shared/base/time.hpp"
+#include "shared/base/types.hpp"
+#include "shared/ethereum/attestation.hpp"
+#include "shared/ethereum/containers.hpp"
+#include "shared/protection/verdict.hpp"
+#include "shared/signing/approval.hpp"
+
+namespace holdfast::protection {
+
+struct Denial {
+    PublicKey key;
+    // kRefused: so many protectors have refused that no quorum is possible. kFenced: the same, because a higher generation is
+    // in force. kNoQuorum: anything else; asking again may help.
+    enum class Kind { kRefused, kFenced, kNoQuorum } kind{Kind::kNoQuorum};
+    std::string reason;  // each protector's response, for the log
+    // The conflicting record, from the first protector that named one.
+    std::variant<std::monostate, AttestationMark, BlockMark> record;
+    // No record conflicts, but a protector's floor or a bound of missing history (bound.hpp) has not passed yet.
+    bool bounded{false};
+};
+
+struct Decision {
+    // One Approval for each group of keys that reached the quorum together, in that order.
+    std::vector<signing::Approval> approvals;
+    std::vector<Denial> denials;
+};
+
+class Approver {
+public:
+    Approver() = default;
+    Approver(const Approver&) = delete;
+    Approver& operator=(const Approver&) = delete;
+    Approver(Approver&&) = delete;
+    Approver& operator=(Approver&&) = delete;
+    virtual ~Approver() = default;
+
+    // Returns when every key is decided, or at `deadline`. Once some keys have their quorum, the others get only a short grace
+    // period. Keys that are undecided by then are kNoQuorum.
+    virtual Task<Decision> approve_attestation(ethereum::AttestationData data, Domain domain, std::vector<PublicKey> keys,
+                                               SteadyTime deadline) = 0;
+    virtual Task<Decision> approve_block(ethereum::BeaconBlockHeader header, Domain domain, PublicKey key,
+                                         SteadyTime deadline) = 0;
+
+    // `keys` are all that the caller has; those that are new since the last call were loaded at `when`. The history of a key
+    // that the protectors do not know counts as missing until then, or until its first request if it was never named here.
+    virtual void note_keys(const std::vector<PublicKey>& /*keys*/, SteadyTime /*when*/) {}
+};
+
+}  // namespace holdfast::protection

@@ -1,0 +1,33 @@
+#include "shared/protection/bound.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+
+#include "shared/protection/import_check.hpp"
+#include "shared/protection/rejoin.hpp"
+
+namespace holdfast::protection {
+
+ChainTime latest_approvable(const ChainIdentity& chain, WallTime when) {
+    return chain_time_at(chain, when + chain.slot_duration);
+}
+
+Bound bound_at(const ChainIdentity& chain, WallTime when) {
+    constexpr std::uint64_t kEpochsWithoutBound = 2;
+    if (chain_time_at(chain, when).epoch.value < kEpochsWithoutBound) return {};
+    const ChainTime latest = latest_approvable(chain, when);
+    return {latest.epoch, latest.slot};
+}
+
+ValidatorRecord with_bound_as_record(ValidatorRecord record, const Bound& also) {
+    const Bound bound = std::max(std::exchange(record.bound, {}), also);
+    if (!bound.is_set()) return record;
+    ValidatorRecord missing;
+    missing.attestation = bound.attestation();
+    missing.block = BlockMark{bound.slot, Root{}};
+    merge_upwards(record, missing);
+    return record;
+}
+
+}  // namespace holdfast::protection
