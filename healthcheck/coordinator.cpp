@@ -73,9 +73,12 @@ void Coordinator::start(Moment now) {
 
 void Coordinator::on_poll(const PolledAnswer& answer, Moment now) {
     // A starting primary does not know its keys yet, so its previous configuration still applies.
-    if (answer.health && !answer.health->configuration.keys.empty()) compare(answer.health->configuration, now.steady);
+    if (answer.health && (!answer.health->configuration.keys.empty() || answer.health->state != state::kStarting)) {
+        primary_configuration_ = answer.health->configuration;
+        compare(now.steady);
+    }
     if (answer.health) other_ = answer.health->instance;
-    primary_performs_ = answer.poll.holds_duty();
+    primary_on_duty_ = answer.poll.holds_duty();
     sync_pause(answer, now);
     // Not before the first sample.
     if (sample_at_ != SteadyTime::max()) {
@@ -113,6 +116,18 @@ std::optional<Performance> Coordinator::peer_by_heartbeats(const Performance& ou
         seen->other_performs || seen->other_ready, {}, ours.impaired, false, {peer_heads_, ours.progress.signable_keys}};
 }
 
+// Keys that only one instance has make it the better one only if they should sign and can.
+void Coordinator::discount_keys(const Configuration& primary, validator::Progress& ours, validator::Progress& theirs) const {
+    const Configuration& here = options_.configuration;
+    const std::size_t more_here = here.key_count - std::min(here.key_count, primary.key_count);
+    const std::size_t more_there = primary.key_count - std::min(here.key_count, primary.key_count);
+    // Until we know which keys are disabled at the primary, any of our additional ones may be.
+    const bool informed = !primary.excluded.empty() && primary.excluded == here.peer_excluded;
+    ours.signable_keys -= std::min(ours.signable_keys, informed ? std::min(more_here, ours.waiting_keys) : more_here);
+    const std::size_t removed = more_there - keys_missing_here(here, primary, options_.accepted_drift);
+    theirs.signable_keys -= std::min(theirs.signable_keys, removed);
+}
+
 void Coordinator::compare_performance(const PolledAnswer& answer, SteadyTime now) {
     Performance ours = performance();
     // The two instances detect a shared outage at different times, so an unhealthy primary is compared with a fresh sample.
@@ -125,13 +140,7 @@ void Coordinator::compare_performance(const PolledAnswer& answer, SteadyTime now
         }
     }
     std::optional<Performance> peer = answer.health ? answer.health->performance : peer_by_heartbeats(ours);
-    // Keys that the operator has removed here first, in a rolling restart, do not make this instance the worse one.
-    const auto names_keys = [](const std::string& accepted) { return is_drift("keys", accepted); };
-    if (peer && answer.health && std::ranges::any_of(options_.accepted_drift, names_keys)) {
-        const std::size_t theirs = answer.health->configuration.key_count;
-        const std::size_t removed = theirs - std::min(theirs, options_.configuration.key_count);
-        peer->progress.signable_keys -= std::min(peer->progress.signable_keys, removed);
-    }
+    if (peer && answer.health) discount_keys(answer.health->configuration, ours.progress, peer->progress);
     if (peer) peer_heads_ = peer->progress.heads;
     const bool was_better = comparison_ && comparison_->ours_is_better.exists();
     comparison_ = comparer_.compare(ours, peer, duty_.slot_duration(), duty_.slots_per_epoch(), now);
@@ -144,9 +153,6 @@ void Coordinator::compare_performance(const PolledAnswer& answer, SteadyTime now
         if (!was_better) emit_log(true, "Automatic failback is suspended: " + comparison_->ours_is_better.why);
     }
     comparison_->by_heartbeats = peer && !answer.health && peer->able;
-    // A difference in the configuration is no reason to leave duty with a primary that misses it.
-    const bool misses = !comparison_->peer_loses.empty() || comparison_->ours_is_better.misses_duties();
-    primary_performs_ = primary_performs_ && !misses;
     role_.on_comparison(*comparison_);
 }
 
@@ -158,6 +164,10 @@ void Coordinator::on_peer_disconnected(Moment now) {
 void Coordinator::on_sight(const Sight& sight, Moment now) {
     sight_ = sight;
     if (!sight.other.empty()) other_ = sight.other;
+    if (!role_.compares()) {
+        const bool seen = options_.expect_secondary != ExpectSecondary::kNo && (overrides_.secondary_seen || sight.other_lives);
+        if (std::exchange(overrides_.secondary_seen, seen) != seen) order(What::kPersist);
+    }
     if (sight_.enough && sight_.under_our_name && !role_.on_duty() && duty_.has_twin()) {
         // The other process is the one on duty. Otherwise the two would take duty from each other indefinitely.
         sight_.vacant = false;
@@ -264,20 +274,50 @@ SteadyTime Coordinator::next_tick(SteadyTime now) const {
 
 // Lost redundancy, as the instance on duty sees it. The grace period allows the other instance to restart.
 validator::HealthCheck Coordinator::check_standby(SteadyTime now) {
+    const bool recorded = options_.expect_secondary == ExpectSecondary::kYes || overrides_.secondary_seen;
+    const bool expected = options_.expect_secondary != ExpectSecondary::kNo && (recorded || !other_.empty());
     // A primary knows of the secondary through a quorum only.
-    const bool known = !other_.empty() && (role_.compares() || sight_.enough);
+    const bool known = expected && (role_.compares() || sight_.enough);
     const bool missing = known && role_.on_duty() && !role_.draining() && !role_.other_ready();
     if (!missing) no_standby_since_.reset();
     if (missing && !no_standby_since_) no_standby_since_ = now;
     if (!missing || now - *no_standby_since_ < kStandbyGrace) {
         return {"standby", true, other_.empty() ? "no other instance is known" : "the other instance is " + other_, false};
     }
+    if (other_.empty()) {
+        return {"standby", false,
+                "the secondary has not reported to the protectors, so a failure of this instance is not covered; if it was "
+                "removed on purpose, set expect-secondary to no",
+                false};
+    }
     if (comparison_ && comparison_->by_heartbeats && !comparison_->peer_is_worse()) {
         return {"standby", false,
                 other_ + " does not respond: it would take over after a failure, but commands cannot reach it", false};
     }
     return {"standby", false,
-            other_ + " is down, not ready, behind or on another branch, so a failure of this instance is not covered", false};
+            other_ +
+                " is down, not ready, behind, short of keys or on another branch, so a failure of this instance is not covered",
+            false};
+}
+
+validator::HealthCheck Coordinator::check_configuration() const {
+    std::string detail;
+    for (const Difference& difference : differences_) {
+        if (!difference.is_tolerated()) detail += (detail.empty() ? "" : "; ") + difference.sentence;
+    }
+    if (detail.empty()) return {"configuration", true, "no difference from the primary needs attention", false};
+    return {"configuration", false, detail, std::ranges::any_of(differences_, &Difference::blocks)};
+}
+
+validator::HealthCheck Coordinator::check_missing_keys() const {
+    const bool differs = role_.on_duty() && !std::ranges::all_of(differences_, &Difference::is_tolerated);
+    const std::size_t missing =
+        differs ? keys_missing_here(options_.configuration, *primary_configuration_, options_.accepted_drift) : 0;
+    if (missing == 0) return {"missing_keys", true, "no key of the primary is known to be left without duties", false};
+    return {"missing_keys", false,
+            "this instance is on duty without " + std::to_string(missing) + " of the primary's " +
+                std::to_string(primary_configuration_->key_count) + " keys",
+            false};
 }
 
 void Coordinator::sample(Moment now) {
@@ -287,6 +327,9 @@ void Coordinator::sample(Moment now) {
         const std::string conflict = comparison_ ? comparison_->conflict : "";
         raw.push_back(
             {"pair_chain", conflict.empty(), conflict.empty() ? "no conflict with the primary's chain" : conflict, false});
+        compare(now.steady);
+        raw.push_back(check_configuration());
+        raw.push_back(check_missing_keys());
     }
     checks_.sample(raw, now.wall);
     // On standby, detecting a failure may take a little longer.
@@ -324,7 +367,7 @@ void Coordinator::expire_pause(Moment now) {
 void Coordinator::update_alarm(Moment now) {
     const bool heard = !sight_.enough || (sight_.other_performs && !sight_.other_hung_up);
     const bool moving = role_.draining() || role_.word() == state::kStarting;
-    const bool served = role_.on_duty() || moving || primary_performs_ || heard;
+    const bool served = role_.on_duty() || moving || primary_on_duty_ || heard;
     if (served || !role_.paused()) {
         unserved_since_.reset();
     } else if (!unserved_since_) {
@@ -357,12 +400,15 @@ void Coordinator::raise_alarm(std::string text, Moment now) {
     orders_.push_back({What::kAlarm, {}, true, alarm_});
 }
 
-void Coordinator::compare(const Configuration& primary, SteadyTime now) {
-    std::vector<Difference> found = healthcheck::differences(options_.configuration, primary, options_.accepted_drift);
+// Runs whenever either side may have changed, also while the primary is down.
+void Coordinator::compare(SteadyTime now) {
+    if (!primary_configuration_) return;
+    std::vector<Difference> found =
+        healthcheck::differences(options_.configuration, *primary_configuration_, options_.accepted_drift);
     if (std::ranges::all_of(found, &Difference::is_tolerated)) same_at_ = now;
     // A change of keys or settings on one instance reaches the other a moment later.
     if (same_at_ && now - *same_at_ < kDriftGrace)
-        std::erase_if(found, [](const Difference& one) { return !one.is_tolerated(); });
+        std::erase_if(found, [](const Difference& one) { return !one.is_tolerated() && !one.grave; });
     if (found == differences_) return;
     differences_ = std::move(found);
     for (const Difference& difference : differences_) {
@@ -375,7 +421,7 @@ void Coordinator::compare(const Configuration& primary, SteadyTime now) {
 void Coordinator::update_readiness(Moment now) {
     readiness_ = {checks_.able(), checks_.why_not()};
     if (readiness_.ready) {
-        readiness_.why_not = obstacle(differences_, primary_performs_);
+        readiness_.why_not = obstacle(differences_);
         readiness_.ready = readiness_.why_not.empty();
     }
     role_.on_readiness(readiness_, now.steady);

@@ -78,9 +78,10 @@ void describe(const Role& role, HealthDocument& document);
 
 struct CoordinatorOptions {
     FailoverTimes times;
-    Configuration configuration{};              // this instance's; the primary's must match
+    Configuration configuration{};              // this instance's
     std::vector<std::string> accepted_drift{};  // the settings that may differ (drift_names())
     std::optional<OperatorOverrides> orders{};  // as persisted; empty if unknown
+    ExpectSecondary expect_secondary{ExpectSecondary::kAuto};
 };
 
 class Coordinator {
@@ -141,9 +142,10 @@ private:
     Checks checks_;
     CheckLogger check_logger_;
     Readiness readiness_;
+    std::optional<Configuration> primary_configuration_;  // from its last response
     std::vector<Difference> differences_;
     std::optional<SteadyTime> same_at_;  // when the configurations last matched
-    bool primary_performs_{false};
+    bool primary_on_duty_{false};
     Comparer comparer_;
     std::optional<Comparison> comparison_;           // secondary only
     std::vector<validator::RecentHead> peer_heads_;  // from the last response, and from heartbeats since
@@ -178,10 +180,13 @@ private:
     [[nodiscard]] SteadyTime next_tick(SteadyTime now) const;
     void sample(Moment now);
     [[nodiscard]] validator::HealthCheck check_standby(SteadyTime now);
+    [[nodiscard]] validator::HealthCheck check_configuration() const;
+    [[nodiscard]] validator::HealthCheck check_missing_keys() const;
     [[nodiscard]] Performance performance() const;
     [[nodiscard]] std::optional<Performance> peer_by_heartbeats(const Performance& ours);
     void compare_performance(const PolledAnswer& answer, SteadyTime now);
-    void compare(const Configuration& primary, SteadyTime now);
+    void discount_keys(const Configuration& primary, validator::Progress& ours, validator::Progress& theirs) const;
+    void compare(SteadyTime now);
     // Determines whether this instance could go on duty right now.
     void update_readiness(Moment now);
     void watch_fence(Moment now);

@@ -31,6 +31,9 @@ void append_configuration(JsonWriter& text, const Configuration& configuration) 
         if (!configuration.builder.empty()) text.member("builder", configuration.builder);
         if (!configuration.gas_limit.empty()) text.member("gas_limit", configuration.gas_limit);
         if (!configuration.graffiti.empty()) text.member("graffiti", configuration.graffiti);
+        if (configuration.threshold_explicit) text.member("threshold_explicit", true);
+        if (!configuration.excluded.empty()) text.member("excluded", configuration.excluded);
+        if (!configuration.peer_excluded.empty()) text.member("peer_excluded", configuration.peer_excluded);
     });
 }
 
@@ -91,8 +94,9 @@ WallTime read_time(JsonReader& reader) {
 }
 
 Configuration read_configuration(JsonReader& reader) {
-    constexpr std::array<std::string_view, 11> kNames{"cluster", "chain", "keys",    "key_count", "fee_recipients", "threshold",
-                                                      "version", "build", "builder", "gas_limit", "graffiti"};
+    constexpr std::array<std::string_view, 14> kNames{
+        "cluster", "chain",   "keys",      "key_count", "fee_recipients",     "threshold", "version",
+        "build",   "builder", "gas_limit", "graffiti",  "threshold_explicit", "excluded",  "peer_excluded"};
     constexpr std::size_t kRequiredNames = 7;
     Configuration configuration;
     std::string build;
@@ -108,7 +112,10 @@ Configuration read_configuration(JsonReader& reader) {
             case 7: build = reader.string(); break;
             case 8: configuration.builder = reader.string(); break;
             case 9: configuration.gas_limit = reader.string(); break;
-            default: configuration.graffiti = reader.string(); break;
+            case 10: configuration.graffiti = reader.string(); break;
+            case 11: configuration.threshold_explicit = reader.boolean(); break;
+            case 12: configuration.excluded = reader.string(); break;
+            default: configuration.peer_excluded = reader.string(); break;
         }
     };
     read_object(reader, "the configuration", kNames, read, kRequiredNames);

@@ -65,23 +65,22 @@ std::vector<Difference> differences(const Configuration& here, const Configurati
         if (example != here.examples.end()) return std::string{what} + ": " + example->second;
         return sentence(what, "digest " + brief(here.*digest), "digest " + brief(primary.*digest));
     };
-    const auto add_warning = [&](const char* name, const char* what, std::string Configuration::*digest) {
-        // With other keys these digests say nothing.
-        if (here.keys != primary.keys || (here.*digest).empty() || (primary.*digest).empty() || here.*digest == primary.*digest)
-            return;
-        found.push_back({setting_sentence(name, what, digest), is_accepted(name), false, true});
+    const bool same_keys = here.keys == primary.keys && here.key_count == primary.key_count;
+    const auto add_setting = [&](const char* name, const char* what, std::string Configuration::*digest, bool warning) {
+        // With other keys the digests always differ, so only an example shows a difference.
+        const bool comparable = same_keys || here.examples.contains(name);
+        if (!comparable || (here.*digest).empty() || (primary.*digest).empty() || here.*digest == primary.*digest) return;
+        found.push_back({setting_sentence(name, what, digest), is_accepted(name), false, warning});
     };
     add("cluster", here.cluster == primary.cluster, true, sentence("cluster id", brief(here.cluster), brief(primary.cluster)));
     add("chain", here.chain == primary.chain, true,
         sentence("chain (genesis validators root)", brief(here.chain), brief(primary.chain)));
-    const bool same_keys = here.keys == primary.keys && here.key_count == primary.key_count;
-    add("keys", same_keys, true, keys_sentence(here, primary));
-    add("fee_recipients", here.fee_recipients == primary.fee_recipients, false,
-        setting_sentence("fee_recipients", "fee recipients", &Configuration::fee_recipients));
-    add_warning("builder", "builder settings", &Configuration::builder);
-    add_warning("gas_limit", "gas limits", &Configuration::gas_limit);
-    add_warning("graffiti", "graffiti", &Configuration::graffiti);
-    add("threshold", here.threshold == primary.threshold, false,
+    add("keys", same_keys, false, keys_sentence(here, primary));
+    add_setting("fee_recipients", "fee recipients", &Configuration::fee_recipients, false);
+    add_setting("builder", "builder settings", &Configuration::builder, true);
+    add_setting("gas_limit", "gas limits", &Configuration::gas_limit, true);
+    add_setting("graffiti", "graffiti", &Configuration::graffiti, true);
+    add("threshold", here.threshold == primary.threshold || !here.threshold_explicit || !primary.threshold_explicit, false,
         sentence("beacon node threshold", std::to_string(here.threshold), std::to_string(primary.threshold)));
     const bool same_release = release_of(here.version) == release_of(primary.version);
     // Only a warning: a package upgrade changes one machine at a time, and needs a ready secondary to restart the primary.
@@ -94,13 +93,20 @@ std::vector<Difference> differences(const Configuration& here, const Configurati
     return found;
 }
 
-std::string obstacle(const std::vector<Difference>& differences, bool primary_performs) {
+std::string obstacle(const std::vector<Difference>& differences) {
     std::string all;
     for (const Difference& difference : differences) {
-        const bool counts = !difference.is_tolerated() && (difference.grave || primary_performs);
-        if (counts) all += (all.empty() ? "configuration differs from the primary: " : "; ") + difference.sentence;
+        if (difference.blocks()) all += (all.empty() ? "configuration differs from the primary: " : "; ") + difference.sentence;
     }
     return all;
+}
+
+std::size_t keys_missing_here(const Configuration& here, const Configuration& primary,
+                              const std::vector<std::string>& accepted) {
+    if (std::ranges::any_of(accepted, [](const std::string& said) { return is_drift("keys", said); })) return 0;
+    // A primary that knows of our disabled and deleted keys has stopped counting them.
+    const std::size_t ours = here.key_count + (primary.peer_excluded == here.excluded ? 0 : here.excluded_count);
+    return primary.key_count - std::min(primary.key_count, ours);
 }
 
 const std::vector<std::string>& drift_names() {

@@ -27,6 +27,12 @@ struct Configuration {
     std::string graffiti{};
     // By drift name: a validator whose setting differs from the primary's, with both values. Not in the health document.
     std::map<std::string, std::string> examples{};
+    bool threshold_explicit{false};  // set by the operator, not derived from the number of beacon nodes
+    // Digests of the keys that are disabled or deleted at this instance, and of what it knows of the other instance's. Empty
+    // until the keys are loaded, and from older versions.
+    std::string excluded{};
+    std::string peer_excluded{};
+    std::size_t excluded_count{0};  // not in the health document
     friend bool operator==(const Configuration&, const Configuration&) = default;
 };
 
@@ -39,12 +45,11 @@ struct Configuration {
 struct Difference {
     std::string sentence;  // "validator keys: 100 here, 101 at the primary"
     bool accepted{false};  // the operator wants it so
-    // Other keys, another cluster or chain: the primary's duties are not ours. The rest is a reason to complain while the
-    // primary performs, and none to let its duty be when it doesn't.
-    bool grave{false};
-    bool warning{false};  // it is reported, and never keeps the secondary from being ready
+    bool grave{false};     // another protector cluster or chain: the only differences that block a takeover
+    bool warning{false};   // it is shown, and fails no check
 
     [[nodiscard]] bool is_tolerated() const { return accepted || warning; }
+    [[nodiscard]] bool blocks() const { return grave && !accepted; }
     friend bool operator==(const Difference&, const Difference&) = default;
 };
 
@@ -52,7 +57,10 @@ struct Difference {
 [[nodiscard]] std::vector<Difference> differences(const Configuration& here, const Configuration& primary,
                                                   const std::vector<std::string>& accepted);
 // Why a secondary that differs so is not ready: a sentence, or empty.
-[[nodiscard]] std::string obstacle(const std::vector<Difference>& differences, bool primary_performs);
+[[nodiscard]] std::string obstacle(const std::vector<Difference>& differences);
+// How many more keys the primary has, apart from those that the operator has removed here on purpose.
+[[nodiscard]] std::size_t keys_missing_here(const Configuration& here, const Configuration& primary,
+                                            const std::vector<std::string>& accepted);
 
 // What a difference may be accepted of (--accept-drift): the fields above; "keys" covers their count.
 [[nodiscard]] const std::vector<std::string>& drift_names();

@@ -181,6 +181,21 @@ HttpResponse validators_page(const EndpointSources& sources, const ServerRequest
     return json_response(200, std::move(*page));
 }
 
+Task<HttpResponse> excluded_keys(const EndpointSources& sources, ServerRequest request) {
+    const bool writes = request.message.method == "POST" && sources.take_excluded_keys;
+    if (!writes && request.message.method != "GET") {
+        co_return wrong_method(request, sources.take_excluded_keys ? "GET, POST" : "GET");
+    }
+    std::string own = sources.excluded_keys();
+    if (own.empty()) co_return net::make_error(503, "starting: the keys are not loaded yet");
+    if (!writes) co_return json_response(200, std::move(own));
+    if (auto refused = refuse_web_page(request)) co_return std::move(*refused);
+    if (!is_json(request)) co_return net::make_error(415, request.path + " requires content-type application/json");
+    const Result<void> taken = co_await sources.take_excluded_keys(std::move(request.message.body));
+    if (!taken) co_return net::make_error(400, taken.error().message);
+    co_return json_response(200, "{}\n");
+}
+
 std::string what_there_is(const EndpointSources& sources) {
     std::string all = "not found; available paths: /livez, /readyz, /healthz, /activez, /status, /metrics";
     if (sources.page) all += ", / (status page)";
@@ -189,6 +204,7 @@ std::string what_there_is(const EndpointSources& sources) {
     if (sources.presence) all += ", /v1/presence";
     if (sources.aggregators) all += ", /v1/aggregators";
     if (sources.validators) all += ", /v1/validators";
+    if (sources.excluded_keys) all += ", /v1/excluded-keys";
     if (sources.command) all += ", /v1/commands";
     if (sources.drill) all += ", /v1/drill";
     return all;
@@ -223,6 +239,10 @@ Task<net::Reply> find_answer(std::shared_ptr<const EndpointSources> sources, std
     if (request.path == "/v1/commands" && sources->command) {
         HttpResponse done = co_await command(*sources, request);
         co_return std::move(done);
+    }
+    if (request.path == kExcludedKeysPath && sources->excluded_keys) {
+        HttpResponse response = co_await excluded_keys(*sources, std::move(request));
+        co_return std::move(response);
     }
     if (request.path == "/" && sources->page) co_return sources->page(request);
     if (request.path == "/earnings" && sources->earnings) {

@@ -60,7 +60,14 @@ struct EndpointSources {
     std::function<Task<net::HttpResponse>(net::ServerRequest)> stake{};
     // True while the instance has no keys and waits for an import: /readyz is then 200. May be empty.
     std::function<bool()> awaits_keys{};
+    // The body of GET /v1/excluded-keys; an empty string while the keys are not loaded. May be empty.
+    std::function<std::string()> excluded_keys{};
+    // Takes the body of POST /v1/excluded-keys. Empty where commands are not accepted.
+    std::function<Task<Result<void>>(std::string)> take_excluded_keys{};
 };
+
+inline constexpr std::string_view kExcludedKeysPath = "/v1/excluded-keys";
+inline constexpr std::size_t kExcludedKeysBytesMax = 16U << 20U;
 
 inline constexpr std::uint64_t kDrillSlotsMax = 1'000;
 

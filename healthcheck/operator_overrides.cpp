@@ -26,6 +26,7 @@ std::string render(const OperatorOverrides& orders) {
         text.member("paused_since", time_or_nothing(orders.paused_since));
         text.member("held", orders.held);
         text.member("paused_until", time_or_nothing(orders.paused_until));
+        if (orders.secondary_seen) text.member("secondary_seen", true);
     });
     return text.take_line();
 }
@@ -36,6 +37,8 @@ Result<OperatorOverrides> parse_operator_overrides(std::string_view json) {
     reader.object([&](std::string_view name) {
         if (name == "held") {
             orders.held = reader.boolean();
+        } else if (name == "secondary_seen") {
+            orders.secondary_seen = reader.boolean();
         } else if (name == "paused_since") {
             take_time(reader, "paused_since", orders.paused_since);
         } else if (name == "paused_until") {

@@ -1,6 +1,7 @@
 // The operator's overrides of automatic failover. They persist across restarts of either instance. Pure.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -10,11 +11,16 @@
 
 namespace holdfast::healthcheck {
 
+// Whether a primary reports a missing secondary. kAuto: once it has seen one.
+enum class ExpectSecondary : std::uint8_t { kAuto, kYes, kNo };
+
 struct OperatorOverrides {
     std::optional<WallTime> paused_since;
     // Duty stays where the operator moved it: there is no automatic failback.
     bool held{false};
     std::optional<WallTime> paused_until{};  // when the pause expires
+    // Of a primary: a secondary has run beside it. Only ExpectSecondary::kNo clears this.
+    bool secondary_seen{false};
     friend bool operator==(const OperatorOverrides&, const OperatorOverrides&) = default;
 };
 

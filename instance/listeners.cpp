@@ -44,6 +44,7 @@ net::HttpHandler Listeners::plain() const {
     healthcheck::EndpointSources sources = sources_.sources;
     sources.command = {};
     sources.drill = {};
+    sources.take_excluded_keys = {};
     return make_handler(std::move(sources));
 }
 
@@ -89,11 +90,10 @@ Result<void> Listeners::open_control() {
     if (settings_.control_listen.empty()) return success();
     HOLDFAST_TRY(const net::Endpoint address, net::parse_endpoint(settings_.control_listen));
     net::HttpServerOptions options = net::small_body_options();
-    if (sources_.letters) {
-        options.body_bytes_max_of = [small = options.body_bytes_max](std::string_view path) {
-            return path == kKeySyncPath ? kKeySyncBytesMax : small;
-        };
-    }
+    options.body_bytes_max_of = [small = options.body_bytes_max, syncs = bool{sources_.letters}](std::string_view path) {
+        if (path == healthcheck::kExcludedKeysPath) return healthcheck::kExcludedKeysBytesMax;
+        return syncs && path == kKeySyncPath ? kKeySyncBytesMax : small;
+    };
     const bool tls = settings_.cluster->tls();
     if (tls) {
         options.tls = settings_.tls_files();

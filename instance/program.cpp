@@ -17,6 +17,7 @@
 #include "instance/failover/drill.hpp"
 #include "instance/failover/machine_identity.hpp"
 #include "instance/failover/operator_overrides_file.hpp"
+#include "instance/failover/peer_exclusions.hpp"
 #include "instance/failover/presence.hpp"
 #include "instance/failover/registry_comparison.hpp"
 #include "instance/free_memory.hpp"
@@ -125,6 +126,7 @@ private:
     SignerMetrics signer_metrics_{metrics_};
     SettingsFollower follower_{executor_, clock_, settings_};
     RegistryComparison comparison_{clock_, *cluster_http_, settings_.primary_url, settings_.registry};
+    PeerExclusions exclusions_{clock_, *cluster_http_, workers_, settings_, [this] { on_sources_changed(); }};
     std::unique_ptr<SignerStack> signer_;               // null until its keys are being loaded
     std::unique_ptr<DistributedRuntime> covalidation_;  // null without --dv-node-dir
     std::unique_ptr<beacon::BeaconNodes> nodes_;
@@ -157,6 +159,7 @@ private:
     void make_signer_stack();
     void on_keys();
     void on_settings();
+    void on_sources_changed();
     void update_proposers();
     void on_primary_polled(const healthcheck::PolledAnswer& answer);
     void make_nodes();
@@ -270,6 +273,10 @@ Result<void> Program::Impl::listen() {
         if (!nodes_) return std::nullopt;
         return render_validators(settings_.registry, after);
     };
+    if (settings_.part == Part::kPrimary) {
+        all.sources.excluded_keys = [this] { return exclusions_.own(); };
+        all.sources.take_excluded_keys = [this](std::string json) { return exclusions_.take(std::move(json)); };
+    }
     all.sources.command = [this](healthcheck::CommandRequest request) { return command(std::move(request)); };
     all.sources.drill = [this](std::uint64_t slots, net::StreamWriter& writer) { return drill(slots, writer); };
     if (settings_.ready_without_keys && !settings_.keymanager_listen.empty()) {
@@ -317,6 +324,7 @@ Task<Result<void>> Program::Impl::load_keys() {
     HOLDFAST_CO_TRY(opened);
     const Result<void> followed = co_await follower_.load();
     HOLDFAST_CO_TRY(followed);
+    HOLDFAST_CO_TRY(exclusions_.load());
     make_signer_stack();
     const Result<void> loaded = co_await signer_->load(decrypting_.get_token());
     HOLDFAST_CO_TRY(loaded);
@@ -334,6 +342,7 @@ void Program::Impl::on_keys() {
     const std::vector<PublicKey> keys = signer_->guarded().keys();
     healthcheck::Configuration before = std::exchange(configuration_, make_configuration(settings_, keys));
     configuration_.examples = std::move(before.examples);
+    exclusions_.update(configuration_);
     if (settings_.part == Part::kSecondary && before.fee_recipients != configuration_.fee_recipients) update_proposers();
     if (driver_) driver_->use_configuration(configuration_);
     const std::string unpaid = find_unpaid(settings_, keys);
@@ -347,6 +356,11 @@ void Program::Impl::on_keys() {
 void Program::Impl::on_settings() {
     on_keys();
     update_proposers();
+}
+
+void Program::Impl::on_sources_changed() {
+    on_settings();
+    if (engine_) engine_->look_at_keys();
 }
 
 void Program::Impl::update_proposers() {
@@ -366,6 +380,7 @@ void Program::Impl::on_primary_polled(const healthcheck::PolledAnswer& answer) {
         primary_fee_recipients_ = said;
         update_proposers();
     }
+    if (answer.health) exclusions_.on_primary(configuration_, answer.health->configuration);
     driver_->on_poll(answer);
 }
 
@@ -534,7 +549,8 @@ void Program::Impl::make_driver() {
     const healthcheck::FailoverTimes times = settings_.failover_times();
     duty_ = std::make_unique<EngineDuty>(clock_, *engine_, *quorum_, settings_.instance, times,
                                          [this] { return follower_.checks(); });
-    healthcheck::CoordinatorOptions options{times, configuration_, settings_.accept_drift, orders_file_.load()};
+    healthcheck::CoordinatorOptions options{times, configuration_, settings_.accept_drift, orders_file_.load(),
+                                            settings_.expect_secondary};
     background_.spawn("operator overrides", orders_file_.run());
     DriverHooks hooks;
     hooks.keep = [this](const healthcheck::OperatorOverrides& orders) { orders_file_.save(orders); };
@@ -547,10 +563,7 @@ void Program::Impl::make_driver() {
     };
     driver_ = std::make_unique<Driver>(executor_, clock_, *role_, *duty_, std::move(options), std::move(hooks));
     if (settings_.part == Part::kSecondary) make_peer();
-    auto on_change = [this] {
-        on_settings();
-        engine_->look_at_keys();
-    };
+    auto on_change = [this] { on_sources_changed(); };
     background_.spawn("followed settings", follower_.run(std::move(on_change)));
     commands_ = std::make_unique<Commands>(settings_.part, *driver_, peer_.get());
 }
@@ -566,6 +579,7 @@ void Program::Impl::make_peer() {
         driver_->use_configuration(configuration_);
     };
     background_.spawn("comparison with the primary", comparison_.run(configuration_, *peer_, std::move(on_examples)));
+    background_.spawn("keys excluded at the primary", exclusions_.run());
     if (managed() != nullptr) background_.spawn("key sync", managed()->sync_with_primary());
 }
 

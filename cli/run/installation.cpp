@@ -182,7 +182,7 @@ Result<void> RunInstallation::prepare_primary() {
     const std::string file = layout().file_of("primary").string();
     if (has_grown() && is_present(file)) {
         HOLDFAST_TRY(const OptionValues before, read_options_file(file));
-        for (const char* of_growth : {"cluster", "control-listen"}) {
+        for (const char* of_growth : {"cluster", "control-listen", "expect-secondary"}) {
             if (const auto found = before.find(of_growth); found != before.end()) primary.insert(*found);
         }
     }

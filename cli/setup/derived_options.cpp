@@ -19,7 +19,8 @@ namespace {
 constexpr std::size_t kOptionFileBytesMax = 64U << 20U;
 
 // Only the exceptions are listed, so that a new option is inherited.
-constexpr std::array<std::string_view, 12> kPerInstanceOptions{"instance",
+constexpr std::array<std::string_view, 13> kPerInstanceOptions{"instance",
+                                                               "expect-secondary",
                                                                "cluster",
                                                                "certificate",
                                                                "key",

@@ -211,6 +211,7 @@ Result<std::string> Growth::begin(const GrowthPlan& plan) {
     // Takes effect at the primary's next start.
     HOLDFAST_TRY(set_value_in(layout_.file_of("primary"), "control-listen",
                               toml_text(listen_text(plan.hosts.primary, plan.control_port))));
+    HOLDFAST_TRY(set_value_in(layout_.file_of("primary"), "expect-secondary", toml_text("yes")));
     HOLDFAST_TRY(write_cluster_file(middle_file(), clusters.middle));
     HOLDFAST_TRY(write_cluster_file(last_file(), clusters.last));
     return describe_fault_tolerance(clusters.last.members.size()) + "\n" + bundle_table(bundles_folder(), bundles) + "\n" +

@@ -247,6 +247,7 @@ private:
         instance.fee_recipient = plan_.fee_recipient;
         instance.control_listen = plan_.control_listen;
         instance.primary = plan_.primary;
+        if (instance.part == "primary") instance.more.insert_or_assign("expect-secondary", OptionValue::text("yes"));
         if (options_.status_port != 0) instance.listen = "127.0.0.1:" + std::to_string(options_.status_port);
         return write_instance_file(layout_, instance);
     }

@@ -194,6 +194,15 @@ void add_listeners(OptionSet& options, Settings& settings) {
         settings.keymanager_retired);
 }
 
+void add_primary(OptionSet& options, Settings& settings) {
+    using healthcheck::ExpectSecondary;
+    options.choice({.name = "expect-secondary",
+                    .help = "auto, yes or no: whether the check `standby` fails without a secondary; auto does so once a "
+                            "secondary has run, and no forgets that"},
+                   settings.expect_secondary,
+                   {{"auto", ExpectSecondary::kAuto}, {"yes", ExpectSecondary::kYes}, {"no", ExpectSecondary::kNo}});
+}
+
 void add_secondary(OptionSet& options, Settings& settings) {
     options.text({.name = "primary",
                   .value = "URL",
@@ -248,6 +257,7 @@ OptionSet make_options(Settings& settings) {
     add_sources(options, settings);
     add_certificates(options, settings);
     add_listeners(options, settings);
+    if (primary) add_primary(options, settings);
     if (!primary) add_secondary(options, settings);
     add_duties(options, settings);
     add_process(options, settings);

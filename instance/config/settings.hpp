@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "healthcheck/operator_overrides.hpp"
 #include "healthcheck/times.hpp"
 #include "instance/config/node_access.hpp"
 #include "instance/notify/receiver.hpp"
@@ -105,6 +106,9 @@ struct Settings {
     std::uint64_t fall{times.fall};
     std::uint64_t rise{times.rise};
     std::uint64_t polls_to_suspect{times.polls_to_suspect};
+
+    // Of a primary.
+    healthcheck::ExpectSecondary expect_secondary{healthcheck::ExpectSecondary::kAuto};
 
     // Of a secondary.
     std::string primary_url;

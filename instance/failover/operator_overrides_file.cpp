@@ -11,17 +11,17 @@ namespace {
 
 constexpr std::size_t kBytesMax = 64U << 10U;
 
-std::string path_of(const Settings& settings) {
-    const std::string name = settings.instance + ".orders.json";
+}  // namespace
+
+std::string state_file(const Settings& settings, std::string_view suffix) {
+    const std::string name = settings.instance + std::string{suffix};
     if (!settings.data_dir.empty()) return settings.data_dir + "/" + name;
     const std::string socket = settings.control_socket_path();
     return socket.empty() ? socket : socket.substr(0, socket.rfind('/') + 1) + name;
 }
 
-}  // namespace
-
 OperatorOverridesFile::OperatorOverridesFile(const Settings& settings, WorkerPool& workers)
-    : path_{path_of(settings)}, workers_{workers} {}
+    : path_{state_file(settings, ".orders.json")}, workers_{workers} {}
 
 std::optional<healthcheck::OperatorOverrides> OperatorOverridesFile::load() const {
     if (path_.empty()) return std::nullopt;

@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "healthcheck/operator_overrides.hpp"
 #include "instance/config/settings.hpp"
@@ -10,6 +11,9 @@
 #include "shared/base/worker_pool.hpp"
 
 namespace holdfast::instance {
+
+// The instance's name and `suffix`, in the data directory or else next to the control socket. Empty without either.
+[[nodiscard]] std::string state_file(const Settings& settings, std::string_view suffix);
 
 class OperatorOverridesFile {
 public:

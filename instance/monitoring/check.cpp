@@ -206,11 +206,10 @@ Task<bool> print_peer(Clock& clock, CheckPeer peer, Duration limit, std::ostream
     const auto differences = known ? healthcheck::differences(peer.ours, health.value().configuration, peer.accepted_drift)
                                    : std::vector<healthcheck::Difference>{};
     for (const healthcheck::Difference& difference : differences) {
-        const std::string finding =
-            std::string{difference.warning ? kCheckWarning : kCheckFailed} + "differs from the primary: ";
+        const std::string finding = std::string{difference.grave ? kCheckFailed : kCheckWarning} + "differs from the primary: ";
         out << (difference.accepted ? "differs from the primary, as accepted: " : finding) << difference.sentence << "\n";
     }
-    co_return std::ranges::all_of(differences, &healthcheck::Difference::is_tolerated);
+    co_return std::ranges::none_of(differences, &healthcheck::Difference::blocks);
 }
 
 }  // namespace

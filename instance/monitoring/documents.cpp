@@ -88,6 +88,7 @@ healthcheck::Configuration make_configuration(const Settings& settings, const st
     }
     configuration.key_count = keys.size();
     configuration.threshold = settings.threshold();
+    configuration.threshold_explicit = settings.attestation_threshold > 0;
     configuration.version = version();
     return configuration;
 }

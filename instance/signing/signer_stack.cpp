@@ -30,11 +30,13 @@ public:
 
     [[nodiscard]] std::vector<PublicKey> keys() const override {
         std::vector<PublicKey> all = guard_.keys();
-        std::erase_if(all, [this](const PublicKey& key) { return registry_.is_disabled(key); });
+        std::erase_if(
+            all, [this](const PublicKey& key) { return registry_.is_disabled(key) || registry_.is_excluded_by_peer(key); });
         return all;
     }
     [[nodiscard]] std::size_t key_count() const override {
-        return registry_.disabled_keys().empty() ? guard_.key_count() : keys().size();
+        const bool all = registry_.disabled_keys().empty() && registry_.peer_exclusions() == duties::ExcludedKeys{};
+        return all ? guard_.key_count() : keys().size();
     }
     [[nodiscard]] bool may_sign(const PublicKey& key) const override { return guard_.may_sign(key); }
     [[nodiscard]] std::vector<std::vector<PublicKey>> by_place(std::vector<PublicKey> keys) const override {

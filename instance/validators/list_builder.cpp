@@ -17,6 +17,12 @@ constexpr std::size_t kDutiesPerStep = 1000;
 std::vector<PublicKey> listed_keys(const validator::Engine& engine, const duties::ValidatorRegistry& registry) {
     std::vector<PublicKey> disabled;
     for (const PublicKey& key : registry.disabled_keys()) disabled.push_back(registry.validator_key(key));
+    for (const std::set<PublicKey>* keys : {&registry.peer_exclusions().disabled, &registry.peer_exclusions().deleted}) {
+        for (const PublicKey& key : *keys) {
+            const bool loaded = registry.location(key) != duties::KeyLocation::kUnknown && !registry.is_disabled(key);
+            if (loaded && registry.is_excluded_by_peer(key)) disabled.push_back(registry.validator_key(key));
+        }
+    }
     std::ranges::sort(disabled);
     std::vector<PublicKey> keys;
     keys.reserve(engine.validators().keys().size() + disabled.size());
@@ -37,7 +43,7 @@ ValidatorRow make_row(const validator::Engine& engine, const duties::ValidatorRe
     ValidatorRow row{key};
     if (const PublicKey share = registry.share_key(key); share != key) row.share = share;
     row.location = entry.location;
-    row.disabled = registry.is_disabled(key);
+    row.disabled = registry.is_disabled(key) || registry.is_excluded_by_peer(registry.share_key(key));
     if (!row.disabled) row.chain = engine.validators().find(key);
     if (row.chain && row.chain->attests()) row.suspension = suspension_of(engine, key);
     if (!registry.proposers().of_cluster) {

@@ -333,6 +333,7 @@ Progress Engine::progress() const {
     const DoppelgangerWatch& watch = safety_->doppelganger();
     const std::size_t unchecked = watch.cannot_check() ? watch.rule().watched().size() - watch.rule().doubted() : 0;
     progress.signable_keys -= std::min(progress.signable_keys, unchecked);
+    progress.waiting_keys = watch.rule().watched().size() - unchecked;
     progress.included = gate_open() && safety_->inclusion().streak().confirmed();
     return progress;
 }

@@ -24,6 +24,8 @@ struct Progress {
     bool included{false};
     // A block of the other instance that was looked up and found in this instance's chain. Not sent to the other instance.
     std::optional<Root> verified{};
+    // How many of `signable_keys` are in a doppelganger wait. Not sent to the other instance.
+    std::size_t waiting_keys{0};
     friend bool operator==(const Progress&, const Progress&) = default;
 };
 

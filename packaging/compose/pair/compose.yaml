@@ -65,7 +65,7 @@ services:
 
   primary:
     <<: *instance
-    entrypoint: [holdfast-primary]
+    entrypoint: [holdfast-primary, --expect-secondary=yes]
     volumes: ["./cluster/primary:/etc/holdfast:ro,z", "primary:/var/lib/holdfast"]
     ports: ["127.0.0.1:7770:7770", "127.0.0.1:7500:7500"]
   secondary:

@@ -204,7 +204,13 @@ KeyLocation ValidatorRegistry::location(const PublicKey& key) const {
 
 KeyStatus ValidatorRegistry::status(const PublicKey& key) const {
     if (book_ != nullptr && !book_->allows(key)) return KeyStatus::kDeleted;
-    return disabled_.contains(key) ? KeyStatus::kDisabled : KeyStatus::kEnabled;
+    return disabled_.contains(key) || is_excluded_by_peer(key) ? KeyStatus::kDisabled : KeyStatus::kEnabled;
+}
+
+// For a key in the Keymanager store, key sync decides whether the deletion or an import came last.
+bool ValidatorRegistry::is_excluded_by_peer(const PublicKey& key) const {
+    if (peer_exclusions_.disabled.contains(key)) return true;
+    return peer_exclusions_.deleted.contains(key) && (book_ == nullptr || book_->find(key) == nullptr);
 }
 
 std::vector<PublicKey> ValidatorRegistry::excluded_keys() const {

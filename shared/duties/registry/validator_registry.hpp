@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "shared/duties/registry/proposer_settings.hpp"
@@ -81,6 +82,13 @@ struct ClusterValidator {
     bool overridden{false};                   // the registration is not the lock's
 };
 
+// The keys that the operator has stopped at one instance of a pair.
+struct ExcludedKeys {
+    std::set<PublicKey> disabled{};
+    std::set<PublicKey> deleted{};
+    friend bool operator==(const ExcludedKeys&, const ExcludedKeys&) = default;
+};
+
 // On a DV node, settings and queries may name a validator by its own key or by the node's share; the share's settings win.
 class ValidatorRegistry {
 public:
@@ -98,6 +106,11 @@ public:
     void set_keymanager(const keymanager::KeyRegistry& book);
     // Call it again whenever a registration changes.
     void set_cluster(const std::vector<ClusterValidator>& validators);
+
+    // Replaces what is known of the other instance. These keys have the status kDisabled here, but stay loaded.
+    void set_peer_exclusions(ExcludedKeys keys) { peer_exclusions_ = std::move(keys); }
+    [[nodiscard]] const ExcludedKeys& peer_exclusions() const { return peer_exclusions_; }
+    [[nodiscard]] bool is_excluded_by_peer(const PublicKey& key) const;
 
     [[nodiscard]] RegistryEntry find(const PublicKey& key) const;
     // The entry for exactly this key from this instance's own sources, without the DV cluster's registration.
@@ -140,6 +153,7 @@ private:
     std::set<PublicKey> disabled_;
     std::set<PublicKey> disabled_by_folder_;
     std::set<PublicKey> enabled_again_;
+    ExcludedKeys peer_exclusions_;
     const keymanager::KeyRegistry* book_{nullptr};
     std::map<PublicKey, PublicKey> share_of_;
     std::map<PublicKey, PublicKey> validator_of_;

@@ -18,7 +18,7 @@ spec:
             - -c
             - |
               case $POD_NAME in
-                *-0) exec holdfast-primary "$@" ;;
+                *-0) exec holdfast-primary --expect-secondary=yes "$@" ;;
                 *-1) exec holdfast-secondary --primary=https://{{ .Release.Name }}-instance-0:7772
                   {{- with $values.acceptDrift }} --accept-drift={{ join "," . }}{{ end }} "$@" ;;
                 *) echo "$POD_NAME: there are only two instances; scale the StatefulSet back to 2" >&2; exit 2 ;;

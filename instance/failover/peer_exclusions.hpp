@@ -1,0 +1,62 @@
+// Stops a key at both instances of a pair when the operator disables or deletes it at one. Each instance publishes digests of
+// its own list and of its copy of the other's in /healthz. When one is outdated, the secondary fetches or sends the list. The
+// copy is stored, so it also applies after a restart while the other instance is down. Not thread-safe.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <string_view>
+
+#include "healthcheck/drift.hpp"
+#include "instance/config/settings.hpp"
+#include "shared/base/notifier.hpp"
+#include "shared/base/worker_pool.hpp"
+#include "shared/net/http_client.hpp"
+
+namespace holdfast::instance {
+
+// {"disabled":["0x..."],"deleted":[]}: the body of /v1/excluded-keys, and the content of the stored copy.
+[[nodiscard]] std::string render_excluded_keys(const duties::ExcludedKeys& keys);
+// kMalformed unless both lists are present and valid.
+[[nodiscard]] Result<duties::ExcludedKeys> parse_excluded_keys(std::string_view json);
+
+class PeerExclusions {
+public:
+    // All references must outlive the object and its tasks. `on_change` is called when the registry has a new list.
+    PeerExclusions(Clock& clock, net::HttpClient& http, WorkerPool& workers, Settings& settings,
+                   std::function<void()> on_change);
+
+    // Puts the stored copy into the registry. Fails if the file exists but cannot be read. Blocks on the disk.
+    [[nodiscard]] Result<void> load();
+    // Reads this instance's list from the registry, and sets the digests in `configuration`. Call it when the keys have been
+    // loaded, and after every change.
+    void update(healthcheck::Configuration& configuration);
+    // This instance's list as of update(); empty before.
+    [[nodiscard]] const std::string& own() const { return own_; }
+    // Applies and stores the other instance's list.
+    [[nodiscard]] Task<Result<void>> take(std::string json);
+
+    // Secondary only: call with each response of the primary, while run() is active.
+    void on_primary(const healthcheck::Configuration& ours, const healthcheck::Configuration& primary);
+    // Ends by cancellation.
+    [[nodiscard]] Task<void> run();
+
+private:
+    Clock& clock_;
+    net::HttpClient& http_;
+    WorkerPool& workers_;
+    Settings& settings_;
+    std::function<void()> on_change_;
+    std::string path_;
+    std::string own_;
+    bool must_fetch_{false};
+    bool must_send_{false};
+    SteadyTime send_at_{};
+    std::string logged_problem_;
+    Notifier outdated_;
+
+    [[nodiscard]] Task<Result<std::string>> request(std::string body);
+    void report(const std::string& problem);
+};
+
+}  // namespace holdfast::instance
