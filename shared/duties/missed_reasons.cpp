@@ -31,7 +31,9 @@ constexpr std::array kReasons{
     MissedReasonText{MissedReason::kLockedOut, "locked_out", "the source checkpoint is older than one already signed",
                      "The validators have attested with a later source checkpoint than this chain has justified, so a new "
                      "attestation would be a surround vote. They resume when the epoch named in the log is justified. Do "
-                     "not delete the slashing-protection data: the validators would be slashed."},
+                     "not delete the slashing-protection data: the validators would be slashed. If the keys were imported or "
+                     "lifted, or the protectors were restarted, while the chain was not finalizing, and you are sure that the "
+                     "records are complete, run `holdfast protection complete`."},
     MissedReasonText{MissedReason::kFenced, "fenced", "another instance has gone on duty",
                      "A quorum of protectors has granted a higher generation to another instance, so this instance has "
                      "stopped signing. This is normal during a failover. The log and `/healthz` name the instance that is "
@@ -90,6 +92,9 @@ constexpr std::array kReasons{
                      "an instance's beacon nodes are on conflicting branches",
                      "As a safety measure, no instance attests while the dispute is open. The health check `checkpoints` "
                      "lists the conflicting checkpoints and explains how to end the dispute."},
+    MissedReasonText{MissedReason::kBelowFloor, "below_floor", "the protectors' records may be incomplete up to this epoch",
+                     "After an import, a lift, a new key, a new protector database or a restart of most protectors, they "
+                     "refuse for the rest of the epoch. Signing resumes by itself."},
 };
 
 }  // namespace

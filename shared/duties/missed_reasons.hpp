@@ -28,6 +28,7 @@ enum class MissedReason {
     kNoPayloadStatus,
     kUnknownFork,
     kDisputedCheckpoints,
+    kBelowFloor,
 };
 
 struct MissedReasonText {

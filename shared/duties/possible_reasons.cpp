@@ -8,11 +8,11 @@ namespace {
 
 using enum MissedReason;
 
-constexpr std::array kOfAttestation{kTooFewNodes, kNoData,      kNoAgreement,        kNoQuorum,      kRefused,
-                                    kLockedOut,   kFenced,      kNotAdoptable,       kSigningFailed, kPublishFailed,
-                                    kTooLate,     kUnknownFork, kDisputedCheckpoints};
-constexpr std::array kOfProposal{kNoRandao, kNoBlock,       kNoQuorum,      kRefused, kAlreadyRecorded,
-                                 kFenced,   kSigningFailed, kPublishFailed, kTooLate, kUnknownFork};
+constexpr std::array kOfAttestation{kTooFewNodes, kNoData,      kNoAgreement,         kNoQuorum,      kRefused,
+                                    kLockedOut,   kFenced,      kNotAdoptable,        kSigningFailed, kPublishFailed,
+                                    kTooLate,     kUnknownFork, kDisputedCheckpoints, kBelowFloor};
+constexpr std::array kOfProposal{kNoRandao,      kNoBlock,       kNoQuorum, kRefused,     kAlreadyRecorded, kFenced,
+                                 kSigningFailed, kPublishFailed, kTooLate,  kUnknownFork, kBelowFloor};
 constexpr std::array kOfEnvelope{kNoPayload, kSigningFailed, kPublishFailed};
 constexpr std::array kOfSyncMessage{kNoHead, kSigningFailed, kPublishFailed, kTooLate, kUnknownFork};
 // Of aggregates and of contributions.

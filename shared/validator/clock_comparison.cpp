@@ -26,7 +26,7 @@ std::string describe_offset(const char* direction, std::vector<std::pair<std::ui
 }  // namespace
 
 std::string compare_clocks(const std::vector<beacon::NodeState>& nodes, const ethereum::SlotClock& slots, WallTime now,
-                           bool blocks_arrive) {
+                           std::optional<Slot> new_block) {
     const Duration slot = slots.start_of(Slot{1}) - slots.start_of(Slot{0});
     const std::uint64_t tolerance = 1 + static_cast<std::uint64_t>(kStateAge / slot);
     const Slot ours = slots.slot_at(now);
@@ -39,18 +39,20 @@ std::string compare_clocks(const std::vector<beacon::NodeState>& nodes, const et
         if (!node.distance) continue;
         ++synced;
         const Slot theirs = node.head_slot + *node.distance;
-        const std::uint64_t allowed = *node.distance > 0 ? tolerance : std::max(tolerance, kEmptySlotsMax);
-        const bool tells_time = *node.distance > 0 || blocks_arrive;
-        if (tells_time && ours > theirs + allowed) {
+        if (*node.distance > 0 && ours > theirs + tolerance) {
             ahead.emplace_back(ours - theirs, theirs);
-            if (*node.distance > 0) ++ahead_by_distance;
+            ++ahead_by_distance;
+        }
+        // At the end of a gap, one node announces the first block while the others still have the old head.
+        const Slot newest = std::max(theirs, new_block.value_or(theirs));
+        if (*node.distance == 0 && new_block && ours > newest + std::max(tolerance, kEmptySlotsMax)) {
+            ahead.emplace_back(ours - newest, newest);
         }
         if (theirs > latest) behind.emplace_back(theirs - ours, theirs);
     }
     if (ahead.size() * 2 > synced) {
         // An old head with a sync distance of 0 does not reveal the node's clock.
-        const char* const other_causes =
-            ahead_by_distance * 2 > synced ? "" : "the chain has a long run of empty slots, the beacon nodes are stuck, or ";
+        const char* const other_causes = ahead_by_distance * 2 > synced ? "" : "the beacon nodes are importing old blocks, or ";
         return other_causes + describe_offset("ahead", std::move(ahead), synced, ours, slot);
     }
     if (behind.size() * 2 > synced) return describe_offset("behind", std::move(behind), synced, ours, slot);

@@ -1,6 +1,7 @@
 // Compares the system clock with the beacon nodes' clocks, derived from their head slot and sync distance. No I/O.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,9 +15,9 @@ inline constexpr Duration kClockDisparityMax = std::chrono::milliseconds{500};
 
 // Describes the direction and size of the error if more than half of the synced nodes are in a different slot than this
 // machine; otherwise empty. An error below one or two slots shows only in block arrival times. Teku and Lodestar report a sync
-// distance of 0 however old their head is. Unless `blocks_arrive`, such a head may be the last one before a run of empty slots,
-// and is no evidence that the clock is ahead.
+// distance of 0 however old their head is. Such a head may be the last one before a run of empty slots, so it shows a clock
+// that is ahead only together with `new_block`: the slot of a block that a node has just announced.
 [[nodiscard]] std::string compare_clocks(const std::vector<beacon::NodeState>& nodes, const ethereum::SlotClock& slots,
-                                         WallTime now, bool blocks_arrive = true);
+                                         WallTime now, std::optional<Slot> new_block = std::nullopt);
 
 }  // namespace holdfast::validator

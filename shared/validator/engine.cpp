@@ -1,6 +1,7 @@
 #include "shared/validator/engine.hpp"
 
 #include <algorithm>
+#include <string_view>
 #include <utility>
 
 #include "shared/base/assert.hpp"
@@ -155,6 +156,7 @@ void Engine::begin_slot(Slot slot) {
         tell_of_exits();
     }
     count_votes(slot);
+    if (gate_open()) safety_->inclusion().window().on_suspended(slot, validators_.held_back());
     for (EngineDuties::SlotTask& duty : duties_->tasks_of(slot)) {
         slot_tasks_.try_emplace(slot, executor_).first->second.spawn(std::move(duty.name), perform(std::move(duty.task)));
     }
@@ -237,6 +239,13 @@ void Engine::on_report(const duties::SlotReport& report) {
     if (!report.adopted && !report.only_decided) last_report_ = report;
     checks_->on_report(report);
     outcomes_->on_report(report, quorum_.members(), quorum_.quorum());
+    // Without beacon nodes or protectors, duties in progress fail in many ways.
+    const auto explains = [this](std::string_view name) {
+        return std::ranges::any_of(checks(), [name](const HealthCheck& check) {
+            return !check.ok && (check.name == name || check.name == "beacon_nodes" || check.name == "protectors");
+        });
+    };
+    safety_->inclusion().window().on_report(report, explains);
     remember(report);
     if (hooks_.on_report) hooks_.on_report(report);
 }
@@ -302,7 +311,7 @@ std::vector<HealthCheck> Engine::checks() const {
     std::vector<HealthCheck> all = checks_->all();
     std::ranges::move(safety_->checks(), std::back_inserter(all));
     const OutcomeChecks::Now now{slots_->slot_at(clock_.now()), gate_open(), heads_->head_slot()};
-    std::ranges::move(outcomes_->all(now, safety_->inclusion().streak()), std::back_inserter(all));
+    std::ranges::move(outcomes_->all(now, safety_->inclusion().window()), std::back_inserter(all));
     // The doppelganger wait is no fault, but an operator must learn that an instance on duty does not attest.
     const auto waits = [&](const auto& watched) {
         const bool late = watched.second < current_epoch() || safety_->doppelganger().cannot_check();
@@ -334,7 +343,14 @@ Progress Engine::progress() const {
     const std::size_t unchecked = watch.cannot_check() ? watch.rule().watched().size() - watch.rule().doubted() : 0;
     progress.signable_keys -= std::min(progress.signable_keys, unchecked);
     progress.waiting_keys = watch.rule().watched().size() - unchecked;
-    progress.included = gate_open() && safety_->inclusion().streak().confirmed();
+    if (!gate_open()) return progress;
+    const OutcomeWindow& window = safety_->inclusion().window();
+    progress.included = window.confirmed();
+    const Slot slot = slots_->slot_at(clock_.now());
+    const bool sees_chain = nodes_.fit_count() > 0 && !OutcomeChecks::head_is_old({slot, true, heads_->head_slot()});
+    if (sees_chain && (validators_.active().empty() || duties_->attester_duties().book().knows(current_epoch()))) {
+        progress.outcome = window.figure();
+    }
     return progress;
 }
 

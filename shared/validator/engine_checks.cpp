@@ -8,6 +8,7 @@
 #include "shared/base/text.hpp"
 #include "shared/duties/duty_parts.hpp"
 #include "shared/validator/clock_comparison.hpp"
+#include "shared/validator/outcome_window.hpp"
 
 namespace holdfast::validator {
 
@@ -27,14 +28,8 @@ std::string of(std::size_t count, std::size_t all) { return std::to_string(count
 
 std::string ms(Duration duration) { return std::to_string(std::llround(to_ms(duration))) + " ms"; }
 
-// Other checks show these: once what they are about is well again, so are the duties. Refusals are safety stops, which the
-// other instance would meet too.
-bool shown_elsewhere(duties::MissedReason reason) {
-    using duties::MissedReason;
-    return reason == MissedReason::kNoQuorum || reason == MissedReason::kTooFewNodes || reason == MissedReason::kFenced ||
-           reason == MissedReason::kRefused || reason == MissedReason::kLockedOut ||
-           reason == MissedReason::kDisputedCheckpoints;
-}
+// Once the cause that another check shows is gone, so is the failure.
+bool shown_elsewhere(duties::MissedReason reason) { return check_of(reason) != "inclusion"; }
 
 bool failed(const duties::SlotReport& report) {
     if (report.only_decided) return report.gave_up && !shown_elsewhere(report.gave_up->reason);
@@ -168,7 +163,8 @@ HealthCheck EngineChecks::check_clock() const {
     if (!trouble.empty()) return {"clock", false, trouble + "; duties continue on the previous time", false};
     const Duration slot = parts_.nodes.spec().slot_duration();
     const bool blocks_arrive = !announced_.empty() && parts_.clock.steady() - announced_.front().received.back() < 2 * slot;
-    const std::string off = compare_clocks(parts_.nodes.states(), parts_.slots, parts_.clock.now(), blocks_arrive);
+    const std::optional<Slot> new_block = blocks_arrive ? std::optional{announced_.front().slot} : std::nullopt;
+    const std::string off = compare_clocks(parts_.nodes.states(), parts_.slots, parts_.clock.now(), new_block);
     if (!off.empty()) return {"clock", false, off};
     const std::vector<Duration> came = offsets();
     if (came.empty()) return {"clock", true, "no block has been seen yet"};

@@ -18,7 +18,12 @@ std::string of(std::size_t count, std::size_t all) { return std::to_string(count
 }  // namespace
 
 InclusionCheck::InclusionCheck(Clock& clock, beacon::BeaconNodes& nodes, const ethereum::SlotClock& slots, InclusionHooks hooks)
-    : clock_{clock}, nodes_{nodes}, slots_{slots}, hooks_{std::move(hooks)}, book_{nodes.spec().slots_per_epoch()} {}
+    : clock_{clock},
+      nodes_{nodes},
+      slots_{slots},
+      hooks_{std::move(hooks)},
+      book_{nodes.spec().slots_per_epoch()},
+      window_{nodes.spec().slots_per_epoch()} {}
 
 void InclusionCheck::expect(const ethereum::AttestationData& data, const std::vector<beacon::AttesterDuty>& duties) {
     book_.expect(data, duties);
@@ -62,7 +67,7 @@ Task<void> InclusionCheck::run() {
         const Slot slot = slots_.slot_at(clock_.now());
         co_await sleep_until(clock_, slots_.start_of(slot) + slot_duration * 3 / 4);
         co_await fetch_missing();
-        streak_.update(book_.latest(streak_.since()));
+        window_.update(book_.latest(window_.since()), slot);
         look_who_votes();
         look_for_first_vote();
         settle(slots_.slot_at(clock_.now()));

@@ -51,8 +51,8 @@ public:
     Task<void> run();
 
     // Judges the attestations of `slot` and later ones only: this instance has gone on duty.
-    void judge_from(Slot slot) { streak_ = InclusionStreak{slot}; }
-    [[nodiscard]] const InclusionStreak& streak() const { return streak_; }
+    void judge_from(Slot slot) { window_ = OutcomeWindow{nodes_.spec().slots_per_epoch(), slot}; }
+    [[nodiscard]] OutcomeWindow& window() { return window_; }
 
     // The first since the start.
     [[nodiscard]] const std::optional<IncludedAttestation>& first_vote() const { return first_vote_; }
@@ -65,7 +65,7 @@ private:
     const ethereum::SlotClock& slots_;
     InclusionHooks hooks_;
     InclusionBook book_;
-    InclusionStreak streak_;
+    OutcomeWindow window_;
     Notifier fetched_;
     // Of each epoch that is watched. Looked for when the slot's block has been fetched: at other moments the head is one that
     // isn't here yet.

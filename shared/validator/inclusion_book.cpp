@@ -71,6 +71,7 @@ void InclusionBook::expect(const ethereum::AttestationData& data, const std::vec
     if (vote.duties.empty()) return;
     learn_own_sizes(vote.duties);
     open.votes.push_back(std::move(vote));
+    open.judged_at.reset();
 }
 
 void InclusionBook::learn_own_sizes(const std::vector<beacon::AttesterDuty>& duties) {
@@ -278,6 +279,15 @@ std::optional<IncludedAttestation> InclusionBook::first_in_chain() {
     return std::nullopt;
 }
 
+bool InclusionBook::has_news(Slot slot, const Open& open, const Branch& chain) {
+    for (std::size_t i = 0; i < chain.blocks.size(); ++i) {
+        if (chain.roots[i] == open.judged_at) return false;
+        const std::vector<Carried>& attestations = chain.blocks[i]->attestations;
+        if (std::ranges::find(attestations, slot, &Carried::slot) != attestations.end()) return true;
+    }
+    return true;
+}
+
 std::vector<SlotInclusion> InclusionBook::latest(Slot since) {
     // An attestation for a block that we saw in the chain and that has left it says nothing about this instance.
     const auto reorged_out = [this](const Vote& vote) {
@@ -288,12 +298,13 @@ std::vector<SlotInclusion> InclusionBook::latest(Slot since) {
     for (auto entry = open_.rbegin(); entry != open_.rend() && entry->first >= since; ++entry) {
         const Slot slot = entry->first;
         const Branch chain = branch(slot);
+        if (!has_news(slot, entry->second, chain)) continue;
         const auto later = std::ranges::count_if(chain.blocks, [slot](const Block* block) { return block->slot > slot; });
         const std::optional<Root>& own = entry->second.block;
         const bool never_seen = own && !entry->second.block_was_head && chain.at(slot).value_or(*own) != *own;
         const bool block_lost = never_seen || entry->second.proposal_failed;
         if (later == 0 || entry->second.votes.empty()) {
-            if (own || block_lost) slots.push_back({slot, 0, 0, false, block_lost});
+            if (own || block_lost) slots.push_back({slot, 0, 0, 0, block_lost});
             continue;
         }
         learn_sizes(chain, epoch_of(slot));
@@ -301,10 +312,13 @@ std::vector<SlotInclusion> InclusionBook::latest(Slot since) {
         const Branch since_target = branch(first_slot_of(slot));
         for (const Vote& vote : entry->second.votes) count(found, vote, since_target);
         // A wrong target is penalised like a miss. In an epoch's first slot, a late block gives the whole network one.
-        const bool included = found.included_count() > (slot == first_slot_of(slot) ? 0 : found.target_wrong);
-        if (!included && (found.unknown > 0 || std::ranges::any_of(entry->second.votes, reorged_out))) continue;
-        slots.push_back({slot, found.published, static_cast<std::size_t>(later), included, block_lost});
-        if (included) break;
+        const std::size_t included = found.included_count() - (slot == first_slot_of(slot) ? 0 : found.target_wrong);
+        const bool reorged = std::ranges::any_of(entry->second.votes, reorged_out);
+        if (included == 0 && (found.unknown > 0 || reorged)) continue;
+        const std::size_t published = reorged ? included : found.published - found.unknown;
+        slots.push_back({slot, published, static_cast<std::size_t>(later), included, block_lost});
+        count_all_validators(slots.back(), since_target);
+        entry->second.judged_at = later >= 2 && found.unknown == 0 ? std::optional{chain.roots.front()} : std::nullopt;
     }
     return slots;
 }

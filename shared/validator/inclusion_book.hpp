@@ -15,7 +15,7 @@
 #include "shared/duties/validator_names.hpp"
 #include "shared/validator/committee_sizes.hpp"
 #include "shared/validator/included_attestation.hpp"
-#include "shared/validator/inclusion_streak.hpp"
+#include "shared/validator/outcome_window.hpp"
 #include "shared/validator/participation.hpp"
 #include "shared/validator/sighting.hpp"
 
@@ -89,8 +89,8 @@ public:
     // The first of our open votes that a block of the chain has, as far as its blocks are here.
     [[nodiscard]] std::optional<IncludedAttestation> first_in_chain();
 
-    // What the chain shows so far of the open slots from `since` on, newest first, back to the first one that was included.
-    // Attestations without a later block are left out.
+    // What the chain shows so far of the open slots from `since` on, newest first. Attestations without a later block
+    // are left out, and so are slots of which the blocks since the last call have nothing new.
     [[nodiscard]] std::vector<SlotInclusion> latest(Slot since);
 
     // Slots whose time is over, oldest first.
@@ -128,6 +128,7 @@ private:
         duties::ValidatorNames proposer;
         bool block_was_head{false};  // of any node
         bool proposal_failed{false};
+        std::optional<Root> judged_at;  // the head when latest() last reported it with two later blocks
     };
     struct Tally {
         std::vector<beacon::AttesterDuty> duties;
@@ -146,6 +147,11 @@ private:
         // The root of the last block up to that slot; nothing if that isn't known.
         [[nodiscard]] std::optional<Root> at(Slot slot) const;
         [[nodiscard]] bool reaches(Slot slot) const { return !blocks.empty() && blocks.back()->slot <= slot; }
+    };
+    // A committee member's attestation.
+    struct Member {
+        std::uint8_t distance{0};  // 0: not included
+        std::uint8_t flags{0};
     };
     enum class Answer { kYes, kNo, kUnknown };
 
@@ -170,6 +176,11 @@ private:
     void add_sightings(const Carried& carried, const Root& block, const std::vector<beacon::AttesterDuty>& duties,
                        Sightings& sightings);
     void count_slot(Slot slot, Tally& tally);
+    // `starts`: each committee's offset among the slot's members, then their number.
+    [[nodiscard]] std::vector<Member> members_of(Slot slot, const Branch& chain,
+                                                 const std::vector<std::uint64_t>& starts) const;
+    void count_all_validators(SlotInclusion& slot, const Branch& chain) const;
+    [[nodiscard]] static bool has_news(Slot slot, const Open& open, const Branch& chain);
     void learn_own_sizes(const std::vector<beacon::AttesterDuty>& duties);
     [[nodiscard]] const Head* head() const;
     [[nodiscard]] Branch branch(Slot down_to) const;

@@ -23,19 +23,14 @@ constexpr std::uint8_t kSource = 1;
 constexpr std::uint8_t kTarget = 2;
 constexpr std::uint8_t kHead = 4;
 
-struct Member {
-    std::uint8_t distance{0};  // 0: not included
-    std::uint8_t flags{0};
-};
-
-void add_member(AttestationCounts& counts, const Member& member) {
+void add_member(AttestationCounts& counts, std::uint8_t distance, std::uint8_t flags) {
     ++counts.due;
-    if (member.distance == 0) return;
+    if (distance == 0) return;
     ++counts.included;
-    counts.distance_sum += member.distance;
-    if ((member.flags & kSource) != 0) ++counts.source;
-    if ((member.flags & kTarget) != 0) ++counts.target;
-    if ((member.flags & kHead) != 0) ++counts.head;
+    counts.distance_sum += distance;
+    if ((flags & kSource) != 0) ++counts.source;
+    if ((flags & kTarget) != 0) ++counts.target;
+    if ((flags & kHead) != 0) ++counts.head;
 }
 
 std::uint64_t square_root(std::uint64_t number) {
@@ -68,12 +63,55 @@ std::optional<EpochParticipation> InclusionBook::count_votes(Slot now) {
     return sum;
 }
 
-void InclusionBook::count_slot(Slot slot, Tally& tally) {
-    const Branch chain = branch(first_slot_of(slot));
+std::vector<InclusionBook::Member> InclusionBook::members_of(Slot slot, const Branch& chain,
+                                                             const std::vector<std::uint64_t>& starts) const {
     const std::optional<Root> head = chain.at(slot);
     const std::optional<Root> target = chain.at(first_slot_of(slot));
+    std::vector<Member> members(starts.back());
+    // Oldest block first: the first inclusion determines the distance.
+    for (auto block = chain.blocks.rbegin(); block != chain.blocks.rend(); ++block) {
+        if ((*block)->slot <= slot || (*block)->slot > slot + slots_per_epoch_) continue;
+        const std::uint64_t distance = (*block)->slot - slot;
+        for (const Carried& carried : (*block)->attestations) {
+            if (carried.slot != slot) continue;
+            const bool right_target = !target || has_root_at(carried.data, kTargetRootAt, *target);
+            std::uint8_t flags = distance <= square_root(slots_per_epoch_) ? kSource : 0;
+            if (right_target) flags |= kTarget;
+            if (right_target && distance == 1 && head && has_root_at(carried.data, kHeadAt, *head)) flags |= kHead;
+            std::uint64_t at = 0;
+            for (const std::uint64_t committee : carried.committees) {
+                if (committee + 1 >= starts.size()) break;
+                for (std::uint64_t member = starts[committee]; member < starts[committee + 1]; ++member, ++at) {
+                    if (!carried.has(at)) continue;
+                    if (members[member].distance == 0) members[member].distance = static_cast<std::uint8_t>(distance);
+                    members[member].flags |= flags;
+                }
+            }
+        }
+    }
+    return members;
+}
+
+// A committee size that is wrong by one hardly changes the result, so the sizes need not be certain.
+void InclusionBook::count_all_validators(SlotInclusion& slot, const Branch& chain) const {
+    const auto sizes = sizes_.find(epoch_of(slot.slot));
+    if (sizes == sizes_.end()) return;
+    std::vector<std::uint64_t> starts{0};
+    for (std::uint64_t index = 0; index < sizes->second.committees_at_slot(); ++index) {
+        starts.push_back(starts.back() + sizes->second.estimate(slot.slot.value % slots_per_epoch_, index));
+    }
+    const bool any_target = slot.slot == first_slot_of(slot.slot);
+    const std::vector<Member> members = members_of(slot.slot, chain, starts);
+    slot.all_due = members.size();
+    slot.all_included = static_cast<std::size_t>(std::ranges::count_if(members, [any_target](const Member& member) {
+        return member.distance > 0 && (any_target || (member.flags & kTarget) != 0);
+    }));
+}
+
+void InclusionBook::count_slot(Slot slot, Tally& tally) {
+    const Branch chain = branch(first_slot_of(slot));
     const auto known = sizes_.find(epoch_of(slot));
-    if (!head || !target || !chain.reaches(first_slot_of(slot)) || known == sizes_.end()) return;
+    if (!chain.reaches(first_slot_of(slot)) || known == sizes_.end()) return;
     learn_sizes(chain, epoch_of(slot));
     const CommitteeSizes& sizes = known->second;
     const std::uint64_t slot_in_epoch = slot.value % slots_per_epoch_;
@@ -85,34 +123,13 @@ void InclusionBook::count_slot(Slot slot, Tally& tally) {
         if (!start) return;
         starts.push_back(*start);
     }
-    std::vector<Member> members(starts.back());
-    // Oldest block first: the first inclusion determines the distance.
-    for (auto block = chain.blocks.rbegin(); block != chain.blocks.rend(); ++block) {
-        if ((*block)->slot <= slot || (*block)->slot > slot + slots_per_epoch_) continue;
-        const std::uint64_t distance = (*block)->slot - slot;
-        for (const Carried& carried : (*block)->attestations) {
-            if (carried.slot != slot) continue;
-            const bool right_target = has_root_at(carried.data, kTargetRootAt, *target);
-            std::uint8_t flags = distance <= square_root(slots_per_epoch_) ? kSource : 0;
-            if (right_target) flags |= kTarget;
-            if (right_target && distance == 1 && has_root_at(carried.data, kHeadAt, *head)) flags |= kHead;
-            std::uint64_t at = 0;
-            for (const std::uint64_t committee : carried.committees) {
-                if (committee >= committees.size()) break;
-                for (std::uint64_t member = starts[committee]; member < starts[committee + 1]; ++member, ++at) {
-                    if (!carried.has(at)) continue;
-                    if (members[member].distance == 0) members[member].distance = static_cast<std::uint8_t>(distance);
-                    members[member].flags |= flags;
-                }
-            }
-        }
-    }
+    const std::vector<Member> members = members_of(slot, chain, starts);
     ++tally.sum.slots;
-    for (const Member& member : members) add_member(tally.sum.all, member);
+    for (const Member& member : members) add_member(tally.sum.all, member.distance, member.flags);
     for (const beacon::AttesterDuty& duty : tally.duties) {
         if (duty.slot != slot || duty.committee_index.value >= committees.size()) continue;
         const std::uint64_t member = starts[duty.committee_index.value] + duty.validator_committee_index;
-        if (member < members.size()) add_member(tally.sum.ours, members[member]);
+        if (member < members.size()) add_member(tally.sum.ours, members[member].distance, members[member].flags);
     }
 }
 

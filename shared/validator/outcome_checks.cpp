@@ -1,5 +1,4 @@
 #include "shared/validator/outcome_checks.hpp"
-#include "shared/base/text.hpp"
 
 #include <algorithm>
 
@@ -17,27 +16,20 @@ constexpr std::size_t kFailedSyncSlotsMin = 3;
 constexpr std::uint64_t kFailedSyncSlotAge = 2;
 
 HealthCheck check_chain_head(const OutcomeChecks::Now& now) {
-    if (!now.head || now.slot.value <= now.head->value + kHeadAgeMax) return {"chain_head", true, "the head is recent", false};
+    if (!OutcomeChecks::head_is_old(now)) return {"chain_head", true, "the head is recent", false};
     return {"chain_head", false,
             "no block since slot " + to_string(*now.head) + ": the beacon nodes are stuck, or the chain has a long gap", false};
 }
 
-std::string describe(const InclusionStreak& inclusion) {
-    const std::string slots = " of the last " + std::to_string(inclusion.missing_slots()) + " slots with duties";
-    const std::string attestations = count_text(inclusion.missing_attestations(), "attestation");
-    if (inclusion.lost_blocks() == 0) return "none of the " + attestations + slots + " is in a block with the correct target";
-    const std::string blocks = count_text(inclusion.lost_blocks(), "block");
-    return (inclusion.missing_attestations() == 0 ? blocks : attestations + " and " + blocks) + slots +
-           " did not reach the chain";
-}
-
-HealthCheck check_inclusion(const OutcomeChecks::Now& now, const InclusionStreak& inclusion) {
+HealthCheck check_inclusion(const OutcomeChecks::Now& now, const OutcomeWindow& window) {
     if (!now.on_duty) return {"inclusion", true, "off duty"};
-    if (!inclusion.failing()) return {"inclusion", true, "no consecutive attestations are missing from the chain"};
-    return {"inclusion", false, describe(inclusion)};
+    if (window.loss().empty()) return {"inclusion", true, "no loss beyond the network's is unaccounted for"};
+    return {"inclusion", false, window.loss()};
 }
 
 }  // namespace
+
+bool OutcomeChecks::head_is_old(const Now& now) { return now.head && now.slot.value > now.head->value + kHeadAgeMax; }
 
 void OutcomeChecks::on_report(const duties::SlotReport& report, const std::vector<protection::MemberStatus>& protectors,
                               std::size_t quorum) {
@@ -110,16 +102,16 @@ HealthCheck OutcomeChecks::check_miss(const char* name, const std::optional<Miss
 }
 
 // The other instance has only just begun and may fare no better, so the one that it replaced keeps reporting the loss.
-HealthCheck OutcomeChecks::check_missed(const Now& now, const InclusionStreak& inclusion) const {
-    if (!now.on_duty && inclusion.failing() &&
-        now.slot.value / slots_per_epoch_ <= inclusion.last_missing().value / slots_per_epoch_ + 1) {
-        return {"missed_attestations", false, "while this instance was on duty, " + describe(inclusion), false};
+HealthCheck OutcomeChecks::check_missed(const Now& now, const OutcomeWindow& window) const {
+    if (!now.on_duty && !window.loss().empty() &&
+        now.slot.value / slots_per_epoch_ <= window.last_loss().value / slots_per_epoch_ + 1) {
+        return {"missed_attestations", false, "while this instance was on duty, " + window.loss(), false};
     }
     return check_miss("missed_attestations", lost_repeatedly_ ? lost_ : std::nullopt, now);
 }
 
-std::vector<HealthCheck> OutcomeChecks::all(const Now& now, const InclusionStreak& inclusion) const {
-    return {check_chain_head(now),    check_inclusion(now, inclusion),       check_missed(now, inclusion),
+std::vector<HealthCheck> OutcomeChecks::all(const Now& now, const OutcomeWindow& window) const {
+    return {check_chain_head(now),    check_inclusion(now, window),          check_missed(now, window),
             check_proposals(now),     check_miss("refusals", refused_, now), check_miss("locked_out", locked_out_, now),
             check_sync_committee(now)};
 }

@@ -1,7 +1,7 @@
 // Health checks based on the outcome of duties rather than on the state of a dependency. No I/O.
 //
 //   chain_head           the beacon nodes' head is recent
-//   inclusion            published attestations and blocks appear in the chain
+//   inclusion            no loss continues that another check does not account for (outcome_window.hpp)
 //   missed_attestations  no attestations were lost at signing or publishing in two consecutive epochs; off duty:
 //                        `inclusion` did not fail in this or the previous epoch
 //   proposals            the beacon nodes did not fail the last two proposals of this instance
@@ -19,7 +19,7 @@
 #include "shared/duties/duty_report.hpp"
 #include "shared/protection/member_status.hpp"
 #include "shared/validator/health.hpp"
-#include "shared/validator/inclusion_streak.hpp"
+#include "shared/validator/outcome_window.hpp"
 
 namespace holdfast::validator {
 
@@ -33,11 +33,13 @@ public:
 
     explicit OutcomeChecks(std::uint64_t slots_per_epoch) : slots_per_epoch_{slots_per_epoch} {}
 
+    [[nodiscard]] static bool head_is_old(const Now& now);
+
     void on_report(const duties::SlotReport& report, const std::vector<protection::MemberStatus>& protectors,
                    std::size_t quorum);
     // True for a proposal that was missed because no beacon node produced or accepted the block.
     bool on_duty_report(const duties::DutyReport& report);
-    [[nodiscard]] std::vector<HealthCheck> all(const Now& now, const InclusionStreak& inclusion) const;
+    [[nodiscard]] std::vector<HealthCheck> all(const Now& now, const OutcomeWindow& window) const;
 
 private:
     struct Miss {
@@ -58,7 +60,7 @@ private:
     void on_sync_messages(const duties::DutyReport& report);
     [[nodiscard]] HealthCheck check_sync_committee(const Now& now) const;
     [[nodiscard]] HealthCheck check_proposals(const Now& now) const;
-    [[nodiscard]] HealthCheck check_missed(const Now& now, const InclusionStreak& inclusion) const;
+    [[nodiscard]] HealthCheck check_missed(const Now& now, const OutcomeWindow& window) const;
     [[nodiscard]] HealthCheck check_miss(const char* name, const std::optional<Miss>& miss, const Now& now) const;
 };
 

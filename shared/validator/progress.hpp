@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "shared/base/types.hpp"
+#include "shared/validator/outcome.hpp"
 
 namespace holdfast::validator {
 
@@ -20,12 +21,14 @@ struct Progress {
     // The blocks that its beacon nodes have had as their head, the current one first.
     std::vector<RecentHead> heads;
     std::size_t signable_keys{0};
-    // On duty, and the latest attestations that can be evaluated are in the chain.
+    // On duty for a whole outcome window, without a loss beyond the network's.
     bool included{false};
     // A block of the other instance that was looked up and found in this instance's chain. Not sent to the other instance.
     std::optional<Root> verified{};
     // How many of `signable_keys` are in a doppelganger wait. Not sent to the other instance.
     std::size_t waiting_keys{0};
+    // Empty on standby, and while the chain or the duties are unknown. Not sent to the other instance.
+    std::optional<Outcome> outcome{};
     friend bool operator==(const Progress&, const Progress&) = default;
 };
 

@@ -1,0 +1,41 @@
+// The outcome figure: how many of the attestations that were due are on the chain, beside the network's participation.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <string>
+
+#include "shared/base/types.hpp"
+
+namespace holdfast::validator {
+
+struct Outcome {
+    Slot first_slot{};
+    Slot last_slot{};
+    std::size_t due{0};       // for all active validators, also the suspended ones
+    std::size_t included{0};  // with the correct target, except in an epoch's first slot
+    // By reason; the counts add up to due - included. The reasons are those of duty_missed_total, "not_included" and
+    // "suspended".
+    std::map<std::string, std::size_t> missed{};
+    // Of all other validators, in the slots in which we published. 0 if there are none.
+    std::size_t network_due{0};
+    std::size_t network_included{0};
+    // Clearly more is being lost than the network loses, apart from suspended validators and routine waits.
+    bool poor{false};
+
+    // "12 of 32 attestations of slots 10 to 17 are on the chain (network: 99 %); missed: 20 not_included"
+    [[nodiscard]] std::string text() const {
+        std::string all = std::to_string(included) + " of " + std::to_string(due) + " attestations of slots " +
+                          to_string(first_slot) + " to " + to_string(last_slot) + " are on the chain (network: " +
+                          (network_due == 0 ? "unknown" : std::to_string(100 * network_included / network_due) + " %") + ")";
+        const char* separator = "; missed: ";
+        for (const auto& [reason, count] : missed) {
+            all.append(separator).append(std::to_string(count)).append(" ").append(reason);
+            separator = ", ";
+        }
+        return all;
+    }
+    friend bool operator==(const Outcome&, const Outcome&) = default;
+};
+
+}  // namespace holdfast::validator
