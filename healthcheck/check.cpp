@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "healthcheck/failover_rule.hpp"
+#include "healthcheck/stops.hpp"
 
 namespace holdfast::healthcheck {
 
@@ -24,7 +25,8 @@ void Checks::sample(const std::vector<validator::HealthCheck>& raw, WallTime now
         const Impact impact = impact_of(check);
         const auto before = std::ranges::find(states_, check.name, &CheckState::name);
         if (before == states_.end()) {
-            states.push_back({check.name, check.ok, now, check.detail, moves_duty(impact), check.ok, impact});
+            states.push_back(
+                {check.name, check.ok, now, check.detail, moves_duty(impact), check.ok, impact, !check.moves_duty});
             against.push_back(0);
             continue;
         }
@@ -34,6 +36,7 @@ void Checks::sample(const std::vector<validator::HealthCheck>& raw, WallTime now
         state.last_sample_good = check.ok;
         // A good sample doesn't say whether the trouble that may still count was one to move for.
         if (!check.ok) state.impact = impact;
+        if (!check.ok) state.partial = !check.moves_duty;
         state.moves_duty = moves_duty(state.impact);
         std::uint32_t count = check.ok == state.ok ? 0 : against_[static_cast<std::size_t>(before - states_.begin())] + 1;
         if (count > 0 && count >= needed(state.ok, rise_, fall_)) {
@@ -44,6 +47,10 @@ void Checks::sample(const std::vector<validator::HealthCheck>& raw, WallTime now
         }
         states.push_back(std::move(state));
         against.push_back(count);
+    }
+    for (CheckState& state : states) {
+        const Stop* stop = stop_of(state);
+        state.remedy = stop == nullptr ? std::string_view{} : stop->exit;
     }
     states_ = std::move(states);
     against_ = std::move(against);
@@ -62,7 +69,7 @@ const CheckState* Checks::first_bad(Impact impact) const {
 
 bool Checks::healthy(std::string_view except) const {
     const auto fails = [except](const CheckState& state) {
-        return !state.ok && state.name != except && fails_health(state.name);
+        return !state.ok && state.name != except && fails_health(state.name, state.partial);
     };
     return ok() && std::ranges::none_of(states_, fails);
 }

@@ -21,6 +21,8 @@ struct CheckState {
     bool moves_duty{true};           // by its impact
     bool last_sample_good{false};    // whatever the verdict
     Impact impact{Impact::kUnable};  // while it is bad
+    bool partial{false};             // the last bad sample was a partial failure
+    std::string remedy{};            // while it reports a stop: how to end that (stops.hpp)
 };
 
 // All checks of a process. A check that was never seen before starts with its first sample's verdict.

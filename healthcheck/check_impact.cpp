@@ -38,10 +38,15 @@ constexpr std::array kCheckRows{
     CheckRow{"validators", Impact::kWarning, Impact::kWarning},
     CheckRow{"cluster_nodes", Impact::kWarning, Impact::kWarning},
     CheckRow{"standby", Impact::kWarning, Impact::kWarning},
+    CheckRow{"missing_keys", Impact::kWarning, Impact::kWarning},
+    CheckRow{"alarm", Impact::kWarning, Impact::kWarning},
+    CheckRow{"keymanager", Impact::kWarning, Impact::kWarning},
+    CheckRow{"data_dir", Impact::kWarning, Impact::kWarning},
 
     CheckRow{"checkpoints", Impact::kSafetyStop, Impact::kSafetyStop, true},
     CheckRow{"locked_out", Impact::kSafetyStop, Impact::kSafetyStop, true},
-    CheckRow{"halts", Impact::kSafetyStop, Impact::kSafetyStop, true},
+    CheckRow{"halts", Impact::kSafetyStop, Impact::kSafetyStop, true},  // partial: only some validators
+    CheckRow{"configuration", Impact::kSafetyStop, Impact::kWarning},   // partial: it blocks no takeover
     CheckRow{"refusals", Impact::kSafetyStop, Impact::kSafetyStop},
     CheckRow{"pair_chain", Impact::kSafetyStop, Impact::kSafetyStop},
     CheckRow{"doppelganger", Impact::kSafetyStop, Impact::kSafetyStop},
@@ -56,7 +61,14 @@ Impact impact_of(const validator::HealthCheck& check) {
     return check.moves_duty ? row->full : row->partial;
 }
 
-bool fails_health(std::string_view check) {
+bool has_full_impact(std::string_view check, Impact impact) {
+    const auto* row = std::ranges::find(kCheckRows, check, &CheckRow::name);
+    return row != kCheckRows.end() && row->full == impact;
+}
+
+bool fails_health(std::string_view check, bool partial) {
+    // A halted key that was moved elsewhere must not take the instance out of a load balancer.
+    if (partial && check == "halts") return false;
     const auto* row = std::ranges::find(kCheckRows, check, &CheckRow::name);
     return row != kCheckRows.end() && row->fails_health;
 }

@@ -21,9 +21,11 @@ enum class Impact : std::uint8_t {
 
 // The impact that the check has while it fails.
 [[nodiscard]] Impact impact_of(const validator::HealthCheck& check);
+// False for an unknown check, and for the impact of a partial failure if that is milder.
+[[nodiscard]] bool has_full_impact(std::string_view check, Impact impact);
 [[nodiscard]] constexpr bool moves_duty(Impact impact) { return impact != Impact::kWarning && impact != Impact::kSafetyStop; }
 // True for checks that cause no failover but cost attestations while they fail, so that /healthz must not return 200.
-[[nodiscard]] bool fails_health(std::string_view check);
+[[nodiscard]] bool fails_health(std::string_view check, bool partial = false);
 // "unable", "degraded" or "safety_stop".
 [[nodiscard]] std::string_view class_of(Impact impact);
 

@@ -323,6 +323,7 @@ validator::HealthCheck Coordinator::check_missing_keys() const {
 void Coordinator::sample(Moment now) {
     std::vector<validator::HealthCheck> raw = duty_.checks();
     raw.push_back(check_standby(now.steady));
+    raw.push_back({"alarm", alarm_.empty(), alarm_.empty() ? "no alarm is raised" : alarm_, false});
     if (role_.compares()) {
         const std::string conflict = comparison_ ? comparison_->conflict : "";
         raw.push_back(

@@ -44,6 +44,7 @@ void append_check(JsonWriter& text, const CheckState& check) {
         text.member("since", check.since);
         text.member("detail", check.detail);
         text.member("class", class_of(check.impact));
+        if (!check.remedy.empty()) text.member("remedy", check.remedy);
     });
 }
 
@@ -124,16 +125,19 @@ Configuration read_configuration(JsonReader& reader) {
 }
 
 CheckState read_check(JsonReader& reader) {
-    constexpr std::array<std::string_view, 4> kNames{"name", "ok", "since", "detail"};
+    constexpr std::array<std::string_view, 5> kNames{"name", "ok", "since", "detail", "remedy"};
+    constexpr std::size_t kRequiredNames = 4;
     CheckState check;
-    read_object(reader, "a check", kNames, [&](std::size_t member) {
+    const auto read = [&](std::size_t member) {
         switch (member) {
             case 0: check.name = reader.string(); break;
             case 1: check.ok = reader.boolean(); break;
             case 2: check.since = read_time(reader); break;
-            default: check.detail = reader.string(); break;
+            case 3: check.detail = reader.string(); break;
+            default: check.remedy = reader.string(); break;
         }
-    });
+    };
+    read_object(reader, "a check", kNames, read, kRequiredNames);
     return check;
 }
 

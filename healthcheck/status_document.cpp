@@ -301,6 +301,24 @@ void append_last_epoch(JsonWriter& text, const StatusDocument& status) {
     });
 }
 
+void append_outcome(JsonWriter& text, const std::optional<Performance>& performance) {
+    if (!performance || !performance->progress.outcome) return text.null("outcome");
+    const validator::Outcome& outcome = *performance->progress.outcome;
+    text.object("outcome", [&] {
+        text.member("first_slot", outcome.first_slot);
+        text.member("last_slot", outcome.last_slot);
+        text.count("due", outcome.due);
+        text.count("included", outcome.included);
+        text.object("missed", [&] {
+            for (const auto& [reason, count] : outcome.missed) text.count(reason, count);
+        });
+        text.count("network_due", outcome.network_due);
+        text.count("network_included", outcome.network_included);
+        text.member("poor", outcome.poor);
+        text.member("sentence", outcome.text());
+    });
+}
+
 void append_first_vote(JsonWriter& text, const StatusDocument& status) {
     if (!status.first_vote) return text.null("first_in_chain");
     text.object("first_in_chain", [&] {
@@ -320,6 +338,7 @@ void append_duties(JsonWriter& text, const StatusDocument& status) {
     });
     append_slots(text, status);
     append_last_epoch(text, status);
+    append_outcome(text, status.health.performance);
     append_first_vote(text, status);
     text.object("restart", [&] {
         text.member("safe_now", status.restart.safe_now);

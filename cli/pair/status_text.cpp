@@ -46,6 +46,24 @@ std::string check_text(const CheckState& check, WallTime now) {
     return check.name + ", since " + clock_text(check.since, now) + ": " + check.detail;
 }
 
+void show_check(Screen& screen, const std::string& prefix, const CheckState& check, WallTime now) {
+    screen.line("! " + prefix + check_text(check, now), Tone::kBad);
+    if (!check.remedy.empty()) screen.line("  to end this stop: " + check.remedy, Tone::kBad);
+}
+
+// A standby has no outcome, and older versions report none.
+void show_outcome(Screen& screen, const InstanceStatus& status) {
+    if (!status.health.on_duty || !status.all.isMember("outcome")) return;
+    const Json::Value& outcome = part(status.all, "outcome");
+    if (!outcome.isObject()) return screen.line("outcome: unknown");
+    const bool poor = bool_in(outcome, "poor");
+    const bool complete = text_in(outcome, "included") == text_in(outcome, "due");
+    screen.line((poor ? "! attestations are being lost: " : "outcome: ") + text_in(outcome, "sentence"), poor ? Tone::kBad
+                                                                                                         : complete
+                                                                                                             ? Tone::kGood
+                                                                                                             : Tone::kPlain);
+}
+
 std::string poll_text(const std::string& outcome) {
     if (outcome == "answered") return "responded";
     if (outcome == "refused") return "connection failed";
@@ -88,7 +106,7 @@ void show_pair(Screen& screen, const std::vector<SeenInstance>& instances, WallT
     for (const SeenInstance& each : instances) {
         if (!each.status || !each.problem.empty() || has_role(instances, "primary")) continue;
         for (const CheckState& check : failing_checks_of_primary(*each.status))
-            screen.line("! at the primary: " + check_text(check, now), Tone::kBad);
+            show_check(screen, "at the primary: ", check, now);
     }
     screen.gap();
 }
@@ -114,7 +132,8 @@ void show_problems(Screen& screen, const InstanceStatus& status, WallTime now) {
     }
     if (!health.ready && !health.why_not_ready.empty()) bad("not ready for duty: " + health.why_not_ready);
     for (const CheckState& check : health.checks) {
-        if (!check.ok) bad(check_text(check, now));
+        // The differences are listed below.
+        if (!check.ok && (check.name != "configuration" || !check.remedy.empty())) show_check(screen, "", check, now);
     }
     for (const Json::Value& difference : items(part(peer, "differences"))) bad("configuration differs: " + text_of(difference));
     for (const Json::Value& difference : items(part(peer, "accepted_differences"))) {
@@ -176,6 +195,7 @@ Screen show(const std::vector<SeenInstance>& instances, WallTime now) {
     for (const SeenInstance& each : instances) {
         const std::string alarm = each.status && each.problem.empty() ? text_in(each.status->all, "alarm") : "";
         if (!alarm.empty()) screen.line("! " + alarm, Tone::kBad);
+        if (each.status && each.problem.empty()) show_outcome(screen, *each.status);
     }
     screen.gap();
     show_pair(screen, instances, now);

@@ -35,7 +35,8 @@ constexpr std::array kTexts{
         "chain_head", "the beacon nodes have no recent block",
         "Compare their head with a block explorer's. If it is older, check the logs of the consensus and execution clients."},
     CheckText{"inclusion", "attestations are not reaching the chain",
-              "The beacon nodes accept them, but no block includes them. Check the nodes' peer counts and their P2P ports."},
+              "If the beacon nodes accept them and no block includes them, check the nodes' peer counts and P2P ports. The "
+              "table of missed duties below has all other reasons."},
     CheckText{"proposals", "block proposals keep failing",
               "The detail shows the reason. Check the execution clients and MEV-Boost."},
     CheckText{"sync_committee", "sync committee messages keep failing",
@@ -46,8 +47,8 @@ constexpr std::array kTexts{
     CheckText{
         "refusals", "the protectors refuse attestations",
         "holdfast protection halts lists halted validators. If none is halted, look for another client with the same keys."},
-    CheckText{"halts", "all validators are halted",
-              "Nothing is signed. Find the cause first, then list the halts with holdfast protection halts and end them with "
+    CheckText{"halts", "validators are halted",
+              "They sign nothing. Find the cause first, then list the halts with holdfast protection halts and end them with "
               "holdfast protection lift. Never lift the halt of a key that you moved to another client, or of a replaced "
               "key share."},
     CheckText{"locked_out", "validators are locked out of this chain",
@@ -57,6 +58,15 @@ constexpr std::array kTexts{
     CheckText{
         "pair_chain", "the two instances follow different branches",
         "Find out which branch is valid. holdfast failback or failover --force moves duty to the instance that follows it."},
+    CheckText{"configuration", "the two instances are configured differently",
+              "Configure both the same way, or accept the difference with --accept-drift."},
+    CheckText{"missing_keys", "some of the primary's keys are missing",
+              "Those validators miss their duties. Restore the primary, or give this instance the keys."},
+    CheckText{"alarm", "operator action is needed", "The detail says what to do."},
+    CheckText{"keymanager", "some Keymanager API keys are not synchronised or not in use",
+              "The detail says whether to pair the instances or to import a key again."},
+    CheckText{"data_dir", "the data directory is not writable",
+              "Duties continue, but changes are lost in a restart. Free space, or repair the file system or its permissions."},
     CheckText{"forks", "an upgrade is due", "Upgrade the software named above before that epoch."},
     CheckText{"doppelganger", "some validators are suspended",
               "Another client may be using their keys: stop it before anything else, then lift the halts that holdfast "

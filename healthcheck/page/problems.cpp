@@ -9,6 +9,7 @@
 #include "healthcheck/page/advice.hpp"
 #include "healthcheck/page/missed.hpp"
 #include "healthcheck/page/protectors_section.hpp"
+#include "healthcheck/stops.hpp"
 #include "shared/base/time_text.hpp"
 #include "shared/net/url.hpp"
 #include "shared/page/number_text.hpp"
@@ -75,12 +76,14 @@ private:
         for (const CheckState& check : health.checks) {
             // add_peer_problems() has more detail on a missing standby.
             if (check.ok || (check.name == "standby" && status_.other)) continue;
+            // These have entries of their own.
+            if (check.name == "alarm" || (check.name == "configuration" && status_.peer)) continue;
             explained = explained || check.moves_duty;
             if (depends_on_beacon_nodes(check.name) && check_is_bad("beacon_nodes")) continue;
             const CheckText* text = text_for(check.name);
             // A check keeps failing until several consecutive samples have passed.
             const std::string detail = check.detail + (check.last_sample_good ? ": recovered, awaiting confirmation" : "");
-            add({check.moves_duty || fails_health(check.name), failure_text(check), detail,
+            add({check.moves_duty || fails_health(check.name) || stop_of(check) != nullptr, failure_text(check), detail,
                  text != nullptr ? std::string{text->advice} : "", clock(check.since)});
         }
         if (!explained) add({false, "Not ready for duty", health.why_not_ready, {}, {}});

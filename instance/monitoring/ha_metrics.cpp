@@ -54,6 +54,25 @@ void HaMetrics::on_answer(Duration round_trip) {
     if (poll_) poll_->observe(seconds(round_trip));
 }
 
+void HaMetrics::read_outcome(const healthcheck::Performance& performance) {
+    metrics_.gauge("holdfast_able", "1 if no health check of the class unable fails").set(performance.able ? 1 : 0);
+    const validator::Outcome outcome = performance.progress.outcome.value_or(validator::Outcome{});
+    const auto set = [this](const char* validators, std::size_t due, std::size_t included) {
+        metrics_
+            .gauge("holdfast_outcome_due", "Attestations due in the outcome window; 0 on standby and while that is unknown",
+                   {{"validators", validators}})
+            .set(static_cast<double>(due));
+        metrics_
+            .gauge("holdfast_outcome_included", "Attestations of the outcome window that are on the chain",
+                   {{"validators", validators}})
+            .set(static_cast<double>(included));
+    };
+    set("own", outcome.due, outcome.included);
+    set("network", outcome.network_due, outcome.network_included);
+    metrics_.gauge("holdfast_outcome_poor", "1 while clearly more attestations are being lost than the network loses")
+        .set(outcome.poor ? 1 : 0);
+}
+
 void HaMetrics::read(const healthcheck::HealthDocument& health, const std::optional<Duration>& peer_silence) {
     for (const auto& [name, gauge] : states_) gauge.set(name == health.rules_state ? 1 : 0);
     generation_.set(static_cast<double>(health.generation));
@@ -63,6 +82,7 @@ void HaMetrics::read(const healthcheck::HealthDocument& health, const std::optio
         metrics_.gauge("holdfast_check_good", "1 if this health check of /healthz passes", {{"check", check.name}})
             .set(check.ok ? 1 : 0);
     }
+    read_outcome(health.performance.value_or(healthcheck::Performance{}));
     if (peer_last_seen_) peer_last_seen_->set(peer_silence ? seconds(*peer_silence) : -1);
 }
 

@@ -40,6 +40,8 @@ private:
     std::optional<Histogram> poll_;
     std::uint64_t takeovers_{0};
     std::optional<SteadyTime> suspected_;
+
+    void read_outcome(const healthcheck::Performance& performance);
 };
 
 }  // namespace holdfast::instance

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "healthcheck/role.hpp"
+#include "healthcheck/stops.hpp"
 
 namespace holdfast::instance {
 
@@ -18,8 +19,10 @@ constexpr Duration kTroubleDebounce = std::chrono::seconds{60};
 // A safety stop waits for the operator, so it is reported sooner.
 constexpr Duration kSafetyStopDebounce = std::chrono::seconds{10};
 // The instance on duty cannot see these faults of a standby.
-constexpr std::array<std::string_view, 6> kStandbyReports{"chain_head", "clock",          "head_events",
-                                                          "pair_chain", "remote_signers", "proposer_settings"};
+constexpr std::array<std::string_view, 9> kStandbyReports{"chain_head",    "clock",          "head_events",
+                                                          "pair_chain",    "remote_signers", "proposer_settings",
+                                                          "configuration", "keymanager",     "data_dir"};
+constexpr std::string_view kPoorOutcome = "attestations are being lost: ";
 constexpr std::array<std::int64_t, 3> kDaysLeft{1, 7, 30};  // each is reported once
 
 std::string joined(const std::vector<std::string>& names) {
@@ -48,8 +51,13 @@ std::string trouble_of(const healthcheck::HealthDocument& health, const std::opt
         return "no instance is known to be on duty, and this instance is not ready: " + why;
     }
     // The `quorum` event covers unavailable protectors.
-    if (!known || cause->name == "protectors") return {};
-    return "duties are missed or late, and no other instance is taking over: " + why;
+    if (known && cause->name != "protectors") return "duties are missed or late, and no other instance is taking over: " + why;
+    // A cause that comes and goes, such as a quorum that is lost every minute, shows only in the outcome.
+    const bool stopped = std::ranges::any_of(
+        health.checks, [](const auto& check) { return !check.ok && check.impact == healthcheck::Impact::kSafetyStop; });
+    if (stopped || !health.performance) return {};
+    const std::optional<validator::Outcome>& outcome = health.performance->progress.outcome;
+    return outcome && outcome->poor ? std::string{kPoorOutcome} + outcome->text() : "";
 }
 
 std::vector<healthcheck::CheckState> warnings_of(const healthcheck::HealthDocument& health) {
@@ -58,7 +66,7 @@ std::vector<healthcheck::CheckState> warnings_of(const healthcheck::HealthDocume
     const bool no_nodes =
         std::ranges::any_of(health.checks, [](const auto& check) { return !check.ok && check.name == "beacon_nodes"; });
     for (const healthcheck::CheckState& check : health.checks) {
-        if (check.ok || check.name == "slashing" || check.name == "protectors") continue;
+        if (check.ok || check.name == "slashing" || check.name == "protectors" || check.name == "alarm") continue;
         if (no_nodes && check.impact != healthcheck::Impact::kSafetyStop && check.name != "standby") continue;
         const bool of_standby = std::ranges::find(kStandbyReports, check.name) != kStandbyReports.end();
         if (health.on_duty ? !check.moves_duty : of_standby) warnings.push_back(check);
@@ -81,9 +89,11 @@ void NotableEvents::check_warnings(const Condition& now, SteadyTime steady, std:
         const bool stop = check.impact == healthcheck::Impact::kSafetyStop;
         if (warning.sent || steady - warning.since < (stop ? kSafetyStopDebounce : kTroubleDebounce)) continue;
         warning.sent = true;
-        const bool critical = stop || (now.on_duty && healthcheck::fails_health(check.name));
+        const bool loses = healthcheck::stop_of(check) != nullptr || healthcheck::fails_health(check.name);
+        const bool critical = stop || (now.on_duty && loses);
+        const std::string remedy = check.remedy.empty() ? "" : ". " + check.remedy.substr(0, check.remedy.size() - 1);
         notifications.push_back(
-            {"check", critical ? Severity::kCritical : Severity::kWarning, check.name + ": " + check.detail});
+            {"check", critical ? Severity::kCritical : Severity::kWarning, check.name + ": " + check.detail + remedy});
     }
 }
 
@@ -145,6 +155,7 @@ void NotableEvents::check_trouble(const Condition& now, SteadyTime steady, std::
     }
     if (!trouble_since_) trouble_since_ = steady;
     if (!reported_trouble_.empty() || steady - *trouble_since_ < kTroubleDebounce) return;
+    if (reported_ == Quorum::kNone && now.trouble.starts_with(kPoorOutcome)) return trouble_since_.reset();
     reported_trouble_ = now.trouble;
     notifications.push_back({"outage", Severity::kCritical, now.trouble});
 }

@@ -33,6 +33,19 @@ groups:
             + on (pair) (max by (pair) (holdfast_check_good{check="protectors"}) == bool 0)
             + on (pair) (max by (pair) (holdfast_check_good{check="beacon_nodes"}) == bool 0), 1)
           or (holdfast:performing == bool 0)
+      # The instances that are on duty.
+      - record: holdfast:on_duty
+        expr: max by (pair, instance) (ha_state{state=~"on_duty|draining|yielding"}) == 1
+      # Failing checks that report a stop (reference/stops.md) without an alert of its own. A standby's count only if they
+      # concern the pair.
+      - record: holdfast:stopped
+        expr: |
+          min by (pair, check) (
+            (holdfast_check_good{check=~"checkpoints|doppelganger|halts|locked_out|missing_keys|refusals|slashing"}
+             and on (pair, instance) holdfast:on_duty)
+            or holdfast_check_good{check=~"alarm|pair_chain"}
+            or (holdfast_check_good{check="configuration"} and on (pair, instance) (ha_ready == 0 and holdfast_able == 1))
+          ) == 0
       # Instances that lost their protectors or beacon nodes while the secondary was on duty. Their misses are not counted.
       - record: holdfast:stood_in_for
         expr: |
@@ -80,6 +93,41 @@ groups:
           summary: "No instance has enough synced beacon nodes to perform duties."
           description: "Run `holdfast status` to see why each beacon node is excluded. Start them or wait for them to sync."
           runbook: "operate/alerts.md#holdfastnobeaconnodes"
+      - alert: HoldfastCannotSign
+        expr: max by (pair) (holdfast_able) == 0 unless on (pair) holdfast:outage == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "No instance can sign: keys, signers or duties are missing, or the fork is not supported."
+          description: "Run `holdfast status` on the instance on duty. It shows the reason and how to end the stop."
+          runbook: "operate/alerts.md#holdfastcannotsign"
+      - alert: HoldfastSigningStopped
+        expr: |
+          holdfast:stopped
+          unless on (pair, check) (holdfast:stopped{check="slashing"} and on (pair) slashing_detected == 1)
+          unless on (pair, check) (holdfast:stopped{check="alarm"} and on (pair) holdfast:performing == 0)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Signing or failover has stopped: the health check {{ $labels.check }} is failing."
+          description: "Run `holdfast status`. It shows the reason and how to end the stop."
+          runbook: "operate/alerts.md#holdfastsigningstopped"
+      - alert: HoldfastAttestationsLost
+        # With an old head or duties that fail before signing, the outcome may be unknown.
+        expr: |
+          max by (pair) (
+            holdfast_outcome_poor == 1
+            or (holdfast_check_good{check=~"chain_head|last_duties"} == 0 and on (pair, instance) holdfast:on_duty))
+          unless on (pair) holdfast:outage == 1
+          unless on (pair) max by (pair) (holdfast_able) == 0
+          unless on (pair) holdfast_check_good{check="cluster_nodes"} == 0
+          unless on (pair) holdfast:stopped{check=~"checkpoints|locked_out|refusals"}
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: "Validators are active, but their attestations are not reaching the chain."
+          description: "Run `holdfast status` on the instance on duty. Its first lines give the number of misses for each reason."
+          runbook: "operate/alerts.md#holdfastattestationslost"
       - alert: HoldfastNoSigner
         expr: max by (pair) (holdfast_signer_state{state="ready"} or 0 * up{job="holdfast-signer"}) == 0
         for: 1m
@@ -129,7 +177,8 @@ groups:
           runbook: "operate/alerts.md#holdfastsecondaryonduty"
       - alert: HoldfastNoRelief
         expr: |
-          (sum by (pair) (ha_ready) == 1 and on (pair) count by (pair) (up{job="holdfast"}) > 1)
+          ((sum by (pair) (ha_ready) == 1 and on (pair) count by (pair) (up{job="holdfast"}) > 1)
+           or min by (pair) (holdfast_check_good{check="standby"}) == 0)
           unless on (pair) holdfast:relieved > 0
           unless on (pair) holdfast:outage == 1
         for: 3m
@@ -225,6 +274,7 @@ groups:
       - alert: HoldfastCheckBad
         expr: |
           holdfast_check_good{check!~"beacon_nodes|protectors|slashing|last_duties|standby|cluster_nodes"} == 0
+          unless on (pair, check) holdfast:stopped
           unless on (pair, instance) holdfast_check_good{check="beacon_nodes"} == 0
           unless on (pair) holdfast:outage == 1
         for: 5m

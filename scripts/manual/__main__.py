@@ -2,7 +2,7 @@
 import pathlib
 import sys
 
-from . import commands, metrics
+from . import commands, metrics, stops
 from .pages import ROOT, GenerationError, regenerated
 from .site import build_site
 
@@ -13,7 +13,8 @@ def main(arguments: list[str]) -> int:
         return 2
     try:
         bodies = {commands.PAGE: commands.render(commands.read_commands(pathlib.Path(arguments[0]).resolve())),
-                  metrics.PAGE: metrics.render(metrics.read_metrics())}
+                  metrics.PAGE: metrics.render(metrics.read_metrics()),
+                  stops.PAGE: stops.render(stops.read_stops())}
         for page, body in bodies.items():
             text = regenerated(page, body)
             if text != page.read_text(encoding="utf-8"):

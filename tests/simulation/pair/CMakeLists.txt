@@ -12,7 +12,7 @@ holdfast_test(pair_test
 holdfast_program(holdfast-simulate-pair SOURCES main.cpp LINKS pair_simulation)
 
 # Recompiles the same sources so that one rule at a time can be disabled.
-set(failover_sources check check_impact check_logger comparison coordinator document drain drift failover sight operator_overrides times)
+set(failover_sources check check_impact check_logger comparison coordinator document drain drift failover sight operator_overrides stops times)
 list(TRANSFORM failover_sources PREPEND ${CMAKE_SOURCE_DIR}/healthcheck/)
 list(APPEND failover_sources ${CMAKE_SOURCE_DIR}/primary/rules ${CMAKE_SOURCE_DIR}/secondary/rules
      ${CMAKE_SOURCE_DIR}/secondary/outcome_rules)

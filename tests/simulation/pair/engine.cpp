@@ -194,7 +194,8 @@ HealthCheck Engine::check_clock() const {
     node.head_slot = seen ? now : now - 1;
     node.distance = now - node.head_slot;
     const std::vector<beacon::NodeState> nodes(truth().nodes_fit, node);
-    if (!validator::compare_clocks(nodes, ground_.slots, wall_of(wall())).empty()) return {"clock", false, off_by};
+    if (!validator::compare_clocks(nodes, ground_.slots, wall_of(wall()), node.head_slot).empty())
+        return {"clock", false, off_by};
     constexpr Time kApart = std::chrono::duration_cast<std::chrono::microseconds>(validator::kClockDisparityMax).count();
     const auto lately = heads_.begin() + static_cast<std::ptrdiff_t>(std::min(heads_.size(), kHeadsToBeBehind));
     const bool early = std::any_of(heads_.begin(), lately, [&](Time head) { return head + ahead < -kApart; });
