@@ -356,8 +356,7 @@ void forced(World& world) {
 void differs(World& world) {
     world.ground().setup.fees_differ = true;
     begin(world);
-    expect(world, !world.party(kSecondary).ready(), "scene: it doesn't mind the difference");
-    world.party(kSecondary).command(Command::kFailover);
+    expect(world, world.party(kSecondary).ready(), "scene: the difference keeps it from being ready");
     world.run_for(10 * kSecond);
     expect_on_duty(world, kPrimary);
     world.kill(kPrimary, kMinute);

@@ -146,8 +146,7 @@ void World::check_one_on_duty() {
     if (ground_.watch.missing(last, ground_.now()) > 0) ground_.fail("settled: duties are missed after healing");
     for (std::size_t number = 0; number < kBoth; ++number) {
         Party& one = party(number);
-        const bool differs = number == kSecondary && ground_.setup.fees_differ;
-        const bool fine = std::ranges::find(who, number) != who.end() ? one.well() : one.ready() || differs;
+        const bool fine = std::ranges::find(who, number) != who.end() ? one.well() : one.ready();
         if (!fine) ground_.fail("settled: the " + party_name(number) + " is not ready after healing: " + one.says());
     }
 }

@@ -28,7 +28,6 @@ instance::Settings make_settings(const Environment& world, std::size_t index) {
         settings.keystores = "/nonexistent/simulated-keystores";
     }
     if (secondary) settings.primary_url = world.network.url_of(0);
-    if (secondary && scenario.threshold(0) != scenario.threshold(1)) settings.accept_drift = {"threshold"};
     if (scenario.is_cluster()) settings.cluster_node = kNodeFolder;
     settings.cluster = make_cluster(world, index);
     settings.control_socket = "none";
