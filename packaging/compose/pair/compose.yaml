@@ -70,11 +70,11 @@ services:
     ports: ["127.0.0.1:7770:7770", "127.0.0.1:7500:7500"]
   secondary:
     <<: *instance
-    # It is upgraded first, and must be able to take over while the primary still has the old version and settings.
+    # It is upgraded first, so the versions differ for a while.
     entrypoint:
       - holdfast-secondary
       - --primary=https://primary:7772
-      - --accept-drift=version,fee_recipients,threshold
+      - --accept-drift=version
     volumes: ["./cluster/secondary:/etc/holdfast:ro,z", "secondary:/var/lib/holdfast"]
     ports: ["127.0.0.1:7771:7770", "127.0.0.1:7501:7500"]
 

@@ -43,8 +43,8 @@ securityContext:
   fsGroup: 10001
 
 instances:
-  # What may differ while the secondary is already upgraded. Otherwise it does not become ready and the rollout waits.
-  acceptDrift: [version, keys, fee_recipients, threshold]
+  # Differences from the primary that the secondary does not report. Only `cluster` and `chain` keep it from becoming ready.
+  acceptDrift: [version]
   extraArgs: []
   extraVolumes: []
   extraVolumeMounts: []
