@@ -9,3 +9,4 @@ holdfast_python_test(end_to_end_operators MODULE operators_test LABELS process e
 holdfast_python_test(end_to_end_distributed_manual MODULE distributed_manual_test LABELS process end_to_end)
 holdfast_python_test(end_to_end_validators MODULE validators_test LABELS process end_to_end)
 holdfast_python_test(end_to_end_containers MODULE containers_test LABELS process end_to_end)
+holdfast_python_test(end_to_end_disabled_keys MODULE disabled_keys_test LABELS process end_to_end)

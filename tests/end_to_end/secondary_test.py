@@ -44,10 +44,15 @@ class SecondaryAlone(RigTest):
         for name in sorted(os.listdir(fewer))[:2]:  # a keystore and its password
             os.remove(os.path.join(fewer, name))
         secondary = self.start("fewer-keys", keystores=fewer)
-        health = secondary.wait_for(lambda health: "validator keys" in health["why_not_ready"], TIMEOUT, "to see the drift")
-        self.assertIn("validator keys: 31 here, 32 at the primary", health["why_not_ready"])
-        self.assertFalse(health["ready"])
-        self.assert_never_takes_over(secondary)
+        secondary.wait_for(lambda health: any("validator keys: 31 here, 32 at the primary" in check["detail"] for check in health["checks"]),
+                           TIMEOUT, "to see the drift")
+        secondary.wait_state(ARMED, timeout=TIMEOUT)
+        self.primary.kill()
+        secondary.wait_for(lambda health: any(check["name"] == "missing_keys" and not check["ok"] for check in health["checks"]),
+                           TIMEOUT, "to take over and report the missing key")
+        self.primary.start()
+        self.primary.wait_for(lambda health: health["on_duty"], TIMEOUT, "to get duty back, having more keys")
+        self.assertEqual(self.chain.totals([]).slashable, 0)
 
     def test_2_accepted_drift(self):
         secondary = self.start("accepts", "--accept-drift", "keys,fee_recipients", keystores=self.run_.path("fewer-keys"))

@@ -5,3 +5,7 @@ holdfast_test(healthcheck_test
     LINKS healthcheck primary_rules secondary_rules status_page
     LABELS unit healthcheck)
 target_compile_definitions(healthcheck_test PRIVATE HOLDFAST_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+holdfast_test(outcome_window_test
+    SOURCES outcome_window_test.cpp outcome_day_test.cpp
+    LINKS healthcheck secondary_rules validator
+    LABELS unit healthcheck)

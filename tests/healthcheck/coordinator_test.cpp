@@ -18,7 +18,8 @@ class View final : public DutyView {
 public:
     [[nodiscard]] std::vector<validator::HealthCheck> checks() const override {
         std::vector<validator::HealthCheck> all{{"beacon_nodes", true, "fit"}};
-        if (all_halted) all.push_back({"halts", false, "all active validators are halted", false});
+        if (all_halted) all.push_back({"halts", false, "all active validators are halted", true});
+        if (one_halted) all.push_back({"halts", false, "one validator is halted", false});
         return all;
     }
     [[nodiscard]] DrainView drain_view() const override { return {}; }
@@ -26,6 +27,7 @@ public:
     [[nodiscard]] bool has_twin() const override { return twin; }
     bool twin{false};
     bool all_halted{false};
+    bool one_halted{false};
 };
 
 class CoordinatorTest : public testing::Test {
@@ -88,6 +90,17 @@ protected:
         return std::ranges::find(all, what) != all.end();
     }
 
+    [[nodiscard]] CheckState check(const std::string& name) const {
+        return *std::ranges::find(coordinator->checks().all(), name, &CheckState::name);
+    }
+    void start_primary_on_duty(std::optional<OperatorOverrides> orders = {}) {
+        sight = vacant();
+        make(std::make_unique<primary::Rules>(primary::RulesOptions{}), orders);
+        run_orders();
+        run_orders();
+        coordinator->on_duty_begun(now);
+    }
+
     View view;
     Moment now{SteadyTime{1h}, WallTime{1'800'000'000s}};
     CoordinatorOptions options{{}, {"cluster", "chain", "keys", 1, "us", 2, "1"}, {}, {}};
@@ -99,12 +112,14 @@ protected:
     std::vector<std::string> alarms;
 };
 
-TEST_F(CoordinatorTest, DifferentFeeRecipients_BlockTakeoverOnlyWhileThePrimaryIsHealthy) {
+TEST_F(CoordinatorTest, DifferentFeeRecipients_AreReported_AndBlockNoTakeover) {
     make_secondary();
     poll(performing("somebody"));
     pass(1s);
-    EXPECT_EQ(role->rules_state(), "standby");
-    EXPECT_THAT(role->reason(), HasSubstr("fee recipients"));
+    EXPECT_EQ(role->rules_state(), "armed");
+    EXPECT_THAT(check("configuration").detail, HasSubstr("fee recipients"));
+    EXPECT_EQ(check("configuration").impact, Impact::kWarning);
+    EXPECT_THAT(check("configuration").remedy, IsEmpty());
     poll(refused());
     pass(100ms);
     EXPECT_EQ(role->rules_state(), "taking_over");
@@ -112,6 +127,7 @@ TEST_F(CoordinatorTest, DifferentFeeRecipients_BlockTakeoverOnlyWhileThePrimaryI
 
 PolledAnswer with_other_keys(PolledAnswer answer) {
     answer.health->configuration.keys = "others";
+    answer.health->configuration.key_count = 3;
     answer.poll = poll_of(*answer.health);
     return answer;
 }
@@ -126,17 +142,76 @@ TEST_F(CoordinatorTest, KeyChangeInProgress_DoesNotBlockTakeover) {
     EXPECT_EQ(role->rules_state(), "taking_over");
 }
 
-TEST_F(CoordinatorTest, DifferentKeys_BlockTakeoverEvenFromADeadPrimary) {
+TEST_F(CoordinatorTest, FewerKeys_BlockNoTakeover_AndAreReportedUntilTheyArrive) {
+    make_secondary();
+    poll(with_other_keys(performing()));
+    pass(5s);
+    EXPECT_TRUE(check("missing_keys").ok) << "the primary signs with them";
+    poll(refused());
+    pass(1s);
+    ASSERT_EQ(role->rules_state(), "taking_over");
+    coordinator->on_duty_begun(now);
+    pass(1s);
+    EXPECT_EQ(check("missing_keys").detail, "this instance is on duty without 2 of the primary's 3 keys");
+    EXPECT_THAT(check("missing_keys").remedy, HasSubstr("give the secondary the keys"));
+    coordinator->use_configuration(with_other_keys(performing()).health->configuration);
+    pass(1s);
+    EXPECT_TRUE(check("missing_keys").ok);
+    EXPECT_THAT(coordinator->differences(), IsEmpty()) << "although the primary is still down";
+}
+
+TEST_F(CoordinatorTest, AnotherCluster_BlocksATakeoverAtOnce) {
     make_secondary();
     poll(performing());
-    pass(2500ms);
-    poll(with_other_keys(performing()));
-    pass(500ms);
-    poll(with_other_keys(performing()));
+    pass(1s);
+    PolledAnswer other = performing();
+    other.health->configuration.cluster = "other";
+    poll(other);
     poll(refused());
     pass(5s);
     EXPECT_EQ(role->rules_state(), "standby");
-    EXPECT_THAT(role->reason(), HasSubstr("validator keys"));
+    EXPECT_EQ(check("configuration").impact, Impact::kSafetyStop);
+    EXPECT_THAT(check("configuration").remedy, HasSubstr("same cluster file"));
+}
+
+TEST_F(CoordinatorTest, SecondaryThatHasRun_IsMissedAfterRestarts_UntilTheOperatorRemovesIt) {
+    start_primary_on_duty();
+    sight.other.clear();
+    pass(1min);
+    EXPECT_FALSE(coordinator->operator_overrides().secondary_seen);
+    Sight with_secondary = sight;
+    with_secondary.other = "secondary";
+    with_secondary.other_lives = true;
+    coordinator->on_sight(with_secondary, now);
+    EXPECT_TRUE(ordered(What::kPersist));
+    const OperatorOverrides kept = parse_operator_overrides(render(coordinator->operator_overrides())).value();
+    start_primary_on_duty(kept);
+    pass(1min);
+    EXPECT_FALSE(check("standby").ok);
+    options.expect_secondary = ExpectSecondary::kNo;
+    start_primary_on_duty(kept);
+    pass(1min);
+    EXPECT_TRUE(check("standby").ok);
+    EXPECT_FALSE(coordinator->operator_overrides().secondary_seen);
+}
+
+TEST_F(CoordinatorTest, ExpectedSecondary_IsMissedBeforeItHasEverRun) {
+    start_primary_on_duty();
+    pass(1min);
+    EXPECT_TRUE(check("standby").ok);
+    options.expect_secondary = ExpectSecondary::kYes;
+    start_primary_on_duty();
+    pass(1min);
+    EXPECT_THAT(check("standby").detail, HasSubstr("set expect-secondary to no"));
+    EXPECT_THAT(check("standby").remedy, IsEmpty()) << "signing has not stopped";
+}
+
+TEST_F(CoordinatorTest, SomeValidatorsHalted_IsAStop_ButTheInstanceIsHealthy) {
+    view.one_halted = true;
+    start_primary_on_duty();
+    pass(10s);
+    EXPECT_THAT(check("halts").remedy, HasSubstr("holdfast protection lift"));
+    EXPECT_TRUE(coordinator->healthy());
 }
 
 TEST_F(CoordinatorTest, SteadyState_WakesRarely) {
@@ -167,6 +242,7 @@ TEST_F(CoordinatorTest, NoInstanceOnDutyDuringAPause_RaisesARepeatingAlarm) {
     EXPECT_THAT(coordinator->alarm(), HasSubstr("NO INSTANCE IS ON DUTY since 2027-01-15 08:01:01 UTC: paused by the operator "
                                                 "since 2027-01-15 08:00:01 UTC; holdfast resume"));
     EXPECT_EQ(role->rules_state(), "armed");
+    EXPECT_THAT(check("alarm").remedy, HasSubstr("holdfast resume"));
     poll(performing());
     pass(200ms);
     EXPECT_THAT(coordinator->alarm(), IsEmpty());

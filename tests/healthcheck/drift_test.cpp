@@ -17,7 +17,11 @@ using testing::IsEmpty;
 
 PublicKey key(std::uint8_t number) { return numbered<PublicKey>(number); }
 
-Configuration some() { return {"0x0123456789abcdef", "0xfedcba9876543210", "0xaaaaaaaabbbb", 100, "0xcccccccc", 2, "0.1.0"}; }
+Configuration some() {
+    Configuration one{"0x0123456789abcdef", "0xfedcba9876543210", "0xaaaaaaaabbbb", 100, "0xcccccccc", 2, "0.1.0"};
+    one.threshold_explicit = true;
+    return one;
+}
 
 std::vector<std::string> found(const std::function<void(Configuration&)>& change,
                                const std::vector<std::string>& accepted = {}) {
@@ -73,17 +77,35 @@ TEST(Drift, EachField) {
     EXPECT_THAT(found([](Configuration& c) { c.version = "0.2.0"; }), ElementsAre("version: 0.1.0 here, 0.2.0 at the primary"));
 }
 
-TEST(Drift, OnlyGraveOnes_HoldASecondaryBackFromADeadPrimary) {
+TEST(Drift, OnlyAnotherClusterOrChain_BlocksATakeover) {
     Configuration primary = some();
     primary.threshold = 3;
-    EXPECT_EQ(obstacle(differences(some(), primary, {}), true),
-              "configuration differs from the primary: beacon node threshold: 2 here, 3 at the primary");
-    EXPECT_EQ(obstacle(differences(some(), primary, {}), false), "");
-    EXPECT_EQ(obstacle(differences(some(), primary, {"threshold"}), true), "");
+    primary.fee_recipients = "0xdd";
+    EXPECT_EQ(obstacle(differences(some(), primary, {})), "");
     primary.keys = "0xdd";
-    EXPECT_EQ(obstacle(differences(some(), primary, {}), false),
-              "configuration differs from the primary: validator keys: 100 on both instances, but the keys differ");
-    EXPECT_EQ(obstacle(differences(some(), primary, {"keys"}), false), "");
+    EXPECT_EQ(obstacle(differences(some(), primary, {})), "");
+    primary.cluster = "0x99";
+    EXPECT_EQ(obstacle(differences(some(), primary, {})),
+              "configuration differs from the primary: cluster id: 0x01234567.. here, 0x99 at the primary");
+    EXPECT_EQ(obstacle(differences(some(), primary, {"cluster"})), "");
+    primary.chain = "0x99";
+    EXPECT_NE(obstacle(differences(some(), primary, {"cluster"})), "");
+}
+
+TEST(Drift, DefaultThresholds_AreNotCompared) {
+    EXPECT_THAT(found([](Configuration& c) {
+                    c.threshold = 1;
+                    c.threshold_explicit = false;
+                }),
+                IsEmpty());
+}
+
+TEST(Drift, OtherKeys_AreOneDifference_UnlessAValidatorShowsAnother) {
+    Configuration here = some();
+    here.keys = here.fee_recipients = "0xdd";
+    EXPECT_EQ(differences(here, some(), {}).size(), 1U);
+    here.examples["fee_recipients"] = "an example";
+    EXPECT_EQ(differences(here, some(), {}).size(), 2U);
 }
 
 TEST(Drift, AnotherRelease_IsAWarningAndAllowsARollingUpgrade) {
@@ -92,7 +114,7 @@ TEST(Drift, AnotherRelease_IsAWarningAndAllowsARollingUpgrade) {
     const std::vector<Difference> all = differences(some(), primary, {});
     ASSERT_EQ(all.size(), 1U);
     EXPECT_TRUE(all[0].warning);
-    EXPECT_EQ(obstacle(all, true), "");
+    EXPECT_EQ(obstacle(all), "");
 }
 
 TEST(Drift, AnotherBuildOfTheSameRelease_IsShownAndIsNoObstacle) {
@@ -103,7 +125,7 @@ TEST(Drift, AnotherBuildOfTheSameRelease_IsShownAndIsNoObstacle) {
         primary.version = version;
         const std::vector<Difference> all = differences(here, primary, {});
         EXPECT_THAT(all, ElementsAre(Difference{"build: 0.1.0+aaaaaaa here, " + version + " at the primary", true, false}));
-        EXPECT_EQ(obstacle(all, true), "");
+        EXPECT_EQ(obstacle(all), "");
     }
     EXPECT_THAT(differences(here, here, {}), IsEmpty());
 }
@@ -115,8 +137,11 @@ TEST(Drift, ADashIsAsGoodAsAnUnderscore) {
 }
 
 TEST(Drift, Accepted_IsToldApart) {
-    const auto change = [](Configuration& c) { c = {"a", "b", "c", 1, "d", 9, "e"}; };
-    const std::vector<std::string> names{"cluster", "chain", "keys", "fee_recipients", "threshold", "version"};
+    const auto change = [](Configuration& c) {
+        c = {"a", "b", "c", 1, "d", 9, "e"};
+        c.threshold_explicit = true;
+    };
+    const std::vector<std::string> names{"cluster", "chain", "keys", "threshold", "version"};
     EXPECT_EQ(found(change).size(), names.size());
     EXPECT_THAT(found(change, drift_names()), IsEmpty());
     for (const std::string& name : names) EXPECT_EQ(found(change, {name}).size(), names.size() - 1) << name;
@@ -135,8 +160,7 @@ TEST(Drift, OtherBlockSettings_AreWarningsOnly) {
                 ElementsAre(Difference{"builder settings: digest 0x01 here, digest 0x02 at the primary", false, false, true},
                             Difference{"gas limits: digest 0x01 here, digest 0x02 at the primary", true, false, true},
                             Difference{"graffiti: an example", false, false, true}));
-    EXPECT_EQ(obstacle(all, true), "");
-    EXPECT_EQ(obstacle(all, false), "");
+    EXPECT_EQ(obstacle(all), "");
 }
 
 }  // namespace

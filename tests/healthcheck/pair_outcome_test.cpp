@@ -65,6 +65,7 @@ protected:
         document.checks = checks.all();
         document.configuration.fee_recipients = primary_fee_recipients;
         document.configuration.key_count = primary_key_count;
+        document.configuration.excluded = primary_excluded;
         document.ready = primary_on_duty || checks.able();
         document.wants_duty = !primary_on_duty && checks.able();
         document.performance = {checks.able(), bad(Impact::kLosesDuties), bad(Impact::kImpaired), primary.bad == "checkpoints",
@@ -131,6 +132,7 @@ protected:
     bool primary_on_duty{true};
     std::string primary_fee_recipients;  // a digest; the secondary's is empty
     std::size_t primary_key_count{0};    // configured; the secondary's is 0
+    std::string primary_excluded;        // a digest of its disabled and deleted keys
     std::optional<Poll::Outcome> unreachable;
     std::uint64_t slot{0};
     int moves{0};
@@ -147,6 +149,26 @@ TEST_F(PairOutcomeTest, KeyRemovedAtTheSecondaryFirst_DoesNotPreventAFailover) {
     pass_slots(4);
     EXPECT_TRUE(coordinator.well());
     EXPECT_TRUE(coordinator.command(Command::kFailover, now));
+}
+
+TEST_F(PairOutcomeTest, AdditionalKeyMovesDuty_OnlyIfItIsNotDisabledAtThePrimaryAndCanSign) {
+    Configuration here;
+    here.key_count = 1;
+    coordinator.use_configuration(here);
+    secondary.state.signable_keys = primary.state.signable_keys + 1;
+    pass_slots(4);
+    EXPECT_EQ(moves, 0) << "an older primary does not say which keys are disabled";
+    primary_excluded = "list";
+    pass_slots(4);
+    EXPECT_EQ(moves, 0) << "its list has not arrived yet";
+    here.peer_excluded = "list";
+    coordinator.use_configuration(here);
+    secondary.state.waiting_keys = 1;
+    pass_slots(4);
+    EXPECT_EQ(moves, 0) << "the key is in its doppelganger wait";
+    secondary.state.waiting_keys = 0;
+    pass_slots(2);
+    EXPECT_TRUE(rules.on_duty());
 }
 
 TEST_F(PairOutcomeTest, NoFailbackToAPrimaryWithOtherFeeRecipientsThatCannotReadItsSettings) {
@@ -475,8 +497,9 @@ TEST_F(PairOutcomeTest, MissingStandbyFailsACheck) {
     pass(5s);
     EXPECT_TRUE(check_named("standby").ok) << "it may be restarting";
     pass(10s);
-    EXPECT_EQ(check_named("standby").detail,
-              "primary is down, not ready, behind or on another branch, so a failure of this instance is not covered");
+    EXPECT_EQ(
+        check_named("standby").detail,
+        "primary is down, not ready, behind, short of keys or on another branch, so a failure of this instance is not covered");
     EXPECT_FALSE(check_named("standby").ok);
     EXPECT_TRUE(coordinator.healthy());
     unreachable.reset();

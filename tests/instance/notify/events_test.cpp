@@ -2,6 +2,8 @@
 
 #include <gmock/gmock.h>
 
+#include "healthcheck/stops.hpp"
+
 namespace holdfast::instance {
 namespace {
 
@@ -194,6 +196,38 @@ TEST_F(NotableEventsTest, AMissedBlockIsReported) {
     report.only_decided = false;
     report.kind = duties::DutyKind::kSyncMessage;
     EXPECT_FALSE(NotableEvents::on_duty(report));
+}
+
+TEST_F(NotableEventsTest, EveryStopIsCritical_AndSaysHowToEndIt) {
+    for (const healthcheck::Stop& stop : healthcheck::stops()) {
+        // The last three have events of their own.
+        if (stop.end == healthcheck::StopEnd::kTime || stop.end == healthcheck::StopEnd::kStart || stop.check == "protectors" ||
+            stop.check == "slashing" || stop.check == "alarm") {
+            continue;
+        }
+        healthcheck::Checks checks{1, 1};
+        checks.sample({{std::string{stop.check}, false, "why"}}, {});
+        healthcheck::HealthDocument health;
+        health.on_duty = true;
+        health.checks = checks.all();
+        EXPECT_EQ(health.checks[0].remedy, stop.exit);
+        now.trouble = trouble_of(health, {});
+        now.warnings = warnings_of(health);
+        const std::vector<Notification> sent = pass(seconds{61});
+        EXPECT_EQ(std::ranges::count(sent, Severity::kCritical, &Notification::severity), 1) << stop.name;
+        now.trouble.clear();
+        now.warnings.clear();
+        static_cast<void>(pass(seconds{2}));
+    }
+}
+
+TEST(TroubleTest, APoorOutcomeIsTroubleWithoutAFailingCheck) {
+    healthcheck::HealthDocument health;
+    health.on_duty = true;
+    validator::Outcome& outcome = health.performance.emplace().progress.outcome.emplace();
+    EXPECT_EQ(trouble_of(health, {}), "");
+    outcome.poor = true;
+    EXPECT_THAT(trouble_of(health, {}), testing::StartsWith("attestations are being lost"));
 }
 
 TEST_F(NotableEventsTest, ACheckWithoutFailoverIsReportedOnce_AndOnRecovery) {

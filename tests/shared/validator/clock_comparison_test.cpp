@@ -23,8 +23,9 @@ struct ClockComparisonTest : ::testing::Test {
         state.distance = distance;
         return state;
     }
-    [[nodiscard]] std::string at(std::uint64_t slot, const std::vector<beacon::NodeState>& nodes) const {
-        return compare_clocks(nodes, slots, slots.start_of(Slot{slot}) + 3s);
+    [[nodiscard]] std::string at(std::uint64_t slot, const std::vector<beacon::NodeState>& nodes,
+                                 std::optional<Slot> new_block = Slot{100}) const {
+        return compare_clocks(nodes, slots, slots.start_of(Slot{slot}) + 3s, new_block);
     }
 };
 
@@ -43,7 +44,7 @@ TEST_F(ClockComparisonTest, Ahead_ReportsTheOffset) {
 
 TEST_F(ClockComparisonTest, OldHeadWithoutSyncDistance_NamesBothCauses) {
     const std::string message = at(120, {node(100, 0), node(100, 0), node(99, 1)});
-    EXPECT_THAT(message, HasSubstr("long run of empty slots"));
+    EXPECT_THAT(message, HasSubstr("importing old blocks"));
     EXPECT_THAT(message, HasSubstr("or the system clock is about 240 s ahead"));
     EXPECT_THAT(at(120, {node(100, 0), node(99, 1), node(99, 1)}), ::testing::StartsWith("the system clock is"));
     EXPECT_EQ(at(120, {node(100, 20)}), "");
@@ -55,6 +56,11 @@ TEST_F(ClockComparisonTest, Behind_ReportsTheOffset) {
 
 // Some nodes always report a sync distance of 0.
 TEST_F(ClockComparisonTest, EmptySlots_AreNoWrongClock) { EXPECT_EQ(at(105, {node(100, 0), node(100, 0)}), ""); }
+
+TEST_F(ClockComparisonTest, LongGap_IsNoWrongClock_WhileItLastsAndAtItsEnd) {
+    EXPECT_EQ(at(140, {node(100, 0), node(100, 0), node(100, 40)}, std::nullopt), "");
+    EXPECT_EQ(at(140, {node(140, 0), node(100, 0), node(100, 0)}, Slot{140}), "");
+}
 
 TEST_F(ClockComparisonTest, SyncingNodes_AreIgnored) {
     EXPECT_EQ(at(200, {node(100, std::nullopt), node(100, std::nullopt), node(200, 0)}), "");

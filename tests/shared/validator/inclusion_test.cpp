@@ -420,12 +420,14 @@ TEST_P(InclusionBookTest, LatestSlots_AreJudgedAsSoonAsALaterBlockIsThere) {
     std::vector<SlotInclusion> latest = book.latest(kSlot);
     ASSERT_EQ(latest.size(), 1U);
     EXPECT_EQ(latest[0].later_blocks, 2U);
-    EXPECT_FALSE(latest[0].included);
+    EXPECT_EQ(latest[0].included, 0U);
     add(89, {both_committees({2})});
     book.on_head(0, root_of(89), Slot{89});
     latest = book.latest(kSlot);
     ASSERT_EQ(latest.size(), 1U);
-    EXPECT_TRUE(latest[0].included);
+    EXPECT_EQ(latest[0].included, 1U);
+    EXPECT_EQ(latest[0].all_due, 8U);
+    EXPECT_EQ(latest[0].all_included, 1U);
     EXPECT_TRUE(book.latest(kSlot + 1).empty());
 }
 

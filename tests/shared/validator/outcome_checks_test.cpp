@@ -12,44 +12,6 @@ HealthCheck find_check(const std::vector<HealthCheck>& checks, const std::string
     return *std::ranges::find(checks, name, &HealthCheck::name);
 }
 
-TEST(InclusionStreak, OneMissingSlotIsNoFailure_TwoAre) {
-    InclusionStreak streak{Slot{10}};
-    streak.update({{Slot{10}, 30, 2, false}});
-    EXPECT_FALSE(streak.failing());
-    streak.update({{Slot{11}, 30, 1, false}, {Slot{10}, 30, 2, false}});
-    EXPECT_TRUE(streak.failing());
-    EXPECT_EQ(streak.missing_attestations(), 60U);
-    streak.update({{Slot{12}, 30, 1, true}});
-    EXPECT_FALSE(streak.failing());
-    EXPECT_TRUE(streak.confirmed());
-}
-
-TEST(InclusionStreak, SingleValidatorNeedsTwoEpochs_AndALateAggregateIsWaitedFor) {
-    InclusionStreak streak{Slot{0}};
-    streak.update({{Slot{3}, 1, 32, false}});
-    streak.update({{Slot{60}, 1, 1, false}});
-    EXPECT_FALSE(streak.failing());
-    EXPECT_FALSE(streak.confirmed());
-    streak.update({{Slot{60}, 1, 2, false}});
-    EXPECT_TRUE(streak.failing());
-}
-
-TEST(InclusionStreak, LostBlockCountsAsAMissingSlot_UntilItArrives) {
-    InclusionStreak streak{Slot{10}};
-    streak.update({{Slot{11}, 0, 0, false, true}});
-    EXPECT_FALSE(streak.failing());
-    streak.update({{Slot{11}, 0, 0, false, true}, {Slot{10}, 30, 1, false}});
-    EXPECT_TRUE(streak.failing());
-    streak.update({{Slot{11}, 0, 0, false, false}, {Slot{10}, 30, 1, false}});
-    EXPECT_FALSE(streak.failing());
-}
-
-TEST(InclusionStreak, AttestationsOfTheInstanceBeforeAreNotJudged) {
-    InclusionStreak streak{Slot{12}};
-    streak.update({{Slot{11}, 30, 2, false}, {Slot{10}, 30, 3, false}});
-    EXPECT_FALSE(streak.failing());
-}
-
 class OutcomeChecksTest : public ::testing::Test {
 protected:
     void miss(std::uint64_t slot, duties::MissedReason reason) {
@@ -61,7 +23,7 @@ protected:
         checks.on_report(report, {}, 0);
     }
     [[nodiscard]] HealthCheck at(std::uint64_t slot, const std::string& name) const {
-        return find_check(checks.all({Slot{slot}, true, Slot{slot}}, {}), name);
+        return find_check(checks.all({Slot{slot}, true, Slot{slot}}, OutcomeWindow{8}), name);
     }
     OutcomeChecks checks{8};
 };
@@ -128,9 +90,9 @@ TEST_F(OutcomeChecksTest, SyncCommitteeMessagesCountFromTheThirdFailedSlot_Until
 }
 
 TEST_F(OutcomeChecksTest, ReplacedInstanceReportsItsLossUntilTheEndOfTheNextEpoch) {
-    InclusionStreak streak{Slot{10}};
-    streak.update({{Slot{17}, 3, 2, false}, {Slot{16}, 3, 2, false}});
-    const auto off_duty = [&](std::uint64_t slot) { return checks.all({Slot{slot}, false, Slot{slot}}, streak); };
+    OutcomeWindow window{8, Slot{10}};
+    window.update({{Slot{17}, 3, 2, 0}, {Slot{16}, 3, 2, 0}}, Slot{19});
+    const auto off_duty = [&](std::uint64_t slot) { return checks.all({Slot{slot}, false, Slot{slot}}, window); };
     EXPECT_TRUE(find_check(off_duty(31), "inclusion").ok);
     EXPECT_FALSE(find_check(off_duty(31), "missed_attestations").ok);
     EXPECT_THAT(find_check(off_duty(31), "missed_attestations").detail, HasSubstr("none of the 6 attestations"));
@@ -165,6 +127,27 @@ TEST_F(OutcomeEngineTest, RefusalsAreSafetyStops_AndNoFailureOfThisInstance) {
     EXPECT_THAT(find_check(engine->checks(), "locked_out").detail,
                 HasSubstr("epoch 4 or a later one must be justified first, and this chain has justified epoch 3"));
     EXPECT_TRUE(find_check(engine->checks(), "last_duties").ok);
+}
+
+TEST_F(OutcomeEngineTest, FirstBlockAfterAGap_IsNoWrongClockWhileOtherNodesLackIt) {
+    for (std::uint64_t slot = 18; slot < 40; ++slot) chain.missing_blocks.insert(slot);
+    controls[1].block_delay = controls[2].block_delay = 5s;
+    begin_warm();
+    go_to(40, 4s);
+    EXPECT_TRUE(find_check(engine->checks(), "clock").ok) << find_check(engine->checks(), "clock").detail;
+}
+
+TEST_F(OutcomeEngineTest, OutageOfTheProtectorsIsAPoorOutcome_AndNoReasonToMoveDutyAfterwards) {
+    begin();
+    quorum.available = false;
+    go_to(21, 6s);
+    const Outcome outcome = engine->progress().outcome.value_or(Outcome{});
+    EXPECT_TRUE(outcome.poor);
+    EXPECT_THAT(outcome.missed, ::testing::ElementsAre(::testing::Pair("no_quorum", outcome.due)));
+    quorum.available = true;
+    EXPECT_TRUE(find_check(engine->checks(), "inclusion").ok);
+    engine->stand_down();
+    EXPECT_FALSE(engine->progress().outcome) << "a standby has no outcome";
 }
 
 TEST_F(OutcomeEngineTest, HeadsAreReportedWithAndWithoutEvents) {

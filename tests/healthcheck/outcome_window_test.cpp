@@ -1,0 +1,142 @@
+// The outcome figure and its verdicts, from scripted slots.
+#include "shared/validator/outcome_window.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "healthcheck/check_impact.hpp"
+
+namespace holdfast::validator {
+namespace {
+
+using duties::MissedReason;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::Pair;
+
+class OutcomeWindowTest : public ::testing::Test {
+protected:
+    // The next slot: four of ours and 100 other attestations are due.
+    void on_chain(std::size_t ours, std::size_t others = 100) {
+        window.update({{slot, 4, 2, ours, false, 104, ours + others}}, slot + 2);
+        slot = slot + 1;
+    }
+    void miss(MissedReason reason, std::size_t count, bool check_fails) {
+        duties::SlotReport report;
+        report.slot = slot;
+        report.epoch = Epoch{slot.value / 8};
+        report.due = 4;
+        report.attested = 4 - count;
+        if (count > 0) report.miss(reason, count, "why");
+        window.on_report(report, [check_fails](std::string_view) { return check_fails; });
+        slot = slot + 1;
+    }
+    [[nodiscard]] bool failing() const { return !window.loss().empty(); }
+    [[nodiscard]] Outcome figure() const { return window.figure().value_or(Outcome{}); }
+
+    Slot slot{16};
+    OutcomeWindow window{8, Slot{10}};
+};
+
+TEST_F(OutcomeWindowTest, TotalLoss_OneSlotIsNoFailure_TwoAre) {
+    window.update({{Slot{10}, 30, 2, 0}}, Slot{12});
+    EXPECT_FALSE(failing());
+    window.update({{Slot{11}, 30, 1, 0}}, Slot{12});
+    EXPECT_THAT(window.loss(), HasSubstr("none of the 60 attestations"));
+    window.update({{Slot{12}, 30, 1, 30}}, Slot{13});
+    EXPECT_FALSE(failing());
+}
+
+TEST_F(OutcomeWindowTest, TotalLoss_SingleValidatorNeedsTwoEpochs_AndALateAggregateIsWaitedFor) {
+    window.update({{Slot{11}, 1, 8, 0}}, Slot{19});
+    window.update({{Slot{22}, 1, 1, 0}}, Slot{23});
+    EXPECT_FALSE(failing());
+    window.update({{Slot{22}, 1, 2, 0}}, Slot{24});
+    EXPECT_TRUE(failing());
+}
+
+TEST_F(OutcomeWindowTest, TotalLoss_LostBlockCountsAsAMissingSlot_UntilItArrives) {
+    window.update({{Slot{11}, 0, 0, 0, true}}, Slot{11});
+    EXPECT_FALSE(failing());
+    window.update({{Slot{10}, 30, 1, 0}}, Slot{12});
+    EXPECT_TRUE(failing());
+    window.update({{Slot{11}, 0, 0, 0, false}}, Slot{12});
+    EXPECT_FALSE(failing());
+}
+
+TEST_F(OutcomeWindowTest, AttestationsOfThePreviousInstanceAreNotJudged) {
+    window.update({{Slot{9}, 30, 2, 0}, {Slot{8}, 30, 3, 0}}, Slot{11});
+    EXPECT_FALSE(failing());
+    EXPECT_FALSE(window.figure());
+}
+
+TEST_F(OutcomeWindowTest, WindowIsTwoEpochsOrSixteenDue) {
+    for (int i = 0; i < 40; ++i) on_chain(4);
+    EXPECT_EQ(figure().text(), "60 of 60 attestations of slots 41 to 55 are on the chain (network: 100 %)");
+    EXPECT_TRUE(window.confirmed());
+    for (slot = Slot{100}; slot < Slot{400}; slot = slot + 8) window.update({{slot, 1, 2, 1}}, slot + 2);
+    EXPECT_EQ(figure().due, 16U);
+}
+
+TEST_F(OutcomeWindowTest, LossThatTheNetworkSharesIsShown_AndIsNoFailure) {
+    for (int i = 0; i < 16; ++i) on_chain(2, 50);
+    EXPECT_FALSE(failing());
+    EXPECT_THAT(figure().text(), HasSubstr("30 of 60 attestations"));
+    EXPECT_THAT(figure().text(), HasSubstr("(network: 50 %); missed: 30 not_included"));
+}
+
+// Otherwise two instances that both lose a part would take duty from each other without the back-off.
+TEST_F(OutcomeWindowTest, IntermittentLossStaysAFailure_AndIsNeverConfirmed) {
+    for (int i = 0; i < 40; ++i) {
+        on_chain(i % 4 == 3 ? 0 : 4);
+        EXPECT_EQ(failing(), i >= 7) << i;
+        EXPECT_FALSE(window.confirmed()) << i;
+    }
+    for (int i = 0; i < 7; ++i) on_chain(4);
+    EXPECT_FALSE(failing());
+}
+
+TEST_F(OutcomeWindowTest, MissesCountAgainstInclusionUnlessTheirCheckIsFailing) {
+    for (int i = 0; i < 4; ++i) miss(MissedReason::kNoQuorum, 2, true);
+    EXPECT_FALSE(failing());
+    EXPECT_TRUE(figure().poor);
+    for (int i = 0; i < 4; ++i) miss(MissedReason::kDisputedCheckpoints, 4, false);
+    EXPECT_THAT(window.loss(), HasSubstr("16 disputed_checkpoints, 8 no_quorum"));
+}
+
+TEST_F(OutcomeWindowTest, FailureBeforePublishingEndsWithTheFirstGoodSlot) {
+    for (int i = 0; i < 4; ++i) miss(MissedReason::kSigningFailed, 1, true);
+    EXPECT_TRUE(failing());
+    miss(MissedReason::kSigningFailed, 0, true);
+    EXPECT_FALSE(failing());
+    EXPECT_FALSE(figure().poor);
+}
+
+TEST_F(OutcomeWindowTest, SuspendedValidatorsAreDue_AndNoAlarm) {
+    for (int i = 0; i < 8; ++i) {
+        window.on_suspended(slot, 100);
+        on_chain(4);
+    }
+    EXPECT_THAT(figure().missed, ElementsAre(Pair("suspended", 100)));
+    EXPECT_EQ(figure().due, 132U);
+    EXPECT_FALSE(figure().poor);
+}
+
+TEST_F(OutcomeWindowTest, RefusalsBelowTheFloorAreRoutineForTwoEpochs) {
+    for (int i = 0; i < 16; ++i) miss(MissedReason::kBelowFloor, 4, false);
+    EXPECT_THAT(figure().missed, ElementsAre(Pair("below_floor", 64)));
+    EXPECT_FALSE(figure().poor);
+    for (int i = 0; i < 2; ++i) miss(MissedReason::kBelowFloor, 4, false);
+    EXPECT_TRUE(figure().poor);
+}
+
+TEST(MissedReasonChecks, EveryReasonBelongsToAKnownCheck) {
+    for (const duties::MissedReasonText& reason : duties::missed_reasons()) {
+        if (reason.reason == MissedReason::kFenced || reason.reason == MissedReason::kNotAdoptable) continue;
+        const HealthCheck check{std::string{check_of(reason.reason)}, false, ""};
+        EXPECT_TRUE(healthcheck::has_full_impact(check.name, healthcheck::impact_of(check))) << reason.code;
+    }
+}
+
+}  // namespace
+}  // namespace holdfast::validator
