@@ -54,6 +54,7 @@ nav:
       - reference/configuration.md
       - reference/metrics.md
       - reference/missed-duties.md
+      - reference/stops.md
       - reference/http-api.md
       - reference/protector-api.md
       - reference/ports-files.md
