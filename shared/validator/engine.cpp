@@ -238,7 +238,7 @@ Task<void> Engine::watch_quorum() {
 void Engine::on_report(const duties::SlotReport& report) {
     if (!report.adopted && !report.only_decided) last_report_ = report;
     checks_->on_report(report);
-    outcomes_->on_report(report, quorum_.members(), quorum_.quorum());
+    outcomes_->on_report(report);
     // Without beacon nodes or protectors, duties in progress fail in many ways.
     const auto explains = [this](std::string_view name) {
         return std::ranges::any_of(checks(), [name](const HealthCheck& check) {

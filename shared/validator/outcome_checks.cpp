@@ -1,7 +1,5 @@
 #include "shared/validator/outcome_checks.hpp"
 
-#include <algorithm>
-
 namespace holdfast::validator {
 
 namespace {
@@ -31,16 +29,13 @@ HealthCheck check_inclusion(const OutcomeChecks::Now& now, const OutcomeWindow& 
 
 bool OutcomeChecks::head_is_old(const Now& now) { return now.head && now.slot.value > now.head->value + kHeadAgeMax; }
 
-void OutcomeChecks::on_report(const duties::SlotReport& report, const std::vector<protection::MemberStatus>& protectors,
-                              std::size_t quorum) {
+void OutcomeChecks::on_report(const duties::SlotReport& report) {
     using duties::MissedReason;
     if (report.only_decided || report.adopted || report.caught_up) return;
-    // Protectors that have just rejoined refuse everything, which the check `protectors` shows.
-    const auto attesting = std::ranges::count_if(protectors, &protection::MemberStatus::attests);
     for (const auto& [reason, missed] : report.missed) {
         const Miss miss{report.slot, std::to_string(missed.count) + " of " + std::to_string(report.due) +
                                          " attestations in slot " + to_string(report.slot) + ": " + missed.detail};
-        if (reason == MissedReason::kRefused && static_cast<std::size_t>(attesting) >= quorum) refused_ = miss;
+        if (reason == MissedReason::kRefused) refused_ = miss;
         if (reason == MissedReason::kLockedOut) locked_out_ = miss;
         if (reason != MissedReason::kSigningFailed && reason != MissedReason::kPublishFailed) continue;
         const std::uint64_t before = lost_ ? lost_->slot.value / slots_per_epoch_ : 0;

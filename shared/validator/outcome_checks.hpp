@@ -17,7 +17,6 @@
 
 #include "shared/duties/attestation/slot_report.hpp"
 #include "shared/duties/duty_report.hpp"
-#include "shared/protection/member_status.hpp"
 #include "shared/validator/health.hpp"
 #include "shared/validator/outcome_window.hpp"
 
@@ -35,8 +34,7 @@ public:
 
     [[nodiscard]] static bool head_is_old(const Now& now);
 
-    void on_report(const duties::SlotReport& report, const std::vector<protection::MemberStatus>& protectors,
-                   std::size_t quorum);
+    void on_report(const duties::SlotReport& report);
     // True for a proposal that was missed because no beacon node produced or accepted the block.
     bool on_duty_report(const duties::DutyReport& report);
     [[nodiscard]] std::vector<HealthCheck> all(const Now& now, const OutcomeWindow& window) const;

@@ -31,6 +31,7 @@ void report_refusal(SlotReport& report, const protection::Denial& denial, const 
                     ValidatorIndex index) {
     const ValidatorNames validator{index};
     if (denial.kind == protection::Denial::Kind::kFenced) return report.miss(MissedReason::kFenced, validator, denial.reason);
+    if (denial.bounded) return report.miss(MissedReason::kBelowFloor, validator, denial.reason);
     const auto* record = std::get_if<protection::AttestationMark>(&denial.record);
     const bool surrounds = record != nullptr && data.source.epoch < record->source && data.target.epoch > record->target;
     if (!surrounds) return report.miss(MissedReason::kRefused, validator, denial.reason);

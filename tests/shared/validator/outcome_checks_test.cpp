@@ -20,7 +20,7 @@ protected:
         report.epoch = Epoch{slot / 8};
         report.due = 4;
         report.miss(reason, 1, "why");
-        checks.on_report(report, {}, 0);
+        checks.on_report(report);
     }
     [[nodiscard]] HealthCheck at(std::uint64_t slot, const std::string& name) const {
         return find_check(checks.all({Slot{slot}, true, Slot{slot}}, OutcomeWindow{8}), name);
