@@ -126,7 +126,7 @@ TEST(Checks, BeforeTheFirstSample_NothingIsGood) {
 
 TEST(HaltsCheck, FailsHealthAndMovesNoDuty) {
     Checks checks{1, 1};
-    checks.sample({{"halts", false, "all are halted", false}}, WallTime{});
+    checks.sample({{"halts", false, "all are halted", true}}, WallTime{});
     EXPECT_TRUE(checks.ok());
     EXPECT_TRUE(checks.able());
     EXPECT_FALSE(checks.healthy());

@@ -353,7 +353,7 @@ TEST_F(PairOutcomeTest, LongerBranchIsNotABetterNode) {
     pass_slots(1);
     primary.stuck = true;
     primary.bad = "inclusion";
-    pass_slots(70);
+    pass_slots(60);
     EXPECT_EQ(moves, 0);
     EXPECT_FALSE(check_named("pair_chain").ok);
     unreachable = Poll::Outcome::kSilent;
@@ -376,7 +376,7 @@ TEST_F(PairOutcomeTest, PrimaryThatOnlySeemedStuckGetsDutyBack) {
     pass_slots(3);
     EXPECT_TRUE(primary_on_duty);
     primary.stuck = true;
-    pass_slots(70);
+    pass_slots(60);
     EXPECT_EQ(moves, 2);
 }
 

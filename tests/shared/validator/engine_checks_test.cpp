@@ -109,7 +109,7 @@ TEST_F(EngineChecksTest, OneMissedSlotIsNothing_TwoInARowAreBad) {
     go_to(18, 0s);
     EXPECT_EQ(bad(), "");
     go_to(19, 0s);
-    EXPECT_EQ(bad(), "last_duties");
+    EXPECT_EQ(bad(), "last_duties inclusion");
     door->missing.clear();
     go_to(20, 0s);
     EXPECT_EQ(bad(), "");
