@@ -134,6 +134,8 @@ class Verdicts(DaemonTest):
         self.assertEqual(self.octets("/v1/attestations", body)[1], [octets.Verdict("refused", 9, None)])
         self.assertTrue(self.daemon.get(f"/v1/records?pubkey={to_hex(key(40))}")["halted"])
         self.assertEqual(self.daemon.post("/v1/halts", halt, method="DELETE")["changed"], "2")
+        self.assertEqual(self.octets("/v1/attestations", body)[1], [octets.Verdict("refused", 10, None)])
+        self.daemon.declare_complete()
         self.assertEqual(self.octets("/v1/attestations", body)[1], [octets.Verdict("approved", 0, None)])
 
     def test_an_open_dispute_refuses_its_epoch_and_later_ones(self):
@@ -400,6 +402,7 @@ class Fenced(DaemonTest):
         cls.starting = cls.all_statuses()
         cls.peer.seen_of_p1 = "0.0"
         wait_until(lambda: cls.daemon.get("/v1/status")["state"] == "voting", TIMEOUT, "votes")
+        cls.daemon.declare_complete()
 
     @classmethod
     def all_statuses(cls):
@@ -461,6 +464,7 @@ class Fenced(DaemonTest):
         self.daemon.post("/v1/blocks", proposals(self.daemon, [(51, 60, 7)], generation=generation))
         self.daemon.post("/v1/halts", keys_request(self.daemon, [52]))
         self.daemon.post("/v1/validators", keys_request(self.daemon, [53]))
+        self.daemon.declare_complete()
         headers = {"holdfast-cluster": self.daemon.cluster_id, "holdfast-member": "p2"}
         all_of_it = octets.read_everything(self.daemon.call("GET", "/v1/records", headers).body)
         self.assertEqual((all_of_it.node, all_of_it.rejoining, all_of_it.epoch), ("p1", False, EPOCH))

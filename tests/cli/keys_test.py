@@ -74,7 +74,7 @@ class Import(KeysTest):
         self.assertIn("2 keys from Nimbus, 1 with its own settings; 1 more is disabled and skipped", output)
         self.assertFalse(os.path.exists(self.ours))
         self.assertIn("Imported 2 new keys into", self.import_(cluster, "--history", history))
-        cluster.protection("export", self.path("out.json"))
+        cluster.declare_complete().protection("export", self.path("out.json"))
         with open(self.path("out.json"), encoding="utf-8") as file:
             self.assertEqual(marks_of(file.read()), {key: (10, 20, 30) for key in self.keys})
         listed = json.loads(holdfast("keys", "list", "--keystores", self.ours, "--json"))
@@ -145,6 +145,7 @@ class Backup(KeysTest):
     def test_a_backup_can_be_imported_again(self):
         cluster = Cluster(self.run_, members=1, quorum=1, tls=False).start().wait_voting()
         cluster.protection("import", self.history(self.keys[:1]))
+        cluster.declare_complete()
         self.assertIn("give either public keys or --all", self.backup(cluster, code=2))
         self.assertIn("Copied 2 keys to", self.backup(cluster, "--all"))
         for name in os.listdir(self.path("copies")):
@@ -178,6 +179,7 @@ class Delete(KeysTest):
     def test_a_deleted_key_is_moved_with_its_history_and_halted(self):
         cluster = Cluster(self.run_, members=4, quorum=3, tls=False).start().wait_voting()
         self.import_(cluster, "--history", self.history(self.keys))
+        cluster.declare_complete()
         output = self.delete(cluster, self.keys[0])
         self.assertIn("Start it no earlier than epoch 22.", output)
         gone = self.ours + "-deleted"

@@ -24,13 +24,14 @@ class ProtectionTest(unittest.TestCase):
         self.addCleanup(self.run_.end)
 
     def cluster(self, name="home", **how):
-        return Cluster(self.run_, name, **how).start().wait_voting()
+        return Cluster(self.run_, name, **how).start().wait_voting().declare_complete()
 
     def file(self, value, name="in.json"):
         return write_json(self.run_.path(name), value)
 
     def exported(self, cluster, *words, code=0):
         path = self.run_.path("out.json")
+        cluster.declare_complete(code)
         cluster.protection("export", path, "--overwrite", *words, code=code)
         with open(path, encoding="utf-8") as file:
             return marks_of(file.read())
@@ -45,6 +46,18 @@ class Files(ProtectionTest):
             self.assertRegex(said, rf"{name} +yes +2 validators changed")
         self.assertEqual(self.exported(cluster), {key(1): (10, 20, 30), key(2): (11, 21, 31)})
         self.assertEqual(os.stat(self.run_.path("out.json")).st_mode & 0o777, 0o600)
+
+    def test_an_import_counts_as_missing_history_until_it_is_declared_complete(self):
+        cluster = self.cluster(members=1, quorum=1, tls=False)
+        cluster.protection("import", self.file(interchange({1: (10, 20, 30), 2: (11, 21, 31)})))
+        self.assertIn("--nothing-missing", cluster.protection("complete", key(1), code=2))
+        self.assertIn("or --all", cluster.protection("complete", "--nothing-missing", code=2))
+        self.assertIn("bounds ended: 1", cluster.protection("complete", key(1), "--nothing-missing"))
+        marks = marks_of(cluster.protection("export", "-"))
+        self.assertEqual(marks[key(1)], (10, 20, 30))
+        source, target, slot = marks[key(2)]
+        self.assertGreaterEqual(target, EPOCH)
+        self.assertEqual((source, slot // 32), (target - 1, target))
 
     def test_only_upwards_and_again_changes_nothing(self):
         cluster = self.cluster(members=1, quorum=1, tls=False)
@@ -296,6 +309,8 @@ class Keys(ProtectionTest):
         self.assertRegex(cluster.protection("lift", f"{key(1)[:8]}..{key(1)[-4:]}", code=2),
                          "is an abbreviated public key.*`holdfast protection halts` lists the halted keys in full")
         self.assertRegex(cluster.protection("lift", key(1)), r"(?s)1 no longer halted.*resumes after two epochs")
+        self.assertIn("records may be missing", self.vote(cluster, 1)["reason"])
+        cluster.declare_complete()
         self.assertEqual(self.vote(cluster, 1)["verdict"], "approved")
 
     def test_a_halt_that_not_all_members_have(self):
@@ -327,6 +342,7 @@ class Keys(ProtectionTest):
         with open(path, "w", encoding="utf-8") as file:
             file.write(f"{key(1)}\r\n\n{key(2)} \n")
         self.assertIn("2 newly enrolled", cluster.protection("enrol", "--keys", path))
+        cluster.declare_complete()
         self.assertEqual(self.vote(cluster, 1)["verdict"], "approved")
         self.assertEqual(self.vote(cluster, 2)["verdict"], "approved")
 

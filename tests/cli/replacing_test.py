@@ -46,6 +46,7 @@ class ReplacingTest(unittest.TestCase):
         for entry, node in zip(file["data"], marks):
             entry["pubkey"] = self.share(self.old, node)
         cluster.protection("import", write_json(self.path("signed.json"), file))
+        cluster.declare_complete()
 
     def exported(self, cluster):
         cluster.protection("export", self.path("out.json"), "--overwrite")
@@ -81,7 +82,8 @@ class ReplacingTest(unittest.TestCase):
         for _ in range(2):
             output = self.distributed(cluster, "take", new[2], *receipts)
             self.assertIn(f"node 0, 1, 3 of 4. Their last attestation is for epoch {EPOCH}", output)
-        self.assertEqual(self.exported(cluster)[self.share(new, 2)], (EPOCH - 2, EPOCH, 30))
+        self.assertGreaterEqual(self.exported(cluster)[self.share(new, 2)][0], EPOCH - 1, "the import sets a bound")
+        self.assertEqual(self.exported(cluster.declare_complete())[self.share(new, 2)], (EPOCH - 2, EPOCH, 30))
         self.assertIn("must destroy the old shares", output)
 
         # The node loses its protector's disk. However recent the receipts are, its new shares may have signed since.
@@ -100,8 +102,10 @@ class ReplacingTest(unittest.TestCase):
             self.distributed(cluster, "take", new[node], self.receipt(0), self.receipt(1), flag)
         for node, flag in ((2, "--no-receipts"), (3, "--no-letters")):
             self.distributed(cluster, "take", new[node], flag, "--yes")
-        exported = self.exported(cluster)
+        bounded = self.exported(cluster)
+        exported = self.exported(cluster.declare_complete())
         for node in range(4):
+            self.assertGreaterEqual(bounded[self.share(new, node)][0], EPOCH - 1)
             source, target, slot = exported[self.share(new, node)]
             self.assertEqual(source, EPOCH - 4 if node < 2 else 0)
             self.assertGreater(target, EPOCH)

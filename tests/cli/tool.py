@@ -113,6 +113,11 @@ class Cluster:
             tail += ["--wait", wait]
         return holdfast("protection", *words, *tail, code=code)
 
+    def declare_complete(self, code=0):
+        """Ends the bounds of the new databases and of imports, so that exports and verdicts show the records alone."""
+        self.protection("complete", "--all", "--nothing-missing", code=code)
+        return self
+
     def status(self, code=None):
         """The parsed status; any exit code unless one is named."""
         done = subprocess.run([program("holdfast"), "protection", "status", "--json", "--cluster", self.file("admin"),

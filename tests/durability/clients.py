@@ -164,8 +164,10 @@ class Controller(Client):
 
     def halt(self, keys, value):
         self.book.set_halted(keys, None)
-        self._post("POST" if value else "DELETE", "/v1/halts", {"instance": "primary", "generation": "0",
-                                                                "pubkeys": ["0x" + key.hex() for key in keys]})
+        request = {"instance": "primary", "generation": "0", "pubkeys": ["0x" + key.hex() for key in keys]}
+        self._post("POST" if value else "DELETE", "/v1/halts", request)
+        if not value:
+            self._post("POST", "/v1/complete", request)
         self.book.set_halted(keys, value)
 
     def _post(self, method, path, members):

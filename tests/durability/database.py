@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from .wire import Vote
 
 _HAS_VOTE, _HAS_DATA, _HAS_BLOCK, _HALTED = 1, 2, 4, 8
+_HAS_BOUND = 32
 
 
 @dataclass
@@ -168,6 +169,8 @@ class _Journal:
             if flags & _HAS_DATA:
                 self._take(128)
             block = self._block() if flags & _HAS_BLOCK else None
+            if flags & _HAS_BOUND:
+                self._take(16)
             if vote and (record.vote is None or vote.target > record.vote.target):
                 record.vote = vote
             if block and (record.block is None or block.target > record.block.target):
@@ -187,3 +190,10 @@ class _Journal:
 
     def _group_f(self):
         self._take(24)
+
+    def _group_n(self):
+        self._take(16)
+        self._ids()
+
+    def _group_o(self):
+        self._take(16)

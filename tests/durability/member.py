@@ -161,7 +161,7 @@ class Member:
                 raise Failed(f"{self.name} doesn't serve: {error}") from None
             if status["state"] == "stale":
                 self.book.lose(f"stale: it has forgotten what it had told others ({status['detail']})")
-            if status["state"] in ("voting", "stale"):
+            if status["state"] in ("voting", "rejoining", "stale"):
                 break
             if time.monotonic() > end:
                 raise Failed(f"{self.name} doesn't vote: {status['state']}, {status['detail']}")
@@ -170,6 +170,15 @@ class Member:
         position = tuple(int(part) for part in status["position"].split("."))
         if position < self.book.position:
             self.book.lose(f"it was at position {self.book.position}, after its restart it is at {position}")
+        if status["state"] != "stale":
+            self._declare_complete(status)
+
+    def _declare_complete(self, status):
+        """Ends all bounds of missing history, which would otherwise refuse in place of a lost record."""
+        body = {"cluster": status["cluster"], "genesis_validators_root": status["genesis_validators_root"],
+                "instance": "operator", "generation": "0", "pubkeys": []}
+        with Connection(self.port) as connection:
+            connection.request("POST", "/v1/complete?all=true", json.dumps(body).encode(), "content-type: application/json\r\n")
 
     def _rest(self):
         """Nobody asks anything for up to a second and a bit: the journal is folded then, or has just been, or will soon be."""

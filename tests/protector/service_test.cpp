@@ -239,6 +239,7 @@ TEST_F(ServiceTest, InterchangeOfAnInstance_HasNothingOfTheFuture) {
         ask("p1", kPrimary, "POST", "/v1/interchange", render_interchange(std::vector{entry}, root(99)), headers);
     EXPECT_EQ(ahead.status, 409);
     EXPECT_THAT(ahead.body, HasSubstr("--allow-future"));
+    declare_complete();
     EXPECT_EQ(vote_once(vote(98, 99, 6), 1, 5).outcome, Outcome::kApproved);
 }
 

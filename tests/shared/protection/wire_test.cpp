@@ -205,7 +205,7 @@ TEST(Wire, AnotherKindOrVersion_IsMalformed) {
             EXPECT_FALSE(kind.decode(other.bytes)) << kind.name << " read " << other.name;
         }
         std::string later = kind.bytes;
-        later[3] = '2';
+        later[3] = '9';
         const auto decoded = kind.decode(later);
         ASSERT_FALSE(decoded) << kind.name;
         EXPECT_THAT(decoded.error().message, HasSubstr(kind.bytes.substr(0, 4)));
