@@ -141,6 +141,7 @@ void Coordinator::compare_performance(const PolledAnswer& answer, SteadyTime now
     }
     std::optional<Performance> peer = answer.health ? answer.health->performance : peer_by_heartbeats(ours);
     if (peer && answer.health) discount_keys(answer.health->configuration, ours.progress, peer->progress);
+    peer_compared_ = peer.has_value();
     if (peer) peer_heads_ = peer->progress.heads;
     const bool was_better = comparison_ && comparison_->ours_is_better.exists();
     comparison_ = comparer_.compare(ours, peer, duty_.slot_duration(), duty_.slots_per_epoch(), now);
@@ -243,7 +244,8 @@ bool Coordinator::well() const {
     // handover.
     const bool unsuited = comparison_ && (comparison_->peer_is_better.misses_duties() || !comparison_->conflict.empty());
     if (!role_.on_duty()) return role_.ready() && !unsuited;
-    return checks_.able() && (role_.compares() || checks_.first_bad(Impact::kLosesDuties) == nullptr);
+    // A secondary that can compare the instances hands duty over itself. Otherwise the heartbeats ask for a takeover.
+    return checks_.able() && (peer_compared_ || checks_.first_bad(Impact::kLosesDuties) == nullptr);
 }
 
 void Coordinator::describe(HealthDocument& document) const {

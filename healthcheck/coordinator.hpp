@@ -147,6 +147,7 @@ private:
     std::optional<SteadyTime> same_at_;  // when the configurations last matched
     bool primary_on_duty_{false};
     Comparer comparer_;
+    bool peer_compared_{false};                      // at the last poll, by its response or its heartbeats
     std::optional<Comparison> comparison_;           // secondary only
     std::vector<validator::RecentHead> peer_heads_;  // from the last response, and from heartbeats since
     // The other instance's name, once known, and since when it has been unable to take over.

@@ -19,6 +19,7 @@ public:
     [[nodiscard]] std::vector<validator::HealthCheck> checks() const override {
         std::vector<validator::HealthCheck> all{{"beacon_nodes", true, "fit"}};
         if (all_halted) all.push_back({"halts", false, "all active validators are halted", true});
+        if (wrong_clock) all.push_back({"clock", false, "a day behind"});
         if (one_halted) all.push_back({"halts", false, "one validator is halted", false});
         return all;
     }
@@ -28,6 +29,7 @@ public:
     bool twin{false};
     bool all_halted{false};
     bool one_halted{false};
+    bool wrong_clock{false};
 };
 
 class CoordinatorTest : public testing::Test {
@@ -158,6 +160,19 @@ TEST_F(CoordinatorTest, FewerKeys_BlockNoTakeover_AndAreReportedUntilTheyArrive)
     pass(1s);
     EXPECT_TRUE(check("missing_keys").ok);
     EXPECT_THAT(coordinator->differences(), IsEmpty()) << "although the primary is still down";
+}
+
+TEST_F(CoordinatorTest, SecondaryThatLosesDutiesAndCannotCompare_AsksForATakeoverInItsHeartbeats) {
+    make_secondary();
+    poll(performing());
+    pass(1s);
+    poll(refused());
+    pass(1s);
+    coordinator->on_duty_begun(now);
+    EXPECT_TRUE(coordinator->well());
+    view.wrong_clock = true;
+    pass(2s);
+    EXPECT_FALSE(coordinator->well());
 }
 
 TEST_F(CoordinatorTest, AnotherCluster_BlocksATakeoverAtOnce) {

@@ -105,7 +105,7 @@ TEST_F(PeerTest, RemembersTheLastAnswer) {
     EXPECT_EQ(peer.silence(), seconds{3});
 }
 
-TEST_F(PeerTest, DifferencesAreAnObstacle) {
+TEST_F(PeerTest, DifferencesAreReported_AndNoObstacle) {
     health.configuration.key_count = 101;
     health.configuration.keys = "0x02";
     health.configuration.version = "2";
@@ -117,8 +117,8 @@ TEST_F(PeerTest, DifferencesAreAnObstacle) {
     ASSERT_EQ(differences.size(), 2U);
     EXPECT_FALSE(differences[0].accepted);
     EXPECT_TRUE(differences[1].accepted) << "the version may differ, and that is remembered";
-    EXPECT_EQ(role->rules_state(), "standby");
-    EXPECT_THAT(role->reason(), HasSubstr("100 here, 101 at the primary"));
+    EXPECT_EQ(role->rules_state(), "armed");
+    EXPECT_THAT(differences[0].sentence, HasSubstr("100 here, 101 at the primary"));
     health.configuration = ours;
     say();
     time.advance(seconds{2});
