@@ -18,6 +18,7 @@ enum class Call : std::uint8_t {
     kHeartbeats,
     kHalt,
     kLiftHalt,
+    kExchangeHalts,
     kEnrol,
     kRecordsOfEpoch,
     kRecordOfKey,

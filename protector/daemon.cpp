@@ -122,12 +122,14 @@ Result<void> Daemon::start(std::optional<protection::RejoinPlan> plan) {
     store.clock = &clock_;
     store.on_decided = watch_decisions(metrics_, clock_);
     HOLDFAST_TRY(StoredDisputes disputes, load_disputes(options_.data_directory));
+    HOLDFAST_TRY(StoredHalts halts, load_halts(options_.data_directory));
     HOLDFAST_TRY(store_, Store::open(std::move(store), io_.get_executor()));
+    HOLDFAST_TRY(add_copied_halts(halts, copied_halts_));
     if (const auto noted = note_database(options_.data_directory); !noted) log_warn("{}", noted.error().message);
     membership_.emplace(identity(), *store_, clock_);
     service_.emplace(Service::Parts{*store_, *membership_, clock_, workers_, metrics_, refusals_, certificates_,
                                     options_.tls.has_value(), [this](const std::string& name) { peers_->called_by(name); },
-                                    std::move(disputes)});
+                                    std::move(disputes), std::move(halts)});
     peers_.emplace(Peers::Parts{clock_, *http_, *membership_, refusals_, metrics_});
     following_.emplace(MembershipSync::Dependencies{clock_, *http_, *membership_, *store_});
     add_store_metrics(metrics_, *store_, *membership_);
@@ -213,6 +215,7 @@ Task<void> Daemon::rejoin() {
         end(complain(plan.error(), options_.cluster.members.size() == 1 ? kExitUsage : kExitFailed));
         co_return;
     }
+    copied_halts_ = co_await copy_halts(clock_, *http_, options_.cluster, options_.node_id);
     log_warn("Protector rejoined with the records of {} validators; it approves only above target epoch {} and block slot {}",
              plan.value().entries.size(), plan.value().floor.target.value, plan.value().floor.slot.value);
     const auto started = start(std::move(plan.value()));

@@ -50,6 +50,7 @@ private:
     std::optional<Peers> peers_;
     std::optional<MembershipSync> following_;
     std::optional<Rejoining> rejoining_;
+    std::vector<protection::HaltRecord> copied_halts_;  // by a rejoin
     std::optional<Bootstrap> bootstrap_;
     page::SharedPage page_{clock_, [this] { return make_page(); }};
     net::HttpServer server_;

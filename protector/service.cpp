@@ -69,9 +69,10 @@ Service::Answer Service::perform(Question& question) {
         case Call::kAcquire: return acquire(question);
         case Call::kBeat: return beat(question);
         case Call::kHeartbeats: return heartbeats(question);
-        case Call::kHalt:
-        case Call::kLiftHalt:
-        case Call::kEnrol: return change_keys(question);
+        case Call::kHalt: return halt(question);
+        case Call::kLiftHalt: return lift(question);
+        case Call::kExchangeHalts: return exchange_halts(question);
+        case Call::kEnrol: return enrol(question);
         case Call::kRecordsOfEpoch: return records_of_epoch(question);
         case Call::kRecordOfKey: return record_of_key(question);
         case Call::kHalts: return halts(question);

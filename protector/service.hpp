@@ -10,6 +10,7 @@
 
 #include "protector/access.hpp"
 #include "protector/dispute_store.hpp"
+#include "protector/halt_store.hpp"
 #include "protector/membership.hpp"
 #include "protector/refusals.hpp"
 #include "protector/store.hpp"
@@ -38,6 +39,7 @@ public:
         bool tls{false};                                       // else every role is granted to everybody
         std::function<void(const std::string&)> on_peer_call;  // another member has asked us; may be empty
         StoredDisputes disputes{};
+        StoredHalts halts{};
     };
     explicit Service(Parts parts);
 
@@ -72,6 +74,7 @@ private:
     protection::Heartbeats heartbeats_;
     Twins twins_;
     DisputeStore disputes_{std::move(parts_.disputes), parts_.workers};
+    HaltStore halts_{std::move(parts_.halts), parts_.store, parts_.membership, parts_.workers};
 
     [[nodiscard]] protection::StatusAnswer status(const protection::ClusterId& cluster) const;
     Answer perform(Question& question);
@@ -96,11 +99,15 @@ private:
     // service_disputes.cpp
     Answer disputes(Question& question);
     std::optional<Applied> refuse_disputed(const Question& question, const protection::AttestationRequest& request);
+    // service_halts.cpp
+    Answer halt(Question& question);
+    Answer lift(Question& question);
+    Answer exchange_halts(Question& question);
+    Answer halts(Question& question);
     // service_records.cpp
-    Answer change_keys(Question& question);  // halt, lift, enrol
+    Answer enrol(Question& question);
     Answer records_of_epoch(Question& question);
     Answer record_of_key(Question& question);
-    Answer halts(Question& question);
     Answer all_records(Question& question);
     Task<Refused> refuse_records(const Question& question, const std::string& asker);
     Answer export_interchange(Question& question);

@@ -1,4 +1,4 @@
-// The calls about what is recorded: halts, enrolment, records, interchange, integrity.
+// The calls about what is recorded: enrolment, records, interchange, integrity.
 #include <algorithm>
 #include <utility>
 
@@ -7,7 +7,6 @@
 #include "shared/base/json_writer.hpp"
 #include "shared/base/log.hpp"
 #include "shared/protection/bound.hpp"
-#include "shared/protection/halts.hpp"
 #include "shared/protection/import_check.hpp"
 #include "shared/protection/interchange.hpp"
 #include "shared/protection/wire.hpp"
@@ -28,11 +27,6 @@ bool accepts_octets(const net::ServerRequest& request) {
     return accept && accept->find(protection::kOctetType) != std::string_view::npos;
 }
 
-Command make_command(Call call, std::vector<PublicKey> keys, const protection::Bound& bound) {
-    if (call == Call::kEnrol) return EnrolCommand{std::move(keys), bound};
-    return HaltCommand{std::move(keys), call == Call::kHalt, bound};
-}
-
 void turn_bounds_into_records(std::vector<protection::MemberRecords::Entry>& entries, const protection::Bound& own) {
     for (auto& entry : entries) entry.record = with_bound_as_record(std::move(entry.record), own);
 }
@@ -43,24 +37,18 @@ std::string render_before(const protection::Cluster& cluster) {
     return text;
 }
 
-const char* done_word(Call call) {
-    if (call == Call::kEnrol) return "enrolled";
-    return call == Call::kHalt ? "halted" : "no longer halted";
-}
-
 }  // namespace
 
-Service::Answer Service::change_keys(Question& question) {
+Service::Answer Service::enrol(Question& question) {
     auto parsed = co_await parse(question, &protection::parse_keys_request);
     if (!parsed) co_return make_error(400, parsed.error().message);
     Refused refused = refuse(question, parsed.value().head);
     if (refused) co_return std::move(*refused);
-    const Call call = question.route.call;
     const std::string first = parsed.value().keys.empty() ? "" : to_short_hex(parsed.value().keys.front());
-    Command command = make_command(call, std::move(parsed.value().keys), parts_.membership.bound_now());
+    Command command = EnrolCommand{std::move(parsed.value().keys), parts_.membership.bound_now()};
     const Applied applied = co_await parts_.store.apply(std::move(command));
     if (applied.changed > 0) {
-        log_warn("{} validators {} by {}, first {}", applied.changed, done_word(call), question.client.text(), first);
+        log_warn("{} validators enrolled by {}, first {}", applied.changed, question.client.text(), first);
     }
     co_return json_response(render(protection::KeysAnswer{parts_.membership.node(), applied.changed}));
 }
@@ -89,13 +77,6 @@ Service::Answer Service::record_of_key(Question& question) {
     if (!record) co_return make_error(404, "no record of validator " + to_hex(key.value()));
     record->bound = std::max(record->bound, parts_.membership.bound());
     co_return json_response(protection::render_record(parts_.membership.node(), key.value(), *record));
-}
-
-Service::Answer Service::halts(Question& /*question*/) {
-    protection::HaltsResponse answer;
-    answer.halts = co_await parts_.store.halts();
-    answer.node = parts_.membership.node();
-    co_return json_response(render(answer));
 }
 
 Service::Answer Service::all_records(Question& question) {

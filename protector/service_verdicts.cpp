@@ -93,6 +93,7 @@ Service::Answer Service::attestations(Question& question) {
     protection::AttestationRequest& request = parsed.value();
     Refused refused = refuse(question, request.head);
     if (refused) co_return std::move(*refused);
+    if (halts_.may_lack_flags()) co_await halts_.flag_covered(request.keys);
     if (request.data) {
         const ethereum::AttestationData& data = *request.data;
         if (ethereum::type_of(request.domain) != ethereum::kDomainBeaconAttester) {
@@ -119,6 +120,7 @@ Service::Answer Service::blocks(Question& question) {
     protection::BlockRequest& request = parsed.value();
     Refused refused = refuse(question, request.head);
     if (refused) co_return std::move(*refused);
+    if (halts_.may_lack_flags()) co_await halts_.flag_covered(request.keys);
     Command command = make_command(request, make_asker(question, request.head));
     Applied applied = co_await parts_.store.apply(std::move(command));
     HttpResponse response = co_await render_verdicts(question, std::move(request.head), std::move(request.keys),

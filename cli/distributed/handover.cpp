@@ -6,6 +6,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "cli/protection/halts.hpp"
 #include "cli/protection/history.hpp"
 #include "cli/protection/recorded_history.hpp"
 #include "shared/base/file.hpp"
@@ -35,13 +36,6 @@ protection::Floor current_floor(const protection::ChainIdentity& chain) {
 std::string describe_floor(const protection::Floor& floor) {
     return "attests from epoch " + to_string(floor.target + 1) + " and signs blocks from slot " + to_string(floor.slot + 1) +
            ".";
-}
-
-std::vector<MemberOutcome> halt_shares(const Connection& connection, std::vector<PublicKey> shares) {
-    const protection::KeysRequest request{connection.head(), std::move(shares)};
-    return keys_outcomes(
-        ask_all(connection.cluster, connection.tls, protection::halt_call(request), {.retry_for = connection.wait}),
-        "shares newly halted");
 }
 
 struct RecordedWatermarks {
@@ -102,7 +96,7 @@ Result<Stop> stop_node(const Connection& connection, const distributed::NodeFold
     if (readable && !options.never_signed && watermarks_of(before.records, old.lock, old.node).known == 0)
         return unknown_shares(old);
     Stop stop;
-    stop.outcomes = halt_shares(connection, shares_of(old));
+    stop.outcomes = send_halt(connection, protection::HaltReason::kReplaced, shares_of(old), "shares newly halted");
     // Read after the halt, so that no later approval is missing.
     const RecordedHistory recorded = read_recorded_history(connection);
     for (std::size_t i = 0; i < stop.outcomes.size(); ++i) {

@@ -6,6 +6,7 @@
 #include "cli/keys/key_choice.hpp"
 #include "cli/keys/key_copies.hpp"
 #include "cli/keys/keys_commands.hpp"
+#include "cli/protection/halts.hpp"
 #include "cli/shell_word.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/program.hpp"
@@ -43,10 +44,7 @@ std::string lift_command(const Connection& connection, const std::vector<PublicK
 // After this the protectors approve nothing for these keys, even for another instance that still has them, so the exported
 // records are final.
 Result<void> halt(const Connection& connection, const std::vector<PublicKey>& keys) {
-    const protection::KeysRequest request{connection.head(), keys};
-    const auto outcomes = keys_outcomes(
-        ask_all(connection.cluster, connection.tls, protection::halt_call(request), {.retry_for = connection.wait}),
-        "newly halted");
+    const auto outcomes = send_halt(connection, protection::HaltReason::kMoved, keys, "newly halted");
     if (exit_code(outcomes, connection.cluster.quorum) != kExitFailed) return success();
     return failure(ErrorCode::kUnavailable,
                    render_table(outcomes) +

@@ -1,7 +1,10 @@
 // `holdfast protection enrol`, `halt` and `lift`.
 #include <algorithm>
 #include <cstdio>
+#include <iterator>
+#include <optional>
 #include <set>
+#include <utility>
 
 #include "cli/keys.hpp"
 #include "cli/keys/installed_keys.hpp"
@@ -10,22 +13,17 @@
 #include "cli/protection/protection_commands.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/program.hpp"
+#include "shared/base/text.hpp"
 
 namespace holdfast::cli {
 
 namespace {
 
-// A command that changes the state of validators, selected by public key.
-struct KeysCommand {
-    const char* program{nullptr};
-    const char* summary{nullptr};
-    const char* examples{nullptr};
-    protection::AdminCall<std::uint64_t> (*call)(const protection::KeysRequest&){nullptr};
-    const char* done{nullptr};     // follows the count in each protector's row
-    const char* meaning{nullptr};  // printed if only a quorum succeeded
-    bool halts{false};
-    const char* caution{nullptr};  // printed to standard error afterwards, if may_include_shares()
-    const char* note{nullptr};     // printed after a success
+// The options of a command that changes the state of validators, selected by public key.
+struct KeysOptions {
+    Connection connection;
+    std::vector<PublicKey> keys;
+    bool all{false};  // only `lift` has this option
 };
 
 // The `keys` that no protector has seen before. Without this check, halting a mistyped key would look like success.
@@ -51,70 +49,156 @@ void write_never_seen(JsonWriter& json, const std::vector<PublicKey>& keys) {
     json.list("never_seen", keys, [&](const PublicKey& key) { json.value(key); });
 }
 
-int run_keys(const KeysCommand& command, const Words& words) {
-    Connection connection;
+// Returns an exit code if the command must not run.
+std::optional<int> read_keys_options(const char* program, OptionSet& set, const Words& words, KeysOptions& options) {
     std::string file;
     Words operands;
-    OptionSet set{command.program, command.summary, command.examples};
-    connection.declare(set);
+    options.connection.declare(set);
     set.text({.name = "keys", .value = "FILE", .help = "file with one public key per line"}, file);
-    const Form form{.program = command.program, .operands = "KEY...", .operands_max = protection::kRequestKeysMax};
+    const Form form{.program = program, .operands = "KEY...", .operands_max = protection::kRequestKeysMax};
     if (const auto code = read_words(set, form, words, operands)) return *code;
-    protection::KeysRequest request{connection.head(), {}};
     Problems problems;
-    for (const std::string& text : operands) add_key(text, request.keys, problems);
-    if (!file.empty()) add_keys_of(file, request.keys, problems);
-    if (problems.empty() && request.keys.empty())
+    for (const std::string& text : operands) add_key(text, options.keys, problems);
+    if (!file.empty()) add_keys_of(file, options.keys, problems);
+    if (options.all && (!operands.empty() || !file.empty()))
+        problems.emplace_back("give either --all or public keys, not both");
+    if (problems.empty() && options.keys.empty() && !options.all)
         problems.emplace_back("give at least one public key, or a file of keys with --keys");
-    if (request.keys.size() > protection::kRequestKeysMax) problems.emplace_back("more than 100000 keys; give fewer at a time");
-    if (!problems.empty()) return complain(command.program, problems);
-    const auto replies = ask_all(connection.cluster, connection.tls, command.call(request), {.retry_for = connection.wait});
-    const std::vector<PublicKey> unseen = command.halts ? never_seen(connection, request.keys) : std::vector<PublicKey>{};
-    const MoreJson more = [&](JsonWriter& json) {
-        if (command.halts) write_never_seen(json, unseen);
-    };
-    const int code =
-        tell(keys_outcomes(replies, command.done), connection.cluster.quorum, connection.json, command.meaning, more);
-    for (const PublicKey& key : unseen) {
-        if (connection.json) break;
-        std::printf("! no protector has ever seen %s: check the key\n", to_hex(key).c_str());
+    if (options.keys.size() > protection::kRequestKeysMax) problems.emplace_back("more than 100000 keys; give fewer at a time");
+    if (!problems.empty()) return complain(program, problems);
+    return std::nullopt;
+}
+
+// A lift names the halts that the operator is shown, so it ends none that is raised meanwhile.
+struct LiftPlan {
+    protection::Lift lift;
+    std::vector<protection::HaltRecord> ending;
+    std::vector<protection::HaltRecord> kept;
+};
+
+LiftPlan plan_lift_of_keys(const Halts& halts, const std::vector<PublicKey>& keys) {
+    LiftPlan plan{{keys, std::set<protection::HaltId>{}, false}, halts_of(halts, keys), {}};
+    for (const protection::HaltRecord& halt : plan.ending) plan.lift.ids.value().insert(halt.id);
+    return plan;
+}
+
+// Leaves out every key that must not resume unless the operator names it.
+LiftPlan plan_lift_of_all(const Halts& halts) {
+    LiftPlan plan{{{}, std::set<protection::HaltId>{}, true}, {}, {}};
+    std::vector<PublicKey> keys;
+    for (const auto& [key, at] : halts.validators) keys.push_back(key);
+    std::set<PublicKey> staying;
+    for (protection::HaltRecord& halt : halts_of(halts, keys)) {
+        if (protection::is_incident(halt.reason)) continue;
+        staying.insert(halt.keys.begin(), halt.keys.end());
+        plan.kept.push_back(std::move(halt));
     }
-    if (command.note != nullptr && code == kExitDone && !connection.json) std::printf("%s\n", command.note);
-    if (command.caution != nullptr && may_include_shares(connection, request.keys))
-        std::fprintf(stderr, "%s\n", command.caution);
-    return code;
+    for (const protection::HaltRecord* halt : halts.records.active()) {
+        if (!protection::is_incident(halt->reason)) continue;
+        plan.lift.ids.value().insert(halt->id);
+        plan.ending.push_back(*halt);
+    }
+    std::ranges::copy_if(keys, std::back_inserter(plan.lift.keys),
+                         [&](const PublicKey& key) { return !staying.contains(key); });
+    return plan;
+}
+
+void print_lift_plan(const LiftPlan& plan) {
+    if (!plan.ending.empty()) std::puts("Lifting:");
+    for (const protection::HaltRecord& halt : plan.ending) {
+        std::printf("  %s: %s\n", count_text(halt.keys.size(), "key").c_str(), describe(halt).c_str());
+        if (protection::is_permanent(halt.reason))
+            std::puts("  ! If another client still signs for such a validator, it will be slashed.");
+    }
+    if (!plan.kept.empty()) std::printf("Not lifted by --all:\n%s", explain_halts(plan.kept).c_str());
+    if (!plan.ending.empty() || !plan.kept.empty()) std::puts("");
+}
+
+bool may_lift_shares(const KeysOptions& options, const LiftPlan& plan) {
+    const auto has = [&plan](protection::HaltReason reason) {
+        return std::ranges::count(plan.ending, reason, &protection::HaltRecord::reason) > 0;
+    };
+    return has(protection::HaltReason::kReplaced) || (!options.all && may_include_shares(options.connection, options.keys));
 }
 
 }  // namespace
 
 int run_protection_enrol(const Words& words) {
-    return run_keys(
-        {"holdfast protection enrol", "enrol validators in a cluster that refuses unknown ones",
-         "Example:\n  holdfast protection enrol 0x8f.. 0x91.. --cluster /etc/holdfast/cluster.toml --operator admin\n",
-         protection::enrol_call, "newly enrolled", "A quorum has enrolled these validators, so they can sign."},
-        words);
+    constexpr const char* kEnrolProgram = "holdfast protection enrol";
+    KeysOptions options;
+    OptionSet set{
+        kEnrolProgram, "enrol validators in a cluster that refuses unknown ones",
+        "Example:\n  holdfast protection enrol 0x8f.. 0x91.. --cluster /etc/holdfast/cluster.toml --operator admin\n"};
+    if (const auto code = read_keys_options(kEnrolProgram, set, words, options)) return *code;
+    const Connection& connection = options.connection;
+    const protection::KeysRequest request{connection.head(), options.keys};
+    const auto replies =
+        ask_all(connection.cluster, connection.tls, protection::enrol_call(request), {.retry_for = connection.wait});
+    return tell(keys_outcomes(replies, "newly enrolled"), connection.cluster.quorum, connection.json,
+                "A quorum has enrolled these validators, so they can sign.");
 }
 
 int run_protection_halt(const Words& words) {
-    return run_keys(
-        {"holdfast protection halt",
-         "stop all approvals for the given validators, for every instance, until the halt is lifted",
-         "Example:\n  holdfast protection halt 0x8f.. --cluster /etc/holdfast/cluster.toml --operator admin\n"
-         "  holdfast protection halt --keys leaving.txt --cluster /etc/holdfast/cluster.toml --operator admin\n",
-         protection::halt_call, "newly halted", "A quorum has halted these validators, so they cannot get an approval.", true},
-        words);
+    constexpr const char* kHaltProgram = "holdfast protection halt";
+    KeysOptions options;
+    OptionSet set{kHaltProgram, "stop all approvals for the given validators, for every instance, until the halt is lifted",
+                  "Example:\n  holdfast protection halt 0x8f.. --cluster /etc/holdfast/cluster.toml --operator admin\n"
+                  "  holdfast protection halt --keys leaving.txt --cluster /etc/holdfast/cluster.toml --operator admin\n"};
+    if (const auto code = read_keys_options(kHaltProgram, set, words, options)) return *code;
+    const Connection& connection = options.connection;
+    const auto outcomes = send_halt(connection, protection::HaltReason::kManual, options.keys, "newly halted");
+    const std::vector<PublicKey> unseen = never_seen(connection, options.keys);
+    const int code = tell(outcomes, connection.cluster.quorum, connection.json,
+                          "A quorum has halted these validators, so they cannot get an approval.",
+                          [&unseen](JsonWriter& json) { write_never_seen(json, unseen); });
+    if (connection.json) return code;
+    for (const PublicKey& key : unseen) std::printf("! no protector has ever seen %s: check the key\n", to_hex(key).c_str());
+    return code;
 }
 
 int run_protection_lift(const Words& words) {
-    return run_keys({"holdfast protection lift",
-                     "lift the halt of the given validators; never use it on key shares stopped by `holdfast distributed stop`",
-                     "Example:\n  holdfast protection lift 0x8f.. --cluster /etc/holdfast/cluster.toml --operator admin\n",
-                     protection::lift_call, "no longer halted", "A quorum approves these validators' messages again.", false,
-                     "If one of these keys is a share stopped by `holdfast distributed stop`, halt it again immediately: new "
-                     "shares have replaced it, and signing with both gets the validator slashed.",
-                     "A key that was halted because another client used it resumes after two epochs without activity. Until "
-                     "then, `holdfast status` may still report it as halted."},
-                    words);
+    constexpr const char* kLiftProgram = "holdfast protection lift";
+    KeysOptions options;
+    OptionSet set{kLiftProgram,
+                  "lift the halt of the given validators; never use it on key shares stopped by `holdfast distributed stop`",
+                  "Examples:\n  holdfast protection lift 0x8f.. --cluster /etc/holdfast/cluster.toml --operator admin\n"
+                  "  holdfast protection lift --all\n"};
+    set.toggle({.name = "all",
+                .help = "lift the halts after a second signer or a slashing; moved, replaced, slashed and manually halted keys "
+                        "stay halted",
+                .in_file = false},
+               options.all);
+    if (const auto code = read_keys_options(kLiftProgram, set, words, options)) return *code;
+    const Connection& connection = options.connection;
+    const Halts halts = query_halts(connection, {.retry_for = connection.wait, .quorum_suffices = true});
+    const char* const meaning = "A quorum approves these validators' messages again.";
+    // Fewer protectors may not know every reason.
+    if (exit_code(halts.outcomes, connection.cluster.quorum) == kExitFailed) {
+        std::vector<MemberOutcome> outcomes = halts.outcomes;
+        for (MemberOutcome& outcome : outcomes) {
+            if (std::exchange(outcome.done, false)) outcome.sentence = "nothing lifted: too few protectors listed their halts";
+        }
+        return tell(outcomes, connection.cluster.quorum, connection.json, meaning);
+    }
+    const LiftPlan plan = options.all ? plan_lift_of_all(halts) : plan_lift_of_keys(halts, options.keys);
+    if (!connection.json) print_lift_plan(plan);
+    const auto replies = ask_all(connection.cluster, connection.tls, protection::lift_call(connection.head(), plan.lift),
+                                 {.retry_for = connection.wait});
+    const MoreJson more = [&plan](JsonWriter& json) {
+        write_reasons(json, "lifted", plan.ending);
+        write_reasons(json, "kept", plan.kept);
+    };
+    const int code =
+        tell(keys_outcomes(replies, "no longer halted"), connection.cluster.quorum, connection.json, meaning, more);
+    if (code == kExitDone && !connection.json)
+        std::puts("A lifted key counts as imported: it resumes after two epochs without activity. No restart is needed.");
+    if (may_lift_shares(options, plan)) {
+        std::fputs(
+            "If one of these keys is a share stopped by `holdfast distributed stop`, halt it again immediately: new shares "
+            "have replaced it, and signing with both gets the validator slashed.\n",
+            stderr);
+    }
+    return code;
 }
 
 }  // namespace holdfast::cli

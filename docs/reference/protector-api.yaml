@@ -208,6 +208,16 @@ paths:
       x-roles: [instance, operator]
       parameters:
         - $ref: '#/components/parameters/Seen'
+        - name: id
+          in: query
+          description: A new number, the same for all protectors. Without it, the protector chooses one.
+          schema:
+            $ref: '#/components/schemas/Number'
+        - name: reason
+          in: query
+          description: '`manual`, `moved` or `replaced`; by default `unspecified`'
+          schema:
+            type: string
       requestBody:
         required: true
         content:
@@ -242,6 +252,16 @@ paths:
       x-roles: [operator]
       parameters:
         - $ref: '#/components/parameters/Seen'
+        - name: ids
+          in: query
+          description: Lifts only these halts, given as numbers separated by commas
+          schema:
+            type: string
+        - name: whole
+          in: query
+          description: If `true`, the halts in `ids` end for all their keys
+          schema:
+            type: string
       requestBody:
         required: true
         content:
@@ -255,6 +275,41 @@ paths:
             application/json:
               schema:
                 $ref: '#/components/schemas/KeysAnswer'
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '405':
+          $ref: '#/components/responses/WrongMethod'
+        '409':
+          $ref: '#/components/responses/Conflict'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedForm'
+        '503':
+          $ref: '#/components/responses/NotVoting'
+  /v1/halts/exchange:
+    post:
+      operationId: exchangeHalts
+      summary: Merge halt records and return all
+      description: Instances call this once a slot, and send records only if the digests differ.
+      x-roles: [instance, operator]
+      parameters:
+        - $ref: '#/components/parameters/Seen'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/HaltExchangeRequest'
+      responses:
+        '200':
+          description: The merged records are on disk
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/HaltExchangeAnswer'
         '400':
           $ref: '#/components/responses/BadRequest'
         '403':
@@ -351,7 +406,7 @@ paths:
       x-roles:
         target_epoch: [instance, member]
         pubkey: [instance, member, operator]
-        halted: [instance, operator]
+        halted: [instance, member, operator]
         none: [member]
       parameters:
         - $ref: '#/components/parameters/Cluster'
@@ -382,6 +437,11 @@ paths:
         - name: bounds
           in: query
           description: With all records. If `true`, bounds are sent as such; otherwise they are merged into the records.
+          schema:
+            type: string
+        - name: records
+          in: query
+          description: With `halted`. If `true`, adds the halt records.
           schema:
             type: string
         - name: holdfast-member
@@ -1217,10 +1277,78 @@ components:
           $ref: '#/components/schemas/Name'
         changed:
           $ref: '#/components/schemas/Number'
+    HaltKeys:
+      type: array
+      items:
+        $ref: '#/components/schemas/PublicKey'
+    HaltRecords:
+      type: array
+      items:
+        type: object
+        required: [id, reason, time_ms, pubkeys]
+        properties:
+          id:
+            $ref: '#/components/schemas/Number'
+          reason:
+            type: string
+          time_ms:
+            $ref: '#/components/schemas/Number'
+          evidence:
+            type: string
+          installation:
+            type: boolean
+          pubkeys:
+            $ref: '#/components/schemas/HaltKeys'
+          lifts:
+            type: array
+            items:
+              type: object
+              required: [time_ms, pubkeys]
+              properties:
+                time_ms:
+                  $ref: '#/components/schemas/Number'
+                pubkeys:
+                  $ref: '#/components/schemas/HaltKeys'
+          ended_ms:
+            $ref: '#/components/schemas/Number'
+    HaltExchangeRequest:
+      type: object
+      description: The field `generation` is ignored
+      additionalProperties: false
+      required: [cluster, instance, generation, genesis_validators_root, digest, records]
+      properties:
+        cluster:
+          $ref: '#/components/schemas/Bytes32'
+        instance:
+          $ref: '#/components/schemas/Name'
+        generation:
+          $ref: '#/components/schemas/Number'
+        request_id:
+          $ref: '#/components/schemas/Number'
+        genesis_validators_root:
+          $ref: '#/components/schemas/Bytes32'
+        digest:
+          $ref: '#/components/schemas/Bytes32'
+        records:
+          $ref: '#/components/schemas/HaltRecords'
+    HaltExchangeAnswer:
+      type: object
+      required: [node, digest, records, flagged]
+      properties:
+        node:
+          $ref: '#/components/schemas/Name'
+        digest:
+          $ref: '#/components/schemas/Bytes32'
+        records:
+          $ref: '#/components/schemas/HaltRecords'
+        flagged:
+          $ref: '#/components/schemas/HaltKeys'
     HaltsAnswer:
       type: object
       required: [node, halts]
       properties:
+        records:
+          $ref: '#/components/schemas/HaltRecords'
         node:
           $ref: '#/components/schemas/Name'
         halts:

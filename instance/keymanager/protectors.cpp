@@ -57,7 +57,7 @@ Task<Result<std::set<PublicKey>>> HttpProtectors::halted() {
 Task<Result<void>> HttpProtectors::halt(std::vector<PublicKey> keys) {
     protection::QuorumClient* const quorum = quorum_();
     if (quorum == nullptr) co_return failure(ErrorCode::kUnavailable, "not connected to the protectors yet");
-    co_return co_await quorum->halt(std::move(keys), clock_.steady() + kLimit);
+    co_return co_await quorum->halt(protection::HaltReason::kMoved, std::move(keys), clock_.steady() + kLimit);
 }
 
 Task<Result<std::map<std::string, Duration>>> HttpProtectors::instances() {

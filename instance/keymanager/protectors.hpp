@@ -35,7 +35,7 @@ public:
     virtual Task<Result<std::vector<Record>>> read(std::vector<PublicKey> keys) = 0;
     // The keys that get no approval until an operator lifts their halt.
     virtual Task<Result<std::set<PublicKey>>> halted() = 0;
-    // Halts the keys for all instances.
+    // Halts the keys for all instances, as moved.
     virtual Task<Result<void>> halt(std::vector<PublicKey> keys) = 0;
     // The age of the last heartbeat of every instance, including this one, that a quorum of protectors has seen since they
     // started.

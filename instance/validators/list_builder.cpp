@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <optional>
 #include <set>
 #include <utility>
 #include <vector>
@@ -33,9 +34,12 @@ std::vector<PublicKey> listed_keys(const validator::Engine& engine, const duties
 
 Suspension suspension_of(const validator::Engine& engine, const PublicKey& key) {
     const validator::EngineSafety& safety = *engine.safety();
+    using protection::HaltReason;
+    const std::optional<HaltReason> halt = safety.halts().reason(key);
+    if (halt == HaltReason::kSlashed || halt == HaltReason::kSlashing) return Suspension::kSlashing;
+    if (halt) return halt == HaltReason::kSecondSigner ? Suspension::kDoppelgangerFound : Suspension::kHalted;
     if (!safety.slashing().allows(key)) return Suspension::kSlashing;
     if (safety.doppelganger().rule().found().contains(key)) return Suspension::kDoppelgangerFound;
-    if (engine.is_halted(key)) return Suspension::kHalted;
     return safety.doppelganger().allows(key) ? Suspension::kNone : Suspension::kDoppelgangerCheck;
 }
 

@@ -5,6 +5,7 @@ holdfast_module(protection
             messages.cpp position.cpp quorum_member.cpp quorum_tally.cpp rejoin.cpp status_message.cpp membership_change.cpp verdict.cpp wire.cpp
             wire_parts.cpp wire_records.cpp witness.cpp own_files.cpp
             disputes.cpp dispute_messages.cpp http_quorum_disputes.cpp http_quorum_records.cpp key_record.cpp
+            halt_messages.cpp halt_records.cpp http_quorum_halts.cpp
             admin_calls.cpp admin_client.cpp import_check.cpp
             bound.cpp
     LINKS base net ethereum)

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "shared/base/json_reader.hpp"
+#include "shared/protection/halt_messages.hpp"
 #include "shared/protection/interchange.hpp"
 #include "shared/protection/key_record.hpp"
 
@@ -32,7 +33,7 @@ Result<StatusAnswer> verify_status(std::string_view body, const std::string& mem
 AdminCall<std::uint64_t> change_call(const char* method, const char* path, std::string body) {
     const auto read = [](const std::string& member, std::size_t, std::string_view text, std::uint64_t& count) -> Result<void> {
         HOLDFAST_TRY(const KeysAnswer response, verify_sender(parse_keys_answer(text), member));
-        count = response.changed;
+        count += response.changed;
         return success();
     };
     AdminCall<std::uint64_t> call{{}, read};
@@ -79,9 +80,24 @@ AdminCall<std::uint64_t> enrol_call(const KeysRequest& request) {
     return change_call("POST", "/v1/validators", render(request));
 }
 
-AdminCall<std::uint64_t> halt_call(const KeysRequest& request) { return change_call("POST", "/v1/halts", render(request)); }
+AdminCall<std::uint64_t> halt_call(const KeysRequest& request, HaltReason reason, HaltId id) {
+    return change_call("POST", halt_target(reason, id).c_str(), render(request));
+}
 
-AdminCall<std::uint64_t> lift_call(const KeysRequest& request) { return change_call("DELETE", "/v1/halts", render(request)); }
+AdminCall<std::uint64_t> lift_call(const RequestHead& head, const Lift& lift) {
+    constexpr std::size_t kTargetBytesMax = 4000;
+    const std::string body = render(KeysRequest{head, lift.keys});
+    std::string start = "/v1/halts";
+    if (lift.ids) start += lift.whole ? "?whole=true&ids=" : "?ids=";
+    AdminCall<std::uint64_t> call = change_call("DELETE", start.c_str(), body);
+    for (const HaltId id : lift.ids.value_or(std::set<HaltId>{})) {
+        if (call.requests.back().path.size() > kTargetBytesMax)
+            call.requests.push_back({.method = "DELETE", .path = start, .body = body});
+        std::string& target = call.requests.back().path;
+        target.append(target.ends_with('=') ? "" : ",").append(std::to_string(id));
+    }
+    return call;
+}
 
 AdminCall<std::uint64_t> import_call(std::string interchange) {
     return change_call("POST", "/v1/interchange", std::move(interchange));
@@ -142,6 +158,14 @@ AdminCall<std::vector<Halt>> halts_call() {
         return success();
     };
     return {{AdminRequest{.path = "/v1/records?halted=true"}}, read};
+}
+
+AdminCall<HaltsResponse> halt_records_call() {
+    const auto read = [](const std::string& member, std::size_t, std::string_view body, HaltsResponse& halts) -> Result<void> {
+        HOLDFAST_TRY(halts, verify_sender(parse_halts_response(body), member));
+        return success();
+    };
+    return {{AdminRequest{.path = "/v1/records?halted=true&records=true"}}, read};
 }
 
 AdminCall<std::vector<Dispute>> disputes_call(const DisputesRequest& request) {

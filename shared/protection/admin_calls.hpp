@@ -48,8 +48,8 @@ struct IntegrityReport {
 
 // Each of these yields the number of validators that the member changed.
 [[nodiscard]] AdminCall<std::uint64_t> enrol_call(const KeysRequest& request);
-[[nodiscard]] AdminCall<std::uint64_t> halt_call(const KeysRequest& request);
-[[nodiscard]] AdminCall<std::uint64_t> lift_call(const KeysRequest& request);
+[[nodiscard]] AdminCall<std::uint64_t> halt_call(const KeysRequest& request, HaltReason reason, HaltId id);
+[[nodiscard]] AdminCall<std::uint64_t> lift_call(const RequestHead& head, const Lift& lift);
 [[nodiscard]] AdminCall<std::uint64_t> import_call(std::string interchange);
 
 // Yields 1 if the member shortened or ended its waiting period, otherwise 0.
@@ -65,6 +65,8 @@ struct IntegrityReport {
 [[nodiscard]] AdminCall<RecordList> records_call(std::vector<PublicKey> keys);
 
 [[nodiscard]] AdminCall<std::vector<Halt>> halts_call();
+// The same with the halt records, which older protectors lack.
+[[nodiscard]] AdminCall<HaltsResponse> halt_records_call();
 // Sends the request's disputes, and yields all that the member then knows.
 [[nodiscard]] AdminCall<std::vector<Dispute>> disputes_call(const DisputesRequest& request);
 [[nodiscard]] AdminCall<IntegrityReport> integrity_call();

@@ -1,5 +1,6 @@
 #include "shared/protection/halts.hpp"
 
+#include "shared/protection/halt_messages.hpp"
 #include "shared/protection/json_forms.hpp"
 
 namespace holdfast::protection {
@@ -14,6 +15,7 @@ std::string render(const HaltsResponse& answer) {
                 out.member("known", halt.known);
             });
         });
+        if (!answer.records.empty()) write_halt_records(out, answer.records);
     });
     return out.take();
 }
@@ -37,6 +39,8 @@ Result<HaltsResponse> parse_halts_response(std::string_view text) {
             answer.node = json::read_name(reader);
         } else if (members.is(name, "halts", 2)) {
             reader.array([&] { read_halt(reader); });
+        } else if (members.is(name, "records", 4)) {
+            read_halt_records(reader, answer.records);
         } else {
             return false;
         }

@@ -7,6 +7,7 @@
 
 #include "shared/base/result.hpp"
 #include "shared/base/types.hpp"
+#include "shared/protection/halt_records.hpp"
 
 namespace holdfast::protection {
 
@@ -18,6 +19,7 @@ struct Halt {
 struct HaltsResponse {
     std::string node;
     std::vector<Halt> halts;
+    std::vector<HaltRecord> records{};  // with &records=true; older protectors have none
 };
 
 [[nodiscard]] std::string render(const HaltsResponse& answer);

@@ -49,7 +49,8 @@ public:
     Task<Result<std::vector<PublicKey>>> used_since(Epoch first, SteadyTime deadline) override;
     Task<Result<std::vector<RecordedAttestations>>> recorded_attestations(RecordQuery query, SteadyTime deadline) override;
     Task<Result<std::vector<std::optional<BlockMark>>>> recorded_blocks(PublicKey key, SteadyTime deadline) override;
-    Task<Result<void>> halt(std::vector<PublicKey> keys, SteadyTime deadline) override;
+    Task<Result<void>> halt(HaltReason reason, std::vector<PublicKey> keys, SteadyTime deadline) override;
+    Task<HaltExchange> exchange_halts(std::shared_ptr<const HaltRecords> known, SteadyTime deadline) override;
     [[nodiscard]] bool is_halted(const PublicKey& key) const override { return halted_.contains(key); }
     Task<DisputeExchange> exchange_disputes(std::vector<Dispute> known, SteadyTime deadline) override;
     [[nodiscard]] std::string instance() const override { return options_.instance; }
@@ -99,6 +100,7 @@ private:
     std::map<std::string, Told> told_;  // by each member, in answer to its last heartbeat
     Notifier beat_wanted_;
     std::unordered_set<PublicKey> halted_;
+    std::map<std::string, std::unordered_set<PublicKey>> older_flags_;  // last reported by each member without halt records
     // The responses to the last request for a generation. Their records are current until we ask for an approval.
     std::shared_ptr<Gathering<AcquireAnswer>> promises_;
 
@@ -129,6 +131,8 @@ private:
                                                         SteadyTime deadline);
 
     static Task<Result<RecordsAnswer>> records_since(MemberPtr member, Epoch first, SteadyTime deadline);
+
+    void flag_at_older_protector(const MemberHalts& response, const HaltRecords& known, SteadyTime deadline);
 
     Task<void> beat_for_ever(MemberPtr member, std::function<Beat()> beat);
     static Task<void> ask_status(MemberPtr member, SteadyTime deadline);

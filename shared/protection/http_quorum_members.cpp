@@ -1,4 +1,4 @@
-// The members themselves: status, heartbeats, halts.
+// The members themselves: status and heartbeats.
 #include <algorithm>
 #include <utility>
 
@@ -58,17 +58,6 @@ Task<void> HttpQuorumClient::warm(SteadyTime deadline) {
         asking.spawn("connection to protector", ask_status(member, deadline));
     }
     co_await asking.join();
-}
-
-Task<Result<void>> HttpQuorumClient::halt(std::vector<PublicKey> keys, SteadyTime deadline) {
-    const auto body = std::make_shared<const std::string>(render(KeysRequest{make_head(), std::move(keys)}));
-    auto gathering = std::make_shared<Gathering<KeysAnswer>>();
-    for (const MemberPtr& member : members_) {
-        requests_.spawn("halt at protector", ask_into(member, gathering, member->halt(body, deadline)));
-    }
-    co_await gather(gathering, deadline);
-    if (gathering->answers.size() < quorum()) co_return too_few(*gathering, "recorded the halt");
-    co_return success();
 }
 
 Task<Result<std::vector<std::vector<Heard>>>> HttpQuorumClient::heard(SteadyTime deadline) {

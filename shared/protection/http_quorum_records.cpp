@@ -21,10 +21,6 @@ Task<Result<RecordedAttestations>> read_attestations(std::shared_ptr<QuorumMembe
     if (!status) co_return status.error();
     result.floor = status.value().floor;
     result.highest_target = status.value().highest_target;
-    if (status.value().halted == 0) co_return result;
-    Result<std::vector<PublicKey>> halted = co_await member->halted_keys(deadline);
-    if (!halted) co_return halted.error();
-    result.halted = std::move(halted).value();
     co_return result;
 }
 

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <variant>
@@ -19,6 +20,7 @@
 #include "shared/protection/approver.hpp"
 #include "shared/protection/disputes.hpp"
 #include "shared/protection/generation.hpp"
+#include "shared/protection/halt_records.hpp"
 #include "shared/protection/member_status.hpp"
 #include "shared/protection/verdict.hpp"
 #include "shared/protection/witness.hpp"
@@ -47,9 +49,12 @@ public:
         co_return failure(ErrorCode::kUnavailable, "this quorum client cannot read records");
     }
     // Halts `keys` at all members; ok when Q have it on disk.
-    virtual Task<Result<void>> halt(std::vector<PublicKey> keys, SteadyTime deadline) = 0;
-    // The last verdicts on `key` brought no quorum, and a member said that it is halted. Known from the first message that is
-    // refused, until one is approved again.
+    virtual Task<Result<void>> halt(HaltReason reason, std::vector<PublicKey> keys, SteadyTime deadline) = 0;
+    // Sends each member the halts and lifts that it lacks, and returns theirs. Both name keys as recorded_key() does.
+    virtual Task<HaltExchange> exchange_halts(std::shared_ptr<const HaltRecords> known, SteadyTime deadline) = 0;
+    // The key under which the protectors know this validator.
+    [[nodiscard]] virtual PublicKey recorded_key(const PublicKey& key) const { return key; }
+    // As of the last exchange of halts, or of a later verdict on `key`.
     [[nodiscard]] virtual bool is_halted(const PublicKey& /*key*/) const { return false; }
     // Sends the checkpoint disputes that we know to all members, and returns those that they know.
     virtual Task<DisputeExchange> exchange_disputes(std::vector<Dispute> /*known*/, SteadyTime /*deadline*/) {

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "shared/protection/error_message.hpp"
-#include "shared/protection/halts.hpp"
 #include "shared/protection/key_record.hpp"
 #include "shared/protection/wire.hpp"
 
@@ -209,18 +208,8 @@ Task<Result<std::optional<BlockMark>>> QuorumMember::latest_block(PublicKey key,
     co_return record.value().record.record.block;
 }
 
-Task<Result<std::vector<PublicKey>>> QuorumMember::halted_keys(SteadyTime deadline) {
-    Question question{"GET", "/v1/records?halted=true", nullptr, kJsonType, true};
-    const auto text = co_await send(std::move(question), deadline);
-    const Result<HaltsResponse> answer = text ? parse_halts_response(text.value()) : text.error();
-    if (!answer) co_return answer.error();
-    std::vector<PublicKey> keys;
-    for (const Halt& halt : answer.value().halts) keys.push_back(halt.key);
-    co_return keys;
-}
-
-Task<Result<KeysAnswer>> QuorumMember::halt(std::shared_ptr<const std::string> body, SteadyTime deadline) {
-    Question question{"POST", "/v1/halts", std::move(body), kJsonType, true};
+Task<Result<KeysAnswer>> QuorumMember::halt(std::string target, std::shared_ptr<const std::string> body, SteadyTime deadline) {
+    Question question{"POST", std::move(target), std::move(body), kJsonType, true};
     const auto text = co_await send(std::move(question), deadline);
     Result<KeysAnswer> answer = text ? parse_keys_answer(text.value()) : text.error();
     const Result<void> same = answer ? check_node(answer.value().node) : success();

@@ -18,6 +18,14 @@
 
 namespace holdfast::protection {
 
+// One protector's response to an exchange of halts.
+struct MemberHalts {
+    std::string member;
+    bool keeps_records{false};
+    std::vector<HaltRecord> records{};
+    std::vector<PublicKey> flagged{};
+};
+
 // What fails fast (connection refused, 5xx) is asked again with the same bytes until the deadline, after a pause that grows. An
 // answer counts if it comes from the node that the cluster file names and belongs to the request; kMalformed or kRefused
 // otherwise, and that is not asked again.
@@ -38,8 +46,8 @@ public:
                                         bool with_earlier = false);
     // Once. Nothing if it has no block of that key.
     Task<Result<std::optional<BlockMark>>> latest_block(PublicKey key, SteadyTime deadline);
-    Task<Result<std::vector<PublicKey>>> halted_keys(SteadyTime deadline);
-    Task<Result<KeysAnswer>> halt(std::shared_ptr<const std::string> body, SteadyTime deadline);
+    Task<Result<MemberHalts>> exchange_halts(RequestHead head, std::shared_ptr<const HaltRecords> known, SteadyTime deadline);
+    Task<Result<KeysAnswer>> halt(std::string target, std::shared_ptr<const std::string> body, SteadyTime deadline);
     // Once; answered with all disputes that the protector knows.
     Task<Result<std::vector<Dispute>>> disputes(std::shared_ptr<const std::string> body, SteadyTime deadline);
     // Once, without repetition: the next heartbeat comes soon.

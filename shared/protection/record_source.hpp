@@ -28,7 +28,6 @@ struct RecordedAttestations {
     // With RecordQuery::with_status:
     Floor floor{};  // at or below it, the protector may have lost records
     Epoch highest_target{};
-    std::vector<PublicKey> halted{};
 };
 
 // Each call returns the responses of at least a quorum, or kUnavailable.

@@ -1,6 +1,7 @@
 #include "shared/validator/doppelganger.hpp"
 
 #include <algorithm>
+#include <iterator>
 
 namespace holdfast::validator {
 
@@ -18,15 +19,36 @@ void Doppelganger::add(const std::vector<PublicKey>& keys, Epoch now) {
             cleared_.emplace(key, now);
         } else {
             watched_.emplace(key, now);
+            imported_.insert_or_assign(key, now);
         }
     }
 }
 
 void Doppelganger::forget(const std::vector<PublicKey>& keys) {
+    suspend(keys);
+    for (const PublicKey& key : keys) imported_.erase(key);
+}
+
+void Doppelganger::suspend(const std::vector<PublicKey>& keys) {
     for (const PublicKey& key : keys) {
-        clear(key, {});
+        watched_.erase(key);
+        found_.erase(key);
+        doubted_.erase(key);
         cleared_.erase(key);
     }
+}
+
+void Doppelganger::on_lifted(const std::vector<PublicKey>& keys, Epoch now) {
+    std::vector<PublicKey> doubted;
+    std::ranges::copy_if(keys, std::back_inserter(doubted), [this](const PublicKey& key) { return in_doubt(key); });
+    forget(keys);
+    add(keys, now);
+    doubt(doubted, now);
+}
+
+std::optional<Epoch> Doppelganger::imported_in(const PublicKey& key) const {
+    const auto found = imported_.find(key);
+    return found == imported_.end() ? std::nullopt : std::optional{found->second};
 }
 
 Doppelganger::Shortcut Doppelganger::shortcut(const PublicKey& key, std::optional<Epoch> recorded, Epoch now) const {
@@ -36,16 +58,15 @@ Doppelganger::Shortcut Doppelganger::shortcut(const PublicKey& key, std::optiona
     if (recorded && *recorded + 1 >= now) return Shortcut::kSinceRecord;
     if (doubt) return Shortcut::kNone;
     const bool within_clearance = recorded && *recorded + kSilentEpochs >= now && watched_.contains(key);
-    const bool ours_before = cleared_.contains(key) || used_.contains(key);
-    return within_clearance || (check_gaps_ && ours_before) ? Shortcut::kRecentEpochs : Shortcut::kNone;
+    return within_clearance || (check_gaps_ && !imported_.contains(key)) ? Shortcut::kRecentEpochs : Shortcut::kNone;
 }
 
 bool Doppelganger::clear(const PublicKey& key, Epoch epoch) {
     renew(key, epoch);
     found_.erase(key);
     doubted_.erase(key);
-    used_.erase(key);
     if (watched_.erase(key) == 0) return false;
+    imported_.erase(key);
     cleared_.emplace(key, epoch);
     return true;
 }
@@ -73,7 +94,6 @@ std::size_t Doppelganger::watch_again(const std::vector<PublicKey>& keys, Epoch 
     for (const PublicKey& key : keys) {
         cleared_.erase(key);
         watched_.emplace(key, now);
-        used_.insert(key);
     }
     return keys.size();
 }

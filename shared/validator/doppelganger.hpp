@@ -50,8 +50,12 @@ public:
     void add(const std::vector<PublicKey>& keys, Epoch now);
     // They are no longer ours to watch; once they come back it begins anew.
     void forget(const std::vector<PublicKey>& keys);
+    // They are halted: neither watched nor cleared, until on_lifted().
+    void suspend(const std::vector<PublicKey>& keys);
+    // They count as imported in `now`.
+    void on_lifted(const std::vector<PublicKey>& keys, Epoch now);
     // This installation was the last known signer of the key, however long ago.
-    void on_earlier_use(const PublicKey& key) { used_.insert(key); }
+    void on_earlier_use(const PublicKey& key) { imported_.erase(key); }
 
     // `recorded`: the latest target that this installation asked approval for.
     [[nodiscard]] Shortcut shortcut(const PublicKey& key, std::optional<Epoch> recorded, Epoch now) const;
@@ -75,6 +79,9 @@ public:
 
     // Not of keys that were never added.
     [[nodiscard]] bool allows(const PublicKey& key) const { return cleared_.contains(key); }
+    // The epoch in which the key was added, as long as it was neither cleared nor found to have signed here before. Until the
+    // end of that epoch, its previous client may have signed.
+    [[nodiscard]] std::optional<Epoch> imported_in(const PublicKey& key) const;
     [[nodiscard]] bool in_doubt(const PublicKey& key) const { return doubted_.contains(key); }
     [[nodiscard]] std::size_t doubted() const { return doubted_.size(); }
     // Keys that are kept silent, with the epoch since which they are watched. They are cleared at the end of the second after.
@@ -86,8 +93,8 @@ private:
     bool check_gaps_;
     std::map<PublicKey, Epoch> watched_;
     std::map<PublicKey, Epoch> found_;
-    std::set<PublicKey> doubted_;                   // of watched_
-    std::set<PublicKey> used_;                      // watched, and ours before
+    std::set<PublicKey> doubted_;  // of watched_
+    std::unordered_map<PublicKey, Epoch> imported_;
     std::unordered_map<PublicKey, Epoch> cleared_;  // with the last epoch in which nobody else had it
 
     std::size_t watch_again(const std::vector<PublicKey>& keys, Epoch now);

@@ -13,6 +13,8 @@ using Shortcut = Doppelganger::Shortcut;
 
 // With several beacon nodes, the evidence of a single one never halts a key.
 constexpr std::size_t kNodesToHalt = 2;
+// A message is normally in a block, at every node, and evaluated within this many slots.
+constexpr std::uint64_t kSlotsToEvaluate = 4;
 
 }  // namespace
 
@@ -21,17 +23,20 @@ struct DoppelgangerWatch::Candidates {
     Shortcut shortcut;
     std::map<PublicKey, Epoch> keys{};   // with the epoch that they would be cleared for
     std::map<PublicKey, Slot> sought{};  // the keys to search for, each with its first slot
+    std::map<PublicKey, std::optional<Epoch>> recorded{};
+    bool needs_recent_head{true};
 };
 
 Task<Result<SignatureRecords>> DoppelgangerWatch::read_records() {
+    // Lifts and removals decide which records count.
+    if (!halts_.known()) co_await halts_.exchange(clock_.steady() + options_.call_timeout);
+    if (!halts_.known()) co_return failure(ErrorCode::kUnavailable, "too few protectors reported their halts");
     const Epoch now = current_epoch();
     const Epoch first = now - std::min(now.value, Doppelganger::kSilentEpochs);
     const protection::RecordQuery recent{first, now, std::nullopt, true};
     Result<SignatureRecords> records = co_await foreign_->read(recent);
     if (!records) co_return records;
-    for (const PublicKey& key : std::set{halted_}) note_halt(key, records.value().halted(key));
-    for (const auto& [key, epoch] : rule_.found()) note_halt(key, records.value().halted(key));
-    std::erase_if(never_attested_, [&records](const PublicKey& key) { return records.value().latest_own(key).has_value(); });
+    std::erase_if(never_attested_, [&](const PublicKey& key) { return last_signed(records.value(), key).has_value(); });
     if (records_read_) co_return records;
 
     // Older protectors report one epoch at a time. For them, read only the last two epochs in which any key attested.
@@ -45,12 +50,26 @@ Task<Result<SignatureRecords>> DoppelgangerWatch::read_records() {
     }
     if (!last) co_return last;
     records_read_ = true;
+    note_earlier_use(last.value());
+    co_return records;
+}
+
+void DoppelgangerWatch::note_earlier_use(const SignatureRecords& records) {
+    std::vector<PublicKey> doubted;
     for (const auto& [key, since] : rule_.watched()) {
-        if (!last.value().latest_own(key)) continue;
+        const std::optional<Epoch> recorded = last_signed(records, key);
+        if (!recorded) continue;
         rule_.on_earlier_use(key);
         never_attested_.erase(key);
+        if (recorded <= halts_.doubt()) doubted.push_back(key);
     }
-    co_return records;
+    if (doubted.empty()) return;
+    doubt_ = "before the restart, the chain had a message that the protectors have no record of";
+    rule_.doubt(doubted, current_epoch());
+}
+
+std::optional<Epoch> DoppelgangerWatch::last_signed(const SignatureRecords& records, const PublicKey& key) const {
+    return halts_.unless_imported_since(key, records.latest_own(key));
 }
 
 Task<bool> DoppelgangerWatch::review(SteadyTime deadline) {
@@ -64,9 +83,12 @@ Task<bool> DoppelgangerWatch::review(SteadyTime deadline) {
     Candidates recent{Shortcut::kSinceRecord};
     Candidates after_gap{Shortcut::kRecentEpochs};
     for (const PublicKey& key : keys) {
-        const std::optional<Epoch> recorded = records.value().latest_own(key);
+        const std::optional<Epoch> recorded = last_signed(records.value(), key);
         const Shortcut shortcut = rule_.shortcut(key, recorded, now);
-        if (shortcut == Shortcut::kRecentEpochs) after_gap.keys.emplace(key, now);
+        if (shortcut == Shortcut::kRecentEpochs) {
+            after_gap.keys.emplace(key, now);
+            after_gap.recorded.emplace(key, recorded);
+        }
         if (shortcut != Shortcut::kSinceRecord || !recorded) continue;
         rule_.renew(key, *recorded);
         if (!rule_.allows(key)) recent.keys.emplace(key, *recorded);
@@ -84,16 +106,15 @@ void DoppelgangerWatch::seek_since_last_signature(const SignatureRecords& record
     const Epoch now = current_epoch();
     const Slot oldest = spec.first_slot(now - std::min<std::uint64_t>(now.value, 1));
     const Slot last_signature = records.latest_own_slot().value_or(Slot{});
-    const bool blocks_since = last_signature + 1 < current_slot();
-    for (const auto& [key, since] : rule_.watched()) {
-        const std::optional<Epoch> recorded = records.latest_own(key);
-        if (rule_.shortcut(key, recorded, now) == Shortcut::kNone) continue;
-        if (recorded && records.halted(key)) {
-            // The message for which the other instance or an earlier process halted it may precede our last signature.
-            candidates.sought.emplace(key, oldest);
-        } else if (blocks_since && recorded < now) {
-            candidates.sought.emplace(key, std::clamp(last_signature, oldest, spec.first_slot(now)));
-        }
+    // After a short stop, a node that has fallen behind misses no more than the running process would have.
+    candidates.needs_recent_head = last_signature + std::max(kSlotsToEvaluate, spec.slots_per_epoch() / 4) < current_slot();
+    for (const auto& [key, index] : active_()) {
+        const std::optional<Epoch> recorded = last_signed(records, key);
+        if (!recorded || rule_.allows(key)) continue;
+        // The epoch of the key's own record was searched already, unless the installation stopped soon after that record.
+        const Slot own = records.latest_own_slot(key).value_or(Slot{});
+        const Slot from = std::max(oldest, own + kSlotsToEvaluate >= last_signature ? own : spec.first_slot(*recorded + 1));
+        if (from + 1 < current_slot() && is_searched(key, from)) candidates.sought.emplace(key, from);
     }
 }
 
@@ -104,11 +125,12 @@ Task<bool> DoppelgangerWatch::clear_by_blocks(Candidates candidates, SteadyTime 
     const Slot now = current_slot();
     const Slot epoch_start = spec.first_slot(spec.epoch_of(now));
     ScanRequest request;
+    if (candidates.needs_recent_head)
+        request.head_min = now - std::min(now.value, std::max<std::uint64_t>(2, spec.slots_per_epoch() / 4));
     if (after_gap) {
         request.blocks_from = epoch_start - std::min(epoch_start.value, spec.slots_per_epoch());
         // The previous epoch's last attestations are in a block of this one at the earliest.
-        request.head_min =
-            std::max(epoch_start, now - std::min(now.value, std::max<std::uint64_t>(2, spec.slots_per_epoch() / 4)));
+        request.head_min = std::max(request.head_min, epoch_start);
         for (const auto& [key, epoch] : candidates.keys) candidates.sought.emplace(key, *request.blocks_from);
     }
     ForeignSigners::Keys keys;
@@ -125,6 +147,8 @@ Task<bool> DoppelgangerWatch::clear_by_blocks(Candidates candidates, SteadyTime 
         const Result<ForeignMessages> messages = co_await foreign_->search(std::move(request), keys, enough, deadline);
         if (!messages) co_return false;
         on_foreign(messages.value());
+        // The other nodes may turn this into proof.
+        if (messages.value().nodes < nodes_.size()) co_await investigate(messages.value());
         if (messages.value().nodes < enough) co_return false;
         for (const auto& [key, message] : messages.value().by_key) candidates.keys.erase(key);
         for (const ValidatorIndex index : messages.value().unsure) {
@@ -135,7 +159,9 @@ Task<bool> DoppelgangerWatch::clear_by_blocks(Candidates candidates, SteadyTime 
 
     std::vector<PublicKey> cleared;
     for (const auto& [key, epoch] : candidates.keys) {
-        // A doubt may have come up since the candidates were chosen.
+        // A doubt, a lift or a new import may have come since the candidates were chosen.
+        if (rule_.imported_in(key) && !halts_.unless_imported_since(key, after_gap ? candidates.recorded[key] : epoch))
+            continue;
         const std::optional<Epoch> recorded = after_gap ? std::nullopt : std::optional{epoch};
         if (rule_.in_doubt(key) && rule_.shortcut(key, recorded, current_epoch()) == Shortcut::kNone) continue;
         if (rule_.clear(key, epoch)) cleared.push_back(key);
@@ -145,35 +171,63 @@ Task<bool> DoppelgangerWatch::clear_by_blocks(Candidates candidates, SteadyTime 
     co_return true;
 }
 
-// DutyBook drops an epoch while its attestations can still be included.
-void DoppelgangerWatch::update_sought(const duties::DutyBook& duties) {
+// DutyBook drops an epoch while its attestations can still be included, and has no duties of keys that must not sign. No stop
+// may hide a key's messages, so those duties are kept or fetched here.
+Task<void> DoppelgangerWatch::update_sought(const duties::DutyBook& duties) {
     const ethereum::ChainSpec spec = nodes_.spec();
     const Epoch now = current_epoch();
     const Slot oldest = spec.first_slot(now - std::min<std::uint64_t>(now.value, 1));
     blocks_.examine_from(oldest);
     sought_.duties.erase(sought_.duties.begin(), sought_.duties.lower_bound(oldest));
-    const std::pair version{now, duties.version(now)};
-    if (!duties.knows(now) || std::exchange(sought_version_, version) == version) return;
-    sought_.duties.erase(sought_.duties.lower_bound(spec.first_slot(now)), sought_.duties.end());
-    const beacon::AttesterDuties all = duties.all(now);
-    for (const beacon::AttesterDuty& duty : all.duties) {
-        sought_.duties[duty.slot].push_back(duty);
-        sought_.proposers.insert(duty.validator_index);
-        sought_keys_.insert_or_assign(duty.validator_index, duty.key);
+    const std::tuple version{now, duties.version(now), active_().size()};
+    if (std::exchange(sought_version_, version) == version) co_return;
+
+    std::map<ValidatorIndex, beacon::AttesterDuty> current;
+    const beacon::AttesterDuties known = duties.all(now);
+    for (const beacon::AttesterDuty& duty : known.duties) current.emplace(duty.validator_index, duty);
+    for (auto of_slot = sought_.duties.lower_bound(spec.first_slot(now)); of_slot != sought_.duties.end(); ++of_slot) {
+        for (const beacon::AttesterDuty& duty : of_slot->second) current.emplace(duty.validator_index, duty);
     }
+    std::vector<ValidatorIndex> missing;
+    for (const auto& [key, index] : active_()) {
+        sought_.proposers.insert(index);
+        sought_keys_.insert_or_assign(index, key);
+        if (!current.contains(index) && !rule_.allows(key) && is_searched(key, current_slot())) missing.push_back(index);
+    }
+    if (!missing.empty()) {
+        std::ranges::sort(missing);
+        const SteadyTime deadline = clock_.steady() + spec.slot_duration() / 4;
+        const Result<beacon::AttesterDuties> fetched =
+            co_await nodes_.first(&beacon::BeaconNode::attester_duties, deadline, now, std::move(missing));
+        if (fetched) {
+            for (const beacon::AttesterDuty& duty : fetched.value().duties) current.emplace(duty.validator_index, duty);
+        } else {
+            sought_version_ = {};
+        }
+    }
+    sought_.duties.erase(sought_.duties.lower_bound(spec.first_slot(now)), sought_.duties.end());
+    for (const auto& [index, duty] : current) {
+        if (sought_keys_.contains(index) && spec.epoch_of(duty.slot) == now) sought_.duties[duty.slot].push_back(duty);
+    }
+}
+
+bool DoppelgangerWatch::is_searched(const PublicKey& key, Slot slot) const {
+    if (!halts_.halted(key)) return active_().contains(key);
+    return !halts_.halted_for(key, HaltWatch::Reason::kSecondSigner) && !halts_.halted_before(key, slot, true);
 }
 
 Task<void> DoppelgangerWatch::monitor(const duties::DutyBook& duties) {
     if (!options_.enabled) co_return;
     blocks_.examine_from(current_slot());
-    std::vector<Sighting> open;  // not yet evaluated, for lack of protectors or nodes
+    std::vector<Sighting> open;  // not yet explained, proven or given up
     for (;;) {
         co_await blocks_.next_blocks();
-        update_sought(duties);
+        co_await update_sought(duties);
         std::ranges::move(blocks_.take_sightings(sought_).found, std::back_inserter(open));
         const Slot now = current_slot();
         std::erase_if(open, [&](const Sighting& one) {
-            return one.slot + 2 * nodes_.spec().slots_per_epoch() < now || !rule_.allows(sought_keys_.at(one.validator));
+            return one.slot + 2 * nodes_.spec().slots_per_epoch() < now ||
+                   !is_searched(sought_keys_.at(one.validator), one.slot);
         });
         if (open.empty()) continue;
 
@@ -184,19 +238,34 @@ Task<void> DoppelgangerWatch::monitor(const duties::DutyBook& duties) {
         const Result<ForeignMessages> suspects = co_await foreign_->judge(std::move(seen), std::move(keys));
         if (!suspects) continue;
         // These duties may belong to another branch, so confirm the suspicion with each node.
-        std::vector<PublicKey> suspected;
-        Slot from = now;
-        for (const auto& [key, message] : suspects.value().by_key) {
-            suspected.push_back(key);
-            from = std::min(from, message.slot);
-        }
-        bool judged = suspected.empty();
-        if (!judged) judged = co_await investigate(std::move(suspected), from);
-        if (judged) open.clear();
+        co_await investigate(suspects.value());
+        // A block that only one node has now may be proof in the next slot.
+        const bool has_nodes = nodes_.fit_count() > 0;
+        std::erase_if(open, [&](const Sighting& one) {
+            const bool unexplained = suspects.value().by_key.contains(sought_keys_.at(one.validator));
+            return !unexplained || (has_nodes && one.slot + kSlotsToEvaluate < now);
+        });
     }
 }
 
-Task<bool> DoppelgangerWatch::investigate(std::vector<PublicKey> keys, Slot from) {
+// The previous client's last messages are no evidence.
+bool DoppelgangerWatch::predates_import(const PublicKey& key, const ForeignMessage& message) const {
+    if (halts_.unless_imported_since(key, message.own)) return false;
+    return nodes_.spec().epoch_of(message.last) <= rule_.imported_in(key) || message.last <= added_without_wait_in_;
+}
+
+Task<void> DoppelgangerWatch::investigate(ForeignMessages suspects) {
+    std::vector<PublicKey> keys;
+    Slot from = current_slot();
+    for (const auto& [key, message] : suspects.by_key) {
+        if (!is_searched(key, message.first) || predates_import(key, message)) continue;
+        keys.push_back(key);
+        from = std::min(from, message.first);
+    }
+    if (!keys.empty()) co_await investigate(std::move(keys), from);
+}
+
+Task<void> DoppelgangerWatch::investigate(std::vector<PublicKey> keys, Slot from) {
     ScanRequest request;
     // Earlier blocks of the epoch reveal its committee sizes.
     request.blocks_from = nodes_.spec().first_slot(nodes_.spec().epoch_of(from));
@@ -208,76 +277,58 @@ Task<bool> DoppelgangerWatch::investigate(std::vector<PublicKey> keys, Slot from
         indices.emplace(active->second, key);
     }
     const SteadyTime deadline = clock_.steady() + std::max(nodes_.spec().slot_duration(), options_.call_timeout);
-    Result<ForeignMessages> messages =
+    const Result<ForeignMessages> messages =
         co_await foreign_->search(std::move(request), std::move(indices), nodes_.size(), deadline);
-    if (!messages) co_return false;
-    // A message that most nodes do not have is treated as a node's error.
-    const std::size_t nodes = messages.value().nodes;
-    std::erase_if(messages.value().by_key, [nodes](const auto& entry) { return 2 * entry.second.nodes <= nodes; });
-    on_foreign(messages.value());
-    if (!to_halt_.empty()) co_await halt_found();
-    co_return nodes > 0;
+    if (messages) on_foreign(messages.value());
 }
 
+// Proof halts; weaker evidence gives the full wait. Either applies to all keys if this one was permitted to sign here at the
+// time of the message, and otherwise to this key alone.
 void DoppelgangerWatch::on_foreign(const ForeignMessages& messages) {
     if (messages.by_key.empty()) return;
+    using Reason = HaltWatch::Reason;
     const Epoch now = current_epoch();
-    const std::size_t nodes_needed = std::max(options_.threshold, std::min(kNodesToHalt, nodes_.size()));
+    std::vector<PublicKey> proven;
+    std::string first_evidence;
     for (const auto& [key, message] : messages.by_key) {
-        const auto exclusive = exclusive_from_.find(key);
-        if (exclusive == exclusive_from_.end()) continue;
-        // A new key, or one that the operator has moved, is no evidence about the other keys.
-        const bool first_sign = !rule_.in_doubt(key) && !message.moved;
-        bool& moved = moved_.try_emplace(key, true).first->second;
-        moved = moved && message.moved;
-        if (first_sign) {
-            doubt_ = "the chain has a message of validator " + to_hex(key) + " for slot " + to_string(message.slot) +
-                     " that the protectors have no record of";
-            log_error(
-                "Doppelganger detection: {}. Another client has these keys, or this machine is a copy; all keys must wait",
-                doubt_);
-            rule_.doubt_all(now);
+        if (!is_searched(key, message.first) || predates_import(key, message)) continue;
+        const Epoch epoch = nodes_.spec().epoch_of(message.last);
+        const bool signed_here = halts_.unless_imported_since(key, message.own).has_value();
+        const bool permitted = (signed_here || established(key)) && !halts_.halted_before(key, message.first);
+        std::string evidence = "the chain has a message of validator " + to_hex(key) + " for slot " + to_string(message.last) +
+                               " that the protectors have no record of";
+        if (message.proving_nodes < std::min(kNodesToHalt, nodes_.size())) {
+            if (permitted && !rule_.found().contains(key)) doubt_all(std::move(evidence));
+            rule_.on_found(key, epoch, now);
+        } else if (permitted) {
+            log_error("Doppelganger detection: halting all keys, because another client signs with them");
+            const protection::HaltId id = protection::make_halt_id(Reason::kSecondSigner, "all " + evidence);
+            halts_.halt_installation(id, Reason::kSecondSigner, std::move(evidence));
             ++doubts_;
+        } else {
+            if (proven.empty()) first_evidence = std::move(evidence);
+            proven.push_back(key);
         }
-        rule_.doubt({key}, now);
-        note_halt(key, message.halted);
-        if (message.slot < exclusive->second) continue;
-        rule_.on_found(key, nodes_.spec().epoch_of(message.slot), now);
-        if (message.certain && !message.halted && message.nodes >= nodes_needed) to_halt_.insert(key);
+    }
+    std::erase_if(proven, [this](const PublicKey& key) { return halts_.halted_for(key, Reason::kSecondSigner); });
+    if (!proven.empty()) {
+        log_error("Doppelganger detection: halting {}, because another client signs with them",
+                  count_text(proven.size(), "key"));
+        std::string seed = first_evidence;
+        for (const PublicKey& key : proven) seed += to_hex(key);
+        halts_.halt_keys(protection::make_halt_id(Reason::kSecondSigner, seed), Reason::kSecondSigner, proven, first_evidence);
     }
     added_.notify_all();
     if (on_change_) on_change_();
 }
 
-// Messages that the other client signed before the operator lifted a halt do not cause a new one.
-void DoppelgangerWatch::note_halt(const PublicKey& key, bool halted) {
-    if (halted) {
-        halted_.insert(key);
-    } else if (halted_.erase(key) > 0) {
-        exclusive_from_.insert_or_assign(key, current_slot() + 1);
-    }
-}
-
-// The halt is recorded at the protectors, so that it binds the other instance and survives a restart.
-Task<void> DoppelgangerWatch::halt_found() {
-    const std::vector<PublicKey> keys{to_halt_.begin(), to_halt_.end()};
-    std::vector<PublicKey> request = keys;
-    const Result<void> halted = co_await quorum_.halt(std::move(request), clock_.steady() + options_.call_timeout);
-    if (!halted) {
-        log_error("Doppelganger detection: cannot halt {} at the protectors yet: {}", count_text(keys.size(), "key"),
-                  halted.error().message);
-        co_return;
-    }
-    const std::size_t open = to_halt_.size();
-    for (const PublicKey& key : keys) {
-        if (to_halt_.erase(key) > 0) halted_.insert(key);
-    }
-    if (to_halt_.size() == open) co_return;
-    log_error(
-        "Doppelganger detection: halted {} keys at the protectors (first: {}) because another client signs "
-        "with them. Stop that client, then run holdfast protection lift KEY for each; "
-        "holdfast protection halts lists the keys",
-        keys.size(), to_hex(keys.front()));
+void DoppelgangerWatch::doubt_all(std::string why) {
+    if (rule_.doubted() == 0)
+        log_error("Doppelganger detection: {}. Another client may have these keys; all keys must wait", why);
+    doubt_ = std::move(why);
+    rule_.doubt_all(current_epoch());
+    halts_.set_doubt(current_epoch());
+    ++doubts_;
 }
 
 }  // namespace holdfast::validator

@@ -23,7 +23,7 @@ std::string list_keys(const std::vector<PublicKey>& keys) {
 }  // namespace
 
 DoppelgangerWatch::DoppelgangerWatch(Clock& clock, beacon::BeaconNodes& nodes, protection::QuorumClient& quorum,
-                                     const ethereum::SlotClock& slots, InclusionCheck& blocks,
+                                     const ethereum::SlotClock& slots, InclusionCheck& blocks, HaltWatch& halts,
                                      std::function<const Validators&()> active, std::function<void()> on_change,
                                      DoppelgangerOptions options)
     : clock_{clock},
@@ -31,6 +31,7 @@ DoppelgangerWatch::DoppelgangerWatch(Clock& clock, beacon::BeaconNodes& nodes, p
       quorum_{quorum},
       slots_{slots},
       blocks_{blocks},
+      halts_{halts},
       active_{std::move(active)},
       on_change_{std::move(on_change)},
       options_{options},
@@ -45,27 +46,40 @@ void DoppelgangerWatch::add(const std::vector<PublicKey>& keys) {
     if (!options_.enabled) return;
     const Epoch now = current_epoch();
     rule_.add(keys, now);
-    for (const PublicKey& key : keys) {
-        if (!exclusive_from_.contains(key)) never_attested_.insert(key);
-        exclusive_from_.try_emplace(key, rule_.allows(key) ? current_slot() + 1 : nodes_.spec().first_slot(now + 1));
-    }
+    never_attested_.insert(keys.begin(), keys.end());
+    if (now.value < Doppelganger::kSilentEpochs) added_without_wait_in_ = current_slot();
     if (std::exchange(options_.maybe_cloned, false) && !rule_.watched().empty()) {
         log_warn("Doppelganger detection: this installation last ran on other hardware and may be a copy; all keys must wait");
         rule_.doubt_all(now);
     }
+    review_soon();
+}
+
+void DoppelgangerWatch::forget(const std::vector<PublicKey>& keys) {
+    rule_.forget(keys);
+    for (const PublicKey& key : keys) never_attested_.erase(key);
+}
+
+void DoppelgangerWatch::on_halts(const HaltWatch::Change& change) {
+    if (!options_.enabled) return;
+    rule_.suspend(change.halted);
+    for (const PublicKey& key : change.halted) never_attested_.erase(key);
+    if (change.lifted.empty()) return;
+    rule_.on_lifted(change.lifted, current_epoch());
+    add(change.lifted);
+}
+
+void DoppelgangerWatch::review_soon() {
     settled_ = false;
     settle_again_ = {};
     added_.notify_all();
 }
 
-void DoppelgangerWatch::forget(const std::vector<PublicKey>& keys) {
-    rule_.forget(keys);
-    for (const PublicKey& key : keys) {
-        exclusive_from_.erase(key);
-        never_attested_.erase(key);
-        to_halt_.erase(key);
-        halted_.erase(key);
-        moved_.erase(key);
+// No client can attest with a validator that is not active, so its clearance lasts. A stuck node may not know of an activation.
+void DoppelgangerWatch::renew_inactive(Epoch epoch) {
+    if (epoch.value < Doppelganger::kSilentEpochs || !node_liveness_.followed(epoch - 2)) return;
+    for (const PublicKey& key : rule_.expiring_before(epoch + 1)) {
+        if (!active_().contains(key)) rule_.renew(key, epoch - 1);
     }
 }
 
@@ -83,13 +97,12 @@ void DoppelgangerWatch::begin_slot(Slot slot) {
     if (!options_.enabled) return;
     const bool missed = missed_blocks(slot);
     if (std::exchange(expired_in_, epoch) == epoch && !missed) return;
+    renew_inactive(epoch);
     const std::size_t expired = missed ? rule_.expire_all(epoch) : rule_.expire(epoch);
     if (expired == 0) return;
     log_warn("Doppelganger detection: {} keys must be checked before they sign again: {}", expired,
              missed ? "the chain was not followed for several slots" : "they have not signed for two epochs");
-    settled_ = false;
-    settle_again_ = {};
-    added_.notify_all();
+    review_soon();
     if (on_change_) on_change_();
 }
 
@@ -126,7 +139,6 @@ Task<void> DoppelgangerWatch::run() {
     if (!options_.enabled) co_return;
     std::optional<Epoch> checked;
     for (;;) {
-        if (!to_halt_.empty()) co_await halt_found();
         const bool check_due =
             !rule_.watched().empty() && clock_.now() >= late_in(current_epoch()) && checked != current_epoch();
         if (!check_due && clock_.steady() >= settle_again_) co_await settle();
@@ -197,10 +209,13 @@ void DoppelgangerWatch::note_review(bool done, Slot begun) {
 // Queries the nodes for liveness in this epoch and the previous one.
 Task<Doppelganger::Round> DoppelgangerWatch::ask_round(Epoch epoch, Validators validators, SteadyTime deadline) {
     Doppelganger::Round round{epoch, true, {}, {}};
+    bool served = true;
     for (const Epoch of : {epoch - 1, epoch}) {
-        const bool enough = co_await node_liveness_.ask(of, validators, round.live[of], deadline);
-        round.enough_answers = round.enough_answers && enough;
+        const NodeLiveness::Coverage coverage = co_await node_liveness_.ask(of, validators, round.live[of], deadline);
+        round.enough_answers = round.enough_answers && coverage.counts;
+        served = served && coverage.served;
     }
+    by_blocks_ = !served;
     co_return round;
 }
 
@@ -220,9 +235,13 @@ Task<bool> DoppelgangerWatch::check_liveness(Epoch epoch) {
         std::erase_if(entry.second, [&](const PublicKey& key) { return records.value().latest_own(key) >= entry.first; });
     }
     co_await apply_round(std::move(unexplained), "no other client has signed for two epochs");
-    by_blocks_ = !round.enough_answers;
     // Liveness in the epoch in which the watch began is no evidence.
     if (round.enough_answers || watched_before(epoch).empty()) co_return true;
+    if (!by_blocks_.value_or(false)) {
+        log_warn("Doppelganger detection: epoch {} does not count yet: too few beacon nodes have a block of its last quarter",
+                 to_string(epoch));
+        co_return false;
+    }
     const bool followed = chain_liveness_.watches(epoch);
     log_warn("Doppelganger detection: fewer than {} beacon nodes report liveness for epoch {}{}", options_.threshold,
              to_string(epoch), followed ? "; using its blocks instead, once they include the last attestations" : "");
@@ -233,9 +252,9 @@ Task<bool> DoppelgangerWatch::check_liveness(Epoch epoch) {
 Task<void> DoppelgangerWatch::follow_blocks(Epoch epoch) {
     if (!by_blocks_) {
         std::set<PublicKey> live;
-        const bool enough =
+        const NodeLiveness::Coverage coverage =
             co_await node_liveness_.ask(epoch, watched_before(epoch + 1), live, clock_.steady() + options_.call_timeout);
-        by_blocks_ = !enough;
+        by_blocks_ = !coverage.served;
     }
     Validators to_watch = watched_before(epoch);
     if (!*by_blocks_ || to_watch.empty() || chain_liveness_.watches(epoch)) co_return;
@@ -270,30 +289,22 @@ Task<void> DoppelgangerWatch::judge_blocks(Epoch epoch) {
 
 // Liveness alone halts no key: it also counts aggregates, which are not recorded, and one node may be wrong.
 Task<void> DoppelgangerWatch::apply_round(Doppelganger::Round round, std::string why) {
-    round.unsure.insert(halted_.begin(), halted_.end());
     const Doppelganger::Change change = rule_.on_round(round);
     on_cleared(change.cleared, why);
     if (change.found.empty()) co_return;
     std::vector<PublicKey> keys;
     keys.reserve(change.found.size());
     for (const auto& [key, epoch] : change.found) keys.push_back(key);
-    if (const std::vector<PublicKey> unexpected = without_moved(change.found); !unexpected.empty()) {
-        log_error(
-            "Doppelganger detection: validators were live in epoch {} although this installation did not sign: "
-            "another client uses {}. These keys will not sign here; stop the other client",
-            to_string(change.found.begin()->second), list_keys(unexpected));
-    }
+    log_error(
+        "Doppelganger detection: validators were live in epoch {} although this installation did not sign: "
+        "another client uses {}. These keys will not sign here; stop the other client",
+        to_string(change.found.begin()->second), list_keys(keys));
     if (on_change_) on_change_();
     co_await investigate(std::move(keys), nodes_.spec().first_slot(round.epoch - 1));
 }
 
 void DoppelgangerWatch::on_cleared(const std::vector<PublicKey>& keys, std::string_view why) {
     if (keys.empty()) return;
-    for (const PublicKey& key : keys) {
-        exclusive_from_[key] = std::min(exclusive_from_[key], current_slot() + 1);
-        halted_.erase(key);
-        moved_.erase(key);
-    }
     if (rule_.doubted() == 0) doubt_.clear();
     if (rule_.watched().empty()) failing_since_.reset();
     log_info("Doppelganger detection: {} can sign now, {} still waiting: {}", count_text(keys.size(), "key", "keys"),
@@ -308,7 +319,6 @@ Epoch DoppelgangerWatch::expected_end() const {
 }
 
 bool DoppelgangerWatch::overdue() const {
-    if (rule_.watched().size() == halted_.size()) return false;
     const ethereum::ChainSpec& spec = nodes_.spec();
     // Blocks give the result a quarter of an epoch later. Allow a slot or two for the responses.
     const std::uint64_t slots = by_blocks_.value_or(false) ? std::max<std::uint64_t>(2, spec.slots_per_epoch() / 4) + 2 : 1;
@@ -317,28 +327,20 @@ bool DoppelgangerWatch::overdue() const {
 
 std::string DoppelgangerWatch::waiting() const {
     const std::string keys = "doppelganger check: " + count_text(rule_.watched().size(), "validator") + " waiting, ";
-    if (rule_.watched().size() == halted_.size())
-        return keys + "until their halts are lifted and no other client has signed for two epochs";
     if (!overdue()) {
         return keys + "until the end of epoch " + to_string(expected_end()) + " if no other client signs" +
                (by_blocks_.value_or(false) ? ", or slightly longer because liveness is read from blocks" : "");
     }
     const std::string refusals = node_liveness_.refusals();
-    return keys + "past the expected end of epoch " + to_string(expected_end()) +
-           (refusals.empty() ? ": the beacon nodes or protectors could not be queried" : ": " + refusals);
-}
-
-std::vector<PublicKey> DoppelgangerWatch::without_moved(const std::map<PublicKey, Epoch>& found) const {
-    std::vector<PublicKey> keys;
-    for (const auto& [key, epoch] : found) {
-        const auto moved = moved_.find(key);
-        if (moved == moved_.end() || !moved->second) keys.push_back(key);
-    }
-    return keys;
+    const std::string late = keys + "past the expected end of epoch " + to_string(expected_end()) + ": ";
+    if (!node_liveness_.followed(current_epoch() - 1))
+        return late + "too few beacon nodes have a block from the end of the last epoch; they may be stuck";
+    return late + (refusals.empty() ? "the beacon nodes or protectors could not be queried" : refusals);
 }
 
 HealthCheck DoppelgangerWatch::check() const {
-    const std::vector<PublicKey> keys = without_moved(rule_.found());
+    std::vector<PublicKey> keys;
+    for (const auto& [key, epoch] : rule_.found()) keys.push_back(key);
     HealthCheck check{"doppelganger", keys.empty(), kNoKeySuspended};
     check.moves_duty = false;
     if (!options_.enabled) check.detail = kDetectionOff;
@@ -351,17 +353,13 @@ HealthCheck DoppelgangerWatch::check() const {
         check.ok = false;
         check.detail = doubt_ + "; " + check.detail;
     }
-    if (const std::size_t moved = rule_.found().size() - keys.size(); moved > 0) {
-        check.detail = count_text(moved, "halted key is", "halted keys are") +
-                       " in use by another client; remove the keys that you moved " + "from this instance and restart; " +
-                       check.detail;
-    }
     if (!keys.empty()) {
-        const char* advice =
-            halted_.empty() && to_halt_.empty()
-                ? ", or did until recently: make sure that it is stopped; "
-                : ": stop it, then run holdfast protection lift KEY for each key that holdfast protection halts lists; ";
-        check.detail = "another client signs with " + list_keys(keys) + advice + waiting();
+        check.detail = "another client signs with " + list_keys(keys) +
+                       ", or did until recently: make sure that it is stopped; " + check.detail;
+    }
+    if (const std::string halt = halts_.explain(HaltWatch::Reason::kSecondSigner); !halt.empty()) {
+        check.ok = false;
+        check.detail = rule_.watched().empty() ? halt : halt + "; " + check.detail;
     }
     return check;
 }

@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 #include <string_view>
+#include <tuple>
 #include <unordered_map>
 #include <vector>
 
@@ -16,6 +17,7 @@
 #include "shared/validator/chain_liveness.hpp"
 #include "shared/validator/doppelganger.hpp"
 #include "shared/validator/foreign_signers.hpp"
+#include "shared/validator/halt_watch.hpp"
 #include "shared/validator/health.hpp"
 #include "shared/validator/node_liveness.hpp"
 
@@ -41,13 +43,15 @@ public:
     // `active`: our validators that may attest now; no others can be live. `on_change` is called when allows() changes for any
     // key. All arguments must outlive the object.
     DoppelgangerWatch(Clock& clock, beacon::BeaconNodes& nodes, protection::QuorumClient& quorum,
-                      const ethereum::SlotClock& slots, InclusionCheck& blocks, std::function<const Validators&()> active,
-                      std::function<void()> on_change, DoppelgangerOptions options);
+                      const ethereum::SlotClock& slots, InclusionCheck& blocks, HaltWatch& halts,
+                      std::function<const Validators&()> active, std::function<void()> on_change, DoppelgangerOptions options);
 
     // Starts watching keys, at startup and whenever some are added. They are cleared immediately if detection is off.
     void add(const std::vector<PublicKey>& keys);
     // Stops watching keys that this instance no longer uses.
     void forget(const std::vector<PublicKey>& keys);
+    // A halted key is not watched, and gets the full wait after its lift.
+    void on_halts(const HaltWatch::Change& change);
 
     // Call before any duty of the slot. Revokes clearances that have expired, or all if the chain was not followed for a while.
     void begin_slot(Slot slot);
@@ -57,7 +61,7 @@ public:
     Task<void> begin(SteadyTime deadline);
     // Runs until cancelled.
     Task<void> run();
-    // Searches each new block for messages of cleared keys that this installation did not sign. Runs until cancelled.
+    // Searches each new block for messages of our validators that this installation did not sign. Runs until cancelled.
     // `duties` must outlive the task.
     Task<void> monitor(const duties::DutyBook& duties);
 
@@ -67,6 +71,8 @@ public:
     [[nodiscard]] bool cannot_check() const {
         return failing_since_ && *failing_since_ + 2 < current_slot() && rule_.watched().size() > rule_.doubted();
     }
+    // Whether the key has passed its first wait, or has signed here since its import.
+    [[nodiscard]] bool established(const PublicKey& key) const { return !rule_.imported_in(key); }
     [[nodiscard]] const Doppelganger& rule() const { return rule_; }
     // The health check `doppelganger` fails once one is found, or while keys are blocked for longer than announced. It causes
     // no failover: the other instance would find the same.
@@ -74,8 +80,6 @@ public:
     // The number of active validators without a known attestation from this installation. No record can clear them after a
     // restart, so they get the full wait again.
     [[nodiscard]] std::size_t never_attested() const;
-    // Another client has used the key, and it is halted at the protectors.
-    [[nodiscard]] bool has_halted(const PublicKey& key) const { return halted_.contains(key); }
 
 private:
     Clock& clock_;
@@ -83,6 +87,7 @@ private:
     protection::QuorumClient& quorum_;
     const ethereum::SlotClock& slots_;
     InclusionCheck& blocks_;
+    HaltWatch& halts_;
     std::function<const Validators&()> active_;
     std::function<void()> on_change_;
     DoppelgangerOptions options_;
@@ -99,23 +104,20 @@ private:
     std::optional<Slot> following_in_;  // the last slot that began with a usable node, unless keys were watched again since
     std::optional<Epoch> renewed_in_;
     bool records_read_{false};
-    std::uint64_t doubts_{0};  // how often all keys were put in doubt
-    // From this slot on, another signer's message proves concurrent use. Earlier ones may come from the previous client.
-    std::unordered_map<PublicKey, Slot> exclusive_from_;
+    std::uint64_t doubts_{0};             // how often all keys were put in doubt
+    Slot added_without_wait_in_;          // in the chain's first two epochs
     std::set<PublicKey> never_attested_;  // neither published here nor seen in the protectors' records
-    std::set<PublicKey> to_halt_;
-    std::set<PublicKey> halted_;       // keys that another client has used; watched until the halt is lifted
-    std::map<PublicKey, bool> moved_;  // for keys that another client uses: whether the operator handed them over
-    std::string doubt_;                // why keys got the full wait
+    std::string doubt_;                   // why keys got the full wait
     Sought sought_;
     ForeignSigners::Keys sought_keys_;
-    std::pair<Epoch, std::uint64_t> sought_version_;  // of the DutyBook
-    std::optional<bool> by_blocks_;                   // too few nodes report liveness; empty: not queried yet
-    std::optional<Epoch> judged_;                     // the last epoch evaluated from blocks
+    std::tuple<Epoch, std::uint64_t, std::size_t> sought_version_;  // of the DutyBook, and the number of validators
+    std::optional<bool> by_blocks_;                                 // too few nodes report liveness; empty: not queried yet
+    std::optional<Epoch> judged_;                                   // the last epoch evaluated from blocks
 
     [[nodiscard]] Epoch current_epoch() const;
     [[nodiscard]] WallTime late_in(Epoch epoch) const;
     [[nodiscard]] Validators watched_before(Epoch epoch) const;
+    void review_soon();
     Task<void> settle();
     void note_review(bool done, Slot begun);
 
@@ -124,14 +126,19 @@ private:
     // Clears or renews the keys that need no full wait. False if it must be retried.
     Task<bool> review(SteadyTime deadline);
     Task<Result<SignatureRecords>> read_records();
+    void note_earlier_use(const SignatureRecords& records);
+    [[nodiscard]] std::optional<Epoch> last_signed(const SignatureRecords& records, const PublicKey& key) const;
     void seek_since_last_signature(const SignatureRecords& records, Candidates& candidates) const;
     Task<bool> clear_by_blocks(Candidates candidates, SteadyTime deadline);
-    void update_sought(const duties::DutyBook& duties);
+    Task<void> update_sought(const duties::DutyBook& duties);
+    // False if a foreign message of that slot could change nothing.
+    [[nodiscard]] bool is_searched(const PublicKey& key, Slot slot) const;
+    [[nodiscard]] bool predates_import(const PublicKey& key, const ForeignMessage& message) const;
     // Searches each node's chain for another signer's messages with these keys, starting at `from`.
-    Task<bool> investigate(std::vector<PublicKey> keys, Slot from);
+    Task<void> investigate(std::vector<PublicKey> keys, Slot from);
+    Task<void> investigate(ForeignMessages suspects);
     void on_foreign(const ForeignMessages& messages);
-    void note_halt(const PublicKey& key, bool halted);
-    Task<void> halt_found();
+    void doubt_all(std::string why);
 
     Task<void> apply_round(Doppelganger::Round round, std::string why);
     Task<bool> check_liveness(Epoch epoch);
@@ -141,7 +148,7 @@ private:
     void on_cleared(const std::vector<PublicKey>& keys, std::string_view why);
     [[nodiscard]] Slot current_slot() const { return slots_.slot_at(clock_.now()); }
     [[nodiscard]] bool missed_blocks(Slot slot);
-    [[nodiscard]] std::vector<PublicKey> without_moved(const std::map<PublicKey, Epoch>& found) const;
+    void renew_inactive(Epoch epoch);
     [[nodiscard]] std::string waiting() const;
     [[nodiscard]] bool overdue() const;
     [[nodiscard]] Epoch expected_end() const;

@@ -293,19 +293,6 @@ HealthCheck Engine::check_cluster() const {
     return {"cluster_nodes", now.signers() >= now.needed, text, false};
 }
 
-// The protectors' halts are known from their refusals. Off duty there are no requests, so that knowledge may be outdated.
-HealthCheck Engine::check_halts() const {
-    const auto halted = [this](const auto& validator) {
-        const PublicKey& key = validator.first;
-        return !safety_->slashing().allows(key) || safety_->doppelganger().has_halted(key) ||
-               (gate_open() && quorum_.is_halted(key));
-    };
-    const ValidatorSet::Indices& active = validators_.active_on_chain();
-    if (active.empty() || !std::ranges::all_of(active, halted)) return {"halts", true, "not all validators are halted", false};
-    return {"halts", false, "all active validators are halted or slashed, so nothing is signed; see holdfast protection halts",
-            false};
-}
-
 std::vector<HealthCheck> Engine::checks() const {
     if (!checks_) return {{"duties", false, "the engine has not started"}};
     std::vector<HealthCheck> all = checks_->all();
@@ -325,7 +312,7 @@ std::vector<HealthCheck> Engine::checks() const {
     all.push_back(check_preparation());
     all.push_back(lookup_.check(validators_));
     all.push_back(check_checkpoints(duties_->disputes()));
-    all.push_back(check_halts());
+    all.push_back(safety_->halts().check(validators_.active_on_chain()));
     if (options_.covalidator != nullptr) all.push_back(check_cluster());
     std::optional<HealthCheck> signers = hooks_.signers ? hooks_.signers() : std::nullopt;
     if (signers) all.push_back(std::move(*signers));

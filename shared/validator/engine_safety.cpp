@@ -7,17 +7,51 @@ namespace holdfast::validator {
 EngineSafety::EngineSafety(const duties::DutyParts& parts, const ValidatorSet& validators, std::function<void()> on_change,
                            const EngineSafetyOptions& options, InclusionHooks inclusion)
     : nodes_{parts.nodes},
+      on_change_{std::move(on_change)},
       inclusion_{parts.clock, parts.nodes, parts.slots, std::move(inclusion)},
-      doppelganger_{parts.clock,  parts.nodes,
-                    parts.quorum, parts.slots,
-                    inclusion_,   [&validators]() -> const ValidatorSet::Indices& { return validators.active_on_chain(); },
-                    on_change,    options.doppelganger},
-      slashing_{parts.clock, parts.nodes,     parts.quorum, parts.slots, [&validators] { return validators.keys(); },
-                on_change,   options.slashing} {
+      halts_{parts.clock,
+             parts.quorum,
+             parts.nodes.spec(),
+             parts.slots,
+             [&validators]() -> const std::vector<PublicKey>& { return validators.keys(); },
+             [this](const HaltWatch::Change& change) { on_halts(change); },
+             options.halts},
+      doppelganger_{parts.clock,
+                    parts.nodes,
+                    parts.quorum,
+                    parts.slots,
+                    inclusion_,
+                    halts_,
+                    [&validators]() -> const ValidatorSet::Indices& { return validators.active_on_chain(); },
+                    on_change_,
+                    options.doppelganger},
+      slashing_{parts.clock, parts.nodes,     parts.quorum,
+                parts.slots, halts_,          [this](const PublicKey& key) { return doppelganger_.established(key); },
+                on_change_,  options.slashing} {
     doppelganger_.add(validators.keys());
 }
 
+Task<void> EngineSafety::begin(SteadyTime deadline) {
+    co_await halts_.begin(deadline);
+    co_await doppelganger_.begin(deadline);
+}
+
+void EngineSafety::on_keys(const ValidatorSet::KeyChange& change) {
+    doppelganger_.forget(change.removed);
+    slashing_.forget(change.removed);
+    if (!change.added.empty()) doppelganger_.add(change.added);
+    halts_.on_keys(change.removed);
+}
+
+void EngineSafety::on_halts(const HaltWatch::Change& change) {
+    doppelganger_.on_halts(change);
+    slashing_.on_halts(change);
+    if (on_change_) on_change_();
+}
+
 void EngineSafety::follow(TaskGroup& background, const duties::DutyBook& duties) {
+    background.spawn("halts", halts_.run());
+    background.spawn("halts file", halts_.keep_file());
     background.spawn("doppelganger detection", doppelganger_.run());
     background.spawn("doppelgangers in new blocks", doppelganger_.monitor(duties));
     background.spawn("slashing detection", slashing_.run());

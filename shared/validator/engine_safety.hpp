@@ -1,5 +1,5 @@
-// What keeps keys from being used where they must not be, and what becomes of what they have signed: doppelganger detection,
-// slashing detection, the inclusion check.
+// What keeps keys from being used where they must not be, and what becomes of what they have signed: halts, doppelganger
+// detection, slashing detection, the inclusion check.
 #pragma once
 
 #include <functional>
@@ -8,6 +8,7 @@
 #include "shared/base/task_group.hpp"
 #include "shared/duties/duty_parts.hpp"
 #include "shared/validator/doppelganger_watch.hpp"
+#include "shared/validator/halt_watch.hpp"
 #include "shared/validator/inclusion.hpp"
 #include "shared/validator/slashing_detection.hpp"
 #include "shared/validator/validator_set.hpp"
@@ -17,6 +18,7 @@ namespace holdfast::validator {
 struct EngineSafetyOptions {
     DoppelgangerOptions doppelganger{};
     SlashingOptions slashing{};
+    HaltOptions halts{};
 };
 
 class EngineSafety {
@@ -28,7 +30,7 @@ public:
     EngineSafety& operator=(const EngineSafety&) = delete;
 
     // Reads what the protectors know of our keys, so that those that this cluster has signed with are allowed at once.
-    Task<void> begin(SteadyTime deadline) { return doppelganger_.begin(deadline); }
+    Task<void> begin(SteadyTime deadline);
     // Tasks of `background`, which end by cancellation.
     void follow(TaskGroup& background, const duties::DutyBook& duties);
     // Before any duty of the slot.
@@ -41,16 +43,16 @@ public:
     // Every event of every node, as it comes.
     void on_event(const beacon::NodeEventAt& at);
     // Keys that have become ours, or are it no more, since the start.
-    void on_keys(const ValidatorSet::KeyChange& change) {
-        doppelganger_.forget(change.removed);
-        if (!change.added.empty()) doppelganger_.add(change.added);
-    }
+    void on_keys(const ValidatorSet::KeyChange& change);
     // What a lookup of our validators has brought.
     void on_validators(const std::vector<beacon::Validator>& validators) { slashing_.on_validators(validators); }
 
     // May anything be signed with this key?
-    [[nodiscard]] bool allows(const PublicKey& key) const { return doppelganger_.allows(key) && slashing_.allows(key); }
+    [[nodiscard]] bool allows(const PublicKey& key) const {
+        return !halts_.halted(key) && doppelganger_.allows(key) && slashing_.allows(key);
+    }
     [[nodiscard]] std::vector<HealthCheck> checks() const { return {doppelganger_.check(), slashing_.check()}; }
+    [[nodiscard]] const HaltWatch& halts() const { return halts_; }
     [[nodiscard]] const DoppelgangerWatch& doppelganger() const { return doppelganger_; }
     [[nodiscard]] const SlashingDetection& slashing() const { return slashing_; }
     [[nodiscard]] InclusionCheck& inclusion() { return inclusion_; }
@@ -58,9 +60,13 @@ public:
 
 private:
     beacon::BeaconNodes& nodes_;
+    std::function<void()> on_change_;
     InclusionCheck inclusion_;
+    HaltWatch halts_;
     DoppelgangerWatch doppelganger_;
     SlashingDetection slashing_;
+
+    void on_halts(const HaltWatch::Change& change);
 };
 
 }  // namespace holdfast::validator

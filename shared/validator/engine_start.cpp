@@ -145,6 +145,9 @@ void Engine::make_safety() {
     options.doppelganger.threshold = options_.attestation.threshold;
     options.slashing.threshold = options_.attestation.threshold;
     quorum_.note_keys(validators_.keys(), clock_.steady());
+    options.slashing.records = options.doppelganger.records;
+    options.halts.data_dir = options_.data_dir;
+    options.halts.disk_threads = options_.disk_threads;
     safety_ = std::make_unique<EngineSafety>(
         parts(), validators_, [this] { on_validators_changed(); }, options, std::move(inclusion));
     validators_.hold_back([this](const PublicKey& key) { return safety_->allows(key); });

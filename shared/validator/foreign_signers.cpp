@@ -90,7 +90,7 @@ Task<Result<ForeignMessages>> ForeignSigners::judge(std::vector<Sightings> by_no
     const auto range = slot_range(by_node, [](const Sighting&) { return true; });
     if (!range) co_return result;
 
-    // Include the previous epoch, to see whether we had stopped by then, and the next, which may begin during the read.
+    // Include the previous epoch, to see whether the key was in use here, and the next, which may begin during the read.
     const Epoch first = spec.epoch_of(range->first);
     const protection::RecordQuery query{first - std::min<std::uint64_t>(first.value, 1), current_epoch() + 1, std::nullopt,
                                         true};
@@ -102,14 +102,12 @@ Task<Result<ForeignMessages>> ForeignSigners::judge(std::vector<Sightings> by_no
             const PublicKey& key = keys.at(one.validator);
             const Epoch epoch = spec.epoch_of(one.slot);
             if (is_attestation(one) && records.value().signer_of(key, epoch, one.data) != Signer::kOther) continue;
-            ForeignMessage& message =
-                result.by_key.try_emplace(key, ForeignMessage{.slot = one.slot, .moved = true}).first->second;
-            message.slot = std::max(message.slot, one.slot);
-            message.halted = records.value().halted(key);
-            const std::optional<Epoch> own = records.value().latest_own(key);
-            message.moved = message.moved && message.halted && (!own || *own + 1 < epoch);
-            message.certain = message.certain || records.value().complete(epoch, quorum_.quorum());
-            if (counted.insert(one.validator).second) ++message.nodes;
+            ForeignMessage& message = result.by_key.try_emplace(key, ForeignMessage{one.slot, one.slot}).first->second;
+            message.first = std::min(message.first, one.slot);
+            message.last = std::max(message.last, one.slot);
+            message.own = records.value().latest_own(key);
+            const bool complete = records.value().complete(epoch, quorum_.quorum());
+            if (complete && counted.insert(one.validator).second) ++message.proving_nodes;
         }
     }
     co_return result;

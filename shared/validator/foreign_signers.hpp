@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <unordered_map>
 #include <vector>
@@ -16,11 +17,11 @@ namespace holdfast::validator {
 
 // The messages of one key that the records do not explain.
 struct ForeignMessage {
-    Slot slot;             // of the latest one
-    std::size_t nodes{0};  // how many nodes have one
-    bool halted{false};    // already halted at a protector
-    bool moved{false};     // halted, and first used elsewhere two epochs or more after our last attestation
-    bool certain{false};   // a quorum of the protectors cannot have lost its record
+    Slot first;
+    Slot last;
+    std::optional<Epoch> own{};  // the latest target that this installation asked approval for, if it is recent
+    // How many nodes have one in a block, counting only messages whose record a quorum cannot have lost.
+    std::size_t proving_nodes{0};
 };
 
 struct ForeignMessages {

@@ -10,18 +10,33 @@
 
 namespace holdfast::validator {
 
-Task<bool> NodeLiveness::ask(Epoch epoch, Validators validators, std::set<PublicKey>& live, SteadyTime deadline) {
+// A node that is stuck or syncing sees no attestations, whatever it says about itself.
+bool NodeLiveness::has_followed(const beacon::NodeState& node, Epoch epoch) const {
+    const std::uint64_t quarter = std::max<std::uint64_t>(1, nodes_.spec().slots_per_epoch() / 4);
+    return !node.syncing && node.head_slot + quarter >= nodes_.spec().first_slot(epoch + 1);
+}
+
+bool NodeLiveness::followed(Epoch epoch) const {
+    const auto counts = [&](const beacon::NodeState& node) { return has_followed(node, epoch); };
+    return static_cast<std::size_t>(std::ranges::count_if(nodes_.states(), counts)) >= threshold_;
+}
+
+Task<NodeLiveness::Coverage> NodeLiveness::ask(Epoch epoch, Validators validators, std::set<PublicKey>& live,
+                                               SteadyTime deadline) {
     std::unordered_map<ValidatorIndex, PublicKey> asked;
     std::vector<ValidatorIndex> indices;
     for (const auto& [key, index] : validators) {
         asked.emplace(index, key);
         indices.push_back(index);
     }
-    if (indices.empty()) co_return true;
+    // A stuck node may not know yet that a validator is active.
+    if (indices.empty()) co_return Coverage{true, followed(epoch)};
+    const std::vector<beacon::NodeState> states = nodes_.states();
     const SteadyTime until = std::min(deadline, clock_.steady() + timeout_);
     const beacon::AskingPtr<std::vector<beacon::Liveness>> asking =
         nodes_.each(&beacon::BeaconNode::liveness, until, epoch, std::move(indices));
     std::size_t complete = 0;
+    std::size_t counting = 0;
     for (;;) {
         const std::optional<beacon::NodeAnswer<std::vector<beacon::Liveness>>> response = co_await asking->next(until);
         if (!response) break;
@@ -38,11 +53,11 @@ Task<bool> NodeLiveness::ask(Epoch epoch, Validators validators, std::set<Public
             covered.insert(of.validator_index);
             if (of.is_live) live.insert(ours->second);
         }
-        // A node that is syncing may see no attestations at all: only its "live" counts.
-        const bool syncing = nodes_.states()[response->node].syncing;
-        if (covered.size() == asked.size() && !syncing) ++complete;
+        if (covered.size() != asked.size() || states[response->node].syncing) continue;
+        ++complete;
+        if (has_followed(states[response->node], epoch)) ++counting;
     }
-    co_return complete >= threshold_;
+    co_return Coverage{complete >= threshold_, counting >= threshold_};
 }
 
 Task<void> NodeLiveness::note_refusal(std::size_t node, Error error, SteadyTime deadline) {

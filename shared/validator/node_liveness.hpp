@@ -20,9 +20,16 @@ public:
     NodeLiveness(Clock& clock, beacon::BeaconNodes& nodes, std::size_t threshold, Duration timeout)
         : clock_{clock}, nodes_{nodes}, threshold_{threshold}, timeout_{timeout} {}
 
-    // Adds to `live` those `validators` that any node has seen. True if enough nodes responded for all of them. An incomplete
-    // response does not count toward the threshold, but its live validators are added.
-    Task<bool> ask(Epoch epoch, Validators validators, std::set<PublicKey>& live, SteadyTime deadline);
+    struct Coverage {
+        bool served{false};  // enough nodes responded for all validators
+        bool counts{false};  // and their heads have reached the epoch's last quarter, so their silence means something
+    };
+
+    // Adds to `live` those `validators` that any node has seen. An incomplete response does not count toward the threshold,
+    // but its live validators are added.
+    Task<Coverage> ask(Epoch epoch, Validators validators, std::set<PublicKey>& live, SteadyTime deadline);
+    // Whether enough nodes have a head in the epoch's last quarter or later.
+    [[nodiscard]] bool followed(Epoch epoch) const;
     // The latest errors of the nodes that refused, with their fixes; empty if none did.
     [[nodiscard]] std::string refusals() const;
 
@@ -33,6 +40,7 @@ private:
     Duration timeout_;
     std::map<std::size_t, LogThrottle> refusals_;  // by node
 
+    [[nodiscard]] bool has_followed(const beacon::NodeState& node, Epoch epoch) const;
     Task<void> note_refusal(std::size_t node, Error error, SteadyTime deadline);
 };
 

@@ -11,7 +11,6 @@ SignatureRecords::SignatureRecords(const std::vector<protection::RecordedAttesta
     for (const protection::RecordedAttestations& response : responses) {
         floors_.push_back(response.floor.target);
         highest_target_ = std::max(highest_target_, response.highest_target);
-        halted_.insert(response.halted.begin(), response.halted.end());
         for (const protection::RecordGroup& group : response.groups) {
             const std::size_t message = index_of(group);
             if (group.data) latest_own_slot_ = std::max(latest_own_slot_.value_or(Slot{}), group.data->slot);
@@ -24,7 +23,7 @@ SignatureRecords::SignatureRecords(const std::vector<protection::RecordedAttesta
 }
 
 std::size_t SignatureRecords::index_of(const protection::RecordGroup& group) {
-    Message message{group.mark.target, {}};
+    Message message{group.mark.target, {}, group.data ? group.data->slot : Slot{}};
     if (group.data) {
         const ethereum::ssz::Bytes encoded = ethereum::ssz::serialize(*group.data);
         message.data.assign(encoded.begin(), encoded.end());
@@ -53,6 +52,16 @@ std::optional<Epoch> SignatureRecords::latest_own(const PublicKey& key) const {
     if (known == by_key_.end()) return latest;
     for (const std::size_t index : known->second) {
         if (!messages_[index].data.empty()) latest = std::max(latest.value_or(Epoch{}), messages_[index].target);
+    }
+    return latest;
+}
+
+std::optional<Slot> SignatureRecords::latest_own_slot(const PublicKey& key) const {
+    std::optional<Slot> latest;
+    const auto known = by_key_.find(key);
+    if (known == by_key_.end()) return latest;
+    for (const std::size_t index : known->second) {
+        if (!messages_[index].data.empty()) latest = std::max(latest.value_or(Slot{}), messages_[index].slot);
     }
     return latest;
 }

@@ -6,7 +6,6 @@
 #include <optional>
 #include <span>
 #include <unordered_map>
-#include <unordered_set>
 #include <vector>
 
 #include "shared/protection/record_source.hpp"
@@ -28,8 +27,9 @@ public:
     [[nodiscard]] Signer signer_of(const PublicKey& key, Epoch target, std::span<const std::uint8_t> data) const;
     // The latest target for which an instance of this installation asked for approval. Imported records do not count.
     [[nodiscard]] std::optional<Epoch> latest_own(const PublicKey& key) const;
+    [[nodiscard]] std::optional<Slot> latest_own_slot(const PublicKey& key) const;
+    // Of any key.
     [[nodiscard]] std::optional<Slot> latest_own_slot() const { return latest_own_slot_; }
-    [[nodiscard]] bool halted(const PublicKey& key) const { return halted_.contains(key); }
     [[nodiscard]] Epoch highest_target() const { return highest_target_; }
     // Whether `quorum` of the protectors are sure to have lost no record of that epoch.
     [[nodiscard]] bool complete(Epoch target, std::size_t quorum) const;
@@ -38,11 +38,11 @@ private:
     struct Message {
         Epoch target;
         std::vector<std::uint8_t> data;  // empty if imported
+        Slot slot;
     };
 
     std::vector<Message> messages_;
     std::unordered_map<PublicKey, std::vector<std::size_t>> by_key_;  // indices into messages_
-    std::unordered_set<PublicKey> halted_;
     std::vector<Epoch> floors_;
     std::optional<Slot> latest_own_slot_;
     Epoch highest_target_;

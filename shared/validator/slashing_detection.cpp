@@ -5,6 +5,7 @@
 
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
+#include "shared/validator/signature_records.hpp"
 
 namespace holdfast::validator {
 
@@ -12,8 +13,13 @@ namespace {
 
 // A slashing is in a block within a few slots; one that no other node knows after so long is not coming.
 constexpr std::uint64_t kDoubtEpochs = 2;
-// Nodes whose events confirm a slashing, where there are so many.
-constexpr std::size_t kEventsNeeded = 2;
+// Nodes whose reports confirm a slashing, where there are so many.
+constexpr std::size_t kReportsNeeded = 2;
+
+// The same in every process, so that a slashing is halted only once.
+protection::HaltId slashing_id(protection::HaltReason reason, const PublicKey& key) {
+    return protection::make_halt_id(reason, to_hex(key));
+}
 
 void append(std::vector<PublicKey>& to, const std::vector<PublicKey>& keys) { to.insert(to.end(), keys.begin(), keys.end()); }
 
@@ -66,8 +72,9 @@ SlashingRule::Change SlashingRule::on_status(std::size_t node, const std::vector
 
 void SlashingRule::conclude(const PublicKey& key, Change& change) {
     const Suspicion& suspicion = suspected_.at(key);
-    const bool by_events = suspicion.events.size() >= std::min(kEventsNeeded, nodes_);
-    if (!by_events && suspicion.slashed.size() < threshold_) return;
+    std::set<std::size_t> reporting = suspicion.events;
+    reporting.insert(suspicion.slashed.begin(), suspicion.slashed.end());
+    if (reporting.size() < std::min(kReportsNeeded, nodes_)) return;
     suspected_.erase(key);
     confirmed_.insert(key);
     change.confirmed.push_back(key);
@@ -83,6 +90,11 @@ SlashingRule::Change SlashingRule::on_epoch(Epoch now) {
     return change;
 }
 
+void SlashingRule::forget(const PublicKey& key) {
+    suspected_.erase(key);
+    confirmed_.erase(key);
+}
+
 std::vector<PublicKey> SlashingRule::suspected() const {
     std::vector<PublicKey> keys;
     for (const auto& [key, suspicion] : suspected_) keys.push_back(key);
@@ -90,13 +102,15 @@ std::vector<PublicKey> SlashingRule::suspected() const {
 }
 
 SlashingDetection::SlashingDetection(Clock& clock, beacon::BeaconNodes& nodes, protection::QuorumClient& quorum,
-                                     const ethereum::SlotClock& slots, std::function<std::vector<PublicKey>()> keys,
-                                     std::function<void()> on_change, SlashingOptions options)
+                                     const ethereum::SlotClock& slots, HaltWatch& halts,
+                                     std::function<bool(const PublicKey&)> established, std::function<void()> on_change,
+                                     SlashingOptions options)
     : clock_{clock},
       nodes_{nodes},
       quorum_{quorum},
       slots_{slots},
-      keys_{std::move(keys)},
+      halts_{halts},
+      established_{std::move(established)},
       on_change_{std::move(on_change)},
       options_{options},
       rule_{nodes.size(), options.threshold} {}
@@ -105,7 +119,7 @@ void SlashingDetection::on_event(std::size_t node, const beacon::SlashingEvent& 
     std::vector<PublicKey> ours;
     for (const ValidatorIndex index : event.validators) {
         const auto key = known_.find(index);
-        if (key != known_.end()) ours.push_back(key->second);
+        if (key != known_.end()) ours.push_back(key->second.key);
     }
     if (ours.empty()) return;
     apply(rule_.on_event(node, ours, current_epoch()),
@@ -116,56 +130,94 @@ void SlashingDetection::on_event(std::size_t node, const beacon::SlashingEvent& 
 void SlashingDetection::on_validators(const std::vector<beacon::Validator>& validators) {
     std::vector<PublicKey> slashed;
     for (const beacon::Validator& validator : validators) {
-        known_.insert_or_assign(validator.index, validator.key);
+        known_[validator.index].key = validator.key;
         if (is_slashed(validator)) slashed.push_back(validator.key);
     }
-    if (std::exchange(first_look_, false)) slashed_before_.insert(slashed.begin(), slashed.end());
     apply(rule_.suspect(slashed, current_epoch()), "validator status");
+    for (const beacon::Validator& validator : validators) {
+        if (!is_slashed(validator) && !reports_.contains(validator.key)) known_[validator.index].seen_unslashed = true;
+    }
 }
 
-void SlashingDetection::apply(const SlashingRule::Change& change, const std::string& sign) {
-    const auto is_old = [this](const PublicKey& key) { return slashed_before_.contains(key); };
-    for (const PublicKey& key : change.suspected) {
-        stopped_.insert(key);
-        if (is_old(key)) {
-            log_warn("Validator {} was already slashed; its key will not sign", to_hex(key));
-        } else {
-            log_error("Validator {} appears to be slashed ({}); its key has stopped signing", to_hex(key), sign);
-        }
+void SlashingDetection::forget(const std::vector<PublicKey>& keys) {
+    if (keys.empty()) return;
+    const std::set<PublicKey> removed{keys.begin(), keys.end()};
+    std::erase_if(known_, [&removed](const auto& entry) { return removed.contains(entry.second.key); });
+    for (const PublicKey& key : keys) {
+        rule_.forget(key);
+        reports_.erase(key);
+        fresh_.erase(key);
     }
-    for (const PublicKey& key : change.confirmed) {
-        to_halt_.insert(key);
-        if (is_old(key)) continue;
-        log_error("Validator {} is slashed ({}); halting it at the protectors", to_hex(key), sign);
-        all_confirmed_ = options_.on_slashing == OnSlashing::kHaltAll;
+    update();
+}
+
+void SlashingDetection::on_halts(const HaltWatch::Change& change) {
+    if (!change.lifted.empty()) std::erase_if(fresh_, [this](const PublicKey& key) { return !reports_.contains(key); });
+    update();
+}
+
+void SlashingDetection::apply(const SlashingRule::Change& change, const std::string& source) {
+    if (change.suspected.empty() && change.confirmed.empty() && change.resumed.empty()) return;
+    std::set<PublicKey> seen_unslashed;
+    const std::set<PublicKey> suspected{change.suspected.begin(), change.suspected.end()};
+    for (const auto& [index, known] : known_) {
+        if (known.seen_unslashed && suspected.contains(known.key)) seen_unslashed.insert(known.key);
+    }
+    for (const PublicKey& key : change.suspected) {
+        Report& report = reports_.insert_or_assign(key, Report{source, std::nullopt}).first->second;
+        if (seen_unslashed.contains(key)) {
+            log_error("Validator {} appears to be slashed ({}); its key has stopped signing", to_hex(key), source);
+            fresh_.insert(key);
+            if (established_(key)) report.signed_here = true;
+        } else {
+            log_warn("Validator {} was already slashed; its key will not sign", to_hex(key));
+        }
+        if (!report.signed_here && options_.records == nullptr) report.signed_here = false;
     }
     for (const PublicKey& key : change.resumed) {
-        stopped_.erase(key);
+        reports_.erase(key);
+        fresh_.erase(key);
         log_warn("Validator {} is not slashed according to {} beacon nodes; resuming its duties", to_hex(key),
                  options_.threshold);
     }
-    if (all_confirmed_ && !change.confirmed.empty()) {
-        log_error("Halting all validators, as configured by on-slashing");
-        for (const PublicKey& key : keys_()) to_halt_.insert(key);
-    }
-    if (change.suspected.empty() && change.confirmed.empty() && change.resumed.empty()) return;
-    if (on_change_) on_change_();
+    halt_confirmed();
     wake_.notify_all();
 }
 
-bool SlashingDetection::all_stopped() const {
-    if (all_confirmed_) return true;
-    return options_.on_slashing == OnSlashing::kHaltAll &&
-           std::ranges::any_of(stopped_, [this](const PublicKey& key) { return !slashed_before_.contains(key); });
+// A key that is new, halted, or known to be slashed says nothing about the other keys.
+bool SlashingDetection::halts_all(const PublicKey& key, const Report& report) const {
+    return options_.on_slashing == OnSlashing::kHaltAll && report.signed_here.value_or(false) && !halts_.halted(key) &&
+           !halts_.has(slashing_id(HaltWatch::Reason::kSlashed, key));
+}
+
+void SlashingDetection::halt_confirmed() {
+    using Reason = HaltWatch::Reason;
+    for (const PublicKey& key : rule_.confirmed()) {
+        const auto report = reports_.find(key);
+        if (report == reports_.end() || !report->second.signed_here) continue;
+        const bool all = halts_all(key, report->second);
+        const std::string evidence = "validator " + to_hex(key);
+        if (fresh_.contains(key)) log_error("Validator {} is slashed ({}); halting it", to_hex(key), report->second.source);
+        halts_.halt_keys(slashing_id(Reason::kSlashed, key), Reason::kSlashed, {key}, evidence);
+        if (all) halts_.halt_installation(slashing_id(Reason::kSlashing, key), Reason::kSlashing, evidence);
+        reports_.erase(report);
+    }
+    update();
+    if (on_change_) on_change_();
+}
+
+void SlashingDetection::update() {
+    stops_all_ = std::ranges::any_of(reports_, [this](const auto& entry) { return halts_all(entry.first, entry.second); });
 }
 
 Epoch SlashingDetection::current_epoch() const { return nodes_.spec().epoch_of(slots_.slot_at(clock_.now())); }
 
 Task<void> SlashingDetection::run() {
     for (;;) {
+        const bool undecided = std::ranges::any_of(reports_, [](const auto& entry) { return !entry.second.signed_here; });
+        if (undecided) co_await read_records();
         if (!rule_.suspected().empty()) co_await confirm();
-        if (!to_halt_.empty()) co_await halt();
-        if (rule_.suspected().empty() && to_halt_.empty()) {
+        if (reports_.empty()) {
             co_await wake_.wait();
         } else {
             co_await wake_.wait_until(clock_, clock_.steady() + options_.retry);
@@ -186,39 +238,34 @@ Task<void> SlashingDetection::confirm() {
     apply(rule_.on_epoch(current_epoch()), "");
 }
 
-// At the protectors, so that no instance signs with them, whatever is restarted. Halting what is halted already changes
-// nothing.
-Task<void> SlashingDetection::halt() {
-    const std::set<PublicKey> now = to_halt_;
-    std::vector<PublicKey> keys{now.begin(), now.end()};
-    const std::size_t count = keys.size();
-    const Result<void> halted = co_await quorum_.halt(std::move(keys), clock_.steady() + options_.call_timeout);
-    if (!halted) {
-        const std::string why = halted.error().message;
-        if (why != halt_failure_) log_error("Cannot halt {} yet: {}", count_text(count, "validator"), why);
-        halt_failure_ = why;
-        co_return;
+// A validator that was slashed while this instance was down is a new incident. One that was slashed before it came is not.
+Task<void> SlashingDetection::read_records() {
+    if (!halts_.known()) co_return;
+    const Epoch now = current_epoch();
+    const protection::RecordQuery query{
+        .first = now - std::min<std::uint64_t>(now.value, 1), .last = now + 1, .with_earlier = true};
+    const auto responses = co_await options_.records->recorded_attestations(query, clock_.steady() + options_.call_timeout);
+    if (!responses) co_return;
+    const SignatureRecords records{responses.value()};
+    for (auto& [key, report] : reports_) {
+        if (report.signed_here) continue;
+        report.signed_here = halts_.unless_imported_since(key, records.latest_own(quorum_.recorded_key(key))).has_value();
+        const bool known = halts_.halted(key) || halts_.has(slashing_id(HaltWatch::Reason::kSlashed, key));
+        if (*report.signed_here && !known) fresh_.insert(key);
     }
-    halt_failure_.clear();
-    log_warn("{} halted at a quorum of protectors until an operator lifts the halt",
-             count_text(count, "validator is", "validators are"));
-    for (const PublicKey& key : now) to_halt_.erase(key);
+    halt_confirmed();
 }
 
 HealthCheck SlashingDetection::check() const {
-    std::vector<PublicKey> fresh;
-    std::ranges::copy_if(stopped_, std::back_inserter(fresh),
-                         [this](const PublicKey& key) { return !slashed_before_.contains(key); });
-    HealthCheck check{"slashing", fresh.empty(), kNoValidatorSlashed};
+    HealthCheck check{"slashing", fresh_.empty(), kNoValidatorSlashed};
     check.moves_duty = false;
-    if (!slashed_before_.empty())
-        check.detail = count_text(slashed_before_.size(), "was", "were") + " already slashed at startup";
-    if (!fresh.empty()) check.detail = "slashed: " + names(fresh);
-    if (all_stopped()) check.detail += "; all validators are stopped";
-    if (!to_halt_.empty())
-        check.detail += "; " + count_text(to_halt_.size(), "is", "are") + " still to be halted at the protectors";
-    // Only halt-all stops validators that are not slashed, and only a restart resets it.
-    if (all_confirmed_) check.detail += "; to resume the others, lift their halts and then restart this instance";
+    if (!rule_.confirmed().empty()) check.detail = count_text(rule_.confirmed().size(), "was", "were") + " already slashed";
+    if (!fresh_.empty()) check.detail = "slashed: " + names({fresh_.begin(), fresh_.end()});
+    if (stops_all_) check.detail += "; all validators are stopped until other beacon nodes confirm or refute this";
+    if (const std::string halt = halts_.explain(HaltWatch::Reason::kSlashing); !halt.empty()) {
+        check.ok = false;
+        check.detail = fresh_.empty() ? halt : check.detail + "; " + halt;
+    }
     return check;
 }
 

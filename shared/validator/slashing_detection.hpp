@@ -1,11 +1,11 @@
-// Stops a validator of ours that is being slashed. The first sign of it (an event of one node, a status) stops it here at once;
-// once confirmed, it is halted at the protectors, for every instance and over restarts, until an operator lifts it. Confirmed:
-// events of two nodes, or the status "slashed" at `threshold` nodes. What is not confirmed within two epochs goes on again: one
-// node alone must not take a validator off duty for good. See docs/concepts/slashing-protection.md.
+// Stops a validator of ours that is being slashed. The first report, an event or a status from one node, stops it here at once.
+// Reports from two nodes (one, if there is only one) halt it until an operator lifts the halt. An unconfirmed stop ends after
+// two epochs, so that one node cannot take a validator off duty for good. See docs/concepts/slashing-protection.md.
 #pragma once
 
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -15,6 +15,8 @@
 #include "shared/base/notifier.hpp"
 #include "shared/beacon/beacon_nodes.hpp"
 #include "shared/protection/quorum_client.hpp"
+#include "shared/protection/record_source.hpp"
+#include "shared/validator/halt_watch.hpp"
 #include "shared/validator/health.hpp"
 
 namespace holdfast::validator {
@@ -34,7 +36,7 @@ public:
         std::vector<PublicKey> resumed;
     };
 
-    // `nodes`: how many there are; `threshold` of them must agree on a status.
+    // `nodes`: how many there are; `threshold` of them must contradict a report to end it.
     SlashingRule(std::size_t nodes, std::size_t threshold);
 
     // One sign of it, from whoever; already suspected or confirmed ones stay as they are.
@@ -44,6 +46,8 @@ public:
     Change on_status(std::size_t node, const std::vector<beacon::Validator>& validators, Epoch now);
     // Suspicions that are old and that `threshold` nodes don't share are dropped.
     Change on_epoch(Epoch now);
+    // The key is no longer ours.
+    void forget(const PublicKey& key);
 
     [[nodiscard]] std::vector<PublicKey> suspected() const;  // not confirmed
     [[nodiscard]] const std::set<PublicKey>& confirmed() const { return confirmed_; }
@@ -65,6 +69,8 @@ private:
 
 struct SlashingOptions {
     OnSlashing on_slashing{OnSlashing::kHaltValidator};
+    // Must outlive the detection. If null, a validator that is slashed when first seen always halts only itself.
+    protection::RecordSource* records{nullptr};
     std::size_t threshold{1};
     Duration retry{std::chrono::seconds{2}};
     Duration call_timeout{std::chrono::seconds{5}};
@@ -72,48 +78,60 @@ struct SlashingOptions {
 
 class SlashingDetection {
 public:
-    // `keys`: all of this cluster that are here. `on_change`: allows() says something else than before. Everything passed must
-    // outlive the object.
+    // `established`: whether a key has passed its first doppelganger wait. `on_change`: allows() says something else than
+    // before. Everything passed must outlive the object.
     SlashingDetection(Clock& clock, beacon::BeaconNodes& nodes, protection::QuorumClient& quorum,
-                      const ethereum::SlotClock& slots, std::function<std::vector<PublicKey>()> keys,
+                      const ethereum::SlotClock& slots, HaltWatch& halts, std::function<bool(const PublicKey&)> established,
                       std::function<void()> on_change, SlashingOptions options);
 
     // A slashing event of any node, as it comes.
     void on_event(std::size_t node, const beacon::SlashingEvent& event);
     // What a lookup of our validators has brought, at the start and each epoch.
     void on_validators(const std::vector<beacon::Validator>& validators);
+    // These keys are no longer loaded, so their slashing is not this installation's.
+    void forget(const std::vector<PublicKey>& keys);
+    void on_halts(const HaltWatch::Change& change);
     // Confirms and halts, for ever; ends by cancellation.
     Task<void> run();
 
-    // May anything be signed with this key?
-    [[nodiscard]] bool allows(const PublicKey& key) const { return !all_stopped() && !stopped_.contains(key); }
+    // False while a report that concerns this key is open. A confirmed one becomes a halt.
+    [[nodiscard]] bool allows(const PublicKey& key) const { return !stops_all_ && !reports_.contains(key); }
     [[nodiscard]] const std::set<PublicKey>& slashed() const { return rule_.confirmed(); }  // metric slashing_detected
-    // "slashing": not ok as long as a validator of ours is stopped for what was seen since the start. Moves no duty.
+    // "slashing": fails from a new slashing until the key is removed or an operator lifts a halt. Moves no duty.
     [[nodiscard]] HealthCheck check() const;
 
 private:
+    struct Known {
+        PublicKey key;
+        bool seen_unslashed{false};
+    };
+    struct Report {
+        std::string source;
+        std::optional<bool> signed_here;  // nullopt: the protectors' records will tell
+    };
+
     Clock& clock_;
     beacon::BeaconNodes& nodes_;
     protection::QuorumClient& quorum_;
     const ethereum::SlotClock& slots_;
-    std::function<std::vector<PublicKey>()> keys_;
+    HaltWatch& halts_;
+    std::function<bool(const PublicKey&)> established_;
     std::function<void()> on_change_;
     SlashingOptions options_;
     SlashingRule rule_;
-    std::unordered_map<ValidatorIndex, PublicKey> known_;
-    std::set<PublicKey> stopped_;
-    std::set<PublicKey> slashed_before_;  // were so at the first look
-    std::set<PublicKey> to_halt_;
-    std::string halt_failure_;  // as it was last said
-    bool first_look_{true};
-    bool all_confirmed_{false};
+    std::unordered_map<ValidatorIndex, Known> known_;
+    std::map<PublicKey, Report> reports_;  // neither halted nor refuted yet
+    std::set<PublicKey> fresh_;            // slashed while they were ours, and not yet dealt with
+    bool stops_all_{false};                // derived from reports_
     Notifier wake_;
 
-    [[nodiscard]] bool all_stopped() const;
     [[nodiscard]] Epoch current_epoch() const;
-    void apply(const SlashingRule::Change& change, const std::string& sign);
+    [[nodiscard]] bool halts_all(const PublicKey& key, const Report& report) const;
+    void apply(const SlashingRule::Change& change, const std::string& source);
+    void halt_confirmed();
+    void update();
     Task<void> confirm();
-    Task<void> halt();
+    Task<void> read_records();
 };
 
 }  // namespace holdfast::validator

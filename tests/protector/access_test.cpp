@@ -19,27 +19,17 @@ struct Asked {
 };
 
 constexpr Asked kAll[] = {
-    {"POST", "/v1/attestations", ""},
-    {"POST", "/v1/blocks", ""},
-    {"POST", "/v1/generations", ""},
-    {"POST", "/v1/heartbeats", ""},
-    {"GET", "/v1/heartbeats", ""},
-    {"POST", "/v1/halts", ""},
-    {"DELETE", "/v1/halts", ""},
-    {"POST", "/v1/disputes", ""},
-    {"POST", "/v1/validators", ""},
-    {"GET", "/v1/records", ""},
-    {"GET", "/v1/records", "target_epoch=3"},
-    {"GET", "/v1/interchange", ""},
-    {"GET", "/v1/records", "x=1&pubkey=0x00"},
-    {"POST", "/v1/interchange", ""},
-    {"POST", "/v1/peers", ""},
-    {"POST", "/v1/check", ""},
-    {"POST", "/v1/complete", ""},
-    {"GET", "/v1/status", ""},
-    {"GET", "/v1/records", "halted=true"},
-    {"GET", "/healthz", ""},
-    {"GET", "/metrics", ""},
+    {"POST", "/v1/attestations", ""}, {"POST", "/v1/blocks", ""},
+    {"POST", "/v1/generations", ""},  {"POST", "/v1/heartbeats", ""},
+    {"GET", "/v1/heartbeats", ""},    {"POST", "/v1/halts", ""},
+    {"DELETE", "/v1/halts", ""},      {"POST", "/v1/halts/exchange", ""},
+    {"POST", "/v1/disputes", ""},     {"POST", "/v1/validators", ""},
+    {"GET", "/v1/records", ""},       {"GET", "/v1/records", "target_epoch=3"},
+    {"GET", "/v1/interchange", ""},   {"GET", "/v1/records", "x=1&pubkey=0x00"},
+    {"POST", "/v1/interchange", ""},  {"POST", "/v1/peers", ""},
+    {"POST", "/v1/check", ""},        {"POST", "/v1/complete", ""},
+    {"GET", "/v1/status", ""},        {"GET", "/v1/records", "halted=true"},
+    {"GET", "/healthz", ""},          {"GET", "/metrics", ""},
 };
 
 const Route& route(const Asked& asked) { return *std::get<const Route*>(find_route(asked.method, asked.path, asked.query)); }
@@ -65,19 +55,19 @@ TEST(Access, Instance) {
     EXPECT_EQ(allowed("instance/primary"),
               with({"POST /v1/attestations", "POST /v1/blocks", "POST /v1/generations", "POST /v1/heartbeats",
                     "GET /v1/heartbeats", "POST /v1/halts", "GET /v1/records?target_epoch=3", "GET /v1/records?x=1&pubkey=0x00",
-                    "GET /v1/records?halted=true", "POST /v1/interchange", "POST /v1/disputes"}));
+                    "GET /v1/records?halted=true", "POST /v1/interchange", "POST /v1/disputes", "POST /v1/halts/exchange"}));
 }
 
 TEST(Access, Member_ReadsAllRecords) {
-    EXPECT_EQ(allowed("member/p1"),
-              with({"GET /v1/records", "GET /v1/records?target_epoch=3", "GET /v1/records?x=1&pubkey=0x00", "POST /v1/peers"}));
+    EXPECT_EQ(allowed("member/p1"), with({"GET /v1/records", "GET /v1/records?target_epoch=3",
+                                          "GET /v1/records?x=1&pubkey=0x00", "POST /v1/peers", "GET /v1/records?halted=true"}));
 }
 
 TEST(Access, Operator) {
     EXPECT_EQ(allowed("operator/anna"),
               with({"POST /v1/halts", "DELETE /v1/halts", "POST /v1/validators", "GET /v1/interchange", "POST /v1/interchange",
                     "POST /v1/check", "POST /v1/complete", "GET /v1/records?x=1&pubkey=0x00", "GET /v1/records?halted=true",
-                    "POST /v1/disputes"}));
+                    "POST /v1/disputes", "POST /v1/halts/exchange"}));
 }
 
 TEST(Access, NoRole_OnlyWhatIsForAll) {

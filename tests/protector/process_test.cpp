@@ -111,7 +111,7 @@ TEST_F(ProcessTest, Sigterm_StopsCleanlyAndKeepsRecords) {
 TEST_F(ProcessTest, LearnedGenerationAndHalt_SurviveSigkill) {
     begin();
     EXPECT_THAT(vote_at("p1", vote(97, 98, 1), 7), HasSubstr("approved"));
-    ASSERT_TRUE(run(client->halt(keys(1, 3), in(seconds{5}))));
+    ASSERT_TRUE(run(client->halt(protection::HaltReason::kMoved, keys(1, 3), in(seconds{5}))));
     EXPECT_EQ(stop("p1", SIGKILL), -SIGKILL);
     start("p1");
     wait_until_voting({"p1"});

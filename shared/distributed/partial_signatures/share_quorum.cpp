@@ -41,9 +41,9 @@ Task<Result<std::vector<PublicKey>>> ShareQuorum::used_since(Epoch first, Steady
     co_return keys_.validator_keys_of(std::move(used).value());
 }
 
-Task<Result<void>> ShareQuorum::halt(std::vector<PublicKey> keys, SteadyTime deadline) {
+Task<Result<void>> ShareQuorum::halt(protection::HaltReason reason, std::vector<PublicKey> keys, SteadyTime deadline) {
     std::vector<PublicKey> shares = keys_.shares_of(std::move(keys));
-    co_return co_await quorum_.halt(std::move(shares), deadline);
+    co_return co_await quorum_.halt(reason, std::move(shares), deadline);
 }
 
 }  // namespace holdfast::distributed

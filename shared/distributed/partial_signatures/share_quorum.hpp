@@ -25,7 +25,12 @@ public:
     Task<Result<protection::Promise>> acquire(SteadyTime deadline) override { return quorum_.acquire(deadline); }
     Task<Result<protection::AdoptionPlan>> adoption(Epoch target, SteadyTime deadline) override;
     Task<Result<std::vector<PublicKey>>> used_since(Epoch first, SteadyTime deadline) override;
-    Task<Result<void>> halt(std::vector<PublicKey> keys, SteadyTime deadline) override;
+    Task<Result<void>> halt(protection::HaltReason reason, std::vector<PublicKey> keys, SteadyTime deadline) override;
+    Task<protection::HaltExchange> exchange_halts(std::shared_ptr<const protection::HaltRecords> known,
+                                                  SteadyTime deadline) override {
+        return quorum_.exchange_halts(std::move(known), deadline);
+    }
+    [[nodiscard]] PublicKey recorded_key(const PublicKey& key) const override { return keys_.share_of(key); }
     [[nodiscard]] bool is_halted(const PublicKey& key) const override { return quorum_.is_halted(keys_.share_of(key)); }
     Task<protection::DisputeExchange> exchange_disputes(std::vector<protection::Dispute> known, SteadyTime deadline) override {
         return quorum_.exchange_disputes(std::move(known), deadline);

@@ -49,7 +49,7 @@ struct FakeProtector {
         if (path.starts_with("/v1/attestations")) return attestations(request);
         if (path.starts_with("/v1/blocks")) return blocks(request);
         if (path.starts_with("/v1/generations")) return generation(request);
-        if (path == "/v1/halts") return halts(request);
+        if (path.starts_with("/v1/halts?")) return halts(request);
         if (path.starts_with("/v1/heartbeats")) return heartbeat(request, now);
         if (path.starts_with("/v1/records?target_epoch=")) return records_of(path);
         return net::make_error(404, "no such path");

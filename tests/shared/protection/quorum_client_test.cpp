@@ -194,7 +194,7 @@ TEST_F(QuorumClientTest, TwoAddressesOfOneProtector_CountOnce) {
 
 TEST_F(QuorumClientTest, AnotherCluster_IsForeign) {
     protector(2).cluster = {};
-    EXPECT_TRUE(run(client->halt(keys(1), clock.steady() + seconds{1})));
+    EXPECT_TRUE(run(client->halt(protection::HaltReason::kMoved, keys(1), clock.steady() + seconds{1})));
     EXPECT_TRUE(client->members()[1].foreign);
     EXPECT_THAT(client->members()[1].detail, HasSubstr("HTTP 409: this is another cluster"));
     EXPECT_FALSE(client->members()[0].foreign);

@@ -191,10 +191,10 @@ TEST_F(QuorumTakeoverTest, Adoption_AMemberThatHasNotPromisedPromisesFirst) {
 
 TEST_F(QuorumTakeoverTest, Halt_NeedsAQuorum) {
     protector(1).fault = Fault::kDown;
-    EXPECT_TRUE(run(client->halt(keys(2), clock.steady() + seconds{1})));
+    EXPECT_TRUE(run(client->halt(protection::HaltReason::kMoved, keys(2), clock.steady() + seconds{1})));
     EXPECT_EQ(protector(2).halted.size(), 2U);
     protector(2).fault = Fault::kDown;
-    const auto halted = run(client->halt(keys(2), clock.steady() + seconds{1}));
+    const auto halted = run(client->halt(protection::HaltReason::kMoved, keys(2), clock.steady() + seconds{1}));
     ASSERT_FALSE(halted);
     EXPECT_EQ(halted.error().code, ErrorCode::kUnavailable);
 }

@@ -135,6 +135,20 @@ TEST(Doppelganger, TwoEpochsWithoutOurSignature_ClearanceExpires) {
     EXPECT_EQ(rule.shortcut(kOne, std::nullopt, Epoch{15}), Shortcut::kRecentEpochs);
 }
 
+TEST(Doppelganger, HaltedKey_IsNotWatchedAndCountsAsImportedAfterTheLift) {
+    Doppelganger rule;
+    rule.add({kOne}, Epoch{10});
+    rule.on_round(quiet(12));
+    rule.suspend({kOne});
+    EXPECT_TRUE(rule.watched().empty());
+    EXPECT_FALSE(rule.clear(kOne, Epoch{13}));
+    rule.on_lifted({kOne}, Epoch{13});
+    EXPECT_EQ(rule.imported_in(kOne), Epoch{13});
+    EXPECT_EQ(rule.shortcut(kOne, std::nullopt, Epoch{13}), Shortcut::kNone);
+    EXPECT_TRUE(rule.on_round(quiet(14)).cleared.empty());
+    EXPECT_THAT(rule.on_round(quiet(15)).cleared, UnorderedElementsAre(kOne));
+}
+
 TEST(Doppelganger, InDoubt_OnlyALaterSignatureIsAShortcut) {
     Doppelganger rule;
     rule.add({kOne}, Epoch{1});

@@ -2,12 +2,14 @@
 // when that takes longer than announced. Runs DoppelgangerWatch in virtual time with fake nodes and a fake quorum.
 #include "shared/validator/doppelganger_watch.hpp"
 
+#include "tests/protector/temporary_directory.hpp"
 #include "tests/shared/validator/chain_blocks.hpp"
 #include "tests/shared/validator/safety_fixture.hpp"
 
 namespace holdfast::validator {
 namespace {
 
+using protection::HaltReason;
 using ::testing::HasSubstr;
 
 class DoppelgangerWatchTest : public SafetyFixture {
@@ -23,16 +25,23 @@ protected:
         options.threshold = 2;
         options.records = &quorum;
         blocks = std::make_unique<InclusionCheck>(clock, *nodes, slots, InclusionHooks{});
+        make_halts();
         watch = std::make_unique<DoppelgangerWatch>(
-            clock, *nodes, quorum, slots, *blocks, [this]() -> const DoppelgangerWatch::Validators& { return active; },
+            clock, *nodes, quorum, slots, *blocks, *halts, [this]() -> const DoppelgangerWatch::Validators& { return active; },
             [this] { ++changes; }, options);
+        on_halts = [this](const HaltWatch::Change& change) { watch->on_halts(change); };
         watch->add(keys());
+        start_halts();
         group.spawn("begin", begin_and_note(*watch, clock, begun));
         time.advance(100ms);
         ASSERT_TRUE(begun);
         group.spawn("watch", watch->run());
         group.spawn("blocks", blocks->run());
         group.spawn("monitor", watch->monitor(duties));
+    }
+    void restart() {
+        stop_tasks();
+        begin();
     }
     static Task<void> begin_and_note(DoppelgangerWatch& watch, Clock& clock, bool& begun) {
         co_await watch.begin(clock.steady() + 1s);
@@ -96,7 +105,7 @@ protected:
     [[nodiscard]] std::vector<std::uint64_t> allowed() const {
         std::vector<std::uint64_t> result;
         for (std::uint64_t i = 0; i < kKeys; ++i) {
-            if (watch->allows(key_of(i))) result.push_back(i);
+            if (watch->allows(key_of(i)) && !halts->halted(key_of(i))) result.push_back(i);
         }
         return result;
     }
@@ -150,11 +159,21 @@ TEST_F(DoppelgangerWatchTest, AfterAnOutage_TheStrictOptionWaits) {
     EXPECT_TRUE(allowed().empty());
 }
 
-// A restored snapshot, or another client that ran meanwhile.
-TEST_F(DoppelgangerWatchTest, AfterAnOutage_OneAttestationInTheGapMakesAllWaitAndHaltsNone) {
+TEST_F(DoppelgangerWatchTest, AfterAnOutage_AnAttestationInTheGapHaltsAll) {
     with_blocks();
     put_attestation(9, 2);
     quorum.proved[Epoch{3}] = keys();
+    begin();
+    follow_to(120);
+    EXPECT_TRUE(allowed().empty());
+    EXPECT_EQ(quorum.halted.size(), kKeys);
+}
+
+TEST_F(DoppelgangerWatchTest, AfterARestore_AnAttestationInTheGapMakesAllWaitAndHaltsNone) {
+    with_blocks();
+    put_attestation(9, 2);
+    quorum.proved[Epoch{3}] = keys();
+    quorum.floor = {Epoch{10}, Slot{81}};
     begin();
     follow_to(102);
     EXPECT_TRUE(allowed().empty());
@@ -193,19 +212,83 @@ TEST_F(DoppelgangerWatchTest, CopyOfARunningMachine_OneKeysAttestationInThePrevi
     put_attestation(9, 2);
     begin();
     EXPECT_TRUE(allowed().empty());
-    EXPECT_EQ(changes, 1U) << "no key was cleared first";
+    EXPECT_EQ(quorum.halted.size(), kKeys);
 }
 
-TEST_F(DoppelgangerWatchTest, RestartAfterAHalt_TheOtherKeysStillWait) {
+TEST_F(DoppelgangerWatchTest, Restart_SearchesFromEachKeysOwnLastRecord) {
     with_blocks();
     quorum.proved[Epoch{9}] = {key_of(0)};
     for (std::uint64_t validator = 1; validator < kKeys; ++validator) record_attestation(10, validator);
-    quorum.halted = {key_of(0)};
     put_attestation(10, 0);
     go_to(85);
     for (Says& node : says) node.head = FakeChain::root(0xB0, 85);
     begin();
     EXPECT_TRUE(allowed().empty());
+    EXPECT_EQ(quorum.halted.size(), kKeys);
+}
+
+TEST_F(DoppelgangerWatchTest, RestartAfterSomeSlots_AStuckNodeClearsNothing) {
+    with_blocks();
+    quorum.proved[Epoch{9}] = keys();
+    go_to(86);
+    begin();
+    EXPECT_TRUE(allowed().empty());
+}
+
+TEST_F(DoppelgangerWatchTest, StuckNodes_DoNotEndTheFullWait) {
+    for (Says& node : says) node.stuck_at = Slot{93};
+    active.erase(key_of(3));
+    begin();
+    go_to_epoch(15);
+    EXPECT_TRUE(allowed().empty());
+    EXPECT_FALSE(watch->check().ok);
+    EXPECT_THAT(watch->check().detail, HasSubstr("may be stuck"));
+    for (Says& node : says) node.stuck_at.reset();
+    go_to_epoch(16);
+    EXPECT_EQ(allowed().size(), kKeys);
+}
+
+TEST_F(DoppelgangerWatchTest, StuckNodes_DoNotClearKeysThatTheyCallInactive) {
+    for (Says& node : says) node.stuck_at = Slot{80};
+    active.clear();
+    begin();
+    go_to_epoch(15);
+    EXPECT_TRUE(allowed().empty());
+}
+
+TEST_F(DoppelgangerWatchTest, PendingKey_StaysClearedWithTheStrictOption) {
+    with_blocks();
+    active.clear();
+    begin({.check_gaps = false});
+    for (std::uint64_t epoch = 13; epoch < 22; ++epoch) {
+        follow_to(epoch * 8);
+        EXPECT_EQ(allowed().size(), kKeys) << "epoch " << epoch;
+    }
+}
+
+TEST_F(DoppelgangerWatchTest, ReimportedKey_GetsTheFullWaitEvenAfterARestart) {
+    begin_on_duty();
+    watch->forget({key_of(1)});
+    halts->on_keys({key_of(1)});
+    watch->add({key_of(1)});
+    follow_to(82);
+    EXPECT_EQ(allowed(), (std::vector<std::uint64_t>{0, 2, 3}));
+    restart();
+    follow_to(103);
+    EXPECT_EQ(allowed(), (std::vector<std::uint64_t>{0, 2, 3}));
+    follow_to(104);
+    EXPECT_EQ(allowed().size(), kKeys);
+}
+
+TEST_F(DoppelgangerWatchTest, ReimportedKey_ThePreviousClientsLastAttestationHaltsNothing) {
+    begin_on_duty();
+    watch->forget({key_of(1)});
+    halts->on_keys({key_of(1)});
+    watch->add({key_of(1)});
+    put_attestation(10, 1);
+    follow_to(87);
+    EXPECT_EQ(allowed(), (std::vector<std::uint64_t>{0, 2, 3}));
+    EXPECT_TRUE(quorum.halted.empty());
 }
 
 TEST_F(DoppelgangerWatchTest, FrozenForSomeSlots_ReadsTheMissedBlocksFirst) {
@@ -264,28 +347,39 @@ TEST_F(DoppelgangerWatchTest, NoSignatureAndNoOtherSignerInTheBlocks_ClearanceIs
     EXPECT_EQ(changes, 1U);
 }
 
-TEST_F(DoppelgangerWatchTest, AttestationWithoutARecord_HaltsTheKeyAndSuspendsTheOthers) {
+TEST_F(DoppelgangerWatchTest, AttestationWithoutARecord_HaltsTheInstallation) {
     begin_on_duty();
     put_attestation(10, 1);
     follow_to(83);
     EXPECT_EQ(allowed().size(), kKeys);
     follow_to(84);
     EXPECT_TRUE(allowed().empty());
-    EXPECT_EQ(quorum.halted, std::set{key_of(1)});
-    EXPECT_THAT(watch->check().detail, HasSubstr("another client signs with " + to_hex(key_of(1))));
-    EXPECT_THAT(watch->check().detail, HasSubstr("then run holdfast protection lift KEY"));
+    EXPECT_EQ(quorum.halted.size(), kKeys);
+    EXPECT_TRUE(quorum.halts.halts(key_of(9))) << "a key that only the other instance has";
+    EXPECT_THAT(watch->check().detail, HasSubstr("message of validator " + to_hex(key_of(1)) + " for slot 82"));
+    EXPECT_THAT(watch->check().detail, HasSubstr("then run holdfast protection lift --all"));
 }
 
-TEST_F(DoppelgangerWatchTest, HaltedKey_FailsTheCheckUntilTheHaltIsLifted) {
+TEST_F(DoppelgangerWatchTest, SilenceAfterProof_ResumesNothingUntilALiftAndTheFullWait) {
     begin_on_duty();
     put_attestation(10, 1);
-    follow_to(113);
-    EXPECT_EQ(allowed(), (std::vector<std::uint64_t>{0, 2, 3}));
+    follow_to(105);
+    EXPECT_TRUE(allowed().empty());
     EXPECT_FALSE(watch->check().ok);
-    quorum.halted.clear();
-    follow_to(121);
+    lift_at_protectors(keys());
+    follow_to(127);
+    EXPECT_TRUE(allowed().empty());
+    EXPECT_TRUE(watch->check().ok) << "a routine wait";
+    follow_to(128);
     EXPECT_EQ(allowed().size(), kKeys);
-    EXPECT_TRUE(watch->check().ok);
+}
+
+TEST_F(DoppelgangerWatchTest, RestartAfterALift_StillWaits) {
+    begin_on_duty();
+    halt_at_protectors(HaltReason::kManual, {key_of(1)});
+    lift_at_protectors({key_of(1)});
+    restart();
+    EXPECT_EQ(allowed(), (std::vector<std::uint64_t>{0, 2, 3}));
 }
 
 TEST_F(DoppelgangerWatchTest, MessageFromBeforeALift_CausesNoNewHalt) {
@@ -293,13 +387,25 @@ TEST_F(DoppelgangerWatchTest, MessageFromBeforeALift_CausesNoNewHalt) {
     put_attestation(10, 1);
     put_attestation(11, 1);
     for (Says& node : says) node.live[Epoch{11}] = {1};
-    follow_to(92);
-    ASSERT_EQ(quorum.halted, std::set{key_of(1)});
-    quorum.halted.clear();
-    follow_to(105);
-    EXPECT_EQ(watch->rule().found().at(key_of(1)), Epoch{11});
+    follow_to(90);
+    ASSERT_EQ(quorum.halted.size(), kKeys);
+    lift_at_protectors(keys());
+    follow_to(112);
     EXPECT_TRUE(quorum.halted.empty());
-    EXPECT_THAT(watch->check().detail, HasSubstr("make sure that it is stopped; doppelganger check: "));
+    EXPECT_EQ(allowed().size(), kKeys);
+}
+
+TEST_F(DoppelgangerWatchTest, SlashedKey_StillRevealsTheSecondSigner) {
+    begin_on_duty();
+    put_attestation(10, 1);
+    follow_to(82);
+    time.advance(5s);
+    halts->halt_keys(7, HaltReason::kSlashed, {key_of(1)}, "");
+    auto others = active;
+    others.erase(key_of(1));
+    duties.keep_only(others);
+    follow_to(84);
+    EXPECT_EQ(quorum.halted.size(), kKeys);
 }
 
 TEST_F(DoppelgangerWatchTest, RestartSoonAfterALongOutage_KeysThatHaveNotAttestedSinceNeedNoFullWait) {
@@ -310,11 +416,11 @@ TEST_F(DoppelgangerWatchTest, RestartSoonAfterALongOutage_KeysThatHaveNotAtteste
     EXPECT_EQ(allowed().size(), kKeys);
 }
 
-TEST_F(DoppelgangerWatchTest, BlockWithoutARecord_HaltsTheKey) {
+TEST_F(DoppelgangerWatchTest, BlockWithoutARecord_HaltsTheInstallation) {
     begin_on_duty();
     put_block(82, {}, 3);
     follow_to(83);
-    EXPECT_EQ(quorum.halted, std::set{key_of(3)});
+    EXPECT_EQ(quorum.halted.size(), kKeys);
 }
 
 TEST_F(DoppelgangerWatchTest, MessagesOfTheOtherInstance_AreExplainedByTheRecords) {
@@ -327,14 +433,34 @@ TEST_F(DoppelgangerWatchTest, MessagesOfTheOtherInstance_AreExplainedByTheRecord
     EXPECT_EQ(allowed().size(), kKeys);
 }
 
-TEST_F(DoppelgangerWatchTest, BlockThatOnlyOneNodeHas_StopsNothing) {
+TEST_F(DoppelgangerWatchTest, BlockThatOnlyOneNodeHas_GivesTheFullWaitAndNothingMore) {
+    const protector::TemporaryDirectory directory;
+    data_dir = directory / ".";
     begin_on_duty();
     const auto honest = says[1].blocks;
     put_attestation(10, 1);
     says[1].blocks = says[2].blocks = honest;
     follow_to(87);
+    EXPECT_TRUE(allowed().empty());
+    says[0].blocks = honest;
+    restart();
+    follow_to(102);
+    EXPECT_TRUE(allowed().empty()) << "a restart does not end the wait";
+    follow_to(104);
     EXPECT_EQ(allowed().size(), kKeys);
     EXPECT_TRUE(quorum.halted.empty());
+}
+
+TEST_F(DoppelgangerWatchTest, BlockThatReachesASecondNodeLater_IsProof) {
+    begin_on_duty();
+    const auto honest = says[1].blocks;
+    put_attestation(10, 1);
+    says[1].blocks = says[2].blocks = honest;
+    follow_to(84);
+    ASSERT_TRUE(quorum.halted.empty());
+    says[1].blocks = says[0].blocks;
+    follow_to(85);
+    EXPECT_EQ(quorum.halted.size(), kKeys);
 }
 
 TEST_F(DoppelgangerWatchTest, ProtectorsThatMayHaveLostTheRecord_SuspendButHaltNothing) {
@@ -346,22 +472,30 @@ TEST_F(DoppelgangerWatchTest, ProtectorsThatMayHaveLostTheRecord_SuspendButHaltN
     EXPECT_TRUE(quorum.halted.empty());
 }
 
-TEST_F(DoppelgangerWatchTest, KeyThatTheOperatorHaltedToMoveIt_LeavesTheOthersOnDuty) {
+TEST_F(DoppelgangerWatchTest, MovedKey_LeavesTheOthersOnDuty) {
     begin_on_duty();
-    quorum.proved[Epoch{9}] = {key_of(0), key_of(2), key_of(3)};
-    quorum.proved[Epoch{8}] = {key_of(1)};
-    quorum.halted = {key_of(1)};
+    halt_at_protectors(HaltReason::kMoved, {key_of(1)});
     put_attestation(10, 1);
     follow_to(85);
     EXPECT_EQ(allowed(), (std::vector<std::uint64_t>{0, 2, 3}));
     EXPECT_TRUE(watch->check().ok);
-    EXPECT_THAT(watch->check().detail, HasSubstr("1 halted key is in use by another client"));
 }
 
-TEST_F(DoppelgangerWatchTest, KeyThatTheOtherInstanceHaltedFirst_SuspendsTheOthersHereToo) {
+TEST_F(DoppelgangerWatchTest, HaltedKeyInUseElsewhere_HaltsOnlyThatKey) {
     begin_on_duty();
-    quorum.halted = {key_of(1)};
+    halt_at_protectors(HaltReason::kManual, {key_of(1)});
+    put_attestation(11, 1);
+    follow_to(93);
+    EXPECT_EQ(allowed(), (std::vector<std::uint64_t>{0, 2, 3}));
+    EXPECT_EQ(halts->reason(key_of(1)), HaltReason::kSecondSigner);
+}
+
+TEST_F(DoppelgangerWatchTest, KeyThatAnOlderInstanceHaltedAfterTheMessage_HaltsTheOthersToo) {
+    begin_on_duty();
     put_attestation(10, 1);
+    follow_to(82);
+    time.advance(5s);
+    halt_at_protectors(HaltReason::kUnspecified, {key_of(1)});
     follow_to(85);
     EXPECT_TRUE(allowed().empty());
 }
@@ -451,7 +585,7 @@ TEST_F(DoppelgangerWatchTest, NoNodeTracksLiveness_AnAttestationInABlockRevealsT
     put_attestation(11, 2);
     begin();
     follow_to(100);
-    EXPECT_EQ(watch->rule().found().count(key_of(2)), 1U);
+    EXPECT_EQ(quorum.halted, std::set{key_of(2)});
     follow_to(110);
     EXPECT_EQ(allowed(), (std::vector<std::uint64_t>{0, 1, 3}));
 }
@@ -474,7 +608,7 @@ TEST_F(DoppelgangerWatchTest, NoNodeTracksLiveness_OurOtherInstanceIsNoDoppelgan
     without_liveness();
     put_attestation(11, 2);
     begin();
-    quorum.proved[Epoch{11}] = {key_of(2)};
+    record_attestation(11, 2);
     follow_to(110);
     EXPECT_EQ(allowed().size(), kKeys);
 }

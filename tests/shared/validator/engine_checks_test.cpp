@@ -36,14 +36,16 @@ TEST_F(EngineChecksTest, AllIsWell_OnDutyAndOff) {
         "checkpoints halts ");
 }
 
-TEST_F(EngineChecksTest, Halts_IsBadOnlyWhileAllValidatorsAreHalted) {
-    begin();
+TEST_F(EngineChecksTest, Halts_IsBadAtAStandbyWhileAnyValidatorIsHalted) {
+    begin_warm();
     go_to(18, 0s);
-    for (std::uint64_t index = 1; index < kKeys; ++index) quorum.halted.insert(key_of(index));
-    EXPECT_TRUE(named("halts").ok);
-    quorum.halted.insert(key_of(0));
+    quorum.merge_halts({{7, protection::HaltReason::kManual, clock.now(), "", {key_of(1)}}});
+    go_to(19, 0s);
     EXPECT_EQ(bad(), "halts");
-    quorum.halted.erase(key_of(1));
+    EXPECT_FALSE(named("halts").moves_duty);
+    EXPECT_THAT(named("halts").detail, ::testing::HasSubstr("run holdfast protection lift KEY"));
+    quorum.merge_halts(quorum.halts.lift({{key_of(1)}}, clock.now()));
+    go_to(20, 0s);
     EXPECT_TRUE(named("halts").ok);
 }
 

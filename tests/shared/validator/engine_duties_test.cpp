@@ -186,7 +186,10 @@ TEST_F(EngineDutiesTest, KeysThatThisClusterHasSignedWithLatelyDontWait) {
     std::vector<PublicKey> all;
     for (std::uint64_t i = 1; i < kKeys; ++i) all.push_back(key_of(i));
     quorum.proved[Epoch{4}] = all;
-    quorum.proved[Epoch{5}] = all;
+    // The last signature is of the current slot, so no block can show another signer yet.
+    const auto last = std::make_shared<ethereum::AttestationData>();
+    last->slot = Slot{47};
+    quorum.groups.push_back({{{}, Epoch{5}, {}}, last, all});
     begin();
     go_to(56, 0s);
     const auto sent = by_validator(controls[0]);

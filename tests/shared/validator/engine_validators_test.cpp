@@ -105,8 +105,8 @@ TEST_F(EngineValidatorsTest, AValidatorThatAnOperatorHasHalted_SignsNoMessageEit
     const std::size_t messages = controls[0].sync_messages.size();
     go_to(24, 0s);
     EXPECT_EQ(controls[0].sync_messages.size(), messages);
-    quorum.halted.clear();
-    go_to(26, 0s);
+    quorum.merge_halts(quorum.halts.lift({{key_of(4)}}, clock.now()));
+    go_to(27, 0s);
     EXPECT_GT(controls[0].sync_messages.size(), messages);
 }
 

@@ -54,7 +54,9 @@ public:
     protection::Floor floor;
     std::optional<protection::BlockMark> latest_block;
     std::set<PublicKey> halted;
-    std::size_t halt_requests{0};
+    protection::HaltRecords halts;  // `halted` follows them
+    bool keeps_halt_records{true};
+    std::set<PublicKey> flags_sent;
     protection::Disputes disputes;  // recorded, but not enforced
     std::function<protection::Beat()> beat;
     std::size_t beats_now{0};
@@ -135,7 +137,7 @@ public:
         co_return std::vector(quorum(), records_for(query));
     }
     [[nodiscard]] protection::RecordedAttestations records_for(const protection::RecordQuery& query) const {
-        protection::RecordedAttestations all{groups, floor, {}, {halted.begin(), halted.end()}};
+        protection::RecordedAttestations all{groups, floor, {}};
         for (const auto& [target, keys] : proved) {
             if (keys.empty()) continue;
             auto data = std::make_shared<ethereum::AttestationData>();
@@ -153,11 +155,33 @@ public:
                                                                                     SteadyTime /*deadline*/) override {
         co_return std::vector(quorum(), latest_block);
     }
-    Task<Result<void>> halt(std::vector<PublicKey> keys, SteadyTime /*deadline*/) override {
-        ++halt_requests;
+    Task<Result<void>> halt(protection::HaltReason /*reason*/, std::vector<PublicKey> keys, SteadyTime /*deadline*/) override {
         if (!available) co_return failure(ErrorCode::kUnavailable, "protector 2: connection refused");
         halted.insert(keys.begin(), keys.end());
         co_return success();
+    }
+    void merge_halts(const std::vector<protection::HaltRecord>& records) {
+        for (const PublicKey& key : halts.listed()) halted.erase(key);
+        halts.merge(records);
+        halted.insert(halts.listed().begin(), halts.listed().end());
+    }
+    Task<protection::HaltExchange> exchange_halts(std::shared_ptr<const protection::HaltRecords> known,
+                                                  SteadyTime /*deadline*/) override {
+        protection::HaltExchange exchange;
+        if (!available) co_return exchange;
+        exchange.quorum = true;
+        exchange.keeps_records = keeps_halt_records;
+        if (keeps_halt_records) merge_halts(known->all());
+        exchange.records = halts.all();
+        for (const PublicKey& key : halted) {
+            if (!halts.listed().contains(key)) exchange.blocked.insert(key);
+        }
+        exchange.flagged = exchange.blocked;
+        // As the real client does for older protectors.
+        for (const PublicKey& key : known->listed()) {
+            if (!keeps_halt_records && flags_sent.insert(key).second) halted.insert(key);
+        }
+        co_return exchange;
     }
     Task<protection::DisputeExchange> exchange_disputes(std::vector<protection::Dispute> known,
                                                         SteadyTime /*deadline*/) override {

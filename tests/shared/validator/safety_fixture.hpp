@@ -10,6 +10,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <unordered_map>
@@ -18,6 +19,7 @@
 
 #include "shared/base/virtual_clock.hpp"
 #include "shared/beacon/beacon_nodes.hpp"
+#include "shared/validator/halt_watch.hpp"
 #include "tests/shared/validator/fake_chain.hpp"
 #include "tests/shared/validator/fakes.hpp"
 
@@ -34,6 +36,7 @@ struct Says {
     bool answers_in_part{false};  // of liveness: not of the first that it is asked for
     bool refuses_liveness{false};
     bool hangs_on_blocks{false};
+    std::optional<Slot> stuck_at;                                       // its head; it still calls itself synced
     std::function<beacon::AttesterDuty(Epoch, ValidatorIndex)> duties;  // none without it
     std::map<Epoch, std::set<std::uint64_t>> live;                      // by index
     std::vector<Epoch> liveness_asked;
@@ -53,7 +56,7 @@ public:
     Task<Result<ethereum::Genesis>> genesis(SteadyTime) override { return answer(chain_.genesis); }
     Task<Result<std::string>> version(SteadyTime) override { return answer(std::string{"Fake/1"}); }
     Task<Result<beacon::SyncStatus>> syncing(SteadyTime) override {
-        return answer(beacon::SyncStatus{slots_.slot_at(clock_.now()), false, false, false});
+        return answer(beacon::SyncStatus{says_.stuck_at.value_or(slots_.slot_at(clock_.now())), false, false, false});
     }
     Task<Result<Root>> block_root(std::string, SteadyTime) override { return answer(says_.head); }
     Task<Result<std::vector<beacon::Validator>>> validators(std::vector<PublicKey> keys, SteadyTime) override {
@@ -145,6 +148,10 @@ protected:
     FakeQuorum quorum;
     std::unordered_map<PublicKey, ValidatorIndex> active;
     std::unique_ptr<beacon::BeaconNodes> nodes;
+    std::vector<PublicKey> loaded{keys()};
+    std::string data_dir;  // empty: none
+    std::function<void(const HaltWatch::Change&)> on_halts{[](const HaltWatch::Change&) {}};
+    std::unique_ptr<HaltWatch> halts;
     TaskGroup group{io.get_executor()};
 
     static constexpr std::uint64_t kKeys = 4;
@@ -171,6 +178,32 @@ protected:
     static Task<void> connect(beacon::BeaconNodes& nodes, Clock& clock) {
         const Result<void> connected = co_await nodes.connect(2, clock.steady() + 30s);
         EXPECT_TRUE(connected);
+    }
+
+    void make_halts() {
+        halts = std::make_unique<HaltWatch>(
+            clock, quorum, chain.spec, slots, [this]() -> const std::vector<PublicKey>& { return loaded; },
+            [this](const HaltWatch::Change& change) { on_halts(change); }, HaltOptions{data_dir, 0});
+    }
+    void start_halts() {
+        group.spawn("read halts", halts->begin(clock.steady() + 1s));
+        time.advance(1ms);
+        group.spawn("halts", halts->run());
+        group.spawn("halts file", halts->keep_file());
+    }
+    // Ends all tasks, as the end of the process does.
+    void stop_tasks() {
+        group.cancel();
+        time.advance(10ms);
+        ASSERT_EQ(group.size(), 0U);
+    }
+    // What the operator's commands do at the protectors.
+    void halt_at_protectors(protection::HaltReason reason, const std::vector<PublicKey>& halted) {
+        const protection::HaltId id = protection::make_halt_id(reason, to_hex(quorum.halts.digest()));
+        quorum.merge_halts({{id, reason, clock.now(), "", {halted.begin(), halted.end()}}});
+    }
+    void lift_at_protectors(const std::vector<PublicKey>& lifted) {
+        quorum.merge_halts(quorum.halts.lift({lifted}, clock.now()));
     }
 
     static std::vector<PublicKey> keys(std::uint64_t count = kKeys) {

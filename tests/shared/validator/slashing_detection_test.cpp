@@ -38,11 +38,17 @@ TEST(SlashingRule, TheOnlyNode_IsBelieved) {
     EXPECT_THAT(rule.on_event(0, {kOne}, Epoch{5}).confirmed, ElementsAre(kOne));
 }
 
-TEST(SlashingRule, StatusAtThresholdNodes_Confirmed) {
+TEST(SlashingRule, StatusAtTwoNodes_Confirmed) {
     SlashingRule rule{3, 2};
     EXPECT_THAT(rule.on_status(0, {with_status(0, "active_slashed")}, Epoch{5}).suspected, ElementsAre(kOne));
     EXPECT_THAT(rule.on_status(1, {with_status(0, "active_ongoing")}, Epoch{5}).confirmed, IsEmpty());
     EXPECT_THAT(rule.on_status(2, {with_status(0, "exited_slashed")}, Epoch{5}).confirmed, ElementsAre(kOne));
+}
+
+TEST(SlashingRule, StatusAtOneOfSeveralNodes_IsNotConfirmedAtAnyThreshold) {
+    SlashingRule rule{2, 1};
+    EXPECT_THAT(rule.on_status(0, {with_status(0, "active_slashed")}, Epoch{5}).confirmed, IsEmpty());
+    EXPECT_THAT(rule.on_event(1, {kOne}, Epoch{5}).confirmed, ElementsAre(kOne));
 }
 
 TEST(SlashingRule, NotSharedForTwoEpochs_Dropped) {
@@ -58,14 +64,20 @@ class SlashingDetectionTest : public SafetyFixture {
 protected:
     std::unique_ptr<SlashingDetection> detection;
     std::size_t changes{0};
+    std::set<PublicKey> waiting;  // in their first doppelganger wait
 
     void begin(OnSlashing on_slashing = OnSlashing::kHaltValidator) {
         SlashingOptions options;
         options.on_slashing = on_slashing;
         options.threshold = 2;
+        options.records = &quorum;
+        make_halts();
         detection = std::make_unique<SlashingDetection>(
-            clock, *nodes, quorum, slots, [] { return keys(); }, [this] { ++changes; }, options);
+            clock, *nodes, quorum, slots, *halts, [this](const PublicKey& key) { return !waiting.contains(key); },
+            [this] { ++changes; }, options);
+        on_halts = [this](const HaltWatch::Change& change) { detection->on_halts(change); };
         look();
+        start_halts();
         group.spawn("slashings", detection->run());
         time.advance(1s);
     }
@@ -84,7 +96,7 @@ protected:
     [[nodiscard]] std::vector<std::uint64_t> stopped() const {
         std::vector<std::uint64_t> result;
         for (std::uint64_t i = 0; i < kKeys; ++i) {
-            if (!detection->allows(key_of(i))) result.push_back(i);
+            if (!detection->allows(key_of(i)) || halts->halted(key_of(i))) result.push_back(i);
         }
         return result;
     }
@@ -122,7 +134,7 @@ TEST_F(SlashingDetectionTest, ChainAgrees_HaltedAtTheQuorum) {
     EXPECT_THAT(stopped(), ElementsAre(2));
     go_to_epoch(14);
     EXPECT_THAT(stopped(), ElementsAre(2));
-    EXPECT_EQ(quorum.halt_requests, 1U);
+    EXPECT_EQ(quorum.halts.all().size(), 1U);
 }
 
 TEST_F(SlashingDetectionTest, NoQuorum_HaltIsTriedUntilThereIsOne) {
@@ -132,9 +144,9 @@ TEST_F(SlashingDetectionTest, NoQuorum_HaltIsTriedUntilThereIsOne) {
     event(1, 2);
     time.advance(20s);
     EXPECT_THAT(quorum.halted, IsEmpty());
-    EXPECT_THAT(detection->check().detail, HasSubstr("still to be halted"));
+    EXPECT_THAT(stopped(), ElementsAre(2));
     quorum.available = true;
-    time.advance(5s);
+    time.advance(12s);
     EXPECT_THAT(quorum.halted, ElementsAre(key_of(2)));
 }
 
@@ -162,7 +174,55 @@ TEST_F(SlashingDetectionTest, HaltAll_StopsAndHaltsEverything) {
     event(1, 2);
     time.advance(5s);
     EXPECT_EQ(quorum.halted.size(), kKeys);
-    EXPECT_THAT(detection->check().detail, HasSubstr("lift their halts and then restart this instance"));
+    EXPECT_THAT(detection->check().detail, HasSubstr("then run holdfast protection lift --all"));
+}
+
+TEST_F(SlashingDetectionTest, HaltAll_ALiftNeedsNoRestartAndARestartHaltsNothingAgain) {
+    quorum.proved[Epoch{10}] = keys();
+    begin(OnSlashing::kHaltAll);
+    for (Says& node : says) node.statuses[2] = "active_slashed";
+    look();
+    time.advance(5s);
+    ASSERT_EQ(quorum.halted.size(), kKeys);
+    lift_at_protectors({key_of(0), key_of(1), key_of(3)});
+    time.advance(12s);
+    EXPECT_THAT(stopped(), ElementsAre(2));
+    EXPECT_TRUE(detection->check().ok);
+    EXPECT_TRUE(halts->check(active).ok);
+    stop_tasks();
+    begin(OnSlashing::kHaltAll);
+    EXPECT_THAT(stopped(), ElementsAre(2));
+}
+
+TEST_F(SlashingDetectionTest, HaltAll_SlashedWhileTheInstanceWasDown_HaltsEverything) {
+    quorum.proved[Epoch{7}] = keys();
+    for (Says& node : says) node.statuses[1] = "active_slashed";
+    begin(OnSlashing::kHaltAll);
+    EXPECT_EQ(quorum.halted.size(), kKeys);
+}
+
+TEST_F(SlashingDetectionTest, HaltAll_ImportOfASlashedKey_HaltsOnlyThatKey) {
+    begin(OnSlashing::kHaltAll);
+    loaded.push_back(key_of(4));
+    for (Says& node : says) node.statuses[4] = "active_slashed";
+    detection->on_validators({with_status(4, "active_slashed")});
+    EXPECT_THAT(stopped(), IsEmpty());
+    time.advance(5s);
+    EXPECT_THAT(quorum.halted, ElementsAre(key_of(4)));
+    EXPECT_TRUE(detection->check().ok);
+}
+
+TEST_F(SlashingDetectionTest, HaltAll_NewHaltedOrRemovedKeysDoNotHaltTheOthers) {
+    waiting = {key_of(0)};
+    halt_at_protectors(protection::HaltReason::kMoved, {key_of(1)});
+    begin(OnSlashing::kHaltAll);
+    detection->forget({key_of(2)});
+    for (std::uint64_t index = 0; index < 3; ++index) {
+        event(0, index);
+        event(1, index);
+    }
+    time.advance(5s);
+    EXPECT_THAT(stopped(), ElementsAre(0, 1));
 }
 
 TEST_F(SlashingDetectionTest, HaltAll_FalseAlarmGoesOn) {
@@ -181,7 +241,7 @@ TEST_F(SlashingDetectionTest, SlashedBeforeTheStart_StopsThatOneOnly) {
     EXPECT_THAT(stopped(), ElementsAre(1));
     EXPECT_THAT(quorum.halted, ElementsAre(key_of(1)));
     EXPECT_TRUE(detection->check().ok);
-    EXPECT_THAT(detection->check().detail, HasSubstr("already slashed at startup"));
+    EXPECT_THAT(detection->check().detail, HasSubstr("already slashed"));
 }
 
 }  // namespace

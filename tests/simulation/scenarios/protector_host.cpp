@@ -4,6 +4,7 @@
 #include "protector/peers.hpp"
 #include "protector/service.hpp"
 #include "shared/base/assert.hpp"
+#include "shared/protection/halt_messages.hpp"
 #include "shared/protection/wire.hpp"
 #include "tests/simulation/scenarios/hosts.hpp"
 
@@ -33,10 +34,13 @@ Disk make_used_disk(Environment& world, std::size_t instance) {
 }
 
 void record_request(Environment& world, std::size_t instance, const net::ServerRequest& request) {
-    if (request.path == "/v1/halts") {
-        const protection::KeysRequest halt = protection::parse_keys_request(request.message.body).value();
-        if (halt.head.instance == "operator") return;
-        for (const PublicKey& key : halt.keys) world.recording.halted_by_instances.insert(index_of(key));
+    if (request.path == "/v1/halts/exchange") {
+        const protection::HaltExchangeRequest sent = protection::parse_halt_exchange_request(request.message.body).value();
+        for (const protection::HaltRecord& halt : sent.records) {
+            // The operator gives no reason, and instances pass its halts on.
+            if (halt.reason == protection::HaltReason::kUnspecified) continue;
+            for (const PublicKey& key : halt.keys) world.recording.halted_by_instances.insert(index_of(key));
+        }
     }
     if (request.path != "/v1/attestations") return;
     const protection::AttestationRequest asked = protection::wire::decode_attestation_request(request.message.body).value();
@@ -126,7 +130,8 @@ void ProtectorHost::start(Running& running) {
     protector::Membership& membership = running.membership.emplace(identity, *running.store, process);
     running.service.emplace(protector::Service::Parts{
         *running.store, membership, process, running.workers, running.metrics, running.refusals, running.certificates, false,
-        [&running](const std::string& name) { running.peers->called_by(name); }, protector::load_disputes(name_).value()});
+        [&running](const std::string& name) { running.peers->called_by(name); }, protector::load_disputes(name_).value(),
+        protector::load_halts(name_).value()});
     running.peers.emplace(protector::Peers::Parts{process, *running.http, membership, running.refusals, running.metrics});
     running.peers->start(process.tasks());
     process.tasks().spawn("maintenance",
