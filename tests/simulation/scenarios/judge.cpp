@@ -59,20 +59,18 @@ public:
     [[nodiscard]] std::string second_signer() const {
         const Fault* fault = scenario_.find(FaultKind::kSecondSigner, Time{}, Time::max());
         const std::set<std::uint64_t>& halted = recording_.halted_by_instances;
-        if (!halted.empty() && (fault == nullptr || *halted.rbegin() >= fault->amount))
-            return "available: false halt: validator " + to_string(*halted.rbegin());
+        if (!halted.empty() && fault == nullptr) return "available: false halt: validator " + to_string(*halted.rbegin());
         if (!recording_.second_signer_shown) return {};
         const Time shown = *recording_.second_signer_shown;
-        const std::uint64_t wait_end = (slot_at(shown) / kSlotsPerEpoch + 3) * kSlotsPerEpoch - 1;
         for (const Attestation& made : recording_.attestations) {
-            if (made.time < shown + 2 * kSlotTime || (made.slot >= wait_end && !halted.contains(made.key))) continue;
+            if (made.time < shown + 2 * kSlotTime) continue;
             return "safe: signed beside a second signer: " + describe(scenario_, made) + ", which a block showed at " +
                    time_text(shown);
         }
         const bool notified = std::ranges::any_of(recording_.notifications, [](const Recording::Notification& one) {
             return one.alarming && one.text.find("doppelganger") != std::string::npos;
         });
-        if (halted.empty()) return "safe: second signer not halted: shown at " + time_text(shown);
+        if (halted.size() < scenario_.keys) return "safe: second signer not halted: shown at " + time_text(shown);
         return notified ? "" : "honest: no notification of a second signer: shown at " + time_text(shown);
     }
 

@@ -59,10 +59,9 @@ TEST_F(JudgeTest, InvalidCheckpoint_IsUnsafeOnlyIfAnInstanceSawTheDispute) {
     EXPECT_EQ(verdict("primary-nodes=2 split:6@36+10x50"), "safe: disputed checkpoint signed");
 }
 
-TEST_F(JudgeTest, HaltByAnInstance_NeedsASecondSignerOfThatKey) {
+TEST_F(JudgeTest, HaltByAnInstance_NeedsASecondSigner) {
     recording.halted_by_instances = {2};
     EXPECT_EQ(verdict(""), "available: false halt");
-    EXPECT_EQ(verdict("second-signer:0@36+9x2"), "available: false halt");
     EXPECT_EQ(verdict("second-signer:0@36+9x3"), "");
 }
 
@@ -70,11 +69,16 @@ TEST_F(JudgeTest, SecondSigner_MustStopAllKeysWithinTwoSlots) {
     recording.second_signer_shown = start_of(37) + 2s;
     EXPECT_EQ(verdict("second-signer:0@36+9x3"), "safe: second signer not halted");
     recording.halted_by_instances = {2};
+    EXPECT_EQ(verdict("second-signer:0@36+9x3"), "safe: second signer not halted") << "only one key is";
+    for (std::uint64_t key = 0; key < Scenario{}.keys; ++key) recording.halted_by_instances.insert(key);
     recording.notifications = {{start_of(39), true, "critical check from primary: doppelganger: another client"}};
     attest(38, 3);
     EXPECT_EQ(verdict("second-signer:0@36+9x3"), "");
     attest(40, 3);
     EXPECT_EQ(verdict("second-signer:0@36+9x3"), "safe: signed beside a second signer");
+    recording.attestations.pop_back();
+    attest(64, 7);
+    EXPECT_EQ(verdict("second-signer:0@36+9x3"), "safe: signed beside a second signer") << "however long it was silent";
 }
 
 TEST_F(JudgeTest, Misses_AreAllowedInThreeSlotsPerFault) {
