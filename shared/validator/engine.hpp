@@ -140,7 +140,6 @@ public:
     [[nodiscard]] const ValidatorSet& validators() const { return validators_; }
     // When a beacon node last reported validators(). Nothing while they are known only from the previous run.
     [[nodiscard]] std::optional<WallTime> validators_updated() const { return validators_updated_; }
-    [[nodiscard]] bool is_halted(const PublicKey& key) const { return safety_ && safety_->halts().halted(key); }
     [[nodiscard]] std::vector<beacon::NodeState> node_states() const { return nodes_.states(); }
     [[nodiscard]] std::vector<protection::MemberStatus> protectors() const { return quorum_.members(); }
     [[nodiscard]] std::size_t quorum() const { return quorum_.quorum(); }

@@ -135,7 +135,7 @@ duties::DutyParts Engine::parts() {
 }
 
 // Before it is known who is held back nobody signs.
-bool Engine::may_sign(const PublicKey& key) const { return safety_ && safety_->allows(key) && !quorum_.is_halted(key); }
+bool Engine::may_sign(const PublicKey& key) const { return safety_ && safety_->allows(key); }
 
 void Engine::make_safety() {
     InclusionHooks inclusion;
