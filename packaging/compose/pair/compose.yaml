@@ -38,6 +38,7 @@ x-instance: &instance
     - --cluster=/etc/holdfast/cluster.toml
     - --data-dir=/var/lib/holdfast
     - --require-history
+    - --on-slashing=halt-all
     - --beacon-nodes=${CL_NODE:?set CL_NODE to the URLs of your beacon nodes}
     - --fee-recipient=${FEE_RECIPIENT:?set FEE_RECIPIENT to the address that receives the fees}
     - --builder=${MEV_BOOST:-false}

@@ -35,6 +35,10 @@ spec:
             - --earnings-days={{ int64 .Values.earningsDays }}
             - --log-level={{ .Values.log.level }}
             - --log-format={{ .Values.log.format }}
+            {{- /* An option may be given only once, and extraArgs may have this one. */}}
+            {{- if not (contains "--on-slashing" (join " " $values.extraArgs)) }}
+            - --on-slashing=halt-all
+            {{- end }}
             - --require-history
             {{- if .Values.history.newValidators }}
             - --new-validators
