@@ -100,8 +100,9 @@ TEST_F(EngineValidatorsTest, AValidatorThatIsBeingSlashed_SignsNothingOfAnyKind)
 TEST_F(EngineValidatorsTest, AValidatorThatAnOperatorHasHalted_SignsNoMessageEither) {
     chain.sync_members = {4};
     begin();
-    go_to(17, 0s);
+    go_to(16, 6s);
     quorum.halted.insert(key_of(4));
+    go_to(17, 0s);
     const std::size_t messages = controls[0].sync_messages.size();
     go_to(24, 0s);
     EXPECT_EQ(controls[0].sync_messages.size(), messages);
