@@ -5,8 +5,10 @@
 
 #include <exception>
 #include <memory>
+#include <new>
 #include <optional>
 
+#include "shared/base/parse_limits.hpp"
 #include "shared/base/types.hpp"
 
 namespace holdfast {
@@ -34,10 +36,17 @@ std::string first_syntax_error(const std::string& errors) {
 }
 
 Result<Json::Value> parse_with(Json::CharReader& reader, std::string_view text) {
-    Json::Value value;
+    // A value takes up to 200 bytes in the tree. The Keymanager store of 100,000 keys with all settings has 1.8 million.
+    constexpr std::size_t kValuesMax = 2'000'000;
+    if (text.size() > kValuesMax && count_json_values(text) > kValuesMax) {
+        return failure(ErrorCode::kMalformed, "the JSON has more than " + std::to_string(kValuesMax) + " values");
+    }
     std::string errors;
     try {
+        Json::Value value;
         if (reader.parse(text.data(), text.data() + text.size(), &value, &errors)) return value;
+    } catch (const std::bad_alloc&) {
+        return failure(ErrorCode::kMalformed, "not enough memory to parse the JSON");
     } catch (const std::exception&) {
         return failure(ErrorCode::kMalformed, "invalid JSON: nested too deeply");
     }

@@ -161,6 +161,19 @@ std::optional<std::size_t> find_deep_toml_key(std::string_view text) {
     return std::nullopt;
 }
 
+std::optional<std::size_t> find_excess_toml_value(std::string_view text) {
+    std::size_t values = 0;
+    for (std::size_t at = 0; at < text.size(); ++at) {
+        const char c = text[at];
+        if (opens_string_or_comment(c)) {
+            at = end_of_string_or_comment(text, at);
+        } else if ((c == '=' || c == ',' || c == '.' || c == '[') && ++values > kTomlValuesMax) {
+            return line_of(text, at);
+        }
+    }
+    return std::nullopt;
+}
+
 std::size_t count_json_values(std::string_view text) {
     std::size_t values = 1;
     for (std::size_t at = 0; at < text.size(); ++at) {

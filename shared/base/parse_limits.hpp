@@ -13,6 +13,11 @@ inline constexpr std::size_t kTomlKeyPartsMax = 16;
 // The first line with a table header whose name begins with a character that no key begins with. toml++ 3.3 aborts on it.
 [[nodiscard]] std::optional<std::size_t> find_invalid_toml_header(std::string_view text);
 
+// 100,000 keys with all settings have 800,000. The tree of toml++ takes up to 300 bytes for each.
+inline constexpr std::size_t kTomlValuesMax = 1'000'000;
+// The line in which an upper bound of the number of values and tables exceeds kTomlValuesMax.
+[[nodiscard]] std::optional<std::size_t> find_excess_toml_value(std::string_view text);
+
 struct TextPosition {
     std::size_t line{};
     std::size_t column{};  // in characters, from 1

@@ -68,7 +68,8 @@ std::string common_mistake_hint(std::string_view line) {
 
 std::string describe_toml_error(std::string_view text, std::size_t line, std::string_view description) {
     const std::string_view source_line = line_in(text, line);
-    const std::string hint = find_deep_toml_key(source_line) ? std::string{} : common_mistake_hint(source_line);
+    const bool over_limit = find_deep_toml_key(source_line) || find_excess_toml_value(text) == line;
+    const std::string hint = over_limit ? std::string{} : common_mistake_hint(source_line);
     return "line " + std::to_string(line) + ": " + (hint.empty() ? std::string{description} : hint);
 }
 

@@ -3,6 +3,7 @@
 
 #include <toml++/toml.h>
 
+#include <new>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -29,7 +30,14 @@ namespace holdfast {
         throw toml::parse_error{description.c_str(), toml::source_position{static_cast<toml::source_index>(at->line),
                                                                            static_cast<toml::source_index>(at->column)}};
     }
-    return toml::parse(text);
+    if (const std::optional<std::size_t> line = find_excess_toml_value(text)) {
+        throw toml::parse_error{"too many values", toml::source_position{static_cast<toml::source_index>(*line), 1}};
+    }
+    try {
+        return toml::parse(text);
+    } catch (const std::bad_alloc&) {
+        throw toml::parse_error{"not enough memory to parse the file", toml::source_position{1, 1}};
+    }
 }
 
 class TomlTable {

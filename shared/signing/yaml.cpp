@@ -2,7 +2,11 @@
 
 #include <yaml.h>
 
-#include <memory>
+#include <algorithm>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <new>
 #include <string>
 #include <utility>
 
@@ -11,119 +15,259 @@
 namespace holdfast::signing {
 namespace {
 
-constexpr int kYamlDepthMax = 16;
-// Enough for 100,000 keys with all settings. Without a limit, anchors could expand a small text until memory runs out.
-constexpr std::size_t kYamlValuesMax = 10'000'000;
+constexpr std::size_t kYamlDepthMax = 17;
+// Lighthouse's definitions of 100,000 keys have 1.3 million values and 70 MB. A value takes up to 200 bytes in the tree.
+constexpr std::size_t kYamlValuesMax = 1'500'000;
+constexpr std::size_t kYamlBytesMax = std::size_t{96} << 20U;
+constexpr std::string_view kMergeKey = "<<";
 
-class YamlReader {
+// Reads event by event: libyaml's own tree would double the memory, and takes quadratic time for deep nesting.
+class YamlEvents {
 public:
-    explicit YamlReader(std::string_view text) {
+    YamlEvents(std::string_view text, const char* format) : format_{format} {
         HOLDFAST_ASSERT(yaml_parser_initialize(&parser_) == 1);
         yaml_parser_set_input_string(&parser_, reinterpret_cast<const unsigned char*>(text.data()), text.size());
     }
-    YamlReader(const YamlReader&) = delete;
-    YamlReader& operator=(const YamlReader&) = delete;
-    ~YamlReader() { yaml_parser_delete(&parser_); }
-
-    // Uses the event API, because loading a deeply nested document takes quadratic time. Syntax errors are left to read().
-    Result<void> check_limits() {
-        int depth = 0;
-        for (yaml_event_t event; yaml_parser_parse(&parser_, &event) == 1;) {
-            const yaml_event_type_t type = event.type;
-            const std::size_t line = event.start_mark.line + 1;
-            yaml_event_delete(&event);
-            if (type == YAML_STREAM_END_EVENT) break;
-            if (type == YAML_SEQUENCE_START_EVENT || type == YAML_MAPPING_START_EVENT) ++depth;
-            if (type == YAML_SEQUENCE_END_EVENT || type == YAML_MAPPING_END_EVENT) --depth;
-            if (depth > kYamlDepthMax + 1 || ++values_ > kYamlValuesMax) return over_limit("line " + std::to_string(line));
-        }
-        return success();
+    YamlEvents(const YamlEvents&) = delete;
+    YamlEvents& operator=(const YamlEvents&) = delete;
+    ~YamlEvents() {
+        yaml_event_delete(&event_);
+        yaml_parser_delete(&parser_);
     }
 
-    Result<std::vector<Json::Value>> read(const char* format) {
-        std::vector<Json::Value> all;
-        while (true) {
-            yaml_document_t document;
-            if (yaml_parser_load(&parser_, &document) != 1) return broken(format);
-            const std::unique_ptr<yaml_document_t, decltype(&yaml_document_delete)> owner{&document, yaml_document_delete};
-            const yaml_node_t* root = yaml_document_get_root_node(&document);
-            if (root == nullptr) return all;  // end of input
-            all.emplace_back();
-            HOLDFAST_TRY(convert(document, *root, all.back(), 0));
-        }
+    Result<void> next() {
+        yaml_event_delete(&event_);
+        if (yaml_parser_parse(&parser_, &event_) == 1) return success();
+        const bool marked = parser_.problem_mark.line > 0 || parser_.problem_mark.column > 0;
+        return error_in(
+            (marked ? parser_.problem_mark.line : parser_.mark.line) + 1,
+            std::string{"invalid "} + format_ + ": " + (parser_.problem == nullptr ? "syntax error" : parser_.problem));
+    }
+
+    [[nodiscard]] bool is(yaml_event_type_t type) const { return event_.type == type; }
+    [[nodiscard]] std::size_t line() const { return event_.start_mark.line + 1; }
+    [[nodiscard]] std::size_t position() const { return event_.start_mark.index + 1; }
+    // Empty unless the event is a scalar.
+    [[nodiscard]] std::string_view text() const {
+        if (!is(YAML_SCALAR_EVENT)) return {};
+        return {reinterpret_cast<const char*>(event_.data.scalar.value), event_.data.scalar.length};
+    }
+    [[nodiscard]] bool is_null() const {
+        const std::string_view word = text();
+        return event_.data.scalar.style == YAML_PLAIN_SCALAR_STYLE &&
+               (word.empty() || word == "~" || word == "null" || word == "Null" || word == "NULL");
+    }
+    // The anchor that the event defines or refers to; empty if there is none.
+    [[nodiscard]] std::string anchor() const {
+        const yaml_char_t* name = nullptr;
+        if (is(YAML_ALIAS_EVENT)) name = event_.data.alias.anchor;
+        if (is(YAML_SCALAR_EVENT)) name = event_.data.scalar.anchor;
+        if (is(YAML_SEQUENCE_START_EVENT)) name = event_.data.sequence_start.anchor;
+        if (is(YAML_MAPPING_START_EVENT)) name = event_.data.mapping_start.anchor;
+        return name == nullptr ? "" : reinterpret_cast<const char*>(name);
+    }
+    [[nodiscard]] static Error error_in(std::size_t line, const std::string& what) {
+        return failure(ErrorCode::kMalformed, "line " + std::to_string(line) + ": " + what);
+    }
+    [[nodiscard]] Error error(const std::string& what) const { return error_in(line(), what); }
+
+private:
+    const char* format_;
+    yaml_parser_t parser_{};
+    yaml_event_t event_{};
+};
+
+// Calls `read` at the first event of each document's root.
+template <class Read>
+Result<void> for_each_document(YamlEvents& events, const Read& read) {
+    while (!events.is(YAML_STREAM_END_EVENT)) {
+        const bool begins = events.is(YAML_DOCUMENT_START_EVENT);
+        HOLDFAST_TRY(events.next());
+        if (!begins) continue;
+        HOLDFAST_TRY(read());
+    }
+    return success();
+}
+
+// Measures what YamlBuilder would build, and finds syntax errors and undefined aliases.
+class YamlLimits {
+public:
+    YamlLimits(std::string_view text, const char* format) : events_{text, format} {}
+
+    Result<void> check() {
+        return for_each_document(events_, [this]() -> Result<void> {
+            anchors_.clear();
+            HOLDFAST_TRY(measure(0, Role::kValue));
+            return success();
+        });
     }
 
 private:
-    yaml_parser_t parser_{};
-    std::size_t values_{0};
+    struct Size {
+        std::size_t values{0};
+        std::size_t bytes{0};
+        std::size_t depth{0};
+    };
+    enum class Role : std::uint8_t { kValue, kKey, kMerged };
 
-    [[nodiscard]] Error broken(const char* format) const {
-        const bool marked = parser_.problem_mark.line > 0 || parser_.problem_mark.column > 0;
-        const std::size_t line = (marked ? parser_.problem_mark.line : parser_.mark.line) + 1;
-        return failure(ErrorCode::kMalformed, "line " + std::to_string(line) + ": invalid " + format + ": " +
-                                                  (parser_.problem == nullptr ? "syntax error" : parser_.problem));
-    }
+    YamlEvents events_;
+    std::map<std::string, Size> anchors_;
+    Size total_;
 
-    [[nodiscard]] Error over_limit(const std::string& line) const {
-        return failure(ErrorCode::kMalformed, line + (values_ > kYamlValuesMax ? ": too many values" : ": nested too deeply"));
-    }
-
-    // The merge key of YAML 1.1: the mapping's own members take precedence, then those of earlier sources.
-    static Result<void> resolve_merge_key(Json::Value& mapping, const std::string& line) {
-        Json::Value merged;
-        if (!mapping.removeMember("<<", &merged)) return success();
-        Json::Value sources{Json::arrayValue};
-        if (merged.isArray()) {
-            sources.swap(merged);
-        } else {
-            sources.append(std::move(merged));
-        }
-        for (Json::Value& source : sources) {
-            if (!source.isObject())
-                return failure(ErrorCode::kMalformed, line + ": '<<' needs a mapping or a list of mappings");
-            for (const std::string& name : source.getMemberNames()) {
-                if (!mapping.isMember(name)) mapping[name].swap(source[name]);
-            }
-        }
+    Result<void> add(std::size_t values, std::size_t bytes) {
+        total_.values += values;
+        total_.bytes += bytes;
+        if (total_.values > kYamlValuesMax) return events_.error("too many values");
+        if (total_.bytes > kYamlBytesMax) return events_.error("too much text, counting each use of an alias");
         return success();
     }
 
-    static std::string_view text_of(const yaml_node_t& node) {
-        return {reinterpret_cast<const char*>(node.data.scalar.value), node.data.scalar.length};
+    // Returns the depth of the node at the current event.
+    Result<std::size_t> measure(std::size_t level, Role role) {
+        if (level > kYamlDepthMax) return events_.error("nested too deeply");
+        const std::string anchor = events_.anchor();
+        if (events_.is(YAML_ALIAS_EVENT)) {
+            const auto known = anchors_.find(anchor);
+            if (known == anchors_.end()) return events_.error("an alias refers to no complete anchor");
+            if (level + known->second.depth > kYamlDepthMax) return events_.error("nested too deeply");
+            HOLDFAST_TRY(add(known->second.values, known->second.bytes));
+            return known->second.depth;
+        }
+        const Size before = total_;
+        const bool is_mapping = events_.is(YAML_MAPPING_START_EVENT);
+        HOLDFAST_TRY(add(role == Role::kKey && anchor.empty() ? 0 : 1, events_.text().size()));
+        std::size_t depth = 0;
+        if (!events_.is(YAML_SCALAR_EVENT)) {
+            HOLDFAST_TRY(depth, measure_members(level + 1, is_mapping, role));
+        }
+        const Size size{total_.values - before.values, total_.bytes - before.bytes, depth};
+        // A merged mapping is built, and then copied.
+        if (is_mapping && role == Role::kMerged) {
+            HOLDFAST_TRY(add(size.values, size.bytes));
+        }
+        if (anchor.empty()) return depth;
+        anchors_[anchor] = size;
+        HOLDFAST_TRY(add(1, anchor.size()));
+        return depth;
     }
 
-    static Json::Value scalar(const yaml_node_t& node) {
-        const std::string_view text = text_of(node);
-        const bool plain = node.data.scalar.style == YAML_PLAIN_SCALAR_STYLE;
-        if (plain && (text.empty() || text == "~" || text == "null" || text == "Null" || text == "NULL")) return {};
-        return {text.data(), text.data() + text.size()};
+    Result<std::size_t> measure_members(std::size_t level, bool is_mapping, Role role) {
+        std::size_t depth = 0;
+        for (;;) {
+            HOLDFAST_TRY(events_.next());
+            if (events_.is(YAML_MAPPING_END_EVENT) || events_.is(YAML_SEQUENCE_END_EVENT)) return depth;
+            if (is_mapping) {
+                role = events_.text() == kMergeKey ? Role::kMerged : Role::kValue;
+                HOLDFAST_TRY(measure(level, Role::kKey));
+                HOLDFAST_TRY(events_.next());
+            }
+            HOLDFAST_TRY(const std::size_t below, measure(level, role));
+            depth = std::max(depth, below + 1);
+        }
+    }
+};
+
+// For a text that has passed YamlLimits.
+class YamlBuilder {
+public:
+    YamlBuilder(std::string_view text, const char* format) : events_{text, format} {}
+
+    Result<std::vector<Json::Value>> read() {
+        std::vector<Json::Value> all;
+        HOLDFAST_TRY(for_each_document(events_, [&] {
+            anchors_.clear();
+            return build(all.emplace_back());
+        }));
+        return all;
     }
 
-    Result<void> convert(yaml_document_t& document, const yaml_node_t& node, Json::Value& to, int depth) {
-        const std::string line = "line " + std::to_string(node.start_mark.line + 1);
-        if (depth > kYamlDepthMax || ++values_ > kYamlValuesMax) return over_limit(line);
-        if (node.type == YAML_SCALAR_NODE) to = scalar(node);
-        if (node.type == YAML_SEQUENCE_NODE) {
-            to = Json::Value{Json::arrayValue};
-            for (const auto* item = node.data.sequence.items.start; item != node.data.sequence.items.top; ++item) {
-                HOLDFAST_TRY(convert(document, *yaml_document_get_node(&document, *item), to.append(Json::Value{}), depth + 1));
+private:
+    using Sources = std::vector<const Json::Value*>;
+
+    YamlEvents events_;
+    std::map<std::string, const Json::Value*> anchors_;  // jsoncpp never moves a member or an element
+    std::deque<Json::Value> outside_;                    // merged mappings and anchored keys, which are not in the tree
+
+    // Builds the node at the current event.
+    Result<void> build(Json::Value& to) {
+        const std::string anchor = events_.anchor();
+        if (events_.is(YAML_ALIAS_EVENT)) {
+            to = *anchors_.at(anchor);
+            return success();
+        }
+        const std::size_t line = events_.line();
+        const std::size_t position = events_.position();
+        if (events_.is(YAML_SEQUENCE_START_EVENT)) {
+            HOLDFAST_TRY(build_sequence(to));
+        } else if (events_.is(YAML_MAPPING_START_EVENT)) {
+            HOLDFAST_TRY(build_mapping(to, line));
+        } else if (!events_.is_null()) {
+            to = Json::Value{events_.text().data(), events_.text().data() + events_.text().size()};
+        }
+        to.setOffsetStart(static_cast<std::ptrdiff_t>(line));
+        to.setOffsetLimit(static_cast<std::ptrdiff_t>(position));
+        if (!anchor.empty()) anchors_[anchor] = &to;
+        return success();
+    }
+
+    Result<void> build_sequence(Json::Value& to) {
+        to = Json::Value{Json::arrayValue};
+        for (;;) {
+            HOLDFAST_TRY(events_.next());
+            if (events_.is(YAML_SEQUENCE_END_EVENT)) return success();
+            HOLDFAST_TRY(build(to.append(Json::Value{})));
+        }
+    }
+
+    // An alias is not copied.
+    Result<const Json::Value*> build_outside() {
+        if (events_.is(YAML_ALIAS_EVENT)) return anchors_.at(events_.anchor());
+        Json::Value& value = outside_.emplace_back();
+        HOLDFAST_TRY(build(value));
+        return &value;
+    }
+
+    Result<std::string> read_key() {
+        if (events_.is(YAML_SCALAR_EVENT) && events_.anchor().empty()) return std::string{events_.text()};
+        HOLDFAST_TRY(const Json::Value* key, build_outside());
+        if (!key->isString()) return events_.error("a mapping key is not a string");
+        return key->asString();
+    }
+
+    Result<void> build_mapping(Json::Value& to, std::size_t line) {
+        to = Json::Value{Json::objectValue};
+        const Json::Value* merged = nullptr;
+        for (;;) {
+            HOLDFAST_TRY(events_.next());
+            if (events_.is(YAML_MAPPING_END_EVENT)) break;
+            const bool merges = events_.text() == kMergeKey;
+            HOLDFAST_TRY(const std::string key, read_key());
+            if (merges ? merged != nullptr : to.isMember(key)) return YamlEvents::error_in(line, "'" + key + "' appears twice");
+            HOLDFAST_TRY(events_.next());
+            if (merges) {
+                HOLDFAST_TRY(merged, build_outside());
+            } else {
+                HOLDFAST_TRY(build(to[key]));
             }
         }
-        if (node.type == YAML_MAPPING_NODE) {
-            to = Json::Value{Json::objectValue};
-            for (const auto* pair = node.data.mapping.pairs.start; pair != node.data.mapping.pairs.top; ++pair) {
-                const yaml_node_t& name = *yaml_document_get_node(&document, pair->key);
-                if (name.type != YAML_SCALAR_NODE)
-                    return failure(ErrorCode::kMalformed, line + ": a mapping key is not a string");
-                const std::string key{text_of(name)};
-                if (to.isMember(key))
-                    return failure(ErrorCode::kMalformed,
-                                   std::string{line}.append(": '").append(key).append("' appears twice"));
-                HOLDFAST_TRY(convert(document, *yaml_document_get_node(&document, pair->value), to[key], depth + 1));
-            }
-            HOLDFAST_TRY(resolve_merge_key(to, line));
+        if (merged == nullptr) return success();
+        return merge(*merged, to, line);
+    }
+
+    // The merge key of YAML 1.1: the mapping's own members take precedence, then those of earlier sources.
+    static Result<void> merge(const Json::Value& merged, Json::Value& mapping, std::size_t line) {
+        Sources sources;
+        if (merged.isArray()) {
+            for (const Json::Value& source : merged) sources.push_back(&source);
+        } else {
+            sources.push_back(&merged);
         }
-        to.setOffsetStart(static_cast<std::ptrdiff_t>(node.start_mark.line + 1));
+        for (const Json::Value* source : sources) {
+            if (!source->isObject()) return YamlEvents::error_in(line, "'<<' needs a mapping or a list of mappings");
+            for (const std::string& name : source->getMemberNames()) {
+                if (!mapping.isMember(name)) mapping[name] = (*source)[name];
+            }
+        }
         return success();
     }
 };
@@ -131,8 +275,15 @@ private:
 }  // namespace
 
 Result<std::vector<Json::Value>> parse_yaml(std::string_view text, const char* format) {
-    HOLDFAST_TRY(YamlReader{text}.check_limits());
-    return YamlReader{text}.read(format);
+    const Error no_memory = failure(ErrorCode::kMalformed, "is too large for the available memory");
+    try {
+        HOLDFAST_TRY(YamlLimits(text, format).check());
+        return YamlBuilder{text, format}.read();
+    } catch (const std::bad_alloc&) {
+        return no_memory;
+    } catch (const Json::RuntimeError&) {  // jsoncpp could not allocate a string
+        return no_memory;
+    }
 }
 
 }  // namespace holdfast::signing
