@@ -8,7 +8,8 @@ CommandGroup keys_group() {
             {{"list", "list the keys of a folder, with their settings", run_keys_list},
              {"import", "import keys, settings and slashing-protection data from another client", run_keys_import},
              {"backup", "copy keys with their passwords, settings and slashing-protection data into a folder", run_keys_backup},
-             {"delete", "stop signing with keys, and export them for another client", run_keys_delete}},
+             {"delete", "stop signing with keys, and export them for another client", run_keys_delete},
+             {"pair", "let a replaced machine synchronise Keymanager API keys with the other instance", run_keys_pair}},
             "Examples:\n"
             "  holdfast keys list --keystores /var/lib/lighthouse/validators\n"
             "  holdfast keys import --from /var/lib/lighthouse/validators --slashing-protection-file export.json --dry-run\n"};

@@ -267,12 +267,17 @@ Api::Response Api::change_setting(const net::ServerRequest& request, PublicKey k
         choice = std::move(parsed).value();
     } else if (!clear_setting(choice, what)) {
         KeySettings of_files = sources_.of_files(key);
-        if (!clear_setting(of_files, what)) co_return done(204);
-        co_return make_error(403,
-                             "this setting comes from --proposer-settings or the key folder, and cannot be deleted through the "
-                             "API");
+        // Deleting an unset value is recorded too, because the other instance may have set it.
+        if (clear_setting(of_files, what)) {
+            co_return make_error(
+                403, "this setting comes from --proposer-settings or the key folder, and cannot be deleted through the API");
+        }
     }
-    const Result<void> saved = co_await manager_.set_settings(key, choice);
+    const Setting setting = what == kFeeRecipient ? Setting::kFeeRecipient
+                            : what == kGasLimit   ? Setting::kGasLimit
+                                                  : Setting::kGraffiti;
+    const Result<void> saved = co_await manager_.set_setting(key, setting, choice);
+    if (!saved && is_unavailable(saved.error().code)) co_return make_error(503, saved.error().message);
     if (!saved)
         co_return make_error(500,
                              "cannot save the setting, so it applies only until the next restart: " + saved.error().message);

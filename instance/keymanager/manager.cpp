@@ -63,8 +63,23 @@ Manager::Manager(ManagerDependencies deps, KeyFiles files, ManagerHooks hooks)
 
 Result<signing::LoadedKeys> Manager::begin(bool read_only) {
     HOLDFAST_TRY(key_registry_, files_.load_registry(deps_.instance));
-    if (!read_only) files_.remove_strays(key_registry_);
+    if (!read_only) {
+        const Result<void> repaired = files_.repair_registry(key_registry_.render());
+        if (!repaired) log_warn("{}", repaired.error().message);
+        files_.remove_deleted(key_registry_);
+    }
+    unlisted_ = files_.unlisted_keys(key_registry_);
+    if (!unlisted_.empty()) log_warn("{}", unlisted_keystores());
     return files_.load_keys(key_registry_);
+}
+
+std::string Manager::unlisted_keystores() const {
+    std::vector<PublicKey> keys = unlisted_;
+    std::erase_if(keys, [this](const PublicKey& key) { return key_registry_.find(key) != nullptr; });
+    if (keys.empty()) return {};
+    return count_text(keys.size(), "keystore has", "keystores have") +
+           " no record of a completed import and will not sign, such as " + files_.keystore_of(keys.front()).string() +
+           "; repeat the import, or move the files away and restart";
 }
 
 std::map<PublicKey, std::string> Manager::remote_keys() const {
@@ -154,14 +169,14 @@ Task<Result<void>> Manager::store(std::shared_ptr<Decryption> decryption, std::v
     co_return *stored;
 }
 
-// Writes the rows last: a keystore without a row is discarded at startup.
+// Writes the rows last: a keystore without a row does not sign.
 Task<Result<void>> Manager::use(std::shared_ptr<Decryption> decryption, std::vector<std::size_t> which) {
     const Result<void> stored = co_await store(decryption, which);
     HOLDFAST_CO_TRY(stored);
     signing::LoadedKeys loaded;
     for (const std::size_t i : which) {
         const DecryptedKey& opened = decryption->opened[i]->value();
-        key_registry_.put(opened.key, KeyRow{KeyState::kUsed, false, {}, opened.path, {}});
+        key_registry_.put(opened.key, KeyRow{KeyState::kUsed, false, {}, opened.path, {}}, deps_.clock.now());
         loaded.vault.add(opened.secret.view());
         loaded.keys.push_back(opened.key);
     }
@@ -169,7 +184,8 @@ Task<Result<void>> Manager::use(std::shared_ptr<Decryption> decryption, std::vec
     if (saved) {
         hooks_.add(loaded);
     } else {
-        for (const PublicKey& key : loaded.keys) key_registry_.put(key, KeyRow{KeyState::kGone, false, {}, {}, {}});
+        for (const PublicKey& key : loaded.keys)
+            key_registry_.put(key, KeyRow{KeyState::kGone, false, {}, {}, {}}, deps_.clock.now());
     }
     notify_changed(true, false);
     co_return saved;
@@ -267,7 +283,8 @@ Task<std::vector<Status>> Manager::import_remote(std::vector<RemoteKey> keys) {
     const Enrolment enrolment = co_await enrol(std::move(fresh_keys), {});
     const Problems& problems = enrolment.problems;
     for (const auto& [key, index] : fresh) {
-        if (!problems.contains(key)) key_registry_.put(key, KeyRow{KeyState::kUsed, true, keys[index].url, {}, {}});
+        if (!problems.contains(key))
+            key_registry_.put(key, KeyRow{KeyState::kUsed, true, keys[index].url, {}, {}}, deps_.clock.now());
     }
     hooks_.use_remote(remote_keys());
     std::size_t added = 0;
@@ -277,7 +294,7 @@ Task<std::vector<Status>> Manager::import_remote(std::vector<RemoteKey> keys) {
             statuses[index] = {kError, problem->second};
         } else if (!hooks_.has(key)) {
             statuses[index] = {kError, "url: is required because --remote-signer is not set"};
-            key_registry_.put(key, KeyRow{KeyState::kGone, true, {}, {}, {}});
+            key_registry_.put(key, KeyRow{KeyState::kGone, true, {}, {}, {}}, deps_.clock.now());
         } else {
             statuses[index] = {kImported, {}};
             ++added;
@@ -321,7 +338,7 @@ Task<Result<std::string>> Manager::stop_signing(std::vector<PublicKey> keys) {
         KeyRow row = *key_registry_.find(key);
         if (row.state == KeyState::kLeaving) continue;
         row.state = KeyState::kLeaving;
-        key_registry_.put(key, std::move(row));
+        key_registry_.put(key, std::move(row), deps_.clock.now());
     }
     hooks_.remove(keys);
     hooks_.use_remote(remote_keys());
@@ -356,8 +373,8 @@ Task<Result<void>> Manager::erase_keys(std::vector<PublicKey> keys) {
     for (const PublicKey& key : keys) {
         KeyRow row = *key_registry_.find(key);
         row.state = KeyState::kGone;
-        key_registry_.put(key, std::move(row));
-        if (!key_registry_.choice(key).empty()) key_registry_.choose(key, {});
+        key_registry_.put(key, std::move(row), deps_.clock.now());
+        if (!key_registry_.choice(key).empty()) key_registry_.choose(key, {}, deps_.clock.now());
     }
     notify_changed(false, true);
     co_return co_await save();
@@ -499,9 +516,16 @@ Task<Deletion> Manager::remove(std::vector<std::string> keys, bool remote) {
     co_return std::move(request->deletion);
 }
 
-Task<Result<void>> Manager::set_settings(PublicKey key, signing::KeySettings choice) {
-    key_registry_.choose(key, choice);
+Task<Result<void>> Manager::set_setting(PublicKey key, Setting setting, signing::KeySettings choice) {
+    const Result<void> in_contact = co_await hear_from_older_partners();
+    HOLDFAST_CO_TRY(in_contact);
+    key_registry_.choose(key, setting, choice, deps_.clock.now());
     notify_changed(false, true);
+    co_return co_await save();
+}
+
+Task<Result<void>> Manager::set_pairing(PairingRecord pairing) {
+    key_registry_.set_pairing(std::move(pairing));
     co_return co_await save();
 }
 

@@ -86,10 +86,16 @@ public:
     Task<std::vector<Status>> import_remote(std::vector<RemoteKey> keys);
     // "deleted", "not_active", "not_found" or "error" for each of these public keys.
     Task<Deletion> remove(std::vector<std::string> keys, bool remote);
-    // Stores a key's settings. They are on disk when this returns.
-    Task<Result<void>> set_settings(PublicKey key, signing::KeySettings choice);
+    // Stores one of a key's settings, taken from `choice`. It is on disk when this returns. kUnavailable, and no change, while
+    // the other instance is of an older version and out of contact: it could not order its next change after this one.
+    Task<Result<void>> set_setting(PublicKey key, Setting setting, signing::KeySettings choice);
+    Task<Result<void>> set_pairing(PairingRecord pairing);
 
     [[nodiscard]] const KeyRegistry& key_registry() const { return key_registry_; }
+    [[nodiscard]] const ManagerDependencies& dependencies() const { return deps_; }
+    [[nodiscard]] const KeyFiles& files() const { return files_; }
+    // Describes the keystores that begin() found without a row, and that still have none; empty if there are none.
+    [[nodiscard]] std::string unlisted_keystores() const;
     // False for a key that is deleted or being deleted. Such a key must not sign, whatever its source.
     [[nodiscard]] bool allows(const PublicKey& key) const { return key_registry_.allows(key); }
     [[nodiscard]] std::map<PublicKey, std::string> remote_keys() const;
@@ -114,6 +120,7 @@ private:
         std::string run{};           // from its last message
         std::uint64_t seen{0};       // we have all its changes up to this one
         std::uint64_t confirmed{0};  // it has all of ours up to this one
+        std::uint64_t messages{0};   // received from it
     };
     // A mutex for tasks. Usage: while (mutex.locked) co_await mutex.released.wait(); const TaskLock lock{mutex};
     struct TaskMutex {
@@ -139,6 +146,7 @@ private:
     ManagerHooks hooks_;
     KeyRegistry key_registry_;
     std::map<std::string, Partner> partners_;
+    std::vector<PublicKey> unlisted_;
     TaskMutex changing_;  // serialises requests that change keys
     TaskMutex saving_;
     bool unsaved_{false};
@@ -174,6 +182,8 @@ private:
     Task<void> refuse_keys_in_use_elsewhere(std::shared_ptr<DeleteRequest> request);
     Task<void> erase_requested_keys(std::shared_ptr<DeleteRequest> request);
 
+    // Waits for the next message of each partner of an older version.
+    Task<Result<void>> hear_from_older_partners();
     Task<Result<bool>> apply_keys(std::shared_ptr<SyncMessage> update);
     static std::unique_ptr<Result<SyncMessage>> parse_sync_message(const std::string& text);
 };

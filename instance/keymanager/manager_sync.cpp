@@ -1,6 +1,6 @@
 // Key sync between the two instances of a pair. The secondary sends a message and the primary responds with one. Each message
 // holds the changes that the recipient has not confirmed, and confirms the recipient's changes. Keystores are sent with their
-// passwords, so this runs only over mutual TLS, or between processes on one machine that share a token.
+// passwords; key_sync.hpp encrypts the messages.
 #include <utility>
 
 #include "instance/keymanager/manager.hpp"
@@ -15,6 +15,8 @@ namespace {
 
 // A message with this many keys is smaller than 1 MiB.
 constexpr std::size_t kRowsMax = 500;
+// The secondary sends a message every second.
+constexpr Duration kContactTimeout = std::chrono::seconds{5};
 
 }  // namespace
 
@@ -32,8 +34,7 @@ struct Manager::SyncMessage {
 
 Task<Result<std::string>> Manager::write_sync_message(std::string to) {
     const Partner partner = partners_[to];
-    const KeyRegistry::ChangeSet part =
-        key_registry_.since(partner.confirmed, partner.confirmed > 0 ? to : std::string{}, kRowsMax);
+    const KeyRegistry::ChangeSet part = key_registry_.since(partner.confirmed, to, kRowsMax);
     std::vector<PublicKey> sealed;
     for (const auto& [key, row] : part.keys) {
         if (row.state == KeyState::kUsed && !row.remote) sealed.push_back(key);
@@ -110,6 +111,24 @@ std::unique_ptr<Result<Manager::SyncMessage>> Manager::parse_sync_message(const 
     return std::make_unique<Result<SyncMessage>>(parse());
 }
 
+Task<Result<void>> Manager::hear_from_older_partners() {
+    const SteadyTime deadline = deps_.clock.steady() + kContactTimeout;
+    const std::set<std::string> older = key_registry_.pairing().older;
+    for (const std::string& name : older) {
+        if (deps_.retired.contains(name)) continue;
+        const auto messages = [this, &name] { return partners_.contains(name) ? partners_.at(name).messages : 0; };
+        const std::uint64_t before = messages();
+        bool in_time = true;
+        while (messages() == before && in_time) in_time = co_await changed_.wait_until(deps_.clock, deadline);
+        if (messages() != before) continue;
+        co_return failure(ErrorCode::kUnavailable,
+                          "nothing was changed: the instance " + name +
+                              " has an older version and is out of contact, so a later change there would be lost. Start or "
+                              "upgrade it, or list it in --keymanager-retired");
+    }
+    co_return success();
+}
+
 // Keystores are written before their rows are applied, and removed afterwards.
 Task<Result<bool>> Manager::apply_keys(std::shared_ptr<SyncMessage> update) {
     std::erase_if(update->keys, [this](const auto& row) {
@@ -172,6 +191,10 @@ Task<Result<Manager::SyncResult>> Manager::read_sync_message(std::string text) {
         co_return failure(ErrorCode::kRefused,
                           "both instances are named " + update->from + "; set a different --instance on each");
     }
+    // After a restart, it may have lost its data, and confirms changes that were sent only to its previous run.
+    const auto known = partners_.find(update->from);
+    const bool restarted = known != partners_.end() && !known->second.run.empty() && known->second.run != update->run;
+    if (restarted) key_registry_.forget_origin(update->from);
     const Result<bool> keys = co_await apply_keys(update);
     if (!keys) co_return keys.error();
     bool choices = false;
@@ -182,11 +205,12 @@ Task<Result<Manager::SyncResult>> Manager::read_sync_message(std::string text) {
         HOLDFAST_CO_TRY(saved);
     }
     Partner& partner = partners_[update->from];
+    ++partner.messages;
     partner.run = update->run;
     partner.seen = update->upto;
-    partner.confirmed = update->known_run == deps_.run ? update->known : 0;
+    partner.confirmed = update->known_run == deps_.run && !restarted ? update->known : 0;
     notify_changed(keys.value(), choices);
-    co_return SyncResult{update->from, keys.value() || choices || update->more};
+    co_return SyncResult{update->from, keys.value() || choices || update->more || restarted};
 }
 
 }  // namespace holdfast::keymanager

@@ -23,6 +23,7 @@ constexpr Duration kKeySyncTimeout = std::chrono::seconds{10};
 constexpr Duration kKeySyncPause = std::chrono::seconds{1};
 constexpr Duration kKeySyncErrorPause = std::chrono::seconds{30};
 constexpr int kOk = 200;
+constexpr int kForbidden = 403;
 constexpr int kNotFound = 404;
 
 std::string new_run() {
@@ -121,7 +122,22 @@ Task<Result<void>> ManagedKeys::begin() {
     const std::size_t count = loaded_.keys.size() + manager_.remote_keys().size();
     if (count > 0)
         log_info("Loaded {} imported through the Keymanager API", count_text(count, "key that was", "keys that were"));
+    const bool listens = settings_.part == Part::kPrimary && !settings_.control_listen.empty();
+    if (settings_.check || (!listens && settings_.part == Part::kPrimary)) co_return success();
+    // Duties do not depend on key sync.
+    const Result<void> paired = co_await key_sync_.begin(listens);
+    if (!paired) log_warn("Key sync is off until the next start: {}", paired.error().message);
     co_return success();
+}
+
+bool ManagedKeys::in_use() const { return !settings_.keymanager_listen.empty() || manager_.key_registry().changes() > 0; }
+
+void ManagedKeys::add_check(std::vector<validator::HealthCheck>& checks) const {
+    std::string problem = manager_.unlisted_keystores();
+    if (problem.empty() && !in_use()) return;
+    if (problem.empty()) problem = key_sync_.refusal();
+    if (problem.empty() && refused_by_primary_) problem = sync_problem_.why();
+    checks.push_back({"keymanager", problem.empty(), problem.empty() ? "no problems" : problem, false});
 }
 
 void ManagedKeys::attach(ManagedBackends backends) {
@@ -249,19 +265,17 @@ Task<net::Reply> ManagedKeys::handle_key_sync(net::ServerRequest request, bool m
         refused = keymanager::reject_without_token(ours.value(), request);
         if (refused) co_return std::move(*refused);
     }
-    const Result<keymanager::Manager::SyncResult> read = co_await manager_.read_sync_message(std::move(request.message.body));
-    if (!read) {
-        const bool malformed = read.error().code == ErrorCode::kMalformed;
-        co_return net::make_error(malformed ? 400 : 500, read.error().message);
-    }
-    std::string to = read.value().from;
-    Result<std::string> reply = co_await manager_.write_sync_message(std::move(to));
-    if (!reply) co_return net::make_error(500, reply.error().message);
-    co_return net::make_response(kOk, "application/json", std::move(reply).value());
+    Result<std::string> reply = co_await key_sync_.respond(std::move(request.message.body), !mutual_tls);
+    if (reply) co_return net::make_response(kOk, "application/json", std::move(reply).value());
+    const Error& error = reply.error();
+    if (error.code != ErrorCode::kRefused)
+        co_return net::make_error(error.code == ErrorCode::kMalformed ? 400 : 500, error.message);
+    if (in_use() && sync_problem_.on_failure(error.message, clock_.steady())) log_warn("{}", error.message);
+    co_return net::make_error(kForbidden, error.message);
 }
 
-Task<Result<keymanager::Manager::SyncResult>> ManagedKeys::exchange(std::string primary) {
-    Result<std::string> update = co_await manager_.write_sync_message(std::move(primary));
+Task<Result<bool>> ManagedKeys::exchange() {
+    Result<std::string> update = co_await key_sync_.write_request();
     if (!update) co_return update.error();
     net::HttpRequest request;
     request.method = "POST";
@@ -275,31 +289,29 @@ Task<Result<keymanager::Manager::SyncResult>> ManagedKeys::exchange(std::string 
     request.body = std::move(update).value();
     Result<net::HttpResponse> response = co_await http_.send(std::move(request), clock_.steady() + kKeySyncTimeout);
     if (!response) co_return response.error();
+    refused_by_primary_ = response.value().status == kForbidden && settings_.cluster->tls();
     if (response.value().status == kNotFound) {
         co_return failure(ErrorCode::kNotFound,
                           "the primary does not serve key sync at " + net::redact(settings_.primary_url) +
                               "; set --data-dir and --control-listen on the primary, and use that address as --primary");
     }
     if (response.value().status != kOk) co_return failure(ErrorCode::kRefused, message_in(response.value()));
-    co_return co_await manager_.read_sync_message(std::move(response.value().body));
+    co_return co_await key_sync_.read_response(std::move(response.value().body), !settings_.cluster->tls());
 }
 
 Task<void> ManagedKeys::sync_with_primary() {
-    std::string primary;
     for (;;) {
-        const Result<keymanager::Manager::SyncResult> read = co_await exchange(primary);
+        const Result<bool> read = co_await exchange();
         Duration pause = kKeySyncPause;
         if (read) {
-            primary = read.value().from;
             if (sync_problem_.on_success())
                 log_info("Keymanager API keys and settings are synchronised with the primary again");
-            if (read.value().reply_now) continue;
+            if (read.value()) continue;
         } else {
             const bool unreachable = is_unavailable(read.error().code) || read.error().code == ErrorCode::kTimeout;
             if (!unreachable) pause = kKeySyncErrorPause;
             // Warn only if the API is in use. An unreachable primary is reported elsewhere.
-            const bool in_use = !settings_.keymanager_listen.empty() || has_keys();
-            if (in_use && !unreachable && sync_problem_.on_failure(read.error().message, clock_.steady())) {
+            if (in_use() && !unreachable && sync_problem_.on_failure(read.error().message, clock_.steady())) {
                 log_warn("Cannot synchronise Keymanager API keys and settings with the primary: {}", read.error().message);
             }
         }

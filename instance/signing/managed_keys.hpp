@@ -11,6 +11,7 @@
 
 #include "instance/config/settings.hpp"
 #include "instance/keymanager/api.hpp"
+#include "instance/keymanager/key_sync.hpp"
 #include "instance/keymanager/manager.hpp"
 #include "instance/signing/remote_signers.hpp"
 #include "shared/base/log_throttle.hpp"
@@ -20,6 +21,7 @@
 #include "shared/signing/remote/added_signers.hpp"
 #include "shared/signing/remote/combined_signer.hpp"
 #include "shared/validator/engine.hpp"
+#include "shared/validator/health.hpp"
 
 namespace holdfast::instance {
 
@@ -60,6 +62,8 @@ public:
     [[nodiscard]] std::unique_ptr<signing::RemoteSignerPool> make_signer(const std::string& url);
 
     [[nodiscard]] RemoteSigners remote_signers() const;
+    // Adds the check "keymanager" if the API is in use.
+    void add_check(std::vector<validator::HealthCheck>& checks) const;
 
     // Handles a Keymanager API request.
     Task<net::Reply> answer(net::ServerRequest request);
@@ -80,23 +84,27 @@ private:
     WorkerPool decryption_pool_;  // for keystore decryption and disk access
     keymanager::HttpProtectors protectors_;
     keymanager::Manager manager_;
+    keymanager::KeySync key_sync_{manager_};
     keymanager::Api api_;
     signing::LoadedKeys loaded_;  // held until attach()
     ManagedBackends backends_;
     LogThrottle sync_problem_;
+    bool refused_by_primary_{false};
 
     [[nodiscard]] keymanager::ManagerDependencies manager_dependencies();
     [[nodiscard]] keymanager::ManagerHooks manager_hooks();
     [[nodiscard]] keymanager::ApiSources api_sources();
     void update_joints() const;
     [[nodiscard]] std::vector<keymanager::ListedRemoteKey> remote_keys() const;
+    [[nodiscard]] bool in_use() const;
     [[nodiscard]] bool has(const PublicKey& key) const;
     // Disabled keys are left out of the backend.
     void add(const signing::LoadedKeys& keys);
     [[nodiscard]] std::map<PublicKey, std::string> without_disabled(std::map<PublicKey, std::string> keys) const;
     Task<Result<ethereum::SignedVoluntaryExit>> sign_exit(PublicKey key, std::optional<Epoch> epoch);
     Task<Result<std::string>> token();
-    Task<Result<keymanager::Manager::SyncResult>> exchange(std::string primary);
+    // Returns whether the next exchange should follow at once.
+    Task<Result<bool>> exchange();
 };
 
 // The route of key sync requests.

@@ -2,6 +2,8 @@
 
 #include <openssl/crypto.h>
 
+#include <algorithm>
+#include <optional>
 #include <system_error>
 #include <utility>
 
@@ -21,12 +23,41 @@ namespace fs = std::filesystem;
 constexpr std::size_t kRegistryBytesMax = 256U << 20U;
 constexpr std::size_t kKeystoreBytesMax = 1U << 20U;
 constexpr const char* kRegistryFile = "book.json";
+constexpr const char* kRegistryCopyFile = "book.copy.json";
+// write_private_file() appends a dot and six characters to the name.
+constexpr std::size_t kTemporarySuffixSize = 7;
 
 Result<void> remove_file(const fs::path& file) {
     std::error_code error;
     fs::remove(file, error);
     if (!error) return success();
     return failure(ErrorCode::kIo, "cannot remove " + file.string() + ": " + error.message());
+}
+
+Result<KeyRegistry> read_registry(const fs::path& file, const std::string& owner) {
+    HOLDFAST_TRY(const std::string text, read_file(file.string(), kRegistryBytesMax));
+    Result<KeyRegistry> registry = KeyRegistry::parse(text, owner);
+    if (!registry) return with_context(file.string() + " is unusable", registry.error());
+    return registry;
+}
+
+std::vector<fs::path> files_in(const fs::path& folder) {
+    std::error_code error;
+    std::vector<fs::path> files;
+    for (fs::directory_iterator it{folder, error}, end; !error && it != end; it.increment(error)) files.push_back(it->path());
+    std::ranges::sort(files);
+    return files;
+}
+
+std::optional<PublicKey> key_of_file(const fs::path& file) {
+    const std::string name = file.filename().string();
+    const Result<PublicKey> key = parse_hex<PublicKey>(name.substr(0, name.find('.')));
+    return key ? std::optional{key.value()} : std::nullopt;
+}
+
+bool is_temporary_file_of(const fs::path& file, const fs::path& target) {
+    return file.native().size() == target.native().size() + kTemporarySuffixSize &&
+           file.native().starts_with(target.native() + '.');
 }
 
 }  // namespace
@@ -46,14 +77,24 @@ Result<DecryptedKey> open_key(const EncryptedKey& sealed) {
 }
 
 Result<KeyRegistry> KeyFiles::load_registry(const std::string& owner) const {
-    const std::string file = (folder_ / kRegistryFile).string();
-    const Result<std::string> text = read_file(file, kRegistryBytesMax);
-    if (!text && text.error().code == ErrorCode::kNotFound) return KeyRegistry{owner};
-    if (!text) return text.error();
-    Result<KeyRegistry> registry = KeyRegistry::parse(text.value(), owner);
-    if (!registry)
-        return with_context("cannot determine which keys were deleted, because " + file + " is unusable", registry.error());
-    return registry;
+    Result<KeyRegistry> registry = read_registry(folder_ / kRegistryFile, owner);
+    Result<KeyRegistry> copy = read_registry(folder_ / kRegistryCopyFile, owner);
+    if (registry && copy) registry.value().merge(copy.value());
+    if (registry) return registry;
+    if (copy) {
+        log_warn("{}; using its copy {}", registry.error().message, kRegistryCopyFile);
+        return copy;
+    }
+    // The registry is the first file of a store.
+    const auto is_first_write = [this](const fs::path& file) { return is_temporary_file_of(file, folder_ / kRegistryFile); };
+    if (registry.error().code == ErrorCode::kNotFound && std::ranges::all_of(files_in(folder_), is_first_write)) {
+        return KeyRegistry{owner};
+    }
+    return failure(ErrorCode::kMalformed,
+                   registry.error().message +
+                       ", and there is no valid copy, so it is unknown which keys were deleted and which fee recipients were "
+                       "set through the Keymanager API. Restore the file, or move " +
+                       folder_.string() + " away and keep it: it holds the keystores. See docs/operate/keymanager.md");
 }
 
 Result<void> KeyFiles::save_registry(std::string_view text) const {
@@ -61,7 +102,20 @@ Result<void> KeyFiles::save_registry(std::string_view text) const {
     fs::create_directories(folder_, error);
     if (!error) fs::permissions(folder_, fs::perms::owner_all, error);
     if (error) return failure(ErrorCode::kIo, "cannot create the directory " + folder_.string() + ": " + error.message());
-    return write_private_file((folder_ / kRegistryFile).string(), text);
+    HOLDFAST_TRY(write_private_file((folder_ / kRegistryFile).string(), text));
+    const Result<void> copied = write_private_file((folder_ / kRegistryCopyFile).string(), text);
+    if (copied) return success();
+    // An outdated copy could revive a deleted key.
+    log_warn("{}", copied.error().message);
+    return remove_file(folder_ / kRegistryCopyFile);
+}
+
+Result<void> KeyFiles::repair_registry(std::string_view text) const {
+    for (const char* name : {kRegistryFile, kRegistryCopyFile}) {
+        const Result<std::string> stored = read_file((folder_ / name).string(), kRegistryBytesMax);
+        if (!stored || stored.value() != text) return save_registry(text);
+    }
+    return success();
 }
 
 Result<void> KeyFiles::store(const signing::Secret& secret, const PublicKey& key) const {
@@ -80,23 +134,27 @@ Result<void> KeyFiles::remove(const PublicKey& key) const {
     return remove_file(password_of(key));
 }
 
-void KeyFiles::remove_strays(const KeyRegistry& registry) const {
-    std::error_code error;
-    std::vector<fs::path> strays;
-    for (const fs::directory_entry& file : fs::directory_iterator{keys(), error}) {
-        const std::string name = file.path().filename().string();
-        const Result<PublicKey> key = parse_hex<PublicKey>(name.substr(0, name.find('.')));
+void KeyFiles::remove_deleted(const KeyRegistry& registry) const {
+    for (const fs::path& file : files_in(keys())) {
+        const std::optional<PublicKey> key = key_of_file(file);
         if (!key) continue;
-        const KeyRow* row = registry.find(key.value());
-        const bool wanted = row != nullptr && !row->remote && row->state != KeyState::kGone;
+        const KeyRow* row = registry.find(*key);
+        const bool deleted = row != nullptr && row->state == KeyState::kGone;
         // A killed process leaves its temporary file behind.
-        const bool whole = file.path() == keystore_of(key.value()) || file.path() == password_of(key.value());
-        if (!wanted || !whole) strays.push_back(file.path());
-    }
-    for (const fs::path& file : strays) {
+        if (!deleted && !is_temporary_file_of(file, keystore_of(*key)) && !is_temporary_file_of(file, password_of(*key)))
+            continue;
         const Result<void> removed = remove_file(file);
         if (!removed) log_warn("{}", removed.error().message);
     }
+}
+
+std::vector<PublicKey> KeyFiles::unlisted_keys(const KeyRegistry& registry) const {
+    std::vector<PublicKey> unlisted;
+    for (const fs::path& file : files_in(keys())) {
+        const std::optional<PublicKey> key = key_of_file(file);
+        if (key && file == keystore_of(*key) && registry.find(*key) == nullptr) unlisted.push_back(*key);
+    }
+    return unlisted;
 }
 
 Result<signing::LoadedKeys> KeyFiles::load_keys(const KeyRegistry& registry) const {

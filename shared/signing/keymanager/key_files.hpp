@@ -45,9 +45,12 @@ class KeyFiles {
 public:
     explicit KeyFiles(std::filesystem::path folder) : folder_{std::move(folder)} {}
 
-    // Returns an empty registry if none has been saved.
+    // The registry is stored twice, and either file suffices. Returns an empty registry for a store that has never been used.
+    // Fails if both files are lost: it is then unknown which keys were deleted, and which fee recipients were set.
     [[nodiscard]] Result<KeyRegistry> load_registry(const std::string& owner) const;
     [[nodiscard]] Result<void> save_registry(std::string_view text) const;
+    // Rewrites the registry's files unless both have this content.
+    [[nodiscard]] Result<void> repair_registry(std::string_view text) const;
 
     // Durable on return.
     [[nodiscard]] Result<void> store(const signing::Secret& secret, const PublicKey& key) const;
@@ -55,8 +58,10 @@ public:
     [[nodiscard]] Result<void> remove(const PublicKey& key) const;
     // Loads the local keys that the registry marks as used. Returns kMalformed or kNotFound if one cannot be decrypted.
     [[nodiscard]] Result<signing::LoadedKeys> load_keys(const KeyRegistry& registry) const;
-    // Removes the files of deleted keys and interrupted imports, and partially written files.
-    void remove_strays(const KeyRegistry& registry) const;
+    // Removes the files of keys that the registry records as deleted, and temporary files.
+    void remove_deleted(const KeyRegistry& registry) const;
+    // The keys that have a keystore here, but no row for it, as after an interrupted import. They do not sign.
+    [[nodiscard]] std::vector<PublicKey> unlisted_keys(const KeyRegistry& registry) const;
 
     [[nodiscard]] const std::filesystem::path& folder() const { return folder_; }
     [[nodiscard]] std::filesystem::path keystore_of(const PublicKey& key) const { return keys() / (to_hex(key) + ".json"); }

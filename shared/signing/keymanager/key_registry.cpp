@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <optional>
 
 #include "shared/base/json_tree.hpp"
@@ -35,36 +36,108 @@ Result<std::pair<PublicKey, Stamp>> read_stamp(const Json::Value& object) {
     return std::pair{key.value(), stamp};
 }
 
+void copy_setting(Setting setting, const signing::KeySettings& from, signing::KeySettings& to) {
+    if (setting == Setting::kFeeRecipient) to.fee_recipient = from.fee_recipient;
+    if (setting == Setting::kGasLimit) to.gas_limit = from.gas_limit;
+    if (setting == Setting::kGraffiti) to.graffiti = from.graffiti;
+}
+
+bool is_of_older_version(const ChoiceRow& row) { return row.changed == ChoiceRow{}.changed; }
+
+// Takes each setting from the row that changed it last.
+ChoiceRow later_settings(const ChoiceRow& newer, const ChoiceRow& older) {
+    ChoiceRow merged = newer;
+    for (const Setting setting : kSettings) {
+        const auto i = static_cast<std::size_t>(setting);
+        if (older.changed.at(i) <= newer.changed.at(i)) continue;
+        copy_setting(setting, older.choice, merged.choice);
+        merged.changed.at(i) = older.changed.at(i);
+    }
+    return merged;
+}
+
+void write_pairing(JsonWriter& text, const PairingRecord& pairing) {
+    text.object("keys", [&] {
+        for (const auto& [name, key] : pairing.keys) text.member(name, key);
+    });
+    text.list("older", pairing.older, [&](const std::string& name) { text.value(name); });
+    text.decimal("open_until", pairing.open_until);
+}
+
+Result<PairingRecord> read_pairing(const Json::Value& object) {
+    PairingRecord pairing;
+    const Json::Value& keys = part(object, "keys");
+    if (!keys.isObject()) return failure(ErrorCode::kMalformed, "pairing: expected an object with keys");
+    for (const std::string& name : keys.getMemberNames()) pairing.keys[name] = text_of(keys[name]);
+    for (const Json::Value& name : items(part(object, "older"))) pairing.older.insert(text_of(name));
+    HOLDFAST_TRY(pairing.open_until, required_number(object, "open_until"));
+    return pairing;
+}
+
 }  // namespace
 
-template <class Row>
-void KeyRegistry::write(std::map<PublicKey, Entry<Row>>& rows, const PublicKey& key, Row row) {
-    row.stamp = {++highest_, owner_};
-    rows[key] = {std::move(row), {++changes_, {}}};
+Stamp KeyRegistry::stamp_after(const Stamp& replaced, WallTime now) const {
+    const std::int64_t time = std::chrono::duration_cast<std::chrono::microseconds>(now.time_since_epoch()).count();
+    return {std::max(replaced.number + 1, static_cast<std::uint64_t>(std::max<std::int64_t>(time, 0))), owner_};
 }
 
-template <class Row>
-bool KeyRegistry::merge_into(std::map<PublicKey, Entry<Row>>& rows, const PublicKey& key, const Row& row,
-                             const std::string& from) {
-    const auto known = rows.find(key);
-    if (known != rows.end() && row.stamp <= known->second.row.stamp) return false;
-    highest_ = std::max(highest_, row.stamp.number);
-    rows[key] = {row, {++changes_, from}};
-    return true;
+void KeyRegistry::put(const PublicKey& key, KeyRow row, WallTime now) {
+    Entry<KeyRow>& entry = keys_[key];
+    row.stamp = stamp_after(entry.row.stamp, now);
+    entry = {std::move(row), {++changes_, {}}};
 }
 
-void KeyRegistry::put(const PublicKey& key, KeyRow row) { write(keys_, key, std::move(row)); }
+void KeyRegistry::choose(const PublicKey& key, const signing::KeySettings& choice, WallTime now) {
+    for (const Setting setting : kSettings) choose(key, setting, choice, now);
+}
 
-void KeyRegistry::choose(const PublicKey& key, const signing::KeySettings& choice) {
-    write(choices_, key, ChoiceRow{choice, {}});
+void KeyRegistry::choose(const PublicKey& key, Setting setting, const signing::KeySettings& choice, WallTime now) {
+    Entry<ChoiceRow>& entry = choices_[key];
+    copy_setting(setting, choice, entry.row.choice);
+    entry.row.stamp = stamp_after(entry.row.stamp, now);
+    entry.row.changed.at(static_cast<std::size_t>(setting)) = entry.row.stamp.number;
+    entry.change = {++changes_, {}};
 }
 
 bool KeyRegistry::merge(const PublicKey& key, const KeyRow& row, const std::string& from) {
-    return merge_into(keys_, key, row, from);
+    const KeyRow* known = find(key);
+    if (known != nullptr && row.stamp <= known->stamp) return false;
+    keys_[key] = {row, {++changes_, from}};
+    return true;
 }
 
 bool KeyRegistry::merge(const PublicKey& key, const ChoiceRow& row, const std::string& from) {
-    return merge_into(choices_, key, row, from);
+    ChoiceRow received = row;
+    if (is_of_older_version(row)) received.changed.fill(row.stamp.number);
+    ChoiceRow merged = received;
+    if (const auto known = choices_.find(key); known != choices_.end()) {
+        const ChoiceRow& ours = known->second.row;
+        const bool is_newer = row.stamp > ours.stamp;
+        if (!is_newer && is_of_older_version(row)) return false;
+        merged = is_newer ? later_settings(received, ours) : later_settings(ours, received);
+        if (merged == ours) return false;
+    }
+    // The sender lacks a row that combines both sides.
+    choices_[key] = {merged, {++changes_, merged == received ? from : std::string{}}};
+    return true;
+}
+
+void KeyRegistry::forget_origin(const std::string& partner) {
+    const auto forget = [&partner](auto& rows) {
+        for (auto& [key, entry] : rows) {
+            if (entry.change.from == partner) entry.change.from.clear();
+        }
+    };
+    forget(keys_);
+    forget(choices_);
+}
+
+void KeyRegistry::merge(const KeyRegistry& copy) {
+    for (const auto& [key, entry] : copy.keys_) merge(key, entry.row, {});
+    for (const auto& [key, entry] : copy.choices_) merge(key, entry.row, {});
+    partners_.insert(copy.partners_.begin(), copy.partners_.end());
+    // An older version drops this record when it rewrites the file.
+    if (pairing_ == PairingRecord{}) pairing_ = copy.pairing_;
 }
 
 const KeyRow* KeyRegistry::find(const PublicKey& key) const {
@@ -143,6 +216,7 @@ void write_row(JsonWriter& text, const PublicKey& key, const ChoiceRow& row) {
     if (row.choice.fee_recipient) text.member("fee_recipient", *row.choice.fee_recipient);
     if (row.choice.gas_limit) text.decimal("gas_limit", *row.choice.gas_limit);
     if (row.choice.graffiti) text.member("graffiti", *row.choice.graffiti);
+    text.list("changed", row.changed, [&](std::uint64_t number) { text.decimal(number); });
 }
 
 Result<std::pair<PublicKey, KeyRow>> read_key_row(const Json::Value& object) {
@@ -166,6 +240,10 @@ Result<std::pair<PublicKey, ChoiceRow>> read_choice_row(const Json::Value& objec
     if (object.isMember("graffiti")) {
         HOLDFAST_TRY(row.choice.graffiti, parse_hex<Root>(text_in(object, "graffiti")));
     }
+    const Json::Value& changed = items(part(object, "changed"));
+    for (Json::ArrayIndex i = 0; i < changed.size() && i < row.changed.size(); ++i) {
+        HOLDFAST_TRY(row.changed.at(i), parse_decimal(text_of(changed[i])));
+    }
     return std::pair{stamped.first, row};
 }
 
@@ -176,6 +254,7 @@ std::string KeyRegistry::render() const {
         text.array("partners", [&] {
             for (const std::string& partner : partners_) text.value(partner);
         });
+        text.object("pairing", [&] { write_pairing(text, pairing_); });
         text.array("keys", [&] {
             for (const auto& [key, entry] : keys_) text.object([&, &of = key, &row = entry.row] { write_row(text, of, row); });
         });
@@ -197,6 +276,9 @@ Result<KeyRegistry> KeyRegistry::parse(std::string_view text, const std::string&
     KeyRegistry registry{owner};
     for (const Json::Value& partner : file["partners"]) {
         if (partner.isString()) registry.add_partner(partner.asString());
+    }
+    if (file.isMember("pairing")) {
+        HOLDFAST_TRY(registry.pairing_, read_pairing(file["pairing"]));
     }
     for (const Json::Value& one : file["keys"]) {
         HOLDFAST_TRY(const auto row, read_key_row(one));

@@ -1,7 +1,8 @@
 // The changes made through the Keymanager API: added and removed keys, and per-key settings. Each instance of a pair has its
-// own registry and replicates its writes to the other. Of two rows for the same item, the newer wins. Pure.
+// own registry and replicates its writes to the other. Of two changes to the same item, the later wins. Pure.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <set>
@@ -13,6 +14,7 @@
 #include <json/forwards.h>
 
 #include "shared/base/result.hpp"
+#include "shared/base/time.hpp"
 #include "shared/base/types.hpp"
 #include "shared/signing/key_settings.hpp"
 
@@ -22,7 +24,8 @@ class JsonWriter;
 
 namespace holdfast::keymanager {
 
-// A Lamport timestamp: unique across both instances, and newer than every stamp that its writer has seen.
+// A hybrid logical timestamp: the time of the change in microseconds, or one more than the stamp that it replaces if that is
+// higher. So a wrong clock never reverses two changes of which the later one knew the earlier. Older versions only count.
 struct Stamp {
     std::uint64_t number{0};
     std::string by{};
@@ -44,11 +47,25 @@ struct KeyRow {
     friend bool operator==(const KeyRow&, const KeyRow&) = default;
 };
 
+enum class Setting : std::uint8_t { kFeeRecipient, kGasLimit, kGraffiti };
+inline constexpr std::array kSettings{Setting::kFeeRecipient, Setting::kGasLimit, Setting::kGraffiti};
+
 // Fee recipient, gas limit and graffiti, where set.
 struct ChoiceRow {
     signing::KeySettings choice{};
-    Stamp stamp{};
+    Stamp stamp{};  // of the last change
+    // The stamp number of each Setting, so that a change of one does not undo a change of another. All are 0 in a row of an
+    // older version, which replaces all three settings.
+    std::array<std::uint64_t, kSettings.size()> changed{};
     friend bool operator==(const ChoiceRow&, const ChoiceRow&) = default;
+};
+
+// Whom this instance gives its keystores to (instance/keymanager/pairing.hpp).
+struct PairingRecord {
+    std::map<std::string, std::string> keys{};  // the partners' public pairing keys, by name
+    std::set<std::string> older{};              // partners that were last seen with a version that has no pairing key
+    std::uint64_t open_until{0};                // Unix time until which a first partner needs no approval; 0: not begun
+    friend bool operator==(const PairingRecord&, const PairingRecord&) = default;
 };
 
 class KeyRegistry {
@@ -56,12 +73,19 @@ public:
     // `owner`: the name of this instance.
     explicit KeyRegistry(std::string owner) : owner_{std::move(owner)} {}
 
-    // Writes a row with a new stamp.
-    void put(const PublicKey& key, KeyRow row);
-    void choose(const PublicKey& key, const signing::KeySettings& choice);
+    // Write a row with a new stamp.
+    void put(const PublicKey& key, KeyRow row, WallTime now = {});
+    void choose(const PublicKey& key, const signing::KeySettings& choice, WallTime now = {});
+    // Takes only one setting from `choice`.
+    void choose(const PublicKey& key, Setting setting, const signing::KeySettings& choice, WallTime now);
     // Merges a row received from `from`. Returns false if the local row is at least as new.
     bool merge(const PublicKey& key, const KeyRow& row, const std::string& from);
     bool merge(const PublicKey& key, const ChoiceRow& row, const std::string& from);
+    // Makes since() include the rows that were received from this partner, which may have lost them.
+    void forget_origin(const std::string& partner);
+    // Merges another copy of this instance's registry.
+    void merge(const KeyRegistry& copy);
+    void set_pairing(PairingRecord pairing) { pairing_ = std::move(pairing); }
     // Adds a replication partner. Returns false if it was already known.
     bool add_partner(const std::string& partner) { return partners_.insert(partner).second; }
 
@@ -73,6 +97,7 @@ public:
     [[nodiscard]] std::vector<PublicKey> in_state(KeyState state) const;
     [[nodiscard]] std::vector<PublicKey> chosen() const;
     [[nodiscard]] const std::set<std::string>& partners() const { return partners_; }
+    [[nodiscard]] const PairingRecord& pairing() const { return pairing_; }
 
     // A change counter that starts at 1 and restarts with each run.
     [[nodiscard]] std::uint64_t changes() const { return changes_; }
@@ -104,13 +129,10 @@ private:
     std::map<PublicKey, Entry<KeyRow>> keys_;
     std::map<PublicKey, Entry<ChoiceRow>> choices_;
     std::set<std::string> partners_;
-    std::uint64_t highest_{0};  // highest stamp number seen
+    PairingRecord pairing_;
     std::uint64_t changes_{0};
 
-    template <class Row>
-    bool merge_into(std::map<PublicKey, Entry<Row>>& rows, const PublicKey& key, const Row& row, const std::string& from);
-    template <class Row>
-    void write(std::map<PublicKey, Entry<Row>>& rows, const PublicKey& key, Row row);
+    [[nodiscard]] Stamp stamp_after(const Stamp& replaced, WallTime now) const;
 };
 
 // Write a row's fields into an open JSON object, and read them back. kMalformed names the invalid field.

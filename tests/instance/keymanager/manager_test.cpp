@@ -155,14 +155,14 @@ TEST_F(ManagerTest, Pair_KeysAndSettingsReachTheOther) {
     primary.import({sealed(0)});
     signing::KeySettings choice;
     choice.gas_limit = 45'000'000;
-    ASSERT_TRUE(env.run(secondary.manager->set_settings(key_of(0), choice)));
+    ASSERT_TRUE(env.run(secondary.manager->set_setting(key_of(0), Setting::kGasLimit, choice)));
     exchange();
     EXPECT_TRUE(secondary.signs(key_of(0)));
     EXPECT_EQ(primary.manager->key_registry().choice(key_of(0)), choice);
     secondary.restart();
     EXPECT_TRUE(secondary.signs(key_of(0)));
     choice.gas_limit = 50'000'000;
-    ASSERT_TRUE(env.run(primary.manager->set_settings(key_of(0), choice)));
+    ASSERT_TRUE(env.run(primary.manager->set_setting(key_of(0), Setting::kGasLimit, choice)));
     exchange();
     EXPECT_EQ(secondary.manager->key_registry().choice(key_of(0)), choice) << "the newer setting wins";
 }

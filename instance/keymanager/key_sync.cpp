@@ -1,0 +1,199 @@
+#include "instance/keymanager/key_sync.hpp"
+
+#include <chrono>
+#include <utility>
+
+#include "shared/base/json_tree.hpp"
+#include "shared/base/json_writer.hpp"
+#include "shared/base/log.hpp"
+#include "shared/protection/cluster.hpp"
+
+namespace holdfast::keymanager {
+
+namespace {
+
+// How long after it first listens for key sync an instance pairs with its first partner without the operator's approval.
+constexpr Duration kFirstPairingWindow = std::chrono::hours{24};
+// Several times the secondary's pause after an error.
+constexpr Duration kRefusalReportTime = std::chrono::minutes{2};
+
+std::uint64_t unix_seconds_of(WallTime time) {
+    return static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::seconds>(time.time_since_epoch()).count());
+}
+
+Result<std::shared_ptr<const PairingKey>> load_or_create_key(const std::filesystem::path& store) {
+    Result<PairingKey> stored = PairingKey::load(store);
+    if (stored) return std::make_shared<const PairingKey>(std::move(stored).value());
+    if (stored.error().code == ErrorCode::kIo) return stored.error();
+    if (stored.error().code != ErrorCode::kNotFound) log_warn("{}; creating a new pairing key", stored.error().message);
+    auto key = std::make_shared<const PairingKey>(PairingKey::generate());
+    HOLDFAST_TRY(key->save(store));
+    return key;
+}
+
+Error no_pairing_key() { return failure(ErrorCode::kIo, "this instance has no pairing key; see its log at startup"); }
+
+}  // namespace
+
+Task<Result<void>> KeySync::begin(bool listens) {
+    const ManagerDependencies& deps = manager_.dependencies();
+    PairingRecord pairing = manager_.key_registry().pairing();
+    if (listens && pairing.open_until == 0) {
+        pairing.open_until = unix_seconds_of(deps.clock.now() + kFirstPairingWindow);
+        const Result<void> saved = co_await manager_.set_pairing(std::move(pairing));
+        HOLDFAST_CO_TRY(saved);
+    }
+    auto load = [store = manager_.files().folder()] { return load_or_create_key(store); };
+    Result<std::shared_ptr<const PairingKey>> key = co_await deps.workers.run(std::move(load));
+    if (!key) co_return key.error();
+    key_ = std::move(key).value();
+    co_return success();
+}
+
+Result<KeySync::Envelope> KeySync::parse(const PairingKey& own, std::string text) {
+    HOLDFAST_TRY(const Json::Value object, parse_object(text));
+    Envelope envelope;
+    envelope.sender.name = text_in(object, "from");
+    if (!protection::good_name(envelope.sender.name))
+        return failure(ErrorCode::kMalformed, "from: expected an instance's name");
+    if (!object.isMember("pairing_key")) {
+        envelope.message = std::move(text);
+        return envelope;
+    }
+    HOLDFAST_TRY(envelope.sender.key, parse_pairing_key(text_in(object, "pairing_key")));
+    // A message for the key of a replaced machine counts as a greeting.
+    if (text_in(object, "to") == own.public_key()) {
+        HOLDFAST_TRY(envelope.message, own.decrypt(envelope.sender.key, text_in(object, "encrypted")));
+    }
+    return envelope;
+}
+
+Task<Result<KeySync::Envelope>> KeySync::open(std::string text, bool has_token, bool is_response) {
+    if (!key_) co_return no_pairing_key();
+    const ManagerDependencies& deps = manager_.dependencies();
+    auto work = [key = key_, text = std::move(text), store = manager_.files().folder()]() mutable {
+        return std::pair{parse(*key, std::move(text)), approved_pairing_key(store)};
+    };
+    std::pair<Result<Envelope>, std::string> read = co_await deps.workers.run(std::move(work));
+    if (!read.first) co_return read.first.error();
+    Contact& sender = read.first.value().sender;
+    sender.has_token = has_token;
+    sender.is_configured = is_response;
+    if (sender.name == deps.instance) {
+        co_return failure(ErrorCode::kRefused,
+                          "both instances are named " + sender.name + "; set a different --instance on each");
+    }
+    const PairingFacts facts{read.second, deps.retired, unix_seconds_of(deps.clock.now())};
+    const Admission admission = admit(manager_.key_registry(), sender, facts);
+    if (admission == Admission::kRefuse) {
+        // The sender's key is not shown, so that the operator takes it from the machine that should have it.
+        const std::string advice = sender.key.empty() ? "upgrade " + sender.name
+                                                      : "run `holdfast keys pair` on " + sender.name +
+                                                            ", and the command that it prints on " + deps.instance;
+        refusal_ = deps.instance + " is not paired with " + sender.name + " and refuses to synchronise keys with it. If " +
+                   sender.name + " is your new or replaced machine, " + advice +
+                   "; otherwise an instance certificate was stolen";
+        refused_at_ = deps.clock.steady();
+        co_return failure(ErrorCode::kRefused, refusal_);
+    }
+    Contact admitted = sender;
+    const Result<void> recorded = co_await record(std::move(admitted), admission);
+    HOLDFAST_CO_TRY(recorded);
+    co_return std::move(read.first);
+}
+
+Task<Result<void>> KeySync::record(Contact sender, Admission admission) {
+    if (admission == Admission::kPaired) co_return success();
+    PairingRecord pairing = manager_.key_registry().pairing();
+    if (admission == Admission::kPair) {
+        // Only one partner is trusted, so the key of a replaced machine is revoked whatever its name was.
+        pairing.keys = {{sender.name, sender.key}};
+        pairing.older.clear();
+    } else if (!pairing.older.insert(sender.name).second) {
+        co_return success();
+    }
+    const Result<void> saved = co_await manager_.set_pairing(std::move(pairing));
+    if (!saved || admission != Admission::kPair) co_return saved;
+    log_info("Paired with {}, whose pairing key is {}", sender.name, sender.key);
+    refusal_.clear();
+    auto clean = [store = manager_.files().folder()] {
+        remove_pairing_approval(store);
+        return true;
+    };
+    co_await manager_.dependencies().workers.run(std::move(clean));
+    co_return success();
+}
+
+std::string KeySync::greeting() const {
+    JsonWriter text;
+    text.object([&] {
+        text.member("from", manager_.dependencies().instance);
+        text.member("pairing_key", key_->public_key());
+        text.member("run", manager_.dependencies().run);
+        text.decimal("upto", 0);
+        text.member("known_run", "");
+        text.decimal("known", 0);
+        text.array("keys", [] {});
+        text.array("settings", [] {});
+    });
+    return text.take_line();
+}
+
+Task<Result<std::string>> KeySync::write_message(Contact to) {
+    std::string name = to.name;
+    Result<std::string> message = co_await manager_.write_sync_message(std::move(name));
+    if (!message || to.key.empty()) co_return message;
+    auto work = [key = key_, to = to.key, message = std::move(message).value()] { return key->encrypt(to, message); };
+    const Result<std::string> encrypted = co_await manager_.dependencies().workers.run(std::move(work));
+    if (!encrypted) co_return encrypted.error();
+    JsonWriter text;
+    text.object([&] {
+        text.member("from", manager_.dependencies().instance);
+        text.member("pairing_key", key_->public_key());
+        text.member("to", to.key);
+        text.member("encrypted", encrypted.value());
+    });
+    co_return text.take_line();
+}
+
+Task<Result<std::string>> KeySync::respond(std::string request, bool has_token) {
+    Result<Envelope> envelope = co_await open(std::move(request), has_token, false);
+    if (!envelope) co_return envelope.error();
+    std::optional<std::string> message = std::move(envelope.value().message);
+    if (!message) co_return greeting();
+    const Result<Manager::SyncResult> read = co_await manager_.read_sync_message(std::move(*message));
+    if (!read) co_return read.error();
+    Contact to = std::move(envelope.value().sender);
+    to.name = read.value().from;
+    co_return co_await write_message(std::move(to));
+}
+
+Task<Result<std::string>> KeySync::write_request() {
+    if (!key_) co_return no_pairing_key();
+    std::optional<Contact> primary = std::exchange(primary_, std::nullopt);
+    if (!primary) co_return greeting();
+    const bool is_older = primary->key.empty();
+    Result<std::string> request = co_await write_message(std::move(*primary));
+    if (request && is_older) request.value().insert(1, R"("pairing_key":")" + key_->public_key() + R"(",)");
+    co_return request;
+}
+
+Task<Result<bool>> KeySync::read_response(std::string response, bool has_token) {
+    Result<Envelope> envelope = co_await open(std::move(response), has_token, true);
+    if (!envelope) co_return envelope.error();
+    std::optional<std::string> message = std::move(envelope.value().message);
+    bool reply_now = true;
+    if (message) {
+        const Result<Manager::SyncResult> read = co_await manager_.read_sync_message(std::move(*message));
+        if (!read) co_return read.error();
+        reply_now = read.value().reply_now;
+    }
+    primary_ = std::move(envelope.value().sender);
+    co_return reply_now;
+}
+
+std::string KeySync::refusal() const {
+    return manager_.dependencies().clock.steady() - refused_at_ < kRefusalReportTime ? refusal_ : std::string{};
+}
+
+}  // namespace holdfast::keymanager

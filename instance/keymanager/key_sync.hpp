@@ -1,0 +1,63 @@
+// The envelope of key sync (manager_sync.cpp has the content). The secondary sends requests, and the primary responds.
+//
+//   greeting   "from" and "pairing_key", with the fields of a message without changes. It exchanges the public pairing keys,
+//              and an older version responds to it as to any other message
+//   encrypted  "from", "pairing_key", the recipient's key in "to", and the message in "encrypted"
+//   plain      the message itself, to and from an older version. A request also has "pairing_key", so that the primary treats
+//              it as a greeting once it is upgraded
+//
+// pairing.hpp decides whose messages are accepted. I/O thread only.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "instance/keymanager/manager.hpp"
+#include "instance/keymanager/pairing.hpp"
+#include "shared/signing/keymanager/pairing_key.hpp"
+
+namespace holdfast::keymanager {
+
+class KeySync {
+public:
+    // `manager` must outlive the object.
+    explicit KeySync(Manager& manager) : manager_{manager} {}
+
+    // After Manager::begin(), on an instance that takes part in key sync: loads or creates the pairing key. Until this has
+    // succeeded, all messages are refused. `listens`: other instances can connect to this one.
+    Task<Result<void>> begin(bool listens);
+
+    // `has_token`: the connection is authenticated with the Keymanager token instead of certificates. Both return kRefused for
+    // a sender that is not paired, and kMalformed for an invalid message.
+    Task<Result<std::string>> respond(std::string request, bool has_token);
+    // Returns whether the next request should follow at once.
+    Task<Result<bool>> read_response(std::string response, bool has_token);
+    // A request that gets no valid response is followed by a greeting.
+    Task<Result<std::string>> write_request();
+
+    // Describes the refusal of a sender within the last two minutes; otherwise empty.
+    [[nodiscard]] std::string refusal() const;
+
+private:
+    struct Envelope {
+        Contact sender{};
+        std::optional<std::string> message{};  // none for a greeting
+    };
+
+    Manager& manager_;
+    std::shared_ptr<const PairingKey> key_;
+    std::optional<Contact> primary_;  // from its last response
+    std::string refusal_;
+    SteadyTime refused_at_{};
+
+    static Result<Envelope> parse(const PairingKey& own, std::string text);
+    // Parses the text, and admits or refuses its sender.
+    Task<Result<Envelope>> open(std::string text, bool has_token, bool is_response);
+    Task<Result<void>> record(Contact sender, Admission admission);
+    Task<Result<std::string>> write_message(Contact to);
+    [[nodiscard]] std::string greeting() const;
+};
+
+}  // namespace holdfast::keymanager

@@ -1,0 +1,36 @@
+// Decides whom an instance exchanges keystores with. A certificate alone is not enough, because its key is also in the cluster
+// folder and in backups of it. Pure.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+
+#include "shared/signing/keymanager/key_registry.hpp"
+
+namespace holdfast::keymanager {
+
+// The other side of a key sync exchange, as its message describes it.
+struct Contact {
+    std::string name{};
+    std::string key{};          // its public pairing key; empty for an older version
+    bool has_token{false};      // both sides have the Keymanager token, which already gives access to the keys
+    bool is_configured{false};  // we connected to it, at the address in --primary
+};
+
+struct PairingFacts {
+    std::string approved{};           // by the operator; may be empty
+    std::set<std::string> retired{};  // --keymanager-retired
+    std::uint64_t now{0};             // Unix time
+};
+
+enum class Admission : std::uint8_t {
+    kPaired,       // its key is recorded
+    kPair,         // record its key
+    kUnencrypted,  // an older version, with which we exchange messages as it expects them
+    kRefuse,
+};
+
+[[nodiscard]] Admission admit(const KeyRegistry& registry, const Contact& contact, const PairingFacts& facts);
+
+}  // namespace holdfast::keymanager

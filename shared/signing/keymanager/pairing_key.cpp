@@ -1,0 +1,164 @@
+#include "shared/signing/keymanager/pairing_key.hpp"
+
+#include <openssl/crypto.h>
+#include <openssl/evp.h>
+#include <openssl/hmac.h>
+#include <openssl/rand.h>
+
+#include <algorithm>
+#include <array>
+#include <memory>
+#include <optional>
+#include <span>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "shared/base/assert.hpp"
+#include "shared/base/base64.hpp"
+#include "shared/base/file.hpp"
+#include "shared/base/types.hpp"
+#include "shared/ethereum/secp256k1.hpp"
+
+namespace holdfast::keymanager {
+
+namespace {
+
+using CipherContext = std::unique_ptr<EVP_CIPHER_CTX, decltype(&EVP_CIPHER_CTX_free)>;
+
+constexpr const char* kPairingKeyFile = "pairing-key";
+constexpr const char* kApprovalFile = "approved-pairing-key";
+constexpr std::size_t kPairingFileBytesMax = 1024;
+// Part of the peer protocol.
+constexpr std::string_view kKeySyncDomain = "holdfast-key-sync-1";
+constexpr std::size_t kPointSize = 33;
+constexpr std::size_t kSaltSize = 32;
+constexpr std::size_t kTagSize = 16;
+// Each message has its own key.
+constexpr std::array<std::uint8_t, 12> kNonce{};
+
+Result<ethereum::Secp256k1PublicKey> point_of(std::string_view text) {
+    std::array<std::uint8_t, kPointSize> bytes{};
+    if (from_hex(text, bytes.data(), bytes.size())) {
+        Result<ethereum::Secp256k1PublicKey> point = ethereum::parse_secp256k1_key(bytes);
+        if (point) return point;
+    }
+    return failure(ErrorCode::kMalformed, "expected a public pairing key: 0x and 66 hexadecimal digits");
+}
+
+std::string text_of_point(const ethereum::Secp256k1PublicKey& point) {
+    const std::array<std::uint8_t, kPointSize> bytes = ethereum::compress(point);
+    return to_hex(bytes.data(), bytes.size());
+}
+
+// `direction` is the sender's public key followed by the recipient's, so that a message cannot be reflected.
+Result<ethereum::SecretKey> message_key(const ethereum::SecretKey& secret, const std::string& other,
+                                        const std::string& direction, std::span<const std::uint8_t> salt) {
+    HOLDFAST_TRY(const ethereum::Secp256k1PublicKey point, point_of(other));
+    Result<ethereum::Secp256k1PublicKey> shared = ethereum::secp256k1_shared_point(secret.view(), point);
+    if (!shared) return shared.error();
+    std::string context = std::string{kKeySyncDomain} + direction;
+    context.append(salt.begin(), salt.end());
+    ethereum::SecretKey key;
+    HOLDFAST_ASSERT(HMAC(EVP_sha256(), shared.value().data(), ethereum::Secp256k1PublicKey::kSize,
+                         reinterpret_cast<const std::uint8_t*>(context.data()), context.size(), key.writable().data(),
+                         nullptr) != nullptr);
+    OPENSSL_cleanse(shared.value().data(), ethereum::Secp256k1PublicKey::kSize);
+    return key;
+}
+
+std::string_view first_line(std::string_view text) { return text.substr(0, text.find_first_of("\r\n")); }
+
+}  // namespace
+
+PairingKey::PairingKey(ethereum::SecretKey secret)
+    : secret_{std::move(secret)}, public_key_{text_of_point(ethereum::secp256k1_public_key(secret_.view()))} {}
+
+PairingKey PairingKey::generate() {
+    ethereum::SecretKey secret;
+    while (!ethereum::check_secp256k1_secret(secret.view())) {
+        HOLDFAST_ASSERT(RAND_priv_bytes(secret.writable().data(), ethereum::SecretKey::kSize) == 1);
+    }
+    return PairingKey{std::move(secret)};
+}
+
+Result<PairingKey> PairingKey::load(const std::filesystem::path& store) {
+    const std::string file = (store / kPairingKeyFile).string();
+    HOLDFAST_TRY(std::string text, read_file(file, kPairingFileBytesMax));
+    ethereum::SecretKey secret;
+    const Result<void> parsed = from_hex(first_line(text), secret.writable().data(), ethereum::SecretKey::kSize);
+    OPENSSL_cleanse(text.data(), text.size());
+    if (!parsed || !ethereum::check_secp256k1_secret(secret.view()))
+        return failure(ErrorCode::kMalformed, file + " is damaged");
+    return PairingKey{std::move(secret)};
+}
+
+Result<void> PairingKey::save(const std::filesystem::path& store) const {
+    std::string text = to_hex(secret_.view().data(), ethereum::SecretKey::kSize);
+    Result<void> written = write_private_file((store / kPairingKeyFile).string(), text);
+    OPENSSL_cleanse(text.data(), text.size());
+    return written;
+}
+
+// The salt, the ciphertext and the tag.
+Result<std::string> PairingKey::encrypt(const std::string& to, std::string_view message) const {
+    std::vector<std::uint8_t> out(kSaltSize + message.size() + kTagSize);
+    HOLDFAST_ASSERT(RAND_bytes(out.data(), kSaltSize) == 1);
+    HOLDFAST_TRY(const ethereum::SecretKey key, message_key(secret_, to, public_key_ + to, std::span{out}.first(kSaltSize)));
+    const CipherContext cipher{EVP_CIPHER_CTX_new(), EVP_CIPHER_CTX_free};
+    std::uint8_t* const tag = std::span{out}.last(kTagSize).data();
+    int size = 0;
+    HOLDFAST_ASSERT(
+        cipher && EVP_EncryptInit_ex(cipher.get(), EVP_aes_256_gcm(), nullptr, key.view().data(), kNonce.data()) == 1 &&
+        EVP_EncryptUpdate(cipher.get(), &out[kSaltSize], &size, reinterpret_cast<const std::uint8_t*>(message.data()),
+                          static_cast<int>(message.size())) == 1 &&
+        EVP_EncryptFinal_ex(cipher.get(), tag, &size) == 1 &&
+        EVP_CIPHER_CTX_ctrl(cipher.get(), EVP_CTRL_GCM_GET_TAG, kTagSize, tag) == 1);
+    return to_base64url(out);
+}
+
+Result<std::string> PairingKey::decrypt(const std::string& from, std::string_view encrypted) const {
+    const Error invalid = failure(ErrorCode::kMalformed, "the message was not encrypted with the sender's pairing key");
+    std::vector<std::uint8_t> in = from_base64url(encrypted).value_or(std::vector<std::uint8_t>{});
+    if (in.size() <= kSaltSize + kTagSize) return invalid;
+    HOLDFAST_TRY(const ethereum::SecretKey key, message_key(secret_, from, from + public_key_, std::span{in}.first(kSaltSize)));
+    const CipherContext cipher{EVP_CIPHER_CTX_new(), EVP_CIPHER_CTX_free};
+    std::string message(in.size() - kSaltSize - kTagSize, '\0');
+    std::uint8_t* const tag = std::span{in}.last(kTagSize).data();
+    int size = 0;
+    HOLDFAST_ASSERT(cipher &&
+                    EVP_DecryptInit_ex(cipher.get(), EVP_aes_256_gcm(), nullptr, key.view().data(), kNonce.data()) == 1 &&
+                    EVP_DecryptUpdate(cipher.get(), reinterpret_cast<std::uint8_t*>(message.data()), &size, &in[kSaltSize],
+                                      static_cast<int>(message.size())) == 1 &&
+                    EVP_CIPHER_CTX_ctrl(cipher.get(), EVP_CTRL_GCM_SET_TAG, kTagSize, tag) == 1);
+    if (EVP_DecryptFinal_ex(cipher.get(), tag, &size) != 1) return invalid;
+    return message;
+}
+
+Result<std::string> parse_pairing_key(std::string_view text) {
+    HOLDFAST_TRY(const ethereum::Secp256k1PublicKey point, point_of(text));
+    return text_of_point(point);
+}
+
+// The operator may be root, so the file is made readable for the instance's user. The store itself is private.
+Result<void> approve_pairing_key(const std::filesystem::path& store, const std::string& key) {
+    namespace fs = std::filesystem;
+    const fs::path file = store / kApprovalFile;
+    HOLDFAST_TRY(write_private_file(file.string(), key + "\n"));
+    std::error_code error;
+    fs::permissions(file, fs::perms::group_read | fs::perms::others_read, fs::perm_options::add, error);
+    if (error) return failure(ErrorCode::kIo, "cannot make " + file.string() + " readable: " + error.message());
+    return success();
+}
+
+std::string approved_pairing_key(const std::filesystem::path& store) {
+    const Result<std::string> text = read_file((store / kApprovalFile).string(), kPairingFileBytesMax);
+    return text ? std::string{first_line(text.value())} : std::string{};
+}
+
+void remove_pairing_approval(const std::filesystem::path& store) {
+    std::error_code ignored;
+    std::filesystem::remove(store / kApprovalFile, ignored);
+}
+
+}  // namespace holdfast::keymanager

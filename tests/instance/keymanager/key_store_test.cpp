@@ -1,0 +1,81 @@
+// Goal: a missing, empty, damaged or outdated registry file deletes no keystore, revives no deleted key and reverts no setting.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <string>
+
+#include "shared/base/file.hpp"
+#include "tests/instance/keymanager/managed_instance.hpp"
+
+namespace holdfast::keymanager {
+namespace {
+
+struct KeyStoreTest : ::testing::Test {
+    static constexpr Address kOwn{{0x22}};
+
+    protector::TemporaryDirectory directory{protector::TemporaryDirectory::Place::kMemory};
+    TestEnvironment env;
+    KeyFiles files{directory / "store"};
+    ManagedInstance instance{env, "primary", directory / "store"};
+    std::string book{directory / "store/book.json"};
+    std::string copy{directory / "store/book.copy.json"};
+    std::string outdated;
+
+    void SetUp() override {
+        instance.import({sealed(1)});
+        outdated = read_file(book, 10'000).value();
+        instance.import({sealed(0)});
+        instance.remove(key_of(1));
+        ASSERT_TRUE(env.run(instance.manager->set_setting(key_of(0), Setting::kFeeRecipient, {kOwn})));
+    }
+    void expect_unchanged_after_restart() {
+        instance.restart();
+        EXPECT_TRUE(instance.signs(key_of(0)));
+        EXPECT_FALSE(instance.manager->allows(key_of(1)));
+        EXPECT_EQ(instance.manager->key_registry().choice(key_of(0)).fee_recipient, kOwn);
+    }
+};
+
+TEST_F(KeyStoreTest, EitherFileRestoresTheOther) {
+    for (const std::string& file : {book, copy, book}) {
+        std::filesystem::remove(file);
+        expect_unchanged_after_restart();
+    }
+    for (const std::string& text : {std::string{}, outdated.substr(0, 100), std::string{"{}"}, outdated}) {
+        for (const std::string& file : {book, copy}) {
+            ASSERT_TRUE(write_private_file(file, text));
+            expect_unchanged_after_restart();
+        }
+    }
+}
+
+TEST_F(KeyStoreTest, WithoutBothFiles_TheStartIsRefused_AndKeystoresStay) {
+    std::filesystem::remove(book);
+    std::filesystem::remove(copy);
+    const Result<signing::LoadedKeys> loaded = instance.manager->begin(false);
+    ASSERT_FALSE(loaded);
+    EXPECT_THAT(loaded.error().message, ::testing::HasSubstr("unknown which keys were deleted"));
+    EXPECT_TRUE(files.read(key_of(0)));
+    EXPECT_FALSE(std::filesystem::exists(book)) << "the next start must be refused too";
+}
+
+TEST_F(KeyStoreTest, AKeystoreWithoutARow_IsKeptAndReported_ButDoesNotSign) {
+    ASSERT_TRUE(write_private_file(book, KeyRegistry{"primary"}.render()));
+    std::filesystem::remove(copy);
+    instance.restart();
+    EXPECT_FALSE(instance.signs(key_of(0)));
+    EXPECT_TRUE(files.read(key_of(0)));
+    EXPECT_THAT(instance.manager->unlisted_keystores(), ::testing::HasSubstr(to_hex(key_of(0))));
+    instance.import({sealed(0)});
+    EXPECT_EQ(instance.manager->unlisted_keystores(), "");
+}
+
+TEST_F(KeyStoreTest, TheKeystoreOfADeletedKeyIsRemoved) {
+    ASSERT_TRUE(files.store(open_key(sealed(1)).value().secret, key_of(1)));
+    instance.restart();
+    EXPECT_FALSE(files.read(key_of(1)));
+}
+
+}  // namespace
+}  // namespace holdfast::keymanager

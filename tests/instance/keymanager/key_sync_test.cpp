@@ -1,0 +1,251 @@
+// Goal: keystores reach only the paired instance, also through an upgrade or a replacement, and of two changes the later wins.
+// Method: managers on the virtual clock. An older version is a manager without the envelope, as it was released.
+#include "instance/keymanager/key_sync.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <memory>
+#include <string>
+
+#include "tests/instance/keymanager/managed_instance.hpp"
+
+namespace holdfast::keymanager {
+namespace {
+
+class SyncedInstance : public ManagedInstance {
+public:
+    SyncedInstance(TestEnvironment& env, const std::string& name, const std::string& folder)
+        : ManagedInstance{env, name, folder}, environment_{env}, listens_{name == "primary"} {
+        start();
+    }
+    void start() {
+        restart();
+        sync = std::make_unique<KeySync>(*manager);
+        EXPECT_TRUE(environment_.run(sync->begin(listens_)));
+    }
+    [[nodiscard]] std::string pairing_key() const { return PairingKey::load(manager->files().folder()).value().public_key(); }
+    void approve(const SyncedInstance& other) const {
+        EXPECT_TRUE(approve_pairing_key(manager->files().folder(), other.pairing_key()));
+    }
+
+    std::unique_ptr<KeySync> sync;
+
+private:
+    TestEnvironment& environment_;
+    bool listens_;
+};
+
+struct KeySyncTest : ::testing::Test {
+    static constexpr Address kEarlier{{0x22}};
+    static constexpr Address kLater{{0x33}};
+
+    protector::TemporaryDirectory directory{protector::TemporaryDirectory::Place::kMemory};
+    TestEnvironment env;
+    SyncedInstance primary{env, "primary", directory / "primary"};
+    SyncedInstance secondary{env, "secondary", directory / "secondary"};
+    std::string traffic;
+
+    // Exchanges messages for as long as the secondary would without a pause.
+    Result<void> synchronise(SyncedInstance& server, SyncedInstance& client, bool has_token = false) {
+        for (int round = 0; round < 10; ++round) {
+            HOLDFAST_TRY(const std::string request, env.run(client.sync->write_request()));
+            HOLDFAST_TRY(const std::string response, env.run(server.sync->respond(request, has_token)));
+            traffic += request + response;
+            HOLDFAST_TRY(const bool again, env.run(client.sync->read_response(response, has_token)));
+            if (!again) return success();
+        }
+        return failure(ErrorCode::kInternal, "the exchange does not end");
+    }
+    Result<void> synchronise() { return synchronise(primary, secondary); }
+
+    static std::string as_older_version(std::string message) {
+        for (std::size_t at = message.find(",\"changed\""); at != std::string::npos; at = message.find(",\"changed\"")) {
+            message.erase(at, message.find(']', at) + 1 - at);
+        }
+        return message;
+    }
+    Result<void> synchronise_older_secondary(ManagedInstance& older) {
+        const std::string request = as_older_version(env.run(older.manager->write_sync_message("primary")).value());
+        HOLDFAST_TRY(const std::string response, env.run(primary.sync->respond(request, false)));
+        HOLDFAST_TRY(env.run(older.manager->read_sync_message(as_older_version(response))));
+        return success();
+    }
+    Result<void> synchronise_older_primary() {
+        HOLDFAST_TRY(const std::string request, env.run(secondary.sync->write_request()));
+        HOLDFAST_TRY(env.run(primary.manager->read_sync_message(as_older_version(request))));
+        const std::string response = as_older_version(env.run(primary.manager->write_sync_message("secondary")).value());
+        HOLDFAST_TRY(env.run(secondary.sync->read_response(response, false)));
+        return success();
+    }
+
+    void set(ManagedInstance& instance, Setting setting, const signing::KeySettings& choice) {
+        env.time.advance(std::chrono::seconds{1});
+        EXPECT_TRUE(env.run(instance.manager->set_setting(key_of(0), setting, choice)));
+    }
+    void expect_on_both(const signing::KeySettings& choice) {
+        ASSERT_TRUE(synchronise());
+        EXPECT_EQ(primary.manager->key_registry().choice(key_of(0)), choice);
+        EXPECT_EQ(secondary.manager->key_registry().choice(key_of(0)), choice);
+    }
+};
+
+TEST_F(KeySyncTest, KeystoresTravelEncrypted_InBothDirections) {
+    primary.import({sealed(0)});
+    secondary.import({sealed(1)});
+    ASSERT_TRUE(synchronise());
+    EXPECT_TRUE(secondary.signs(key_of(0)));
+    EXPECT_TRUE(primary.signs(key_of(1)));
+    EXPECT_THAT(traffic, ::testing::Not(::testing::HasSubstr("password")));
+}
+
+TEST_F(KeySyncTest, ACertificateAlone_GetsAndChangesNothing_AlsoAfterARestart) {
+    primary.import({sealed(0)});
+    ASSERT_TRUE(synchronise());
+    primary.start();
+    for (const std::string name : {"secondary", "other"}) {
+        SyncedInstance stranger{env, name, directory / ("stranger-" + name)};
+        set(stranger, Setting::kFeeRecipient, {kLater});
+        EXPECT_EQ(synchronise(primary, stranger).error().code, ErrorCode::kRefused);
+        EXPECT_EQ(synchronise_older_secondary(stranger).error().code, ErrorCode::kRefused);
+        // The partner's public key is no secret.
+        std::string claim = env.run(stranger.manager->write_sync_message("")).value();
+        claim.insert(1, R"("pairing_key":")" + secondary.pairing_key() + R"(",)");
+        EXPECT_THAT(env.run(primary.sync->respond(claim, false)).value(), ::testing::HasSubstr(R"("keys":[])"));
+        EXPECT_FALSE(stranger.signs(key_of(0)));
+    }
+    EXPECT_THAT(primary.sync->refusal(), ::testing::HasSubstr("is not paired with other"));
+    expect_on_both({});
+    env.time.advance(std::chrono::minutes{3});
+    EXPECT_EQ(primary.sync->refusal(), "");
+}
+
+TEST_F(KeySyncTest, AlteredReflectedOrForeignMessagesAreRejected) {
+    const PairingKey one = PairingKey::generate();
+    const PairingKey other = PairingKey::generate();
+    std::string encrypted = one.encrypt(other.public_key(), "text").value();
+    EXPECT_EQ(other.decrypt(one.public_key(), encrypted).value(), "text");
+    EXPECT_FALSE(one.decrypt(other.public_key(), encrypted));
+    EXPECT_FALSE(PairingKey::generate().decrypt(one.public_key(), encrypted));
+    EXPECT_FALSE(other.decrypt(PairingKey::generate().public_key(), encrypted));
+    EXPECT_FALSE(other.decrypt(one.public_key(), ""));
+    encrypted[45] = encrypted[45] == 'A' ? 'B' : 'A';
+    EXPECT_FALSE(other.decrypt(one.public_key(), encrypted));
+}
+
+TEST_F(KeySyncTest, AFirstPartnerNeedsApprovalAfterADay_AndARestartDoesNotExtendIt) {
+    primary.import({sealed(0)});
+    EXPECT_FALSE(synchronise_older_secondary(secondary)) << "it would get the keystore unencrypted";
+    env.time.advance(std::chrono::hours{24});
+    primary.start();
+    EXPECT_FALSE(synchronise());
+    primary.approve(secondary);
+    ASSERT_TRUE(synchronise());
+    EXPECT_TRUE(secondary.signs(key_of(0)));
+}
+
+TEST_F(KeySyncTest, AReplacedSecondaryPairsAfterApproval_WhichRevokesTheOldKey) {
+    secondary.import({sealed(0)});
+    ASSERT_TRUE(synchronise());
+    SyncedInstance replacement{env, "secondary", directory / "replacement"};
+    replacement.start();  // its run must differ from the first secondary's
+    EXPECT_FALSE(synchronise(primary, replacement));
+    primary.approve(replacement);
+    ASSERT_TRUE(synchronise(primary, replacement));
+    EXPECT_TRUE(replacement.signs(key_of(0)));
+    EXPECT_EQ(primary.sync->refusal(), "");
+    EXPECT_FALSE(synchronise());
+}
+
+TEST_F(KeySyncTest, AReplacedPrimaryGetsEverything_FromASecondaryThatKeptRunning) {
+    primary.import({sealed(0)});
+    ASSERT_TRUE(synchronise());
+    SyncedInstance replacement{env, "primary", directory / "replacement"};
+    replacement.start();  // its run must differ from the first primary's
+    EXPECT_FALSE(synchronise(replacement, secondary));
+    EXPECT_FALSE(replacement.signs(key_of(0)));
+    secondary.approve(replacement);
+    ASSERT_TRUE(synchronise(replacement, secondary));
+    EXPECT_TRUE(replacement.signs(key_of(0)));
+}
+
+TEST_F(KeySyncTest, TheTokenReplacesTheApproval) {
+    ASSERT_TRUE(synchronise());
+    SyncedInstance replacement{env, "secondary", directory / "replacement"};
+    EXPECT_TRUE(synchronise(primary, replacement, true));
+}
+
+TEST_F(KeySyncTest, Upgrade_PrimaryFirst) {
+    ASSERT_TRUE(synchronise_older_secondary(secondary));
+    env.time.advance(std::chrono::hours{48});
+    primary.import({sealed(0)});
+    ASSERT_TRUE(synchronise_older_secondary(secondary));
+    EXPECT_TRUE(secondary.signs(key_of(0)));
+    secondary.start();
+    EXPECT_TRUE(synchronise());
+    EXPECT_FALSE(synchronise_older_secondary(secondary));
+    set(primary, Setting::kFeeRecipient, {kLater});
+}
+
+TEST_F(KeySyncTest, Upgrade_SecondaryFirst) {
+    primary.import({sealed(0)});
+    secondary.import({sealed(1)});
+    ASSERT_TRUE(synchronise_older_primary());
+    ASSERT_TRUE(synchronise_older_primary());
+    EXPECT_TRUE(secondary.signs(key_of(0)) && primary.signs(key_of(1)));
+    env.time.advance(std::chrono::hours{48});
+    primary.start();
+    secondary.import({sealed(2)});
+    ASSERT_TRUE(synchronise());
+    EXPECT_TRUE(primary.signs(key_of(2)));
+    EXPECT_FALSE(synchronise_older_primary());
+}
+
+TEST_F(KeySyncTest, WithAnOlderPartner_ASettingIsAcknowledgedOnlyInContact) {
+    ASSERT_TRUE(synchronise_older_secondary(secondary));
+    primary.start();
+    EXPECT_EQ(env.run(primary.manager->set_setting(key_of(0), Setting::kFeeRecipient, {kEarlier})).error().code,
+              ErrorCode::kUnavailable);
+    EXPECT_TRUE(primary.manager->key_registry().choice(key_of(0)).empty());
+    const auto result = env.begin(primary.manager->set_setting(key_of(0), Setting::kFeeRecipient, {kEarlier}));
+    ASSERT_TRUE(synchronise_older_secondary(secondary));
+    ASSERT_TRUE(*result && result->value());
+}
+
+TEST_F(KeySyncTest, TheLaterChangeWins_AtEitherInstance) {
+    for (int i = 0; i < 3; ++i) set(secondary, Setting::kFeeRecipient, {kEarlier});
+    set(primary, Setting::kFeeRecipient, {kLater});
+    primary.start();
+    expect_on_both({kLater});
+    set(secondary, Setting::kFeeRecipient, {kEarlier});
+    set(primary, Setting::kFeeRecipient, {kLater});  // the value that it already has
+    expect_on_both({kLater});
+    set(primary, Setting::kFeeRecipient, {kEarlier});
+    set(secondary, Setting::kFeeRecipient, {});
+    expect_on_both({});
+}
+
+TEST_F(KeySyncTest, ChangesOfDifferentSettingsBothApply) {
+    set(secondary, Setting::kFeeRecipient, {kLater});
+    set(primary, Setting::kGasLimit, {.gas_limit = 7});
+    secondary.start();
+    expect_on_both({kLater, 7});
+}
+
+TEST(KeyRegistryOrder, AWrongClockCannotOutrankAChangeThatKnewIt_OrAffectOtherKeys) {
+    const WallTime now{std::chrono::seconds{1'700'000'000}};
+    KeyRegistry ahead{"ahead"};
+    KeyRegistry right{"right"};
+    const auto send = [](const KeyRegistry& from, KeyRegistry& to) { to.merge(KeyRegistry::parse(from.render(), "").value()); };
+    ahead.choose(key_of(0), {.gas_limit = 1}, now + std::chrono::hours{1000});
+    send(ahead, right);
+    right.choose(key_of(0), {.gas_limit = 2}, now);
+    ahead.choose(key_of(1), {.gas_limit = 1}, now);
+    right.choose(key_of(1), {.gas_limit = 2}, now + std::chrono::seconds{1});
+    send(right, ahead);
+    EXPECT_EQ(ahead.choice(key_of(0)).gas_limit, 2U);
+    EXPECT_EQ(ahead.choice(key_of(1)).gas_limit, 2U);
+}
+
+}  // namespace
+}  // namespace holdfast::keymanager
