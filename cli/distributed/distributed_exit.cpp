@@ -37,11 +37,15 @@ struct ExitCombineOptions {
     bool publish{false};
 };
 
-Result<ExitChain> read_cluster_chain(const distributed::ClusterLock& lock, const ExitOutput& output) {
+std::vector<PublicKey> validator_keys_in(const distributed::ClusterLock& lock) {
     std::vector<PublicKey> keys;
     keys.reserve(lock.validators.size());
     for (const distributed::DistributedValidator& validator : lock.validators) keys.push_back(validator.key);
-    HOLDFAST_TRY(ExitChain chain, read_exit_chain(output.beacon_nodes, keys, output.timeout));
+    return keys;
+}
+
+Result<ExitChain> read_cluster_chain(const distributed::ClusterLock& lock, const ExitOutput& output) {
+    HOLDFAST_TRY(ExitChain chain, read_exit_chain(output.beacon_nodes, validator_keys_in(lock), output.timeout));
     if (chain.genesis.fork_version == lock.definition.fork_version) return chain;
     return failure(ErrorCode::kRefused, "the beacon node is on another network: its genesis fork version is " +
                                             to_hex(chain.genesis.fork_version) + ", and the lock's is " +
@@ -105,10 +109,9 @@ Result<int> sign_exit_file(const ExitSignOptions& options, const std::string& pa
     const ExitOutput& output = options.output;
     HOLDFAST_TRY(const distributed::NodeFolder folder, distributed::open_node_folder(path));
     HOLDFAST_TRY(const ExitChain chain, read_cluster_chain(folder.lock, output));
-    const std::size_t without_index = folder.lock.validators.size() - chain.validators.size();
-    if (named.empty() && without_index > 0) {
-        output.inform("Skipped: " + validator_count(without_index) + " without an index on the chain.\n");
-    }
+    OmittedKeys omitted;
+    if (named.empty()) omitted = find_omitted_keys(output.beacon_nodes, validator_keys_in(folder.lock), chain, output.timeout);
+    output.inform(omitted.notice);
     if (named.empty() && !options.all) {
         output.inform(exit_table(chain.validators, chain.facts) +
                       "\nNothing was signed. Name validators by key or index, or give --all.\n");
@@ -129,7 +132,7 @@ Result<int> sign_exit_file(const ExitSignOptions& options, const std::string& pa
     output.inform("Wrote node " + std::to_string(folder.node) + "'s partial exit of " + validator_count(selected.size()) +
                   " to " + file + ". Collect the files of " + threshold +
                   " nodes, and run `holdfast distributed exit combine`.\n");
-    return kExitDone;
+    return omitted.may_activate ? kExitPartly : kExitDone;
 }
 
 int run_exit_sign(const Words& words) {
@@ -139,7 +142,8 @@ int run_exit_sign(const Words& words) {
                   "cluster's validators. The node need not be running",
                   "Examples:\n"
                   "  holdfast distributed exit sign node0 123456 --beacon-nodes http://127.0.0.1:5052\n"
-                  "  holdfast distributed exit sign node0 --all --beacon-nodes http://127.0.0.1:5052 --output mine.json\n"};
+                  "  holdfast distributed exit sign node0 --all --beacon-nodes http://127.0.0.1:5052 --output mine.json\n"
+                  "\nExit codes: 0 done, 3 done but --all omitted a key that may still activate, 1 failed, 2 usage error.\n"};
     set.list({.name = "beacon-nodes",
               .value = "URL,URL",
               .help = "beacon nodes to query for the validators' indices and status",

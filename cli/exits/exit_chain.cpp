@@ -2,8 +2,12 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
+#include <utility>
 
 #include "cli/exits/node_loop.hpp"
+#include "shared/base/worker_pool.hpp"
+#include "shared/beacon/registry_client.hpp"
 
 namespace holdfast::cli {
 
@@ -44,7 +48,44 @@ Task<void> query_in_order(NodeLoop& loop, std::vector<PublicKey> keys, Duration 
     found = failure(ErrorCode::kUnavailable, problems);
 }
 
+// Asks every node, because one that is behind lacks the latest deposits.
+Task<void> query_deposits(NodeLoop& loop, std::vector<std::string> urls, Duration limit,
+                          std::optional<std::set<PublicKey>>& queued) {
+    WorkerPool in_place{0};
+    for (const std::string& url : urls) {
+        beacon::RegistryClient client{*loop.http, beacon::NodeAddress{url}, in_place};
+        const Result<std::vector<beacon::KeyCredentials>> deposits =
+            co_await client.pending_deposits(loop.clock.steady() + limit);
+        if (!deposits) continue;
+        if (!queued) queued.emplace();
+        for (const beacon::KeyCredentials& deposit : deposits.value()) queued->insert(deposit.key);
+    }
+}
+
 }  // namespace
+
+OmittedKeys find_omitted_keys(const std::vector<std::string>& urls, const std::vector<PublicKey>& keys, const ExitChain& chain,
+                              Duration limit) {
+    std::set<PublicKey> missing{keys.begin(), keys.end()};
+    for (const beacon::Validator& validator : chain.validators) missing.erase(validator.key);
+    if (missing.empty()) return {};
+    std::optional<std::set<PublicKey>> queued;
+    NodeLoop loop{urls};
+    loop.group.spawn("query deposits", query_deposits(loop, urls, limit, queued));
+    loop.finish();
+    OmittedKeys omitted{"These keys have no validator index, so they cannot exit now:\n"};
+    for (const PublicKey& key : missing) {
+        const char* why = "no beacon node returned the deposit queue; it may still activate";
+        if (queued) why = queued->contains(key) ? "its deposit is in the queue; it may still activate" : "no deposit is known";
+        omitted.may_activate = omitted.may_activate || !queued || queued->contains(key);
+        omitted.notice.append("  ").append(to_hex(key)).append("  ").append(why).append("\n");
+    }
+    if (omitted.may_activate) {
+        omitted.notice +=
+            "Keep the validator client running, and exit such a key once it is active; otherwise it is penalised.\n";
+    }
+    return omitted;
+}
 
 Result<ExitChain> read_exit_chain(const std::vector<std::string>& urls, const std::vector<PublicKey>& keys, Duration limit) {
     Result<ExitChain> found = failure(ErrorCode::kInternal, "no beacon node was queried");

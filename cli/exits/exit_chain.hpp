@@ -21,4 +21,13 @@ struct ExitChain {
 [[nodiscard]] Result<ExitChain> read_exit_chain(const std::vector<std::string>& urls, const std::vector<PublicKey>& keys,
                                                 Duration limit);
 
+// The keys that an exit of all validators omits, because they have no index.
+struct OmittedKeys {
+    std::string notice{};      // names each of them; empty if there is none
+    bool may_activate{false};  // one of them has a deposit in the queue, or no beacon node has returned the queue
+};
+// Requests the deposit queue only if a key is missing from `chain`. Blocks.
+[[nodiscard]] OmittedKeys find_omitted_keys(const std::vector<std::string>& urls, const std::vector<PublicKey>& keys,
+                                            const ExitChain& chain, Duration limit);
+
 }  // namespace holdfast::cli

@@ -146,27 +146,16 @@ Result<std::vector<ethereum::SignedVoluntaryExit>> sign(signing::KeyFolder& fold
     return sign_exits(std::move(opened->loaded), exits);
 }
 
-int exit_validators(const ExitOptions& options, const NamedValidators& named) {
-    Result<signing::KeyFolder> folder = find_installed_keys(options.keys, options.data_dir);
-    if (!folder) return fail(kExitProgram, folder.error().message);
-    std::optional<signing::KeystoreLoad> opened;
-    const Result<std::vector<PublicKey>> keys = keys_of(folder.value(), opened);
-    if (!keys) return fail(kExitProgram, keys.error().message);
-    if (const auto cluster = distributed::find_lock_of_shares(options.keys.keystores, keys.value())) {
-        return fail(kExitProgram, options.keys.keystores +
-                                      " holds shares of distributed validators, which one node cannot exit. Instead, " +
-                                      distributed_exit_advice(shell_word(cluster->folder.string())));
-    }
-    const Result<ExitChain> chain = read_exit_chain(options.output.beacon_nodes, keys.value(), options.output.timeout);
-    if (!chain) return fail(kExitProgram, chain.error().message);
-    const ExitFacts& facts = chain.value().facts;
-    if (chain.value().validators.empty()) {
+int exit_selected(const ExitOptions& options, const NamedValidators& named, signing::KeyFolder& folder,
+                  std::optional<signing::KeystoreLoad> opened, const std::vector<PublicKey>& keys, const ExitChain& chain) {
+    const ExitFacts& facts = chain.facts;
+    if (chain.validators.empty()) {
         options.output.inform("None of these keys is a validator. If they are shares of distributed validators, " +
                               distributed_exit_advice("FOLDER") + "\n");
         if (named.empty()) return kExitDone;
     }
     if (named.empty() && !options.all) {
-        options.output.inform(exit_table(chain.value().validators, facts) +
+        options.output.inform(exit_table(chain.validators, facts) +
                               "\nName the validators to exit by key or index, or give --all.\n");
         return kExitDone;
     }
@@ -175,7 +164,7 @@ int exit_validators(const ExitOptions& options, const NamedValidators& named) {
                         {"epoch: the current epoch is " + to_string(facts.now) +
                          ", and beacon nodes reject exits for a future epoch; use --output FILE to sign it for later"});
     }
-    const ExitSelection selection = choose(options, named, keys.value(), chain.value());
+    const ExitSelection selection = choose(options, named, keys, chain);
     for (const std::string& explanation : selection.already_exiting) options.output.inform(explanation + "\n");
     if (!selection.refused.empty()) {
         complain(kExitProgram, selection.refused);
@@ -185,7 +174,7 @@ int exit_validators(const ExitOptions& options, const NamedValidators& named) {
         options.output.inform("There is nothing to do.\n");
         return kExitDone;
     }
-    const auto exits = plan(options, selection.leaving, chain.value());
+    const auto exits = plan(options, selection.leaving, chain);
     if (!exits) return fail(kExitProgram, exits.error().message);
     options.output.inform(exit_table(selection.leaving, facts));
     const auto counts = std::ranges::minmax(exits.value(), {}, [](const ExitToSign& exit) { return exit.exit.epoch; });
@@ -198,10 +187,31 @@ int exit_validators(const ExitOptions& options, const NamedValidators& named) {
     const Result<void> agreed = options.output.confirm(
         selection.leaving.size(), options.output.for_later() ? "sign the exit" : "sign and publish the exit");
     if (!agreed) return fail(kExitProgram, agreed.error().message);
-    const auto signed_exits = sign(folder.value(), std::move(opened), exits.value());
+    const auto signed_exits = sign(folder, std::move(opened), exits.value());
     if (!signed_exits) return fail(kExitProgram, signed_exits.error().message);
     return options.output.for_later() ? options.output.store(signed_exits.value())
                                       : options.output.publish(signed_exits.value());
+}
+
+int exit_validators(const ExitOptions& options, const NamedValidators& named) {
+    Result<signing::KeyFolder> folder = find_installed_keys(options.keys, options.data_dir);
+    if (!folder) return fail(kExitProgram, folder.error().message);
+    std::optional<signing::KeystoreLoad> opened;
+    const Result<std::vector<PublicKey>> keys = keys_of(folder.value(), opened);
+    if (!keys) return fail(kExitProgram, keys.error().message);
+    if (const auto cluster = distributed::find_lock_of_shares(options.keys.keystores, keys.value())) {
+        return fail(kExitProgram, options.keys.keystores +
+                                      " holds shares of distributed validators, which one node cannot exit. Instead, " +
+                                      distributed_exit_advice(shell_word(cluster->folder.string())));
+    }
+    const ExitOutput& output = options.output;
+    const Result<ExitChain> chain = read_exit_chain(output.beacon_nodes, keys.value(), output.timeout);
+    if (!chain) return fail(kExitProgram, chain.error().message);
+    OmittedKeys omitted;
+    if (options.all) omitted = find_omitted_keys(output.beacon_nodes, keys.value(), chain.value(), output.timeout);
+    output.inform(omitted.notice);
+    const int code = exit_selected(options, named, folder.value(), std::move(opened), keys.value(), chain.value());
+    return code == kExitDone && omitted.may_activate ? kExitPartly : code;
 }
 
 // Falls back to the beacon nodes of the installed instance.
@@ -268,14 +278,15 @@ void declare(OptionSet& set, ExitOptions& options) {
 
 int run_exit(const Words& words) {
     ExitOptions options;
-    OptionSet set{kExitProgram,
-                  "sign and publish voluntary exits; without a KEY or INDEX, show which validators may exit, and when",
-                  "Examples:\n"
-                  "  sudo holdfast exit\n"
-                  "  sudo holdfast exit 123456\n"
-                  "  sudo holdfast exit 123456 --output exit.json\n"
-                  "  holdfast exit --publish exit.json --beacon-nodes http://127.0.0.1:5052\n"
-                  "\nExit codes: 0 done or already exiting, 3 only some exits were accepted, 1 none, 2 usage error.\n"};
+    OptionSet set{
+        kExitProgram, "sign and publish voluntary exits; without a KEY or INDEX, show which validators may exit, and when",
+        "Examples:\n"
+        "  sudo holdfast exit\n"
+        "  sudo holdfast exit 123456\n"
+        "  sudo holdfast exit 123456 --output exit.json\n"
+        "  holdfast exit --publish exit.json --beacon-nodes http://127.0.0.1:5052\n"
+        "\nExit codes: 0 done or already exiting, 3 only some exits were accepted or --all omitted a key that may still\n"
+        "activate, 1 none, 2 usage error.\n"};
     declare(set, options);
     Words operands;
     const Form form{.program = kExitProgram,
