@@ -56,65 +56,55 @@ Result<OptionValues> options_of_instance(const KeyChoice& choice) {
     return OptionValues{};
 }
 
-// The current content of a file; for a URL or an unreadable file, the instance's last valid copy.
-Result<std::string> read_followed(const std::string& source, const std::string& data_dir) {
-    Result<std::string> text = failure(ErrorCode::kNotFound, "no instance has fetched it yet");
-    if (!duties::is_url(source)) text = read_text_file(source, duties::kSettingsSourceBytesMax);
-    if (text || data_dir.empty()) return text;
-    const Result<std::string> copy = read_text_file(duties::last_good_path(data_dir, source), duties::kSettingsSourceBytesMax);
-    return copy ? copy : text;
+// Reads a followed source as a starting instance does: if it is invalid, the last valid copy is used, with a warning. A URL is
+// not fetched.
+template <class Parse>
+auto read_followed(const char* option, const std::string& source, const std::string& data_dir, const Parse& parse,
+                   Installation& installation) {
+    using Parsed = decltype(parse(std::string_view{}));
+    const auto parse_file = [&parse](const std::string& file) -> Parsed {
+        HOLDFAST_TRY(const std::string text, read_text_file(file, duties::kSettingsSourceBytesMax));
+        return parse(text);
+    };
+    const bool is_url = duties::is_url(source);
+    Parsed current = is_url ? Parsed{failure(ErrorCode::kNotFound, "no instance has fetched it yet")} : parse_file(source);
+    if (current || data_dir.empty()) return current;
+    Parsed copy = parse_file(duties::last_good_path(data_dir, source));
+    if (!copy) return current;
+    if (!is_url) {
+        installation.unknown.push_back(std::string{"the current "} + option +
+                                       " (the last valid version is used instead): " + current.error().message);
+    }
+    return copy;
 }
 
-Result<duties::ProposerFile> parse_followed(const Result<std::string>& text, const std::string& source) {
-    if (!text) return text.error();
-    Problems problems;
-    duties::ProposerFile file = duties::parse_proposer_settings(text.value(), duties::shown_source(source), problems);
-    if (!problems.empty()) return failure(ErrorCode::kInvalidArgument, problems.front());
-    return file;
-}
+enum class InvalidSettings : std::uint8_t { kFail, kWarn };
 
-Result<duties::ProposerFile> last_valid_copy(const std::string& source, const std::string& data_dir) {
-    if (data_dir.empty()) return failure(ErrorCode::kNotFound, "there is no data directory");
-    return parse_followed(read_text_file(duties::last_good_path(data_dir, source), duties::kSettingsSourceBytesMax), source);
-}
-
-enum class InvalidSettings : std::uint8_t { kFail, kUseLastValid };
-
+// `on_invalid` applies if there is no valid copy either.
 Result<void> add_proposer_settings(const std::string& source, const std::string& data_dir, InvalidSettings on_invalid,
                                    Installation& installation) {
     if (source.empty()) return success();
-    const Result<std::string> text = read_followed(source, data_dir);
-    if (!text && duties::is_url(source)) {
-        installation.unknown.push_back("the settings at " + duties::shown_source(source) + ": " + text.error().message);
-        return success();
-    }
-    Result<duties::ProposerFile> file = parse_followed(text, source);
-    if (!file && on_invalid == InvalidSettings::kFail) {
+    const std::string name = duties::shown_source(source);
+    const auto parse = [&name](std::string_view text) { return duties::parse_followed_settings(text, name); };
+    Result<duties::ProposerFile> file = read_followed("proposer-settings", source, data_dir, parse, installation);
+    if (file) {
+        installation.unknown.insert(installation.unknown.end(), file.value().warnings.begin(), file.value().warnings.end());
+        installation.registry.set_proposer_file(std::move(file).value());
+    } else if (duties::is_url(source)) {
+        installation.unknown.push_back("the settings at " + name + ": " + file.error().message);
+    } else if (on_invalid == InvalidSettings::kWarn) {
+        installation.unknown.push_back("proposer-settings (keys that it disables are treated as enabled): " +
+                                       file.error().message);
+    } else {
         return failure(ErrorCode::kInvalidArgument, "proposer-settings: " + file.error().message);
     }
-    // A running instance rejects these versions too.
-    if (!file || duties::is_blank_source(text.value()) || duties::has_only_empty_entries(file.value())) {
-        const std::string problem = file ? source + " is empty" : file.error().message;
-        Result<duties::ProposerFile> copy = last_valid_copy(source, data_dir);
-        if (!copy && !file) {
-            installation.unknown.push_back("proposer-settings (keys that it disables are treated as enabled): " + problem);
-            return success();
-        }
-        if (copy && (!file || !copy.value().by_key.empty() || !copy.value().defaults.empty())) {
-            installation.unknown.push_back("the current proposer-settings (the last valid version is used instead): " +
-                                           problem);
-            file = std::move(copy);
-        }
-    }
-    installation.unknown.insert(installation.unknown.end(), file.value().warnings.begin(), file.value().warnings.end());
-    installation.registry.set_proposer_file(std::move(file).value());
     return success();
 }
 
 void add_fee_recipient_file(const std::string& source, const std::string& data_dir, Installation& installation) {
     if (source.empty()) return;
-    const Result<std::string> text = read_followed(source, data_dir);
-    const Result<Address> address = text ? signing::parse_fee_recipient_file(text.value()) : text.error();
+    const Result<Address> address =
+        read_followed("fee-recipient-file", source, data_dir, signing::parse_fee_recipient_file, installation);
     if (address) return installation.registry.set_file_address(source, address.value());
     installation.unknown.push_back("the fee recipient in " + duties::shown_source(source) + ": " + address.error().message);
 }
@@ -183,9 +173,13 @@ Result<Installation> load_installation(const KeyChoice& choice, const OptionValu
     const bool has_api_keys = !installation.book->in_state(keymanager::KeyState::kUsed).empty();
     installation.folder.disabled.assign(registry.disabled_keys().begin(), registry.disabled_keys().end());
     if (!choice.keystores.empty() && (!has_api_keys || fs::exists(choice.keystores, error))) {
-        HOLDFAST_TRY(installation.folder,
-                     signing::read_key_folder({choice.keystores, choice.passwords, choice.password_file,
-                                               installation.folder.disabled, has_api_keys || may_be_empty}));
+        HOLDFAST_TRY(installation.folder, signing::read_key_folder({choice.keystores,
+                                                                    choice.passwords,
+                                                                    choice.password_file,
+                                                                    installation.folder.disabled,
+                                                                    has_api_keys || may_be_empty,
+                                                                    1,
+                                                                    {data, {}, option_text(options, "proposer-settings")}}));
     }
     registry.add_folder(installation.folder);
     select_keystores(files, installation);
@@ -289,8 +283,15 @@ void warn_not_included(const std::vector<std::string>& parts) {
 }
 
 Result<signing::KeyFolder> find_installed_keys(const KeyChoice& choice, const std::string& data_dir) {
-    HOLDFAST_TRY(Installation installation, locate_installation(choice, data_dir, false, InvalidSettings::kUseLastValid));
-    for (signing::FoundKey& key : installation.folder.keys) key.settings = installation.entry_of(key).without_options();
+    HOLDFAST_TRY(Installation installation, locate_installation(choice, data_dir, false, InvalidSettings::kWarn));
+    for (signing::FoundKey& key : installation.folder.keys) {
+        const std::optional<Address> in_folder = key.settings.fee_recipient;
+        key.settings = installation.entry_of(key).above_key_folder();
+        key.settings.fill_up(key.own_settings);
+        if (key.settings.fee_recipient) key.fee_recipient_file.clear();
+        if (!key.fee_recipient_file.empty()) key.settings.fee_recipient = in_folder;
+    }
+    if (!installation.folder.settings_problem.empty()) installation.unknown.push_back(installation.folder.settings_problem);
     const std::vector<duties::RegistryEntry> remote = installation.remote_entries();
     const auto of_api = static_cast<std::size_t>(
         std::ranges::count(remote, duties::KeyLocation::kKeymanagerRemote, &duties::RegistryEntry::location));

@@ -48,9 +48,9 @@ void declare_data_dir(OptionSet& set, KeyChoice& choice, std::string& data_dir);
 [[nodiscard]] std::vector<PublicKey> keystore_keys_of(const std::string& cluster_file, std::string run_data_dir);
 void warn_not_included(const std::vector<std::string>& parts);
 
-// The keystores of find_installation(), each with all its settings except the instance's defaults. Warns on standard error
-// about keys that are not included. Invalid proposer settings are also only a warning; the instance's last valid copy is then
-// used.
+// The keystores of find_installation(), each with the settings that were chosen for it, and Rocket Pool's address where that
+// applies; no default is copied into them. Warns on standard error about keys that are not included. Invalid proposer settings
+// are also only a warning.
 [[nodiscard]] Result<signing::KeyFolder> find_installed_keys(const KeyChoice& choice, const std::string& data_dir);
 
 }  // namespace holdfast::cli

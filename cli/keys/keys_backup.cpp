@@ -1,10 +1,13 @@
 // `holdfast keys backup`.
+#include <algorithm>
 #include <cstdio>
+#include <filesystem>
 
 #include "cli/keys.hpp"
 #include "cli/keys/installed_keys.hpp"
 #include "cli/keys/key_copies.hpp"
 #include "cli/keys/keys_commands.hpp"
+#include "shared/base/file.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
@@ -24,7 +27,30 @@ struct BackupOptions {
     bool without_history{false};
 };
 
-Result<std::size_t> back_up(const BackupOptions& options, signing::KeyFolder chosen) {
+// The folder's defaults are backed up as the files that hold them, so that they stay defaults.
+signing::SettingsTexts take_default_files(const signing::KeyFolder& folder, std::vector<signing::FoundKey>& keys) {
+    signing::SettingsTexts files;
+    if (!folder.proposer_config.empty()) files[folder.proposer_config] = folder.settings_files.at(folder.proposer_config);
+    const auto has_file = [](const signing::FoundKey& key) { return !key.fee_recipient_file.empty(); };
+    const auto follower = std::ranges::find_if(keys, has_file);
+    if (follower == keys.end()) return files;
+    // In the backup, Rocket Pool's file would apply to every key without an address.
+    const std::string file = follower->fee_recipient_file;
+    const auto is_unaffected = [&](const signing::FoundKey& key) {
+        return has_file(key) ? key.fee_recipient_file == file : key.settings.fee_recipient.has_value();
+    };
+    if (!std::ranges::all_of(keys, is_unaffected)) {
+        warn_not_included({file + "; its current address is copied to the settings of its keys instead"});
+        return files;
+    }
+    files[file] = folder.settings_files.at(file);
+    for (signing::FoundKey& key : keys) {
+        if (has_file(key)) key.settings.fee_recipient.reset();
+    }
+    return files;
+}
+
+Result<std::size_t> back_up(const BackupOptions& options, signing::KeyFolder chosen, const signing::SettingsTexts& defaults) {
     Prompter prompter{true};
     // The client that uses these keys may keep running.
     HOLDFAST_TRY(const signing::KeystoreLoad load, open_keys(chosen, prompter, KeyUse::kBesideOthers));
@@ -33,6 +59,9 @@ Result<std::size_t> back_up(const BackupOptions& options, signing::KeyFolder cho
         HOLDFAST_TRY(add_history(options.connection, load.loaded.keys, history));
     }
     HOLDFAST_TRY(write_copies(load, history, options.connection.cluster.chain.genesis_validators_root, options.to));
+    for (const auto& [file, text] : defaults) {
+        HOLDFAST_TRY(write_private_file((std::filesystem::path{options.to} / file.filename()).string(), text));
+    }
     return load.loaded.keys.size();
 }
 
@@ -40,9 +69,10 @@ int back_up_some(const BackupOptions& options, const std::vector<PublicKey>& key
     Result<signing::KeyFolder> folder = find_installed_keys(options.from, options.data_dir);
     if (!folder) return fail(kBackupProgram, folder.error().message);
     Problems problems;
-    signing::KeyFolder chosen = options.all ? std::move(folder).value() : choose_keys(folder.value(), keys, problems);
+    signing::KeyFolder chosen = options.all ? folder.value() : choose_keys(folder.value(), keys, problems);
     if (!problems.empty()) return complain(kBackupProgram, problems);
-    const Result<std::size_t> count = back_up(options, std::move(chosen));
+    const signing::SettingsTexts defaults = take_default_files(folder.value(), chosen.keys);
+    const Result<std::size_t> count = back_up(options, std::move(chosen), defaults);
     if (!count) return fail(kBackupProgram, count.error().message + "\nthe backup is incomplete");
     if (options.connection.json) {
         JsonWriter json;
@@ -53,7 +83,8 @@ int back_up_some(const BackupOptions& options, const std::vector<PublicKey>& key
     std::printf(
         "Copied %s to %s, with passwords%s.\n"
         "Anyone who can read this folder can sign with the keys: keep it private.\n"
-        "To restore them, once every other client with these keys has stopped permanently:\n"
+        "The instance's defaults are not included: set fee-recipient, fee-recipient-file and proposer-settings again.\n"
+        "To restore the keys, once every other client with these keys has stopped permanently:\n"
         "  holdfast keys import --from %s\n",
         count_text(count.value(), "key").c_str(), options.to.c_str(),
         options.without_history ? "" : " and slashing-protection data", options.to.c_str());

@@ -200,15 +200,12 @@ int apply_import(const KeyImportOptions& options, const signing::KeystoreLoad& l
 }
 
 int import_keys(const KeyImportOptions& options) {
-    if (signing::folder_in_use(options.from.keystores)) {
-        return fail(kImportProgram, "an instance or a signer on this machine is using the keys in " + options.from.keystores +
-                                        ": stop it first, and prevent it from restarting. To copy the keys to the other "
-                                        "instance of its pair, use `holdfast keys backup`");
-    }
     const Result<void> addable = signing::check_addable(options.to);
     if (!addable) return complain(kImportProgram, {"to: " + addable.error().message});
     Result<signing::KeyFolder> folder = options.from.look();
     if (!folder) return fail(kImportProgram, folder.error().message + "; nothing was changed");
+    const Result<void> unused = signing::check_keys_not_in_use(options.from.keystores, folder.value().keys);
+    if (!unused) return fail(kImportProgram, unused.error().message);
     if (options.history.empty() && !options.new_validators)
         return complain(kImportProgram, {missing_history_message(folder.value())});
     Prompter prompter{true};

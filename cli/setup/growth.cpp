@@ -75,7 +75,13 @@ Result<signing::KeystoreLoad> open_folder_keys(const OptionValues& primary) {
     if (choice.keystores.empty()) return signing::KeystoreLoad{};
     HOLDFAST_TRY(const Installation installation, read_installation(choice, primary, {}, true));
     HOLDFAST_TRY(signing::KeyFolder found,
-                 signing::read_key_folder({choice.keystores, choice.passwords, choice.password_file, {}, true}));
+                 signing::read_key_folder({choice.keystores,
+                                           choice.passwords,
+                                           choice.password_file,
+                                           {},
+                                           true,
+                                           1,
+                                           {option_text(primary, "data-dir"), {}, option_text(primary, "proposer-settings")}}));
     std::erase_if(found.keys, [&installation](const signing::FoundKey& key) {
         return installation.entry_of(key).status == duties::KeyStatus::kDeleted;
     });

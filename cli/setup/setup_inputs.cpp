@@ -14,6 +14,7 @@
 #include "cli/typed_path.hpp"
 #include "shared/duties/registry/proposer_settings.hpp"
 #include "shared/net/url.hpp"
+#include "shared/signing/folder_use.hpp"
 
 namespace holdfast::cli {
 
@@ -260,7 +261,7 @@ Result<void> InputCollector::accept_keys(const std::string& folder) {
     const bool remote = !flags_.signers.urls.empty();
     HOLDFAST_TRY(signing::KeyFolder found,
                  signing::read_key_folder({folder, flags_.keys.passwords, flags_.keys.password_file, {}, remote}));
-    if (!found.proposer_config_problem.empty()) return invalid_input(found.proposer_config_problem);
+    HOLDFAST_TRY(signing::check_keys_not_in_use(folder, found.keys));
     HOLDFAST_TRY(inputs_.keys, open_for_transfer(found, prompter_, remote));
     for (const std::string& warning : inputs_.keys.warnings) print_setup_line(warning);
     inputs_.proposer_config = found.proposer_config;

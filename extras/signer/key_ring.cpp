@@ -43,6 +43,7 @@ Task<Result<void>> KeyRing::load() {
     if (!result) co_return result.error();
     signing::KeystoreLoad load = std::move(result).value();
     signing::log_load(load);
+    source_.history.used_before = load.settings_files;
     auto keys = std::make_shared<KeySet>();
     keys->known.insert(load.loaded.keys.begin(), load.loaded.keys.end());
     keys->listed = list_of(load.loaded.keys);

@@ -50,14 +50,13 @@ Result<std::string> read_source_file(const std::string& path) {
 Result<duties::ProposerFile> parse_source(const std::string& text, const std::string& location, bool has_one_address) {
     const std::string name = duties::shown_source(location);
     if (has_one_address) {
+        if (text.find_first_not_of(" \t\r\n") == std::string::npos)
+            return failure(ErrorCode::kInvalidArgument, name + " is empty");
         const Result<Address> address = signing::parse_fee_recipient_file(text);
         if (!address) return with_context(name, address.error());
         return duties::ProposerFile{.defaults = {address.value()}};
     }
-    Problems problems;
-    duties::ProposerFile file = duties::parse_proposer_settings(text, name, problems);
-    if (!problems.empty()) return failure(ErrorCode::kInvalidArgument, problems.front());
-    return file;
+    return duties::parse_followed_settings(text, name);
 }
 
 }  // namespace
@@ -115,9 +114,6 @@ Task<Result<void>> SettingsFollower::apply(Source& source, Version version) {
     Result<duties::ProposerFile> parsed = co_await disk_->run(std::move(work));
     if (!parsed) co_return parsed.error();
     const std::string name = duties::shown_source(source.location);
-    if (source.applied && duties::has_only_empty_entries(parsed.value())) {
-        co_return failure(ErrorCode::kInvalidArgument, name + " is empty: it lists keys but no settings");
-    }
     for (const std::string& warning : parsed.value().warnings) log_warn("Proposer settings: {}", warning);
     const std::vector<PublicKey> keys = settings_.registry.keys();
     const duties::FeeRecipients before = fee_recipients(keys);
@@ -156,10 +152,6 @@ Task<Result<void>> SettingsFollower::update(Source& source) {
             const Result<Version> again = co_await read(source.location);
             if (!again) co_return again.error();
             if (again.value().digest != version.value().digest) co_return success();
-        }
-        // An empty text is valid TOML, but more likely a failed export than a request to remove all settings.
-        if ((!is_file || source.applied) && duties::is_blank_source(*version.value().text)) {
-            co_return failure(ErrorCode::kInvalidArgument, duties::shown_source(source.location) + " is empty");
         }
         const Result<void> applied = co_await apply(source, version.value());
         HOLDFAST_CO_TRY(applied);
@@ -275,9 +267,20 @@ Task<void> SettingsFollower::run(std::function<void()> on_change) {
             const Result<void> updated = co_await update(source);
             source.busy_since.reset();
             report(source, updated);
-            if (source.applied != before) on_change();
+            if (source.applied == before) continue;
+            on_change();
+            if (!source.has_one_address) report_unknown_keys();
         }
     }
+}
+
+void SettingsFollower::report_unknown_keys() const {
+    const duties::ValidatorRegistry& registry = settings_.registry;
+    std::vector<PublicKey> known = registry.keys();
+    for (const PublicKey& key : registry.excluded_keys()) known.push_back(key);
+    for (PublicKey& key : known) key = registry.validator_key(key);
+    const std::string unknown = registry.proposers().unknown_keys(known);
+    if (!unknown.empty()) log_warn("proposer-settings: {}", unknown);
 }
 
 void SettingsFollower::report(Source& source, const Result<void>& outcome) {
@@ -293,6 +296,8 @@ std::vector<validator::HealthCheck> SettingsFollower::checks() const {
     std::vector<const Source*> followed;
     if (cluster_) followed.push_back(&cluster_->source);
     for (const Source& source : sources_) followed.push_back(&source);
+    const std::string& of_folder = settings_.registry.folder_problem();
+    if (!of_folder.empty()) return {{"proposer_settings", false, of_folder, false}};
     if (followed.empty()) return {};
     std::string names;
     std::string problems;

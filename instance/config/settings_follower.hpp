@@ -75,6 +75,7 @@ private:
     void apply_cluster();
     Task<void> save_and_report_cluster();
     Task<void> update_cluster(const std::function<void()>& on_change);
+    void report_unknown_keys() const;
     void report(Source& source, const Result<void>& outcome);
 };
 

@@ -1,8 +1,10 @@
 // Feeds the validator registry with the options, and with the files that are checked before the start.
 #include <algorithm>
 #include <filesystem>
+#include <utility>
 
 #include "instance/config/settings.hpp"
+#include "shared/base/file.hpp"
 #include "shared/duties/registry/settings_source.hpp"
 #include "shared/net/url.hpp"
 #include "shared/signing/key_storage.hpp"
@@ -45,13 +47,21 @@ duties::ProposerOptions read_proposer_options(const Settings& settings, std::vec
     return options;
 }
 
+// If so, an invalid file does not prevent the start: the copy is used, and a check fails.
+bool can_use_copy(const Settings& settings, const std::string& source) {
+    std::error_code error;
+    return !settings.check && !settings.data_dir.empty() &&
+           std::filesystem::exists(duties::last_good_path(settings.data_dir, source), error);
+}
+
 void read_key_settings(Settings& settings, std::vector<std::string>& problems) {
-    const std::filesystem::path file = std::filesystem::path{settings.keystores} / signing::kKeySettingsFile;
+    const std::filesystem::path file = signing::normal_folder(settings.keystores) / signing::kKeySettingsFile;
     std::error_code error;
     if (settings.keystores.empty() || !std::filesystem::exists(file, error)) return;
     std::vector<std::string> of_file;
     const duties::ProposerFile own = duties::read_proposer_file(file.string(), of_file);
     if (!own.builders.empty()) of_file.push_back(file.string() + ": builders: move this section to --proposer-settings");
+    if (!of_file.empty() && can_use_copy(settings, file.string())) return;
     for (const std::string& problem : of_file) problems.push_back("keystores: " + problem);
     settings.registry.add_folder_settings(own.by_key, own.disabled);
 }
@@ -59,10 +69,14 @@ void read_key_settings(Settings& settings, std::vector<std::string>& problems) {
 // A URL is fetched during the start.
 duties::ProposerFile read_proposer_settings(const Settings& settings, std::vector<std::string>& problems) {
     if (settings.proposer_settings.empty() || duties::is_url(settings.proposer_settings)) return {};
-    std::vector<std::string> of_file;
-    duties::ProposerFile file = duties::read_proposer_file(settings.proposer_settings, of_file);
-    for (const std::string& problem : of_file) problems.push_back("proposer-settings: " + problem);
-    return file;
+    const std::string& path = settings.proposer_settings;
+    const Result<std::string> text = read_text_file(path, duties::kSettingsSourceBytesMax);
+    Result<duties::ProposerFile> file = text ? duties::parse_followed_settings(text.value(), path) : text.error();
+    const std::size_t builders = file ? file.value().builders.size() : 0;
+    if (can_use_copy(settings, path) && (!file || !builders_problem(settings, builders).empty())) return {};
+    if (file) return std::move(file).value();
+    problems.push_back("proposer-settings: " + file.error().message);
+    return {};
 }
 
 void check_source_url(const std::string& option, const std::string& source, std::vector<std::string>& problems) {

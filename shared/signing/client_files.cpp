@@ -4,8 +4,8 @@
 
 #include <algorithm>
 #include <array>
+#include <type_traits>
 
-#include "shared/base/file.hpp"
 #include "shared/signing/fee_recipient_file.hpp"
 #include "shared/signing/proposer_config.hpp"
 #include "shared/signing/yaml.hpp"
@@ -18,15 +18,34 @@ namespace fs = std::filesystem;
 
 using Problems = std::vector<std::string>;
 
-constexpr std::size_t kClientFileBytesMax = 256U << 20U;
+constexpr const char* kLodestarStore = "proposerConfigs";
 
-// The YAML documents of a file. If it cannot be read, adds a problem and returns none.
-std::vector<Json::Value> documents_of(const fs::path& file, Problems& problems) {
-    const Result<std::string> text = read_text_file(file.string(), kClientFileBytesMax);
-    Result<std::vector<Json::Value>> documents = text ? parse_yaml(text.value()) : text.error();
+// If the text is invalid, adds a problem and returns none.
+std::vector<Json::Value> documents_in(std::string_view text, const fs::path& file, Problems& problems) {
+    Result<std::vector<Json::Value>> documents = parse_yaml(text);
     if (documents) return std::move(documents).value();
-    problems.push_back(text ? file.string() + " " + documents.error().message : documents.error().message);
+    problems.push_back(file.string() + " " + documents.error().message);
     return {};
+}
+
+std::vector<Json::Value> documents_of(const fs::path& file, Problems& problems) {
+    const Result<std::string> text = read_nonempty_file(file);
+    if (text) return documents_in(text.value(), file, problems);
+    problems.push_back(text.error().message);
+    return {};
+}
+
+// The files of a directory that are named after a key, followed by `extension`.
+std::map<PublicKey, fs::path> files_by_key(const fs::path& folder, const char* extension, Problems& problems) {
+    std::map<PublicKey, fs::path> files;
+    std::error_code error;
+    if (!fs::is_directory(folder, error)) return files;
+    for (fs::directory_iterator it{folder, error}, end; !error && it != end; it.increment(error)) {
+        const Result<PublicKey> key = parse_hex<PublicKey>(it->path().stem().string());
+        if (key && it->path().extension() == extension) files.emplace(key.value(), it->path());
+    }
+    if (error) problems.push_back("cannot read " + folder.string() + ": " + error.message());
+    return files;
 }
 
 std::optional<fs::path> first_existing(const std::vector<fs::path>& places) {
@@ -100,21 +119,19 @@ void read_signer_entry(Fields entry, const fs::path& file, SignerKeys& all) {
     all.keys.push_back(std::move(key));
 }
 
-// The trimmed content of a small file; nullopt if it is missing or blank.
-std::optional<std::string> word_in(const fs::path& file) {
-    constexpr std::size_t kWordBytesMax = 4096;
-    const Result<std::string> text = read_text_file(file.string(), kWordBytesMax);
-    if (!text) return std::nullopt;
-    const std::size_t from = text.value().find_first_not_of(" \t\r\n");
-    if (from == std::string::npos) return std::nullopt;
-    return text.value().substr(from, text.value().find_last_not_of(" \t\r\n") + 1 - from);
-}
-
+// The value in a small file; nullopt if there is no such file. Only graffiti may be empty.
 template <class T>
 std::optional<T> value_in(const fs::path& file, Result<T> (*parse)(std::string_view), Problems& problems) {
-    const std::optional<std::string> word = word_in(file);
-    if (!word) return std::nullopt;
-    const Result<T> value = parse(*word);
+    const Result<std::string> text = read_nonempty_file(file);
+    if (!text) {
+        const ErrorCode code = text.error().code;
+        const bool is_unset = code == ErrorCode::kNotFound || (std::is_same_v<T, Root> && code == ErrorCode::kInvalidArgument);
+        if (!is_unset) problems.push_back(text.error().message);
+        return std::nullopt;
+    }
+    const std::string_view all = text.value();
+    const std::size_t from = all.find_first_not_of(" \t\r\n");
+    const Result<T> value = parse(all.substr(from, all.find_last_not_of(" \t\r\n") + 1 - from));
     if (value) return value.value();
     problems.push_back(file.string() + ": " + value.error().message);
     return std::nullopt;
@@ -134,17 +151,6 @@ Result<Root> graffiti_in_hex(std::string_view text) {
     return parse_hex<Root>(digits);
 }
 
-KeySettings nimbus_settings(const fs::path& folder, Problems& problems) {
-    KeySettings settings;
-    settings.fee_recipient = value_in<Address>(folder / "suggested_fee_recipient.hex", parse_fee_recipient, problems);
-    settings.gas_limit = value_in<std::uint64_t>(folder / "suggested_gas_limit.json", parse_decimal, problems);
-    settings.graffiti = value_in<Root>(folder / "graffiti.hex", graffiti_in_hex, problems);
-    const fs::path file = folder / "payload_builder.json";
-    const Json::Value builder = object_in(file, problems);
-    settings.builder = Fields{builder, file.string(), problems}.boolean("payloadBuilderEnable");
-    return settings;
-}
-
 KeySettings lodestar_settings(const fs::path& file, Problems& problems) {
     const Json::Value root = object_in(file, problems);
     Fields fields{root, file.string(), problems};
@@ -158,7 +164,39 @@ KeySettings lodestar_settings(const fs::path& file, Problems& problems) {
     return settings;
 }
 
+ClientSettings::ByKey parse_teku_store(std::string_view text, const fs::path& file, Problems& problems) {
+    ClientSettings::ByKey by_key;
+    const std::vector<Json::Value> documents = documents_in(text, file, problems);
+    if (documents.empty()) return by_key;
+    const Json::Value& all = documents.front();
+    if (!all.isObject()) {
+        problems.push_back(file.string() + ": expected an object");
+        return by_key;
+    }
+    for (const std::string& name : all.getMemberNames()) {
+        const auto key = parse_hex<PublicKey>(name);
+        Fields fields{all[name], file.string(), problems};
+        if (key) {
+            by_key[key.value()] = {fields.parsed<Address>("fee_recipient", parse_fee_recipient), fields.gas_limit("gas_limit")};
+        } else {
+            fields.blame(name.c_str(), key.error().message);
+        }
+    }
+    return by_key;
+}
+
 }  // namespace
+
+KeySettings nimbus_settings(const fs::path& folder, Problems& problems) {
+    KeySettings settings;
+    settings.fee_recipient = value_in<Address>(folder / "suggested_fee_recipient.hex", parse_fee_recipient, problems);
+    settings.gas_limit = value_in<std::uint64_t>(folder / "suggested_gas_limit.json", parse_decimal, problems);
+    settings.graffiti = value_in<Root>(folder / "graffiti.hex", graffiti_in_hex, problems);
+    const fs::path file = folder / "payload_builder.json";
+    const Json::Value builder = object_in(file, problems);
+    settings.builder = Fields{builder, file.string(), problems}.boolean("payloadBuilderEnable");
+    return settings;
+}
 
 LighthouseKeys read_lighthouse_file(const fs::path& file) {
     LighthouseKeys all;
@@ -176,7 +214,7 @@ LighthouseKeys read_lighthouse_file(const fs::path& file) {
 
 SignerKeys read_web3signer_file(const fs::path& file) {
     SignerKeys all;
-    const Result<std::string> text = read_text_file(file.string(), kClientFileBytesMax);
+    const Result<std::string> text = read_nonempty_file(file);
     const auto mentions = [&text](const char* name) { return text && text.value().find(name) != std::string::npos; };
     // Syntax errors in unrelated YAML files are ignored.
     if (!mentions("type")) return all;
@@ -218,15 +256,43 @@ void ClientSettings::complete(FoundKey& key, Problems& problems) {
     const bool by_key = parse_hex<PublicKey>(folder.filename().string()).has_value();
     if (by_key) key.settings.fill_up(nimbus_settings(folder, problems));
     if (by_key && key.named) {
-        const fs::path file = folder.parent_path().parent_path() / "proposerConfigs" / to_hex(*key.named);
+        const fs::path file = folder.parent_path().parent_path() / kLodestarStore / to_hex(*key.named);
         key.settings.fill_up(lodestar_settings(file, problems));
     }
-    if (key.named && folder.filename() == "local") {
-        const auto& all = teku_list(folder.parent_path() / "api-proposer-config.json", problems);
-        if (const auto own = all.find(*key.named); own != all.end()) key.settings.fill_up(own->second);
-        const fs::path graffiti = folder.parent_path().parent_path() / "graffiti" / (to_hex(*key.named).substr(2) + ".txt");
-        key.settings.fill_up({.graffiti = value_in<Root>(graffiti, parse_graffiti, problems)});
+}
+
+void ClientSettings::read_stores_in(const fs::path& folder, Problems& problems) {
+    read_lodestar_store(folder / kLodestarStore, problems);
+    for (const fs::path& store : {folder, folder / "key-manager", folder / "validator" / "key-manager"}) {
+        read_teku_store(store, problems);
     }
+}
+
+void ClientSettings::read_stores_above(const fs::path& root, Problems& problems) {
+    const fs::path name = root.filename();
+    const fs::path above = root.parent_path();
+    if (name == "keystores" || name == "remoteKeys" || name == "validators")
+        read_lodestar_store(above / kLodestarStore, problems);
+    if (name == "local" || name == "remote") read_teku_store(above, problems);
+    if (name == "keys") read_teku_store(above / "validator" / "key-manager", problems);
+}
+
+void ClientSettings::read_lodestar_store(const fs::path& folder, Problems& problems) {
+    for (const auto& [key, file] : files_by_key(folder, "", problems))
+        lodestar_[key].fill_up(lodestar_settings(file, problems));
+}
+
+void ClientSettings::read_teku_store(const fs::path& folder, Problems& problems) {
+    const fs::path file = folder / kTekuFile;
+    const bool has_file = files_.is_expected(file);
+    if ((!has_file && folder.filename() != "key-manager") || !stores_.insert(folder).second) return;
+    ByKey by_key;
+    const auto parse = [&](std::string_view text, Problems& of_text) { by_key = parse_teku_store(text, file, of_text); };
+    if (has_file) files_.load(file, parse, problems);
+    for (const auto& [key, graffiti] : files_by_key(folder.parent_path() / "graffiti", ".txt", problems)) {
+        by_key[key].graffiti = value_in<Root>(graffiti, parse_graffiti, problems);
+    }
+    for (const auto& [key, settings] : by_key) teku_[key].fill_up(settings);
 }
 
 void ClientSettings::add_node_fee_recipient(FoundKey& key, const fs::path& root, Problems& problems) {
@@ -244,40 +310,24 @@ void ClientSettings::add_node_fee_recipient(FoundKey& key, const fs::path& root,
     }
 }
 
-const std::map<PublicKey, KeySettings>& ClientSettings::teku_list(const fs::path& file, Problems& problems) {
-    const auto [place, is_new] = teku_.try_emplace(file);
-    if (!is_new) return place->second;
-    const Json::Value all = object_in(file, problems);
-    if (!all.isObject()) return place->second;
-    for (const std::string& name : all.getMemberNames()) {
-        const auto key = parse_hex<PublicKey>(name);
-        Fields fields{all[name], file.string(), problems};
-        if (!key) continue;
-        KeySettings& settings = place->second[key.value()];
-        settings.fee_recipient = fields.parsed<Address>("fee_recipient", parse_fee_recipient);
-        settings.gas_limit = fields.gas_limit("gas_limit");
-    }
-    return place->second;
-}
-
 // Rocket Pool penalizes blocks that pay another fee recipient.
 std::optional<ClientSettings::FeeRecipientFile> ClientSettings::rocket_pool(const fs::path& folder, Problems& problems) {
     const auto [place, is_new] = rocket_pool_.try_emplace(folder);
     if (!is_new) return place->second;
-    fs::path empty_file;
-    for (const char* name : {"rp-fee-recipient.txt", "rp-fee-recipient-env.txt"}) {
-        const std::optional<Address> address = value_in<Address>(folder / name, parse_fee_recipient_file, problems);
-        if (address) {
-            place->second = FeeRecipientFile{folder / name, *address};
-            return place->second;
+    fs::path file;
+    for (const char* name : kRocketPoolFiles) {
+        if (files_.is_expected(folder / name) &&
+            (file.empty() || (!read_nonempty_file(file) && read_nonempty_file(folder / name)))) {
+            file = folder / name;
         }
-        std::error_code error;
-        if (fs::exists(folder / name, error) && !word_in(folder / name)) empty_file = folder / name;
     }
-    if (!empty_file.empty()) {
-        problems.push_back(empty_file.string() +
-                           " is empty or unreadable: Rocket Pool's Smartnode must write the fee recipient there first");
-    }
+    std::optional<FeeRecipientFile>& found = place->second;
+    const auto parse = [&](std::string_view text, Problems& of_text) {
+        const Result<Address> address = parse_fee_recipient_file(text);
+        if (address) found = FeeRecipientFile{file, address.value()};
+        if (!address) of_text.push_back(file.string() + ": " + address.error().message);
+    };
+    if (!file.empty()) files_.load(file, parse, problems);
     return place->second;
 }
 

@@ -1,9 +1,11 @@
 // Reads the key lists and settings that validator clients store next to their keys. Internal to this directory.
 #pragma once
 
+#include <array>
 #include <filesystem>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -12,6 +14,8 @@
 namespace holdfast::signing {
 
 inline constexpr const char* kLighthouseFile = "validator_definitions.yml";
+inline constexpr const char* kTekuFile = "api-proposer-config.json";
+inline constexpr std::array kRocketPoolFiles{"rp-fee-recipient.txt", "rp-fee-recipient-env.txt"};
 // Marks the directory of a key that Nimbus has disabled.
 inline constexpr const char* kNimbusDisabled = ".disable";
 
@@ -35,11 +39,26 @@ struct SignerKeys {
 // The client whose layout this key is stored in; empty for a generic layout.
 [[nodiscard]] std::string client_of(const FoundKey& key);
 
+// The files in the directory that Nimbus has for a local or remote key.
+[[nodiscard]] KeySettings nimbus_settings(const std::filesystem::path& folder, std::vector<std::string>& problems);
+
 // Reads per-key settings from each client's files. Files that cover many keys are read once.
 class ClientSettings {
 public:
-    // Fills the unset settings of `key` from its client's files.
-    void complete(FoundKey& key, std::vector<std::string>& problems);
+    using ByKey = std::map<PublicKey, KeySettings>;
+
+    // `files` must outlive the object.
+    explicit ClientSettings(SettingsFiles& files) : files_{files} {}
+
+    // Fills the unset settings of `key` from the files that its client keeps for this keystore.
+    static void complete(FoundKey& key, std::vector<std::string>& problems);
+    // Reads what Lodestar or Teku has stored through its Keymanager API, if `folder` is or contains its data. These settings
+    // apply to a key wherever it is kept.
+    void read_stores_in(const std::filesystem::path& folder, std::vector<std::string>& problems);
+    // The same for the data of a client whose key directory is `root`.
+    void read_stores_above(const std::filesystem::path& root, std::vector<std::string>& problems);
+    [[nodiscard]] const ByKey& of_lodestar() const { return lodestar_; }
+    [[nodiscard]] const ByKey& of_teku() const { return teku_; }
     // Adds the fee recipient of a Rocket Pool node if `key` has none. Searches up to two directories above `root`.
     void add_node_fee_recipient(FoundKey& key, const std::filesystem::path& root, std::vector<std::string>& problems);
 
@@ -48,12 +67,15 @@ private:
         std::filesystem::path file;
         Address address;
     };
-    using Lists = std::map<std::filesystem::path, std::map<PublicKey, KeySettings>>;
 
-    Lists teku_;
+    SettingsFiles& files_;
+    ByKey lodestar_;
+    ByKey teku_;
+    std::set<std::filesystem::path> stores_;  // those that have been read
     std::map<std::filesystem::path, std::optional<FeeRecipientFile>> rocket_pool_;
 
-    const std::map<PublicKey, KeySettings>& teku_list(const std::filesystem::path& file, std::vector<std::string>& problems);
+    void read_lodestar_store(const std::filesystem::path& folder, std::vector<std::string>& problems);
+    void read_teku_store(const std::filesystem::path& folder, std::vector<std::string>& problems);
     std::optional<FeeRecipientFile> rocket_pool(const std::filesystem::path& folder, std::vector<std::string>& problems);
 };
 

@@ -4,7 +4,9 @@
 #include <sys/file.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
+#include <set>
 
 namespace holdfast::signing {
 
@@ -22,6 +24,17 @@ struct flock byte_of(FolderUser user, short type) {
     byte.l_start = static_cast<off_t>(user);
     byte.l_len = 1;
     return byte;
+}
+
+// Unlike folder_in_use(), this ignores the locks of unrelated programs.
+bool has_user_mark(const std::filesystem::path& folder) {
+    const int file = open_folder(folder);
+    if (file < 0) return false;
+    struct flock any = byte_of(FolderUser::kFencedCluster, F_WRLCK);
+    any.l_len = 2;
+    const bool known = ::fcntl(file, F_OFD_GETLK, &any) == 0;  // NOLINT(cppcoreguidelines-pro-type-vararg)
+    ::close(file);
+    return known && any.l_type != F_UNLCK;
 }
 
 }  // namespace
@@ -55,6 +68,42 @@ bool folder_in_use(const std::filesystem::path& folder) {
     const bool used = ::flock(file, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK;
     ::close(file);
     return used;
+}
+
+Result<void> check_keys_not_in_use(const std::filesystem::path& folder, const std::vector<FoundKey>& keys) {
+    const auto refuse = [](const std::filesystem::path& used) {
+        return failure(ErrorCode::kRefused,
+                       "an instance or a signer on this machine is using the keys in " + used.string() +
+                           ": stop it first, and prevent it from restarting. To copy the keys to the other "
+                           "instance of its pair, use `holdfast keys backup`");
+    };
+    if (folder_in_use(folder)) return refuse(folder);
+    std::set<std::filesystem::path> above;
+    const auto add_above = [&above](std::filesystem::path path) {
+        while (path.has_relative_path() && above.insert(path.parent_path()).second) path = path.parent_path();
+    };
+    for (const FoundKey& key : keys) {
+        add_above(key.file);
+        for (const FoundKey::Copy& copy : key.copies) add_above(copy.file);
+    }
+    // A directory that has keystores of its own does not load those in its subdirectories.
+    const auto loads_these = [&keys](const std::filesystem::path& used) {
+        const Result<KeyFolder> found = read_key_folder({used, {}, {}, {}, true});
+        if (!found) return true;
+        std::set<std::filesystem::path> files;
+        for (const FoundKey& key : found.value().keys) {
+            files.insert(key.file);
+            for (const FoundKey::Copy& copy : key.copies) files.insert(copy.file);
+        }
+        return std::ranges::any_of(keys, [&files](const FoundKey& key) {
+            return files.contains(key.file) ||
+                   std::ranges::any_of(key.copies, [&files](const FoundKey::Copy& copy) { return files.contains(copy.file); });
+        });
+    };
+    for (const std::filesystem::path& path : above) {
+        if (has_user_mark(path) && loads_these(path)) return refuse(path);
+    }
+    return success();
 }
 
 }  // namespace holdfast::signing

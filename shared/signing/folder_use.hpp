@@ -5,6 +5,10 @@
 #include <cstdint>
 #include <filesystem>
 #include <string>
+#include <vector>
+
+#include "shared/base/result.hpp"
+#include "shared/signing/key_folder.hpp"
 
 namespace holdfast::signing {
 
@@ -29,5 +33,8 @@ private:
 };
 
 [[nodiscard]] bool folder_in_use(const std::filesystem::path& folder);
+// For every command that copies keys in order to sign with them: kRefused if a program on this machine signs with the keys of
+// `folder`. It may have been given a directory above `folder`, or one between it and these keystores.
+[[nodiscard]] Result<void> check_keys_not_in_use(const std::filesystem::path& folder, const std::vector<FoundKey>& keys);
 
 }  // namespace holdfast::signing

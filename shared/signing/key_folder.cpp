@@ -93,6 +93,10 @@ std::optional<PublicKey> key_in_name(const fs::path& path) {
     return key ? std::optional{key.value()} : std::nullopt;
 }
 
+bool is_rocket_pool_file(const fs::path& file) {
+    return std::ranges::any_of(kRocketPoolFiles, [&file](const char* name) { return file.filename() == name; });
+}
+
 // What a file's name and content say about it.
 struct FileContent {
     enum class Kind : std::uint8_t { kIgnored, kUnrelated, kProposerConfig, kJson };
@@ -103,8 +107,9 @@ struct FileContent {
 class FolderReader {
 public:
     explicit FolderReader(const KeyFolderOptions& options)
-        : options_{options}, root_{fs::absolute(options.folder).lexically_normal()} {
-        if (!root_.has_filename()) root_ = root_.parent_path();
+        : options_{options},
+          root_{normal_folder(options.folder)},
+          files_{options.history.data_dir, root_, options.history.used_before} {
         found_.disabled = options.disabled;
     }
 
@@ -114,21 +119,20 @@ public:
             return failure(ErrorCode::kIo,
                            "cannot read the keystore directory " + options_.folder.string() + ": " + listing.error.message());
         }
-        if (listing.has(kKeySettingsFile)) {
-            own_ = read_key_settings(root_ / kKeySettingsFile, problems_);
-            found_.disabled.insert(found_.disabled.end(), own_.disabled.begin(), own_.disabled.end());
-        }
+        read_own_settings();
         visit(root_, listing, 0);
+        settings_.read_stores_above(root_, problems_);
         remove_disabled();
-        for (FoundKey& key : found_.keys) settings_.complete(key, problems_);
+        for (FoundKey& key : found_.keys) ClientSettings::complete(key, problems_);
         merge_duplicates();
-        if (!problems_.empty()) return failure(ErrorCode::kInvalidArgument, joined_lines());
         read_proposer_config();
+        if (!problems_.empty()) return failure(ErrorCode::kInvalidArgument, joined_lines());
         parallel_for(found_.keys.size(), std::min(options_.threads, found_.keys.size() / kFilesPerThreadMin),
                      [this](std::size_t i) { add_password_files(found_.keys[i]); });
         for (FoundKey& key : found_.keys) complete(key);
         if (!problems_.empty()) return failure(ErrorCode::kInvalidArgument, joined_lines());
         complete_remote_settings();
+        report_settings_files();
         report_skipped();
         if (!found_.keys.empty() || options_.may_be_empty) return std::move(found_);
         std::string none = "no keystore (*.json) in " + options_.folder.string();
@@ -139,12 +143,13 @@ public:
 private:
     const KeyFolderOptions& options_;
     fs::path root_;
+    SettingsFiles files_;
     KeyFolder found_;
     std::vector<std::string> problems_;
     std::vector<std::pair<std::string, std::vector<std::string>>> skipped_;  // skipped items, by reason
     std::set<fs::path> claimed_;                                             // keystores that another file refers to
     KeyTables own_;                                                          // contents of kKeySettingsFile
-    ClientSettings settings_;
+    ClientSettings settings_{files_};
     std::vector<fs::path> proposer_files_;
     ProposerConfig proposer_config_;
 
@@ -152,8 +157,43 @@ private:
 
     [[nodiscard]] std::string joined_lines() const {
         std::string text;
-        for (const std::string& problem : problems_) text += (text.empty() ? "" : "\n") + problem;
+        std::set<std::string_view> seen;
+        for (const std::string& problem : problems_) {
+            if (seen.insert(problem).second) text += (text.empty() ? "" : "\n") + problem;
+        }
         return text;
+    }
+
+    void read_own_settings() {
+        const fs::path file = root_ / kKeySettingsFile;
+        if (!files_.is_expected(file)) return;
+        const auto parse = [&](std::string_view text, Problems& problems) {
+            own_ = parse_key_settings(text, file.string(), problems);
+        };
+        files_.load(file, parse, problems_);
+        found_.disabled.insert(found_.disabled.end(), own_.disabled.begin(), own_.disabled.end());
+    }
+
+    void report_settings_files() {
+        for (const auto& [file, why] : files_.replaced()) {
+            found_.notes.push_back(why);
+            // An instance follows Rocket Pool's file, and reports its state from then on.
+            if (!is_rocket_pool_file(file)) found_.settings_problem = why;
+        }
+        found_.settings_files = files_.take_used();
+    }
+
+    [[nodiscard]] bool is_followed(const fs::path& file) const {
+        const std::string& followed = options_.history.followed;
+        std::error_code error;
+        return !followed.empty() && (normal_folder(followed) == file || fs::equivalent(followed, file, error));
+    }
+
+    // Such a file may now be empty or invalid, so that its content does not identify it.
+    [[nodiscard]] bool was_proposer_config(const fs::path& file) const {
+        const fs::path name = file.filename();
+        return files_.used_before().contains(file) && name != kKeySettingsFile && name != kLighthouseFile &&
+               name != kTekuFile && !is_rocket_pool_file(file);
     }
 
     void skip(const std::string& why, const std::string& what) {
@@ -166,7 +206,11 @@ private:
     }
 
     void visit(const fs::path& folder, const Listing& listing, int depth) {
-        if (listing.has(kLighthouseFile)) return read_lighthouse(folder, listing);
+        if (listing.has(kLighthouseFile) || files_.used_before().contains(folder / kLighthouseFile)) {
+            return read_lighthouse(folder, listing);
+        }
+        const std::optional<PublicKey> named = key_in_name(folder);
+        if (!named) settings_.read_stores_in(folder, problems_);
         const std::size_t before = found_.keys.size() + found_.disabled.size();
         for (const fs::path& file : listing.files) {
             const std::string extension = file.extension().string();
@@ -177,8 +221,12 @@ private:
         parallel_for(contents.size(), std::min(options_.threads, contents.size() / kFilesPerThreadMin),
                      [&](std::size_t i) { contents[i] = classify(listing.files[i]); });
         for (std::size_t i = 0; i < contents.size(); ++i) add_file(listing.files[i], contents[i], disabled);
+        const bool has_keystore = found_.keys.size() + found_.disabled.size() > before;
+        // Nimbus has the same files for a key at a remote signer.
+        if (named && !has_keystore && disabled) found_.disabled.push_back(*named);
+        if (named && !has_keystore && !disabled) found_.remote_settings[*named].fill_up(nimbus_settings(folder, problems_));
         // Subdirectories next to keystores are never loaded: keys may have been moved there to disable them.
-        if (depth == 0 && found_.keys.size() + found_.disabled.size() > before) return report_keys_below(listing);
+        if (depth == 0 && has_keystore) return report_keys_below(listing);
         for (const fs::path& link : listing.links) {
             if (!is_retired(link)) skip("symbolic link to a directory", shown(link));
         }
@@ -220,6 +268,7 @@ private:
 
     void read_lighthouse(const fs::path& folder, const Listing& listing) {
         const fs::path file = folder / kLighthouseFile;
+        if (!files_.require(file, problems_)) return;
         LighthouseKeys all = read_lighthouse_file(file);
         std::ranges::move(all.problems, std::back_inserter(problems_));
         for (const auto& [key, settings] : all.remote) skip(kAtRemoteSigner, to_short_hex(key));
@@ -237,26 +286,28 @@ private:
 
     // Clients receive this file's path as a flag, so only its content identifies it.
     void read_proposer_config() {
-        if (proposer_files_.empty()) return;
-        const std::string name = shown(proposer_files_.front());
-        std::vector<std::string> problems;
-        if (proposer_files_.size() > 1) problems.push_back(shown(proposer_files_[1]) + " is also a proposer configuration");
-        const Result<std::string> text = read_text_file(proposer_files_.front().string(), kWalletBytesMax);
-        ProposerConfig config = parse_proposer_config(text ? text.value() : std::string{}, name, problems);
-        if (problems.empty()) {
-            proposer_config_ = std::move(config);
-            found_.proposer_config = proposer_files_.front().string();
-            found_.notes.push_back("fee recipients and builder settings are taken from " + name);
-            found_.notes.insert(found_.notes.end(), proposer_config_.warnings.begin(), proposer_config_.warnings.end());
-            found_.defaults = proposer_config_.defaults;
-        } else {
-            found_.proposer_config_problem = "the fee recipients of " + name + " are NOT applied: " + problems.front() +
-                                             "; keep at most one valid proposer configuration in the key directory";
-            found_.notes.push_back(found_.proposer_config_problem);
+        std::erase_if(proposer_files_, [this](const fs::path& file) { return is_followed(file); });
+        for (const fs::path& file : files_.used_before()) {
+            if (proposer_files_.empty() && was_proposer_config(file) && !is_followed(file)) proposer_files_.push_back(file);
         }
+        if (proposer_files_.empty()) return;
+        const fs::path& file = proposer_files_.front();
+        if (proposer_files_.size() > 1) {
+            return problems_.push_back(file.string() + " and " + proposer_files_[1].string() +
+                                       " are both proposer configurations; keep only one in the key directory");
+        }
+        const auto parse = [&](std::string_view text, Problems& problems) {
+            proposer_config_ = parse_proposer_config(text, file.string(), problems);
+        };
+        files_.load(file, parse, problems_);
+        found_.proposer_config = file.string();
+        found_.notes.push_back("fee recipients and builder settings are taken from " + shown(file));
+        found_.notes.insert(found_.notes.end(), proposer_config_.warnings.begin(), proposer_config_.warnings.end());
+        found_.defaults = proposer_config_.defaults;
     }
 
     void read_signer_file(const fs::path& file) {
+        if (was_proposer_config(file) || is_followed(file)) return proposer_files_.push_back(file);
         const Result<std::string> content = read_text_file(file.string(), kWalletBytesMax);
         if (content && is_proposer_config(content.value())) return proposer_files_.push_back(file);
         if (content && content.value().find_first_not_of(" \t\r\n") == std::string::npos)
@@ -279,7 +330,8 @@ private:
         using Kind = FileContent::Kind;
         const std::string name = file.filename().string();
         if (file.extension() != ".json" && !is_uuid(name)) return {Kind::kIgnored};
-        if (name.starts_with('.') || name == "api-proposer-config.json") return {Kind::kUnrelated};
+        if (name.starts_with('.') || name == kTekuFile) return {Kind::kUnrelated};
+        if (was_proposer_config(file) || is_followed(file)) return {Kind::kProposerConfig};
         if (claimed_.contains(file)) return {Kind::kIgnored};
         std::error_code error;
         const std::uintmax_t size = fs::file_size(file, error);
@@ -365,38 +417,44 @@ private:
                              std::make_move_iterator(places.begin()), std::make_move_iterator(places.end()));
     }
 
-    void complete(FoundKey& key) {
-        const auto own = key.named ? own_.by_key.find(*key.named) : own_.by_key.end();
-        if (own != own_.by_key.end()) {
-            KeySettings strongest = own->second;
-            strongest.fill_up(key.settings);
-            key.settings = strongest;
+    // `of_client`: from the files that a client keeps with the key. Teku ranks its API's settings below the key's entry in a
+    // proposer configuration.
+    [[nodiscard]] KeySettings own_settings_of(const PublicKey& key, const KeySettings& of_client) const {
+        const auto in = [&key](const std::map<PublicKey, KeySettings>& all) {
+            const auto found = all.find(key);
+            return found == all.end() ? KeySettings{} : found->second;
+        };
+        KeySettings settings = in(own_.by_key);
+        for (const KeySettings& weaker :
+             {of_client, in(settings_.of_lodestar()), in(proposer_config_.by_key), in(settings_.of_teku())}) {
+            settings.fill_up(weaker);
         }
-        key.settings.fill_up(key.named ? proposer_config_.of(*key.named) : proposer_config_.defaults);
+        return settings;
+    }
+
+    void complete(FoundKey& key) {
+        if (key.named) key.settings = own_settings_of(*key.named, key.settings);
+        key.own_settings = key.settings;
+        key.settings.fill_up(proposer_config_.defaults);
         settings_.add_node_fee_recipient(key, root_, problems_);
-        // Prysm's wallet reveals its keys only when it is decrypted.
-        if (key.named || proposer_config_.by_key.empty()) return;
-        found_.notes.push_back("per-key fee recipients are NOT applied to " + shown(key.file) +
-                               "; specify the proposer configuration with --proposer-settings");
     }
 
     void complete_remote_settings() {
-        for (auto& [key, settings] : found_.remote_settings) settings.fill_up(proposer_config_.of(key));
-        std::unordered_set<PublicKey> not_remote{found_.disabled.begin(), found_.disabled.end()};
+        using ByKey = std::map<PublicKey, KeySettings>;
+        ByKey& remote = found_.remote_settings;
+        for (const ByKey* source : std::array<const ByKey*, 4>{&own_.by_key, &settings_.of_lodestar(), &proposer_config_.by_key,
+                                                               &settings_.of_teku()}) {
+            for (const auto& [key, settings] : *source) remote.try_emplace(key);
+        }
+        for (const PublicKey& key : found_.disabled) remote.erase(key);
         for (const FoundKey& key : found_.keys) {
-            if (key.named) not_remote.insert(*key.named);
+            if (key.named) remote.erase(*key.named);
         }
-        for (const auto& [key, settings] : proposer_config_.by_key) {
-            if (!not_remote.contains(key)) found_.remote_settings.try_emplace(key, proposer_config_.of(key));
+        for (auto& [key, settings] : remote) {
+            settings = own_settings_of(key, settings);
+            if (!settings.empty()) settings.fill_up(proposer_config_.defaults);
         }
-        for (const auto& [key, own] : own_.by_key) {
-            if (not_remote.contains(key)) continue;
-            KeySettings strongest = own;
-            strongest.fill_up(found_.remote_settings[key]);
-            strongest.fill_up(proposer_config_.defaults);
-            found_.remote_settings[key] = strongest;
-        }
-        std::erase_if(found_.remote_settings, [](const auto& entry) { return entry.second.empty(); });
+        std::erase_if(remote, [](const auto& entry) { return entry.second.empty(); });
     }
 
     // The directories from the file's own up to the root's parent, which may hold its password.

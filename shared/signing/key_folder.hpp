@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -18,6 +19,7 @@
 #include "shared/base/time.hpp"
 #include "shared/base/types.hpp"
 #include "shared/signing/key_settings.hpp"
+#include "shared/signing/settings_files.hpp"
 
 namespace holdfast::signing {
 
@@ -54,6 +56,7 @@ struct FoundKey {
     };
     std::vector<Copy> copies{};        // the same key in the directories of other clients, which may be running
     std::string fee_recipient_file{};  // Rocket Pool's file, if the fee recipient in `settings` comes from it
+    KeySettings own_settings{};        // `settings` without what comes from that file or from KeyFolder::defaults
 };
 
 struct KeyFolder {
@@ -61,11 +64,19 @@ struct KeyFolder {
     // Keys that must not sign, even if found elsewhere: first those of KeyFolderOptions, then those disabled by files here.
     std::vector<PublicKey> disabled;
     std::vector<std::string> notes;  // one message for each skipped item or warning
-    // Settings of keys that are listed here but stored elsewhere, such as in a remote signer.
+    // Settings of keys that are listed here but stored elsewhere, such as in a remote signer or a wallet.
     std::map<PublicKey, KeySettings> remote_settings{};
     std::string proposer_config{};  // the proposer configuration that was applied, if any
     KeySettings defaults{};  // its default_config: `keys` and `remote_settings` include it, and it applies to all other keys
-    std::string proposer_config_problem{};  // why an existing one was not applied
+    SettingsTexts settings_files{};  // for save_settings_files()
+    std::string settings_problem{};  // why the copy of a file that is read only at startup was used; also in `notes`
+};
+
+// What the program that uses a directory knows beyond it (settings_files.hpp).
+struct SettingsHistory {
+    std::string data_dir{};                         // has the copies of the directory's settings files; may be empty
+    std::set<std::filesystem::path> used_before{};  // for a program without a data directory
+    std::string followed{};  // --proposer-settings; ignored here, because its values at startup would outrank later changes
 };
 
 struct KeyFolderOptions {
@@ -75,6 +86,7 @@ struct KeyFolderOptions {
     std::vector<PublicKey> disabled{};    // keys disabled by settings outside the directory
     bool may_be_empty{false};             // finding no enabled key is not an error
     std::size_t threads{1};               // for reading and parsing the files of one directory
+    SettingsHistory history{};
 };
 
 // Also applies the directory's settings.toml (key_storage.hpp). Returns kNotFound if there is no key, kIo if the directory

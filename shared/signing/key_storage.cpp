@@ -130,7 +130,9 @@ Result<void> remove_settings(const std::unordered_set<PublicKey>& keys, const fs
     if (!fs::exists(file, error)) return success();
     HOLDFAST_TRY(const std::string before, read_text_file(file.string(), kSettingsBytesMax));
     const std::string after = without_tables(before, keys);
-    return after == before ? success() : write_in(folder, kKeySettingsFile, after);
+    if (after == before) return success();
+    // An empty file would count as damaged.
+    return write_in(folder, kKeySettingsFile, after.find_first_not_of(" \t\r\n") == std::string::npos ? "[keys]\n" : after);
 }
 
 }  // namespace

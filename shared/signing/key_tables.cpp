@@ -3,16 +3,12 @@
 #include <algorithm>
 #include <optional>
 
-#include "shared/base/file.hpp"
 #include "shared/base/toml_error.hpp"
 #include "shared/base/toml_table.hpp"
 
 namespace holdfast::signing {
 
 namespace {
-
-// 100,000 keys with all settings.
-constexpr std::size_t kTablesBytesMax = std::size_t{64} << 20U;
 
 // The main configuration writes the same names with dashes.
 std::string underscored(std::string_view name) {
@@ -108,16 +104,11 @@ void read_key_tables(const toml::table& keys, const std::string& where, KeyTable
     }
 }
 
-KeyTables read_key_settings(const std::filesystem::path& file, Problems& problems) {
+KeyTables parse_key_settings(std::string_view text, const std::string& file, Problems& problems) {
     KeyTables tables;
-    const Result<std::string> text = read_text_file(file.string(), kTablesBytesMax);
-    if (!text) {
-        problems.push_back(text.error().message);
-        return tables;
-    }
-    const std::string where = file.string() + ": ";
+    const std::string where = file + ": ";
     try {
-        const toml::table root = parse_toml(text.value());
+        const toml::table root = parse_toml(text);
         for (const auto& [name, node] : root) {
             const toml::table* keys = name.str() == "keys" ? node.as_table() : nullptr;
             if (keys != nullptr) {
@@ -127,7 +118,7 @@ KeyTables read_key_settings(const std::filesystem::path& file, Problems& problem
             }
         }
     } catch (const toml::parse_error& error) {
-        problems.push_back(where + describe_toml_error(text.value(), error.source().begin.line, error.description()));
+        problems.push_back(where + describe_toml_error(text, error.source().begin.line, error.description()));
     }
     return tables;
 }

@@ -4,9 +4,9 @@
 
 #include <toml++/toml.h>
 
-#include <filesystem>
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "shared/base/config.hpp"
@@ -22,7 +22,7 @@ struct KeyTables {
 
 // Reads the `keys` table into `into`. `where` names the file in the errors, which are added to `problems`.
 void read_key_tables(const toml::table& keys, const std::string& where, KeyTables& into, Problems& problems);
-// Reads a file that contains only the `keys` table.
-[[nodiscard]] KeyTables read_key_settings(const std::filesystem::path& file, Problems& problems);
+// Parses a file that contains only the `keys` table.
+[[nodiscard]] KeyTables parse_key_settings(std::string_view text, const std::string& file, Problems& problems);
 
 }  // namespace holdfast::signing

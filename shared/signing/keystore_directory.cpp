@@ -251,17 +251,21 @@ std::string join_lines(const std::vector<std::string>& lines) {
 }
 
 // Each key once, and none that is disabled: only now it is sure which key a file holds.
-void keep(std::vector<Item>& items, KeyVault& vault, const std::vector<PublicKey>& disabled, KeystoreLoad& load) {
-    std::unordered_set<PublicKey> out{disabled.begin(), disabled.end()};
+void keep(std::vector<Item>& items, KeyVault& vault, const KeyFolder& folder, KeystoreLoad& load) {
+    std::unordered_set<PublicKey> out{folder.disabled.begin(), folder.disabled.end()};
     std::vector<std::size_t> kept;
     for (std::size_t i = 0; i < items.size(); ++i) {
         if (out.insert(items[i].key).second) kept.push_back(i);
     }
     for (const std::size_t i : kept) {
         load.loaded.keys.push_back(items[i].key);
-        if (!items[i].found->settings.empty()) load.settings.emplace(items[i].key, items[i].found->settings);
+        // The folder could not match settings to a key that was unknown before its decryption.
+        const auto listed = items[i].found->named ? folder.remote_settings.end() : folder.remote_settings.find(items[i].key);
+        KeySettings settings = listed == folder.remote_settings.end() ? KeySettings{} : listed->second;
         const std::string& file = items[i].found->fee_recipient_file;
-        if (!file.empty()) load.fee_recipient_files.emplace(items[i].key, file);
+        if (!file.empty() && !settings.fee_recipient) load.fee_recipient_files.emplace(items[i].key, file);
+        settings.fill_up(items[i].found->settings);
+        if (!settings.empty()) load.settings.emplace(items[i].key, settings);
     }
     if (kept.size() == items.size()) {
         load.loaded.vault = std::move(vault);
@@ -330,7 +334,7 @@ Result<KeystoreLoad> open_all(const KeyFolder& folder, const KeystoreSource& sou
         *wrong += "; omit --password-file if the key folder has its own passwords";
     if (!problems.empty()) return failure(ErrorCode::kInvalidArgument, join_lines(problems));
     KeystoreLoad load;
-    keep(items, vault, folder.disabled, load);
+    keep(items, vault, folder, load);
     if (load.loaded.keys.empty() && !source.may_be_empty) {
         return failure(ErrorCode::kNotFound, "all keys in the directory are disabled");
     }
@@ -360,7 +364,7 @@ std::size_t decryption_threads(std::size_t wanted, std::uint64_t machine_bytes) 
 Result<KeystoreLoad> load_keystores(const KeystoreSource& source, const Progress& progress) {
     HOLDFAST_TRY(const KeyFolder folder,
                  read_key_folder({source.keystores, source.passwords, source.password_file, source.disabled,
-                                  source.may_be_empty, decryption_threads(source.threads, usable_memory())}));
+                                  source.may_be_empty, decryption_threads(source.threads, usable_memory()), source.history}));
     KeystoreLoad load;
     if (folder.keys.empty()) {
         load.warnings = folder.notes;
@@ -369,6 +373,12 @@ Result<KeystoreLoad> load_keystores(const KeystoreSource& source, const Progress
     }
     load.settings.insert(folder.remote_settings.begin(), folder.remote_settings.end());
     load.defaults = folder.defaults;
+    load.settings_problem = folder.settings_problem;
+    for (const auto& [file, text] : folder.settings_files) load.settings_files.insert(file);
+    if (!source.history.data_dir.empty() && !source.only_read) {
+        const Result<void> saved = save_settings_files(source.history.data_dir, source.keystores, folder.settings_files);
+        if (!saved) load.warnings.push_back("cannot save a copy of the key folder's settings: " + saved.error().message);
+    }
     load.disabled.assign(folder.disabled.begin() + static_cast<std::ptrdiff_t>(source.disabled.size()), folder.disabled.end());
     if (load.slow >= kManySlow) {
         load.warnings.push_back(std::to_string(load.slow) +

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
+#include <set>
 #include <stop_token>
 #include <string>
 #include <unordered_map>
@@ -29,6 +30,7 @@ struct KeystoreSource {
     std::filesystem::path opened{};       // file that spares later starts slow derivations: keystore_cache.hpp; may be empty
     bool only_read{false};                // that file stays as it is
     bool may_be_empty{false};             // that there is no key, or none that is enabled, is no failure
+    SettingsHistory history{};            // its copies are brought up to date, unless `only_read`
 };
 
 struct KeystoreLoad {
@@ -40,6 +42,8 @@ struct KeystoreLoad {
     std::size_t slow{0};                // those that were slow to decrypt, and will be the next time, too
     std::unordered_map<PublicKey, std::string> fee_recipient_files{};  // see FoundKey::fee_recipient_file
     KeySettings defaults{};                                            // see KeyFolder::defaults
+    std::set<std::filesystem::path> settings_files{};                  // see SettingsHistory::used_before
+    std::string settings_problem{};                                    // see KeyFolder::settings_problem
 };
 
 // Says in the log what was loaded, and the warnings.

@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 
+#include "shared/base/text.hpp"
 #include "shared/signing/yaml.hpp"
 #include "shared/signing/yaml_fields.hpp"
 
@@ -47,12 +48,6 @@ public:
     KeySettings read(Fields entry) {
         KeySettings settings;
         settings.fee_recipient = entry.parsed<Address>("fee_recipient", parse_fee_recipient);
-        for (const std::string& name : entry.names()) {
-            if (name != "fee_recipient" && letters_of(name).find("feerec") != std::string::npos &&
-                !letters_of(name).starts_with("strict")) {
-                entry.blame(name.c_str(), "unknown setting; use fee_recipient");
-            }
-        }
         settings.graffiti = entry.parsed<Root>("graffiti", parse_graffiti);
         settings.gas_limit = entry.gas_limit("gas_limit");  // Prysm, version 2
         read_builder(entry.below("builder"), settings);
@@ -63,7 +58,7 @@ public:
         std::string names;
         for (const std::string& name : ignored_) names.append(names.empty() ? "builder." : ", builder.").append(name);
         if (names.empty()) return {};
-        return {file + ": ignored " + names + "; from Gloas on, --builder-urls and --builder-min-bid apply instead"};
+        return {file + ": ignored " + names + "; from Gloas on, --builder-urls and --builder-min-bid select the builders"};
     }
 
 private:
@@ -79,7 +74,7 @@ private:
         const std::optional<std::size_t> builders = builder.list_size("builders");
         if (builders) settings.builder = *builders > 0 || settings.builder.value_or(false);
         if (builders.value_or(0) > 0) ignored_.insert("builders");
-        for (const char* name : {"min_bid", "max_execution_payment"}) {
+        for (const char* name : {"min_bid", "max_execution_payment", "registration_overrides"}) {
             if (builder.has(name)) ignored_.insert(name);
         }
         read_selection(builder, settings);
@@ -94,6 +89,81 @@ private:
         if (own.empty() && !settings.builder_boost_factor) return;
         if (!settings.builder_boost_factor) settings.builder_boost_factor = default_factor_;
         apply_builder_selection(own.empty() ? default_selection_ : own, settings);
+    }
+};
+
+// Reports every fee recipient and public key that EntryReader does not use: the operator expects it to have an effect.
+class UnusedValues {
+public:
+    UnusedValues(const std::string& file, const ProposerConfig& config, std::vector<std::string>& problems)
+        : file_{file}, config_{config}, problems_{problems} {}
+
+    void check(const Json::Value& root) {
+        check_entry(root[kDefaults]);
+        for (const Json::Value& entry : root[kByKey]) check_entry(entry);
+        for (const std::string& name : root.getMemberNames()) {
+            if (name != kByKey && name != kDefaults) visit(name, root[name], true);
+        }
+    }
+
+private:
+    const std::string& file_;
+    const ProposerConfig& config_;
+    std::vector<std::string>& problems_;
+    std::set<std::ptrdiff_t> used_;  // the positions of the fee recipients that are used
+
+    void check_entry(const Json::Value& entry) {
+        for (const std::string& name : entry.getMemberNames()) {
+            const Json::Value& value = entry[name];
+            if (name == "fee_recipient") {
+                used_.insert(value.getOffsetLimit());
+            } else if (name == "builder" && value.isObject()) {
+                check_builder(value);
+            } else {
+                visit(name, value, false);
+            }
+        }
+    }
+
+    // Two fields hold other public keys than those of validators. EntryReader warns that it ignores them.
+    void check_builder(const Json::Value& builder) {
+        for (const std::string& name : builder.getMemberNames()) {
+            visit(name, builder[name], false, name == "builders" || name == "registration_overrides");
+        }
+    }
+
+    // `is_outside`: not under kByKey or kDefaults, where a value may be an anchor.
+    void visit(const std::string& name, const Json::Value& value, bool is_outside, bool allows_keys = false) {
+        const std::string text = value.isString() ? value.asString() : "";
+        const std::string letters = letters_of(name);
+        const bool named_so = value.isString() && letters.find("feerec") != std::string::npos && !letters.starts_with("strict");
+        const std::optional<PublicKey> key = key_in(text);
+        if (key_in(name) || (key && !allows_keys && !(is_outside && config_.by_key.contains(*key)))) {
+            return blame(name, value, "this public key has no effect; list keys directly under proposer_config");
+        }
+        if ((named_so || is_address(text) || is_address(name)) && !(is_outside && used_.contains(value.getOffsetLimit()))) {
+            return blame(
+                name, value,
+                "this fee recipient has no effect; use fee_recipient directly under a public key in proposer_config, or "
+                "under default_config");
+        }
+        for (auto below = value.begin(); below != value.end(); ++below) {
+            visit(value.isObject() ? below.name() : name, *below, is_outside, allows_keys);
+        }
+    }
+
+    static std::optional<PublicKey> key_in(const std::string& text) {
+        if (text.size() < 2 * PublicKey::kSize) return std::nullopt;
+        const Result<PublicKey> key = parse_hex<PublicKey>(text);
+        return key ? std::optional{key.value()} : std::nullopt;
+    }
+    static bool is_address(const std::string& text) { return text.starts_with("0x") && parse_hex<Address>(text).has_value(); }
+
+    void blame(const std::string& name, const Json::Value& value, const char* what) {
+        constexpr std::size_t kNameBytesMax = 100;
+        if (!problems_.empty()) return;  // aliases could repeat it a million times
+        problems_.push_back(file_ + " line " + std::to_string(value.getOffsetStart()) + ": " + shortened(name, kNameBytesMax) +
+                            ": " + what);
     }
 };
 
@@ -142,6 +212,10 @@ ProposerConfig parse_proposer_config(std::string_view text, const std::string& f
     }
     const Json::Value& root = documents.value().front();
     Fields fields{root, file, problems};
+    const auto has_content = [](const Json::Value& document) { return !document.isNull(); };
+    if (std::ranges::count_if(documents.value(), has_content) > 1) {
+        problems.push_back(file + ": has several YAML documents; join them by removing the --- between them");
+    }
     for (const char* name : {kByKey, kDefaults}) {
         if (fields.has(name) && !root[name].isObject()) fields.blame(name, "expected an object");
     }
@@ -159,6 +233,7 @@ ProposerConfig parse_proposer_config(std::string_view text, const std::string& f
             entries.blame(name.c_str(), "this key is listed twice");
         }
     }
+    if (problems.empty()) UnusedValues{file, config, problems}.check(root);
     config.warnings = reader.warnings(file);
     return config;
 }

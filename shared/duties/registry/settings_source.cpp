@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <map>
+#include <new>
 #include <utility>
 #include <vector>
 
-#include "shared/ethereum/hash.hpp"
 #include "shared/net/url.hpp"
 #include "shared/signing/proposer_config.hpp"
 
@@ -13,12 +13,24 @@ namespace holdfast::duties {
 
 namespace {
 
-// A TOML value takes some 70 bytes in the parsed tree, however short its text is.
-constexpr std::ptrdiff_t kTomlCommasMax = 1'000'000;
 constexpr std::size_t kChangedAddressesShownMax = 5;
 
 std::string_view without_leading_space(std::string_view text) {
     return text.substr(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
+}
+
+// Only white space and comments.
+bool is_blank_source(std::string_view text) {
+    for (text = without_leading_space(text); text.starts_with('#'); text = without_leading_space(text)) {
+        text.remove_prefix(std::min(text.find('\n'), text.size()));
+    }
+    return text.empty();
+}
+
+// As when the file is cut off.
+bool has_only_empty_entries(const ProposerFile& file) {
+    return !file.by_key.empty() && file.disabled.empty() && file.builders.empty() && file.defaults.empty() &&
+           std::ranges::all_of(file.by_key, [](const auto& entry) { return entry.second.empty(); });
 }
 
 }  // namespace
@@ -26,11 +38,6 @@ std::string_view without_leading_space(std::string_view text) {
 bool is_url(std::string_view source) { return source.starts_with("http://") || source.starts_with("https://"); }
 
 std::string shown_source(const std::string& source) { return is_url(source) ? net::redact(source) : source; }
-
-std::string last_good_path(const std::string& data_dir, const std::string& source) {
-    const std::vector<std::uint8_t> bytes{source.begin(), source.end()};
-    return data_dir + "/last-good-" + to_hex(ethereum::sha256(bytes)).substr(2, 16);
-}
 
 ProposerFile parse_proposer_settings(std::string_view text, const std::string& name, Problems& problems) {
     if (signing::is_proposer_config(text)) {
@@ -41,23 +48,21 @@ ProposerFile parse_proposer_settings(std::string_view text, const std::string& n
         problems.push_back(name + ": the JSON has neither proposer_config nor default_config");
         return {};
     }
-    if (std::ranges::count(text, ',') > kTomlCommasMax) {
-        problems.push_back(name + ": too many values");
-        return {};
-    }
     return parse_proposer_file(text, name + ": ", problems);
 }
 
-bool is_blank_source(std::string_view text) {
-    for (text = without_leading_space(text); text.starts_with('#'); text = without_leading_space(text)) {
-        text.remove_prefix(std::min(text.find('\n'), text.size()));
+Result<ProposerFile> parse_followed_settings(std::string_view text, const std::string& name) {
+    const std::string advice = "; to have no settings, write [keys] or proposer_config: {}";
+    if (is_blank_source(text)) return failure(ErrorCode::kInvalidArgument, name + " is empty" + advice);
+    try {
+        Problems problems;
+        ProposerFile file = parse_proposer_settings(text, name, problems);
+        if (!problems.empty()) return failure(ErrorCode::kInvalidArgument, problems.front());
+        if (!has_only_empty_entries(file)) return file;
+    } catch (const std::bad_alloc&) {
+        return failure(ErrorCode::kInvalidArgument, name + " is too large for the available memory");
     }
-    return text.empty();
-}
-
-bool has_only_empty_entries(const ProposerFile& file) {
-    return !file.by_key.empty() && file.disabled.empty() && file.builders.empty() && file.defaults.empty() &&
-           std::ranges::all_of(file.by_key, [](const auto& entry) { return entry.second.empty(); });
+    return failure(ErrorCode::kInvalidArgument, name + " is empty: it lists keys but no settings" + advice);
 }
 
 std::string describe_fee_recipient_changes(const FeeRecipients& before, const FeeRecipients& after) {

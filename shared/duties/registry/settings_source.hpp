@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "shared/duties/registry/proposer_settings.hpp"
+#include "shared/signing/settings_files.hpp"
 
 namespace holdfast::duties {
 
@@ -17,16 +18,13 @@ inline constexpr std::size_t kSettingsSourceBytesMax = std::size_t{64} << 20U;
 [[nodiscard]] bool is_url(std::string_view source);
 // For messages: a URL without its credentials, path and query.
 [[nodiscard]] std::string shown_source(const std::string& source);
-// Where an instance keeps the last valid content of a source. The name holds a digest of `source`, so a copy is never used for
-// another one.
-[[nodiscard]] std::string last_good_path(const std::string& data_dir, const std::string& source);
+using signing::last_good_path;
 
 // Our TOML, or the proposer configuration of Teku, Prysm or Lodestar. Adds every error to `problems`, with `name`.
 [[nodiscard]] ProposerFile parse_proposer_settings(std::string_view text, const std::string& name, Problems& problems);
-// Whether the text has only white space and comments.
-[[nodiscard]] bool is_blank_source(std::string_view text);
-// Whether the file names keys, but has no setting at all, as when it is cut off.
-[[nodiscard]] bool has_only_empty_entries(const ProposerFile& file);
+// The same for a version of --proposer-settings, which is used whole or not at all. A text without any setting is valid TOML,
+// but more likely a failed export than a request to remove all settings, so it is kInvalidArgument too.
+[[nodiscard]] Result<ProposerFile> parse_followed_settings(std::string_view text, const std::string& name);
 
 using FeeRecipients = std::vector<std::optional<Address>>;
 // For the log: how many keys now pay which address. Both lists are in the same order of keys.

@@ -55,10 +55,10 @@ std::string_view to_string(SettingOrigin origin) {
     return kNames.at(static_cast<std::size_t>(origin));
 }
 
-ProposerChoice RegistryEntry::without_options() const {
+ProposerChoice RegistryEntry::above_key_folder() const {
     ProposerChoice own = settings;
     for_each_setting([&](auto value, auto origin) {
-        if (origins.*origin == SettingOrigin::kOptions) (own.*value).reset();
+        if (origins.*origin >= SettingOrigin::kKeyFolder) (own.*value).reset();
     });
     return own;
 }
@@ -108,6 +108,7 @@ void ValidatorRegistry::add_folder(const signing::KeystoreLoad& load) {
         add_folder_key(key, settings, file == load.fee_recipient_files.end() ? std::string{} : file->second);
     }
     folder_defaults_.fill_up(load.defaults);
+    folder_problem_ = load.settings_problem;
     add_folder_settings({}, load.disabled);
 }
 

@@ -62,8 +62,8 @@ struct RegistryEntry {
     ProposerChoice settings{};
     SettingOrigins origins{};
 
-    // The settings that do not come from the instance's general options: those that a backup keeps.
-    [[nodiscard]] ProposerChoice without_options() const;
+    // The settings that were chosen for this key outside the key folder. A copy of a default would stop following it.
+    [[nodiscard]] ProposerChoice above_key_folder() const;
 };
 
 // The instance's general options.
@@ -138,6 +138,8 @@ public:
     // The key-specific settings from files. The Keymanager API cannot delete them.
     [[nodiscard]] ProposerChoice file_settings(const PublicKey& key) const;
     [[nodiscard]] std::set<std::string> fee_recipient_files() const;
+    // See KeyFolder::settings_problem.
+    [[nodiscard]] const std::string& folder_problem() const { return folder_problem_; }
     // The same values as find() gives, in the form that duties read.
     [[nodiscard]] const ProposerSettings& proposers() const { return proposers_; }
 
@@ -146,6 +148,7 @@ private:
     ProposerFile proposer_file_;
     SettingsByKey folder_settings_;
     ProposerChoice folder_defaults_;
+    std::string folder_problem_;
     std::unordered_map<PublicKey, std::string> file_of_key_;
     std::map<std::string, Address> file_addresses_;
     std::set<PublicKey> folder_keys_;

@@ -155,7 +155,6 @@ TEST_F(KeyFolderTest, Teku_KeysAndPasswordsInFoldersOfTheirOwn) {
 
 TEST_F(KeyFolderTest, Teku_GraffitiFiles_AndEmptyFilesAreNoKeys) {
     write("key-manager/local/" + test_hex(1).substr(2) + ".json", test_keystore(1));
-    write("key-manager/api-proposer-config.json", "");
     write("graffiti/" + test_hex(1).substr(2) + ".txt", "hello");
     write("empty.yaml", "\n");
     const KeyFolder found = read(folder_);
@@ -235,7 +234,7 @@ TEST_F(KeyFolderTest, Lighthouse_RemoteKeysKeepTheirSettings) {
     EXPECT_EQ(load.value().settings.at(test_key(4)).fee_recipient, parse_fee_recipient(kRecipient).value());
 }
 
-TEST_F(KeyFolderTest, ProposerConfig_InJsonOrYaml_IsAppliedOnlyIfItIsTheOnlyOneAndValid) {
+TEST_F(KeyFolderTest, ProposerConfig_InJsonOrYaml_MustBeTheOnlyOneAndValid) {
     for (const std::uint64_t index : {1U, 2U}) write_by_key("data/validators", "keystore.json", index);
     write("data/config.json", R"({"proposer_config": {")" + test_hex(1) + R"(": {"fee_recipient": ")" + kRecipient +
                                   R"(", "builder": {"gas_limit": "45000000"}}}, "default_config": {"fee_recipient": ")" +
@@ -245,13 +244,12 @@ TEST_F(KeyFolderTest, ProposerConfig_InJsonOrYaml_IsAppliedOnlyIfItIsTheOnlyOneA
     EXPECT_EQ(settings_of(teku, 2), (KeySettings{parse_fee_recipient(kOtherRecipient).value(), {}, {}, true, {}}));
 
     write("data/config.yml", "default_config:\n  builder:\n    selection: executionalways\n");
-    EXPECT_THAT(read(path("data")).notes, Contains(HasSubstr("are NOT applied")));
-    EXPECT_TRUE(settings_of(read(path("data")), 1).empty());
+    EXPECT_THAT(why_not(path("data")), HasSubstr("are both proposer configurations"));
     std::filesystem::remove(path("data/config.json"));
     EXPECT_EQ(settings_of(read(path("data")), 1), (KeySettings{{}, {}, {}, true, 0}));
 
     write("data/config.yml", "default_config:\n  fee_recipient: 0x12\n");
-    EXPECT_THAT(read(path("data")).notes, Contains(HasSubstr("are NOT applied: config.yml line 2: fee_recipient")));
+    EXPECT_THAT(why_not(path("data")), HasSubstr("config.yml line 2: fee_recipient"));
 }
 
 TEST_F(KeyFolderTest, ProposerConfig_AppliesToKeysElsewhereToo) {

@@ -108,6 +108,30 @@ TEST_F(KeyStorage, Remove_KeepsSharedPassword) {
     EXPECT_THAT(load("together").loaded.keys, testing::ElementsAre(test_key(2)));
 }
 
+TEST_F(KeyStorage, Remove_OfTheLastSettings_LeavesAValidFile) {
+    write("ours/a.json", test_keystore(1));
+    write("ours/settings.toml", render_key_settings(test_key(1), {.gas_limit = 1}));
+    ASSERT_TRUE(remove_keys({test_key(1)}, read_key_folder({path("ours"), {}, {}, {}}).value(), path("ours")));
+    EXPECT_TRUE(check_addable(path("ours")));
+}
+
+TEST_F(KeyStorage, KeysAreInUse_WhicheverDirectoryAboveThemWasGiven) {
+    write_by_key("data/validators", "keystore.json", 1);
+    write("flat/a.json", test_keystore(2));
+    write("flat/new/b.json", test_keystore(3));
+    const auto is_free = [this](const std::string& name) {
+        return check_keys_not_in_use(path(name), read_key_folder({path(name), {}, {}, {}}).value().keys).has_value();
+    };
+    EXPECT_TRUE(is_free("data"));
+    for (const std::string used : {"data", "data/validators"}) {
+        const FolderUse instance{path(used)};
+        EXPECT_FALSE(is_free("data")) << used;
+        EXPECT_FALSE(is_free("data/validators")) << used;
+    }
+    const FolderUse instance{path("flat")};
+    EXPECT_TRUE(is_free("flat/new")) << "it does not load subdirectories";
+}
+
 TEST_F(KeyStorage, FolderIsInUseWhileLocked) {
     write("ours/settings.toml", "");
     EXPECT_FALSE(folder_in_use(path("ours")));

@@ -3,6 +3,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "shared/base/json_tree.hpp"
+#include "shared/base/parse_limits.hpp"
+
 namespace holdfast::duties {
 namespace {
 
@@ -46,10 +49,12 @@ protected:
 
 TEST_F(SettingsSourceTest, YamlMergeKeys_OwnMembersThenEarlierSourcesWin) {
     const std::string anchors =
-        "a: &a {fee_recipient: $POOL}\nb: &b {fee_recipient: $OWN, gas_limit: 7}\nproposer_config:\n  $KEY: ";
+        "a: &a {fee_recipient: $POOL}\nb: &b {fee_recipient: $OWN, gas_limit: 7}\n"
+        "default_config: *b\nproposer_config:\n  $KEY: ";
     EXPECT_EQ(parsed(anchors + "{<<: *a}").by_key.at(kValidator), ProposerChoice{kPool});
     EXPECT_EQ(parsed(anchors + "{<<: [*a, *b]}").by_key.at(kValidator), (ProposerChoice{kPool, 7}));
-    EXPECT_EQ(parsed(anchors + "{fee_recipient: $OWN, <<: *a}").by_key.at(kValidator), ProposerChoice{kOwn});
+    EXPECT_EQ(parsed(anchors + "{gas_limit: 8, <<: [*a, *b]}").by_key.at(kValidator), (ProposerChoice{kPool, 8}));
+    EXPECT_EQ(parsed("proposer_config: {$KEY: {<<: &c {gas_limit: 9}}}\ndefault_config: *c").defaults.gas_limit, 9U);
     expect_rejected(anchors + "{<<: text}", "'<<' needs a mapping");
 }
 
@@ -70,16 +75,73 @@ TEST_F(SettingsSourceTest, IncompleteFiles) {
     expect_rejected("proposer_config:\n", "is empty");
     expect_rejected(R"({"default_config": {)", "invalid JSON");
     expect_rejected(R"({"error": "x"})", "neither proposer_config nor default_config");
-    EXPECT_TRUE(is_blank_source(" \n# one\r\n\n  # two"));
-    EXPECT_FALSE(is_blank_source("# one\n[keys]"));
-    EXPECT_TRUE(has_only_empty_entries(parsed("proposer_config:\n  $KEY:\n    fee_recipient:\n")));
-    EXPECT_TRUE(has_only_empty_entries(parsed("[keys.$KEY]\n")));
-    EXPECT_FALSE(has_only_empty_entries(parsed("[keys.$KEY]\nenabled = false\n")));
-    EXPECT_FALSE(has_only_empty_entries(parsed("proposer_config: {}"))) << "removes all settings on purpose";
+    for (const char* text : {"", " \n# one\r\n\n  # two", "proposer_config:\n  $KEY:\n    fee_recipient:\n", "[keys.$KEY]\n"}) {
+        EXPECT_THAT(parse_followed_settings(expand(text), "file").error().message, ::testing::HasSubstr("file is empty"));
+    }
+    for (const char* text : {"# one\n[keys]", "[keys.$KEY]\nenabled = false\n", "proposer_config: {}"}) {
+        EXPECT_TRUE(parse_followed_settings(expand(text), "file")) << text;
+    }
 }
 
-TEST_F(SettingsSourceTest, AHugeTomlArrayIsRejectedBeforeItIsParsed) {
+TEST_F(SettingsSourceTest, AnUnusedFeeRecipientOrPublicKeyAnywhereIsRejected) {
+    const std::string defaults = "default_config: {fee_recipient: &own $OWN}\n";
+    for (const char* text :
+         {"proposer_config: {$KEY: {builder: {enabled: true, fee_recipient: $POOL}}}",
+          "proposer_config: {$KEY: {address: $POOL}}", "proposer_config: {$KEY: {builder: {fee_recipient: *own}}}",
+          "proposer_config: {$KEY: {builder: {feeRecipient: '0x1'}}}",
+          "proposer_config: {$KEY: {builder: {builders: [{fee_recipient: $POOL}]}}}", "fee_recipient: $OWN",
+          "unused: &a {fee_recipient: $POOL}", "a: {b: [$POOL]}"}) {
+        expect_rejected(defaults + text, "this fee recipient has no effect");
+    }
+    for (const char* text : {"default_config: {$KEY: {gas_limit: 1}}", "proposer_config: {$KEY: {$KEY: {gas_limit: 1}}}",
+                             "default_config: {pubkey: $KEY}", "default_config: {}\na: {b: {$KEY: {gas_limit: 1}}}",
+                             R"({"default_config": {}, "keys": [$KEY]})"}) {
+        expect_rejected(text, "this public key has no effect");
+    }
+    expect_rejected(defaults + "---\nproposer_config: {$KEY: {fee_recipient: $POOL}}", "several YAML documents");
+    EXPECT_EQ(parsed("pool: &pool $POOL\nk: &k $KEY\nproposer_config: {*k : {fee_recipient: *pool}}").by_key.at(kValidator),
+              ProposerChoice{kPool});
+    EXPECT_THAT(parsed("default_config: {builder: {registration_overrides: {public_key: $KEY}}}").warnings,
+                ::testing::ElementsAre(::testing::HasSubstr("builder.registration_overrides")));
+}
+
+TEST_F(SettingsSourceTest, HugeTreesAreRejectedBeforeTheyAreBuilt) {
+    const auto repeated = [](const std::string& text, std::size_t count) {
+        std::string all;
+        for (std::size_t i = 0; i < count; ++i) all += text;
+        return all;
+    };
     expect_rejected("a = [" + std::string(1'000'001, ','), "too many values");
+    expect_rejected(repeated("[[a]]\n", 500'001), "too many values");
+    expect_rejected(R"({"default_config": {}, "a": [)" + repeated("0,", 1'500'000) + "0]}", "too many values");
+    std::string nested = "default_config: {}\nv0: &v0 [x]\n";
+    for (int i = 1; i < 9; ++i) {
+        nested += "v" + std::to_string(i) + ": &v" + std::to_string(i) + " [" +
+                  repeated("*v" + std::to_string(i - 1) + ",", 10) + "]\n";
+    }
+    expect_rejected(nested, "too many values");
+    expect_rejected("default_config: {}\na: &a " + std::string(1'000'000, 'x') + "\nb: [" + repeated("*a,", 5000) + "]",
+                    "too much text");
+    expect_rejected("default_config: &a {b: *a}", "no complete anchor");
+    EXPECT_THAT(parse_json("[" + repeated("0,", 2'000'000) + "0]").error().message, ::testing::HasSubstr("more than"));
+}
+
+TEST_F(SettingsSourceTest, AllSettingsOf100000KeysAreWithinTheLimits) {
+    constexpr std::size_t kCount = 100'000;
+    std::string json = R"({"proposer_config": {)";
+    std::string toml;
+    const std::string pool = to_hex(kPool);
+    PublicKey key;
+    for (std::size_t i = 0; i < kCount; ++i) {
+        for (std::size_t byte = 0; byte < 3; ++byte) key.bytes.at(byte) = static_cast<std::uint8_t>(i >> (8 * byte));
+        json +=
+            (i == 0 ? "\"" : ",\"") + to_hex(key) + R"(": {"fee_recipient": ")" + pool +
+            R"(", "graffiti": "g", "builder": {"enabled": true, "gas_limit": "1", "boost_factor": 1, "selection": "default"}})";
+        toml += "[keys.\"" + to_hex(key) + "\"]\nfee_recipient = \"" + pool +
+                "\"\ngas_limit = 1\ngraffiti = \"g\"\nbuilder = true\nbuilder_boost_factor = 1\nenabled = true\n";
+    }
+    EXPECT_EQ(parse_followed_settings(json + "}}", "file").value().by_key.size(), kCount);
+    EXPECT_FALSE(find_excess_toml_value(toml));
 }
 
 TEST_F(SettingsSourceTest, PrysmVersion2) {

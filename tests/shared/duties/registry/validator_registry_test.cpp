@@ -86,18 +86,20 @@ TEST(ValidatorRegistry, OnADvNode_SourcesWithoutEffectAreNamed) {
     EXPECT_THAT(registry.ineffective_sources(), ElementsAre(SettingOrigin::kProposerSettings, SettingOrigin::kOptions));
 }
 
-TEST(ValidatorRegistry, SettingsAreResolvedOneByOne_AndABackupOmitsTheOptions) {
+TEST(ValidatorRegistry, SettingsAreResolvedOneByOne_AndABackupOmitsTheDefaults) {
     ValidatorRegistry registry;
     registry.set_options({.defaults = {.fee_recipient = address(1), .gas_limit = 1, .builder = true}});
     registry.add_folder(folder_of({keystore(1, {.gas_limit = 2, .builder = false})}));
     registry.set_proposer_file({.by_key = {{key(1), {.gas_limit = 3}}}});
     const RegistryEntry entry = registry.find(key(1));
     EXPECT_EQ(entry.settings, (ProposerChoice{.fee_recipient = address(1), .gas_limit = 3, .builder = false}));
-    EXPECT_EQ(entry.without_options(), (ProposerChoice{.gas_limit = 3, .builder = false}));
+    EXPECT_EQ(entry.above_key_folder(), (ProposerChoice{.gas_limit = 3}));
     EXPECT_FALSE(registry.proposers().uses_builder(key(1)));
     EXPECT_TRUE(registry.proposers().uses_builder(key(2)));
     registry.set_proposer_file({});
     EXPECT_EQ(registry.proposers().gas_limit(key(1), std::nullopt), 2U);
+    registry.set_proposer_file({.defaults = {address(2)}});
+    EXPECT_TRUE(registry.find(key(1)).above_key_folder().empty());
 }
 
 TEST(ValidatorRegistry, AFeeRecipientFileOfTheFolderChangesOnlyItsKeys) {
