@@ -48,7 +48,7 @@ class KeyPlan:
         return self._site.has("builder") != (key == 1 and self.source in FILE_SOURCES)
 
     def settings_text(self, keys: list[int]) -> str:
-        return "".join(f'[keys."{self.pubkey(key)}"]\nfee_recipient = "{self.own[key]}"\n'
+        return "[keys]\n" + "".join(f'[keys."{self.pubkey(key)}"]\nfee_recipient = "{self.own[key]}"\n'
                        + (f"builder = {json.dumps(self.builder(key))}\n" if key == 1 else "") for key in keys if key in self.own)
 
     def folder_with(self, keys: list[int]) -> Path:
