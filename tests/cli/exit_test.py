@@ -1,7 +1,10 @@
 """`holdfast exit` against the simulated chain: problems are reported before anything is signed, and the chain accepts the exits."""
+import http.server
 import json
 import os
+import shutil
 import socket
+import threading
 import time
 import unittest
 
@@ -12,6 +15,30 @@ from tool import holdfast, write_json
 
 SLOT_MS = 250
 SLOTS_PER_EPOCH = 8
+
+
+class DepositQueue(http.server.BaseHTTPRequestHandler):
+    """Passes requests on to `server.node`, but returns `server.queue` as the pending deposits."""
+
+    def do_GET(self):
+        sent = self.rfile.read(int(self.headers.get("content-length", 0)))
+        if not self.path.endswith("/pending_deposits"):
+            status, text = http_json.request(self.command, self.server.node + self.path, json.loads(sent) if sent else None)
+        elif self.server.queue is None:
+            status, text = 500, "{}"
+        else:
+            status, text = 200, json.dumps({"version": "electra", "execution_optimistic": False, "data": [
+                {"pubkey": key, "withdrawal_credentials": "0x" + "00" * 32, "amount": "1", "signature": "0x" + "00" * 96, "slot": "1"}
+                for key in self.server.queue]})
+        self.send_response(status)
+        self.send_header("content-type", "application/json")
+        self.end_headers()
+        self.wfile.write(text.encode())
+
+    do_POST = do_GET
+
+    def log_message(self, *_):
+        pass
 
 
 class Exit(unittest.TestCase):
@@ -53,6 +80,27 @@ class Exit(unittest.TestCase):
         self.wait_status(0, "active_exiting")
         self.wait_status(1, "active_exiting")
         self.assertIn("There is nothing to do", self.exit(0, 1, "--yes"))
+
+    def test_all_names_each_key_without_an_index(self):
+        keys, folder = self.run_.path("with-queued"), self.run_.path("all-exits")
+        os.mkdir(keys)
+        for suffix in "json", "txt":
+            shutil.copy(os.path.join(self.keys, f"keystore-0007.{suffix}"), keys)
+        queued = "0x" + "ab" * 48
+        with open(os.path.join(keys, "keystore-0007.json"), encoding="utf-8") as file:
+            write_json(os.path.join(keys, "queued.json"), json.load(file) | {"pubkey": queued[2:]})
+        server = http.server.HTTPServer(("127.0.0.1", 0), DepositQueue)
+        server.node = self.node
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        for number, (queue, code, why) in enumerate((([queued], 3, "its deposit is in the queue"), ([], 0, "no deposit is known"),
+                                                     (None, 3, "no beacon node returned the deposit queue"))):
+            server.queue = queue
+            output = holdfast("exit", "--all", "--yes", "--output", f"{folder}{number}/", "--keystores", keys, "--beacon-nodes",
+                              f"http://127.0.0.1:{server.server_port}", code=code)
+            self.assertIn(f"{queued}  {why}", output)
+            self.assertEqual(os.listdir(f"{folder}{number}"), ["exit-7.json"])
 
     def test_print_and_publish(self):
         exits = json.loads(self.exit(2, 3, "--yes", "--print"))

@@ -2,6 +2,7 @@
 import http.server
 import json
 import pathlib
+import shutil
 import threading
 import unittest
 from collections.abc import Callable
@@ -113,6 +114,32 @@ class FollowedSettings(RigTest):
         self.server.status, self.server.body = 200, f'[keys."{entries[0]["pubkey"]}"]\nenabled = false\n'
         wait_check(primary, lambda check: check["ok"], "to recover")
         wait_until(lambda: primary.status()["validators"]["active"] == self.validators - 1, TIMEOUT, "the key to be disabled")
+
+    def test_lost_files_at_a_restart(self) -> None:
+        data, file = pathlib.Path(self.run_.path("restart-data")), pathlib.Path(self.run_.path("proposers.json"))
+        data.mkdir()
+        keystores = pathlib.Path(shutil.copytree(self.keystores, self.run_.path("restart-keys")))
+        disabled = "0x" + json.loads(min(keystores.glob("*.json")).read_text())["pubkey"]
+        (keystores / "settings.toml").write_text(f'[keys."{disabled}"]\nenabled = false\n')
+        file.write_text("")
+        primary = Primary(self.run_, self.chain.nodes, str(keystores), self.cluster,
+                          [*self.times, "--proposer-settings", str(file), "--fee-recipient", C, "--data-dir", str(data)])
+        self.addCleanup(primary.kill)
+        self.assertEqual(primary.process.wait(TIMEOUT), 2)
+        file.write_text(json.dumps({"default_config": {"fee_recipient": A}}))
+        primary.start()
+        wait_check(primary, lambda check: check["ok"], "to start")
+        mistyped = "0x" + "a" * 96
+        file.write_text(json.dumps({"default_config": {"fee_recipient": B}, "proposer_config": {mistyped: {"fee_recipient": A}}}))
+        primary.process.wait_line(f"the keys are not loaded: {mistyped}", TIMEOUT)
+        for damage, problem in ((lambda: file.write_text(""), "is empty"), (file.unlink, "No such file"),
+                                ((keystores / "settings.toml").unlink, "settings.toml is missing")):
+            primary.kill()
+            damage()
+            primary.start()
+            wait_check(primary, lambda check, problem=problem: not check["ok"] and problem in check["detail"], problem)
+            entries = http_json.get(primary.url + "/v1/validators")["validators"]
+            self.assertEqual([entry["fee_recipient"] for entry in entries if entry["status"] == "enabled"], [B] * (self.validators - 1))
 
     def test_fee_recipient_file_and_the_comparison_of_a_pair(self) -> None:
         files = {name: pathlib.Path(self.run_.path(name + ".txt")) for name in ("primary", "secondary")}

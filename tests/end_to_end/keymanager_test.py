@@ -1,6 +1,7 @@
 """Keys are imported and deleted through the Keymanager API while a pair, connected over mutual TLS, performs its duties."""
 import json
 import os
+import shutil
 import subprocess
 import unittest
 
@@ -145,6 +146,26 @@ class Keymanager(unittest.TestCase):
         again = self.ask("primary", "DELETE", "/eth/v1/keystores", {"pubkeys": [gone]})[1]
         self.assertEqual("not_active", again["data"][0]["status"])
         self.assertEqual(0, self.chain.totals([]).slashable)
+
+    def test_6_a_replaced_machine_gets_keystores_only_after_pairing(self):
+        def check():
+            return next(one for one in self.primary.status()["checks"] if one["name"] == "keymanager")
+
+        def pair(name, *key):
+            return subprocess.run([program("holdfast"), "keys", "pair", *key, "--data-dir", self.run_.path(name + "-data")],
+                                  check=True, capture_output=True, text=True).stdout.split()[-1]
+
+        self.assertTrue(check()["ok"])
+        self.secondary.kill()
+        shutil.rmtree(self.run_.path("secondary-data") + "/keymanager")
+        self.secondary.start()
+        wait_until(lambda: not check()["ok"], TIMEOUT, "the primary to refuse the same certificate with another pairing key")
+        self.assertEqual(set(), self.listed("secondary"))
+        pair("primary", pair("secondary"))
+        # A change ends the secondary's pause after an error.
+        self.ask("secondary", "DELETE", f"/eth/v1/validator/{self.ask('secondary', 'GET', '/eth/v1/keystores')[1]['data'][0]['validating_pubkey']}/graffiti")
+        wait_until(lambda: self.listed("secondary") == set(self.keys()[1:]), TIMEOUT, "the secondary to have the keys")
+        self.assertTrue(check()["ok"])
 
 
 if __name__ == "__main__":

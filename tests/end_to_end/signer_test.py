@@ -173,10 +173,12 @@ class TwoSigners(unittest.TestCase):
     def test_3_a_disabled_key_stops_signing(self):
         proof = self.client.selection_proof(96)
         settings = os.path.join(self.shared_run.path("keystores"), "settings.toml")
-        self.addCleanup(lambda: os.path.exists(settings) and os.remove(settings))
-        for text, code, status in ((f'[keys."{self.keys[5]}"]\nenabled = false\n', 404, "completed"), ("[keys", 404, "failed"), ("", 200, "completed")):
+        for text, code, status in ((f'[keys."{self.keys[5]}"]\nenabled = false\n', 404, "completed"), ("[keys", 404, "failed"),
+                                   ("", 404, "failed"), (None, 404, "failed"), ("[keys]", 200, "completed")):
             with open(settings, "w", encoding="ascii") as file:
-                file.write(text)
+                file.write(text or "")
+            if text is None:
+                os.remove(settings)
             self.assertEqual(status, self.reload()["status"])
             self.assertEqual(code, self.first.sign(self.keys[5], proof)[0], text)
             self.assertEqual(code == 200, self.keys[5] in self.first.ask("GET", "/api/v1/eth2/publicKeys")[1])

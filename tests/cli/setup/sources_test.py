@@ -1,6 +1,8 @@
 """Goal: `holdfast setup` accepts remote signers, and follows Rocket Pool's fee recipient file. Method: the real programs on the
 simulated chain, in a folder instead of /etc/holdfast."""
+import fcntl
 import json
+import os
 import pathlib
 import re
 import shutil
@@ -121,6 +123,31 @@ class KeySources(unittest.TestCase):
         self.assertIn(f"not included: {disabled}, which is disabled", done.stderr)
         self.assertIn("Copied 7 keys to", done.stdout)
         self.assertIn(A, (backup / "settings.toml").read_text())
+
+    def test_a_backup_keeps_defaults_as_defaults(self) -> None:
+        def backup(name: str) -> tuple[pathlib.Path, set[tuple[str | None, str | None]]]:
+            folder = pathlib.Path(self.run_.path(name))
+            subprocess.run([program("holdfast"), "keys", "backup", "--all", "--without-history", "--to", folder, "--keystores",
+                            self.keystores], capture_output=True, check=True)
+            self.assertFalse((folder / "settings.toml").exists())
+            done = subprocess.run([program("holdfast"), "keys", "list", "--json", "--keystores", folder], capture_output=True, check=True)
+            return folder, {(key.get("fee_recipient"), key["origins"].get("fee_recipient")) for key in json.loads(done.stdout)["keys"]}
+
+        followed = self.keystores.with_name("followed.json")
+        followed.write_text(json.dumps({"default_config": {"fee_recipient": A}}))
+        self.keystores.with_name("primary.toml").write_text(f'keystores = "{self.keystores}"\nproposer-settings = "{followed}"\n')
+        self.assertEqual(backup("of-option")[1], {(None, None)})
+        (self.keystores / "rp-fee-recipient.txt").write_text(B)
+        self.assertEqual(backup("of-rocket-pool")[1], {(B, "fee_recipient_file")})
+        (self.keystores / "config.json").write_text(followed.read_text())
+        folder, listed = backup("of-folder")
+        self.assertEqual((listed, (folder / "config.json").read_text()), ({(A, "key_folder")}, followed.read_text()))
+
+    def test_keys_in_use_are_refused(self) -> None:
+        folder = os.open(self.keystores, os.O_RDONLY)
+        self.addCleanup(os.close, folder)
+        fcntl.flock(folder, fcntl.LOCK_SH)  # as an instance does
+        self.assertIn("is using the keys in", self.run_setup("--keystores", self.keystores, code=2))
 
     def test_remote_signer_alone(self) -> None:
         signer = RemoteSigner(self.run_, "signer", mock_signer_argv(self.chain, 0, 4))
