@@ -547,8 +547,11 @@ void Program::Impl::make_earnings(validator::EngineHooks& hooks) {
 
 void Program::Impl::make_driver() {
     const healthcheck::FailoverTimes times = settings_.failover_times();
-    duty_ = std::make_unique<EngineDuty>(clock_, *engine_, *quorum_, settings_.instance, times,
-                                         [this] { return follower_.checks(); });
+    duty_ = std::make_unique<EngineDuty>(clock_, *engine_, *quorum_, settings_.instance, times, [this] {
+        std::vector<validator::HealthCheck> checks = follower_.checks();
+        if (managed() != nullptr) managed()->add_check(checks);
+        return checks;
+    });
     healthcheck::CoordinatorOptions options{times, configuration_, settings_.accept_drift, orders_file_.load(),
                                             settings_.expect_secondary};
     background_.spawn("operator overrides", orders_file_.run());

@@ -170,6 +170,7 @@ Task<Result<signing::LoadedKeys>> SignerStack::load_keystores(std::stop_token st
                                    deps_.clock.now()};
     if (!settings.data_dir.empty()) source.opened = settings.data_dir + "/opened-keystores";
     source.only_read = settings.check;
+    source.history = {settings.data_dir, {}, settings.proposer_settings};
     source.may_be_empty =
         !settings.remote_signers.empty() ||
         (managed_ && (!settings.keymanager_listen.empty() || settings.ready_without_keys || managed_->has_keys()));
