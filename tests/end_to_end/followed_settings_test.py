@@ -16,7 +16,7 @@ from rig import BLOCK_MS, NO_DETECTION, RigTest
 
 TIMEOUT = 60.0
 SECRET = "token-in-the-path"
-A, B, C = ("0x" + digit * 40 for digit in "123")
+A, B, C, D, E = ("0x" + digit * 40 for digit in "12345")
 
 
 class SettingsServer(http.server.ThreadingHTTPServer):
@@ -123,14 +123,14 @@ class FollowedSettings(RigTest):
         (keystores / "settings.toml").write_text(f'[keys."{disabled}"]\nenabled = false\n')
         file.write_text("")
         primary = Primary(self.run_, self.chain.nodes, str(keystores), self.cluster,
-                          [*self.times, "--proposer-settings", str(file), "--fee-recipient", C, "--data-dir", str(data)])
+                          [*self.times, "--proposer-settings", str(file), "--data-dir", str(data)])
         self.addCleanup(primary.kill)
         self.assertEqual(primary.process.wait(TIMEOUT), 2)
-        file.write_text(json.dumps({"default_config": {"fee_recipient": A}}))
+        file.write_text(json.dumps({"default_config": {"fee_recipient": D}}))
         primary.start()
         wait_check(primary, lambda check: check["ok"], "to start")
         mistyped = "0x" + "a" * 96
-        file.write_text(json.dumps({"default_config": {"fee_recipient": B}, "proposer_config": {mistyped: {"fee_recipient": A}}}))
+        file.write_text(json.dumps({"default_config": {"fee_recipient": E}, "proposer_config": {mistyped: {"fee_recipient": D}}}))
         primary.process.wait_line(f"the keys are not loaded: {mistyped}", TIMEOUT)
         for damage, problem in ((lambda: file.write_text(""), "is empty"), (file.unlink, "No such file"),
                                 ((keystores / "settings.toml").unlink, "settings.toml is missing")):
@@ -139,7 +139,7 @@ class FollowedSettings(RigTest):
             primary.start()
             wait_check(primary, lambda check, problem=problem: not check["ok"] and problem in check["detail"], problem)
             entries = http_json.get(primary.url + "/v1/validators")["validators"]
-            self.assertEqual([entry["fee_recipient"] for entry in entries if entry["status"] == "enabled"], [B] * (self.validators - 1))
+            self.assertEqual([entry["fee_recipient"] for entry in entries if entry["status"] == "enabled"], [E] * (self.validators - 1))
 
     def test_fee_recipient_file_and_the_comparison_of_a_pair(self) -> None:
         files = {name: pathlib.Path(self.run_.path(name + ".txt")) for name in ("primary", "secondary")}
@@ -154,10 +154,14 @@ class FollowedSettings(RigTest):
                    TIMEOUT, "the warning about graffiti")
 
         files["primary"].write_text(f"FEE_RECIPIENT={C}\n")
-        health = secondary.wait_for(lambda health: "validator 0x" in health["why_not_ready"], TIMEOUT, "to name a validator")
-        self.assertRegex(health["why_not_ready"], rf"fee recipients: validator 0x\w{{96}} has {A} here, {C} at the primary$")
+
+        def difference() -> str:
+            return next((text for text in secondary.status()["peer"]["differences"] if text.startswith("fee recipients")), "")
+
+        wait_until(lambda: "validator 0x" in difference(), TIMEOUT, "the secondary to name a validator")
+        self.assertRegex(difference(), rf"fee recipients: validator 0x\w{{96}} has {A} here, {C} at the primary$")
         files["secondary"].write_text(C)
-        secondary.wait_for(lambda health: health["ready"], TIMEOUT, "to be ready again")
+        wait_until(lambda: not difference(), TIMEOUT, "the difference to end")
         primary.kill()
         secondary.wait_state("on_duty", timeout=TIMEOUT)
         self.wait_for_block_paying(C)

@@ -155,7 +155,7 @@ class Keymanager(unittest.TestCase):
             return subprocess.run([program("holdfast"), "keys", "pair", *key, "--data-dir", self.run_.path(name + "-data")],
                                   check=True, capture_output=True, text=True).stdout.split()[-1]
 
-        self.assertTrue(check()["ok"])
+        self.assertTrue(check()["ok"], check())
         self.secondary.kill()
         shutil.rmtree(self.run_.path("secondary-data") + "/keymanager")
         self.secondary.start()
@@ -163,9 +163,10 @@ class Keymanager(unittest.TestCase):
         self.assertEqual(set(), self.listed("secondary"))
         pair("primary", pair("secondary"))
         # A change ends the secondary's pause after an error.
-        self.ask("secondary", "DELETE", f"/eth/v1/validator/{self.ask('secondary', 'GET', '/eth/v1/keystores')[1]['data'][0]['validating_pubkey']}/graffiti")
+        in_folder = self.ask("secondary", "GET", "/eth/v1/keystores")[1]["data"][0]["validating_pubkey"]
+        self.assertEqual(204, self.ask("secondary", "DELETE", f"/eth/v1/validator/{in_folder}/graffiti")[0])
         wait_until(lambda: self.listed("secondary") == set(self.keys()[1:]), TIMEOUT, "the secondary to have the keys")
-        self.assertTrue(check()["ok"])
+        wait_until(lambda: check()["ok"], TIMEOUT, "the check to recover")
 
 
 if __name__ == "__main__":

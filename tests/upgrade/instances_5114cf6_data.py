@@ -11,11 +11,10 @@ this test.
 """
 import pathlib
 
-from stored_data import DEFAULT_FEE_RECIPIENT, VALIDATORS, Instance
-
 from harness.cluster import Chain, Cluster
 from harness.pair import Secondary, times_for
 from harness.processes import Run, free_ports
+from stored_data import DEFAULT_FEE_RECIPIENT, VALIDATORS, Instance
 
 INSTANCES = pathlib.Path(__file__).resolve().with_name("instances_5114cf6")
 IN_FOLDER = (0, 1, 2)

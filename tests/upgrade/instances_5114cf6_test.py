@@ -11,11 +11,10 @@ import unittest
 from contextlib import closing
 
 import instances_5114cf6_data as data
-from older_data import holdfast
-from stored_data import STORED, Instance, pubkey, start_chain
-
 from harness.cluster import program
 from harness.processes import Run, free_ports, wait_until
+from older_data import holdfast
+from stored_data import STORED, Instance, pubkey, start_chain
 
 TIMEOUT = 60
 

@@ -11,12 +11,17 @@ import shutil
 import time
 
 import instances_5114cf6_data as data
-from older_data import holdfast
-from stored_data import DEFAULT_FEE_RECIPIENT, STORED, keystore_file, pubkey, start_chain
-
 from harness import shares
 from harness.cluster import program
 from harness.processes import Run, free_ports, wait_until
+from older_data import holdfast
+from stored_data import (
+    DEFAULT_FEE_RECIPIENT,
+    STORED,
+    keystore_file,
+    pubkey,
+    start_chain,
+)
 
 TIMEOUT = 120
 
