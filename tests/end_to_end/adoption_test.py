@@ -4,9 +4,10 @@ the same message for every validator that any protector has recorded, and nothin
 A successor starts in a later slot than the one it adopts: with votes of its own it could not reach that slot any more.
 """
 import random
+import subprocess
 import unittest
 
-from harness.cluster import Primary
+from harness.cluster import Primary, program
 from harness.processes import ProcessError, wait_until
 from rig import NO_DETECTION, RigTest
 
@@ -103,7 +104,12 @@ class Adoption(RigTest):
         for member in asleep:
             member.launch()
         for member in asleep:
-            member.ready().voting()
+            member.ready()
+        # Too few kept running to confirm several starts, and a bound would refuse the rest of the epoch.
+        subprocess.run([str(program("holdfast")), "protection", "resume", "--not-restored", "--cluster", str(self.cluster.file)],
+                       check=True, capture_output=True, timeout=TIMEOUT)
+        for member in asleep:
+            member.voting()
         self.assertEqual(self.chain.accepted(slot), 0, "nothing of it was published")
         self.keep_publications()
         self.chain.time.wait_slot(slot + 1)

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from harness.cluster import Cluster, Primary, Protector, program
 from harness.processes import free_port, wait_until
-from rig import BLOCK_MS, NO_DETECTION, RigTest
+from rig import BLOCK_MS, FINALIZING, NO_DETECTION, RigTest
 
 TIMEOUT = 60.0
 
@@ -36,11 +36,24 @@ class OneMachine(RigTest):
 
 
 class PowerCut(OneMachine):
+    chain_options: typing.ClassVar = {**OneMachine.chain_options, "options": ["--block-ms", BLOCK_MS, *FINALIZING]}
+
     def test_attestations_resume_with_the_next_epoch(self):
         self.power_cut(1, 4)
         self.assertEqual(self.protectors[0].status()["floor_target_epoch"], "4")
         self.primary.start()
         self.assertEqual(self.attested(5), set(range(self.validators)), self.primary.process.last_lines(20))
+
+
+class PowerCutWithoutFinality(OneMachine):
+    def test_validators_are_locked_out_until_the_records_are_declared_complete(self):
+        self.power_cut(0, 2)
+        self.primary.start()
+        self.primary.wait_for(lambda health: any(check["name"] == "locked_out" and not check["ok"] for check in health["checks"]),
+                              TIMEOUT, "to report the lockout")
+        subprocess.run([str(program("holdfast")), "protection", "complete", "--all", "--nothing-missing", "--cluster",
+                        str(self.cluster.file)], check=True, capture_output=True, timeout=TIMEOUT)
+        wait_until(lambda: self.chain.accepted(self.chain.time.slot()) > 0, TIMEOUT, "an attestation")
 
 
 class Resume(OneMachine):

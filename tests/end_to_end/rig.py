@@ -16,6 +16,8 @@ GENESIS_DELAY_MS = 8000
 # Epochs take 12 s here: kills that follow one another cost a key its votes of two epochs, and then it is watched, as it should
 # be. For tests in which that is not the matter.
 NO_DETECTION = ("--doppelganger-detection", "off")
+# Options of a chain that finalizes without our validators. Otherwise a bound of missing history locks them out for good.
+FINALIZING = ("--others", 128)
 SETTLE_SLOTS = 2  # after a slot, until its attestations stand in a block
 
 

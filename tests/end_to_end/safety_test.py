@@ -6,7 +6,7 @@ import unittest
 from harness import http_json
 from harness.cluster import Primary, primary_argv
 from harness.processes import free_port, wait_until
-from rig import BLOCK_MS, RigTest
+from rig import BLOCK_MS, FINALIZING, RigTest
 
 TIMEOUT = 30.0
 
@@ -75,7 +75,7 @@ class ColdStart(SafetyTest):
 
     validators = 16
     victim = 3
-    chain_options = {"slot_ms": 1000}
+    chain_options = {"slot_ms": 1000, "options": ["--block-ms", BLOCK_MS, *FINALIZING]}
 
     @classmethod
     def start_instances(cls):
@@ -100,7 +100,7 @@ class NoLiveness(SafetyTest):
     """Nodes that keep no record of who is live, as some makes don't unless they are told to: the chain's blocks tell it."""
 
     validators = 16
-    chain_options = {"slot_ms": 1000, "options": ["--block-ms", BLOCK_MS, "--makes", "teku"]}
+    chain_options = {"slot_ms": 1000, "options": ["--block-ms", BLOCK_MS, "--makes", "teku", *FINALIZING]}
 
     @classmethod
     def start_instances(cls):
