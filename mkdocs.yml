@@ -60,6 +60,7 @@ nav:
       - reference/ports-files.md
   - Develop:
       - develop/architecture.md
+      - develop/audit.md
       - develop/dependencies.md
       - develop/beacon-clients.md
       - develop/simulator.md

@@ -4,3 +4,4 @@ holdfast_python_test(docs_commands MODULE commands_test LABELS process docs PROG
                      PATH ${CMAKE_SOURCE_DIR}/scripts)
 holdfast_python_test(docs_metrics MODULE metrics_test LABELS process docs PROGRAMS ${HOLDFAST_PROGRAMS} mock_vault_cluster
                      PATH ${CMAKE_SOURCE_DIR}/scripts)
+holdfast_python_test(docs_audit MODULE audit_test LABELS tidy docs)
