@@ -97,11 +97,13 @@ void HttpQuorumClient::beat_now() {
 
 Task<void> HttpQuorumClient::beat_for_ever(MemberPtr member, std::function<Beat()> beat) {
     SteadyTime spare_due = clock_.steady() + kSpareConnectionsAfter;
+    // The members' spare connections are renewed in turn, so that a takeover finds those of a quorum free.
+    Duration lead = kBeatTimeout * (std::ranges::find(members_, member) - members_.begin());
     while (true) {
         const SteadyTime begun = clock_.steady();
         // Requests beside the heartbeat keep spare connections open, so that a takeover does not wait for a handshake.
         if (begun >= spare_due) {
-            spare_due = begun + kSpareConnectionEvery;
+            spare_due = begun + kSpareConnectionEvery - std::exchange(lead, {});
             for (int i = 0; i < kSpareConnections; ++i) {
                 requests_.spawn("spare connection to protector", ask_status(member, begun + kBeatTimeout));
             }
