@@ -126,6 +126,18 @@ class Verdicts(DaemonTest):
         self.assertEqual(self.octets("/v1/attestations", body)[1], [octets.Verdict("refused", 13, None)])
         self.assertFalse(self.daemon.post("/v1/generations", self.daemon.head(generation=4))["promised"])
 
+    def test_a_halt_with_a_reason(self):
+        halt = keys_request(self.daemon, [42, 43])
+        self.assertEqual(self.daemon.post("/v1/halts?id=77&reason=moved", halt)["changed"], "2")
+        records = self.daemon.get("/v1/records?halted=true&records=true")["records"]
+        self.assertEqual([record["reason"] for record in records if record["id"] == "77"], ["moved"])
+        exchange = {**self.daemon.head(), "digest": "0x" + 32 * "00", "records": []}
+        self.assertEqual(self.daemon.post("/v1/halts/exchange", exchange)["records"], records)
+        self.assertEqual(self.daemon.post("/v1/halts?ids=78", halt, method="DELETE")["changed"], "0")
+        none = keys_request(self.daemon, [])
+        self.assertEqual(self.daemon.post("/v1/halts?ids=77&whole=true", none, method="DELETE")["changed"], "2")
+        self.daemon.declare_complete()
+
     def test_a_halted_validator(self):
         halt = keys_request(self.daemon, [40, 41])
         self.assertEqual(self.daemon.post("/v1/halts", halt), {"node": "p1", "changed": "2"})

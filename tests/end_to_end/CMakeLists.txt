@@ -7,6 +7,7 @@ holdfast_python_test(incident_verdict MODULE incident_verdict_test LABELS unit e
 holdfast_python_test(operators_judge MODULE operators_judge_test LABELS unit end_to_end)
 holdfast_python_test(end_to_end_operators MODULE operators_test LABELS process end_to_end)
 holdfast_python_test(end_to_end_distributed_manual MODULE distributed_manual_test LABELS process end_to_end)
+holdfast_python_test(end_to_end_halts MODULE halts_test LABELS process end_to_end)
 holdfast_python_test(end_to_end_validators MODULE validators_test LABELS process end_to_end)
 holdfast_python_test(end_to_end_containers MODULE containers_test LABELS process end_to_end)
 holdfast_python_test(end_to_end_disabled_keys MODULE disabled_keys_test LABELS process end_to_end)
