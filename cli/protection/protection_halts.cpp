@@ -49,14 +49,14 @@ std::vector<protection::HaltRecord> all_halts(const Halts& halts) {
 std::string list_of(const Halts& halts) {
     const std::vector<protection::HaltRecord> all = all_halts(halts);
     if (all.empty()) return "No validator is halted.\n";
-    TextTable table{{"HALTED", "REASON", ""}};
+    TextTable table{{"HALTED", ""}};
     for (const auto& [key, at] : halts.validators) {
         const std::string missing = missing_at(at, halts.outcomes);
         std::string note = missing.empty() ? "" : "not halted at " + missing + ": run halt or lift again";
         if (!at.known) note += (note.empty() ? "" : "; ") + std::string{"unknown to all protectors: check the key"};
         std::string reasons;
         for (const std::string_view name : reasons_of(halts, key)) reasons.append(reasons.empty() ? "" : ",").append(name);
-        table.add({to_hex(key), reasons, note});
+        table.add({to_hex(key), note.append(note.empty() ? "" : "; ").append("reason: ").append(reasons)});
     }
     return table.text() + "\n" + explain_halts(all);
 }
