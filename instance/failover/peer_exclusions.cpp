@@ -143,12 +143,9 @@ Task<void> PeerExclusions::run() {
         if (std::exchange(must_fetch_, false)) {
             std::string none;
             Result<std::string> list = co_await request(std::move(none));
-            Result<void> taken = success();
+            Result<void> taken = list ? success() : Result<void>{list.error()};
             if (list) taken = co_await take(std::move(list).value());
-            if (!list || !taken) {
-                report("Cannot fetch the primary's disabled and deleted keys: " +
-                       (list ? taken.error() : list.error()).message);
-            }
+            if (!taken) report("Cannot fetch the primary's disabled and deleted keys: " + taken.error().message);
         }
         if (std::exchange(must_send_, false)) {
             std::string list = own_;
