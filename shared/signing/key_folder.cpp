@@ -28,6 +28,7 @@ constexpr std::size_t kWalletBytesMax = 64U << 20U;
 // The depth of Rocket Pool's layout, plus one.
 constexpr int kFolderDepthMax = 6;
 constexpr std::size_t kFilesPerThreadMin = 32;
+constexpr std::size_t kProblemsShownMax = 100;
 constexpr const char* kNoKeystore = "not a keystore";
 constexpr const char* kAtRemoteSigner = "held by a remote signer, usable only through --remote-signer";
 constexpr std::array<std::string_view, 12> kRetiredNames{"disabled", "inactive", "exited", "exits",   "old",     "backup",
@@ -159,6 +160,7 @@ private:
         std::string text;
         std::set<std::string_view> seen;
         for (const std::string& problem : problems_) {
+            if (seen.size() == kProblemsShownMax) return text + "\nfurther problems are not shown";
             if (seen.insert(problem).second) text += (text.empty() ? "" : "\n") + problem;
         }
         return text;
