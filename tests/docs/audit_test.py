@@ -9,7 +9,7 @@ PAGE = (ROOT / "docs/develop/audit.md").read_text(encoding="utf-8")
 PRODUCT = ("cli", "extras", "healthcheck", "instance", "primary", "protector", "secondary", "shared")
 CORE_FOLDERS = ("protector", "shared/protection")
 # A file that matches requests, issues or consumes an approval, or holds a rule of the quorum.
-SIGNING_PATH = re.compile(r"\b(?:approve_attestation|approve_block|sign_approved|in_force)\(|\bApprovalIssuer\b")
+SIGNING_PATH = re.compile(r"\b(?:approve_attestation|approve_block|sign_approved)\(|\bApprovalIssuer\b|protection/rules\.hpp")
 INVARIANTS = [f"{kind}{number}" for kind in "SA" for number in range(1, 6)]
 
 
