@@ -12,6 +12,7 @@ FOREIGN = {
     "local-block-value-boost", "payload-builder", "payload-builder-url", "dataDir",
     "data-binary", "entrypoint", "force-recreate", "from-file", "no-deps", "no-hooks", "rawfile",
     "Xobol-dvt-integration-enabled", "data-path", "externalSigner.fetch", "externalSigner.urls", "gtest_filter", "key-config-path",
+    "benchmark_filter", "benchmark_repetitions",
     "keystores-path", "remote-signer-url", "slashing-protection-db-url", "slashing-protection-export-dir", "tls-keystore-file",
     "tls-keystore-password-file", "tls-known-clients-file", "validator-keys", "validators-external-signer-keystore",
     "validators-external-signer-public-keys", "validators-external-signer-truststore", "validators-external-signer-url",
@@ -66,7 +67,7 @@ class Pages(unittest.TestCase):
 
     def test_flags_are_known(self):
         known = set(FOREIGN)
-        for source in tracked("*.cpp", "*.py", "scripts/*"):
+        for source in tracked("*.cpp", "*.hpp", "*.py", "scripts/*"):
             if ROOT / "tests" / "docs" not in source.parents:
                 known |= set(re.findall(r'"(?:--)?([a-z][a-z0-9-]+)"|--([a-z][a-z0-9-]+)\)', source.read_text()))
         known = {name for found in known for name in (found if isinstance(found, tuple) else [found])}
