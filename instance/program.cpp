@@ -7,6 +7,7 @@
 
 #include "healthcheck/page/status_page.hpp"
 #include "instance/between_attestations.hpp"
+#include "instance/config/data_dir_check.hpp"
 #include "instance/config/engine_options.hpp"
 #include "instance/config/settings_follower.hpp"
 #include "instance/distributed/distributed_runtime.hpp"
@@ -550,6 +551,7 @@ void Program::Impl::make_driver() {
     duty_ = std::make_unique<EngineDuty>(clock_, *engine_, *quorum_, settings_.instance, times, [this] {
         std::vector<validator::HealthCheck> checks = follower_.checks();
         if (managed() != nullptr) managed()->add_check(checks);
+        if (!settings_.data_dir.empty()) checks.push_back(data_dir_check(settings_.data_dir));
         return checks;
     });
     healthcheck::CoordinatorOptions options{times, configuration_, settings_.accept_drift, orders_file_.load(),

@@ -75,7 +75,7 @@ constexpr std::array kTexts{
               "Stop every other client that has this key. holdfast protection halts shows what is halted."},
     CheckText{"checkpoints", "beacon nodes are on conflicting branches",
               "No attestations are signed. Find out which chain is valid, and repair or remove the nodes on the other."},
-    CheckText{"preparation", "the beacon nodes reject fee recipients or builder registrations",
+    CheckText{"preparation", "the beacon nodes reject fee recipients, builder registrations or a part of the block request",
               "The detail shows the node's error. If you use a builder, check that the node has one configured and that the "
               "relay is reachable."},
     CheckText{"proposer_settings", "the proposer settings cannot be updated",

@@ -9,6 +9,7 @@
 #include <system_error>
 
 #include "healthcheck/drift.hpp"
+#include "instance/config/data_dir_check.hpp"
 #include "shared/base/check_lines.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/resource_limits.hpp"
@@ -148,12 +149,7 @@ void check_data_dir(const Settings& settings, Problems& problems) {
     if (settings.history > 0 && settings.data_dir.empty()) {
         problems.emplace_back("earnings-days: needs data-dir, where the earnings are stored");
     }
-    if (settings.data_dir.empty()) return;
-    const std::size_t before = problems.size();
-    check_path("data-dir", settings.data_dir, true, problems);
-    if (problems.size() == before && ::access(settings.data_dir.c_str(), W_OK) != 0) {
-        problems.push_back("data-dir: " + settings.data_dir + " is not writable by this user");
-    }
+    if (!settings.data_dir.empty()) check_path("data-dir", settings.data_dir, true, problems);
 }
 
 void check_listeners(const Settings& settings, Problems& problems) {
@@ -384,6 +380,10 @@ std::vector<std::string> find_risks(const Settings& settings) {
         risks.push_back("The Keymanager API is served over plain http at " + settings.keymanager_listen +
                         ", so anyone on that network can read its token and keystore passwords; put it behind an https "
                         "proxy, or keep it on loopback");
+    }
+    if (!settings.data_dir.empty()) {
+        const validator::HealthCheck writable = data_dir_check(settings.data_dir);
+        if (!writable.ok) risks.push_back(writable.detail);
     }
     // --check opens none.
     if (!settings.check && settings.control_socket_path().empty() && settings.control_socket.empty()) {

@@ -8,6 +8,7 @@ holdfast_python_test(operators_judge MODULE operators_judge_test LABELS unit end
 holdfast_python_test(end_to_end_operators MODULE operators_test LABELS process end_to_end)
 holdfast_python_test(end_to_end_distributed_manual MODULE distributed_manual_test LABELS process end_to_end)
 holdfast_python_test(end_to_end_halts MODULE halts_test LABELS process end_to_end)
+holdfast_python_test(end_to_end_read_only_data_dir MODULE read_only_data_dir_test LABELS process end_to_end)
 holdfast_python_test(end_to_end_validators MODULE validators_test LABELS process end_to_end)
 holdfast_python_test(end_to_end_containers MODULE containers_test LABELS process end_to_end)
 holdfast_python_test(end_to_end_disabled_keys MODULE disabled_keys_test LABELS process end_to_end)
