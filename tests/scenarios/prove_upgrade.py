@@ -3,22 +3,26 @@
 The older release creates the protector cluster, its certificates and its databases, and starts as primary and secondary. The
 programs are then upgraded one at a time, as docs/operate/upgrade.md describes: the protectors, the secondary, the primary. Finally
 the secondary is rolled back. Whenever the instances' versions differ, a failover and a failback are requested at each of them.
-All connections use mutual TLS. Every attestation must be included, and nothing may be slashable.
+All connections use mutual TLS. Every attestation must be included, and nothing may be slashable. One more
+validator is halted by the older release: it must sign nothing until the end, and attest again after a lift.
 """
 import argparse
 import contextlib
+import json
 import os
 import subprocess
 import sys
 import time
 
+from harness import http_json
 from harness.cluster import Chain, Primary, TlsCluster, program
 from harness.pair import ON_DUTY, STANDBY, Pair, Secondary, times_for
-from harness.processes import Run, free_ports
+from harness.processes import Run, free_ports, wait_until
 from harness.proof import conclude
 from harness.slot_book import SlotBook
 
 VALIDATORS = 256  # minimal preset: 32 in every slot
+HALTED = VALIDATORS - 1
 GENESIS_DELAY_MS = 12000
 QUIET_SLOTS = 3
 
@@ -62,9 +66,13 @@ class Upgrade:
         self._say = (lambda text: None) if options.json else (lambda text: print(text, flush=True))
         keystores = run.path("keystores")
         self._chain = Chain(run, nodes=3, validators=VALIDATORS, slot_ms=options.slot_ms, keystores=keystores,
-                            genesis_delay_ms=GENESIS_DELAY_MS, options=["--block-ms", options.slot_ms // 6])
+                            genesis_delay_ms=GENESIS_DELAY_MS, options=["--block-ms", options.slot_ms // 6,
+                                                                        "--score", f"0:{HALTED}"])
         with older():
             self._cluster = TlsCluster(run, "home", self._chain, free_ports(4)).start()
+            found = http_json.post(self._chain.nodes[0] + "/eth/v1/beacon/states/head/validators", {"ids": [str(HALTED)]})
+            self._halted_key = found["data"][0]["validator"]["pubkey"]
+            self._protection("halt", self._halted_key, "--wait", "30s")
             self._pair = TlsPair(run, self._chain, keystores, self._cluster).wait_armed()
         self._book = SlotBook(self._chain, max(1, self._chain.time.slot() + 1))
         self._handovers = 0
@@ -90,15 +98,34 @@ class Upgrade:
         pair.wait_armed()
         self._there_and_back("the secondary runs the older release")
         self._quiet()
-        return self._figures(time.time() - started)
+        figures = self._figures(time.time() - started)
+        figures["halt_kept"] = self._halt_was_kept()
+        figures["holds"] = figures["holds"] and figures["halt_kept"]
+        return figures
+
+    def _protection(self, *words):
+        admin = self._cluster.path("admin", "cluster.toml")
+        return subprocess.run([program("holdfast"), "protection", *words, "--cluster", admin, "--operator", "admin"],
+                              check=True, stdout=subprocess.PIPE, text=True).stdout
+
+    def _halted_has_attested(self):
+        return any(entry["pubkey"] == self._halted_key and entry["signed_attestations"]
+                   and "signing_root" in entry["signed_attestations"][0]
+                   for entry in json.loads(self._protection("export", "-"))["data"])
+
+    def _halt_was_kept(self):
+        if self._halted_has_attested() or self._halted_key not in self._protection("halts"):
+            return False
+        self._protection("lift", self._halted_key)
+        wait_until(self._halted_has_attested, 6 * self._chain.time.slots_per_epoch * self._chain.time.slot_ms / 1000,
+                   "an attestation of the lifted key")
+        return True
 
     def _quiet(self):
         self._book.sleep_to_slot(self._chain.time.slot() + QUIET_SLOTS)
 
     def _wait_voting(self, member):
-        admin = self._cluster.path("admin", "cluster.toml")
-        subprocess.run([program("holdfast"), "protection", "wait", member.name, "--cluster", admin, "--operator", "admin"],
-                       check=True, stdout=subprocess.DEVNULL)
+        self._protection("wait", member.name)
 
     def _replace(self, instance):
         """Restarts the instance with the program that program() currently finds."""
