@@ -5,7 +5,15 @@ import shutil
 import unittest
 
 from harness.processes import Run
-from protectors_5114cf6_data import CLAIMS, DATA, EPOCH, HALTED, IMPORTED, SIGNING, Protectors
+from protectors_5114cf6_data import (
+    CLAIMS,
+    DATA,
+    EPOCH,
+    HALTED,
+    IMPORTED,
+    SIGNING,
+    Protectors,
+)
 
 
 class StoredProtectors(unittest.TestCase):

@@ -8,7 +8,16 @@ import shutil
 from pathlib import Path
 
 from harness.processes import Run
-from protectors_5114cf6_data import CLAIMS, DATA, EPOCH, HALTED, IMPORTED, SIGNING, Protectors, checkpoint
+from protectors_5114cf6_data import (
+    CLAIMS,
+    DATA,
+    EPOCH,
+    HALTED,
+    IMPORTED,
+    SIGNING,
+    Protectors,
+    checkpoint,
+)
 
 
 def trim_wal(path: Path) -> None:
