@@ -19,6 +19,12 @@ class MembersTest(unittest.TestCase):
     def wait_states(self, **wanted):
         wait_until(lambda: self.cluster.states() == wanted, START_TIMEOUT, f"{wanted}; it is {self.cluster.states()}")
 
+    def restart_together(self, *names, how):
+        """Nobody kept running to confirm these starts, so the operator does."""
+        self.cluster.start(*names, how=how)
+        wait_until(lambda: all(self.cluster.states()[name] in ("voting", "rejoining") for name in names), START_TIMEOUT, "the start")
+        self.cluster.protection("resume", *names, "--not-restored", code=None)
+
     def check_records(self):
         """Every member alone still knows what was imported."""
         for each in self.cluster.status()["members"]:
@@ -33,7 +39,7 @@ class MembersTest(unittest.TestCase):
         self.assertIn("--change-cluster", said)
         self.assertIn("--rejoin", said)
         self.cluster.stop("p1", "p2", "p3")
-        self.cluster.start("p1", "p2", "p3", how=("--change-cluster",))
+        self.restart_together("p1", "p2", "p3", how=("--change-cluster",))
         wait_until(lambda: list(self.cluster.states().values())[:3] == ["voting"] * 3, START_TIMEOUT, "the old members to vote")
         self.cluster.start("p4", how=("--rejoin",))
         self.wait_states(p1="voting", p2="voting", p3="voting", p4="rejoining")
@@ -56,7 +62,7 @@ class MembersTest(unittest.TestCase):
         said = holdfast("cluster", "replace-member", "--dir", self.cluster.folder, "--member", f"p3={url}")
         self.assertIn("--rejoin", said)
         self.cluster.stop("p1", "p2")
-        self.cluster.start("p1", "p2", how=())
+        self.restart_together("p1", "p2", how=())
         self.cluster.start("p3", how=("--rejoin",))
         self.wait_states(p1="voting", p2="voting", p3="rejoining")
         self.assertEqual(self.cluster.status()["members"][2]["status"]["cluster"], before)
@@ -66,7 +72,7 @@ class MembersTest(unittest.TestCase):
     def test_one_fewer(self):
         holdfast("cluster", "remove-member", "--dir", self.cluster.folder, "--name", "p3", "--quorum", 2)
         self.cluster.stop("p1", "p2", "p3")
-        self.cluster.start("p1", "p2", how=("--change-cluster",))
+        self.restart_together("p1", "p2", how=("--change-cluster",))
         self.wait_states(p1="voting", p2="voting")
         self.check_records()
 
@@ -98,7 +104,7 @@ class MembersTest(unittest.TestCase):
         self.assertIn("--change-cluster", said)
         self.assertNotIn("--rejoin", said)
         self.cluster.stop("p1", "p2", "p3")
-        self.cluster.start("p1", "p2", "p3", how=("--change-cluster",))
+        self.restart_together("p1", "p2", "p3", how=("--change-cluster",))
         self.wait_states(p1="voting", p2="voting", p3="voting")
         self.check_records()
 
