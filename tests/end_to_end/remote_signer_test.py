@@ -81,7 +81,8 @@ class RemoteSigners(AllDutiesTest):
         health = self.primary.health()
         check = next(check for check in health["checks"] if check["name"] == "remote_signers")
         self.assertFalse(check["ok"])
-        self.assertTrue(health["healthy"], "a failover would not reach more signers")
+        self.assertIn("inclusion", [check["name"] for check in health["checks"] if not check["ok"]], "half of the duties are lost")
+        self.assertEqual(health["state"], "on_duty")
         for signer in self.signers:
             signer.restart()
         self.next_slot()
