@@ -130,6 +130,12 @@ void report_failing_checks(const std::string& instance, const std::vector<health
             return !other.ok && other.name != check.name && other.detail == check.detail;
         };
         if (check.ok || (check.name == "missed_attestations" && std::ranges::any_of(checks, is_cause))) continue;
+        // After proof of a second signer, doppelganger begins with the reason that halts gives.
+        const auto is_its_halt = [&check](const healthcheck::CheckState& other) {
+            return !other.ok && other.name == "halts" &&
+                   other.detail.find(check.detail.substr(0, check.detail.find("; "))) != std::string::npos;
+        };
+        if (check.name == "doppelganger" && std::ranges::any_of(checks, is_its_halt)) continue;
         const std::string what = instance + ", " + check.name + ": " + check.detail;
         const std::string advice = failed_check_advice(check.name);
         if (check.name == "protectors" || check.name == "missed_attestations") {
