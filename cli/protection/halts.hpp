@@ -20,7 +20,7 @@ struct HaltedAt {
 
 struct Halts {
     std::map<PublicKey, HaltedAt> validators;
-    protection::HaltRecords records;  // of all protectors, merged
+    protection::HaltRecords records;  // of all protectors; a key is halted if it is at any
     std::vector<MemberOutcome> outcomes;
 };
 

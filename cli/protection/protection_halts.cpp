@@ -1,6 +1,7 @@
 // `holdfast protection halts`.
 #include <algorithm>
 #include <cstdio>
+#include <map>
 #include <utility>
 
 #include "cli/protection/halts.hpp"
@@ -31,7 +32,8 @@ std::vector<std::string_view> reasons_of(const Halts& halts, const PublicKey& ke
         const std::string_view name = protection::halt_reason_name(halt->reason);
         if (names.empty() || names.back() != name) names.push_back(name);
     }
-    if (names.empty()) names.push_back(protection::halt_reason_name(protection::HaltReason::kUnspecified));
+    if (!halts.records.listed().contains(key))
+        names.push_back(protection::halt_reason_name(protection::HaltReason::kUnspecified));
     return names;
 }
 
@@ -61,6 +63,14 @@ std::string list_of(const Halts& halts) {
     return table.text() + "\n" + explain_halts(all);
 }
 
+// Unlike in a merge, a key counts as halted while any protector's copy says so: a lift that missed one must be repeated.
+void add_copy(protection::HaltRecord& into, const protection::HaltRecord& copy) {
+    into.keys.insert(copy.keys.begin(), copy.keys.end());
+    into.lifted.insert(copy.lifted.begin(), copy.lifted.end());
+    std::erase_if(into.lifted, [&into](const auto& lift) { return into.keys.contains(lift.first); });
+    if (!copy.ended) into.ended.reset();
+}
+
 void write_halts(JsonWriter& json, const Halts& halts) {
     json.list("halts", halts.validators, [&](const auto& validator) {
         const HaltedAt& at = validator.second;
@@ -78,8 +88,10 @@ void write_halts(JsonWriter& json, const Halts& halts) {
 
 Halts query_halts(const Connection& connection, const protection::CallOptions& options) {
     Halts halts;
+    std::map<protection::HaltId, protection::HaltRecord> records;
     for (const auto& reply : ask_all(connection.cluster, connection.tls, protection::halt_records_call(), options)) {
-        halts.records.merge(reply.value.records);
+        for (const protection::HaltRecord& halt : reply.value.records)
+            add_copy(records.try_emplace(halt.id, halt).first->second, halt);
         for (const protection::Halt& halt : reply.value.halts) {
             HaltedAt& at = halts.validators[halt.key];
             at.members.insert(reply.member);
@@ -88,6 +100,10 @@ Halts query_halts(const Connection& connection, const protection::CallOptions& o
         halts.outcomes.push_back(
             {reply.member, reply.ok, reply.ok ? std::to_string(reply.value.halts.size()) + " halted" : reply.problem});
     }
+    std::vector<protection::HaltRecord> combined;
+    combined.reserve(records.size());
+    for (auto& [id, halt] : records) combined.push_back(std::move(halt));
+    halts.records.merge(combined);
     return halts;
 }
 
@@ -107,7 +123,8 @@ std::vector<protection::HaltRecord> halts_of(const Halts& halts, const std::vect
     std::map<std::pair<protection::HaltReason, protection::HaltId>, HaltRecord> found;
     for (const PublicKey& key : keys) {
         std::vector<const HaltRecord*> covering = halts.records.covering(key);
-        if (covering.empty() && halts.validators.contains(key)) covering.push_back(&flag_only);
+        // A halt of the installation that merely covers the key has not set its flag.
+        if (halts.validators.contains(key) && !halts.records.listed().contains(key)) covering.push_back(&flag_only);
         for (const HaltRecord* halt : covering) {
             const HaltRecord empty{halt->id, halt->reason, halt->time, halt->evidence, {}, halt->installation};
             found.try_emplace({halt->reason, halt->id}, empty).first->second.keys.insert(key);

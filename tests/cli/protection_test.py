@@ -322,6 +322,16 @@ class Keys(ProtectionTest):
         cluster.protection("halt", key(1))
         self.assertIn("! 1 validator is halted", cluster.protection("status", code=PARTLY))
 
+    def test_a_lift_that_missed_a_member_can_be_repeated(self):
+        cluster = self.cluster()
+        cluster.protection("halt", key(1))
+        cluster.stop("p4")
+        cluster.protection("lift", key(1), code=PARTLY)
+        cluster.start("p4", how=()).wait_voting()
+        self.assertIn("reason: manual", cluster.protection("halts", code=PARTLY))
+        self.assertRegex(cluster.protection("lift", key(1)), r"p4 +yes +1 no longer halted")
+        self.assertIn("No validator is halted.", cluster.protection("halts"))
+
     def test_which_validators_are_halted(self):
         cluster = self.cluster()
         self.assertIn("No validator is halted.", cluster.protection("halts"))
