@@ -111,18 +111,15 @@ Task<Result<std::uint64_t>> HaltStore::merge(std::vector<HaltRecord> others, boo
     if (others.empty() && in_step_ && !changing_) co_return std::uint64_t{0};
     while (changing_) co_await changed_.wait();
     const BusyGuard turn{changing_, changed_};
-    std::vector<PublicKey> lifted;
     for (HaltRecord& other : others) {
         const HaltRecord* own = records().find(other.id);
         if (own != nullptr && from_instance && from_operators_.contains(other.id)) {
             std::erase_if(other.lifted, [own](const auto& lift) { return own->keys.contains(lift.first); });
         }
-        if (other.id != protection::kOlderHaltsId) continue;
-        for (const auto& [key, time] : other.lifted) {
-            if (own == nullptr || !own->lifted.contains(key)) lifted.push_back(key);
-        }
     }
-    co_return co_await apply(std::move(others), std::move(lifted));
+    // A flag without a record stays: it may be newer than any lift that is passed on.
+    std::vector<PublicKey> none;
+    co_return co_await apply(std::move(others), std::move(none));
 }
 
 Task<void> HaltStore::flag_covered(std::vector<PublicKey> keys) {

@@ -1,6 +1,7 @@
 #include "shared/validator/halt_watch.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "shared/base/file.hpp"
@@ -134,7 +135,7 @@ std::vector<HaltRecord> HaltWatch::follow_flags(const protection::HaltExchange& 
     for (const PublicKey& key : exchange.blocked) {
         flagged_.try_emplace(key, known_ ? now : WallTime{});
         // After a lift, the flag may be one that the lift has yet to reach.
-        if (exchange.keeps_records && !records_->halts(key) && !records_->lifted_at(key)) older.keys.insert(key);
+        if (exchange.keeps_records && !records_->listed().contains(key) && !records_->lifted_at(key)) older.keys.insert(key);
     }
     if (!older.keys.empty()) changes.push_back(std::move(older));
     return changes;
@@ -215,11 +216,23 @@ void HaltWatch::update_loaded_keys(const protection::HaltRecords& before) {
             change.lifted.push_back(key);
         }
     }
-    const auto resumed =
-        std::ranges::count_if(change.lifted, [&](const PublicKey& key) { return halted_before.contains(key); });
-    if (resumed > 0) log_warn("The halt of {} was lifted", count_text(static_cast<std::uint64_t>(resumed), "validator"));
+    std::vector<PublicKey> resumed;
+    std::ranges::copy_if(change.lifted, std::back_inserter(resumed),
+                         [&](const PublicKey& key) { return halted_before.contains(key); });
+    if (!resumed.empty()) log_warn("The halt of {} was lifted", count_text(resumed.size(), "validator"));
+    import_now(resumed);
     changed_.notify_all();
     on_change_(change);
+}
+
+// A lift has the time of the slowest protector's clock, which may be before the key's last signature.
+void HaltWatch::import_now(const std::vector<PublicKey>& resumed) {
+    const WallTime now = clock_.now();
+    std::vector<PublicKey> keys;
+    for (const PublicKey& key : resumed) {
+        if (unless_imported_since(key, spec_.epoch_of(slots_.slot_at(now)))) keys.push_back(quorum_.recorded_key(key));
+    }
+    if (!keys.empty() && merge({removal_of(keys, now)})) unsent_ = true;
 }
 
 std::optional<HaltWatch::Reason> HaltWatch::reason(const PublicKey& key) const {

@@ -106,6 +106,7 @@ private:
     bool merge(const std::vector<protection::HaltRecord>& changes);
     [[nodiscard]] std::vector<protection::HaltRecord> follow_flags(const protection::HaltExchange& exchange);
     void update_loaded_keys(const protection::HaltRecords& before);
+    void import_now(const std::vector<PublicKey>& resumed);
 };
 
 }  // namespace holdfast::validator

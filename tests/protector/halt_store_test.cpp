@@ -114,6 +114,15 @@ TEST_F(HaltStoreTest, Instance_RelaysLiftsButCannotEndAnOperatorsHalt) {
     EXPECT_EQ(flags(), std::set{key(2)});
 }
 
+TEST_F(HaltStoreTest, RelayedLift_DoesNotClearAFlagThatAnOlderReleaseSetAfterIt) {
+    run(nodes.at("p1")->store->apply(HaltCommand{{key(1)}, true}));
+    HaltRecord lifted_earlier{protection::kOlderHaltsId};
+    lifted_earlier.lifted.emplace(key(1), clock.now());
+    known.merge({lifted_earlier});
+    exchange();
+    EXPECT_EQ(flags(), std::set{key(1)});
+}
+
 TEST_F(HaltStoreTest, OlderProtector_GetsTheFlagsButNotRightAfterALift) {
     InProcessHttp::Handler& handler = hosts.at(cluster.members.front().url);
     handler = [current = handler](net::ServerRequest request) {

@@ -73,6 +73,29 @@ TEST_F(HaltWatchTest, RestoredProtectors_DoNotReviveALiftedHalt) {
     EXPECT_TRUE(quorum.halted.empty());
 }
 
+TEST_F(HaltWatchTest, LiftAtAProtectorWithASlowClock_StillCountsAsAnImportNow) {
+    start();
+    halt_at_protectors(HaltReason::kManual, {key_of(1)});
+    next_slot();
+    quorum.merge_halts(quorum.halts.lift({{key_of(1)}}, clock.now() - 30min));
+    next_slot();
+    EXPECT_THAT(lifted, ElementsAre(key_of(1)));
+    start();
+    EXPECT_FALSE(halts->unless_imported_since(key_of(1), Epoch{10}));
+}
+
+TEST_F(HaltWatchTest, FlagOfAnOlderRelease_GetsItsOwnRecordDuringAHaltOfTheInstallation) {
+    quorum.keeps_halt_records = false;
+    quorum.halted = {key_of(1)};
+    start();
+    halts->halt_installation(7, HaltReason::kSlashing, "");
+    next_slot();
+    quorum.keeps_halt_records = true;
+    next_slot();
+    next_slot();
+    EXPECT_TRUE(halts->halted_for(key_of(1), HaltReason::kUnspecified));
+}
+
 TEST_F(HaltWatchTest, UnwritableOrDamagedFile_TheHaltsAreObeyed) {
     ASSERT_TRUE(write_private_file(directory / HaltWatch::kFileName, "{"));
     halt_at_protectors(HaltReason::kManual, {key_of(1)});
