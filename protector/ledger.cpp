@@ -192,6 +192,9 @@ Applied Ledger::apply_one(const ImportCommand& command, std::string& row) {
     append_new_validators(known, row);
     // Before the merge, which may replace the record that shows a key in use.
     bound_imported(std::move(ids), command.bound, row);
+    journal::Ids returning;
+    for (const PublicKey& key : command.returning) returning.push_back(known_id(key));
+    raise_bounds(std::move(returning), command.bound, row);
     journal::Records records;
     for (const auto& entry : command.entries) {
         const ValidatorId id = id_of(entry.key);

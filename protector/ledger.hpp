@@ -68,9 +68,10 @@ struct EnrolCommand {
 // Merges upwards (protection/rejoin.hpp). All of it, in one commit. From a file, or what another member knows.
 struct ImportCommand {
     std::vector<protection::MemberRecords::Entry> entries;
-    bool enrol{true};             // from a file: all of them
-    protection::Tenure tenure{};  // taken over if it is higher than the one in force
-    protection::Bound bound{};    // for each of the keys, unless this installation is signing with it
+    bool enrol{true};                    // from a file: all of them
+    protection::Tenure tenure{};         // taken over if it is higher than the one in force
+    protection::Bound bound{};           // for each of the keys, unless this installation is signing with it
+    std::vector<PublicKey> returning{};  // of `entries`: those that have left it lately, whatever their records say
 };
 
 // How far peers have been seen: written with the next commit that has anything else to write, never alone.

@@ -148,8 +148,13 @@ Task<std::uint64_t> Membership::declare_complete() {
 }
 
 Floor Membership::floor() const {
-    const Bound pending = pending_bound();
-    return higher(store_.facts().floor, {pending.target, pending.slot});
+    const Bound shown = std::max(pending_bound(), future_bound());
+    return higher(store_.facts().floor, {shown.target, shown.slot});
+}
+
+Bound Membership::future_bound() const {
+    const Bound highest = std::max(bound(), store_.counts().highest_bound);
+    return highest.slot > latest().slot + protection::kMarginSlots ? highest : Bound{};
 }
 
 Bound Membership::bound() const { return std::max({store_.facts().bound, continuity_.inherited(), pending_bound()}); }
@@ -203,7 +208,7 @@ std::string Membership::detail(const protection::ClusterId& cluster) const {
     if (!is_ahead(floor)) return {};
     const std::string above =
         "it approves only above target epoch " + to_string(floor.target) + " and block slot " + to_string(floor.slot);
-    if (corrected_floor()) {
+    if (corrected_floor() || future_bound().is_set()) {
         return "its clock is behind, or was ahead earlier: " + above +
                "; if the clock is now correct, run holdfast protection resume --not-restored";
     }

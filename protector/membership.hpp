@@ -97,6 +97,8 @@ public:
     [[nodiscard]] protection::Floor floor() const;
     // Up to where the records of all keys may be incomplete (protection/bound.hpp).
     [[nodiscard]] protection::Bound bound() const;
+    // A bound, of its own or of any key, that only a clock far ahead of the present one can have set. Otherwise none.
+    [[nodiscard]] protection::Bound future_bound() const;
     // The bound for a key that enters the installation now, or did `age` ago.
     [[nodiscard]] protection::Bound bound_now(Duration age = {}) const {
         return continuity_.bound_at(clock_.now(), clock_.steady(), age);

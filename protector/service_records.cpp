@@ -103,7 +103,8 @@ Service::Answer Service::all_records(Question& question) {
     const Ledger::Facts facts = parts_.store.facts();
     const StoreCounts counts = parts_.store.counts();
     records.node = parts_.membership.node();
-    records.rejoining = parts_.membership.rejoining() || parts_.membership.waits_after_gap();
+    records.rejoining =
+        parts_.membership.rejoining() || parts_.membership.waits_after_gap() || parts_.membership.future_bound().is_set();
     records.now = parts_.membership.now();
     records.tenure = facts.tenure;
     records.bound = parts_.membership.bound();
@@ -204,7 +205,14 @@ Service::Answer Service::import_interchange(Question& question) {
     Refused refused = co_await refuse_history(question, parsed.value());
     if (refused) co_return std::move(*refused);
     const std::size_t validators = parsed.value().size();
-    Command command{ImportCommand{std::move(parsed.value()), true, {}, parts_.membership.bound_now()}};
+    ImportCommand import{std::move(parsed.value()), true, {}, parts_.membership.bound_now()};
+    for (const auto& entry : import.entries) {
+        const std::optional<WallTime> left = halts_.records().lifted_or_removed_at(entry.key);
+        const protection::ChainIdentity& chain = parts_.membership.cluster().chain;
+        if (left && protection::chain_time_at(chain, *left).epoch + 1 >= import.bound.target)
+            import.returning.push_back(entry.key);
+    }
+    Command command{std::move(import)};
     const Applied applied = co_await parts_.store.apply(std::move(command));
     log_warn("Imported slashing-protection data for {} validators from {}; {} changed", validators, question.client.text(),
              applied.changed);

@@ -23,6 +23,18 @@ constexpr Duration kQuiet = std::chrono::milliseconds{2};
     std::_Exit(1);
 }
 
+protection::Bound highest_bound_in(const Ledger& ledger) {
+    protection::Bound highest;
+    for (const Validator& validator : ledger.validators()) highest = std::max(highest, validator.record.bound);
+    return highest;
+}
+
+// Requests for approval and positions arrive all the time, and must not cost a pass over all keys.
+bool may_change_bounds(const Command& command) {
+    return !std::holds_alternative<AttestationBatch>(command) && !std::holds_alternative<BlockBatch>(command) &&
+           !std::holds_alternative<SeenCommand>(command) && !std::holds_alternative<AcquireCommand>(command);
+}
+
 void must(const Result<void>& done) {
     if (!done) die(done.error());
 }
@@ -62,6 +74,7 @@ Store::Store(StoreOptions options, Executor executor, Database database, Ledger 
         if (record.block) counts.highest_slot = std::max(counts.highest_slot, record.block->slot.value);
         counts.halted += record.halted ? 1U : 0U;
     }
+    counts_.highest_bound = highest_bound_in(ledger_);
     clusters_ = database_.clusters();
     fold_everything();
     publish(counts, false);
@@ -220,6 +233,10 @@ void Store::apply_group(Group& group) {
         asked = std::min(asked, waiting->asked);
         waiting->applied = ledger_.apply(*command, journal);
         count(*command, waiting->applied, counts);
+        if (!may_change_bounds(*command)) continue;
+        const protection::Bound highest = highest_bound_in(ledger_);
+        const std::lock_guard lock{mutex_};
+        counts_.highest_bound = highest;
     }
     std::optional<DecisionTimes> times;
     if (!journal.empty()) {

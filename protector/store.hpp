@@ -64,7 +64,8 @@ struct StoreCounts {
     // data.
     std::uint64_t highest_asked_target{0};
     std::uint64_t halted{0};
-    std::uint64_t fenced{0};  // verdicts refused because of the generation
+    protection::Bound highest_bound{};  // of any key
+    std::uint64_t fenced{0};            // verdicts refused because of the generation
 };
 
 class Store {

@@ -13,6 +13,7 @@
 
 #include "protector/bootstrap_rules.hpp"
 #include "protector/rejoining.hpp"
+#include "shared/protection/halt_messages.hpp"
 #include "shared/protection/interchange.hpp"
 #include "shared/protection/key_record.hpp"
 #include "shared/protection/wire.hpp"
@@ -176,6 +177,16 @@ TEST_F(BoundTest, ImportOfAKeyThatSignsHereCostsNothing) {
     EXPECT_EQ(attest(98, 100), Reason::kNone);
 }
 
+TEST_F(BoundTest, ImportOfAKeyThatHasJustLeftIsBounded) {
+    start_sole();
+    EXPECT_EQ(attest(98, 99), Reason::kNone);
+    HaltRecord removal{7, HaltReason::kRemoved, time.now()};
+    removal.lifted.emplace(key(0), time.now());
+    call("POST", "/v1/halts/exchange", render(HaltExchangeRequest{head(), {}, {removal}}), "instance/primary");
+    import_old_export();
+    expect_bound();
+}
+
 TEST_F(BoundTest, ImportOfAKeyThatSignedHereLongAgoIsBounded) {
     start_sole();
     EXPECT_EQ(attest(97, 98), Reason::kNone);
@@ -235,7 +246,10 @@ TEST_F(BoundTest, ResumeCorrectsTheBoundOfAClockThatWasAhead) {
     stop("p1");
     time.advance(-10 * kEpochTime);
     start("p1", Start::kExisting);
+    EXPECT_EQ(nodes.at("p1")->membership.state(), "rejoining");
+    EXPECT_THAT(nodes.at("p1")->membership.detail(), testing::HasSubstr("was ahead earlier"));
     change("POST", "/v1/resume", {});
+    EXPECT_EQ(nodes.at("p1")->membership.state(), "voting");
     expect_bound();
 }
 
