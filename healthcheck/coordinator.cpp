@@ -33,8 +33,15 @@ std::string format_utc(WallTime when) {
     return text + " UTC";
 }
 
-bool has_outdated_settings(const std::vector<CheckState>& checks) {
-    return std::ranges::any_of(checks, [](const CheckState& check) { return !check.ok && check.name == "proposer_settings"; });
+bool has_failing_check(const std::vector<CheckState>& checks, std::string_view name) {
+    return std::ranges::any_of(checks, [name](const CheckState& check) { return !check.ok && check.name == name; });
+}
+
+// Which of two fee recipients is right is known only if exactly one instance cannot read its source. The primary's Keymanager
+// settings are outdated while the instance on duty refuses to synchronize with it.
+bool has_outdated_settings(const std::vector<CheckState>& primary, const std::vector<CheckState>& ours) {
+    return (has_failing_check(primary, "proposer_settings") && !has_failing_check(ours, "proposer_settings")) ||
+           has_failing_check(ours, "keymanager");
 }
 
 }  // namespace
@@ -145,10 +152,9 @@ void Coordinator::compare_performance(const PolledAnswer& answer, SteadyTime now
     if (peer) peer_heads_ = peer->progress.heads;
     const bool was_better = comparison_ && comparison_->ours_is_better.exists();
     comparison_ = comparer_.compare(ours, peer, duty_.slot_duration(), duty_.slots_per_epoch(), now);
-    // Which of two fee recipients is right is known only if exactly one instance cannot read its source.
     if (role_.on_duty() && answer.health && !comparison_->ours_is_better.exists() &&
         answer.health->configuration.fee_recipients != options_.configuration.fee_recipients &&
-        has_outdated_settings(answer.health->checks) && !has_outdated_settings(checks_.all())) {
+        has_outdated_settings(answer.health->checks, checks_.all())) {
         comparison_->ours_is_better = {Advantage::Kind::kNotImpaired,
                                        "the primary has different fee recipients and cannot update its proposer settings"};
         if (!was_better) emit_log(true, "Automatic failback is suspended: " + comparison_->ours_is_better.why);

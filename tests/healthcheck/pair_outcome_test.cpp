@@ -18,7 +18,7 @@ public:
     [[nodiscard]] std::vector<validator::HealthCheck> checks() const override {
         std::vector<validator::HealthCheck> all;
         for (const char* name : {"beacon_nodes", "last_duties", "inclusion", "head_events", "clock", "checkpoints",
-                                 "locked_out", "proposer_settings"}) {
+                                 "locked_out", "proposer_settings", "keymanager"}) {
             all.push_back({name, name != bad, "scripted"});
         }
         return all;
@@ -182,6 +182,20 @@ TEST_F(PairOutcomeTest, NoFailbackToAPrimaryWithOtherFeeRecipientsThatCannotRead
     primary_fee_recipients.clear();
     pass_slots(100);
     EXPECT_TRUE(primary_on_duty) << "an unreadable source alone does not prevent a failback";
+}
+
+TEST_F(PairOutcomeTest, NoFailbackToAPrimaryWithOtherFeeRecipientsThatIsNotSynchronized) {
+    primary.bad = "beacon_nodes";
+    pass_slots(2);
+    ASSERT_FALSE(primary_on_duty);
+    primary.bad.clear();
+    primary_fee_recipients = "outdated";
+    secondary.bad = "keymanager";
+    pass_slots(100);
+    EXPECT_FALSE(primary_on_duty);
+    secondary.bad.clear();
+    pass_slots(100);
+    EXPECT_TRUE(primary_on_duty);
 }
 
 TEST_F(PairOutcomeTest, DegradedSecondaryReplacesADeadPrimary) {
