@@ -333,6 +333,36 @@ Task<bool> Manager::confirmed(std::uint64_t change) {
     co_return all_confirmed();
 }
 
+Task<void> Manager::apply_recorded_deletions() {
+    Result<std::map<PublicKey, WallTime>> deletions = co_await deps_.protectors.deletions();
+    while (!deletions) {
+        co_await sleep_for(deps_.clock, deps_.chain.slot_duration);
+        deletions = co_await deps_.protectors.deletions();
+    }
+    while (changing_.locked) co_await changing_.released.wait();
+    const TaskLock lock{changing_};
+    std::vector<PublicKey> keys;
+    for (const auto& [key, time] : deletions.value()) {
+        const KeyRow* known = key_registry_.find(key);
+        if (known == nullptr || known->state != KeyState::kUsed) continue;
+        // With the deletion's own time, a later import at either instance still wins.
+        KeyRow row = *known;
+        row.state = KeyState::kLeaving;
+        row.stamp = {static_cast<std::uint64_t>(time.time_since_epoch() / std::chrono::microseconds{1}), deps_.instance};
+        if (row.stamp.number > known->stamp.number && key_registry_.merge(key, row, "")) keys.push_back(key);
+    }
+    if (keys.empty()) co_return;
+    hooks_.remove(keys);
+    hooks_.use_remote(remote_keys());
+    notify_changed(true, false);
+    log_error(
+        "Stopped {} deleted through the Keymanager API after this data directory was saved, first {}. Delete or import "
+        "them again",
+        count_text(keys.size(), "key that was", "keys that were"), to_hex(keys.front()));
+    const Result<void> saved = co_await save();
+    if (!saved) log_warn("{}", saved.error().message);
+}
+
 Task<Result<std::string>> Manager::stop_signing(std::vector<PublicKey> keys) {
     for (const PublicKey& key : keys) {
         KeyRow row = *key_registry_.find(key);
@@ -345,6 +375,11 @@ Task<Result<std::string>> Manager::stop_signing(std::vector<PublicKey> keys) {
     notify_changed(true, false);
     const Result<void> saved = co_await save();
     HOLDFAST_CO_TRY(saved);
+    std::map<PublicKey, WallTime> times;
+    for (const PublicKey& key : keys) times[key] = WallTime{std::chrono::microseconds{key_registry_.find(key)->stamp.number}};
+    const Result<void> recorded = co_await deps_.protectors.record_deletions(std::move(times));
+    if (!recorded)
+        log_warn("A restored backup of this instance would use the deleted keys again: {}", recorded.error().message);
     const bool other_stopped = co_await confirmed(key_registry_.changes());
     if (other_stopped) co_return std::string{};
     // The other instance is unreachable, and may return with the keys before it learns of the deletion.

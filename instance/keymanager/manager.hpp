@@ -90,6 +90,9 @@ public:
     // the other instance is of an older version and out of contact: it could not order its next change after this one.
     Task<Result<void>> set_setting(PublicKey key, Setting setting, signing::KeySettings choice);
     Task<Result<void>> set_pairing(PairingRecord pairing);
+    // Stops the keys that were deleted after their import, which a restored backup does not know. Returns once a quorum of
+    // protectors has responded; the keys are in their doppelganger wait meanwhile.
+    Task<void> apply_recorded_deletions();
 
     [[nodiscard]] const KeyRegistry& key_registry() const { return key_registry_; }
     [[nodiscard]] const ManagerDependencies& dependencies() const { return deps_; }

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "shared/protection/bound.hpp"
+#include "shared/protection/halt_messages.hpp"
 #include "shared/protection/interchange.hpp"
 #include "shared/protection/quorum_overlap.hpp"
 
@@ -14,6 +15,12 @@ namespace {
 
 constexpr Duration kLimit = std::chrono::seconds{15};
 constexpr Duration kLimitPerKey = std::chrono::milliseconds{10};
+
+// A deletion is a removal record whose id follows from its time, which tells it from a key that merely left an instance.
+protection::HaltId deletion_id(WallTime time) {
+    const auto milliseconds = std::chrono::floor<std::chrono::milliseconds>(time).time_since_epoch().count();
+    return protection::make_halt_id(protection::HaltReason::kRemoved, "deleted " + std::to_string(milliseconds));
+}
 
 }  // namespace
 
@@ -52,6 +59,38 @@ Task<Result<std::set<PublicKey>>> HttpProtectors::halted() {
     const Result<void> enough = protection::require_ok(replies, cluster_.quorum, "reported which keys are halted");
     HOLDFAST_CO_TRY(enough);
     co_return protection::blocked_keys(cluster_, replies);
+}
+
+Task<Result<void>> HttpProtectors::record_deletions(std::map<PublicKey, WallTime> times) {
+    const WallTime now = clock_.now();
+    protection::HaltRecord record{deletion_id(now), protection::HaltReason::kRemoved, now};
+    record.lifted = std::move(times);
+    const protection::RequestHead head{cluster_.id(), "", 0, cluster_.chain.genesis_validators_root};
+    protection::HaltExchangeRequest request{head, {}, {}};
+    request.records.push_back(std::move(record));
+    protection::AdminCall<bool> call;
+    // Older protectors lack the route.
+    call.requests.push_back({.method = "POST", .path = "/v1/halts/exchange", .body = render(request), .may_be_absent = true});
+    call.read = [](const std::string&, std::size_t, std::string_view, bool&) -> Result<void> { return success(); };
+    protection::CallOptions options{.timeout = kLimit, .quorum_suffices = true};
+    const auto replies = co_await client_.send(std::move(call), std::move(options));
+    co_return protection::require_ok(replies, cluster_.quorum, "recorded the deletion");
+}
+
+Task<Result<std::map<PublicKey, WallTime>>> HttpProtectors::deletions() {
+    auto call = protection::halt_records_call();
+    protection::CallOptions options{.timeout = kLimit, .quorum_suffices = true};
+    const auto replies = co_await client_.send(std::move(call), std::move(options));
+    const Result<void> enough = protection::require_ok(replies, cluster_.quorum, "reported their deletions");
+    HOLDFAST_CO_TRY(enough);
+    std::map<PublicKey, WallTime> latest;
+    for (const auto& reply : replies) {
+        for (const protection::HaltRecord& record : reply.value.records) {
+            if (record.id != deletion_id(record.time)) continue;
+            for (const auto& [key, time] : record.lifted) latest[key] = std::max(latest[key], time);
+        }
+    }
+    co_return latest;
 }
 
 Task<Result<void>> HttpProtectors::halt(std::vector<PublicKey> keys) {

@@ -37,6 +37,10 @@ public:
     virtual Task<Result<std::set<PublicKey>>> halted() = 0;
     // Halts the keys for all instances, as moved.
     virtual Task<Result<void>> halt(std::vector<PublicKey> keys) = 0;
+    // Stores when the keys were deleted, so that a restored backup of an instance does not use them again. Halts nothing.
+    virtual Task<Result<void>> record_deletions(std::map<PublicKey, WallTime> times) = 0;
+    // The latest recorded deletion of each key.
+    virtual Task<Result<std::map<PublicKey, WallTime>>> deletions() = 0;
     // The age of the last heartbeat of every instance, including this one, that a quorum of protectors has seen since they
     // started.
     virtual Task<Result<std::map<std::string, Duration>>> instances() = 0;
@@ -53,6 +57,8 @@ public:
     Task<Result<std::vector<Record>>> read(std::vector<PublicKey> keys) override;
     Task<Result<std::set<PublicKey>>> halted() override;
     Task<Result<void>> halt(std::vector<PublicKey> keys) override;
+    Task<Result<void>> record_deletions(std::map<PublicKey, WallTime> times) override;
+    Task<Result<std::map<PublicKey, WallTime>>> deletions() override;
     Task<Result<std::map<std::string, Duration>>> instances() override;
 
 private:

@@ -145,6 +145,8 @@ void ManagedKeys::attach(ManagedBackends backends) {
     add(std::exchange(loaded_, {}));
     backends_.added->use(without_disabled(manager_.remote_keys()));
     update_joints();
+    if (settings_.check || manager_.key_registry().in_state(keymanager::KeyState::kUsed).empty()) return;
+    background_.spawn("recorded deletions", manager_.apply_recorded_deletions());
 }
 
 void ManagedKeys::update_joints() const {

@@ -37,6 +37,26 @@ struct KeyStoreTest : ::testing::Test {
     }
 };
 
+Task<bool> apply_deletions(Manager& manager) {
+    co_await manager.apply_recorded_deletions();
+    co_return true;
+}
+
+TEST_F(KeyStoreTest, RestoredBackup_DoesNotUseAKeyThatWasDeletedSince) {
+    std::filesystem::copy(directory / "store", directory / "backup", std::filesystem::copy_options::recursive);
+    instance.remove(key_of(0));
+    std::filesystem::remove_all(directory / "store");
+    std::filesystem::rename(directory / "backup", directory / "store");
+    instance.restart();
+    env.run(apply_deletions(*instance.manager));
+    EXPECT_FALSE(instance.signs(key_of(0)));
+
+    instance.import({sealed(0)});
+    instance.restart();
+    env.run(apply_deletions(*instance.manager));
+    EXPECT_TRUE(instance.signs(key_of(0))) << "a later import wins";
+}
+
 TEST_F(KeyStoreTest, EitherFileRestoresTheOther) {
     for (const std::string& file : {book, copy, book}) {
         std::filesystem::remove(file);

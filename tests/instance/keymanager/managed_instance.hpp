@@ -54,6 +54,7 @@ class FakeProtectors final : public Protectors {
 public:
     std::map<PublicKey, protection::ValidatorRecord> records;
     std::set<PublicKey> halts;
+    std::map<PublicKey, WallTime> deleted;
     std::map<std::string, Duration> heard;
     bool unreachable{false};
     std::function<void(const PublicKey&)> on_enrolled;
@@ -82,6 +83,15 @@ public:
         if (unreachable) co_return gone();
         halts.insert(keys.begin(), keys.end());
         co_return success();
+    }
+    Task<Result<void>> record_deletions(std::map<PublicKey, WallTime> times) override {
+        if (unreachable) co_return gone();
+        for (const auto& [key, time] : times) deleted[key] = time;
+        co_return success();
+    }
+    Task<Result<std::map<PublicKey, WallTime>>> deletions() override {
+        if (unreachable) co_return gone();
+        co_return deleted;
     }
     Task<Result<std::map<std::string, Duration>>> instances() override {
         if (unreachable) co_return gone();
