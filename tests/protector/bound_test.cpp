@@ -95,7 +95,7 @@ struct BoundTest : NodesTest {
     [[nodiscard]] RequestHead head() const { return {cluster.id(), "primary", 1, root(99), 0}; }
     net::HttpResponse call(const std::string& method, const std::string& path, std::string body = {},
                            const char* who = "operator/anna", const std::string& to = "p1") {
-        const net::HttpResponse response =
+        net::HttpResponse response =
             ask(to, who, method, path, std::move(body), {{std::string{kClusterHeader}, to_hex(cluster.id())}});
         EXPECT_EQ(response.status, 200) << response.body;
         return response;
