@@ -1,7 +1,6 @@
 #include "protector/halt_store.hpp"
 
 #include <algorithm>
-#include <array>
 #include <iterator>
 #include <unordered_set>
 
@@ -137,7 +136,7 @@ Task<std::vector<PublicKey>> HaltStore::flagged_only() {
     co_return keys;
 }
 
-// Flags are written first. A crash before the file is written then leaves the keys of a halt or a lift halted.
+// Flags are set before the file is written and cleared after it, so every key that the file lists has its flag after a crash.
 Task<Result<std::uint64_t>> HaltStore::apply(std::vector<HaltRecord> changes, std::vector<PublicKey> lifted) {
     const std::vector<protection::Halt> flags = co_await store_.halts();
     FlaggedKeys flagged;
@@ -145,8 +144,8 @@ Task<Result<std::uint64_t>> HaltStore::apply(std::vector<HaltRecord> changes, st
     HaltRecord kept = record_for_flags(records(), changes, flagged, membership_.node() + to_string(store_.position()));
     if (!kept.keys.empty()) changes.push_back(std::move(kept));
 
-    FlaggedKeys released = records().listed();
-    released.insert(lifted.begin(), lifted.end());
+    to_release_.insert(records().listed().begin(), records().listed().end());
+    to_release_.insert(lifted.begin(), lifted.end());
     in_step_ = false;
     for (const protection::HaltId id : stored_.records.merge(changes)) {
         log_halt(*records().find(id));
@@ -158,25 +157,34 @@ Task<Result<std::uint64_t>> HaltStore::apply(std::vector<HaltRecord> changes, st
         if (!flagged.contains(key)) set.keys.push_back(key);
     }
     for (const protection::Halt& flag : flags) {
-        if (released.contains(flag.key) && !records().listed().contains(flag.key)) clear.keys.push_back(flag.key);
+        if (to_release_.contains(flag.key) && !records().listed().contains(flag.key)) clear.keys.push_back(flag.key);
     }
     std::ranges::sort(set.keys);
     const std::uint64_t changed = set.keys.size() + clear.keys.size();
-    const std::array commands{&set, &clear};
-    for (HaltCommand* flag_change : commands) {
-        if (flag_change->keys.empty()) continue;
-        Command command = std::move(*flag_change);
+    if (!set.keys.empty()) {
+        Command command = std::move(set);
         co_await store_.apply(std::move(command));
     }
+    const Result<void> saved = co_await save();
+    if (!clear.keys.empty()) {
+        Command command = std::move(clear);
+        co_await store_.apply(std::move(command));
+    }
+    to_release_.clear();
     in_step_ = true;
-    if (!unsaved_ || stored_.file.empty()) co_return changed;
+    if (!saved) co_return saved.error();
+    co_return changed;
+}
+
+Task<Result<void>> HaltStore::save() {
+    if (!unsaved_ || stored_.file.empty()) co_return success();
     auto work = [file = stored_.file, content = protection::HaltsFile{records().all()}] {
         return write_private_file(file, render(content));
     };
     const Result<void> written = co_await workers_.run(std::move(work));
     if (!written) co_return written.error();
     unsaved_ = false;
-    co_return changed;
+    co_return success();
 }
 
 }  // namespace holdfast::protector

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <set>
 #include <string>
+#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -61,7 +62,8 @@ private:
     const Membership& membership_;
     WorkerPool& workers_;
     std::set<protection::HaltId> from_operators_;
-    bool in_step_{false};  // every listed key has its flag
+    std::unordered_set<PublicKey> to_release_;  // flags to clear unless a record lists them; outlives a cancelled request
+    bool in_step_{false};                       // every listed key has its flag
     bool unsaved_{false};
     bool changing_{false};
     Notifier changed_;
@@ -69,6 +71,7 @@ private:
     [[nodiscard]] bool has_listed_keys() const { return !records().listed().empty(); }
     // `lifted`: keys whose flag is cleared unless a halt remains. The caller holds `changing_`.
     Task<Result<std::uint64_t>> apply(std::vector<protection::HaltRecord> changes, std::vector<PublicKey> lifted);
+    Task<Result<void>> save();
 };
 
 }  // namespace holdfast::protector
