@@ -1,6 +1,7 @@
 # Shared by the scripts in this directory: installs dependencies on Debian 12, Debian 13 or Ubuntu 24.04, and builds the
 # project.
-# Functions: install_packages, install_linters, install_mkdocs, install_promtool, install_axe, install_grafana_types, build PRESET [TARGET...]
+# Functions: install_packages, install_linters, install_mkdocs, install_promtool, install_chromium, install_axe, install_grafana_types,
+# build PRESET [TARGET...]
 HOLDFAST_ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
 # Debian 12's default Boost is too old, but it also packages a newer one.
@@ -61,6 +62,13 @@ install_promtool() {
     mkdir -p "$folder"
     (cd "$folder" && apt-get download -qq prometheus && dpkg -x prometheus_*.deb . && rm prometheus_*.deb) >"$folder.log" 2>&1 \
         || echo "cannot download promtool; see $folder.log"
+}
+
+# Installs Chromium for the tests of the status pages. Only Debian has it as an ordinary package; Ubuntu's is a snap.
+install_chromium() {
+    if [ -n "${HOLDFAST_CHROMIUM:-}" ] || command -v chromium google-chrome >/dev/null; then return 0; fi
+    if grep -qx 'ID=debian' /etc/os-release; then (install_packages chromium) || true; fi
+    command -v chromium >/dev/null || echo "cannot install Chromium, so the browser tests will be skipped; HOLDFAST_CHROMIUM can name a browser"
 }
 
 # Unpacks axe-core, an accessibility checker for web pages, into build/axe.

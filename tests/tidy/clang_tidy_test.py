@@ -1,6 +1,5 @@
 """Goal: C++ files that are not listed in older_sources.txt pass .clang-tidy. Method: many sources are checked as one translation unit, since
-nearly all of clang-tidy's time goes to their shared headers. Sources that define the same file-local name go into different batches.
-clang-tidy runs at low priority, so it adds little time next to tests that mostly wait for their chains."""
+nearly all of clang-tidy's time goes to their shared headers. Sources that define the same file-local name go into different batches."""
 import json
 import os
 import pathlib
@@ -16,7 +15,6 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 OLDER = pathlib.Path(__file__).with_name("older_sources.txt")
 PROGRAM = "clang-tidy-14"
 BATCH_SIZE = 250  # sources; takes 2 to 3 GB
-NICENESS = 15
 # The first check objects to including .cpp files. The others are aliases of enabled checks.
 DISABLED_CHECKS = "-bugprone-suspicious-include,-cert-dcl51-cpp,-cert-dcl37-c,-cert-dcl16-c,-cert-str34-c"
 # Fixtures may change shared globals, and the speed of building strings and vectors does not matter in tests.
@@ -108,8 +106,7 @@ class ClangTidy(unittest.TestCase):
         left_out = [DISABLED_CHECKS, DISABLED_IN_TESTS] if all(source.endswith("_test.cpp") for source in sources) else [DISABLED_CHECKS]
         done = subprocess.run([PROGRAM, "--quiet", f"--config-file={ROOT / '.clang-tidy'}", "--header-filter=.*",
                                f"--checks={','.join(left_out)}", str(self.united(sources)), "--", "-std=c++20", *self.flags],
-                              cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False,
-                              preexec_fn=lambda: os.nice(NICENESS))
+                              cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
         found = [(os.path.relpath(ROOT / match["file"].removeprefix(f"{self.folder}/"), ROOT), match)
                  for match in FOUND.finditer(done.stdout)]
         wrong = {file for file, match in found if match["check"] == "clang-diagnostic-error"}

@@ -1,5 +1,5 @@
 """Goal: the sources pass the linters. Method: clang-format on all C++ files, ruff on the Python files that are not listed in
-older_python.txt, and mypy on those of them that are not tests. scripts/test installs all three."""
+older_python.txt, and mypy on those of them that are not tests. `scripts/test lint` installs all three."""
 import os
 import pathlib
 import shutil
