@@ -1,0 +1,145 @@
+// What the judges need besides the chain and its messages: the acts of the world and its operator, the reference client's
+// views, and what the installation showed to the outside. Plain data; `Recording` contains it.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace holdfast::world {
+
+using Time = std::chrono::nanoseconds;  // since genesis
+
+// In place of an instance: a signer outside the installation.
+inline constexpr std::size_t kForeignSigner = 99;
+
+// Something that the world or the operator did. Never derived from the product's state.
+struct Act {
+    enum class Kind : std::uint8_t {
+        // `targets`: instances. All are down until their first kStart.
+        kStart,       // a new process
+        kDown,        // killed, powered off, frozen, or left without a usable configuration
+        kShutdown,    // asked to stop (SIGTERM); `end`: it has exited
+        kThaw,        // the frozen process continues
+        kCloned,      // its data is now on a machine with other hardware addresses
+        kPause,       // `holdfast pause`
+        kResume,      // `holdfast resume`, or the pause has expired
+        kMoveDuty,    // failover or failback to `targets`; `value`: 1 if forced
+        kLoadKeys,    // `keys` are now configured or enabled there
+        kRemoveKeys,  // `keys` were deleted or disabled there
+        // `targets`: protectors. All are down until their first kProtectorStart.
+        kProtectorStart,   // on its own database, which may be a restored copy
+        kProtectorRejoin,  // started without a database, to copy its peers' records
+        kProtectorNew,     // started with a new database, as a member of a new cluster
+        kProtectorDown,    // killed or powered off; also restored and not yet repaired as the manual says
+        kDiskHangs,
+        kDiskWorks,
+        kRecordsLost,  // its database was deleted or replaced by an older copy
+        kMembers,      // the protector cluster is now `targets`, with the quorum `value`
+        // No targets.
+        kImport,        // `keys` entered the installation, with or without history; kLoadKeys says where
+        kHalt,          // of `keys`, by the operator
+        kLift,          // of `keys`
+        kComplete,      // the operator declared all records complete
+        kFeeRecipient,  // of `keys` is now `value`, as Recording::Block::fee_recipient
+        kSlashed,       // the beacon nodes report `keys` as slashed; `value`: 1 with on-slashing = halt-all
+        kFalseReport,   // from `begin` to `end`, one beacon node falsely reports `keys` as slashed or live
+    };
+
+    Kind kind{};
+    Time begin{};  // the command was started
+    Time end{};    // it returned
+    std::uint64_t targets{0};  // bit mask
+    std::vector<std::uint64_t> keys{};
+    std::uint64_t value{0};
+    bool confirmed{true};  // false: the command failed or was interrupted, so it may or may not have had its effect
+
+    [[nodiscard]] bool hits(std::size_t target) const { return (targets >> target & 1U) != 0; }
+};
+
+// A block of any branch.
+struct ChainBlock {
+    Time time{};  // when it reached the first beacon node
+    std::uint64_t slot{0};
+    std::uint64_t parent{0};
+    bool canonical{false};  // on the final chain
+    // Keys whose attestation by kForeignSigner it includes, unless the installation signed the same data.
+    std::vector<std::uint64_t> foreign_keys{};
+};
+
+// What the reference client on an instance's machine saw in one slot.
+struct View {
+    struct Node {
+        std::uint64_t head{0};  // as the keys of Observations::chain
+        std::uint64_t source{0};
+        std::uint64_t target_root{0};
+        bool gossips{true};
+        bool prompt{false};  // synced at the start of the slot, and quick enough for a proposal
+    };
+    std::uint64_t slot{0};
+    std::size_t instance{0};
+    std::size_t configured_nodes{1};
+    std::size_t threshold{1};
+    std::vector<Node> nodes{};    // those that returned attestation data in time
+    std::uint64_t protectors{0};  // bit mask of those that responded
+    bool signer{true};            // the remote signer responded, or there is none
+};
+
+// The outcome figure of /status.
+struct ReportedOutcome {
+    Time time{};
+    std::size_t instance{0};
+    bool known{false};
+    std::uint64_t first_slot{0};
+    std::uint64_t last_slot{0};
+    std::uint64_t due{0};
+    std::uint64_t included{0};
+    std::uint64_t explained{0};  // the sum of the misses by reason
+};
+
+// The keys, fee recipients, halts and stops that the instances show, before and after every program was restarted.
+struct RestartCheck {
+    Time time{};
+    std::map<std::string, std::string> before;
+    std::map<std::string, std::string> after;
+};
+
+// A protector's decision on one key of a request, read from the network.
+struct Decision {
+    Time asked{};
+    Time time{};  // when the response left the protector
+    std::size_t client{0};  // an instance, or kForeignSigner
+    std::size_t protector{0};
+    std::uint64_t generation{0};
+    std::uint64_t key{0};
+    bool block{false};
+    std::uint64_t slot{0};
+    std::uint64_t source{0};
+    std::uint64_t target{0};
+    std::uint64_t message{0};  // equal for equal messages
+    std::uint64_t head{0};     // of an attestation
+    bool approved{false};
+};
+
+// A protector granted a generation.
+struct Grant {
+    Time time{};
+    std::size_t instance{0};
+    std::size_t protector{0};
+    std::uint64_t generation{0};
+};
+
+struct Observations {
+    std::vector<Act> acts;
+    std::map<std::uint64_t, ChainBlock> chain;  // by the first eight bytes of the root
+    std::vector<View> views;
+    std::vector<ReportedOutcome> outcomes;
+    std::vector<RestartCheck> restart_checks;
+    std::vector<Decision> decisions;
+    std::vector<Grant> grants;
+};
+
+}  // namespace holdfast::world
