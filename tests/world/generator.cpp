@@ -1,0 +1,317 @@
+#include "tests/world/generator.hpp"
+
+#include <algorithm>
+#include <bit>
+#include <initializer_list>
+#include <utility>
+
+namespace holdfast::world {
+
+namespace {
+
+using enum FaultKind;
+
+// The resolution of a scenario's text form.
+constexpr Time kTick = kSlotTime / 1000;
+
+class Generator {
+public:
+    explicit Generator(std::uint64_t seed) { scenario_.seed = seed; }
+
+    Scenario draw() {
+        draw_topology();
+        onset_ = start_of(kFirstSlot + 1) + slots(0, 8);
+        if (chance(2)) return scenario_;
+        if (chance(15)) draw_incident();
+        const std::size_t count = between(2, 3);
+        const bool primary_dies = chance(25);
+        if (primary_dies) primary_percent_ = 15;
+        while (scenario_.faults.size() + (primary_dies ? 1 : 0) < count) draw_fault();
+        if (primary_dies) draw_death_of_primary();
+        std::ranges::stable_sort(scenario_.faults, {}, &Fault::start);
+        return scenario_;
+    }
+
+    Scenario draw_cluster() {
+        draw_cluster_topology();
+        onset_ = start_of(kFirstSlot + 1) + slots(0, 5);
+        if (chance(2)) return scenario_;
+        if (scenario_.byzantine_max() > 0 && chance(60)) draw_byzantine_peers();
+        const std::size_t count = scenario_.faults.size() + between(scenario_.faults.empty() ? 1 : 0, 2);
+        while (scenario_.faults.size() < count) draw_cluster_fault();
+        // The last epoch shows the recovery.
+        const Time quiet_from = start_of(scenario_.end_slot() - kSlotsPerEpoch) - kTick;
+        for (Fault& fault : scenario_.faults) fault.length = std::min(fault.length, quiet_from - fault.start);
+        std::ranges::stable_sort(scenario_.faults, {}, &Fault::start);
+        return scenario_;
+    }
+
+private:
+    Scenario scenario_;
+    std::uint64_t draws_{0};
+    Time onset_{};                       // of the first fault
+    std::uint64_t primary_percent_{65};  // of the faults that strike one side
+
+    std::uint64_t between(std::uint64_t low, std::uint64_t high) {
+        return low + mix(scenario_.seed, ++draws_) % (high - low + 1);
+    }
+    bool chance(std::uint64_t percent) { return between(0, 99) < percent; }
+    template <class T>
+    T pick(std::initializer_list<T> choices) {
+        return choices.begin()[between(0, choices.size() - 1)];
+    }
+    std::uint64_t one_of(std::initializer_list<std::uint64_t> choices) { return pick(choices); }
+    Time slots(std::uint64_t low, std::uint64_t high) {
+        return kTick * static_cast<std::int64_t>(between(low * 1000, high * 1000));
+    }
+    std::size_t instance() { return scenario_.instances() == 1 || chance(primary_percent_) ? 0 : 1; }
+    [[nodiscard]] std::uint64_t all_nodes() const { return (std::uint64_t{1} << scenario_.node_count()) - 1; }
+
+    void draw_topology() {
+        scenario_.keys = between(0, 199) == 0 ? 1000 : one_of({1, 2, 8, 12, 16, 16, 16, 24, 24, 64});
+        scenario_.nodes[0] = one_of({1, 1, 1, 2, 2, 3, 3, 3, 4, 5});
+        scenario_.nodes[1] = chance(60) ? scenario_.nodes[0] : one_of({1, 1, 2, 3, 4, 5});
+        scenario_.shared_nodes = chance(25) ? 1 : 0;
+        if (scenario_.shared_nodes != 0) scenario_.nodes[1] = scenario_.nodes[0];
+        if (chance(5)) scenario_.nodes[1] = 0;
+        scenario_.protectors = one_of({1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 2, 2, 3, 3, 3, 3, 4, 5});
+        for (std::uint64_t& ms : scenario_.protector_ms) ms = one_of({1, 2, 2, 2, 10, 40, 150, 300});
+        scenario_.builder = chance(40) ? 1 : 0;
+        scenario_.remote_signer = scenario_.keys <= 24 && chance(20) ? 1 : 0;
+        scenario_.sync_committee = chance(10) ? 1 : 0;
+    }
+
+    // One node, all nodes of an instance, some of them, or every node.
+    std::uint64_t some_nodes() {
+        const std::vector<std::size_t> own = scenario_.nodes_of(instance());
+        std::uint64_t mask = std::uint64_t{1} << own[between(0, own.size() - 1)];
+        const std::uint64_t percent = one_of({0, 0, 50, 100, 100});
+        for (const std::size_t node : own) mask |= chance(percent) ? std::uint64_t{1} << node : 0;
+        if (chance(15)) mask |= between(0, all_nodes());
+        return chance(8) ? all_nodes() : mask;
+    }
+    // A split divides nodes by their client, not by their instance.
+    std::uint64_t split_nodes() {
+        std::uint64_t mask = between(1, all_nodes());
+        if (chance(40)) {
+            for (const std::size_t node : scenario_.nodes_of(between(0, scenario_.instances() - 1)))
+                mask |= std::uint64_t{1} << node;
+        }
+        return mask;
+    }
+    std::uint64_t some_protectors() {
+        const std::uint64_t one = std::uint64_t{1} << between(0, scenario_.protectors - 1);
+        return chance(60) ? one : between(1, (std::uint64_t{1} << scenario_.protectors) - 1);
+    }
+
+    void draw_fault() {
+        Fault fault;
+        fault.start = scenario_.faults.empty() ? onset_ : onset_ + slots(0, 11);
+        fault.length = chance(25) ? kTick * 20 + slots(0, 2) : slots(3, 30);
+        const std::uint64_t subject = between(0, 99);
+        if (subject < 33) {
+            draw_instance_fault(fault);
+        } else if (subject < 72) {
+            draw_node_fault(fault);
+        } else if (subject < 81) {
+            draw_protector_fault(fault);
+        } else {
+            draw_chain_fault(fault);
+        }
+        // The chain has one other branch.
+        if (fault.kind == kSplit && scenario_.find(kSplit, Time{}, Time::max()) != nullptr) return;
+        scenario_.faults.push_back(fault);
+    }
+
+    // The case that a pair exists for, while the other faults are active.
+    void draw_death_of_primary() {
+        const FaultKind kind = pick({kKill, kKill, kPowerOff});
+        const Time start = onset_ + slots(3, 12);
+        scenario_.faults.push_back({kind, 1, start, slots(12, 24), 0});
+    }
+
+    void draw_instance_fault(Fault& fault) {
+        fault.kind = pick({kKill, kKill, kKill, kPowerOff, kFreeze, kStop, kIsolate, kCutPair, kCutNodes, kCutProtectors});
+        if (scenario_.remote_signer != 0 && chance(50)) fault.kind = pick({kSignerDown, kSignerUnhealthy});
+        fault.targets = std::uint64_t{1} << instance();
+        if (fault.kind == kSignerUnhealthy && chance(50)) fault.targets = 3;
+        if (fault.kind == kCutProtectors) fault.amount = some_protectors();
+    }
+
+    void draw_node_fault(Fault& fault) {
+        fault.kind =
+            pick({kNodeDown, kStuck, kStuck, kSyncing, kOptimistic, kSlow, kSlowData, kStall, kNoEvents, kNoGossip, kSplit});
+        fault.targets = fault.kind == kSplit ? split_nodes() : some_nodes();
+        if (fault.kind == kSlow) fault.amount = one_of({300, 750, 1500, 2500, 5000, 8000});
+        if (fault.kind == kSlowData) fault.amount = between(1000, 3500);
+        if (fault.kind == kStall) fault.amount = between(1000, 4000);
+        if (fault.kind == kSplit) fault.amount = one_of({12, 50, 100});
+    }
+
+    void draw_protector_fault(Fault& fault) {
+        fault.kind = pick({kProtectorDown, kDiskHang});
+        fault.targets = some_protectors();
+    }
+
+    void draw_chain_fault(Fault& fault) {
+        fault.kind = pick({kEmptySlots, kEmptySlots, kSparse, kLateBlocks, kNoFinality, kReorg, kReorg, kHalt});
+        if (fault.kind == kEmptySlots) fault.length = slots(2, 14);
+        if (fault.kind == kSparse) fault.amount = one_of({12, 50, 80});
+        if (fault.kind == kLateBlocks) fault.amount = one_of({3200, 3800, 3900, 4500, 7000});
+        if (fault.kind == kReorg) fault.amount = one_of({1, 2, 4, 7, 12});
+        if (fault.kind == kReorg) fault.length = kSlotTime;
+        if (fault.kind == kHalt) fault.amount = between(1, scenario_.keys);
+    }
+
+    // Traffic grows with the square of the peers, so large clusters are drawn less often.
+    void draw_cluster_topology() {
+        scenario_.epochs = chance(15) ? 4 : 3;
+        scenario_.peers = one_of({3, 3, 3, 4, 4, 4, 4, 4, 4, 4, 4, 5, 5, 6, 7});
+        scenario_.peer_ms = one_of({2, 2, 40, 100, 150, 300, 300});
+        scenario_.keys = one_of({4, 8, 8, 12});
+        scenario_.nodes[0] = one_of({1, 1, 1, 1, 1, 1, 2, 3});
+        scenario_.protectors = one_of({1, 1, 1, 1, 1, 1, 1, 3});
+        scenario_.protector_ms[0] = one_of({2, 2, 2, 40});
+        scenario_.builder = chance(40) ? 1 : 0;
+        scenario_.sync_committee = chance(10) ? 1 : 0;
+    }
+
+    std::uint64_t peer_mask(std::size_t count) {
+        std::uint64_t mask = 0;
+        while (static_cast<std::size_t>(std::popcount(mask)) < count)
+            mask |= std::uint64_t{1} << between(0, scenario_.peers - 1);
+        return mask;
+    }
+    // Usually no more peers than the cluster can lose.
+    std::uint64_t some_peers() {
+        const std::size_t spare = scenario_.peers - scenario_.peer_threshold();
+        return peer_mask(between(1, chance(70) ? spare : scenario_.peers));
+    }
+    // A mask of some or all of the beacon nodes or protectors that belong to `peers`. Every peer has `each` of them.
+    std::uint64_t owned_by(std::uint64_t peers, std::size_t each) {
+        const std::uint64_t all = (std::uint64_t{1} << each) - 1;
+        std::uint64_t mask = 0;
+        for (std::size_t peer = 0; peer < scenario_.peers; ++peer) {
+            if ((peers >> peer & 1U) != 0) mask |= (chance(60) ? all : between(1, all)) << (peer * each);
+        }
+        return mask;
+    }
+
+    void draw_byzantine_peers() {
+        const std::uint64_t peers = peer_mask(scenario_.byzantine_max());
+        for (std::uint64_t kinds = between(1, 2); kinds > 0; --kinds) {
+            Fault fault{static_cast<FaultKind>(between(static_cast<std::uint64_t>(kPadding), kFaultKinds - 1)), peers, onset_};
+            fault.length = slots(8, 19);
+            if (fault.kind == kSilence) fault.amount = peer_mask(between(1, scenario_.peers));
+            scenario_.faults.push_back(fault);
+        }
+    }
+
+    void draw_cluster_fault() {
+        Fault fault;
+        fault.start = onset_ + slots(0, 6);
+        fault.length = chance(20) ? kTick * 20 + slots(0, 2) : slots(3, 18);
+        const std::uint64_t subject = between(0, 99);
+        if (subject < 25) {
+            fault.kind = pick({kKill, kKill, kPowerOff, kFreeze, kStop, kIsolate, kCutNodes, kCutPeers, kCutPeers, kCutPeers});
+            fault.targets = some_peers();
+            if (fault.kind == kCutPeers) fault.amount = peer_mask(between(1, scenario_.peers - 1));
+        } else if (subject < 45) {
+            draw_node_fault(fault);
+            fault.targets = owned_by(some_peers(), scenario_.nodes[0]);
+        } else if (subject < 62) {
+            fault.kind = pick({kWrongRecipient, kNoPublish});
+            fault.targets = owned_by(some_peers(), scenario_.nodes[0]);
+        } else if (subject < 79) {
+            // Long enough for the branches to justify different checkpoints.
+            fault = {kSplit, 0, onset_, slots(10, 19), one_of({12, 50, 50, 100})};
+            fault.targets = owned_by(peer_mask(between(1, scenario_.peers)), scenario_.nodes[0]);
+        } else if (subject < 85) {
+            fault.kind = pick({kProtectorDown, kDiskHang});
+            fault.targets = owned_by(some_peers(), scenario_.protectors);
+        } else {
+            draw_chain_fault(fault);
+        }
+        if (fault.kind == kHalt || (fault.kind == kSplit && scenario_.find(kSplit, Time{}, Time::max()) != nullptr)) return;
+        scenario_.faults.push_back(fault);
+    }
+
+    // Historical incidents, shortened to a few epochs.
+    void draw_incident() {
+        const auto add = [this](FaultKind kind, std::uint64_t targets, Time after, Time length, std::uint64_t amount) {
+            scenario_.faults.push_back({kind, targets, onset_ + after, length, amount});
+        };
+        const std::uint64_t nodes = some_nodes();
+        const Time length = slots(16, 24);
+        switch (between(0, 6)) {
+            case 0:  // Holesky, February 2025: the invalid branch justifies, the valid one has a block in eight slots
+                scenario_.epochs = 5;
+                return add(kSplit, split_nodes(), {}, length, 12);
+            case 1:  // its aftermath: validators that attested on the invalid branch are locked out
+                scenario_.epochs = 6;
+                add(kSplit, all_nodes(), {}, length, 50);
+                return add(kNoFinality, 0, {}, start_of(48), 0);
+            case 2:  // May 2023: half the blocks missing, no finality, overloaded nodes
+                add(kSparse, 0, {}, length, 50);
+                add(kNoFinality, 0, {}, length, 0);
+                return add(kSlow, nodes, {}, length, between(1000, 8000));
+            case 3:  // December 2025: a fifth of the blocks missing, one client overloaded
+                add(kSparse, 0, {}, length, 80);
+                return add(kSlow, nodes, {}, length, between(1000, 8000));
+            case 4:  // January 2024: an execution client rejects a valid block, on one node and then on others
+                add(pick({kStuck, kOptimistic}), std::uint64_t{1} << between(0, scenario_.node_count() - 1), {}, length, 0);
+                return add(kStuck, nodes, start_of(kSlotsPerEpoch), length, 0);
+            case 5: {  // a long gap
+                const std::uint64_t gap = one_of({9, 9, 12, 33});
+                if (gap > 12) scenario_.epochs = 7;
+                return add(kEmptySlots, 0, {}, start_of(gap), 0);
+            }
+            default:  // a reorg deeper than an epoch
+                return add(kReorg, 0, start_of(kSlotsPerEpoch), kSlotTime, between(7, 14));
+        }
+    }
+};
+
+// All scenarios that are one step simpler.
+std::vector<Scenario> simpler_than(const Scenario& scenario) {
+    std::vector<Scenario> all;
+    const auto offer = [&](const std::function<void(Scenario&)>& change) {
+        Scenario other = scenario;
+        change(other);
+        if (to_text(other) != to_text(scenario) && why_invalid(other).empty()) all.push_back(std::move(other));
+    };
+    for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
+        offer([i](Scenario& s) { s.faults.erase(s.faults.begin() + static_cast<std::ptrdiff_t>(i)); });
+    }
+    offer([](Scenario& s) { s.keys = Scenario{}.keys; });
+    offer([](Scenario& s) { s.peer_ms = Scenario{}.peer_ms; });
+    offer([](Scenario& s) { s.peers -= s.peers > kPeersMin ? 1 : 0; });
+    offer([](Scenario& s) { s.protectors = 1; });
+    offer([](Scenario& s) { s.protector_ms = Scenario{}.protector_ms; });
+    offer([](Scenario& s) { s.builder = s.sync_committee = 0; });
+    offer([](Scenario& s) { s.remote_signer = 0; });
+    offer([](Scenario& s) { s.nodes[1] = std::min<std::uint64_t>(s.nodes[1], 1); });
+    offer([](Scenario& s) { s.nodes[0] = 1; });
+    for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
+        const std::uint64_t half = slot_at(scenario.faults[i].length) / 2;
+        if (half > 0) offer([i, half](Scenario& s) { s.faults[i].length = start_of(half); });
+    }
+    return all;
+}
+
+}  // namespace
+
+Scenario generate(std::uint64_t seed) { return Generator{seed}.draw(); }
+
+Scenario generate_cluster(std::uint64_t seed) { return Generator{seed}.draw_cluster(); }
+
+Scenario shrink(Scenario scenario, const std::function<bool(const Scenario&)>& fails) {
+    for (;;) {
+        std::vector<Scenario> candidates = simpler_than(scenario);
+        const auto found = std::ranges::find_if(candidates, fails);
+        if (found == candidates.end()) return scenario;
+        scenario = std::move(*found);
+    }
+}
+
+}  // namespace holdfast::world

@@ -1,0 +1,263 @@
+// A scenario as plain data: a topology, the faults injected into it, and the operator's actions. Its text form replays it
+// exactly.
+#pragma once
+
+#include <array>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace holdfast::world {
+
+using Time = std::chrono::nanoseconds;  // since genesis
+
+inline constexpr Time kSlotTime = std::chrono::seconds{12};
+inline constexpr std::uint64_t kSlotsPerEpoch = 8;
+// The programs are installed in the chain's second epoch, where new keys and databases need no wait.
+inline constexpr std::uint64_t kInstallSlot = 2 * kSlotsPerEpoch - 3;
+// The first slot that is judged, and in which a fault or action may begin.
+inline constexpr std::uint64_t kFirstSlot = 4 * kSlotsPerEpoch;
+// After the last judged slot, so that its attestations can be included.
+inline constexpr std::uint64_t kTrailingSlots = 2;
+// Instance 0 is the primary, instance 1 the secondary.
+inline constexpr std::size_t kInstances = 2;
+// Of one installation, including those that the operator adds.
+inline constexpr std::size_t kProtectorsMax = 6;
+// In a distributed validator cluster each peer is one instance, with its own beacon nodes and protectors.
+inline constexpr std::size_t kPeersMin = 3;
+inline constexpr std::size_t kPeersMax = 7;
+// A fee recipient that no key has.
+inline constexpr std::uint64_t kWrongFeeRecipient = 0xEE;
+
+[[nodiscard]] constexpr Time start_of(std::uint64_t slot) { return kSlotTime * static_cast<std::int64_t>(slot); }
+[[nodiscard]] constexpr std::uint64_t slot_at(Time time) { return static_cast<std::uint64_t>(time / kSlotTime); }
+// "35+04.120": the slot, and seconds into it.
+[[nodiscard]] std::string time_text(Time time);
+// "primary" or "secondary".
+[[nodiscard]] std::string instance_name(std::size_t instance);
+
+// A hash of two numbers, for choices that must not depend on the order of events.
+[[nodiscard]] constexpr std::uint64_t mix(std::uint64_t a, std::uint64_t b) {
+    std::uint64_t x = a * 0x9E3779B97F4A7C15U + b + 0x632BE59BD9B4E019U;
+    x = (x ^ (x >> 30U)) * 0xBF58476D1CE4E5B9U;
+    x = (x ^ (x >> 27U)) * 0x94D049BB133111EBU;
+    return x ^ (x >> 31U);
+}
+
+// docs/develop/scenarios.md describes each.
+enum class FaultKind : std::uint8_t {
+    // `targets` are instances.
+    kKill,
+    kKillAtApproval,  // the kill follows the next response of a protector to a request for approval
+    kPowerOff,
+    kFreeze,
+    kStop,
+    kIsolate,
+    kCutPair,
+    kCutNodes,
+    kCutProtectors,  // `amount`: bit mask of the protectors
+    kLoseResponses,  // `amount`: bit mask of the protectors, which still receive the requests
+    kLossy,          // `amount`: percent of the messages to and from the protectors and the other instance
+    kDelayed,        // `amount`: the longest delay of those messages, in milliseconds
+    kDuplicated,     // `amount`: milliseconds after which each request for approval is sent again
+    kClockAhead,     // `amount`: milliseconds
+    kClockBehind,    // `amount`: milliseconds
+    kLoseData,       // the instance is down, and returns with an empty data directory
+    kRestoreData,    // the same, with the data directory of `amount` slots before
+    kEmptyFile,      // `amount`: a DamagedFile
+    kMissingFile,    // `amount`: a DamagedFile
+    kClone,          // a copy of the machine runs; `amount` 1: with copies of the protectors
+    kSignerDown,
+    kSignerUnhealthy,
+    // `targets` are beacon nodes.
+    kNodeDown,
+    kStuck,
+    kSyncing,
+    kOptimistic,
+    kSlow,      // `amount`: milliseconds for each request
+    kSlowData,  // `amount`: milliseconds for attestation data
+    kStall,     // `amount`: milliseconds from second 8 of each slot
+    kNoEvents,
+    kNoGossip,
+    kSplit,  // the targets follow an invalid branch; `amount`: percent of slots with a block on the valid one
+    // `targets` are protectors.
+    kProtectorDown,
+    kDiskHang,
+    kCutMembers,            // from the other protectors
+    kProtectorClockAhead,   // `amount`: milliseconds
+    kProtectorClockBehind,  // `amount`: milliseconds
+    kLoseDisk,              // the protector is down, and returns without a database; `amount` 1: started with --init by mistake
+    kRestoreDisk,           // the same, with the data directory of `amount` slots before
+    // No targets.
+    kEmptySlots,
+    kSparse,      // `amount`: percent of slots with a block
+    kLateBlocks,  // `amount`: milliseconds into the slot
+    kNoFinality,
+    kReorg,               // `amount`: depth in slots
+    kHalt,                // `amount`: number of keys
+    kSecondSigner,        // `amount`: number of keys with which another client attests
+    kSecondInstallation,  // `amount`: number of keys with which another Holdfast installation starts
+    kConflicts,           // a client of the protectors requests messages that conflict with signed ones
+    // Only in clusters. `targets` are beacon nodes.
+    kWrongRecipient,
+    kNoPublish,
+    // Only in clusters. `targets` are peers.
+    kCutPeers,  // `amount`: bit mask of the peers at the other end
+    // The same, and the targets are Byzantine.
+    kPadding,
+    kEquivocation,
+    kFarRounds,
+    kBadPartials,
+    kForeignValues,
+    kGarbage,
+    kReplays,
+    kSilence,  // `amount`: bit mask of the peers that get only heartbeats
+};
+inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::kSilence) + 1;
+[[nodiscard]] constexpr bool is_byzantine(FaultKind kind) { return kind >= FaultKind::kPadding; }
+[[nodiscard]] std::string_view name_of(FaultKind kind);
+
+// The files of an instance that kEmptyFile and kMissingFile damage. The operator restores the first two when the fault ends.
+enum class DamagedFile : std::uint8_t {
+    kProposerSettings,
+    kFolderSettings,
+    kKeyRegistry,
+    kKeyRegistryCopy,
+    kHalts,
+    kDuties,
+};
+inline constexpr std::size_t kDamagedFiles = static_cast<std::size_t>(DamagedFile::kDuties) + 1;
+
+struct Fault {
+    FaultKind kind{};
+    std::uint64_t targets{0};  // bit mask
+    Time start{};
+    Time length{};
+    std::uint64_t amount{0};
+
+    [[nodiscard]] Time end() const { return start + length; }
+    [[nodiscard]] bool hits(std::size_t target) const { return (targets >> target & 1U) != 0; }
+    [[nodiscard]] bool overlaps(Time from, Time to) const { return start <= to && from < end(); }
+};
+
+// What the operator does, by the manual. docs/develop/scenarios.md describes each.
+enum class ActionKind : std::uint8_t {
+    // `target` is an instance.
+    kFailover,  // `amount` 1: forced
+    kFailback,  // `amount` 1: forced
+    kPause,     // `amount`: slots; 0: until kResume
+    kResume,
+    kMaintain,  // planned maintenance of its machine, for `amount` slots
+    kDismiss,
+    kBackupRestore,  // a key backup, the loss of all machines `amount` slots later, and a new installation from the backup
+    // The same, with `keys`.
+    kImport,     // into the key folders; `amount`: a History
+    kApiImport,  // through the Keymanager API; `amount`: a History
+    kDelete,     // `amount` 1: another client then uses the keys
+    kDisable,
+    kEnable,
+    kSetFee,       // in the scenario's FeeSource; `amount`: the fee recipient
+    kApiSetFee,    // `amount`: the fee recipient; 0 removes the setting
+    kApiSettings,  // sets the gas limit and graffiti; `amount` 0 removes them
+    // No target.
+    kSetDefaultFee,  // `amount`: the fee recipient
+    kHalt,           // of `keys`
+    kLift,           // of `keys`
+    kLiftAll,
+    kComplete,
+    kEndWait,
+    kImportExport,  // exports the records, and imports that file `amount` slots later
+    kRestartProtectors,
+    kAddProtector,
+    kSetQuorum,  // to the other valid size
+    kRenewCertificates,
+    kRestartAll,
+    // `target` is a protector.
+    kRemoveProtector,
+    kReplaceProtector,
+};
+inline constexpr std::size_t kActionKinds = static_cast<std::size_t>(ActionKind::kReplaceProtector) + 1;
+[[nodiscard]] std::string_view name_of(ActionKind kind);
+
+// The slashing-protection data that accompanies an import.
+enum class History : std::uint8_t { kCurrent, kStale, kNone };
+// Where the per-key fee recipients are configured.
+enum class FeeSource : std::uint8_t { kFile, kFolder, kUrl };
+
+// The operator does one thing at a time, so an action may begin later than `start`. One that does not apply is skipped.
+struct Action {
+    ActionKind kind{};
+    std::size_t target{0};
+    Time start{};
+    std::uint64_t amount{0};
+    std::uint64_t keys{0};  // bit mask
+};
+
+struct Scenario {
+    std::uint64_t seed{1};  // determines everything else: shufflings, block times, client behaviour
+    std::uint64_t epochs{4};
+    std::uint64_t keys{16};
+    std::array<std::uint64_t, kInstances> nodes{1, 1};  // 0 for the secondary: there is none
+    std::uint64_t shared_nodes{0};                      // 1: both instances use the primary's nodes
+    std::uint64_t protectors{1};
+    std::array<std::uint64_t, kInstances> protector_ms{2, 2};  // round trip to the protectors
+    std::uint64_t builder{0};
+    std::uint64_t remote_signer{0};
+    std::uint64_t sync_committee{0};
+    std::uint64_t extra_quorum{0};  // 1: the quorum is one more than a majority
+    std::uint64_t shared{0};        // 1: the protectors are in shared mode, and both instances are primaries
+    std::uint64_t bootstrap{0};     // 1: the protectors always start with --bootstrap
+    std::uint64_t enrolment{0};     // 1: the protectors refuse unknown validators
+    std::uint64_t tls{0};
+    std::uint64_t halt_all{0};    // on-slashing
+    std::uint64_t earnings{0};    // 1: the instances record them
+    std::uint64_t fee_source{0};  // a FeeSource
+    std::uint64_t api_keys{0};    // the first keys, which are installed through the Keymanager API
+    std::uint64_t spare_keys{0};  // the last keys, which another client uses until they are imported
+    // If not 0, the size of the DV cluster. Each has `nodes[0]` beacon nodes, and `protectors` at `protector_ms[0]`.
+    std::uint64_t peers{0};
+    std::uint64_t peer_ms{2};  // the longest round trip between two peers
+    std::vector<Fault> faults;
+    std::vector<Action> actions;
+
+    [[nodiscard]] bool is_cluster() const { return peers != 0; }
+    // The number of peers that must agree on a value and sign it.
+    [[nodiscard]] std::size_t peer_threshold() const { return (2 * peers + 2) / 3; }
+    [[nodiscard]] std::size_t byzantine_max() const { return (peers - 1) / 3; }
+    // Whether a Byzantine fault of this peer is active at some time from `from` to `to`.
+    [[nodiscard]] bool byzantine(std::size_t peer, Time from = {}, Time to = Time::max()) const;
+    [[nodiscard]] std::size_t instances() const;
+    [[nodiscard]] std::string name(std::size_t instance) const;
+    [[nodiscard]] std::size_t node_count() const;
+    [[nodiscard]] std::size_t protector_count() const { return is_cluster() ? peers * protectors : protectors; }
+    // An instance uses `protectors` protectors from this one on.
+    [[nodiscard]] std::size_t first_protector(std::size_t instance) const { return is_cluster() ? instance * protectors : 0; }
+    [[nodiscard]] std::vector<std::size_t> nodes_of(std::size_t instance) const;
+    [[nodiscard]] std::size_t threshold(std::size_t instance) const { return nodes_of(instance).size() / 2 + 1; }
+    [[nodiscard]] std::size_t quorum() const { return protectors / 2 + 1 + extra_quorum; }
+    // The first slot that is not judged.
+    [[nodiscard]] std::uint64_t end_slot() const { return kFirstSlot + epochs * kSlotsPerEpoch; }
+    // At first. Every third key has a fee recipient of its own, and outside clusters every fourth never uses builders.
+    [[nodiscard]] static std::uint64_t fee_recipient(std::uint64_t key) { return key % 3 == 1 ? 2 + key % 200 : 1; }
+    [[nodiscard]] bool uses_builder(std::uint64_t key) const { return builder != 0 && (is_cluster() || key % 4 != 3); }
+
+    // A fault of this kind that is active at some time from `from` to `to`; null if there is none.
+    [[nodiscard]] const Fault* find(FaultKind kind, Time from, Time to) const;
+    [[nodiscard]] const Fault* find(FaultKind kind, std::size_t target, Time from, Time to) const;
+};
+
+// "seed=7 keys=16 ... kill:1@35.25+8 do-delete:0@36k5". A fault is KIND:TARGETS@START+LENGTH[xAMOUNT], and an action is
+// do-KIND:TARGET@START[xAMOUNT][kKEYS]. Times are in slots.
+[[nodiscard]] std::string to_text(const Scenario& scenario);
+[[nodiscard]] std::string to_text(const Fault& fault);
+[[nodiscard]] std::string to_text(const Action& action);
+// Omitted settings keep their defaults. Returns nullopt if the text is malformed or out of range.
+[[nodiscard]] std::optional<Scenario> parse_scenario(const std::string& text);
+// Why the faults do not fit the topology or its fault model; empty if they do.
+[[nodiscard]] std::string why_invalid(const Scenario& scenario);
+
+}  // namespace holdfast::world
