@@ -1,0 +1,12 @@
+# Scenario definitions. This module contains no product code.
+holdfast_module(world_scenario SOURCES generator.cpp scenario.cpp)
+
+# The chain, and what all parts of a run share.
+
+# The installation and its operator.
+
+# The judges and the reference client.
+
+# Distributed validator clusters.
+
+# The programs.

@@ -1,0 +1,49 @@
+#include "tests/world/world.hpp"
+
+#include <algorithm>
+#include <iomanip>
+#include <iostream>
+
+namespace holdfast::world {
+
+World::World(Scenario to_run, std::filesystem::path its_directory, bool with_trace)
+    : scenario{std::move(to_run)},
+      directory{std::move(its_directory)},
+      tracing{with_trace},
+      system{System::create(kGenesis, start_of(kInstallSlot), scenario.seed)} {
+    for (std::size_t instance = 0; instance < std::max(kInstances, scenario.instances()); ++instance) {
+        system.add_machine(scenario.name(instance));
+    }
+    chain_ = std::make_unique<BeaconChain>(*this);
+}
+
+std::size_t World::instance_on(const Machine& machine) const {
+    return machine.index < std::max(kInstances, scenario.instances()) ? machine.index : kForeignSigner;
+}
+
+void World::trace(std::string_view who, std::string_view text) const {
+    if (!tracing) return;
+    std::cout << time_text(now()) << ' ' << std::left << std::setw(10) << who << ' ' << text << std::endl;
+}
+
+void World::apply_faults() {
+    for (const auto& apply : fault_handlers_) apply();
+}
+
+void World::run() {
+    for (const Fault& fault : scenario.faults) {
+        scheduler().at(fault.start, [this, &fault] {
+            trace("FAULT", to_text(fault) + " begins");
+            apply_faults();
+        });
+        scheduler().at(fault.end(), [this, &fault] {
+            trace("FAULT", to_text(fault) + " ends");
+            apply_faults();
+        });
+    }
+    scheduler().at(now(), [this] { apply_faults(); });
+    scheduler().run_until(start_of(scenario.end_slot() + kTrailingSlots) - kSlotTime / 2);
+    for (const auto& complete : end_handlers_) complete();
+}
+
+}  // namespace holdfast::world
