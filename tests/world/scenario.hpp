@@ -83,6 +83,13 @@ enum class FaultKind : std::uint8_t {
     kStall,     // `amount`: milliseconds from second 8 of each slot
     kNoEvents,
     kNoGossip,
+    kPartialGossip,  // `amount`: percent of attestations lost in each direction
+    kLag,            // `amount`: milliseconds by which blocks are imported later
+    kNodeErrors,     // `amount`: percent of requests that return 500
+    kFalseLiveness,
+    kFalseSlashing,      // `amount`: number of keys
+    kFalseAttestations,  // its blocks contain attestations that our keys never signed
+    kWrongCheckpoints,
     kSplit,  // the targets follow an invalid branch; `amount`: percent of slots with a block on the valid one
     // `targets` are protectors.
     kProtectorDown,
@@ -208,6 +215,9 @@ struct Scenario {
     std::uint64_t builder{0};
     std::uint64_t remote_signer{0};
     std::uint64_t sync_committee{0};
+    std::uint64_t slasher{0};       // slots until a slashable pair is slashed; 0: never
+    std::uint64_t clients{0};       // 1: the beacon nodes imitate a mix of consensus clients
+    std::uint64_t gloas{0};         // its first epoch; 0: never
     std::uint64_t extra_quorum{0};  // 1: the quorum is one more than a majority
     std::uint64_t shared{0};        // 1: the protectors are in shared mode, and both instances are primaries
     std::uint64_t bootstrap{0};     // 1: the protectors always start with --bootstrap
