@@ -7,6 +7,9 @@ holdfast_module(world_scenario SOURCES generator.cpp scenario.cpp)
 
 # The judges and the reference client.
 
+# The blst mock.
+add_subdirectory(bls)
+
 # Distributed validator clusters.
 
 # The programs.
