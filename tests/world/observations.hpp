@@ -28,6 +28,7 @@ struct Act {
         kPause,       // `holdfast pause`
         kResume,      // `holdfast resume`, or the pause has expired
         kMoveDuty,    // failover or failback to `targets`; `value`: 1 if forced
+        kDismiss,     // `holdfast protection dismiss` of their disputes
         kLoadKeys,    // `keys` are now configured or enabled there
         kRemoveKeys,  // `keys` were deleted or disabled there
         // `targets`: protectors. All are down until their first kProtectorStart.
@@ -44,14 +45,15 @@ struct Act {
         kHalt,          // of `keys`, by the operator
         kLift,          // of `keys`
         kComplete,      // the operator declared all records complete
+        kEndWait,       // `holdfast protection resume`
         kFeeRecipient,  // of `keys` is now `value`, as Recording::Block::fee_recipient
         kSlashed,       // the beacon nodes report `keys` as slashed; `value`: 1 with on-slashing = halt-all
         kFalseReport,   // from `begin` to `end`, one beacon node falsely reports `keys` as slashed or live
     };
 
     Kind kind{};
-    Time begin{};  // the command was started
-    Time end{};    // it returned
+    Time begin{};              // the command was started
+    Time end{};                // it returned
     std::uint64_t targets{0};  // bit mask
     std::vector<std::uint64_t> keys{};
     std::uint64_t value{0};
@@ -110,7 +112,7 @@ struct RestartCheck {
 // A protector's decision on one key of a request, read from the network.
 struct Decision {
     Time asked{};
-    Time time{};  // when the response left the protector
+    Time time{};            // when the response left the protector
     std::size_t client{0};  // an instance, or kForeignSigner
     std::size_t protector{0};
     std::uint64_t generation{0};
