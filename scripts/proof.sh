@@ -26,6 +26,38 @@ in_machines() {
     exec unshare --net --mount --pid --fork --kill-child --mount-proc python3 -m "$@"
 }
 
+# Builds the last release, unless HOLDFAST_OLDER_BIN names a directory of older programs.
+build_older_release() {
+    local release=5114cf6 sources
+    [ -z "${HOLDFAST_OLDER_BIN:-}" ] || return 0
+    sources=$HOLDFAST_ROOT/build/older/$release
+    if [ ! -d "$sources" ]; then
+        git -C "$HOLDFAST_ROOT" cat-file -e "$release^{commit}" 2>/dev/null || die "commit $release is not in this clone's history: run git fetch --unshallow"
+        mkdir -p "$sources.new"
+        git -C "$HOLDFAST_ROOT" archive "$release" | tar -x -C "$sources.new"
+        mv "$sources.new" "$sources"
+    fi
+    install_packages >&2
+    (HOLDFAST_ROOT=$sources && build release holdfast-protector holdfast-primary holdfast-secondary holdfast) >&2
+    export HOLDFAST_OLDER_BIN=$sources/build/release/bin
+}
+
+# prove_packages MODULE ARGUMENT...: runs the module on booted machines. Without --packages, it first builds Debian packages from
+# the programs in HOLDFAST_BIN, or else from the sources.
+prove_packages() {
+    local release made=$HOLDFAST_ROOT/build/packages/prebuilt
+    offer_help "$@"
+    install_packages dpkg-dev apt-utils gnupg mmdebstrap systemd-container iproute2 >&2
+    if [[ " $* " == *" --packages"[\ =]* ]]; then in_machines "$@"; fi
+    if [[ " $* " =~ \ --release[\ =]([^ ]+) ]]; then release=${BASH_REMATCH[1]}; fi
+    if [ -n "${HOLDFAST_BIN:-}" ] && [ -z "${release:-}" ]; then
+        "$HOLDFAST_ROOT/scripts/release" --programs "$HOLDFAST_BIN" --only packages --output "$made" >&2
+        in_machines "$@" --packages "$made"
+    fi
+    "$HOLDFAST_ROOT/scripts/package" ${release:+--release "$release"} >&2
+    in_machines "$@"
+}
+
 # prove MODULE ARGUMENT...
 prove() {
     local word tool
@@ -37,9 +69,9 @@ prove() {
     # These variables are space-separated lists.
     # shellcheck disable=SC2086
     {
-        if [ -z "${HOLDFAST_BIN:-}" ] || [ -n "$machines" ]; then install_packages $packages; fi
+        if [ -z "${HOLDFAST_BIN:-}" ] || [ -n "$packages" ]; then install_packages $packages; fi
+        for tool in $tools; do "$tool"; done
         if [ -z "${HOLDFAST_BIN:-}" ]; then
-            for tool in $tools; do "$tool"; done
             build release $targets
             export HOLDFAST_BIN=$HOLDFAST_ROOT/build/release/bin
         fi

@@ -17,12 +17,11 @@ import time
 from collections.abc import Callable
 from typing import Any
 
-from scenarios.prove_keystores import LIGHT, ORDINARY, write_keystores
-
 from . import http_json
 from .cluster import Chain, program
 from .processes import ProcessError, Run, wait_until
 from .proof import conclude
+from .scrypt_keystores import LIGHT, ORDINARY, write_keystores
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 IMAGE = "holdfast:latest"

@@ -12,7 +12,7 @@ from . import http_json
 from .cluster import ROOT, Chain, Instance, program
 from .debian import Machines, make_bridge
 from .processes import ProcessError, wait_until
-from scenarios.prove_keystores import ORDINARY, write_keystores
+from .scrypt_keystores import ORDINARY, write_keystores
 from .slot_book import SlotBook
 
 PACKAGING = os.path.join(ROOT, "packaging", "systemd")

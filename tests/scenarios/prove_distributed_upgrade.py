@@ -2,8 +2,8 @@
 
 The older release creates four nodes with TLS connections, each with its own protector and beacon node. The cluster proposes
 every block. One node at a time gets the current protector and validator client, at a random moment of a slot, as
-docs/integrate/distributed-network.md describes. Then node 0 is rolled back and upgraded again. In each mixed state another node
-is stopped for a few slots, so that the remaining old and new nodes must all work together.
+docs/integrate/distributed-network.md describes. Then the validator client of node 0 is rolled back and upgraded again. In each
+mixed state another node is stopped for a few slots, so that the remaining old and new nodes must all work together.
 
 It passes if the chain shows every duty of every kind, nothing is slashable, and no node reports a protocol violation or a
 rejected frame.
@@ -40,17 +40,16 @@ REJECTED = re.compile(r'^(?:holdfast_node_misdeeds_total\{.*\}|holdfast_node_req
 def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="scripts/prove distributed-upgrade", description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--older-bin", required=True, metavar="DIR", help="the directory with the older release's programs")
     parser.add_argument("--slot-ms", type=int, default=4000, metavar="MS", help="length of a slot (default 4000)")
     parser.add_argument("--validators", type=int, default=64, help="default 64")
     parser.add_argument("--seed", type=int, default=1, help="seed for the restart times (default 1)")
     parser.add_argument("--json", action="store_true", help="print only the JSON line")
     parser.add_argument("--keep-logs", action="store_true", help="keep the programs' logs")
     options = parser.parse_args()
-    options.older_bin = os.path.abspath(options.older_bin)
+    options.older_bin = os.path.abspath(os.environ["HOLDFAST_OLDER_BIN"])
     missing = [name for name in PROGRAMS if not os.access(os.path.join(options.older_bin, name), os.X_OK)]
     if missing:
-        parser.error(f"--older-bin {options.older_bin}: {', '.join(missing)} not found there")
+        parser.error(f"HOLDFAST_OLDER_BIN={options.older_bin}: {', '.join(missing)} not found there")
     return options
 
 
@@ -131,10 +130,11 @@ class RollingUpgrade:
 
     def _install(self, node: ShareNode, folder: str) -> None:
         self._stop(node)
+        # A protector is never rolled back: the older one refuses the upgraded database.
+        for protector in node.protectors.members:
+            protector.process.stop()
+            protector.restart()
         with programs_of(folder):
-            for protector in node.protectors.members:
-                protector.process.stop()
-                protector.restart()
             node.instance.argv[0] = program("holdfast-primary")
         self._start(node)
         self._say(f"slot {self._chain.time.slot()}: node {node.number} runs the programs of {folder}")

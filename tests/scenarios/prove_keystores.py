@@ -8,27 +8,21 @@ Prints one JSON line at the end. Exits 0 only if that goal is met, the first sta
 alone, and the second at most as long as five derivations.
 """
 import argparse
-import concurrent.futures
-import hashlib
 import json
 import os
-import subprocess
 import sys
 import time
 
 from harness.cluster import Chain, Cluster
 from harness.processes import Run
 from harness.proof import conclude
+from harness.scrypt_keystores import LIGHT, ORDINARY, scrypt_alone, write_keystores
 from harness.signer import Signer, fork_versions
 
 from .prove_signer_speed import peak_bytes
 
-ORDINARY, LIGHT = 1 << 18, 2  # scrypt's n
 MANY = 10_000
 GOAL_START, GOAL_AGAIN, GOAL_REST = 1.15, 5.0, 0.01
-PASSWORD = b"correct horse battery staple"
-# The order of the BLS12-381 scalar field.
-ORDER = 0x73EDA753299D7D483339D80809A1D80553BDA402FFFE5BFEFFFFFFFF00000001
 
 
 def arguments() -> argparse.Namespace:
@@ -40,51 +34,6 @@ def arguments() -> argparse.Namespace:
     if not 4 <= options.keystores <= MANY:
         parser.error(f"--keystores must be from 4 to {MANY}")
     return options
-
-
-def derive(salt: bytes, n: int) -> bytes:
-    return hashlib.scrypt(PASSWORD, salt=salt, n=n, r=8, p=1, maxmem=1 << 30, dklen=32)
-
-
-def scrypt_alone(times: int) -> float:
-    """The seconds that this many derivations take on all cores."""
-    with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        begun = time.monotonic()
-        for _ in pool.map(lambda number: derive(number.to_bytes(32, "big"), ORDINARY), range(times)):
-            pass
-        return time.monotonic() - begun
-
-
-def secret(index: int) -> bytes:
-    """The secret key of the simulated chain's validator with this index."""
-    return (int.from_bytes(hashlib.sha256(index.to_bytes(32, "little")).digest(), "little") % ORDER).to_bytes(32, "big")
-
-
-def aes_ctr(key: bytes, counter: bytes, data: bytes) -> bytes:
-    argv = ["openssl", "enc", f"-aes-{8 * len(key)}-ctr", "-K", key.hex(), "-iv", counter.hex()]
-    return subprocess.run(argv, input=data, stdout=subprocess.PIPE, check=True).stdout
-
-
-def write_keystores(folder: str, sources: str, count: int, n: int) -> None:
-    """Re-encrypts the chain's first `count` keystores with scrypt. They share password, salt and nonce, so one derivation
-    suffices."""
-    os.mkdir(folder)
-    salt, nonce = os.urandom(32), os.urandom(16)
-    key = derive(salt, n)
-    stream = aes_ctr(key[:16], nonce, bytes(32))
-    for index in range(count):
-        name = f"keystore-{index:04}.json"
-        with open(os.path.join(sources, name)) as file:
-            keystore = json.load(file)
-        cipher = bytes(left ^ right for left, right in zip(secret(index), stream, strict=True))
-        keystore["crypto"] = {
-            "kdf": {"function": "scrypt", "params": {"dklen": 32, "n": n, "r": 8, "p": 1, "salt": salt.hex()}, "message": ""},
-            "checksum": {"function": "sha256", "params": {}, "message": hashlib.sha256(key[16:] + cipher).hexdigest()},
-            "cipher": {"function": "aes-128-ctr", "params": {"iv": nonce.hex()}, "message": cipher.hex()}}
-        with open(os.open(os.path.join(folder, name), os.O_WRONLY | os.O_CREAT, 0o600), "w") as file:
-            json.dump(keystore, file)
-    with open(os.open(os.path.join(folder, "password.txt"), os.O_WRONLY | os.O_CREAT, 0o600), "wb") as file:
-        file.write(PASSWORD)
 
 
 def start(signer: Signer, keys: int) -> tuple[float, int]:

@@ -59,14 +59,15 @@ def longest_turns(path: str, pid: int, since: float) -> dict[str, float]:
 def prove(options: argparse.Namespace) -> dict[str, Any]:
     with Run("loop-stall", keep=options.keep_logs) as run:
         environment = preload(run)
-        chain = start_chain(run, NODES_EACH, options.validators, EPOCH_START - 1 - options.slots // 2,
+        chain = start_chain(run, NODES_EACH, options.validators, EPOCH_START - 2 - options.slots // 2,
                             ["--blobs", options.blobs, "--proposals-of-ours", 1, "--builder-every", 0])
         for node in range(NODES_EACH):
             chain.faults(node, json_only=not options.ssz)
         cluster = start_protectors(run, chain)
         with mock.patch.dict(os.environ, environment):
             pair = start_pair(run, chain, cluster)
-        first = max(chain.time.slot() + 1, chain.info["start_slot"])
+        # Keys without slashing-protection data sign no block up to the slot after their first start.
+        first = max(chain.time.slot() + 1, chain.info["start_slot"]) + 1
         chain.time.wait_slot(first + options.slots, 0.6)
         proposals = chain.kinds(range(first, first + options.slots))["proposal"]
         turns = {instance.name: longest_turns(run.path("turns"), instance.process.pid, chain.time.start_of(first))

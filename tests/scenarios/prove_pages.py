@@ -109,7 +109,8 @@ def seen(process: Process) -> dict[str, int]:
 def prove(options: argparse.Namespace) -> dict[str, object]:
     started = time.time()
     if options.pictures:
-        return {"proof": "pages", "holds": True, "pictures": take_pictures(options.pictures)}
+        pictures = take_pictures(options.pictures)
+        return {"proof": "pages", "holds": not pictures["barriers"], "pictures": pictures}
     program("holdfast-primary")
     if MEMORY.is_dir():
         tempfile.tempdir = str(MEMORY)

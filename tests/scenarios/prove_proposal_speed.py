@@ -9,6 +9,7 @@ work; use longer slots then. The run passes if every block is on the chain in th
 Times do not affect the exit code.
 """
 import argparse
+import functools
 import statistics
 import sys
 from typing import Any
@@ -17,13 +18,14 @@ from harness.cluster import Chain, Cluster, Primary
 from harness.duty_limits import block_limit_ms, measure_parts
 from harness.mainnet_rig import EPOCH_START, NODES_EACH, start_chain
 from harness.pair_rig import FEE_RECIPIENT
-from harness.processes import Run
+from harness.processes import Run, wait_until
 from harness.proof import conclude
 from harness.proposal_timer import Proposal, ProposalTimer, loopback_ms
 
 BLOBS = {"typical": 7, "large": 70, "blinded": 7}
 MEMBERS, QUORUM = 4, 3
 VALIDATORS = 64
+SCORE_TIMEOUT = 60
 
 
 def arguments() -> argparse.Namespace:
@@ -57,7 +59,7 @@ def measure_case(chain: Chain, timer: ProposalTimer, block: str, ssz: bool, slot
             for node in range(NODES_EACH):
                 chain.faults(node, json_only=True)
         chain.time.wait_slot(slot + 1, 0.6)
-        duties = chain.kinds([slot]).get("proposal")
+        duties = wait_until(functools.partial(chain.kinds, [slot]), SCORE_TIMEOUT, f"the simulator to verify slot {slot}").get("proposal")
         proposal = timer.proposals.get(slot, Proposal())
         if not duties or not duties.accepted:
             missed += duties.missed if duties else [f"slot {slot}: no proposal was scored"]

@@ -3,7 +3,8 @@ accepted its first attestation. The chain is already running: the mainnet preset
 with fsync and a quorum of 3.
 
 The first start has an empty data directory and no doppelganger detection, which would add two to three epochs. Its keystores
-use scrypt with n = 2, so it measures everything except the key derivations; `scripts/prove keystores` measures those.
+use scrypt with n = 2, so it measures everything except the key derivations; `scripts/prove keystores` measures those. Its keys
+have no slashing-protection data, so they attest only from the next epoch on.
 
 The restarts use default settings, standard keystores (scrypt, n = 262,144, r = 8, p = 1) and the key cache. They begin after a
 full epoch of attestations, at evenly spaced points of the slot, and alternate between SIGTERM and SIGKILL. To avoid one
@@ -25,9 +26,7 @@ from typing import Any
 from harness.cluster import Chain, Cluster, Instance, primary_argv
 from harness.processes import Run, wait_until
 from harness.proof import conclude
-
-from .prove_duty_speed import MEMBERS, NODES, QUORUM
-from .prove_keystores import (
+from harness.scrypt_keystores import (
     LIGHT,
     ORDINARY,
     aes_ctr,
@@ -36,6 +35,8 @@ from .prove_keystores import (
     secret,
     write_keystores,
 )
+
+from .prove_duty_speed import MEMBERS, NODES, QUORUM
 
 Figures = dict[str, Any]
 

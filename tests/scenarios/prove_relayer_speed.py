@@ -1,12 +1,16 @@
 """Measures a relayer while a vault registers many validators at once: the time from the last required partial signature until
-the signatures are ready for the operator, and the sidecars' response times meanwhile."""
+the signatures are ready for the operator, and the sidecars' response times meanwhile. It passes if the first takes at most 3 s
+and no response more than 50 ms."""
+import argparse
+import sys
 import threading
 import time
 from typing import Any
 
-from . import http_json
-from .processes import Run, wait_until
-from .vault import ETHER, Operator, Relayer, Sidecar, VaultCluster, VaultWorld
+from harness import http_json
+from harness.processes import Run, wait_until
+from harness.proof import conclude
+from harness.vault import ETHER, Operator, Relayer, Sidecar, VaultCluster, VaultWorld
 
 NODES, THRESHOLD, ORACLES = 4, 3, 11
 READY_MAX_S, ANSWER_MAX_MS = 3.0, 50.0
@@ -34,7 +38,7 @@ class Asker:
 
 
 def measure(validators: int) -> dict[str, Any]:
-    with Run("prove-stakewise-speed") as run:
+    with Run("relayer-speed") as run:
         cluster = VaultCluster(run.folder, validators, NODES, THRESHOLD)
         world = VaultWorld(cluster.manager, ORACLES)
         relayer = Relayer(run, world, cluster).start()
@@ -62,3 +66,14 @@ def measure(validators: int) -> dict[str, Any]:
         slowest = 1000 * max(asker.waited)
         return {"validators": validators, "oracles": ORACLES, "ready_s": round(seconds, 2), "answers": len(asker.waited),
                 "slowest_answer_ms": round(slowest, 1), "holds": seconds <= READY_MAX_S and slowest <= ANSWER_MAX_MS}
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="scripts/prove relayer-speed", description=__doc__)
+    parser.add_argument("--validators", type=int, default=100, metavar="N", help="default 100")
+    options = parser.parse_args()
+    return int(conclude("relayer-speed", lambda: measure(options.validators)))
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,174 @@
+"""The runs of `scripts/prove all`: each one's short form, what it needs, and how its figures appear on the results page."""
+import dataclasses
+from collections.abc import Callable, Iterable, Sequence
+from typing import Any
+
+from harness.control_plane import TOOLS as KUBERNETES_TOOLS
+
+Figures = dict[str, Any]
+
+
+@dataclasses.dataclass(frozen=True)
+class Proof:
+    name: str  # of its section on the results page
+    render: Callable[[Figures], str]  # its JSON line as Markdown
+    short: str = ""  # the arguments of the short form
+    command: str = ""  # the script and its arguments in both forms; default: `name`
+    namespaces: bool = False
+    tools: Sequence[str] = ()  # programs on the PATH that the script cannot install
+    benchmarks: Sequence[str] = ()  # programs that only the release preset builds
+    older_release: bool = False
+    third_party: str = ""  # what --with must supply
+
+    def arguments(self, full: bool) -> list[str]:
+        return [*(self.command or self.name).split(), *([] if full else self.short.split())]
+
+
+def table(header: str, rows: Iterable[Sequence[object]]) -> str:
+    names = header.split(" | ")
+    return "\n".join("| " + " | ".join(map(str, row)) + " |" for row in (names, ["---"] * len(names), *rows))
+
+
+def sentence(template: str) -> Callable[[Figures], str]:
+    return template.format_map
+
+
+def ms(*values: float | None) -> str:
+    """Three significant digits."""
+    return " / ".join("not measured" if value is None else f"{value:,.0f}" if value >= 100 else f"{value:.3g}" for value in values)
+
+
+def missed_goals(goals: list[Figures], name: str) -> str:
+    missed = [goal[name] for goal in goals if not goal["met"]]
+    return f"\n\nMissed goals: {'; '.join(missed)}." if missed else ""
+
+
+def duty_speed(figures: Figures) -> str:
+    rows = [(run["scenario"], phase["phase"], ms(*(phase["head_to_all_ms_" + name] for name in ("p50", "p90", "max"))),
+             ms(phase.get("limit_ms")), f"{phase['missed']} of {phase['due']:,}", phase["cpu_seconds_per_slot"]["primary"],
+             run.get("standing_by", {}).get("cpu_seconds_per_slot", {}).get("secondary", ""), run["primary_rss_mb"])
+            for run in figures["scenarios"] for phase in run["phases"]]
+    return table("Validators | Beacon nodes | p50 / p90 / max, ms | Baseline, ms | Missed | CPU per slot, s | Standby's, s | Memory, MB",
+                 rows) + missed_goals(figures["goals"], "what")
+
+
+def proposal_speed(figures: Figures) -> str:
+    rows = [(("Builder's blinded block" if case["block"] == "blinded" else f"{case['blobs']} blobs") + ", " + case["encoding"].upper(),
+             f"{case['block_bytes'] / 1000:,.0f}", ms(case["own_ms"]["p50"], case["own_ms"]["max"]), ms(case["limit_ms"]),
+             ms(case["arrival_ms"]["p50"])) for case in figures["cases"]]
+    return table("Block | Size, kB | Holdfast's share: p50 / max, ms | Lower bound, ms | Arrival: p50, ms", rows)
+
+
+def start_speed(figures: Figures) -> str:
+    columns = ("keys_loaded_s", "ready_s", "first_attestation_s", "first_attestation_bound_s")
+    starts = {"Restart, median": figures["restart_medians"], "First start": figures["first_start"]}
+    return table(f"With {figures['validators']:,} keys | Keys loaded, s | Ready, s | First attestation, s | Lower bound, s",
+                 [(name, *(start[column] for column in columns)) for name, start in starts.items()])
+
+
+def takeover_speed(figures: Figures) -> str:
+    rows = [(event, times["count"], times["median"], times["max"]) for event, times in figures["seconds"].items()]
+    return table("Event | Times | Median, s | Max, s", rows) + f"\n\n{figures['missed']} of {figures['due']:,} attestations were missed."
+
+
+def quorum_speed(figures: Figures) -> str:
+    names = {"sqlite_1": "Baseline: SQLite commit of one row", "curl_tls": "Baseline: libcurl round trip with mutual TLS",
+             "one_1": "One key, one protector", "four_1": "One key, 3 of 4", "sqlite_3000": "Baseline: SQLite, 3,000 rows",
+             "one_3000": "3,000 keys, one protector", "four_3000": "3,000 keys, 3 of 4",
+             "sqlite_100000": "Baseline: SQLite, 100,000 rows", "one_100000": "100,000 keys, one protector",
+             "four_100000": "100,000 keys, 3 of 4"}
+    rows = [(title, ms(figures["measured"][name]["p50_ms"]), ms(figures["measured"][name]["p99_ms"])) for name, title in names.items()]
+    return table("Operation | p50, ms | p99, ms", rows) + missed_goals(figures["goals"], "goal")
+
+
+def quorum_overload(figures: Figures) -> str:
+    return table("Load | p50 / p99, ms", [(load, ms(one["p50_ms"], one["p99_ms"])) for load, one in figures["measured"].items()])
+
+
+def signer_speed(figures: Figures) -> str:
+    rows = [(f"{case['keys']:,}", "one per key" if case["way"] == "votes" else "one batch", f"{case['per_second']:,}",
+             ms(case["p50_ms"], case["p99_ms"])) for case in figures["disk"]["votes"]]
+    return table("Keys per slot | Requests | Signatures per second | p50 / p99, ms", rows) + missed_goals(figures["goals"], "what")
+
+
+def distributed_speed(figures: Figures) -> str:
+    return table("Phase | Cluster | Last attestation: median / max, ms | Missed",
+                 [(phase, name, ms(side["last_vote_ms"]["median"], side["last_vote_ms"]["worst"]), side["missing"])
+                  for phase, sides in figures["stretches"].items() for name, side in sides.items()])
+
+
+def followers(figures: Figures) -> str:
+    return table("Follower | Event | Median, s | Max, s", [(name, event, times["median"], times["max"])
+                                                           for name, events in figures["seconds"].items() for event, times in events.items()])
+
+
+def devnet(figures: Figures) -> str:
+    return table("Phase | Blocks | Attestations",
+                 [(part["part"], f"{part['blocks']} of {part['slots']}", f"{part['attestations_included']} of {part['attestations_due']}")
+                  for part in figures["parts"]])
+
+
+def fuzz(figures: Figures) -> str:
+    targets = figures["targets"]
+    return (f"{sum(target['executions'] for target in targets):,} executions of {len(targets)} targets; "
+            f"{sum(not target['ok'] for target in targets)} with a finding.")
+
+
+def signer_clients(figures: Figures) -> str:
+    return table("Client | Attestations | Missed duties", [(run["client"], run["done"]["attestation"], run["missing"]) for run in figures["clients"]])
+
+
+def distributed_clients(figures: Figures) -> str:
+    return table("Phase | Slots | Missed duties", [(part["name"], part["slots"], part["missed"]) for part in figures["stretches"]])
+
+
+def steps(figures: Figures) -> str:
+    """For runs whose result is one flat object per step."""
+    return table("Step | Figures", [(name, ", ".join(f"{key.replace('_', ' ')}: {value}" for key, value in step.items()
+                                                      if key != "holds" and not isinstance(value, list | dict)))
+                                    for name, step in figures.items() if isinstance(step, dict)])
+
+
+SEEDS = sentence("{failed} of {scenarios:,} scenarios failed.")
+LIMITS = ["holdfast_duty_limits"]
+
+PROOFS = [
+    # First, before the builds and the other runs have left work for the disk.
+    Proof("duty-speed", duty_speed, "1000 10000 --slots 16", benchmarks=LIMITS),
+    Proof("proposal-speed", proposal_speed, benchmarks=LIMITS),
+    Proof("start-speed", start_speed, "--restarts 2"),
+    Proof("takeover-speed", takeover_speed, "--rounds 4"),
+    Proof("quorum-speed", quorum_speed, "--passes 3", benchmarks=["holdfast_quorum_bench"]),
+    Proof("quorum-overload", quorum_overload, "--passes 3", benchmarks=["holdfast_quorum_bench"]),
+    Proof("signer-speed", signer_speed, "--part disk --passes 1 --slots 50", benchmarks=["holdfast_signer_bench", *LIMITS]),
+    Proof("keystores", sentence("{keystores} keystores: {start_s} s, against {scrypt_alone_s} s for scrypt alone. The next start: "
+                                "{start_again_s} s. {light_keystores:,} keystores without the derivations: {light_start_s} s."), "--keystores 40"),
+    Proof("loop-stall", sentence("The longest iteration took {longest_turn[primary][cpu_ms]} ms of CPU time at the primary, and "
+                                 "{longest_turn[secondary][cpu_ms]} ms at the standby."), "--slots 4"),
+    Proof("pages", sentence("The p99 was {with[p99_ms]} ms with {pages:,} open pages, and {without[p99_ms]} ms without."), "--turns 2"),
+    Proof("relayer-speed", sentence("{validators} validators were ready after {ready_s} s. The slowest response took {slowest_answer_ms} ms.")),
+    Proof("distributed-speed", distributed_speed, namespaces=True, third_party="Charon (--charon COMMAND)"),
+    Proof("scenarios", SEEDS, "--count 500"),
+    Proof("cluster-scenarios", SEEDS, "--count 100", command="scenarios --clusters"),
+    Proof("models", sentence("{wrong} of {cases} searches had an unexpected result."), "--short"),
+    Proof("durability", sentence("{kills:,} kills and {approved:,} approvals; {losses} lost."), "--kills 200"),
+    Proof("fuzz", fuzz, "--minutes 0.5"),
+    Proof("upgrade", sentence("{handovers} handovers; {included} of {due} attestations were included."), older_release=True),
+    Proof("distributed-upgrade", sentence("{missed} duties were missed in {slots} slots with {attestations[0]} attestations."), older_release=True),
+    Proof("package", steps, namespaces=True),
+    Proof("witness", steps, "--archives", namespaces=True),
+    Proof("units", sentence("{missed} of {due} attestations were missed."), namespaces=True),
+    Proof("release", steps, namespaces=True),
+    Proof("containers", steps, namespaces=True, tools=["docker-compose"]),
+    Proof("kubernetes", sentence("Kubernetes {kubernetes}: {included} of {attestations} attestations were included."),
+          namespaces=True, tools=KUBERNETES_TOOLS),
+    Proof("followers", followers, "--rounds 3", namespaces=True),
+    Proof("dashboards", sentence("{empty} of {queries} queries returned no data.")),
+    Proof("devnet", devnet, "--epochs 5 --epochs-after-kill 5 --first-epoch 2", third_party="consensus clients (--clients LIST --programs DIR)"),
+    Proof("distributed-devnet", sentence("Observed by {observer}; epoch {finalized} was finalized."),
+          third_party="a running devnet (--beacon-nodes URLS --observer URL --keystores DIR)"),
+    Proof("income", sentence("{node}: over {epochs} epochs, the total deviates from the balances by {balance_deviation:.2%}."),
+          namespaces=True, third_party="Lighthouse or Prysm (PROGRAM)"),
+    Proof("signer-clients", signer_clients, namespaces=True, third_party="a validator client (--client NAME=COMMAND)"),
+    Proof("distributed-clients", distributed_clients, namespaces=True, third_party="a validator client (--client NAME=COMMAND)"),
+]

@@ -1,0 +1,153 @@
+"""Runs every long test that this machine can, one after the other and in short form, and writes the figures to the results page.
+
+Each run replaces its own section of the page, and records its command, commit, build and machine there. The section of a test
+that cannot run, or ends without figures, keeps its earlier figures with their commit and gets a note that they were not repeated.
+Use an idle machine. Exits 0 if every test that ran has passed.
+"""
+import argparse
+import dataclasses
+import datetime
+import json
+import os
+import pathlib
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+import time
+from typing import Any
+
+from .catalog import PROOFS, Proof
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+PAGE = ROOT / "docs" / "develop" / "results.md"
+NOT_REPEATED = "**Not repeated**"
+
+
+@dataclasses.dataclass(frozen=True)
+class Outcome:
+    passed: bool | None  # None: it could not run
+    figures: str = ""  # Markdown, with their origin
+    reason: str = ""  # why there are none
+
+
+def arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="scripts/prove all", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("names", nargs="*", metavar="NAME", help="run only these, and leave the other sections as they are")
+    parser.add_argument("--with", dest="extra", nargs=2, action="append", default=[], metavar=("NAME", "ARGUMENTS"),
+                        help="more arguments for one test, such as: --with distributed-speed '--charon /opt/charon'")
+    parser.add_argument("--full", action="store_true", help="run each test at its default length, which takes many hours")
+    parser.add_argument("--list", action="store_true", help="show what would run and what is missing, and exit")
+    parser.add_argument("--page", type=pathlib.Path, default=PAGE, metavar="FILE", help="default: docs/develop/results.md")
+    parser.add_argument("--logs", type=pathlib.Path, default=ROOT / "build" / "proofs", metavar="DIR", help="default: build/proofs")
+    options = parser.parse_args()
+    options.extra = {name: shlex.split(words) for name, words in options.extra}
+    for name in sorted({*options.names, *options.extra} - {proof.name for proof in PROOFS}):
+        parser.error(f"unknown test '{name}': see --list")
+    return options
+
+
+def output_of(*argv: str) -> str | None:
+    """None if the program is missing or fails."""
+    try:
+        return subprocess.run(argv, cwd=ROOT, capture_output=True, text=True, check=True).stdout.strip()
+    except (OSError, subprocess.CalledProcessError):
+        return None
+
+
+def missing_for(proof: Proof, has_arguments: bool) -> list[str]:
+    missing = [f"`{tool}`" for tool in proof.tools if not shutil.which(tool)]
+    if proof.third_party and not has_arguments:
+        missing.append(re.sub(r"\((.*)\)", r"(`\1`)", proof.third_party))
+    if proof.namespaces and (os.geteuid() != 0 or output_of("unshare", "--net", "--mount", "--pid", "--fork", "true") is None):
+        missing.append("root and namespaces")
+    if proof.older_release and "HOLDFAST_OLDER_BIN" not in os.environ and output_of("git", "rev-parse", "--is-shallow-repository") != "false":
+        missing.append("the Git history or `HOLDFAST_OLDER_BIN`")
+    if folder := os.environ.get("HOLDFAST_BIN"):
+        missing += [f"`{name}` in `HOLDFAST_BIN`" for name in proof.benchmarks if not shutil.which(name, path=folder)]
+    return missing
+
+
+def describe_build() -> str:
+    """The commit and build type of the programs under test."""
+    folder = os.environ.get("HOLDFAST_BIN")
+    if not folder:
+        changed = output_of("git", "status", "--porcelain", "--untracked-files=no", "--", ".", ":!docs")
+        return f"`{output_of('git', 'rev-parse', '--short=7', 'HEAD') or 'unknown'}`{' with local changes' if changed else ''}, release build"
+    version = output_of(os.path.join(folder, "holdfast"), "--version") or "unknown"
+    cache = pathlib.Path(folder).parent / "CMakeCache.txt"
+    kind = re.search(r"(?m)^CMAKE_BUILD_TYPE:\w+=(\w+)", cache.read_text()) if cache.is_file() else None
+    return f"`{version.rpartition('+')[2]}`, {kind[1].lower() if kind else 'unknown'} build"
+
+
+def describe_machine() -> str:
+    model = re.search(r"(?m)^model name\s*: (.*)", pathlib.Path("/proc/cpuinfo").read_text())
+    name = re.sub(r"\((R|TM)\)", "", model[1]) if model else os.uname().machine
+    return f"{len(os.sched_getaffinity(0))} cores of {' '.join(name.split())}"
+
+
+def rendered(proof: Proof, output: str) -> str:
+    """Empty if the output does not end with complete figures."""
+    try:
+        figures: dict[str, Any] = json.loads(output.splitlines()[-1])
+        # Scripts that boot machines print a first JSON line when they have downloaded their files.
+        return "" if "prepared" in figures else proof.render(figures)
+    except (LookupError, TypeError, ValueError):
+        return ""
+
+
+def run(proof: Proof, options: argparse.Namespace, build: str) -> Outcome:
+    words = proof.arguments(options.full)
+    extra = options.extra.get(proof.name, [])
+    output, log = (options.logs / f"{proof.name}.{ending}" for ending in ("out", "log"))
+    load = os.getloadavg()[0]
+    with output.open("w") as out, log.open("w") as errors:
+        code = subprocess.run([str(ROOT / "scripts" / "prove"), *words, *extra], stdin=subprocess.DEVNULL, stdout=out, stderr=errors,
+                              check=False).returncode
+    figures = rendered(proof, output.read_text(errors="replace"))
+    if not figures:
+        return Outcome(False, reason="it failed without figures")
+    # The page names no path of one machine.
+    command = " ".join([*words, *(re.sub(r"(^|(?<==))/\S*/", ".../", word) for word in extra)])
+    return Outcome(code == 0, f"{figures}\n\n`{command}` {'passed' if code == 0 else '**failed**'} at {build}, on {datetime.date.today()}: "
+                              f"{describe_machine()}, load average {load:.1f} at the start.")
+
+
+def updated(page: str, name: str, outcome: Outcome, build: str) -> str:
+    """The page with this outcome between the test's two markers."""
+    section = re.search(rf"(?s)<!-- {name} -->\n(.*?)<!-- /{name} -->", page)
+    if not section:
+        raise ValueError(f"the results page has no section between <!-- {name} --> and <!-- /{name} -->")
+    earlier = section[1].partition(NOT_REPEATED)[0].strip()
+    text = outcome.figures or f"{earlier}\n\n{NOT_REPEATED} at {build}: {outcome.reason}.".lstrip()
+    return f"{page[:section.start(1)]}\n{text}\n\n{page[section.end(1):]}"
+
+
+def main() -> int:
+    options = arguments()
+    build = describe_build()
+    results: dict[bool | None, list[str]] = {True: [], False: [], None: []}
+    for proof in PROOFS:
+        if options.names and proof.name not in options.names:
+            continue
+        missing = ", ".join(missing_for(proof, proof.name in options.extra))
+        print(f"{proof.name:22}", end="", flush=True)
+        if options.list:
+            print(f"needs {missing}" if missing else "scripts/prove " + " ".join(proof.arguments(options.full)))
+            continue
+        options.logs.mkdir(parents=True, exist_ok=True)
+        started = time.monotonic()
+        outcome = Outcome(None, reason=f"it needs {missing}") if missing else run(proof, options, build)
+        took = f"after {time.monotonic() - started:.0f} s"
+        print(f"not run: {outcome.reason}" if missing else f"passed {took}" if outcome.passed
+              else f"FAILED {took}: see {options.logs / proof.name}.out and .log", flush=True)
+        options.page.write_text(updated(options.page.read_text(encoding="utf-8"), proof.name, outcome, build), encoding="utf-8")
+        results[outcome.passed].append(proof.name)
+    if not options.list:
+        print(json.dumps({"proof": "all", "holds": not results[False], "passed": results[True], "failed": results[False], "not_run": results[None]}))
+    return 1 if results[False] else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,68 @@
+"""Measures how long a pair of real processes has no instance on duty after the primary is killed or frozen, and how long a
+planned handover back takes.
+
+The pair has 256 validators, three beacon nodes and a 3-of-4 quorum. The faults are spread over the slot. It passes if every
+attestation is included and nothing is slashable. Times do not affect the exit code.
+"""
+import argparse
+import sys
+import time
+from typing import Any
+
+from harness.cluster import Chain, Cluster
+from harness.distribution import distribution
+from harness.pair import ON_DUTY, Pair, first_move
+from harness.processes import Run
+from harness.proof import conclude
+from harness.slot_book import SlotBook
+
+VALIDATORS = 256
+FAULTS = ("Primary killed", "Primary frozen")
+FAILBACK = "`holdfast failback`"
+
+
+def prove(options: argparse.Namespace) -> dict[str, Any]:
+    seconds: dict[str, list[float]] = {event: [] for event in (*FAULTS, FAILBACK)}
+    with Run("takeover-speed", keep=options.keep_logs) as run:
+        keystores = run.path("keystores")
+        chain = Chain(run, validators=VALIDATORS, slot_ms=options.slot_ms, keystores=keystores, options=["--block-ms", options.slot_ms // 6])
+        cluster = Cluster(run, 4, 3, chain.time, chain.info["genesis_validators_root"]).start()
+        pair = Pair(run, chain, keystores, cluster, secondary_options=["--failback", "manual"]).wait_armed()
+        book = SlotBook(chain, max(1, chain.time.slot() + 1))
+        for number in range(options.rounds):
+            for fault, begin, end in zip(FAULTS, (pair.primary.kill, lambda: pair.primary.process.pause()),
+                                         (pair.primary.start, lambda: pair.primary.process.resume()), strict=True):
+                book.sleep_to_slot(chain.time.slot() + 2, (number + 0.5) / options.rounds)
+                began = time.time()
+                begin()
+                pair.secondary.wait_state(ON_DUTY)
+                # The status has whole milliseconds.
+                seconds[fault].append(first_move(pair.secondary.status(), began - 0.001, ON_DUTY).when - began)
+                end()
+                pair.wait_primary_standby()
+                seconds[FAILBACK].append(pair.hand_over(pair.primary))
+                pair.wait_armed()
+        book.close(chain.time.slot())
+        missed = [entry.describe() for entry in book.entries.values() if entry.missing]
+        slashable = chain.totals([]).slashable
+        if missed or slashable:
+            run.keep()
+    return {"proof": "takeover-speed", "holds": not missed and not slashable, "slot_ms": options.slot_ms,
+            "seconds": {event: distribution(times) for event, times in seconds.items()}, "slashable": slashable, "problems": missed[:20],
+            "due": sum(entry.due for entry in book.entries.values()), "missed": sum(entry.missing for entry in book.entries.values())}
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="scripts/prove takeover-speed", description=__doc__,
+                                     formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--rounds", type=int, default=50, metavar="N", help="kills, and as many freezes (default 50)")
+    parser.add_argument("--slot-ms", type=int, default=4000, metavar="MS", help="length of a slot (default 4000)")
+    parser.add_argument("--keep-logs", action="store_true", help="keep the programs' logs")
+    options = parser.parse_args()
+    if options.rounds < 1:
+        parser.error("--rounds must be at least 1")
+    return int(conclude("takeover-speed", lambda: prove(options)))
+
+
+if __name__ == "__main__":
+    sys.exit(main())
