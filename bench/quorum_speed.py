@@ -18,6 +18,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 
 from harness.cluster import program  # noqa: E402
 from harness.processes import ProcessError, Run, free_port  # noqa: E402
+from harness.proof import declare_history_complete  # noqa: E402
 
 MEMBERS, QUORUM, BATCH = 4, 3, 3000
 
@@ -43,7 +44,7 @@ def make_cluster(folder, quorum, count, instances=("primary",)):
     past."""
     members = [word for number in range(1, count + 1) for word in ("--member", f"p{number}=https://127.0.0.1:{free_port()}")]
     subprocess.run([program("holdfast"), "cluster", "create", "--dir", folder, "--name", "benchmark", "--quorum", str(quorum), *members,
-                    *(word for name in instances for word in ("--instance", name)), "--genesis-time", "1", "--genesis-validators-root", f"0x{7:064x}", "--slot-duration-ms", "1000",
+                    *(word for name in instances for word in ("--instance", name)), "--operator", "admin", "--genesis-time", "1", "--genesis-validators-root", f"0x{7:064x}", "--slot-duration-ms", "1000",
                     "--slots-per-epoch", "1"], check=True, stdout=subprocess.DEVNULL)
 
 
@@ -52,6 +53,7 @@ def start_protectors(run, folder, count):
         process = run.start(f"of{count}-{name}", [program("holdfast-protector"), "--cluster", os.path.join(folder, name, "cluster.toml"),
                                                   "--node-id", name, "--data-dir", run.path(f"data-of{count}-{name}"), "--init"])
         process.wait_line("listening on")
+    declare_history_complete(folder)
 
 
 def percentile(values, share):

@@ -1,7 +1,10 @@
 """Option parsing and result reporting shared by the scenarios."""
 import json
+import os
+import subprocess
 import sys
 
+from .cluster import program
 from .http_json import HttpError
 from .netlab import LabError
 from .processes import ProcessError
@@ -13,6 +16,14 @@ def slot_times(text):
     if min(found) < 1000:
         raise ValueError(text)
     return found
+
+
+def declare_history_complete(cluster_folder, interchange=None):
+    """New protectors refuse past epochs, which the benchmarks use to avoid waiting for slots. The folder is from `holdfast cluster
+    create --operator admin`. A signer needs its keys imported too, from the file `interchange`."""
+    operator = ["--cluster", os.path.join(cluster_folder, "admin", "cluster.toml"), "--wait", "60s"]
+    for words in (["wait"], *([["import", interchange]] if interchange else []), ["complete", "--all", "--nothing-missing"]):
+        subprocess.run([program("holdfast"), "protection", *words, *operator], capture_output=True, check=True)
 
 
 def conclude(name, work, again=""):

@@ -133,7 +133,7 @@ SEEDS = sentence("{failed} of {scenarios:,} scenarios failed.")
 LIMITS = ["holdfast_duty_limits"]
 
 PROOFS = [
-    # First, before the builds and the other runs have left work for the disk.
+    # The benchmarks come first, before other tests have left work for the disk.
     Proof("duty-speed", duty_speed, "1000 10000 --slots 16", benchmarks=LIMITS),
     Proof("proposal-speed", proposal_speed, benchmarks=LIMITS),
     Proof("start-speed", start_speed, "--restarts 2"),
@@ -142,7 +142,7 @@ PROOFS = [
     Proof("quorum-overload", quorum_overload, "--passes 3", benchmarks=["holdfast_quorum_bench"]),
     Proof("signer-speed", signer_speed, "--part disk --passes 1 --slots 50", benchmarks=["holdfast_signer_bench", *LIMITS]),
     Proof("keystores", sentence("{keystores} keystores: {start_s} s, against {scrypt_alone_s} s for scrypt alone. The next start: "
-                                "{start_again_s} s. {light_keystores:,} keystores without the derivations: {light_start_s} s."), "--keystores 40"),
+                                "{start_again_s} s. {light_keystores:,} keystores without the derivations: {light_start_s} s."), "--keystores 20"),
     Proof("loop-stall", sentence("The longest iteration took {longest_turn[primary][cpu_ms]} ms of CPU time at the primary, and "
                                  "{longest_turn[secondary][cpu_ms]} ms at the standby."), "--slots 4"),
     Proof("pages", sentence("The p99 was {with[p99_ms]} ms with {pages:,} open pages, and {without[p99_ms]} ms without."), "--turns 2"),

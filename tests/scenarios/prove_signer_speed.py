@@ -31,6 +31,7 @@ import contextlib
 import dataclasses
 import json
 import os
+import pathlib
 import shlex
 import statistics
 import subprocess
@@ -42,7 +43,7 @@ from collections.abc import Iterator
 from harness.cluster import Chain, program
 from harness.duty_limits import lone_vote_ms, measure_parts
 from harness.processes import Process, ProcessError, Run, free_ports
-from harness.proof import conclude
+from harness.proof import conclude, declare_history_complete
 from harness.signer import Signer
 
 PARTS = ("disk", "memory", "crowd")
@@ -135,7 +136,8 @@ class Rig:
         # One slot per epoch, so that all keys attest in every slot. The early genesis provides hundreds of millions of past
         # epochs.
         subprocess.run([program("holdfast"), "cluster", "create", "--dir", files, "--name", "speed", "--mode", "shared", "--quorum",
-                        str(QUORUM), *members, "--instance", "signer", "--genesis-time", str(GENESIS), "--genesis-validators-root", self._root,
+                        str(QUORUM), *members, "--instance", "signer", "--operator", "admin",
+                        "--genesis-time", str(GENESIS), "--genesis-validators-root", self._root,
                         "--slot-duration-ms", str(round(SLOT * 1000)), "--slots-per-epoch", "1"], check=True, stdout=subprocess.DEVNULL)
         self._cluster = os.path.join(files, "signer", "cluster.toml")
         protectors = []
@@ -144,6 +146,11 @@ class Rig:
                                                "--node-id", name, "--data-dir", os.path.join(folder, "data-" + name), "--init"]))
         for process in protectors:
             process.wait_line("now voting|voting: ", 60)
+        records = [{"pubkey": "0x" + json.loads(file.read_text())["pubkey"], "signed_blocks": [], "signed_attestations": []}
+                   for file in pathlib.Path(self._all).glob("*.json")]
+        with open(run.path("history.json"), "w") as history:
+            json.dump({"metadata": {"interchange_format_version": "5", "genesis_validators_root": self._root}, "data": records}, history)
+        declare_history_complete(files, history.name)
 
     def start(self, keys: int) -> Signer:
         folder = self.run.path(f"keys-{keys}")
