@@ -1,6 +1,7 @@
 """Runs the Spin models (quorum.pml and membership.pml beside this file): as it stands nothing may be found, with a rule taken out something must be.
 
-usage: check.py [--all] [--json]
+usage: check.py [--all | --intact] [--json]
+  --intact  only the small searches with all rules in place
   --all   the large searches too, and clusters of 4 members: some 15 minutes, and 4 GB of memory; without it some 30 seconds
   --json  one line of figures at the end
 Exit code 0: as expected; 1: not; 77: spin or gcc is not installed.
@@ -114,13 +115,14 @@ def search(flags):
 def main():
     parser = argparse.ArgumentParser(usage=__doc__)
     parser.add_argument("--all", action="store_true")
+    parser.add_argument("--intact", action="store_true")
     parser.add_argument("--json", action="store_true")
     wishes = parser.parse_args()
     if not shutil.which("spin") or not shutil.which("gcc"):
         print("skipped: spin or gcc is not installed")
         return SKIPPED
     cases = [(flags, text, False) for flags, text in INTACT + (INTACT_LARGE if wishes.all else [])]
-    cases += [(flags, text, True) for flags, text in MUTANTS + (MUTANTS_LARGE if wishes.all else [])]
+    cases += [(flags, text, True) for flags, text in MUTANTS + (MUTANTS_LARGE if wishes.all else []) if not wishes.intact]
     wrong = 0
     for flags, text, expected in cases:
         found, states, seconds = search(flags)
