@@ -1,5 +1,5 @@
 # Scenario definitions. This module contains no product code.
-holdfast_module(world_scenario SOURCES generator.cpp scenario.cpp)
+holdfast_module(world_scenario SOURCES generator.cpp operations.cpp scenario.cpp shrink.cpp)
 
 # The chain, and what all parts of a run share.
 

@@ -2,8 +2,9 @@
 
 #include <algorithm>
 #include <bit>
-#include <initializer_list>
-#include <utility>
+
+#include "tests/world/draws.hpp"
+#include "tests/world/operations.hpp"
 
 namespace holdfast::world {
 
@@ -11,23 +12,15 @@ namespace {
 
 using enum FaultKind;
 
-// The resolution of a scenario's text form.
-constexpr Time kTick = kSlotTime / 1000;
-
-class Generator {
+class Generator : Draws {
 public:
-    explicit Generator(std::uint64_t seed) { scenario_.seed = seed; }
+    explicit Generator(std::uint64_t seed) : Draws{seed} { scenario_.seed = seed; }
 
     Scenario draw() {
         draw_topology();
         onset_ = start_of(kFirstSlot + 1) + slots(0, 8);
         if (chance(2)) return scenario_;
-        if (chance(15)) draw_incident();
-        const std::size_t count = between(2, 3);
-        const bool primary_dies = chance(25);
-        if (primary_dies) primary_percent_ = 15;
-        while (scenario_.faults.size() + (primary_dies ? 1 : 0) < count) draw_fault();
-        if (primary_dies) draw_death_of_primary();
+        chance(55) ? draw_operations_with_faults() : draw_faults();
         std::ranges::stable_sort(scenario_.faults, {}, &Fault::start);
         return scenario_;
     }
@@ -48,24 +41,39 @@ public:
 
 private:
     Scenario scenario_;
-    std::uint64_t draws_{0};
     Time onset_{};                       // of the first fault
     std::uint64_t primary_percent_{65};  // of the faults that strike one side
 
-    std::uint64_t between(std::uint64_t low, std::uint64_t high) {
-        return low + mix(scenario_.seed, ++draws_) % (high - low + 1);
-    }
-    bool chance(std::uint64_t percent) { return between(0, 99) < percent; }
-    template <class T>
-    T pick(std::initializer_list<T> choices) {
-        return choices.begin()[between(0, choices.size() - 1)];
-    }
-    std::uint64_t one_of(std::initializer_list<std::uint64_t> choices) { return pick(choices); }
-    Time slots(std::uint64_t low, std::uint64_t high) {
-        return kTick * static_cast<std::int64_t>(between(low * 1000, high * 1000));
-    }
     std::size_t instance() { return scenario_.instances() == 1 || chance(primary_percent_) ? 0 : 1; }
     [[nodiscard]] std::uint64_t all_nodes() const { return (std::uint64_t{1} << scenario_.node_count()) - 1; }
+
+    void draw_faults() {
+        if (chance(15)) draw_incident();
+        const std::size_t count = between(2, 3);
+        const bool primary_dies = chance(25);
+        if (primary_dies) primary_percent_ = 15;
+        while (scenario_.faults.size() + (primary_dies ? 1 : 0) < count) draw_fault();
+        if (primary_dies) draw_death_of_primary();
+        if (chance(10)) repeat_last_fault();
+        if (chance(20)) scenario_.faults.push_back({kConflicts, 0, onset_, start_of(scenario_.end_slot()) - onset_, flag(50)});
+    }
+
+    void draw_operations_with_faults() {
+        const Time last = draw_operations(scenario_, onset_);
+        onset_ += (last - onset_) / kTick * static_cast<std::int64_t>(between(0, 60)) / 100 * kTick;
+        for (std::uint64_t count = one_of({0, 0, 1, 1, 2}); count > 0; --count) draw_fault();
+    }
+
+    // Something flaps.
+    void repeat_last_fault() {
+        if (scenario_.faults.back().kind >= kSplit) return;
+        scenario_.faults.back().length = kTick * 20 + slots(0, 1);
+        for (std::uint64_t count = between(2, 4); count > 0; --count) {
+            Fault again = scenario_.faults.back();
+            again.start = again.end() + kTick * 20 + slots(0, 4);
+            scenario_.faults.push_back(again);
+        }
+    }
 
     void draw_topology() {
         scenario_.keys = between(0, 199) == 0 ? 1000 : one_of({1, 2, 8, 12, 16, 16, 16, 24, 24, 64});
@@ -79,6 +87,17 @@ private:
         scenario_.builder = chance(40) ? 1 : 0;
         scenario_.remote_signer = scenario_.keys <= 24 && chance(20) ? 1 : 0;
         scenario_.sync_committee = chance(10) ? 1 : 0;
+        scenario_.clients = flag(50);
+        scenario_.gloas = one_of({0, 0, 0, 0, 1, 5});
+        scenario_.slasher = one_of({0, 1, 12});
+        scenario_.extra_quorum = scenario_.protectors == 5 ? flag(50) : 0;
+        scenario_.shared = scenario_.instances() == 2 ? flag(6) : 0;
+        scenario_.bootstrap = flag(25);
+        scenario_.enrolment = flag(8);
+        scenario_.tls = flag(20);
+        scenario_.halt_all = flag(50);
+        scenario_.earnings = flag(5);
+        scenario_.fee_source = one_of({0, 0, 1, 2});
     }
 
     // One node, all nodes of an instance, some of them, or every node.
@@ -104,6 +123,8 @@ private:
         return chance(60) ? one : between(1, (std::uint64_t{1} << scenario_.protectors) - 1);
     }
 
+    std::uint64_t clock_error() { return one_of({2000, 8000, 30'000, 250'000, 3'600'000}); }
+
     void draw_fault() {
         Fault fault;
         fault.start = scenario_.faults.empty() ? onset_ : onset_ + slots(0, 11);
@@ -112,7 +133,7 @@ private:
         if (subject < 33) {
             draw_instance_fault(fault);
         } else if (subject < 72) {
-            draw_node_fault(fault);
+            chance(25) ? draw_node_defect(fault) : draw_node_fault(fault);
         } else if (subject < 81) {
             draw_protector_fault(fault);
         } else {
@@ -125,17 +146,22 @@ private:
 
     // The case that a pair exists for, while the other faults are active.
     void draw_death_of_primary() {
-        const FaultKind kind = pick({kKill, kKill, kPowerOff});
+        const FaultKind kind = pick({kKill, kKill, kKillAtApproval, kPowerOff});
         const Time start = onset_ + slots(3, 12);
         scenario_.faults.push_back({kind, 1, start, slots(12, 24), 0});
     }
 
     void draw_instance_fault(Fault& fault) {
         fault.kind = pick({kKill, kKill, kKill, kPowerOff, kFreeze, kStop, kIsolate, kCutPair, kCutNodes, kCutProtectors});
+        if (chance(35))
+            fault.kind = pick({kKillAtApproval, kLoseResponses, kLossy, kDelayed, kDuplicated, kClockAhead, kClockBehind});
         if (scenario_.remote_signer != 0 && chance(50)) fault.kind = pick({kSignerDown, kSignerUnhealthy});
         fault.targets = std::uint64_t{1} << instance();
         if (fault.kind == kSignerUnhealthy && chance(50)) fault.targets = 3;
-        if (fault.kind == kCutProtectors) fault.amount = some_protectors();
+        if (fault.kind == kCutProtectors || fault.kind == kLoseResponses) fault.amount = some_protectors();
+        if (fault.kind == kLossy) fault.amount = one_of({5, 20, 50});
+        if (fault.kind == kDelayed || fault.kind == kDuplicated) fault.amount = one_of({300, 3000, 12000, 30000});
+        if (fault.kind == kClockAhead || fault.kind == kClockBehind) fault.amount = clock_error();
     }
 
     void draw_node_fault(Fault& fault) {
@@ -148,9 +174,26 @@ private:
         if (fault.kind == kSplit) fault.amount = one_of({12, 50, 100});
     }
 
+    // Only one node of a scenario lies.
+    void draw_node_defect(Fault& fault) {
+        fault.kind = pick(
+            {kPartialGossip, kLag, kLag, kNodeErrors, kFalseLiveness, kFalseSlashing, kFalseAttestations, kWrongCheckpoints});
+        fault.targets =
+            fault.kind < kFalseLiveness ? some_nodes() : std::uint64_t{1} << (mix(scenario_.seed, 0) % scenario_.node_count());
+        if (fault.kind == kPartialGossip || fault.kind == kNodeErrors) fault.amount = one_of({20, 50, 80});
+        if (fault.kind == kLag) fault.amount = between(3000, 6000);
+        if (fault.kind == kFalseSlashing) fault.amount = between(1, scenario_.keys);
+    }
+
     void draw_protector_fault(Fault& fault) {
-        fault.kind = pick({kProtectorDown, kDiskHang});
+        fault.kind = pick({kProtectorDown, kProtectorDown, kDiskHang, kDiskHang, kCutMembers});
         fault.targets = some_protectors();
+        // A bound for missing history depends on the clock.
+        if (!chance(25) || scenario_.find(kLoseDisk, Time{}, Time::max()) != nullptr ||
+            scenario_.find(kRestoreDisk, Time{}, Time::max()) != nullptr)
+            return;
+        fault.kind = pick({kProtectorClockAhead, kProtectorClockBehind});
+        fault.amount = clock_error();
     }
 
     void draw_chain_fault(Fault& fault) {
@@ -272,46 +315,10 @@ private:
     }
 };
 
-// All scenarios that are one step simpler.
-std::vector<Scenario> simpler_than(const Scenario& scenario) {
-    std::vector<Scenario> all;
-    const auto offer = [&](const std::function<void(Scenario&)>& change) {
-        Scenario other = scenario;
-        change(other);
-        if (to_text(other) != to_text(scenario) && why_invalid(other).empty()) all.push_back(std::move(other));
-    };
-    for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
-        offer([i](Scenario& s) { s.faults.erase(s.faults.begin() + static_cast<std::ptrdiff_t>(i)); });
-    }
-    offer([](Scenario& s) { s.keys = Scenario{}.keys; });
-    offer([](Scenario& s) { s.peer_ms = Scenario{}.peer_ms; });
-    offer([](Scenario& s) { s.peers -= s.peers > kPeersMin ? 1 : 0; });
-    offer([](Scenario& s) { s.protectors = 1; });
-    offer([](Scenario& s) { s.protector_ms = Scenario{}.protector_ms; });
-    offer([](Scenario& s) { s.builder = s.sync_committee = 0; });
-    offer([](Scenario& s) { s.remote_signer = 0; });
-    offer([](Scenario& s) { s.nodes[1] = std::min<std::uint64_t>(s.nodes[1], 1); });
-    offer([](Scenario& s) { s.nodes[0] = 1; });
-    for (std::size_t i = 0; i < scenario.faults.size(); ++i) {
-        const std::uint64_t half = slot_at(scenario.faults[i].length) / 2;
-        if (half > 0) offer([i, half](Scenario& s) { s.faults[i].length = start_of(half); });
-    }
-    return all;
-}
-
 }  // namespace
 
 Scenario generate(std::uint64_t seed) { return Generator{seed}.draw(); }
 
 Scenario generate_cluster(std::uint64_t seed) { return Generator{seed}.draw_cluster(); }
-
-Scenario shrink(Scenario scenario, const std::function<bool(const Scenario&)>& fails) {
-    for (;;) {
-        std::vector<Scenario> candidates = simpler_than(scenario);
-        const auto found = std::ranges::find_if(candidates, fails);
-        if (found == candidates.end()) return scenario;
-        scenario = std::move(*found);
-    }
-}
 
 }  // namespace holdfast::world

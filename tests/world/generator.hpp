@@ -12,7 +12,7 @@ namespace holdfast::world {
 [[nodiscard]] Scenario generate(std::uint64_t seed);
 [[nodiscard]] Scenario generate_cluster(std::uint64_t seed);
 
-// Removes faults and simplifies the topology for as long as `fails` stays true.
+// Removes faults and actions, and simplifies the topology for as long as `fails` stays true.
 [[nodiscard]] Scenario shrink(Scenario scenario, const std::function<bool(const Scenario&)>& fails);
 
 }  // namespace holdfast::world
