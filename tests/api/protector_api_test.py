@@ -567,12 +567,10 @@ class TheFile(unittest.TestCase):
             self.assertIn(path, text)
 
 
-class ZCoverage(unittest.TestCase):
-    """Runs last (unittest goes by name): what the other classes have called, all together."""
+class Coverage(unittest.TestCase):
+    """What the other tests have called, all together. load_tests() runs it after them."""
 
-    def test_every_call_was_answered_in_every_way(self):
-        if not RECORDER.statuses:
-            self.skipTest("no other class has run")
+    def runTest(self):
         for method, path, operation in API.operations():
             seen = {str(status) for status in RECORDER.statuses[method, path]}
             for other in ("PUT", "PATCH"):  # methods that no path has
@@ -582,6 +580,11 @@ class ZCoverage(unittest.TestCase):
             parameters = {API.resolve(one)["name"] for one in operation.get("parameters", [])
                           if API.resolve(one)["in"] == "query"}
             self.assertEqual(parameters - RECORDER.parameters[method, path], set())
+
+
+def load_tests(loader, tests, pattern):
+    others = [test for suite in tests for test in suite if not isinstance(test, Coverage)]
+    return unittest.TestSuite([*others, Coverage()])
 
 
 if __name__ == "__main__":

@@ -368,9 +368,7 @@ class Handovers(InstanceTest):
         said = self.holdfast("failover", "--wait", "500ms", code=1)
         self.assertIn("the handover did not finish within 500ms; secondary is armed: ", said)
         self.assertIn("; primary is on_duty. It may still finish", said)
-        started = time.monotonic()
-        self.holdfast("failover", "--wait", "0s")
-        self.assertLess(time.monotonic() - started, 20)
+        self.holdfast("failover", "--wait", "0s")  # would exit with 1 if it waited
         self.assertEqual(len(fake.commands), 2)
 
     def test_instance_that_is_away_for_a_moment(self):

@@ -1,6 +1,7 @@
 """Goal: a vault's validators are registered exactly once, in the operator's first attempt, despite crashes and Byzantine nodes. Method: the
 relayer and sidecars as processes, with mocks of the chain, the vault and its operator that apply the vault's checks."""
 import contextlib
+import http.client
 import json
 import secrets
 import signal
@@ -8,6 +9,7 @@ import ssl
 import subprocess
 import unittest
 import urllib.request
+from concurrent.futures import ThreadPoolExecutor
 
 from harness import browser, http_json
 from harness.cluster import program
@@ -25,37 +27,28 @@ from harness.vault import (
 )
 from harness.vault_ledger import Ledger
 from page_checks import check_page
+from stakewise_keys_test import Case
 
 ONE = 32 * ETHER
 
 
-class Vault(unittest.TestCase):
-    """Each test registers its own validators."""
+class Vault(Case):
+    validators = 3
 
-    @classmethod
-    def setUpClass(cls):
-        with contextlib.ExitStack() as stack:
-            run = stack.enter_context(Run(cls.__name__))
-            cls.cluster = VaultCluster(run.folder, validators=9)
-            cls.world = VaultWorld(cls.cluster.manager)
-            stack.callback(cls.world.close)
-            cls.relayer = Relayer(run, cls.world, cls.cluster).start()
-            cls.sidecars = [Sidecar(run, [cls.relayer.url], cls.cluster, node, "--beacon-nodes", cls.world.url).start()
-                            for node in (1, 2, 3, 4)]
-            cls.operator = Operator(cls.world, cls.relayer.operator_url)
-            cls.shared_run = run
-            wait_until(cls.relayer.healthy, 30, "a healthy relayer")
-            cls.addClassCleanup(stack.pop_all().close)
+    def setUp(self):
+        super().setUp()
+        self.start_relayer()
+        self.sidecars = [self.sidecar(node) for node in (1, 2, 3, 4)]
 
     def assert_registered(self, amounts, kind="0x01"):
-        """One attempt normally suffices. A busy machine may need a second."""
+        """The relayer offers no validators until it has their signatures."""
         before = len(self.world.deposits)
         registered = wait_until(lambda: self.operator.register(amounts, kind), 60, "a registration")
         self.assertEqual(len(amounts), len(registered))
         self.assertEqual(before + len(amounts), len(self.world.deposits))
         return registered
 
-    def test_1_registered_funded_withdrawn_consolidated(self):
+    def test_registered_funded_withdrawn_consolidated(self):
         ordinary = self.assert_registered([ONE, ONE])
         self.assertEqual(self.cluster.keys[:2], ordinary)
         compounding = self.assert_registered([50 * ETHER], "0x02")
@@ -69,11 +62,12 @@ class Vault(unittest.TestCase):
         status, response = self.operator.ask("/withdraw", public_keys=compounding, amounts=[0])
         self.operator.accept(self.world.nonce.to_bytes(32, "big"), listed, response["validators_manager_signature"])
 
-    def test_2_an_unrelated_deposit(self):
+    def test_an_unrelated_deposit(self):
+        self.assert_registered([ONE])
         self.world.add_unrelated_deposit()
         self.assert_registered([ONE])
 
-    def test_3_repeated_restarts(self):
+    def test_repeated_restarts(self):
         """The relayer's responses survive a restart, and it never offers a key that has a deposit."""
         response = wait_until(lambda: self.operator.asked([ONE])["validators"], 60, "signatures")
         for sidecar in self.sidecars:
@@ -91,7 +85,7 @@ class Vault(unittest.TestCase):
         listed = [one["public_key"] for one in self.relayer.status()["validators"]]
         self.assertNotIn(response[0]["public_key"], listed)
 
-    def test_4_a_byzantine_node_is_reported(self):
+    def test_a_byzantine_node_is_reported(self):
         self.sidecars[3].process.pause()
         self.addCleanup(self.sidecars[3].process.resume)
         invalid = "0x" + secrets.token_hex(96)
@@ -113,7 +107,7 @@ class Vault(unittest.TestCase):
         self.assertIn("node 4 of home: its exit signature", self.relayer.process.log())
         self.assertIn('node="4",result="wrong"', self.relayer.metrics())
 
-    def test_5_the_oracles_change(self):
+    def test_the_oracles_change(self):
         response = wait_until(lambda: self.operator.asked([ONE])["validators"], 60, "signatures")
         self.world.name_oracles(4)
         again = wait_until(lambda: self.operator.asked([ONE])["validators"], 60, "signatures")
@@ -128,7 +122,7 @@ class Vault(unittest.TestCase):
         self.world.lying = False
         wait_until(self.relayer.healthy, 60, "the new configuration")
 
-    def test_6_bad_requests(self):
+    def test_bad_requests(self):
         url = self.relayer.url
         good = {"vault": VAULT, "validators_start_index": 1, "amounts": [ONE], "validator_type": "0x01"}
         for wrong in ({"validator_type": "0x03"}, {"amounts": []}, {"amounts": [1]}, {"vault": "0x" + "11" * 20},
@@ -140,7 +134,7 @@ class Vault(unittest.TestCase):
         self.assertEqual(405, http_json.request("GET", url + "/register")[0])
         self.assertEqual({"network": "hoodi", "validators_manager_address": self.cluster.manager}, http_json.get(url + "/info"))
 
-    def test_7_foreign_host_and_origin_are_refused(self):
+    def test_foreign_host_and_origin_are_refused(self):
         """A web page would reach the relayer with these headers."""
         status, _ = http_json.request("POST", self.relayer.operator_url + "/register", {
             "vault": VAULT, "validators_start_index": 100, "amounts": [ONE], "validator_type": "0x01"}, headers={"Host": "evil.example"})
@@ -148,24 +142,25 @@ class Vault(unittest.TestCase):
         status, _ = http_json.request("POST", self.relayer.operator_url + "/register", {}, headers={"Origin": "https://evil.example"})
         self.assertEqual(403, status)
 
-
-    def test_8_status_command(self):
+    def test_status_command(self):
+        self.operator.asked([ONE])
+        wait_until(lambda: sum(one["shares"] > 0 for one in self.relayer.status()["nodes"]) == 4, 60, "the signatures of all nodes")
         urls = [self.relayer.health_url, self.sidecars[2].health_url]
         for url in urls:
             self.assertIn("<!doctype html>", http_json.request("GET", url + "/")[1].lower())
-        command = self.shared_run.start("status", [program("holdfast"), "stakewise", "status", "--url", ",".join(urls)])
+        command = self.run_.start("status", [program("holdfast"), "stakewise", "status", "--url", ",".join(urls)])
         self.assertEqual(0, command.wait(30), command.printed())
-        for expected in ("READY  hoodi, block", VAULT, "4 of home", "node 3 of home, with 9 key shares"):
+        for expected in ("READY  hoodi, block", VAULT, "4 of home", "node 3 of home, with 3 key shares"):
             self.assertIn(expected, command.printed())
 
     @unittest.skipUnless(browser.find(), "no browser: install chromium, or name one in HOLDFAST_CHROMIUM")
-    def test_9_status_pages_are_accessible(self):
-        tab = browser.Browser(self.shared_run)
+    def test_status_pages_are_accessible(self):
+        tab = browser.Browser(self.run_)
         self.addCleanup(tab.close)
         check_page(self, tab, self.relayer.health_url, "Ready to register validators", "Pending registrations", "Cluster nodes")
         check_page(self, tab, self.sidecars[0].health_url, "Ready to sign for the vault", "Relayers")
 
-    def test_9_watched_in_a_terminal(self):
+    def test_watched_in_a_terminal(self):
         """The status is redrawn in place, and survives a restart of the relayer."""
         terminal = Terminal([program("holdfast"), "stakewise", "status", "--watch", "--url", self.relayer.health_url])
         self.addCleanup(terminal.process.kill)
@@ -182,6 +177,43 @@ class Vault(unittest.TestCase):
         wait_until(lambda: len(terminal.picture()) == 3 and max(map(len, terminal.picture())) <= 30, 60, "a small picture in a small window")
         self.assertEqual(1, terminal.shown.count("\x1b[2J"))  # the screen is cleared only once, so it does not flicker
         self.assertEqual(-signal.SIGINT, terminal.end())
+
+
+class Kills(Case):
+    validators = 4
+
+    def test_every_validator_is_registered_once(self):
+        """The relayer is killed during each registration, while unrelated deposits change the validator index."""
+        self.world.queue_seconds = 0
+        self.start_relayer()
+        ledger = Ledger(self.relayer.url)
+        self.addCleanup(ledger.close)
+        for node in (1, 2, 3, 4):
+            self.sidecar(node, url=ledger.start_proxy())
+
+        def register():
+            """The operator tries again while the relayer is down or catching up."""
+            try:
+                return self.operator.register([ONE])
+            except (http_json.HttpError, http.client.HTTPException):
+                return []
+            except AssertionError as error:
+                if "/register: 503" not in str(error):
+                    raise
+                return []
+
+        for key, submissions in zip(self.cluster.keys, (0, 1, 2, 3), strict=True):
+            self.world.add_unrelated_deposit()
+            before = len(ledger.bodies)
+            with ThreadPoolExecutor() as pool:
+                registered = pool.submit(wait_until, register, 120, "a registration")
+                wait_until(lambda count=before + submissions, done=registered.done: len(ledger.bodies) >= count or done(), 120, "submissions")
+                self.relayer.process.kill()
+                self.relayer.start()
+                self.assertEqual([key], registered.result())
+        wait_until(self.relayer.healthy, 60, "a healthy relayer")
+        self.assertEqual([], self.operator.register([ONE]))
+        self.assertEqual(([], []), (ledger.lost, ledger.refused))
 
 
 class Repeats(unittest.TestCase):

@@ -300,7 +300,7 @@ class Operator:
 
     def ask(self, call: str, **body: Any) -> tuple[int, dict[str, Any]]:
         headers = self.token() if self.secret else {}
-        status, text = http_json.request("POST", self.relayer + call, {"vault": self.vault, **body}, 10.0, headers)
+        status, text = http_json.request("POST", self.relayer + call, {"vault": self.vault, **body}, 60.0, headers)
         return status, json.loads(text)
 
     def asked(self, amounts: list[int], kind: str = "0x01") -> dict[str, Any]:

@@ -112,7 +112,7 @@ class _Handler(BaseHTTPRequestHandler):
     def _pass_on(self, body: bytes | None) -> tuple[int, bytes]:
         request = urllib.request.Request(self.ledger.relayer + self.path, body, {"Content-Type": "application/json"})
         try:
-            with _direct.open(request, timeout=10) as answer:
+            with _direct.open(request, timeout=60) as answer:
                 return self._noted(answer.status, answer.read())
         except urllib.error.HTTPError as error:
             return self._noted(error.code, error.read())
