@@ -9,7 +9,7 @@ holdfast_module(sim_chain
 # The HTTP servers on top of the model.
 holdfast_module(sim_serving
     SOURCES admin.cpp arrivals.cpp attestation_json.cpp builder_bids.cpp claim_queue.cpp desk.cpp desk_blocks.cpp desk_builders.cpp desk_payloads.cpp event_hub.cpp faults.cpp intake.cpp keystore_files.cpp consensus_client.cpp client_routes.cpp client_spec.cpp quirk_table.cpp quirks.cpp node.cpp
-            node_api.cpp node_blocks.cpp node_builders.cpp node_committees.cpp node_duties.cpp node_exits.cpp node_failures.cpp node_duty_quirks.cpp node_quirks.cpp node_payloads.cpp node_preparation.cpp node_rewards.cpp options.cpp replies.cpp simulation.cpp
+            node_api.cpp node_blocks.cpp node_builders.cpp node_committees.cpp node_duties.cpp node_exits.cpp node_failures.cpp node_gossip.cpp node_duty_quirks.cpp node_quirks.cpp node_payloads.cpp node_preparation.cpp node_rewards.cpp options.cpp replies.cpp simulation.cpp
             branch_admin.cpp incidents.cpp node_timing.cpp
     LINKS sim_chain net CLI11::CLI11)
 holdfast_program(holdfast-sim

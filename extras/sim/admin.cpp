@@ -146,7 +146,7 @@ Result<Json::Value> Admin::post_validator(const std::string& path, const Json::V
         simulation_.desk().exits().withdraw(validator);
     } else {
         const Epoch now = simulation_.options().config.epoch_of(simulation_.slot());
-        simulation_.ledger().set_live(validator, command["epoch"].isUInt64() ? Epoch{command["epoch"].asUInt64()} : now);
+        simulation_.set_live(validator, command["epoch"].isUInt64() ? Epoch{command["epoch"].asUInt64()} : now);
     }
     return done();
 }

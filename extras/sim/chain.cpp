@@ -162,6 +162,7 @@ const Block& Chain::add_block(const Block& parent, Slot slot, const Root& root, 
     by_root_[root] = &blocks_.back();
     const std::uint64_t kept = kEpochsWithVotes * config_.slots_per_epoch;
     if (slot.value > kept) forget_votes_before(slot - kept);
+    if (observer_) observer_(blocks_.back(), inclusion);
     return blocks_.back();
 }
 
@@ -186,6 +187,8 @@ Inclusion Chain::plan(const Block& parent, Slot slot, Pool& pool, std::size_t br
         for (DataVotes& group : groups) {
             const Block* const head = find(group.data.beacon_block_root);
             if (head != nullptr && !on_branch(*head, branch)) continue;
+            // With another shuffling, its bits would stand for other validators.
+            if (head != nullptr && dependent_root(*head, epoch) != dependent_root(parent, epoch)) continue;
             if (group.data.source != (current ? finality.current_justified : finality.previous_justified)) {
                 group.refused_for_source = true;
                 continue;

@@ -6,6 +6,7 @@
 #include <array>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <unordered_map>
@@ -102,6 +103,8 @@ public:
                            const std::vector<ValidatorIndex>& leaving = {}, std::size_t branch = 0);
     // The same with what it may include, and a root that is made up.
     const Block& add_block(const Block& parent, Slot slot, Pool& pool);
+    // Called for each block that is added from now on, which may be before it is published.
+    void on_block(std::function<void(const Block&, const Inclusion&)> observer) { observer_ = std::move(observer); }
     // From Gloas on. Until then, and if nothing is said, payloads are there.
     void set_payload(const Block& block, bool there);
 
@@ -125,6 +128,7 @@ private:
     std::map<std::pair<Epoch, Root>, std::unique_ptr<Committees>> committees_;
     std::size_t first_with_votes_{0};
     std::uint64_t blocks_made_{0};
+    std::function<void(const Block&, const Inclusion&)> observer_;
 
     void plan_others(const Block& parent, Slot slot, std::uint64_t participation, Inclusion& inclusion) const;
     void plan_repeats(const Block& parent, Slot slot, Inclusion& inclusion) const;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -60,6 +61,13 @@ struct ChainConfig {
     bool mainnet{false};                       // forks, sizes, latencies and client behaviour of mainnet_profile.hpp
     bool mainnet_genesis{false};               // mainnet's genesis time and validators root
 
+    // The nodes and builders behave as in the mainnet profile, without its sizes and latencies. A node also drops attestations
+    // for blocks that it cannot import.
+    bool realistic_nodes{false};
+    std::set<Slot> slots_of_others{};           // exceptions to proposals_of_ours
+    std::optional<std::uint64_t> sync_seats{};  // how many seats of the sync committee have a key; by default they are drawn
+
+    [[nodiscard]] bool realistic() const { return mainnet || realistic_nodes; }
     // The validators with keys.
     [[nodiscard]] IndexRange keyed() const { return {first_index, validators}; }
     // The number changes by up to 0.02 % from epoch to epoch, as validators enter and exit.

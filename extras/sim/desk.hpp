@@ -58,7 +58,9 @@ public:
     [[nodiscard]] ExitPool& exits() { return exits_; }
     // What the chain knows of a validator after `head`.
     [[nodiscard]] ValidatorFacts facts(const Block& head, std::uint64_t validator) const {
-        return facts_of(*head.state.exits, validator, slashed_.contains(validator), head.state.epoch);
+        const auto slashed = slashed_.find(validator);
+        const bool known = slashed != slashed_.end() && slashed->second <= head.slot;
+        return facts_of(*head.state.exits, validator, known, head.state.epoch);
     }
 
     // From Gloas on: a signed_execution_payload_envelope.
@@ -112,7 +114,8 @@ public:
     [[nodiscard]] Ledger& ledger() { return ledger_; }
     [[nodiscard]] const Types& types() const { return types_; }
     [[nodiscard]] DutyScore& score() { return score_; }
-    [[nodiscard]] std::set<std::uint64_t>& slashed() { return slashed_; }
+    // The states from `slot` on have the validator as slashed.
+    void slash(std::uint64_t validator, Slot slot) { slashed_.try_emplace(validator, slot); }
 
 private:
     Chain& chain_;
@@ -132,7 +135,7 @@ private:
     PayloadBook payloads_;
     ExitPool exits_;
     DutyScore score_;
-    std::set<std::uint64_t> slashed_;
+    std::map<std::uint64_t, Slot> slashed_;
     std::unordered_map<Root, Object> signed_blocks_;
     std::map<Slot, std::set<Leaf>> received_;  // digests of messages, by the slot in which they came
     bool judging_{false};

@@ -40,12 +40,19 @@ constexpr Flag kFlags[] = {{"hang", &Faults::hang},
                            {"get_blocks", &Faults::get_blocks},
                            {"stuck", &Faults::stuck},
                            {"syncing", &Faults::syncing},
-                           {"zero_sync_distance", &Faults::zero_sync_distance}};
+                           {"zero_sync_distance", &Faults::zero_sync_distance},
+                           {"refuses_duties", &Faults::refuses_duties},
+                           {"refuses_posts", &Faults::refuses_posts},
+                           {"false_liveness", &Faults::false_liveness},
+                           {"false_attestations", &Faults::false_attestations}};
 constexpr Amount kAmounts[] = {{"latency_ms", &Faults::latency_ms},
                                {"error_percent", &Faults::error_percent},
                                {"late_events_ms", &Faults::late_events_ms},
                                {"lag_ms", &Faults::lag_ms},
-                               {"latency_max_ms", &Faults::latency_max_ms}};
+                               {"latency_max_ms", &Faults::latency_max_ms},
+                               {"lag_max_ms", &Faults::lag_max_ms},
+                               {"gossip_loss_percent", &Faults::gossip_loss_percent},
+                               {"false_slashings", &Faults::false_slashings}};
 
 Result<void> set_path_latencies(Faults& faults, const Json::Value& paths) {
     const Error wrong = failure(ErrorCode::kInvalidArgument, "fault path_latency_ms must map parts of paths to numbers");

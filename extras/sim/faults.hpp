@@ -43,6 +43,17 @@ struct Faults {
     bool zero_sync_distance{false};   // reports sync_distance 0 however old its head is
     // Added to the latency of each request whose path contains the key.
     std::map<std::string, std::uint64_t> path_latency_ms{};
+
+    std::uint64_t lag_max_ms{0};  // if above lag_ms: each block's lag is drawn between the two
+    // Percent of the attestations that pass neither from it to the network nor back. With 100, nor do its local blocks.
+    std::uint64_t gossip_loss_percent{0};
+    bool refuses_duties{false};        // 503 for duties and for data to sign
+    bool refuses_posts{false};         // 500 for attestations and blocks
+    bool false_liveness{false};        // reports all validators as live
+    bool false_attestations{false};    // adds an attestation that nobody signed to the blocks that it serves
+    std::uint64_t false_slashings{0};  // reports so many validators as slashed, from the first one on
+
+    friend bool operator==(const Faults&, const Faults&) = default;
 };
 
 // Of {"latency_ms": 500, "hang": true, ...}: what isn't named is off. kInvalidArgument names an unknown fault or a wrong value.

@@ -46,7 +46,10 @@ Task<void> Intake::run() {
             return verify(*checker, groups, count);
         };
         const Verdicts verdicts = co_await pool_.run(std::move(work));
-        for (std::size_t i = 0; i < batch.size(); ++i) ledger_.take(batch[i].attestation, verdicts[i], batch[i].arrived);
+        for (std::size_t i = 0; i < batch.size(); ++i) {
+            ledger_.take(batch[i].attestation, verdicts[i], batch[i].arrived);
+            if (verdicts[i] && gossip_) gossip_(batch[i].attestation);
+        }
         in_work_ = 0;
     }
 }

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <utility>
 #include <vector>
 
 #include "extras/sim/arrivals.hpp"
@@ -23,6 +25,9 @@ public:
     // and keeps the verification's work out of the moment in which clients are measured. Late in a slot there is none, so that
     // the next block has what came before it.
     Task<void> run();
+
+    // Called once for each attestation with a valid signature.
+    void on_verified(std::function<void(const ethereum::SingleAttestation&)> gossip) { gossip_ = std::move(gossip); }
 
     [[nodiscard]] Arrivals& arrivals() { return arrivals_; }
     [[nodiscard]] std::uint64_t duplicates() const { return duplicates_; }
@@ -50,6 +55,7 @@ private:
     Root genesis_validators_root_;
     Arrivals arrivals_;
     Notifier submitted_;
+    std::function<void(const ethereum::SingleAttestation&)> gossip_;
     std::vector<Waiting> queue_;
     std::size_t in_work_{0};
     std::uint64_t duplicates_{0};

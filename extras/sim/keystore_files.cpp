@@ -17,8 +17,6 @@ namespace {
 
 using Bytes = std::vector<std::uint8_t>;
 
-constexpr int kRounds = 1024;  // hundreds of keys must load in no time
-
 Bytes random_bytes(Random& random, std::size_t size) {
     Bytes bytes(size);
     for (std::uint8_t& byte : bytes) byte = static_cast<std::uint8_t>(random.next());
@@ -27,9 +25,9 @@ Bytes random_bytes(Random& random, std::size_t size) {
 
 std::string hex(const Bytes& bytes) { return to_hex(bytes.data(), bytes.size()).substr(2); }
 
-Bytes derive(const std::string& password, const Bytes& salt) {
+Bytes derive(const std::string& password, const Bytes& salt, int rounds) {
     Bytes key(32);
-    PKCS5_PBKDF2_HMAC(password.data(), static_cast<int>(password.size()), salt.data(), static_cast<int>(salt.size()), kRounds,
+    PKCS5_PBKDF2_HMAC(password.data(), static_cast<int>(password.size()), salt.data(), static_cast<int>(salt.size()), rounds,
                       EVP_sha256(), static_cast<int>(key.size()), key.data());
     return key;
 }
@@ -52,23 +50,6 @@ std::string uuid(Random& random) {
     return all.substr(0, 8) + '-' + all.substr(8, 4) + '-' + all.substr(12, 4) + '-' + all.substr(16, 4) + '-' + all.substr(20);
 }
 
-std::string keystore(const SecretBytes& secret, const PublicKey& key, const std::string& password, Random& random) {
-    const Bytes salt = random_bytes(random, 32);
-    const Bytes iv = random_bytes(random, 16);
-    const Bytes derived = derive(password, salt);
-    const Bytes cipher = encrypt(derived, iv, secret);
-    Bytes checked(derived.begin() + 16, derived.end());
-    checked.insert(checked.end(), cipher.begin(), cipher.end());
-    Bytes checksum(32);
-    SHA256(checked.data(), checked.size(), checksum.data());
-    return fmt::format(R"({{"crypto":{{"kdf":{{"function":"pbkdf2",)"
-                       R"("params":{{"dklen":32,"c":{},"prf":"hmac-sha256","salt":"{}"}},"message":""}},)"
-                       R"("checksum":{{"function":"sha256","params":{{}},"message":"{}"}},)"
-                       R"("cipher":{{"function":"aes-128-ctr","params":{{"iv":"{}"}},"message":"{}"}}}},)"
-                       R"("description":"interop key","pubkey":"{}","path":"","uuid":"{}","version":4}})",
-                       kRounds, hex(salt), hex(checksum), hex(iv), hex(cipher), to_hex(key).substr(2), uuid(random));
-}
-
 Error cannot_write(const std::string& path) {
     return failure(ErrorCode::kIo, fmt::format("cannot write {}: {}", path, std::strerror(errno)));
 }
@@ -83,6 +64,23 @@ Result<void> write_private(const std::string& path, const std::string& content) 
 }
 
 }  // namespace
+
+std::string keystore(const SecretBytes& secret, const PublicKey& key, const std::string& password, Random& random, int rounds) {
+    const Bytes salt = random_bytes(random, 32);
+    const Bytes iv = random_bytes(random, 16);
+    const Bytes derived = derive(password, salt, rounds);
+    const Bytes cipher = encrypt(derived, iv, secret);
+    Bytes checked(derived.begin() + 16, derived.end());
+    checked.insert(checked.end(), cipher.begin(), cipher.end());
+    Bytes checksum(32);
+    SHA256(checked.data(), checked.size(), checksum.data());
+    return fmt::format(R"({{"crypto":{{"kdf":{{"function":"pbkdf2",)"
+                       R"("params":{{"dklen":32,"c":{},"prf":"hmac-sha256","salt":"{}"}},"message":""}},)"
+                       R"("checksum":{{"function":"sha256","params":{{}},"message":"{}"}},)"
+                       R"("cipher":{{"function":"aes-128-ctr","params":{{"iv":"{}"}},"message":"{}"}}}},)"
+                       R"("description":"interop key","pubkey":"{}","path":"","uuid":"{}","version":4}})",
+                       rounds, hex(salt), hex(checksum), hex(iv), hex(cipher), to_hex(key).substr(2), uuid(random));
+}
 
 Result<void> write_keystores(const std::string& folder, IndexRange range, const SignatureChecker& keys, Random& random) {
     std::error_code error;

@@ -65,7 +65,6 @@ void Ledger::take(const SingleAttestation& attestation, bool signature_valid, Sl
     if (signature_valid) {
         watch_.add(validator, attestation.data);
         signed_.add(attestation.data, validator);
-        set_live(validator, attestation.data.target.epoch);
         fault = fault_of(attestation, now);
     } else {
         fault = "invalid signature";
@@ -76,11 +75,6 @@ void Ledger::take(const SingleAttestation& attestation, bool signature_valid, Sl
         return;
     }
     pool_.add(attestation.data, validator, attestation.signature);
-}
-
-bool Ledger::is_live(std::uint64_t validator, Epoch epoch) const {
-    const auto of_epoch = live_.find(epoch);
-    return of_epoch != live_.end() && of_epoch->second.contains(validator);
 }
 
 std::optional<std::string_view> Ledger::fault_of(const SingleAttestation& attestation, Slot now) {
@@ -135,7 +129,6 @@ void Ledger::close_epochs_before(Epoch epoch) {
     pool_.prune(chain_.config().first_slot(epoch - 1));
     signed_.prune(chain_.config().first_slot(epoch - 1));
     received_.erase(received_.begin(), received_.lower_bound(epoch - 1));
-    live_.erase(live_.begin(), live_.lower_bound(epoch - 1));
     reasons_.erase(reasons_.begin(), reasons_.lower_bound(epoch - 1));
 }
 

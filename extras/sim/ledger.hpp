@@ -50,9 +50,6 @@ public:
     [[nodiscard]] bool counts(std::uint64_t validator) const {
         return scored_.contains(validator) && !by_sim_.contains(validator);
     }
-    // Whether anything validly signed by the validator, and with that epoch as its target, has been seen.
-    [[nodiscard]] bool is_live(std::uint64_t validator, Epoch epoch) const;
-    void set_live(std::uint64_t validator, Epoch epoch) { live_[epoch].insert(validator); }
     // The chain's head has moved: what its branch has included is what counts.
     void head_is(const Block& head);
 
@@ -89,7 +86,6 @@ private:
     Pool signed_;
     SlashingWatch watch_;
     std::map<Epoch, std::unordered_set<std::string>> received_;  // by target epoch
-    std::map<Epoch, std::unordered_set<std::uint64_t>> live_;
     std::map<std::string, std::uint64_t> dropped_;
     std::map<Epoch, std::unordered_map<std::uint32_t, std::string>> reasons_;  // why a validator's vote was dropped
     std::map<Epoch, std::shared_ptr<const Votes>> votes_;                      // on the head's branch

@@ -98,7 +98,7 @@ void Node::follow(std::size_t branch) {
 void Node::stall(Duration length) { stalled_until_ = std::max(stalled_until_, world_.clock.steady() + length); }
 
 bool Node::has_block(const Block& block) const {
-    const bool not_imported = (faults_.stuck || config().mainnet) && block.slot > head_->slot;
+    const bool not_imported = (faults_.stuck || config().realistic()) && block.slot > head_->slot;
     return &block == head_ || (world_.chain.on_branch(block, branch_) && !not_imported);
 }
 
@@ -221,7 +221,8 @@ Task<net::Reply> Node::answer(net::ServerRequest request) {
         co_return nonsense;
     }
     const bool had_block = head_->slot == world_.time.slot_at(world_.clock.now());
-    std::optional<net::HttpResponse> found = over_limit(request);
+    std::optional<net::HttpResponse> found = refusal(request);
+    if (!found) found = over_limit(request);
     if (!found) found = answer_of_make(request);
     if (!found) {
         std::optional<net::HttpResponse> slow = co_await route_slow(request);

@@ -53,6 +53,10 @@ public:
 
     // A block reaches the node: it becomes the head if its slot is later, and the events go out.
     void receive(const Block& block);
+    // An attestation with a valid signature reaches the node by gossip, unless a fault prevents that.
+    void receive(const ethereum::SingleAttestation& attestation);
+    // It has seen an attestation of the validator with this target.
+    void set_live(std::uint64_t validator, Epoch epoch);
     // From now on it accepts only blocks of this branch, and switches to the branch's head.
     void follow(std::size_t branch);
     [[nodiscard]] std::size_t branch() const { return branch_; }
@@ -63,13 +67,14 @@ public:
     void set_faults(const Faults& faults);
     // From now on it answers as this make and version.
     void set_build(const Build& build);
-    // What a real node has in memory only: fee recipients, subscriptions, preferences.
+    // What a real node has in memory only: fee recipients, subscriptions, preferences, the attestations that it saw.
     void forget();
     [[nodiscard]] const Faults& faults() const { return faults_; }
     // What the node knows of the forks ahead: of all at first. It does not follow the chain beyond one that it does not know.
     void set_forks(const ForkView& forks);
     [[nodiscard]] const ForkView& forks() const { return forks_; }
     [[nodiscard]] const Block& head() const { return *head_; }
+    [[nodiscard]] bool head_is_stuck() const { return faults_.stale_head || faults_.stuck; }
     [[nodiscard]] Json::Value status() const;
 
     // Somebody is slashed: the event, whether it is a proposer or an attester.
@@ -97,6 +102,7 @@ private:
     SteadyTime stalled_until_{};
     SeededRandom latencies_;
     std::set<PublicKey> registered_;  // with builders, through this node
+    std::map<Epoch, std::set<std::uint64_t>> live_;  // the validators whose attestations it has seen, by target
 
     // Of a node that makes one block for a slot.
     struct Made {
@@ -148,11 +154,18 @@ private:
     [[nodiscard]] const ethereum::BlockTypes& types_at(Epoch epoch) const { return world_.desk.types().at(config(), epoch); }
     [[nodiscard]] bool follows(const Block& block) const { return forks_.follows(config().epoch_of(block.slot)); }
     void catch_up();
-    [[nodiscard]] bool head_is_stuck() const { return faults_.stale_head || faults_.stuck; }
+    [[nodiscard]] bool is_live(std::uint64_t validator, Epoch epoch) const;
+    // False for a block of another branch, or one after a stuck head.
+    [[nodiscard]] bool can_import(const Root& block) const;
+    [[nodiscard]] bool loses_gossip(const ethereum::SingleAttestation& attestation) const;
+    // Passes on those that the node accepts and does not lose.
+    void gossip(std::vector<ethereum::SingleAttestation> attestations);
+    [[nodiscard]] std::optional<net::HttpResponse> refusal(const net::ServerRequest& request) const;
+    [[nodiscard]] Object with_false_attestation(const Block& block, const Object& signed_block) const;
     // Whether it can serve the block by its root.
     [[nodiscard]] bool has_block(const Block& block) const;
-    // The value of a manner that applies in the mainnet profile only; 0 in others.
-    [[nodiscard]] std::uint64_t on_mainnet(Quirk manner) const;
+    // The value of a manner that applies to realistic nodes only; 0 for others.
+    [[nodiscard]] std::uint64_t if_realistic(Quirk manner) const;
     [[nodiscard]] bool is_syncing() const;
     [[nodiscard]] std::uint64_t sync_distance() const;
     [[nodiscard]] std::uint64_t latency_ms(const net::ServerRequest& request);

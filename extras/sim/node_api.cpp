@@ -183,7 +183,7 @@ HttpResponse Node::genesis() const {
 }
 
 HttpResponse Node::syncing() const {
-    const bool hides_distance = faults_.zero_sync_distance || on_mainnet(Quirk::kZeroSyncDistance) > 0;
+    const bool hides_distance = faults_.zero_sync_distance || if_realistic(Quirk::kZeroSyncDistance) > 0;
     const std::uint64_t distance = hides_distance && !is_syncing() ? 0 : sync_distance();
     return json_reply(fmt::format(
         R"({{"data":{{"head_slot":"{}","sync_distance":"{}","is_syncing":{},"is_optimistic":{},"el_offline":false}}}})",
@@ -275,7 +275,7 @@ HttpResponse Node::post_attestations(const net::ServerRequest& request) {
     auto attestations = parse_attestations(request.message.body);
     if (!attestations) return net::make_error(400, attestations.error().message);
     if (attestations.value().empty()) return net::make_error(400, "No data submitted");
-    if (!loses_posts()) world_.intake.submit(number_, std::move(attestations.value()));
+    if (!loses_posts()) gossip(std::move(attestations.value()));
     return empty_reply();
 }
 
@@ -294,7 +294,9 @@ HttpResponse Node::validators(const net::ServerRequest& request) const {
     }
     std::string list{"["};
     const auto add = [&](std::uint64_t index) {
-        const ValidatorFacts facts = world_.desk.facts(*head_, index);
+        const bool lies = index - config().first_index < faults_.false_slashings;
+        const ValidatorFacts facts =
+            lies ? facts_of(*head_->state.exits, index, true, head_->state.epoch) : world_.desk.facts(*head_, index);
         if (!says(statuses, facts.status)) return;
         if (list.back() == '}') list += ',';
         list += validator_json(index, world_.keys.key(index), facts, effective_balance_eth(config(), index));

@@ -60,6 +60,9 @@ Offer Node::make_offer(const BlockWish& wish, bool blinded, const std::optional<
     if (!forks_.follows(epoch)) draft.attestations.clear();  // those of the chain aren't its own
     offer.proposer = draft.proposer;
     offer.payee = payee_of(draft.proposer, wish.slot);
+    if (blinded && config().realistic()) {
+        offer.payee = world_.desk.preparation().registrations().at(draft.proposer.value).fee_recipient;
+    }
     offer.leaving = draft.leaving();
     draft.randao_reveal = wish.randao_reveal;
     draft.graffiti = wish.graffiti;
@@ -144,7 +147,8 @@ Task<HttpResponse> Node::post_block(net::ServerRequest request, bool is_blinded)
     if (faults_.json_only && sends_ssz(request)) co_return plain_reply(415, "Unsupported media type\n");
     Result<Object> read = read_block(request, std::string{*version}, is_blinded);
     if (!read) co_return net::make_error(400, read.error().message);
-    if (loses_posts()) co_return empty_reply();
+    // A relay publishes its block itself.
+    if (loses_posts() || (faults_.gossip_loss_percent >= 100 && !is_blinded)) co_return empty_reply();
     Object signed_block = std::move(read.value());
     const Block* const parent = world_.chain.find(signed_block.find({"message", "parent_root"}).as_bytes<Root>());
     const bool importable = parent == nullptr || world_.chain.on_branch(*parent, branch_);
@@ -191,8 +195,10 @@ HttpResponse Node::block_root(const std::string& id) const {
 // GET /eth/v2/beacon/blocks/{id}
 HttpResponse Node::block(const net::ServerRequest& request, const std::string& id) const {
     const Block* const found = block_of(id);
-    const Object* const object = found == nullptr ? nullptr : world_.desk.signed_block(found->root);
+    const Object* object = found == nullptr ? nullptr : world_.desk.signed_block(found->root);
     if (object == nullptr) return net::make_error(404, "Block not found: no blocks found for " + id);
+    std::optional<Object> altered;
+    if (faults_.false_attestations) object = &altered.emplace(with_false_attestation(*found, *object));
     const ChainConfig& config = this->config();
     const std::string fork = fork_at(config, config.epoch_of(found->slot)).name;
     HttpResponse response;

@@ -98,7 +98,8 @@ std::vector<Desk::Judged> Node::judge_attestations(const std::string& body) {
             judged.push_back({"unknown validator", {}});
             continue;
         }
-        const std::optional<std::string_view> fault = ledger.fault_of(one, now);
+        std::optional<std::string_view> fault = ledger.fault_of(one, now);
+        if (config.realistic_nodes && !can_import(one.data.beacon_block_root)) fault = "unknown head block";
         const Root root = signing_root_of(one.data, fork_at(config, one.data.target.epoch).version, validators_root);
         judged.push_back({fault ? std::optional<std::string>{*fault} : std::nullopt,
                           {{root, {static_cast<std::uint32_t>(one.attester_index.value), one.signature}}}});

@@ -100,7 +100,7 @@ HttpResponse Node::liveness(const net::ServerRequest& request, const std::string
     std::string body = R"({"data":[)";
     for (const std::uint64_t index : indices.value()) {
         if (body.back() == '}') body += ',';
-        body += fmt::format(R"({{"index":"{}","is_live":{}}})", index, world_.desk.ledger().is_live(index, epoch.value()));
+        body += fmt::format(R"({{"index":"{}","is_live":{}}})", index, is_live(index, epoch.value()));
     }
     return json_reply(body + "]}");
 }

@@ -168,6 +168,7 @@ void Node::dress(const net::ServerRequest& request, HttpResponse& response, bool
 
 void Node::forget() {
     told_.clear();
+    live_.clear();
     registered_.clear();
     aggregated_.clear();
     made_.reset();

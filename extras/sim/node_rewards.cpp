@@ -49,9 +49,9 @@ class EpochRewards {
 public:
     EpochRewards(const ChainConfig& config, BranchState state) : config_{config}, state_{std::move(state)} {
         const auto active = signed_number(config.validators + config.others_in(state_.epoch - 1));
-        attesters_.fill(config.mainnet ? signed_number(state_.others_previous) : active);
+        attesters_.fill(config.realistic() ? signed_number(state_.others_previous) : active);
         active_ = active;
-        if (!config.mainnet) return;
+        if (!config.realistic()) return;
         for (const Vote& vote : *state_.previous) {
             const std::array<bool, 3> flags = timely_flags(config, vote);
             for (std::size_t flag = 0; flag < flags.size(); ++flag) attesters_[flag] += flags[flag] ? 1 : 0;

@@ -1,4 +1,4 @@
-// A simulated node's latency, sync status, and builder behaviour in the mainnet profile.
+// A simulated node's latency, sync status, and builder behaviour.
 #include "extras/sim/node.hpp"
 #include "extras/sim/proposers.hpp"
 #include "extras/sim/replies.hpp"
@@ -14,8 +14,8 @@ constexpr std::string_view kProducePath = "/eth/v3/validator/blocks/";
 
 }  // namespace
 
-std::uint64_t Node::on_mainnet(Quirk manner) const {
-    return config().mainnet ? static_cast<std::uint64_t>(manners_.of(manner)) : 0;
+std::uint64_t Node::if_realistic(Quirk manner) const {
+    return config().realistic() ? static_cast<std::uint64_t>(manners_.of(manner)) : 0;
 }
 
 std::uint64_t Node::sync_distance() const {
@@ -24,7 +24,7 @@ std::uint64_t Node::sync_distance() const {
 }
 
 bool Node::is_syncing() const {
-    const std::uint64_t tolerance = on_mainnet(Quirk::kSyncingAfterSlots);
+    const std::uint64_t tolerance = if_realistic(Quirk::kSyncingAfterSlots);
     return faults_.syncing || (tolerance > 0 && sync_distance() > tolerance);
 }
 
@@ -34,35 +34,46 @@ std::uint64_t Node::latency_ms(const net::ServerRequest& request) {
     for (const auto& [part, extra] : faults_.path_latency_ms) {
         if (request.path.find(part) != std::string::npos) ms += extra;
     }
-    if (!config().mainnet) return ms;
-    ms += api_latency_ms(config(), request.path, latencies_);
+    if (!config().realistic()) return ms;
+    if (config().mainnet) ms += api_latency_ms(config(), request.path, latencies_);
     if (!request.path.starts_with(kProducePath) || request.parameter("builder_boost_factor") == "0") return ms;
     const auto slot = parse_decimal(request.path.substr(kProducePath.size()));
     return slot && asks_builder(Slot{slot.value()}) ? ms + builder_wait_ms() : ms;
 }
 
 std::uint64_t Node::builder_wait_ms() const {
-    const std::uint64_t ms = on_mainnet(Quirk::kBuilderWaitMs);
+    const std::uint64_t ms = if_realistic(Quirk::kBuilderWaitMs);
     return scaled_ms(config(), ms > 0 ? ms : 1000);
 }
 
 bool Node::asks_builder(Slot slot) const {
     const ValidatorIndex proposer = proposer_at(*head_, slot);
     if (!builders_bid(slot) || is_stranger(config(), proposer)) return false;
-    return on_mainnet(Quirk::kOwnRegistrations) == 0 || registered_.contains(world_.keys.key(proposer.value));
+    return if_realistic(Quirk::kOwnRegistrations) == 0 || registered_.contains(world_.keys.key(proposer.value));
 }
 
 // Called after the node has waited for the builder.
 bool Node::gets_builder_block(Slot slot) const {
-    if (!config().mainnet) return builders_bid(slot);
+    if (!config().realistic()) return builders_bid(slot);
     const std::chrono::milliseconds latest{scaled_ms(config(), kHeaderCutoffMs) + builder_wait_ms()};
     return asks_builder(slot) && world_.desk.preparation().registered(proposer_at(*head_, slot)) &&
            world_.clock.now() <= world_.time.start_of(slot) + latest;
 }
 
+std::optional<net::HttpResponse> Node::refusal(const net::ServerRequest& request) const {
+    const std::string& path = request.path;
+    const auto has = [&path](std::string_view part) { return path.find(part) != std::string::npos; };
+    if (faults_.refuses_duties && (has("/validator/duties/") || has("/validator/blocks/") || has("attestation_data") ||
+                                   has("/aggregate_attestation") || has("/sync_committee_contribution")))
+        return net::make_error(503, "Beacon node is currently syncing and not serving request on that endpoint");
+    const bool publishes = path.ends_with("/pool/attestations") || path.ends_with("blocks");
+    if (faults_.refuses_posts && publishes) return net::make_error(500, "Internal server error");
+    return std::nullopt;
+}
+
 std::optional<net::HttpResponse> Node::over_limit(const net::ServerRequest& request) const {
-    if (!config().mainnet) return std::nullopt;
-    const std::uint64_t limit = on_mainnet(Quirk::kBodyLimitMib) << 20U;
+    if (!config().realistic()) return std::nullopt;
+    const std::uint64_t limit = if_realistic(Quirk::kBodyLimitMib) << 20U;
     if (limit > 0 && request.message.body.size() > limit) return net::make_error(413, "Request body is too large");
     const WallTime now = world_.clock.now();
     const std::chrono::milliseconds latest{scaled_ms(config(), kPayloadCutoffMs)};

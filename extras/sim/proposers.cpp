@@ -33,7 +33,7 @@ ValidatorIndex proposer_of(const ChainConfig& config, Slot slot, const Root& dep
     const std::uint64_t number = number_of(digest("proposer", {config.seed, slot.value}, dependent_root));
     const ValidatorIndex stranger{config.keyed().end() + number % kStrangers};
     const bool ours = config.proposals_of_ours > 0 && slot.value % config.proposals_of_ours == 0 && slot >= config.start_slot;
-    if (!ours) return stranger;
+    if (!ours || config.slots_of_others.contains(slot)) return stranger;
     const ValidatorIndex drawn = one_of_ours(config, number).value_or(stranger);
     return exits.has_left(drawn.value, config.epoch_of(slot)) ? stranger : drawn;
 }
@@ -53,6 +53,10 @@ std::vector<ValidatorIndex> sync_committee(const ChainConfig& config, Epoch epoc
     std::vector<ValidatorIndex> members(config.sync_committee_size);
     for (ValidatorIndex& member : members)
         member = ValidatorIndex{config.first_index + random.below(config.validators + config.others)};
+    for (std::uint64_t seat = 0; config.sync_seats && seat < members.size(); ++seat) {
+        const bool ours = seat < *config.sync_seats;
+        members[seat] = ValidatorIndex{ours ? config.first_index + seat % config.validators : config.keyed().end() + seat};
+    }
     return members;
 }
 

@@ -40,7 +40,7 @@ enum class Quirk : std::size_t {
     kNoAggregate,
     // 1: the first attestation data of a slot is cached for the whole slot.
     kFrozenData,
-    // The following five apply in the mainnet profile only.
+    // The following five apply to realistic nodes only (ChainConfig::realistic).
     // 1: sync_distance is 0 while the node is synced, however old its head is.
     kZeroSyncDistance,
     // With a head older than this many slots the node reports is_syncing, and still serves duties; 0: never.

@@ -198,11 +198,15 @@ std::optional<std::uint64_t> SignatureChecker::index_of(const std::string& id) c
         const auto index = parse_decimal(id);
         return index && has(index.value()) ? std::optional{index.value()} : std::nullopt;
     }
+    const auto key = parse_hex<PublicKey>(id);
+    return key ? index_of(key.value()) : std::nullopt;
+}
+
+std::optional<std::uint64_t> SignatureChecker::index_of(const PublicKey& key) const {
     if (by_key_.empty()) {
         for (std::size_t index = 0; index < keys_.size(); ++index) by_key_.emplace(keys_[index], first_index_ + index);
     }
-    const auto key = parse_hex<PublicKey>(id);
-    const auto found = key ? by_key_.find(key.value()) : by_key_.end();
+    const auto found = by_key_.find(key);
     return found == by_key_.end() ? std::nullopt : std::optional{found->second};
 }
 

@@ -52,6 +52,7 @@ public:
 
     // The validator that a decimal index or a public key in hex means; nothing if there is none. After derive().
     [[nodiscard]] std::optional<std::uint64_t> index_of(const std::string& id) const;
+    [[nodiscard]] std::optional<std::uint64_t> index_of(const PublicKey& key) const;
 
     // One verdict for each; every validator must exist. All at once in one pairing with random weights (a wrong or swapped
     // signature can't hide behind the others); halves are looked at again if that fails. On any thread, after derive().

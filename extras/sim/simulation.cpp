@@ -61,6 +61,9 @@ Simulation::Simulation(Executor executor, Clock& clock, Random& random, WorkerPo
         if (!options_.makes.empty()) nodes_.back()->set_build(options_.makes[number % options_.makes.size()]);
         if (options_.not_upgraded.contains(number)) nodes_.back()->set_forks(old);
     }
+    intake_.on_verified([this](const ethereum::SingleAttestation& attestation) {
+        for (const auto& node : nodes_) node->receive(attestation);
+    });
     make_history();
 }
 
@@ -157,7 +160,10 @@ void Simulation::stall_at_transition(Slot slot) {
 
 std::chrono::milliseconds Simulation::lag_of(std::size_t node, const Block& block) const {
     const std::uint64_t import_ms = options_.config.mainnet ? block_import_ms(options_.config, block.slot, node) : 0;
-    return std::chrono::milliseconds{node * options_.node_lag_ms + nodes_[node]->faults().lag_ms + import_ms};
+    const Faults& faults = nodes_[node]->faults();
+    std::uint64_t lag_ms = faults.lag_ms;
+    if (faults.lag_max_ms > lag_ms) lag_ms += draw("lag", {node}, block.root) % (faults.lag_max_ms - lag_ms);
+    return std::chrono::milliseconds{node * options_.node_lag_ms + lag_ms + import_ms};
 }
 
 Result<void> Simulation::set_branch(const BranchOrder& order) {
@@ -229,8 +235,14 @@ Task<void> Simulation::close_later(Slot slot) {
 }
 
 void Simulation::slash(std::uint64_t validator, bool by_blocks) {
-    desk_.slashed().insert(validator);
-    for (const auto& node : nodes_) node->send_slashing_event(validator, by_blocks);
+    desk_.slash(validator, head().slot);
+    for (const auto& node : nodes_) {
+        if (!node->head_is_stuck()) node->send_slashing_event(validator, by_blocks);
+    }
+}
+
+void Simulation::set_live(std::uint64_t validator, Epoch epoch) {
+    for (const auto& node : nodes_) node->set_live(validator, epoch);
 }
 
 Json::Value Simulation::score(bool only_final) {

@@ -63,6 +63,8 @@ public:
     // kInvalidArgument for an unknown node or branch, or a share above 100; nothing has changed then.
     Result<void> set_branch(const BranchOrder& order);
     Result<void> order(const Json::Value& command) { return plans_.order(command, slot()); }
+    // For a slot that has not begun.
+    void plan(Slot slot, const SlotPlan& plan) { plans_.set(slot, plan); }
 
     [[nodiscard]] const SimulationOptions& options() const { return options_; }
     [[nodiscard]] const ChainTime& time() const { return time_; }
@@ -76,8 +78,10 @@ public:
     // Of attestations by epoch, of all other duties by kind; `only_final`: of epochs that nothing is waited for any more.
     [[nodiscard]] Json::Value score(bool only_final);
     [[nodiscard]] Json::Value score_of_slot(Slot slot);
-    // From now on the chain knows the validator as slashed, and all nodes tell it.
+    // From now on the chain knows the validator as slashed, and all nodes that follow it tell it.
     void slash(std::uint64_t validator, bool by_blocks);
+    // Every node reports the validator as live in that epoch.
+    void set_live(std::uint64_t validator, Epoch epoch);
     [[nodiscard]] Intake& intake() { return intake_; }
     [[nodiscard]] std::size_t size() const { return nodes_.size(); }
     [[nodiscard]] Node& node(std::size_t number) { return *nodes_[number]; }

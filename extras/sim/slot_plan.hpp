@@ -24,6 +24,7 @@ public:
     // {"skip": slot}, {"withhold": slot}, {"late": slot, "ms": n} or {"reorg": slot, "depth": blocks}, of a slot after `now`;
     // kInvalidArgument otherwise.
     Result<void> order(const Json::Value& command, Slot now);
+    void set(Slot slot, const SlotPlan& plan) { plans_[slot] = plan; }
     SlotPlan take(Slot slot);
 
 private:
