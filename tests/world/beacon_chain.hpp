@@ -51,6 +51,7 @@ public:
     [[nodiscard]] Root genesis_validators_root() const;
     [[nodiscard]] ForkVersion genesis_fork_version() const;
 
+    // All nodes are on one machine.
     [[nodiscard]] Machine& node_machine(std::size_t node) const;
     [[nodiscard]] std::string node_url(std::size_t node) const;
     // One more node than the scenario has, for foreign signers. It imports each block after attestations are due, so theirs
@@ -75,6 +76,8 @@ public:
     // The recording's form of an attestation at this instant. `abandoned` and `invalid_checkpoint` are left to place().
     [[nodiscard]] Recording::Attestation describe(const ethereum::AttestationData& data, std::size_t instance,
                                                   std::uint64_t key);
+    // The same for a block in the simulation's ProposalBook.
+    [[nodiscard]] Recording::Block describe_block(const Root& root, std::size_t instance) const;
     // After the run, for attestations that another part has recorded.
     void place(Recording::Attestation& attestation) const;
 
@@ -82,7 +85,7 @@ public:
     [[nodiscard]] sim::Simulation& simulation() const;
     [[nodiscard]] Process& process() const;
 
-    class Impl;
+    struct Impl;
 
 private:
     std::unique_ptr<Impl> impl_;

@@ -18,6 +18,7 @@ World::World(Scenario to_run, std::filesystem::path its_directory, bool with_tra
 }
 
 std::size_t World::instance_on(const Machine& machine) const {
+    if (const auto clone = clones.find(machine.index); clone != clones.end()) return clone->second;
     return machine.index < std::max(kInstances, scenario.instances()) ? machine.index : kForeignSigner;
 }
 

@@ -25,13 +25,14 @@ public:
     const bool tracing;
     System& system;
     Recording recording;
+    std::map<std::size_t, std::size_t> clones;  // by machine index: the instance that it is a copy of
 
     [[nodiscard]] Time now() const { return system.now(); }
     [[nodiscard]] Scheduler& scheduler() const { return system.scheduler(); }
     [[nodiscard]] Network& network() const { return system.network(); }
     [[nodiscard]] BeaconChain& chain() const { return *chain_; }
     [[nodiscard]] Machine& instance_machine(std::size_t instance) const { return system.machines().at(instance); }
-    // The instance on this machine; kForeignSigner for all other machines.
+    // The instance on this machine, or its clone; kForeignSigner for all other machines.
     [[nodiscard]] std::size_t instance_on(const Machine& machine) const;
     // A fault that is active now; null if there is none.
     [[nodiscard]] const Fault* active(FaultKind kind) const { return scenario.find(kind, now(), now()); }

@@ -1,0 +1,44 @@
+// Translates a scenario into holdfast-sim's options, node faults, branches and block times.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "extras/sim/simulation.hpp"
+#include "tests/world/world.hpp"
+
+namespace holdfast::world {
+
+// For a simulation that is constructed at the start of kInstallSlot. Its last node is the foreign one.
+[[nodiscard]] sim::SimulationOptions simulation_options(const Scenario& scenario, const std::string& address);
+
+// Used in the simulation's process.
+class ChainFaults {
+public:
+    ChainFaults(World& world, sim::Simulation& simulation, TaskGroup& tasks);
+
+    // Brings the nodes and branches into the state that the faults of this instant prescribe.
+    void apply();
+    // Before the slot begins. Returns when the block of a simulated proposer is published in it.
+    Time plan(std::uint64_t slot);
+    // At second 8 of each slot.
+    void stall_nodes();
+
+private:
+    World& world_;
+    sim::Simulation& simulation_;
+    TaskGroup& tasks_;
+    std::vector<sim::Faults> applied_;  // by node
+    std::optional<std::size_t> invalid_branch_;
+    std::set<const Fault*> reorgs_done_;
+
+    [[nodiscard]] sim::Faults faults_of(std::size_t node) const;
+    void apply_to_node(std::size_t node);
+    void apply_branches();
+    void record_false_reports();
+    [[nodiscard]] bool has_block(std::uint64_t slot) const;
+    [[nodiscard]] std::uint64_t reorg_depth(std::uint64_t slot);
+};
+
+}  // namespace holdfast::world

@@ -1,0 +1,271 @@
+#include "tests/world/chain_recorder.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "extras/sim/attestation_json.hpp"
+#include "extras/sim/replies.hpp"
+#include "shared/base/assert.hpp"
+
+namespace holdfast::world {
+
+namespace {
+
+// With a later first block, an epoch's first target is a matter of luck.
+constexpr Time kLatestUsualBlock = std::chrono::milliseconds{3100};
+
+std::uint64_t source_id_of(const ethereum::Checkpoint& source) { return mix(source.epoch.value, id_of(source.root)); }
+
+std::uint64_t fee_recipient_of(const Address& address) {
+    return address == address_of(address.bytes[0]) ? address.bytes[0] : kWrongFeeRecipient;
+}
+
+bool has_validator(const sim::Included& group, std::uint64_t key) {
+    return std::ranges::find(group.validators, key) != group.validators.end();
+}
+
+Result<sim::Object> decode_body(const net::ServerRequest& request, const ethereum::schema::TypePtr& type) {
+    const std::string& body = request.message.body;
+    if (!type) return failure(ErrorCode::kMalformed, "this fork has no such block");
+    if (sim::sends_ssz(request)) return sim::Object::make(type, sim::Bytes(body.begin(), body.end()));
+    HOLDFAST_TRY(const Json::Value json, sim::parse_object(body));
+    return sim::from_json(type, json);
+}
+
+}  // namespace
+
+ChainRecorder::ChainRecorder(World& world, sim::Simulation& simulation, const Process& process)
+    : world_{world}, simulation_{simulation}, chain_{simulation.chain()}, domains_{chain_.config()} {
+    for (const sim::Block* block = &simulation.head(); block != nullptr; block = block->parent) {
+        blocks_[id_of(block->root)] = {block, start_of(block->slot.value), {}};
+    }
+    chain_.on_block([this](const sim::Block& block, const sim::Inclusion& inclusion) { on_block(block, inclusion); });
+    world.network().tap_servers([this, &process](Process& server, net::HttpHandler handler) -> net::HttpHandler {
+        if (&server != &process) return handler;
+        return
+            [this, handler = std::move(handler)](net::ServerRequest request) { return observe(std::move(request), handler); };
+    });
+}
+
+// Messages are recorded on arrival, whatever the node then does with them.
+Task<net::Reply> ChainRecorder::observe(net::ServerRequest request, const net::HttpHandler& handler) {
+    const Machine* machine = world_.network().machine_of_peer(request.peer);
+    const std::size_t client = machine == nullptr ? kForeignSigner : world_.instance_on(*machine);
+    const std::string& path = request.path;
+    if (path == "/eth/v2/beacon/pool/attestations") record_attestations(request.message, client);
+    if (path == "/eth/v2/beacon/blocks" || path == "/eth/v2/beacon/blinded_blocks") record_block(request, client);
+    const bool confirms = world_.scenario.is_cluster() && path == "/eth/v1/validator/attestation_data";
+    net::Reply reply = co_await handler(std::move(request));
+    const auto* response = std::get_if<net::HttpResponse>(&reply);
+    if (confirms && response != nullptr && response->ok()) record_confirmation(*response, client);
+    co_return reply;
+}
+
+void ChainRecorder::record_attestations(const net::HttpRequest& request, std::size_t signer) {
+    if (signer != kForeignSigner) world_.recording.publications.at(signer).push_back(world_.now());
+    // A client sends the same body to all of its nodes.
+    if (std::exchange(last_body_[signer], request.body) == request.body) return;
+    const auto attestations = sim::parse_attestations(request.body);
+    if (!attestations) return world_.recording.errors.push_back("malformed attestations: " + attestations.error().message);
+    for (const ethereum::SingleAttestation& attestation : attestations.value()) record(attestation, signer);
+}
+
+void ChainRecorder::record(const ethereum::SingleAttestation& attestation, std::size_t signer) {
+    const std::uint64_t key = attestation.attester_index.value;
+    const std::uint64_t data = index_of(attestation.data);
+    if (attestation.signature != BeaconChain::sign(key, data_[data].signing_root)) {
+        return world_.recording.invalid_signatures.push_back({world_.now(), signer});
+    }
+    if (!signed_.emplace(signer == kForeignSigner, key, data).second) return;
+    world_.recording.attestations.push_back(describe(attestation.data, signer, key));
+}
+
+void ChainRecorder::record_block(const net::ServerRequest& request, std::size_t signer) {
+    const bool gloas = net::find_header(request.message.headers, "eth-consensus-version") == "gloas";
+    const ethereum::BlockTypes& types = simulation_.desk().types().at(gloas ? chain_.config().gloas_epoch : Epoch{0});
+    const bool blinded = request.path.ends_with("blinded_blocks");
+    const bool with_contents = !blinded && !gloas;
+    const auto& full = with_contents ? types.signed_block_contents : types.signed_block;
+    const Result<sim::Object> object = decode_body(request, blinded ? types.signed_blinded_block : full);
+    if (!object) return world_.recording.errors.push_back("malformed block: " + object.error().message);
+    if (!with_contents) return record(object.value(), signer);
+    record(sim::Object{types.signed_block, sim::copy(object.value().find({"signed_block"}))}, signer);
+}
+
+void ChainRecorder::record(const sim::Object& signed_block, std::size_t signer) {
+    const sim::Part message = signed_block.find({"message"});
+    const Root root = hash_tree_root(*message.type, message.bytes);
+    const sim::Offer* offer = simulation_.desk().proposals().find(root);
+    constexpr std::string_view kUnknown = "a signed block is not one that a beacon node produced";
+    if (offer == nullptr) return world_.recording.errors.push_back(std::string{kUnknown});
+    const Epoch epoch = chain_.config().epoch_of(offer->slot);
+    const std::uint64_t key = offer->proposer.value;
+    const Root signed_root = domains_.signing_root(root, sim::Purpose::kProposer, epoch);
+    if (signed_block.find({"signature"}).as_bytes<Signature>() != BeaconChain::sign(key, signed_root)) {
+        return world_.recording.invalid_signatures.push_back({world_.now(), signer});
+    }
+    const auto same = [&](const Recording::Block& block) { return block.root == id_of(root) && block.instance == signer; };
+    if (std::ranges::none_of(world_.recording.blocks, same)) world_.recording.blocks.push_back(describe_block(root, signer));
+}
+
+Recording::Block ChainRecorder::describe_block(const Root& root, std::size_t instance) const {
+    const sim::Offer* offer = simulation_.desk().proposals().find(root);
+    HOLDFAST_ASSERT(offer != nullptr);
+    const bool from_builder =
+        chain_.config().epoch_of(offer->slot) >= chain_.config().gloas_epoch ? !offer->forged.envelope : offer->blinded;
+    const std::size_t maker = world_.scenario.is_cluster() ? offer->node / world_.scenario.nodes[0] : instance;
+    return {world_.now(), instance, offer->proposer.value, offer->slot.value, id_of(root), fee_recipient_of(offer->payee),
+            from_builder, maker};
+}
+
+void ChainRecorder::record_confirmation(const net::HttpResponse& response, std::size_t instance) {
+    // In SSZ the source follows the slot, the index and the head.
+    constexpr std::size_t kSourceOffset = 8 + 8 + Root::kSize;
+    ethereum::Checkpoint source;
+    if (net::find_header(response.headers, "content-type") == "application/octet-stream") {
+        std::memcpy(&source.epoch.value, &response.body.at(kSourceOffset), sizeof source.epoch.value);
+        std::memcpy(source.root.data(), &response.body.at(kSourceOffset + sizeof source.epoch.value), Root::kSize);
+    } else {
+        const Json::Value json = sim::parse_object(response.body).value()["data"]["source"];
+        source = {Epoch{parse_decimal(json["epoch"].asString()).value()}, parse_hex<Root>(json["root"].asString()).value()};
+    }
+    world_.recording.confirmations.push_back({world_.now(), instance, source_id_of(source)});
+}
+
+void ChainRecorder::on_block(const sim::Block& block, const sim::Inclusion& inclusion) {
+    const std::uint64_t slot = block.slot.value;
+    const bool by_client = simulation_.desk().proposals().find(block.root) != nullptr;
+    const Time after = block.branch == 0 ? publications_[slot] : std::chrono::milliseconds{simulation_.options().block_ms};
+    KnownBlock& known = blocks_[id_of(block.root)];
+    known = {&block, by_client ? world_.now() : start_of(slot) + after, inclusion};
+    if (block.branch == 0) slots_[slot].valid_blocks.push_back(&known);
+    if (!world_.tracing) return;
+    std::string text = std::string{block.branch == 0 ? "" : "invalid "} + "block " + to_short_hex(block.root) + " on slot " +
+                       to_string(block.parent->slot) + (by_client ? ", ours" : "");
+    for (const sim::Included& group : inclusion) {
+        if (group.validators.empty()) continue;
+        text += "; " + std::to_string(group.validators.size()) + " of our attestations of slot " + to_string(group.data.slot);
+    }
+    world_.scheduler().at(known.time, [this, text] { world_.trace("chain", text); });
+}
+
+void ChainRecorder::note_head(std::uint64_t slot) { slots_[slot].head = &simulation_.head(); }
+
+void ChainRecorder::note_pool(std::uint64_t slot) {
+    const auto& pool = simulation_.ledger().pool().by_slot();
+    const auto groups = pool.find(Slot{slot});
+    if (groups == pool.end()) return;
+    for (const sim::DataVotes& group : groups->second) {
+        if (chain_.find(group.data.beacon_block_root)->branch == 0)
+            slots_[slot].gossiped.push_back({group.data, group.validators});
+    }
+}
+
+Root ChainRecorder::signing_root(const ethereum::AttestationData& data) const {
+    return domains_.signing_root(sim::root_of(data), sim::Purpose::kAttester, data.target.epoch);
+}
+
+std::uint64_t ChainRecorder::index_of(const ethereum::AttestationData& data) {
+    if (!data_.empty() && data_.back().data == data) return data_.size() - 1;
+    const auto [entry, is_new] = data_by_root_.try_emplace(sim::root_of(data), data_.size());
+    if (is_new) data_.push_back({data, signing_root(data)});
+    return entry->second;
+}
+
+Recording::Attestation ChainRecorder::describe(const ethereum::AttestationData& data, std::size_t instance, std::uint64_t key) {
+    Recording::Attestation made{world_.now(),  instance, key, data.slot.value, data.source.epoch.value, data.target.epoch.value,
+                                index_of(data)};
+    made.source_id = source_id_of(data.source);
+    made.head = id_of(data.beacon_block_root);
+    return made;
+}
+
+void ChainRecorder::place(Recording::Attestation& attestation) const {
+    const ethereum::AttestationData& data = data_.at(attestation.data).data;
+    const sim::Block* voted = chain_.find(data.beacon_block_root);
+    if (voted == nullptr) return;
+    attestation.abandoned = !is_final(*voted);
+    const sim::Block* target = chain_.find(data.target.root);
+    if (voted->branch == 0 || target == nullptr) return;
+    const sim::Block* source = chain_.find(data.source.root);
+    const sim::Block& valid = *final_.at(std::min<std::size_t>(attestation.slot, final_.size() - 1));
+    // A valid chain that has no block in the epoch yet may still justify what the source says.
+    const bool unjustified =
+        valid.state.epoch == data.target.epoch && data.source.epoch > valid.state.finality.current_justified.epoch;
+    attestation.invalid_checkpoint = target->branch != 0 || (source != nullptr && source->branch != 0) || unjustified;
+}
+
+std::vector<std::uint64_t> ChainRecorder::foreign_keys(const sim::Inclusion& inclusion) {
+    std::vector<std::uint64_t> keys;
+    for (const sim::Included& group : inclusion) {
+        if (group.validators.empty()) continue;
+        const std::uint64_t data = index_of(group.data);
+        for (const std::uint64_t key : group.validators) {
+            if (signed_.contains({true, key, data}) && !signed_.contains({false, key, data})) keys.push_back(key);
+        }
+    }
+    return keys;
+}
+
+void ChainRecorder::complete() {
+    Recording& recording = world_.recording;
+    final_.resize(slot_at(world_.now()) + 1);
+    const sim::Block* last = &simulation_.head();
+    for (std::uint64_t slot = final_.size(); slot-- > 0;) {
+        last = &chain_.ancestor(*last, Slot{slot});
+        final_[slot] = last;
+    }
+    for (const auto& [id, known] : blocks_) {
+        const sim::Block& block = *known.block;
+        recording.chain[id] = {known.time, block.slot.value, block.parent == nullptr ? 0 : id_of(block.parent->root),
+                               is_final(block), foreign_keys(known.inclusion)};
+    }
+    for (Recording::Attestation& attestation : recording.attestations) place(attestation);
+    for (std::uint64_t slot = kFirstSlot; slot < world_.scenario.end_slot(); ++slot) {
+        if (final_[slot]->slot.value == slot) recording.block_slots.push_back(slot);
+        add_proposal_duty(slot);
+        add_attestation_duties(slot);
+    }
+}
+
+// Not if the block, or the head that it would have extended, was orphaned.
+void ChainRecorder::add_proposal_duty(std::uint64_t slot) {
+    const SlotFacts& facts = slots_.at(slot);
+    const std::uint64_t key = simulation_.desk().proposer(*final_[slot], Slot{slot}).value;
+    const bool done = final_[slot]->slot.value == slot;
+    if (key >= world_.scenario.keys || !is_final(*facts.head) || (!done && !facts.valid_blocks.empty())) return;
+    world_.recording.duties.push_back({slot, key, true, done, 0, 0, done ? slot : 0});
+}
+
+void ChainRecorder::add_attestation_duties(std::uint64_t slot) {
+    const SlotFacts& facts = slots_.at(slot);
+    const Epoch epoch{slot / kSlotsPerEpoch};
+    const sim::Block& head = *final_[slot];
+    const ethereum::Checkpoint target = chain_.target(head, epoch);
+    const auto late = [slot](const KnownBlock* known) { return known->time > start_of(slot) + kLatestUsualBlock; };
+    const bool race = slot % kSlotsPerEpoch == 0 && std::ranges::any_of(facts.valid_blocks, late);
+    if (race || chain_.target(*facts.head, epoch) != target) return;
+
+    std::optional<ethereum::Checkpoint> source;                        // of the other validators
+    std::map<std::uint64_t, std::pair<std::uint64_t, bool>> included;  // by key: in which slot, and with the right target
+    for (std::uint64_t later = slot + 1; later < std::min<std::uint64_t>(final_.size(), slot + 2 * kSlotsPerEpoch); ++later) {
+        if (final_[later]->slot.value != later) continue;
+        for (const sim::Included& group : blocks_.at(id_of(final_[later]->root)).inclusion) {
+            if (group.data.slot.value != slot) continue;
+            if (group.others > 0) source = group.data.source;
+            for (const std::uint64_t key : group.validators) included.try_emplace(key, later, group.data.target == target);
+        }
+    }
+    if (!source) return;
+    for (const std::uint64_t key : chain_.committees(head, epoch).attesters(Slot{slot})) {
+        const auto [where, done] = included[key];
+        const auto right = [&](const sim::Included& group) {
+            return group.data.source == *source && group.data.target == target && has_validator(group, key);
+        };
+        // It was right and in time, but the blocks were full.
+        if (where == 0 && std::ranges::any_of(facts.gossiped, right)) continue;
+        world_.recording.duties.push_back({slot, key, false, done, source->epoch.value, id_of(target.root), where});
+    }
+}
+
+}  // namespace holdfast::world
