@@ -101,7 +101,7 @@ private:
     std::size_t branch_{0};
     SteadyTime stalled_until_{};
     SeededRandom latencies_;
-    std::set<PublicKey> registered_;  // with builders, through this node
+    std::set<PublicKey> registered_;                 // with builders, through this node
     std::map<Epoch, std::set<std::uint64_t>> live_;  // the validators whose attestations it has seen, by target
 
     // Of a node that makes one block for a slot.
