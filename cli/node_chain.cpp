@@ -2,8 +2,8 @@
 
 #include <memory>
 
-#include "cli/run_tasks.hpp"
-#include "shared/base/real_clock.hpp"
+#include "shared/base/event_loop.hpp"
+#include "shared/base/task_group.hpp"
 #include "shared/beacon/http_beacon_node.hpp"
 #include "shared/net/http_client.hpp"
 #include "shared/net/url.hpp"
@@ -34,14 +34,14 @@ bool is_node_url(std::string_view chain) { return chain.starts_with("http://") |
 
 Result<NodeChain> fetch_node_chain(const std::string& url) {
     HOLDFAST_TRY(net::check_url(url));
-    boost::asio::io_context io{1};
-    RealClock clock{io.get_executor()};
-    const std::unique_ptr<net::HttpClient> http = net::make_http_client(io.get_executor(), clock, {});
+    EventLoop loop;
+    Clock& clock{loop.clock()};
+    const std::unique_ptr<net::HttpClient> http = net::make_http_client(loop.executor(), clock, {});
     const std::unique_ptr<beacon::BeaconNode> node = beacon::make_http_beacon_node(*http, clock, url);
     Result<NodeChain> chain_result = failure(ErrorCode::kInternal, "not requested");
-    TaskGroup tasks{io.get_executor()};
+    TaskGroup tasks{loop.executor()};
     tasks.spawn("fetch the chain", request_chain(*node, clock.steady() + kChainRequestTimeout, chain_result));
-    run_tasks(io, tasks);
+    loop.finish(tasks);
     return chain_result;
 }
 

@@ -1,15 +1,14 @@
 #include "instance/run.hpp"
 
-#include <boost/asio/io_context.hpp>
 #include <cstdio>
 #include <string>
 #include <variant>
 
 #include "instance/config/options.hpp"
+#include "shared/base/event_loop.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/log_format.hpp"
 #include "shared/base/program.hpp"
-#include "shared/base/real_clock.hpp"
 #include "shared/base/task_group.hpp"
 
 namespace holdfast::instance {
@@ -37,17 +36,17 @@ Task<void> reload_on_signal(ReloadSignal& signal, Program& program) {
 
 int run(const Settings& settings, const RoleMaker& make_role) {
     init_logging(settings.log_level);
-    boost::asio::io_context io{1};
-    RealClock clock{io.get_executor()};
-    Program program{io.get_executor(), clock, settings, make_role(settings)};
-    StopSignal stop{io.get_executor()};
-    ReloadSignal reload{io.get_executor()};
+    EventLoop loop;
+    Clock& clock{loop.clock()};
+    Program program{loop.executor(), clock, settings, make_role(settings)};
+    StopSignal stop{loop.executor()};
+    ReloadSignal reload{loop.executor()};
     int code = kExitFailed;
-    TaskGroup group{io.get_executor()};
+    TaskGroup group{loop.executor()};
     group.spawn("stop", stop_on_signal(stop, program));
     group.spawn("reload", reload_on_signal(reload, program));
     group.spawn("program", run_program(program, stop, reload, code));
-    io.run();
+    loop.run();
     return code;
 }
 

@@ -6,6 +6,7 @@
 
 #include "protector/metrics.hpp"
 #include "protector/protector_page.hpp"
+#include "shared/base/environment.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/log_format.hpp"
 #include "shared/base/random.hpp"
@@ -59,8 +60,8 @@ net::HttpClientOptions client_options(const Options& options) {
 Daemon::Daemon(Options options)
     : options_{std::move(options)},
       certificates_{options_.tls, metrics_, "holdfast_protector", [this] { return server_.reload_tls(); }},
-      http_{net::make_http_client(io_.get_executor(), clock_, client_options(options_))},
-      server_{io_.get_executor(), clock_,
+      http_{net::make_http_client(loop_.executor(), clock_, client_options(options_))},
+      server_{loop_.executor(), clock_,
               server_options(options_, refusals_,
                              [this](const std::string& peer) {
                                  if (service_) service_->on_closed(peer);
@@ -68,7 +69,7 @@ Daemon::Daemon(Options options)
               [this](net::ServerRequest request) { return answer(std::move(request)); }} {}
 
 int Daemon::run() {
-    // Bound before --init makes a database, so that a port in use leaves nothing behind; nobody is answered before io_.run().
+    // Bound before --init makes a database, so that a port in use leaves nothing behind; nobody is answered before loop_.run().
     if (const auto listening = listen(); !listening) {
         const bool wrong_files = listening.error().code == ErrorCode::kInvalidArgument;
         return complain(listening.error(), wrong_files ? kExitUsage : kExitFailed);
@@ -91,7 +92,7 @@ int Daemon::run() {
         return complain_of_start(started.error());
     }
     main_.spawn("live", live());
-    io_.run();
+    loop_.run();
     if (membership_) membership_->note_alive();
     if (store_) store_->stop();
     log_info("Stopped");
@@ -101,7 +102,7 @@ int Daemon::run() {
 Result<void> Daemon::listen() {
     HOLDFAST_TRY(server_.listen(options_.listen.address, options_.listen.port));
     if (!options_.metrics_listen) return success();
-    metrics_server_.emplace(io_.get_executor(), clock_, net::small_body_options(),
+    metrics_server_.emplace(loop_.executor(), clock_, net::small_body_options(),
                             [this](net::ServerRequest request) { return answer_metrics(std::move(request)); });
     return metrics_server_->listen(options_.metrics_listen->address, options_.metrics_listen->port);
 }
@@ -120,10 +121,11 @@ Result<void> Daemon::start(std::optional<protection::RejoinPlan> plan) {
     const auto slots = static_cast<std::int64_t>(options_.cluster.chain.slots_per_epoch);
     store.alive_every = std::min(store.alive_every, slots * options_.cluster.chain.slot_duration / 8);
     store.clock = &clock_;
+    store.wake_writer = current_environment().disk_writer(loop_.executor(), [this] { store_->write_pending(); });
     store.on_decided = watch_decisions(metrics_, clock_);
     HOLDFAST_TRY(StoredDisputes disputes, load_disputes(options_.data_directory));
     HOLDFAST_TRY(StoredHalts halts, load_halts(options_.data_directory));
-    HOLDFAST_TRY(store_, Store::open(std::move(store), io_.get_executor()));
+    HOLDFAST_TRY(store_, Store::open(std::move(store), loop_.executor()));
     HOLDFAST_TRY(add_copied_halts(halts, copied_halts_));
     if (const auto noted = note_database(options_.data_directory); !noted) log_warn("{}", noted.error().message);
     membership_.emplace(identity(), *store_, clock_);

@@ -1,7 +1,6 @@
 // holdfast-protector put together: binds, opens (or rejoins), serves, and stops on SIGTERM after what it has begun.
 #pragma once
 
-#include <boost/asio/io_context.hpp>
 #include <memory>
 #include <optional>
 
@@ -15,10 +14,10 @@
 #include "protector/rejoining.hpp"
 #include "protector/service.hpp"
 #include "protector/store.hpp"
+#include "shared/base/event_loop.hpp"
 #include "shared/base/metrics.hpp"
 #include "shared/base/notifier.hpp"
 #include "shared/base/program.hpp"
-#include "shared/base/real_clock.hpp"
 #include "shared/base/task_group.hpp"
 #include "shared/base/worker_pool.hpp"
 #include "shared/net/certificate_watch.hpp"
@@ -37,8 +36,8 @@ public:
 
 private:
     Options options_;
-    boost::asio::io_context io_{1};
-    RealClock clock_{io_.get_executor()};
+    EventLoop loop_;
+    Clock& clock_{loop_.clock()};
     WorkerPool workers_{2};  // so that one import holds up no large JSON
     Metrics metrics_;
     Refusals refusals_{metrics_};
@@ -55,10 +54,10 @@ private:
     page::SharedPage page_{clock_, [this] { return make_page(); }};
     net::HttpServer server_;
     std::optional<net::HttpServer> metrics_server_;
-    StopSignal stop_signal_{io_.get_executor()};
-    ReloadSignal reload_signal_{io_.get_executor()};
-    TaskGroup background_{io_.get_executor()};
-    TaskGroup main_{io_.get_executor()};
+    StopSignal stop_signal_{loop_.executor()};
+    ReloadSignal reload_signal_{loop_.executor()};
+    TaskGroup background_{loop_.executor()};
+    TaskGroup main_{loop_.executor()};
     Notifier ended_;
     std::optional<int> exit_code_;
 

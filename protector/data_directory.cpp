@@ -9,6 +9,7 @@
 #include <cstring>
 #include <utility>
 
+#include "shared/base/environment.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/secret_files.hpp"
 
@@ -104,7 +105,7 @@ Result<DataDirectory> DataDirectory::lock(const std::string& path, bool create) 
     const std::string name = path + "/lock";
     const int file = ::open(name.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
     if (file < 0) return system_failure("open " + name);
-    if (::flock(file, LOCK_EX | LOCK_NB) != 0) {
+    if (current_environment().lock_file(file, LOCK_EX | LOCK_NB) != 0) {
         const bool taken = errno == EWOULDBLOCK;
         const Error error = system_failure("lock " + name);
         ::close(file);

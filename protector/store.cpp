@@ -126,10 +126,10 @@ void Store::maintain(std::optional<WallTime> alive) {
 void Store::stop() {
     {
         const std::lock_guard lock{mutex_};
-        stopping_ = true;
+        if (std::exchange(stopping_, true)) return;
     }
     wake_.notify_one();
-    if (writer_.joinable()) writer_.join();
+    options_.wake_writer ? write() : writer_.join();
 }
 
 StoreCounts Store::counts() const {

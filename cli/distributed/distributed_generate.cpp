@@ -14,6 +14,7 @@
 #include "cli/distributed/generation.hpp"
 #include "cli/prompter.hpp"
 #include "cli/screen.hpp"
+#include "shared/base/environment.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/resource_limits.hpp"
@@ -48,7 +49,8 @@ class CeremonyFolderLock {
 public:
     explicit CeremonyFolderLock(const fs::path& folder)
         : descriptor_{::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)},
-          busy_{descriptor_ >= 0 && ::flock(descriptor_, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK} {}
+          busy_{descriptor_ >= 0 && current_environment().lock_file(descriptor_, LOCK_EX | LOCK_NB) != 0 &&
+                errno == EWOULDBLOCK} {}
     CeremonyFolderLock(const CeremonyFolderLock&) = delete;
     CeremonyFolderLock& operator=(const CeremonyFolderLock&) = delete;
     ~CeremonyFolderLock() {

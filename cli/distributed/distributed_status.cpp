@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "cli/distributed/distributed_commands.hpp"
-#include "cli/run_tasks.hpp"
 #include "cli/screen.hpp"
+#include "shared/base/event_loop.hpp"
 #include "shared/base/program.hpp"
-#include "shared/base/real_clock.hpp"
+#include "shared/base/task_group.hpp"
 #include "shared/distributed/p2p/http_transport.hpp"
 
 namespace holdfast::cli {
@@ -65,13 +65,13 @@ std::string local_url(const TransportSettings& settings) {
 }
 
 NodeResponses request_views(const TransportSettings& settings) {
-    boost::asio::io_context io{1};
-    RealClock clock{io.get_executor()};
+    EventLoop loop;
+    Clock& clock{loop.clock()};
     net::HttpClientOptions options;
     options.tls = settings.tls;
     options.connect_timeout = distributed::kHandshakeStepTimeout;
-    const std::shared_ptr<net::HttpClient> http = net::make_http_client(io.get_executor(), clock, std::move(options));
-    TaskGroup tasks{io.get_executor()};
+    const std::shared_ptr<net::HttpClient> http = net::make_http_client(loop.executor(), clock, std::move(options));
+    TaskGroup tasks{loop.executor()};
     NodeResponses all(settings.nodes.size());
     for (const distributed::ClusterNode& node : settings.nodes) {
         for (const std::string& url : node.urls)
@@ -79,7 +79,7 @@ NodeResponses request_views(const TransportSettings& settings) {
     }
     NodeResponse local;
     tasks.spawn("local status request", request_view(http, clock, settings, settings.me, local_url(settings), local));
-    run_tasks(io, tasks);
+    loop.finish(tasks);
     if (!all[settings.me].view) all[settings.me].view = std::move(local.view);
     return all;
 }

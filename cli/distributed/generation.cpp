@@ -7,9 +7,9 @@
 
 #include "cli/distributed/cluster_terms.hpp"
 #include "cli/shell_word.hpp"
+#include "shared/base/event_loop.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/program.hpp"
-#include "shared/base/real_clock.hpp"
 #include "shared/base/task_group.hpp"
 #include "shared/distributed/dkg/dkg_transport.hpp"
 #include "shared/distributed/dkg/node_files.hpp"
@@ -54,7 +54,7 @@ public:
         : settings_{settings},
           has_key_{secrets.ceremony_key.has_value()},
           ceremony_{settings.plan, settings.old, settings.me, std::move(secrets), random_},
-          transport_{io_.get_executor(),
+          transport_{loop_.executor(),
                      clock_,
                      settings.plan,
                      settings.me,
@@ -64,7 +64,7 @@ public:
                          return distributed::store_dkg_message(ceremony_, message, settings_.messages, settings_.folder);
                      }},
           reported_(settings.plan.nodes.size()),
-          tasks_{io_.get_executor()} {}
+          tasks_{loop_.executor()} {}
 
     Result<int> run() {
         HOLDFAST_TRY(const std::vector<std::string> messages, settings_.messages.read());
@@ -76,13 +76,13 @@ public:
         }
         HOLDFAST_TRY(const distributed::DkgTransport::Listening listening, transport_.start());
         report_listening(listening);
-        StopSignal stop{io_.get_executor()};
+        StopSignal stop{loop_.executor()};
         tasks_.spawn("keys", drive());
         tasks_.spawn("signal", wait_for(stop));
-        while (!code_) io_.run_one();
-        TaskGroup last{io_.get_executor()};
+        loop_.run_until([this] { return code_.has_value(); });
+        TaskGroup last{loop_.executor()};
         last.spawn("end", end());
-        while (last.size() > 0) io_.run_one();
+        loop_.finish(last);
         // Otherwise the messages are kept, so that another run can pass them on.
         if (is_confirmed_) settings_.messages.remove();
         return *code_;
@@ -91,8 +91,8 @@ public:
 private:
     const GenerationSettings& settings_;
     bool has_key_;
-    boost::asio::io_context io_{1};
-    RealClock clock_{io_.get_executor()};
+    EventLoop loop_;
+    Clock& clock_{loop_.clock()};
     SystemRandom random_;
     Ceremony ceremony_;
     distributed::DkgTransport transport_;

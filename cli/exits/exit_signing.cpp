@@ -1,9 +1,9 @@
 #include "cli/exits/exit_signing.hpp"
 
-#include <boost/asio/io_context.hpp>
 #include <utility>
 
-#include "cli/run_tasks.hpp"
+#include "shared/base/event_loop.hpp"
+#include "shared/base/task_group.hpp"
 #include "shared/base/worker_pool.hpp"
 #include "shared/duties/proposal/signed_ahead.hpp"
 
@@ -30,13 +30,13 @@ Task<void> sign_all(signing::SigningDoor& signer, const std::vector<MessageToSig
 }  // namespace
 
 Result<std::vector<Signature>> sign_messages(signing::LoadedKeys keys, const std::vector<MessageToSign>& messages) {
-    boost::asio::io_context io{1};
+    EventLoop loop;
     WorkerPool workers{0};
     signing::LocalDoor signer{std::move(keys), workers};
     Result<std::vector<Signature>> result = failure(ErrorCode::kInternal, "nothing was signed");
-    TaskGroup group{io.get_executor()};
+    TaskGroup group{loop.executor()};
     group.spawn("sign messages", sign_all(signer, messages, result));
-    run_tasks(io, group);
+    loop.finish(group);
     return result;
 }
 

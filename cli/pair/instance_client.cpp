@@ -6,9 +6,10 @@
 #include <optional>
 
 #include "cli/ask.hpp"
-#include "cli/run_tasks.hpp"
 #include "healthcheck/endpoint.hpp"
+#include "shared/base/event_loop.hpp"
 #include "shared/base/json_reader.hpp"
+#include "shared/base/task_group.hpp"
 #include "shared/net/failures.hpp"
 
 namespace holdfast::cli {
@@ -27,11 +28,11 @@ Task<void> store(Task<T> task, std::optional<T>& into) {
 }
 
 template <class T>
-T run(boost::asio::io_context& io, Task<T> task) {
+T run(EventLoop& loop, Task<T> task) {
     std::optional<T> result;
-    TaskGroup group{io.get_executor()};
+    TaskGroup group{loop.executor()};
     group.spawn("command", store(std::move(task), result));
-    run_tasks(io, group);
+    loop.finish(group);
     return std::move(*result);
 }
 
@@ -60,12 +61,12 @@ Result<std::string> body_of(Result<net::HttpResponse> response) {
 
 }  // namespace
 
-InstanceClient::InstanceClient(InstanceAddress address) : address_{std::move(address)}, clock_{io_.get_executor()} {
+InstanceClient::InstanceClient(InstanceAddress address) : address_{std::move(address)} {
     net::HttpClientOptions options;
     options.tls = address_.tls;
     options.unix_socket = address_.socket;
     options.response_bytes_max = kAnswerBytesMax;
-    http_ = net::make_http_client(io_.get_executor(), clock_, std::move(options));
+    http_ = net::make_http_client(loop_.executor(), clock_, std::move(options));
 }
 
 InstanceClient::~InstanceClient() = default;
@@ -89,7 +90,7 @@ Error InstanceClient::explain(const Error& error) const {
 }
 
 Result<net::HttpResponse> InstanceClient::send(net::HttpRequest request, Duration limit) {
-    auto response = run(io_, http_->send(std::move(request), clock_.steady() + limit));
+    auto response = run(loop_, http_->send(std::move(request), clock_.steady() + limit));
     if (!response) return explain(response.error());
     return response;
 }
@@ -135,7 +136,7 @@ Result<void> InstanceClient::lines(const std::string& path, Duration silence_max
         began = true;
         return split(rest, data, on_line);
     };
-    auto ended = run(io_, http_->stream(request("GET", path), silence_max, on_data));
+    auto ended = run(loop_, http_->stream(request("GET", path), silence_max, on_data));
     if (ended) return success();
     if (began || ended.error().code == ErrorCode::kTimeout) return explain(ended.error());
     // A stream's refusal has no body: the same question once more has, as long as it is refused.
@@ -144,6 +145,6 @@ Result<void> InstanceClient::lines(const std::string& path, Duration silence_max
     return explain(ended.error());
 }
 
-void InstanceClient::sleep(Duration duration) { run(io_, sleep_and_wake(clock_, duration)); }
+void InstanceClient::sleep(Duration duration) { run(loop_, sleep_and_wake(clock_, duration)); }
 
 }  // namespace holdfast::cli

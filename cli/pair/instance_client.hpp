@@ -1,7 +1,6 @@
 // One instance, as a command speaks with it. All calls block.
 #pragma once
 
-#include <boost/asio/io_context.hpp>
 #include <functional>
 #include <memory>
 #include <string>
@@ -9,7 +8,7 @@
 
 #include "cli/pair/instance_options.hpp"
 #include "healthcheck/document.hpp"
-#include "shared/base/real_clock.hpp"
+#include "shared/base/event_loop.hpp"
 #include "shared/net/http_client.hpp"
 
 namespace holdfast::cli {
@@ -37,8 +36,8 @@ public:
 
 private:
     InstanceAddress address_;
-    boost::asio::io_context io_{1};
-    RealClock clock_;
+    EventLoop loop_;
+    Clock& clock_{loop_.clock()};
     std::unique_ptr<net::HttpClient> http_;
 
     [[nodiscard]] net::HttpRequest request(const std::string& method, const std::string& path) const;

@@ -1,6 +1,5 @@
 #include "cli/run/run_command.hpp"
 
-#include <boost/asio/io_context.hpp>
 #include <csignal>
 #include <filesystem>
 #include <memory>
@@ -12,13 +11,13 @@
 #include "cli/run/installation.hpp"
 #include "cli/run/node_wait.hpp"
 #include "cli/run/supervisor.hpp"
-#include "cli/run_tasks.hpp"
 #include "cli/setup/one_machine.hpp"
+#include "shared/base/event_loop.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/log_format.hpp"
 #include "shared/base/program.hpp"
-#include "shared/base/real_clock.hpp"
 #include "shared/base/systemd.hpp"
+#include "shared/base/task_group.hpp"
 #include "shared/base/text.hpp"
 #include "shared/ethereum/hash.hpp"
 #include "shared/net/endpoint.hpp"
@@ -47,29 +46,29 @@ public:
 
 class SingleService {
 public:
-    SingleService(boost::asio::io_context& io, RunSignals& signals, const RunOptions& options, RunInstallation& installation,
+    SingleService(EventLoop& loop, RunSignals& signals, const RunOptions& options, RunInstallation& installation,
                   const instance::Settings& settings)
-        : io_{io}, signals_{signals}, options_{options}, installation_{installation}, settings_{settings} {}
+        : loop_{loop}, signals_{signals}, options_{options}, installation_{installation}, settings_{settings} {}
 
     int run();
 
 private:
-    boost::asio::io_context& io_;
+    EventLoop& loop_;
     RunSignals& signals_;
     const RunOptions& options_;
     RunInstallation& installation_;
     const instance::Settings& settings_;
-    RealClock clock_{io_.get_executor()};
-    Supervisor supervisor_{io_.get_executor(), clock_, options_.layout, [this](int code) { end(code); }};
+    Clock& clock_{loop_.clock()};
+    Supervisor supervisor_{loop_.executor(), clock_, options_.layout, [this](int code) { end(code); }};
     std::string step_{"starting"};
     // Serves the primary's probes until the primary does.
-    net::HttpServer probes_{io_.get_executor(), clock_, net::small_body_options(),
+    net::HttpServer probes_{loop_.executor(), clock_, net::small_body_options(),
                             [this](const net::ServerRequest& request) { return answer_probe(request.path); }};
     bool primary_started_{false};
     std::optional<int> exit_code_;
     Notifier ended_;
-    TaskGroup starting_{io_.get_executor()};
-    TaskGroup main_{io_.get_executor()};
+    TaskGroup starting_{loop_.executor()};
+    TaskGroup main_{loop_.executor()};
 
     void end(int code);
     Task<void> live();
@@ -90,7 +89,7 @@ std::string digest_of(const History& history) {
 int SingleService::run() {
     main_.spawn("signals", handle_signals());
     main_.spawn("life", live());
-    run_tasks(io_, main_);
+    loop_.finish(main_);
     return exit_code_.value_or(kExitFailed);
 }
 
@@ -213,7 +212,7 @@ Result<std::optional<History>> SingleService::new_history(const protection::Chai
 Task<Result<void>> SingleService::import(protection::Cluster cluster, History history) {
     net::HttpClientOptions tls;
     tls.tls = protection::own_files(options_.layout.cluster_file().string(), kFirstOperator, {});
-    const std::unique_ptr<net::HttpClient> http = net::make_http_client(io_.get_executor(), clock_, std::move(tls));
+    const std::unique_ptr<net::HttpClient> http = net::make_http_client(loop_.executor(), clock_, std::move(tls));
     protection::AdminClient client{clock_, *http, cluster};
     auto call = protection::import_call(history.text);
     protection::CallOptions how{.timeout = kImportTimeout, .retry_for = kImportRetry, .quorum_suffices = true};
@@ -229,7 +228,7 @@ Task<net::Reply> SingleService::answer_probe(std::string path) {
     co_return net::make_response(503, "text/plain", "starting: " + step_ + "\n");
 }
 
-int run_installation(boost::asio::io_context& io, RunSignals& signals, const RunOptions& options) {
+int run_installation(EventLoop& loop, RunSignals& signals, const RunOptions& options) {
     Result<RunInstallation> installation = RunInstallation::open(options);
     if (!installation) {
         report_error(kRunProgram, installation.error().message);
@@ -238,21 +237,21 @@ int run_installation(boost::asio::io_context& io, RunSignals& signals, const Run
     instance::Settings settings{instance::Part::kPrimary};
     const Problems problems = installation.value().check_options(settings);
     if (!problems.empty()) return complain(kRunProgram, problems);
-    return SingleService{io, signals, options, installation.value(), settings}.run();
+    return SingleService{loop, signals, options, installation.value(), settings}.run();
 }
 
 }  // namespace
 
 int run_single_service(const Words& words) {
-    boost::asio::io_context io{1};
+    EventLoop loop;
     // Install the handlers first: PID 1 never receives a signal for which it has no handler.
-    RunSignals signals{io.get_executor()};
+    RunSignals signals{loop.executor()};
     RunOptions options;
     if (const auto early = read_run_options(words, process_environment(), options)) return *early;
     init_logging(options.log_level);
     for (const std::string& name : options.unknown_variables)
         log_warn("Ignoring the environment variable {}: no such option", name);
-    const int code = run_installation(io, signals, options);
+    const int code = run_installation(loop, signals, options);
     const std::string advice = code == kExitDone ? "" : ownership_advice(options.layout);
     if (!advice.empty()) report_error(kRunProgram, advice);
     return code;

@@ -1,4 +1,5 @@
 #include "cli/setup/machine_lock.hpp"
+#include "shared/base/environment.hpp"
 
 #include <fcntl.h>
 #include <sys/file.h>
@@ -14,7 +15,7 @@ Result<MachineLock> MachineLock::lock(const std::filesystem::path& path, const s
     const int folder = ::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (folder < 0)
         return failure(ErrorCode::kIo, "cannot open " + path.string() + ": " + std::generic_category().message(errno));
-    if (::flock(folder, LOCK_EX | LOCK_NB) == 0) return MachineLock{folder};
+    if (current_environment().lock_file(folder, LOCK_EX | LOCK_NB) == 0) return MachineLock{folder};
     ::close(folder);
     return failure(ErrorCode::kRefused, if_held);
 }

@@ -1,11 +1,10 @@
 #include "cli/setup/node_search.hpp"
 
-#include <boost/asio/io_context.hpp>
 #include <memory>
 #include <utility>
 
-#include "cli/run_tasks.hpp"
-#include "shared/base/real_clock.hpp"
+#include "shared/base/event_loop.hpp"
+#include "shared/base/task_group.hpp"
 #include "shared/beacon/http_beacon_node.hpp"
 #include "shared/net/http_client.hpp"
 
@@ -15,12 +14,12 @@ namespace {
 
 // The event loop and HTTP client for the requests of one call.
 struct RequestLoop {
-    boost::asio::io_context io{1};
-    RealClock clock{io.get_executor()};
-    std::unique_ptr<net::HttpClient> http{net::make_http_client(io.get_executor(), clock, {})};
-    TaskGroup group{io.get_executor()};
+    EventLoop loop;
+    Clock& clock{loop.clock()};
+    std::unique_ptr<net::HttpClient> http{net::make_http_client(loop.executor(), clock, {})};
+    TaskGroup group{loop.executor()};
 
-    void finish() { run_tasks(io, group); }
+    void finish() { loop.finish(group); }
 };
 
 Task<Result<void>> fetch_node_info(beacon::BeaconNode& node, SteadyTime deadline, ProbedNode& seen) {

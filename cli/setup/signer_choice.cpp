@@ -1,14 +1,13 @@
 #include "cli/setup/signer_choice.hpp"
 
 #include <algorithm>
-#include <boost/asio/io_context.hpp>
 #include <cstdio>
 #include <set>
 #include <utility>
 
-#include "cli/run_tasks.hpp"
+#include "shared/base/event_loop.hpp"
 #include "shared/base/file.hpp"
-#include "shared/base/real_clock.hpp"
+#include "shared/base/task_group.hpp"
 #include "shared/net/http_client.hpp"
 #include "shared/net/url.hpp"
 #include "shared/signing/remote/key_list.hpp"
@@ -37,13 +36,13 @@ Task<void> request_keys(net::HttpClient& http, std::string url, SteadyTime deadl
 }
 
 SignerKeys list_signer_keys(const std::string& url, const net::TlsFiles& tls) {
-    boost::asio::io_context io{1};
-    RealClock clock{io.get_executor()};
-    const std::unique_ptr<net::HttpClient> http = net::make_http_client(io.get_executor(), clock, {.tls = tls});
-    TaskGroup group{io.get_executor()};
+    EventLoop loop;
+    Clock& clock{loop.clock()};
+    const std::unique_ptr<net::HttpClient> http = net::make_http_client(loop.executor(), clock, {.tls = tls});
+    TaskGroup group{loop.executor()};
     SignerKeys keys = failure(ErrorCode::kInternal, "not requested");
     group.spawn("list a signer's keys", request_keys(*http, url, clock.steady() + kSignerTimeout, keys));
-    run_tasks(io, group);
+    loop.finish(group);
     return keys;
 }
 

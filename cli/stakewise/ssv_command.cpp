@@ -1,17 +1,16 @@
 // holdfast stakewise ssv-keyshares
-#include <boost/asio/io_context.hpp>
 #include <cstdio>
 #include <filesystem>
 #include <memory>
 #include <utility>
 
-#include "cli/run_tasks.hpp"
 #include "cli/stakewise/stakewise_commands.hpp"
+#include "shared/base/event_loop.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/progress.hpp"
-#include "shared/base/real_clock.hpp"
+#include "shared/base/task_group.hpp"
 #include "shared/ethereum/address.hpp"
 #include "shared/net/url.hpp"
 #include "shared/stakewise/ssv_events.hpp"
@@ -51,9 +50,9 @@ Task<void> run_scan(stakewise::SsvScan& scan, stakewise::ExecutionNodes& nodes, 
 }
 
 Result<std::string> scan_chain(const SsvOptions& options) {
-    boost::asio::io_context io{1};
-    RealClock clock{io.get_executor()};
-    const auto http = net::make_http_client(io.get_executor(), clock, net::HttpClientOptions{});
+    EventLoop loop;
+    Clock& clock{loop.clock()};
+    const auto http = net::make_http_client(loop.executor(), clock, net::HttpClientOptions{});
     stakewise::ExecutionNodes nodes{*http, clock, *options.network, options.nodes};
     const Progress bar = make_progress_bar("blocks scanned");
     stakewise::SsvScan::Dependencies deps{*options.network, options.account, options.from};
@@ -68,9 +67,9 @@ Result<std::string> scan_chain(const SsvOptions& options) {
     stakewise::SsvScan scan{std::move(deps)};
     resume_scan(scan, progress_path(options));
     Result<std::string> found = failure(ErrorCode::kInternal, "the scan did not finish");
-    TaskGroup group{io.get_executor()};
+    TaskGroup group{loop.executor()};
     group.spawn("scan SSV's events", run_scan(scan, nodes, clock, found));
-    run_tasks(io, group);
+    loop.finish(group);
     return found;
 }
 

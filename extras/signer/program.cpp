@@ -60,10 +60,10 @@ std::optional<net::TlsFiles> watched_server(const Options& options) {
 Program::Program(Options options)
     : options_{std::move(options)},
       workers_{options_.threads()},
-      keys_{io_.get_executor(), clock_, workers_, source_of(options_), signing::arithmetic_for(options_.unaudited_arithmetic)},
+      keys_{loop_.executor(), clock_, workers_, source_of(options_), signing::arithmetic_for(options_.unaudited_arithmetic)},
       access_{options_.users_file, options_.server_tls.has_value(), options_.allowed_hosts},
       decoder_{options_.chain},
-      http_{net::make_http_client(io_.get_executor(), clock_, client_options(options_))},
+      http_{net::make_http_client(loop_.executor(), clock_, client_options(options_))},
       cluster_certificates_{watched(options_), metrics_, "holdfast_signer", [] { return Result<void>{success()}; }},
       server_certificates_{watched_server(options_), metrics_, "holdfast_signer_server",
                            [this] { return server_ ? server_->reload_tls() : Result<void>{success()}; }} {}
@@ -103,7 +103,7 @@ Task<Result<void>> Program::begin() {
 Result<void> Program::open_health() {
     add_metrics();
     if (!options_.metrics_listen) return success();
-    health_server_.emplace(io_.get_executor(), clock_, net::small_body_options(),
+    health_server_.emplace(loop_.executor(), clock_, net::small_body_options(),
                            [this](net::ServerRequest request) { return handle_health(std::move(request)); });
     HOLDFAST_TRY(health_server_->listen(options_.metrics_listen->address, options_.metrics_listen->port));
     std::printf("health on %s\n", net::Endpoint{options_.metrics_listen->address, health_server_->port()}.text().c_str());
@@ -118,8 +118,7 @@ Result<void> Program::make_quorum() {
     options.on_latency = [this](const std::string& member, Duration latency) {
         reports_.on_protector_latency(member, latency);
     };
-    HOLDFAST_TRY(quorum_,
-                 protection::HttpQuorumClient::create(io_.get_executor(), clock_, random_, *http_, std::move(options)));
+    HOLDFAST_TRY(quorum_, protection::HttpQuorumClient::create(loop_.executor(), clock_, random_, *http_, std::move(options)));
     return success();
 }
 
@@ -140,10 +139,10 @@ net::HttpServerOptions Program::server_options() {
 
 Result<void> Program::open_server() {
     const SignerSource signer = [this] { return keys_.keys()->signer; };
-    signatures_.emplace(io_.get_executor(), clock_, options_.cluster.chain, *quorum_, signer, keys_.keys()->known.size());
+    signatures_.emplace(loop_.executor(), clock_, options_.cluster.chain, *quorum_, signer, keys_.keys()->known.size());
     service_.emplace(ServiceDependencies{clock_, decoder_, keys_, *signatures_, reports_, access_, workers_,
                                          [this] { return health(); }, options_.refuse_exits});
-    server_.emplace(io_.get_executor(), clock_, server_options(),
+    server_.emplace(loop_.executor(), clock_, server_options(),
                     [this](net::ServerRequest request) { return service_->handle(std::move(request)); });
     HOLDFAST_TRY(server_->listen(options_.listen.address, options_.listen.port));
     const std::string where = net::Endpoint{options_.listen.address, server_->port()}.text();

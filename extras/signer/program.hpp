@@ -2,7 +2,6 @@
 // because clients treat a partial key list or an error as final.
 #pragma once
 
-#include <boost/asio/io_context.hpp>
 #include <map>
 #include <memory>
 #include <optional>
@@ -15,11 +14,11 @@
 #include "extras/signer/reports.hpp"
 #include "extras/signer/service.hpp"
 #include "extras/signer/signatures.hpp"
+#include "shared/base/event_loop.hpp"
 #include "shared/base/log_throttle.hpp"
 #include "shared/base/metrics.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/random.hpp"
-#include "shared/base/real_clock.hpp"
 #include "shared/base/service_lifecycle.hpp"
 #include "shared/base/task_group.hpp"
 #include "shared/base/worker_pool.hpp"
@@ -41,8 +40,8 @@ public:
 
 private:
     Options options_;
-    boost::asio::io_context io_{1};
-    RealClock clock_{io_.get_executor()};
+    EventLoop loop_;
+    Clock& clock_{loop_.clock()};
     SystemRandom random_;
     Metrics metrics_;
     Reports reports_{metrics_, clock_};
@@ -60,9 +59,9 @@ private:
     std::optional<net::HttpServer> server_;
     std::optional<net::HttpServer> health_server_;
     page::SharedPage page_{clock_, [this] { return make_page(); }};
-    ReloadSignal reload_signal_{io_.get_executor()};
-    TaskGroup background_{io_.get_executor()};
-    ServiceLifecycle life_{io_, clock_};
+    ReloadSignal reload_signal_{loop_.executor()};
+    TaskGroup background_{loop_.executor()};
+    ServiceLifecycle life_{loop_};
     std::map<std::string, LogThrottle> refused_;  // by host
 
     Task<Result<void>> begin();

@@ -1,7 +1,4 @@
 // holdfast-sim: a simulated beacon chain. docs/develop/simulator.md.
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/signal_set.hpp>
-
 #include <algorithm>
 #include <cstdio>
 #include <string>
@@ -11,7 +8,8 @@
 #include "extras/sim/admin.hpp"
 #include "extras/sim/keystore_files.hpp"
 #include "extras/sim/options.hpp"
-#include "shared/base/real_clock.hpp"
+#include "shared/base/event_loop.hpp"
+#include "shared/base/program.hpp"
 
 namespace holdfast::sim {
 namespace {
@@ -75,18 +73,22 @@ Task<void> tell_epochs(Simulation& simulation, Clock& clock) {
     }
 }
 
-Task<void> run_to_end(Simulation& simulation, boost::asio::io_context& io) {
+Task<void> run_to_end(Simulation& simulation, bool& ended) {
     co_await simulation.run();
-    io.stop();
+    ended = true;
+}
+
+Task<void> wait_for_signal(StopSignal& signal, bool& ended) {
+    co_await signal.wait();
+    ended = true;
 }
 
 // Ends every task while what it uses is still there.
-void close_all(boost::asio::io_context& io, TaskGroup& tasks, Simulation& simulation, Admin& admin) {
-    io.restart();
+void close_all(EventLoop& loop, TaskGroup& tasks, Simulation& simulation, Admin& admin) {
     tasks.cancel();
     tasks.spawn("close the admin interface", admin.close());
     tasks.spawn("close the nodes", simulation.close());
-    while (tasks.size() != 0) io.run_one();
+    loop.finish(tasks);
 }
 
 int fail(const Error& error) {
@@ -95,8 +97,8 @@ int fail(const Error& error) {
 }
 
 int run(const Options& options) {
-    boost::asio::io_context io;
-    RealClock clock{io.get_executor()};
+    EventLoop loop;
+    Clock& clock{loop.clock()};
     SystemRandom random;
     WorkerPool pool{2};  // one verifies what was gathered, the other what somebody waits for
     SignatureChecker keys{options.simulation.config.validators, options.simulation.config.first_index};
@@ -105,26 +107,25 @@ int run(const Options& options) {
         const auto written = write_all_keystores(options, keys, random);
         if (!written) return fail(written.error());
     }
-    Simulation simulation{io.get_executor(), clock, random, pool, keys, options.simulation};
-    Admin admin{io.get_executor(), clock, simulation};
+    Simulation simulation{loop.executor(), clock, random, pool, keys, options.simulation};
+    Admin admin{loop.executor(), clock, simulation};
     auto opened = simulation.open(options.base_port);
     if (opened) opened = admin.open(options.admin_port);
-    TaskGroup tasks{io.get_executor()};
+    TaskGroup tasks{loop.executor()};
     if (!opened) {
-        close_all(io, tasks, simulation, admin);
+        close_all(loop, tasks, simulation, admin);
         return fail(opened.error());
     }
     print_line(start_line(options, simulation, admin, clock));
 
-    boost::asio::signal_set signals{io, SIGINT, SIGTERM};
-    signals.async_wait([&io](const boost::system::error_code& error, int) {
-        if (!error) io.stop();
-    });
-    tasks.spawn("chain", run_to_end(simulation, io));
+    StopSignal signal{loop.executor()};
+    bool ended = false;
+    tasks.spawn("signal", wait_for_signal(signal, ended));
+    tasks.spawn("chain", run_to_end(simulation, ended));
     if (options.incident) tasks.spawn("incident", play_incident(*options.incident, simulation, clock));
     if (!options.json) tasks.spawn("epochs", tell_epochs(simulation, clock));
-    io.run();
-    close_all(io, tasks, simulation, admin);
+    loop.run_until([&ended] { return ended; });
+    close_all(loop, tasks, simulation, admin);
     if (options.simulation.epochs != 0) print_line(one_line(simulation.score(true)));
     return 0;
 }

@@ -4,6 +4,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "shared/base/environment.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
 #include "shared/ethereum/hash.hpp"
@@ -74,8 +75,8 @@ bool may_be_clone(const Settings& settings, WallTime now) {
     });
     if (static_cast<std::size_t>(here) < cluster.quorum) return false;
     const auto slots = static_cast<std::int64_t>(validator::Doppelganger::kSilentEpochs * cluster.chain.slots_per_epoch);
-    return note_identity(std::filesystem::path{settings.data_dir} / "machine-identity", hardware_identity(), now,
-                         slots * cluster.chain.slot_duration);
+    return note_identity(std::filesystem::path{settings.data_dir} / "machine-identity",
+                         hardware_identity(current_environment().network_devices()), now, slots * cluster.chain.slot_duration);
 }
 
 }  // namespace holdfast::instance

@@ -1,34 +1,24 @@
 #include "shared/base/log.hpp"
 
-#include <spdlog/sinks/stdout_sinks.h>
-#include <spdlog/spdlog.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
-#include <memory>
+#include <ctime>
 #include <sstream>
 
+#include "shared/base/environment.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/log_format.hpp"
 #include "shared/base/log_lines.hpp"
 
 namespace holdfast {
 namespace {
-
-spdlog::level::level_enum to_spdlog(LogLevel level) {
-    switch (level) {
-        case LogLevel::kDebug: return spdlog::level::debug;
-        case LogLevel::kInfo: return spdlog::level::info;
-        case LogLevel::kWarn: return spdlog::level::warn;
-        case LogLevel::kError: return spdlog::level::err;
-    }
-    return spdlog::level::info;
-}
 
 // sd-daemon(3): a line that starts with <N> has that priority in the journal.
 const char* journal_prefix(LogLevel level) {
@@ -49,22 +39,6 @@ bool writes_to_journal() {
     return std::to_string(status.st_dev) + ":" + std::to_string(status.st_ino) == stream;
 }
 
-struct Logger {
-    bool journal{writes_to_journal()};
-    std::shared_ptr<spdlog::logger> out{
-        std::make_shared<spdlog::logger>("holdfast", std::make_shared<spdlog::sinks::stderr_sink_mt>())};
-
-    Logger() {
-        out->set_pattern(journal ? "%v" : "%Y-%m-%d %H:%M:%S.%e %-5l %v");
-        out->flush_on(spdlog::level::debug);
-    }
-};
-
-Logger& logger() {
-    static Logger logger;
-    return logger;
-}
-
 const char* level_name(LogLevel level) {
     switch (level) {
         case LogLevel::kDebug: return "debug";
@@ -75,25 +49,42 @@ const char* level_name(LogLevel level) {
     return "info";
 }
 
+bool in_journal() {
+    static const bool kJournal = writes_to_journal();
+    return kJournal;
+}
+
 // In one write, so that lines of several threads or processes do not mix. The journal strips its prefix.
+void write_line(LogLevel level, const std::string& text) {
+    const std::string line = (in_journal() ? journal_prefix(level) : "") + text;
+    std::fwrite(line.data(), 1, line.size(), stderr);
+}
+
 void write_json_line(LogLevel level, std::string_view program, std::string_view message) {
     JsonWriter json;
     json.object([&] {
-        json.member("time", WallTime{std::chrono::time_point_cast<Duration>(std::chrono::system_clock::now())});
+        json.member("time", current_environment().now());
         json.member("level", level_name(level));
         json.member("program", program);
         json.member("msg", message);
     });
-    const std::string line = (logger().journal ? journal_prefix(level) : "") + json.take_line();
-    std::fwrite(line.data(), 1, line.size(), stderr);
+    write_line(level, json.take_line());
+}
+
+// "2026-01-02 03:04:05.678 info  ", in local time.
+std::string time_and_level(LogLevel level) {
+    const auto ms = std::chrono::floor<std::chrono::milliseconds>(current_environment().now().time_since_epoch()).count();
+    const std::time_t whole = ms / 1000;
+    std::tm local{};
+    ::localtime_r(&whole, &local);
+    std::array<char, 32> text{};
+    std::strftime(text.data(), text.size(), "%Y-%m-%d %H:%M:%S", &local);
+    return fmt::format("{}.{:03} {:<5} ", text.data(), ms % 1000, level == LogLevel::kWarn ? "warning" : level_name(level));
 }
 
 }  // namespace
 
-LogFormat& log_format() {
-    static LogFormat format{LogFormat::kText};
-    return format;
-}
+LogFormat& log_format() { return current_environment().log_format(); }
 
 void report_error(std::string_view program, std::string_view message) {
     if (log_format() == LogFormat::kText) {
@@ -104,22 +95,18 @@ void report_error(std::string_view program, std::string_view message) {
     for (std::string line; std::getline(lines, line);) write_json_line(LogLevel::kError, program, line);
 }
 
-void init_logging(LogLevel level) { logger().out->set_level(to_spdlog(level)); }
+void init_logging(LogLevel level) { current_environment().log_level() = level; }
 
-bool log_enabled(LogLevel level) { return logger().out->should_log(to_spdlog(level)); }
+bool log_enabled(LogLevel level) { return level >= current_environment().log_level(); }
 
 void log_line(LogLevel level, const std::string& text) {
+    if (!log_enabled(level)) return;
     // Much of what is told comes from files and programs of others: none of it can make a line of its own, or move a cursor.
     std::string line = text;
     std::ranges::replace_if(
         line, [](unsigned char c) { return c < 0x20 || c == 0x7F; }, ' ');
-    if (log_format() == LogFormat::kJson) {
-        if (log_enabled(level)) write_json_line(level, program_invocation_short_name, line);
-    } else if (logger().journal) {
-        logger().out->log(to_spdlog(level), "{}{}", journal_prefix(level), line);
-    } else {
-        logger().out->log(to_spdlog(level), "{}", line);
-    }
+    if (log_format() == LogFormat::kJson) return write_json_line(level, program_invocation_short_name, line);
+    write_line(level, (in_journal() ? "" : time_and_level(level)) + line + "\n");
 }
 
 void log_error_lines(const std::string& text) {

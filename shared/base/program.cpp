@@ -1,12 +1,11 @@
 #include "shared/base/program.hpp"
+#include "shared/base/environment.hpp"
 
 #include <malloc.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include <boost/asio/signal_set.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <csignal>
 #include <cstdlib>
 
@@ -58,23 +57,14 @@ void prepare_process() {
     give_large_blocks_back();
 }
 
-struct SignalWait::Impl {
-    explicit Impl(const Executor& executor) : signals{executor} {}
-    boost::asio::signal_set signals;
-};
-
-SignalWait::SignalWait(const Executor& executor, std::initializer_list<int> numbers) : impl_{std::make_unique<Impl>(executor)} {
-    for (const int number : numbers) impl_->signals.add(number);
-}
+SignalWait::SignalWait(const Executor& executor, std::initializer_list<int> numbers)
+    : source_{current_environment().catch_signals(executor, numbers)} {}
 
 SignalWait::~SignalWait() = default;
 
-Task<int> SignalWait::wait() {
-    const int number = co_await impl_->signals.async_wait(boost::asio::use_awaitable);
-    co_return number;
-}
+Task<int> SignalWait::wait() { return source_->wait(); }
 
-void SignalWait::cancel() { impl_->signals.cancel(); }
+void SignalWait::cancel() { source_->cancel(); }
 
 StopSignal::StopSignal(const Executor& executor) : SignalWait{executor, {SIGINT, SIGTERM}} {}
 

@@ -30,6 +30,8 @@ inline constexpr int kExitUsage = 2;   // its options or its configuration are w
 // goes back to the system when they are freed.
 void prepare_process();
 
+class SignalSource;
+
 // Some signals, caught from construction on. One thread.
 class SignalWait {
 public:
@@ -46,8 +48,7 @@ protected:
     SignalWait(const Executor& executor, std::initializer_list<int> numbers);
 
 private:
-    struct Impl;
-    std::unique_ptr<Impl> impl_;
+    std::unique_ptr<SignalSource> source_;
 };
 
 // SIGTERM and SIGINT.

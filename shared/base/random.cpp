@@ -1,8 +1,7 @@
 #include "shared/base/random.hpp"
 
-#include <openssl/rand.h>
-
 #include "shared/base/assert.hpp"
+#include "shared/base/environment.hpp"
 
 namespace holdfast {
 
@@ -15,10 +14,6 @@ std::uint64_t Random::below(std::uint64_t bound) {
     return value % bound;
 }
 
-std::uint64_t SystemRandom::next() {
-    std::uint64_t value = 0;
-    HOLDFAST_ASSERT(RAND_bytes(reinterpret_cast<unsigned char*>(&value), sizeof value) == 1);
-    return value;
-}
+std::uint64_t SystemRandom::next() { return current_environment().random(); }
 
 }  // namespace holdfast

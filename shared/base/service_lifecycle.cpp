@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "shared/base/event_loop.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/log_lines.hpp"
 #include "shared/base/systemd.hpp"
@@ -14,18 +15,18 @@ constexpr Duration kWatchdogPause = std::chrono::seconds{1};
 
 }  // namespace
 
-ServiceLifecycle::ServiceLifecycle(boost::asio::io_context& io, Clock& clock)
-    : io_{io},
-      clock_{clock},
-      stop_signal_{io.get_executor()},
-      startup_{io.get_executor()},
-      background_{io.get_executor()},
-      main_{io.get_executor()} {}
+ServiceLifecycle::ServiceLifecycle(EventLoop& loop)
+    : loop_{loop},
+      clock_{loop.clock()},
+      stop_signal_{loop.executor()},
+      startup_{loop.executor()},
+      background_{loop.executor()},
+      main_{loop.executor()} {}
 
 int ServiceLifecycle::run(Steps steps) {
     steps_ = std::move(steps);
     main_.spawn("life", run_lifecycle());
-    io_.run();
+    loop_.run();
     const bool cancelled = stopping_ && !outcome_ && outcome_.error().code == ErrorCode::kCancelled;
     if (outcome_ || cancelled) return kExitDone;
     log_error_lines(outcome_.error().message);

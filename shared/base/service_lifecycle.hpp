@@ -4,9 +4,9 @@
 //   int Program::run() { return life_.run({[this] { return begin(); }, [this] { return close(); }}); }
 #pragma once
 
-#include <boost/asio/io_context.hpp>
 #include <functional>
 
+#include "shared/base/event_loop.hpp"
 #include "shared/base/notifier.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/result.hpp"
@@ -24,15 +24,15 @@ public:
         bool stays{true};                           // false: shut down right after `begin`, as for --check
     };
 
-    // `io` and `clock` must outlive the object.
-    ServiceLifecycle(boost::asio::io_context& io, Clock& clock);
+    // `loop` must outlive the object.
+    explicit ServiceLifecycle(EventLoop& loop);
 
     // Runs the event loop until shutdown is complete. Logs any failure and returns the exit code.
     int run(Steps steps);
     [[nodiscard]] bool stopping() const { return stopping_; }
 
 private:
-    boost::asio::io_context& io_;
+    EventLoop& loop_;
     Clock& clock_;
     Steps steps_;
     StopSignal stop_signal_;

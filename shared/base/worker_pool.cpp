@@ -8,12 +8,14 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include "shared/base/assert.hpp"
+#include "shared/base/environment.hpp"
 
 namespace holdfast {
 
 WorkerPool::WorkerPool(std::size_t threads) {
-    threads_.reserve(threads);
-    for (std::size_t i = 0; i < threads; ++i) threads_.emplace_back([this] { work_off(); });
+    const std::size_t count = current_environment().threads(threads);
+    threads_.reserve(count);
+    for (std::size_t i = 0; i < count; ++i) threads_.emplace_back([this] { work_off(); });
 }
 
 WorkerPool::~WorkerPool() {

@@ -1,6 +1,8 @@
 // The client's two calls, as tasks around a CurlTransfer. They hold the loop themselves: the client may go away while they run.
+#include "shared/base/environment.hpp"
 #include "shared/net/curl_transfer.hpp"
 #include "shared/net/failures.hpp"
+#include "shared/net/network.hpp"
 
 namespace holdfast::net {
 
@@ -116,6 +118,7 @@ private:
 }  // namespace
 
 std::unique_ptr<HttpClient> make_http_client(Executor executor, Clock& clock, HttpClientOptions options) {
+    if (Network* network = current_environment().network()) return network->make_client(executor, options);
     return std::make_unique<CurlClient>(std::move(executor), clock, std::move(options));
 }
 

@@ -7,7 +7,9 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <cctype>
 
+#include "shared/base/environment.hpp"
 #include "shared/base/task_group.hpp"
+#include "shared/net/network.hpp"
 #include "shared/net/server_connection.hpp"
 #include "shared/net/server_tls.hpp"
 #include "shared/net/unix_listener.hpp"
@@ -69,27 +71,25 @@ Error cannot_listen(const std::string& where, const boost::system::error_code& e
     return failure(ErrorCode::kIo, "cannot listen on " + where + ": " + why);
 }
 
-}  // namespace
-
-class HttpServer::Impl {
+class SocketServer final : public Server, public std::enable_shared_from_this<SocketServer> {
 public:
-    Impl(Executor executor, Clock& clock, HttpServerOptions options, HttpHandler handler)
+    SocketServer(Executor executor, Clock& clock, HttpServerOptions options, HttpHandler handler)
         : state_{std::make_shared<ServerState>(executor, clock, std::move(options), std::move(handler))},
           acceptor_{executor},
           local_{executor},
           tasks_{std::make_shared<TaskGroup>(executor)} {}
 
-    Result<void> listen(const std::string& address, std::uint16_t port);
-    Result<void> listen_unix(const std::string& path) { return local_.open(path); }
-    Result<void> reload_tls();
-    [[nodiscard]] std::uint16_t port() const;
-    static Task<void> accept_tcp(std::shared_ptr<Impl> self) { return accept_all<TcpSocket>(self, self->acceptor_); }
-    static Task<void> accept_unix(std::shared_ptr<Impl> self) { return accept_all<UnixSocket>(self, self->local_.acceptor()); }
-    static Task<void> stop(std::shared_ptr<Impl> self, SteadyTime deadline);
-    // Everything, at once. The clock is not used any more.
-    void close();
-
-    [[nodiscard]] TaskGroup& tasks() { return *tasks_; }
+    Result<void> listen(const std::string& address, std::uint16_t port) override;
+    Result<void> listen_unix(const std::string& path) override;
+    Result<void> reload_tls() override;
+    [[nodiscard]] std::uint16_t port() const override;
+    static Task<void> accept_tcp(std::shared_ptr<SocketServer> self) { return accept_all<TcpSocket>(self, self->acceptor_); }
+    static Task<void> accept_unix(std::shared_ptr<SocketServer> self) {
+        return accept_all<UnixSocket>(self, self->local_.acceptor());
+    }
+    static Task<void> stop(std::shared_ptr<SocketServer> self, SteadyTime deadline);
+    Task<void> stop(SteadyTime deadline) override { return stop(shared_from_this(), deadline); }
+    void close() override;
 
 private:
     std::shared_ptr<ServerState> state_;
@@ -99,7 +99,7 @@ private:
 
     boost::system::error_code bind(const tcp::endpoint& endpoint);
     template <class Socket, class Acceptor>
-    static Task<void> accept_all(std::shared_ptr<Impl> self, Acceptor& acceptor);
+    static Task<void> accept_all(std::shared_ptr<SocketServer> self, Acceptor& acceptor);
     template <class Socket>
     void take(Socket socket);
     std::unique_ptr<ServerTransport> make_transport(TcpSocket socket);
@@ -110,27 +110,36 @@ private:
     void cut_all();
 };
 
-Result<void> HttpServer::Impl::listen(const std::string& address, std::uint16_t port) {
+Result<void> SocketServer::listen(const std::string& address, std::uint16_t port) {
     boost::system::error_code error;
     const auto ip = asio::ip::make_address(address, error);
     if (error) return failure(ErrorCode::kInvalidArgument, "cannot listen on '" + address + "': not an IP address");
     HOLDFAST_TRY(reload_tls());
     const tcp::endpoint endpoint{ip, port};
     error = bind(endpoint);
-    if (!error) return success();
-    boost::system::error_code ignored;
-    acceptor_.close(ignored);
-    return cannot_listen(text_of(endpoint), error);
+    if (error) {
+        boost::system::error_code ignored;
+        acceptor_.close(ignored);
+        return cannot_listen(text_of(endpoint), error);
+    }
+    tasks_->spawn("HTTP server", accept_tcp(shared_from_this()));
+    return success();
 }
 
-Result<void> HttpServer::Impl::reload_tls() {
+Result<void> SocketServer::listen_unix(const std::string& path) {
+    HOLDFAST_TRY(local_.open(path));
+    tasks_->spawn("HTTP server on a Unix socket", accept_unix(shared_from_this()));
+    return success();
+}
+
+Result<void> SocketServer::reload_tls() {
     if (!state_->options.tls) return success();
     HOLDFAST_TRY(state_->tls, make_tls_context(*state_->options.tls));
     for (ServerConnection* connection : state_->connections) connection->judge_anew();
     return success();
 }
 
-boost::system::error_code HttpServer::Impl::bind(const tcp::endpoint& endpoint) {
+boost::system::error_code SocketServer::bind(const tcp::endpoint& endpoint) {
     boost::system::error_code error;
     acceptor_.open(endpoint.protocol(), error);
     if (!error) acceptor_.set_option(tcp::acceptor::reuse_address{true}, error);
@@ -139,7 +148,7 @@ boost::system::error_code HttpServer::Impl::bind(const tcp::endpoint& endpoint) 
     return error;
 }
 
-std::uint16_t HttpServer::Impl::port() const {
+std::uint16_t SocketServer::port() const {
     boost::system::error_code error;
     const auto endpoint = acceptor_.local_endpoint(error);
     return error ? std::uint16_t{0} : endpoint.port();
@@ -147,7 +156,7 @@ std::uint16_t HttpServer::Impl::port() const {
 
 // The acceptor is a part of `self`.
 template <class Socket, class Acceptor>
-Task<void> HttpServer::Impl::accept_all(std::shared_ptr<Impl> self, Acceptor& acceptor) {
+Task<void> SocketServer::accept_all(std::shared_ptr<SocketServer> self, Acceptor& acceptor) {
     while (acceptor.is_open()) {
         Socket socket{acceptor.get_executor()};
         const auto [error] = co_await acceptor.async_accept(socket, kToken);
@@ -161,7 +170,7 @@ Task<void> HttpServer::Impl::accept_all(std::shared_ptr<Impl> self, Acceptor& ac
 }
 
 template <class Socket>
-void HttpServer::Impl::take(Socket socket) {
+void SocketServer::take(Socket socket) {
     prepare(socket);
     if (state_->full() && !state_->make_room()) {
         refuse(socket);
@@ -172,22 +181,22 @@ void HttpServer::Impl::take(Socket socket) {
     tasks_->spawn("HTTP connection", run(std::move(connection)));
 }
 
-std::unique_ptr<ServerTransport> HttpServer::Impl::make_transport(TcpSocket socket) {
+std::unique_ptr<ServerTransport> SocketServer::make_transport(TcpSocket socket) {
     if (!state_->tls) return make_plain_transport(std::move(socket));
     return make_tls_transport(std::move(socket), state_->tls, state_->handshakes);
 }
 
-void HttpServer::Impl::stop_accepting() {
+void SocketServer::stop_accepting() {
     boost::system::error_code ignored;
     acceptor_.close(ignored);
     local_.close();
 }
 
-void HttpServer::Impl::cut_all() {
+void SocketServer::cut_all() {
     for (ServerConnection* connection : state_->connections) connection->cut();
 }
 
-Task<void> HttpServer::Impl::stop(std::shared_ptr<Impl> self, SteadyTime deadline) {
+Task<void> SocketServer::stop(std::shared_ptr<SocketServer> self, SteadyTime deadline) {
     const auto state = self->state_;
     state->stopping = true;
     self->stop_accepting();
@@ -210,7 +219,7 @@ Task<void> HttpServer::Impl::stop(std::shared_ptr<Impl> self, SteadyTime deadlin
     while (!state->connections.empty()) co_await state->changed.wait();
 }
 
-void HttpServer::Impl::close() {
+void SocketServer::close() {
     state_->stopping = true;
     stop_accepting();
     cut_all();
@@ -219,28 +228,33 @@ void HttpServer::Impl::close() {
     tasks_.reset();
 }
 
+}  // namespace
+
+class HttpServer::Impl {
+public:
+    std::shared_ptr<Server> server;
+};
+
 HttpServer::HttpServer(Executor executor, Clock& clock, HttpServerOptions options, HttpHandler handler)
-    : impl_{std::make_shared<Impl>(std::move(executor), clock, std::move(options), std::move(handler))} {}
-
-HttpServer::~HttpServer() { impl_->close(); }
-
-Result<void> HttpServer::listen(const std::string& address, std::uint16_t port) {
-    HOLDFAST_TRY(impl_->listen(address, port));
-    impl_->tasks().spawn("HTTP server", Impl::accept_tcp(impl_));
-    return success();
+    : impl_{std::make_shared<Impl>()} {
+    if (Network* network = current_environment().network()) {
+        impl_->server = network->make_server(executor, std::move(options), std::move(handler));
+    } else {
+        impl_->server = std::make_shared<SocketServer>(std::move(executor), clock, std::move(options), std::move(handler));
+    }
 }
 
-Result<void> HttpServer::listen_unix(const std::string& path) {
-    HOLDFAST_TRY(impl_->listen_unix(path));
-    impl_->tasks().spawn("HTTP server on a Unix socket", Impl::accept_unix(impl_));
-    return success();
-}
+HttpServer::~HttpServer() { impl_->server->close(); }
 
-std::uint16_t HttpServer::port() const { return impl_->port(); }
+Result<void> HttpServer::listen(const std::string& address, std::uint16_t port) { return impl_->server->listen(address, port); }
 
-Result<void> HttpServer::reload_tls() { return impl_->reload_tls(); }
+Result<void> HttpServer::listen_unix(const std::string& path) { return impl_->server->listen_unix(path); }
 
-Task<void> HttpServer::stop(SteadyTime deadline) { return Impl::stop(impl_, deadline); }
+std::uint16_t HttpServer::port() const { return impl_->server->port(); }
+
+Result<void> HttpServer::reload_tls() { return impl_->server->reload_tls(); }
+
+Task<void> HttpServer::stop(SteadyTime deadline) { return impl_->server->stop(deadline); }
 
 std::optional<std::string> ServerRequest::parameter(std::string_view name) const {
     std::string_view rest = query;

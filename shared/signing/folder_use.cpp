@@ -1,4 +1,5 @@
 #include "shared/signing/folder_use.hpp"
+#include "shared/base/environment.hpp"
 
 #include <fcntl.h>
 #include <sys/file.h>
@@ -42,7 +43,7 @@ bool has_user_mark(const std::filesystem::path& folder) {
 FolderUse::FolderUse(const std::filesystem::path& folder, FolderUser user)
     : file_{open_folder(folder)}, folder_{folder.string()}, user_{user} {
     if (file_ < 0) return;
-    static_cast<void>(::flock(file_, LOCK_SH | LOCK_NB));
+    static_cast<void>(current_environment().lock_file(file_, LOCK_SH | LOCK_NB));
     const struct flock ours = byte_of(user, F_RDLCK);
     static_cast<void>(::fcntl(file_, F_OFD_SETLK, &ours));  // NOLINT(cppcoreguidelines-pro-type-vararg)
 }

@@ -40,7 +40,7 @@ Program::Program(Options options)
     : options_{std::move(options)},
       workers_{options_.threads()},
       registry_{options_.validators},
-      http_{net::make_http_client(io_.get_executor(), clock_, stakewise::beacon_client_options())},
+      http_{net::make_http_client(loop_.executor(), clock_, stakewise::beacon_client_options())},
       certificates_{watched(options_), metrics_, "holdfast_relayer", [this] { return reload_tls(); }} {
     for (const KnownValidator& one : options_.validators) {
         for (const ethereum::PublicKeyShare& share : one.shares) reports_.add_node({one.cluster, share.index});
@@ -142,12 +142,12 @@ void Program::make_chain(const StoredChain& stored) {
 }
 
 Result<void> Program::open_servers() {
-    service_.emplace(ServiceDependencies{io_.get_executor(), clock_, *options_.network, workers_, disk_, *store_, registry_,
+    service_.emplace(ServiceDependencies{loop_.executor(), clock_, *options_.network, workers_, disk_, *store_, registry_,
                                          *chain_, *manager_, reports_, options_.operator_access, options_.reveal_exits});
     add_metrics();
     if (options_.metrics_listen) {
         page_.emplace(clock_, [this] { return status_page(snapshot(), registry_, reports_, clock_.now()); });
-        health_server_.emplace(io_.get_executor(), clock_, net::small_body_options(),
+        health_server_.emplace(loop_.executor(), clock_, net::small_body_options(),
                                [this](net::ServerRequest request) { return handle_health(std::move(request)); });
         HOLDFAST_TRY(health_server_->listen(options_.metrics_listen->address, options_.metrics_listen->port));
         std::printf("health on %s\n", net::Endpoint{options_.metrics_listen->address, health_server_->port()}.text().c_str());
@@ -156,7 +156,7 @@ Result<void> Program::open_servers() {
     net::HttpServerOptions server;
     server.tls = options_.server_tls;
     server.body_bytes_max = kBodyMax;
-    server_.emplace(io_.get_executor(), clock_, std::move(server),
+    server_.emplace(loop_.executor(), clock_, std::move(server),
                     [this](net::ServerRequest request) { return handle(std::move(request), Listener::kSidecars); });
     HOLDFAST_TRY(server_->listen(options_.listen.address, options_.listen.port));
     const std::string where = net::Endpoint{options_.listen.address, server_->port()}.text();
@@ -175,7 +175,7 @@ Result<void> Program::open_operator_server() {
     if (!endpoint.is_loopback()) server.tls = options_.server_tls;
     server.body_bytes_max = kBodyMax;
     const char* scheme = server.tls ? "https" : "http";
-    operator_server_.emplace(io_.get_executor(), clock_, std::move(server),
+    operator_server_.emplace(loop_.executor(), clock_, std::move(server),
                              [this](net::ServerRequest request) { return handle(std::move(request), Listener::kOperator); });
     const Result<void> listening = operator_server_->listen(endpoint.address, endpoint.port);
     if (!listening) return with_context("operator-listen", listening.error());

@@ -1,7 +1,6 @@
 // Wires up holdfast-relayer.
 #pragma once
 
-#include <boost/asio/io_context.hpp>
 #include <memory>
 #include <optional>
 #include <string>
@@ -15,9 +14,9 @@
 #include "extras/stakewise/relayer/service.hpp"
 #include "extras/stakewise/relayer/status.hpp"
 #include "extras/stakewise/relayer/store.hpp"
+#include "shared/base/event_loop.hpp"
 #include "shared/base/metrics.hpp"
 #include "shared/base/program.hpp"
-#include "shared/base/real_clock.hpp"
 #include "shared/base/service_lifecycle.hpp"
 #include "shared/base/task_group.hpp"
 #include "shared/base/worker_pool.hpp"
@@ -37,8 +36,8 @@ public:
 
 private:
     Options options_;
-    boost::asio::io_context io_{1};
-    RealClock clock_{io_.get_executor()};
+    EventLoop loop_;
+    Clock& clock_{loop_.clock()};
     Metrics metrics_;
     Reports reports_{metrics_, clock_, options_.names};
     WorkerPool workers_;
@@ -55,9 +54,9 @@ private:
     std::optional<net::HttpServer> server_;
     std::optional<net::HttpServer> operator_server_;
     std::optional<net::HttpServer> health_server_;
-    ReloadSignal reload_signal_{io_.get_executor()};
-    TaskGroup background_{io_.get_executor()};
-    ServiceLifecycle life_{io_, clock_};
+    ReloadSignal reload_signal_{loop_.executor()};
+    TaskGroup background_{loop_.executor()};
+    ServiceLifecycle life_{loop_};
 
     Task<Result<void>> begin();
     Task<Result<void>> check();

@@ -38,8 +38,8 @@ net::HttpClientOptions client_options(const net::TlsFiles& tls) {
 Program::Program(Options options)
     : options_{std::move(options)},
       workers_{usable_cpus()},
-      relayer_client_{net::make_http_client(io_.get_executor(), clock_, client_options(options_.relayer_tls))},
-      node_client_{net::make_http_client(io_.get_executor(), clock_, stakewise::beacon_client_options())} {}
+      relayer_client_{net::make_http_client(loop_.executor(), clock_, client_options(options_.relayer_tls))},
+      node_client_{net::make_http_client(loop_.executor(), clock_, stakewise::beacon_client_options())} {}
 
 int Program::run() {
     return life_.run({.begin = [this] { return begin(); },
@@ -128,7 +128,7 @@ Result<void> Program::open_health() {
     add_metrics();
     if (!options_.metrics_listen) return success();
     page_.emplace(clock_, [this] { return status_page(snapshot()); });
-    health_server_.emplace(io_.get_executor(), clock_, net::small_body_options(),
+    health_server_.emplace(loop_.executor(), clock_, net::small_body_options(),
                            [this](net::ServerRequest request) { return handle_health(std::move(request)); });
     HOLDFAST_TRY(health_server_->listen(options_.metrics_listen->address, options_.metrics_listen->port));
     std::printf("health on %s\n", net::Endpoint{options_.metrics_listen->address, health_server_->port()}.text().c_str());

@@ -1,7 +1,6 @@
 // Wires up holdfast-sidecar.
 #pragma once
 
-#include <boost/asio/io_context.hpp>
 #include <memory>
 #include <optional>
 #include <stop_token>
@@ -10,9 +9,9 @@
 
 #include "extras/stakewise/sidecar/options.hpp"
 #include "extras/stakewise/sidecar/status.hpp"
+#include "shared/base/event_loop.hpp"
 #include "shared/base/metrics.hpp"
 #include "shared/base/program.hpp"
-#include "shared/base/real_clock.hpp"
 #include "shared/base/service_lifecycle.hpp"
 #include "shared/base/task_group.hpp"
 #include "shared/base/worker_pool.hpp"
@@ -34,8 +33,8 @@ public:
 
 private:
     Options options_;
-    boost::asio::io_context io_{1};
-    RealClock clock_{io_.get_executor()};
+    EventLoop loop_;
+    Clock& clock_{loop_.clock()};
     Metrics metrics_;
     WorkerPool workers_;
     std::unique_ptr<net::HttpClient> relayer_client_;  // presents the client certificate
@@ -48,8 +47,8 @@ private:
     std::vector<std::unique_ptr<stakewise::RelayerTask>> relayers_;
     std::optional<page::SharedPage> page_;
     std::optional<net::HttpServer> health_server_;
-    TaskGroup background_{io_.get_executor()};
-    ServiceLifecycle life_{io_, clock_};
+    TaskGroup background_{loop_.executor()};
+    ServiceLifecycle life_{loop_};
 
     Task<Result<void>> begin();
     Task<Result<void>> load();

@@ -2,13 +2,13 @@
 // It votes both for and against every proposal, sends invalid contents for every block, and responds to every partial signature
 // with an invalid one. In each slot it also sends hundreds of messages that are expensive to verify.
 #include <CLI/CLI.hpp>
-#include <boost/asio/io_context.hpp>
 #include <cstdio>
 #include <set>
 
+#include "shared/base/event_loop.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/program.hpp"
-#include "shared/base/real_clock.hpp"
+#include "shared/base/task_group.hpp"
 #include "shared/distributed/p2p/http_transport.hpp"
 #include "shared/distributed/peer_messages.hpp"
 #include "shared/ethereum/hash.hpp"
@@ -145,23 +145,23 @@ int run(const PeerOptions& options) {
     auto settings = read_transport_settings(node.value());
     if (!settings) return fail(settings.error().message);
     settings.value().version = "lying";
-    boost::asio::io_context io{1};
-    RealClock clock{io.get_executor()};
+    EventLoop loop;
+    Clock& clock{loop.clock()};
     SystemRandom random;
     Metrics metrics;
-    HttpTransport transport{io.get_executor(), clock, random, metrics, std::move(settings).value()};
+    HttpTransport transport{loop.executor(), clock, random, metrics, std::move(settings).value()};
     ByzantinePeer peer{transport, node.value().lock.definition.operators.size(), node.value().node};
     if (const auto started = transport.start(); !started) return fail(started.error().message);
     transport.on_message(
         [&peer](std::size_t /*author*/, Lane /*lane*/, std::span<const std::uint8_t> body) { peer.on_message(body); });
-    StopSignal signal{io.get_executor()};
-    TaskGroup lying{io.get_executor()};
-    TaskGroup ending{io.get_executor()};
+    StopSignal signal{loop.executor()};
+    TaskGroup lying{loop.executor()};
+    TaskGroup ending{loop.executor()};
     lying.spawn("lie", lie(clock, peer, options));
     ending.spawn("end", end_by_signal(signal, lying, transport));
     std::printf("lying\n");
     std::fflush(stdout);
-    while (ending.size() > 0) io.run_one();
+    loop.finish(ending);
     return kExitDone;
 }
 

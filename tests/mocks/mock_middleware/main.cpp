@@ -1,11 +1,10 @@
 // holdfast-mock-middleware: runs Middleware as a process. It prints {"nodes": ["http://127.0.0.1:PORT", ...]} once it
 // listens.
 #include <CLI/CLI.hpp>
-#include <boost/asio/io_context.hpp>
 #include <cstdio>
 #include <memory>
 
-#include "shared/base/real_clock.hpp"
+#include "shared/base/event_loop.hpp"
 #include "tests/mocks/mock_middleware/middleware.hpp"
 
 namespace holdfast::testing {
@@ -19,10 +18,10 @@ int fail(const std::string& why) {
 int run(const std::string& lock_file, MiddlewareOptions options) {
     const auto lock = distributed::read_lock(lock_file);
     if (!lock) return fail(lock.error().message);
-    boost::asio::io_context io{1};
-    RealClock clock{io.get_executor()};
-    const std::unique_ptr<net::HttpClient> client = net::make_http_client(io.get_executor(), clock, {});
-    Middleware middleware{lock.value(), std::move(options), io.get_executor(), clock, *client};
+    EventLoop loop;
+    Clock& clock{loop.clock()};
+    const std::unique_ptr<net::HttpClient> client = net::make_http_client(loop.executor(), clock, {});
+    Middleware middleware{lock.value(), std::move(options), loop.executor(), clock, *client};
     std::vector<std::unique_ptr<net::HttpServer>> servers;
     std::string urls;
     for (std::size_t node = 0; node < middleware.nodes(); ++node) {
@@ -30,7 +29,7 @@ int run(const std::string& lock_file, MiddlewareOptions options) {
             return middleware.answer(node, std::move(request));
         };
         servers.push_back(
-            std::make_unique<net::HttpServer>(io.get_executor(), clock, net::HttpServerOptions{}, std::move(handler)));
+            std::make_unique<net::HttpServer>(loop.executor(), clock, net::HttpServerOptions{}, std::move(handler)));
         const Result<void> listening = servers.back()->listen("127.0.0.1", 0);
         if (!listening) return fail(listening.error().message);
         urls +=
@@ -38,7 +37,7 @@ int run(const std::string& lock_file, MiddlewareOptions options) {
     }
     std::printf("{\"nodes\": [%s]}\n", urls.c_str());
     std::fflush(stdout);
-    io.run();
+    loop.run();
     return 0;
 }
 

@@ -1,10 +1,9 @@
 // holdfast-mock-signer: runs MockSigner as a process. It prints {"url": "http://127.0.0.1:PORT"} once it listens. With TLS
 // files it adds {"tls_url": "https://127.0.0.1:PORT"}, which requires a client certificate.
 #include <CLI/CLI.hpp>
-#include <boost/asio/io_context.hpp>
 #include <cstdio>
 
-#include "shared/base/real_clock.hpp"
+#include "shared/base/event_loop.hpp"
 #include "shared/signing/keystore_directory.hpp"
 #include "tests/mocks/mock_signer/signer.hpp"
 
@@ -20,8 +19,8 @@ struct Listening {
 Task<net::Reply> give(net::Reply reply) { co_return reply; }
 
 int run(const MockSignerOptions& options, const Listening& where, const std::string& keystores) {
-    boost::asio::io_context io{1};
-    RealClock clock{io.get_executor()};
+    EventLoop loop;
+    Clock& clock{loop.clock()};
     MockSigner signer{options};
     if (!keystores.empty()) {
         signing::KeystoreSource source;
@@ -36,12 +35,12 @@ int run(const MockSignerOptions& options, const Listening& where, const std::str
         for (std::size_t i = 0; i < load.value().loaded.keys.size(); ++i) signer.add(load.value().loaded.vault.at(i));
     }
     const auto answer = [&signer](const net::ServerRequest& request) { return give(signer.handle(request)); };
-    net::HttpServer server{io.get_executor(), clock, {}, answer};
+    net::HttpServer server{loop.executor(), clock, {}, answer};
     Result<void> listening = server.listen("127.0.0.1", where.port);
     const bool tls = !where.tls.certificate_file.empty();
     net::HttpServerOptions secure;
     if (tls) secure.tls = where.tls;
-    net::HttpServer tls_server{io.get_executor(), clock, secure, answer};
+    net::HttpServer tls_server{loop.executor(), clock, secure, answer};
     if (listening && tls) listening = tls_server.listen("127.0.0.1", where.tls_port);
     if (!listening) {
         std::fprintf(stderr, "%s\n", listening.error().message.c_str());
@@ -51,7 +50,7 @@ int run(const MockSignerOptions& options, const Listening& where, const std::str
     if (tls) std::printf(R"(, "tls_url": "https://127.0.0.1:%u")", static_cast<unsigned>(tls_server.port()));
     std::printf("}\n");
     std::fflush(stdout);
-    io.run();
+    loop.run();
     return 0;
 }
 

@@ -1,12 +1,12 @@
 // holdfast-transport-node: a DV peer that runs only the transport. It broadcasts a counter five times per second and prints
 // each message that it receives, e.g. "node 2: 17".
 #include <CLI/CLI.hpp>
-#include <boost/asio/io_context.hpp>
 #include <cstdio>
 
+#include "shared/base/event_loop.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/program.hpp"
-#include "shared/base/real_clock.hpp"
+#include "shared/base/task_group.hpp"
 #include "shared/distributed/p2p/http_transport.hpp"
 
 namespace holdfast::testing {
@@ -37,22 +37,22 @@ int run(const std::string& folder, std::uint16_t port) {
     if (!settings) return fail(settings.error().message);
     settings.value().version = "speaking";
     if (port != 0) settings.value().listen.front().port = port;
-    boost::asio::io_context io{1};
-    RealClock clock{io.get_executor()};
+    EventLoop loop;
+    Clock& clock{loop.clock()};
     SystemRandom random;
     Metrics metrics;
-    distributed::HttpTransport transport{io.get_executor(), clock, random, metrics, std::move(settings).value()};
+    distributed::HttpTransport transport{loop.executor(), clock, random, metrics, std::move(settings).value()};
     if (const auto started = transport.start(); !started) return fail(started.error().message);
     transport.on_message([](std::size_t author, distributed::Lane, std::span<const std::uint8_t> body) {
         std::printf("node %zu: %.*s\n", author, static_cast<int>(body.size()), reinterpret_cast<const char*>(body.data()));
         std::fflush(stdout);
     });
-    StopSignal signal{io.get_executor()};
-    TaskGroup talking{io.get_executor()};
-    TaskGroup ending{io.get_executor()};
+    StopSignal signal{loop.executor()};
+    TaskGroup talking{loop.executor()};
+    TaskGroup ending{loop.executor()};
     talking.spawn("talk", talk(clock, transport));
     ending.spawn("end", stop_talking(signal, talking, transport));
-    while (ending.size() > 0) io.run_one();
+    loop.finish(ending);
     return kExitDone;
 }
 

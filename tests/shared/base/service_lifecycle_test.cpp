@@ -6,16 +6,16 @@
 #include <chrono>
 #include <csignal>
 
-#include "shared/base/real_clock.hpp"
+#include "shared/base/event_loop.hpp"
 
 namespace holdfast {
 namespace {
 
 class ServiceLifecycleTest : public testing::Test {
 protected:
-    boost::asio::io_context io_;
-    RealClock clock_{io_.get_executor()};
-    ServiceLifecycle life_{io_, clock_};
+    EventLoop loop_;
+    Clock& clock_{loop_.clock()};
+    ServiceLifecycle life_{loop_};
     int closed_{0};
 
     Task<Result<void>> start_successfully() { co_return success(); }
