@@ -1,3 +1,5 @@
+add_subdirectory(os)
+
 # Scenario definitions. This module contains no product code.
 holdfast_module(world_scenario SOURCES generator.cpp operations.cpp scenario.cpp shrink.cpp)
 

@@ -1,0 +1,8 @@
+holdfast_module(world_os
+    SOURCES client.cpp databases.cpp globals.cpp loop.cpp network.cpp process.cpp scheduler.cpp server.cpp system.cpp
+    LINKS base net SQLite::SQLite3)
+holdfast_module(world_programs
+    SOURCES programs.cpp
+    LINKS world_os cli_run cli_setup cli_exits cli_distributed cli_stakewise cli primary secondary protector signer relayer sidecar
+          sim_serving)
+holdfast_test(world_os_test SOURCES os_test.cpp LINKS world_os LABELS unit simulation)

@@ -1,0 +1,63 @@
+#include "tests/world/os/databases.hpp"
+
+#include <sqlite3.h>
+
+#include <map>
+
+#include "tests/world/os/system.hpp"
+
+namespace holdfast::world {
+
+namespace {
+
+struct OpenFiles {
+    struct File {
+        const Process* owner{nullptr};
+        const sqlite3_io_methods* methods{nullptr};
+    };
+    sqlite3_vfs* real{sqlite3_vfs_find(nullptr)};
+    sqlite3_vfs tracking{*real};
+    std::map<sqlite3_file*, File> files;
+    std::map<const sqlite3_io_methods*, sqlite3_io_methods> methods;  // ours, by the original
+};
+
+OpenFiles& open_files() {
+    static OpenFiles all;
+    return all;
+}
+
+int close_file(sqlite3_file* file) {
+    file->pMethods = open_files().files.extract(file).mapped().methods;
+    return file->pMethods->xClose(file);
+}
+
+int open_file(sqlite3_vfs* /*vfs*/, const char* name, sqlite3_file* file, int flags, int* out_flags) {
+    OpenFiles& all = open_files();
+    const int code = all.real->xOpen(all.real, name, file, flags, out_flags);
+    if (code != SQLITE_OK || System::current() == nullptr) return code;
+    all.files[file] = {System::current(), file->pMethods};
+    sqlite3_io_methods& methods = all.methods.try_emplace(file->pMethods, *file->pMethods).first->second;
+    methods.xClose = close_file;
+    methods.xSync = [](sqlite3_file*, int) { return SQLITE_OK; };
+    file->pMethods = &methods;
+    return code;
+}
+
+}  // namespace
+
+void track_databases() {
+    sqlite3_vfs& tracking = open_files().tracking;
+    tracking.zName = "world";
+    tracking.xOpen = open_file;
+    sqlite3_vfs_register(&tracking, 1);
+}
+
+void close_databases(const Process& process) {
+    for (const auto& [file, open] : std::map{open_files().files}) {
+        if (open.owner != &process) continue;
+        if (open.methods->iVersion >= 2 && open.methods->xShmUnmap != nullptr) open.methods->xShmUnmap(file, 0);
+        close_file(file);
+    }
+}
+
+}  // namespace holdfast::world

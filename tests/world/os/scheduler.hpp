@@ -1,0 +1,67 @@
+// Virtual time: a queue of events. Events of one instant run in the order in which they were added.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <queue>
+#include <vector>
+
+namespace holdfast::world {
+
+using Time = std::chrono::nanoseconds;  // since the origin of the System
+
+class Scheduler {
+public:
+    using EventId = std::uint64_t;
+
+    // Decides whether and when its events run: it calls take(), or later repeat().
+    class Owner {
+    public:
+        virtual ~Owner() = default;
+        virtual void on_due(EventId id) = 0;
+    };
+
+    explicit Scheduler(Time start) : now_{start} {}
+
+    [[nodiscard]] Time now() const { return now_; }
+    // A time in the past means now. Without an owner, `action` belongs to no process.
+    EventId at(Time when, std::function<void()> action, std::shared_ptr<Owner> owner = nullptr);
+    // An event that has run is ignored.
+    void cancel(EventId id) { take(id); }
+    // Removes the event. Empty if it has run or was cancelled.
+    std::function<void()> take(EventId id);
+    // Makes an event that was not taken due again.
+    void repeat(EventId id) { queue_.push({now_.count(), id}); }
+
+    // Not from within an event.
+    void run_until(Time end);
+    // Also stops after the event that makes `done` true, and then returns true.
+    bool run_until(Time end, const std::function<bool()>& done);
+
+private:
+    // An id is an index into events_ and, above it, a serial number.
+    static constexpr unsigned kIndexBits = 24;
+    struct Event {
+        EventId id{0};  // 0: free
+        std::function<void()> action;
+        std::shared_ptr<Owner> owner;
+    };
+    struct Due {
+        Time::rep when{0};
+        EventId id{0};
+        bool operator<(const Due& other) const { return when != other.when ? when > other.when : id > other.id; }
+    };
+
+    Time now_;
+    std::vector<Event> events_;
+    std::vector<std::size_t> free_;
+    std::priority_queue<Due> queue_;  // the earliest on top
+    std::uint64_t serial_{0};
+
+    [[nodiscard]] Event* find(EventId id);
+};
+
+}  // namespace holdfast::world
