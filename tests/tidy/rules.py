@@ -30,7 +30,7 @@ BANNED = [
     (r"\bdetached\b", r"^$", "give the task to a TaskGroup"),
     (r"#include <boost/beast", r"^shared/net/.*\.cpp$|^shared/net/.*transport.*\.hpp$|^tests/shared/net/", "use net's HttpServer"),
     (r"#include <curl/", r"^shared/net/|^bench/", "use net's HttpClient"),
-    (r"#include <sqlite3", r"^shared/storage/|^protector/|^tests/protector/|^bench/", "use storage's Statement"),
+    (r"#include <sqlite3", r"^shared/storage/|^protector/|^tests/protector/|^tests/world/os/|^bench/", "use storage's Statement"),
     (r"#include <toml", r"^shared/base/|^shared/protection/cluster\.cpp$|^shared/distributed/(p2p/nodes_file|dkg/plan)\.cpp$|^shared/signing/key_tables\.hpp$|^shared/duties/registry/proposer_settings\.cpp$", "use base's OptionSet"),
     (r"#include <CLI/", r"^shared/base/|^tests/|^extras/sim/options\.cpp$", "use base's OptionSet"),
     (r"#include <prometheus/", r"^shared/base/", "use base's Metrics"),
