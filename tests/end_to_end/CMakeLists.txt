@@ -1,5 +1,5 @@
 # Real processes on the simulated chain. Each file is one test; none depends on another.
-foreach(name adoption all_duties bad_input clients cluster_nodes dispute distributed duties exits failover faulty_duties followed_settings forgotten_history forks harness keymanager lab nodes notifications orphaned_block outcome page quorum recovery remote_signer replacing safety secondary shared_mode signer stakewise stakewise_infrastructure stakewise_keys stakewise_byzantine stakewise_node tls faulty_signer)
+foreach(name adoption all_duties bad_input clients cluster_nodes dispute distributed duties exits failover faulty_duties followed_settings forgotten_history forks harness keymanager lab nodes notifications orphaned_block outcome page quorum real_processes recovery remote_signer replacing safety secondary shared_mode signer stakewise stakewise_infrastructure stakewise_keys stakewise_byzantine stakewise_node tls faulty_signer)
     holdfast_python_test(end_to_end_${name} MODULE ${name}_test LABELS process end_to_end)
 endforeach()
 holdfast_python_test(end_to_end_distributed_operations MODULE distributed_operations_test LABELS process end_to_end)

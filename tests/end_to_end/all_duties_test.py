@@ -1,25 +1,15 @@
-"""All that a validator does, with real processes: each block, aggregate, sync committee message and contribution comes in time and is
+"""All that a validator does: each block, aggregate, sync committee message and contribution comes in time and is
 right; also across the fork to Gloas."""
-import json
-import unittest
-import urllib.request
-
-from all_duties import FEE_RECIPIENT, GLOAS_KINDS, KINDS, AllDutiesTest
-from harness.pair import Pair
-from rig import NO_DETECTION
+from harness.rig import FEE_RECIPIENT, GLOAS_KINDS, KINDS, NO_DETECTION, TIMEOUT, AllDutiesTest
 
 
 class AllDuties(AllDutiesTest):
-    def test_1_two_epochs_of_all_duties(self):
+    def test_two_epochs_of_all_duties_with_blocks_that_pay_the_fee_recipient(self):
         last = self.chain.time.first_slot(2) - 1
         self.assert_all_done(range(1, last + 1))
         proposals = self.chain.kinds(range(1, last + 1))["proposal"]
         self.assertEqual(proposals.expected, last, "every block is ours")
-
-    def test_2_blocks_pay_whom_the_operator_named(self):
-        with urllib.request.urlopen(self.chain.nodes[0] + "/eth/v2/beacon/blocks/head") as response:
-            block = json.load(response)["data"]["message"]
-        self.assertEqual(block["body"]["execution_payload"]["fee_recipient"], FEE_RECIPIENT)
+        self.assertEqual(self.head_fee_recipient(), FEE_RECIPIENT)
 
 
 class Builders(AllDutiesTest):
@@ -36,10 +26,10 @@ class Builders(AllDutiesTest):
 
 
 class Gnosis(AllDutiesTest):
-    """Gnosis Chain: 16 slots an epoch, and sizes of its own. Its slots take 5 s, these do not."""
+    """Gnosis Chain: 16 slots an epoch, and sizes of its own."""
 
     preset = "gnosis"
-    slot_ms = 4000  # the simulator aggregates 512 sync committee messages per slot, within a quarter of it
+    slot_ms = 5000
 
     def test_an_epoch_of_all_duties(self):
         first = self.next_slot()
@@ -63,22 +53,14 @@ class TakenOver(AllDutiesTest):
 
     nodes = 4
     makes = ("lodestar",)
+    primary_options = (*AllDutiesTest.primary_options, *NO_DETECTION)
 
-    @classmethod
-    def start_instances(cls):
-        nodes, options = cls.chain.nodes, [*cls.primary_options, *NO_DETECTION]
-        cls.chain.nodes = nodes[:2]
-        cls.pair = Pair(cls.run_, cls.chain, cls.keystores, cls.cluster, primary_options=options, secondary_options=options,
-                        secondary_nodes=nodes[2:]).wait_armed()
-        cls.primary, cls.secondary = cls.pair.primary, cls.pair.secondary
+    def start_instances(self):
+        self.start_pair(primary_nodes=self.chain.nodes[:2], secondary_nodes=self.chain.nodes[2:])
 
     def test_all_is_done_from_the_first_slot_on(self):
         self.assert_all_done(range(self.next_slot(), self.chain.time.slot() + 2))
         self.primary.kill()
-        self.secondary.wait_for(lambda health: health["on_duty"], 40, "to take over")
+        self.secondary.wait_for(lambda health: health["on_duty"], TIMEOUT, "to take over")
         first = self.next_slot()
         self.assert_all_done(range(first, first + 4), message="after the takeover,")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,15 +1,11 @@
 """A key that is disabled at one instance of a pair stops at the other, also after a takeover and a restart."""
 import json
 import pathlib
-import unittest
 
 from harness import http_json
 from harness.cluster import Instance
-from harness.pair import Pair
 from harness.processes import wait_until
-from rig import NO_DETECTION, RigTest
-
-TIMEOUT = 40.0
+from harness.rig import NO_DETECTION, TIMEOUT, RigTest
 
 
 class DisabledKeys(RigTest):
@@ -17,16 +13,13 @@ class DisabledKeys(RigTest):
     validators = 16
     members = quorum = 1
 
-    @classmethod
-    def start_instances(cls) -> None:
+    def start_instances(self) -> None:
         options = {}
         for name in ("primary", "secondary"):
-            pathlib.Path(cls.run_.path(name + ".toml")).write_text("[keys]\n", encoding="utf-8")
-            pathlib.Path(cls.run_.path(name + "-data")).mkdir(mode=0o700)
-            options[name + "_options"] = [*NO_DETECTION, "--proposer-settings", cls.run_.path(name + ".toml"),
-                                          "--data-dir", cls.run_.path(name + "-data")]
-        cls.pair = Pair(cls.run_, cls.chain, cls.keystores, cls.cluster, **options).wait_armed()
-        cls.primary, cls.secondary = cls.pair.both
+            pathlib.Path(self.run_.path(name + ".toml")).write_text("[keys]\n", encoding="utf-8")
+            options[name + "_options"] = [*NO_DETECTION, "--proposer-settings", self.run_.path(name + ".toml"),
+                                          "--data-dir", self.make_directory(name + "-data")]
+        self.start_pair(**options)
 
     def disable(self, instance: Instance, index: int) -> None:
         keystore = json.loads(pathlib.Path(self.keystores, f"keystore-{index:04}.json").read_text(encoding="utf-8"))
@@ -53,7 +46,3 @@ class DisabledKeys(RigTest):
         self.secondary.start().wait_for(lambda health: health["on_duty"], TIMEOUT, "to take over alone")
         due, signed = self.signers_of_eight_slots()
         self.assertEqual((set(range(16)), set(range(2, 16))), (due, signed))
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,14 +1,10 @@
 """Three of four DV nodes, each an instance behind a mock of Charon, perform all duties of their distributed validators."""
 import json
 import os
-import subprocess
-import unittest
 
-from all_duties import FEE_RECIPIENT, AllDutiesTest
 from harness import http_json
 from harness.cluster import Primary, program
-
-START_TIMEOUT = 30
+from harness.rig import FEE_RECIPIENT, TIMEOUT, AllDutiesTest
 
 
 class Distributed(AllDutiesTest):
@@ -18,31 +14,24 @@ class Distributed(AllDutiesTest):
     quorum = 1
     mode = "shared"
     makes = ()
-    sim_options = ()
 
-    @classmethod
-    def start_instances(cls):
-        folder = cls.run_.path("shares")
-        genesis = http_json.get(cls.chain.nodes[0] + "/eth/v1/beacon/genesis")["data"]
-        subprocess.run([program("holdfast"), "distributed", "create", "--dir", folder, "--split", cls.keystores, "--fork-version",
-                        genesis["genesis_fork_version"], "--fee-recipient", FEE_RECIPIENT, "--withdrawal", FEE_RECIPIENT],
-                       check=True, stdout=subprocess.DEVNULL)
-        middleware = cls.run_.start("middleware", [
+    def start_instances(self):
+        folder = self.run_.path("shares")
+        genesis = http_json.get(self.chain.nodes[0] + "/eth/v1/beacon/genesis")["data"]
+        self.holdfast("distributed", "create", "--dir", folder, "--split", self.keystores, "--fork-version",
+                      genesis["genesis_fork_version"], "--fee-recipient", FEE_RECIPIENT, "--withdrawal", FEE_RECIPIENT)
+        middleware = self.run_.start("middleware", [
             program("holdfast-mock-middleware"), "--lock", os.path.join(folder, "node0", "cluster-lock.json"), "--beacon-node",
-            cls.chain.nodes[0], "--genesis-time", cls.chain.time.genesis_time, "--slot-ms", cls.chain.time.slot_ms])
-        middleware.wait_line(r"^\{.*\}$", START_TIMEOUT)
+            self.chain.nodes[0], "--genesis-time", self.chain.time.genesis_time, "--slot-ms", self.chain.time.slot_ms])
+        middleware.wait_line(r"^\{.*\}$", TIMEOUT)
         urls = json.loads(middleware.out().splitlines()[0])["nodes"]
-        cls.instances = [Primary(cls.run_, [urls[node]], os.path.join(folder, f"node{node}", "validator_keys"), cls.cluster,
+        self.instances = [Primary(self.run_, [urls[node]], os.path.join(folder, f"node{node}", "validator_keys"), self.cluster,
                                  ["--distributed"], instance=f"node{node}") for node in range(3)]
-        for instance in cls.instances:
+        for instance in self.instances:
             instance.wait_ready()
-        cls.primary = cls.instances[0]
+        self.primary = self.instances[0]
 
     def test_all_duties_of_an_epoch(self):
         # Selection proofs need partial signatures from three nodes, which start at different times.
         first = self.next_slot() + 2
         self.assert_all_done(range(first, first + self.chain.time.slots_per_epoch))
-
-
-if __name__ == "__main__":
-    unittest.main()

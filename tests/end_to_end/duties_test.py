@@ -1,13 +1,11 @@
-"""The main job with real processes: every duty of two epochs is done, nothing is slashable, SIGTERM finishes the slot's duty."""
-import unittest
-
-from rig import RigTest
+"""The main job: every duty of two epochs is done, nothing is slashable, SIGTERM finishes the slot's duty."""
+from harness.rig import RigTest
 
 
 class Duties(RigTest):
     makes = ("teku", "nimbus", "grandine")
 
-    def test_1_two_epochs_are_attested_whole(self):
+    def test_two_epochs_are_attested_and_metrics_and_health_say_so(self):
         last = self.chain.time.first_slot(2) - 1
         self.assert_all_right(range(1, last + 1))
         total = self.chain.totals(range(2))
@@ -17,7 +15,6 @@ class Duties(RigTest):
         for member in self.protectors:
             self.assertTrue(member.process.running)
 
-    def test_2_metrics_and_health_say_so(self):
         metrics = self.primary.metrics()
         for member in self.protectors:
             self.assertRegex(metrics, rf'sp_member_verdicts_total\{{member="{member.name}",result="approved"\}} [1-9]')
@@ -29,13 +26,10 @@ class Duties(RigTest):
         self.assertEqual((health["state"], health["generation"]), ("on_duty", "1"))
         self.assertEqual(health["configuration"]["cluster"], self.protectors[0].status()["cluster"])
 
-    def test_3_sigterm_finishes_the_duty_of_the_slot(self):
+    def test_sigterm_finishes_the_duty_of_the_slot(self):
+        self.chain.time.wait_slot(2)
         slot = self.next_slot()
         self.assertEqual(self.primary.process.stop(), 0, self.primary.process.last_lines())
         total = self.after(slot)
         self.assertEqual(total.included, total.due, "the duty of the slot in which SIGTERM came is done")
         self.assertEqual(self.after(slot + 1).included, 0, "no duty is begun after it")
-
-
-if __name__ == "__main__":
-    unittest.main()

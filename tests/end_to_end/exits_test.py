@@ -1,12 +1,8 @@
 """A validator exits through `holdfast exit`, and the pair continues to perform the duties of all others."""
 import json
 import os
-import subprocess
-import unittest
 
-from harness.cluster import program
-from harness.pair import Pair
-from rig import NO_DETECTION, RigTest
+from harness.rig import NO_DETECTION, RigTest
 
 EXITING = 5
 EXIT_EPOCH = 7  # for an exit requested in epoch 2: 2 + 1 + MAX_SEED_LOOKAHEAD
@@ -15,29 +11,25 @@ EXIT_EPOCH = 7  # for an exit requested in epoch 2: 2 + 1 + MAX_SEED_LOOKAHEAD
 class Exits(RigTest):
     nodes = 2
     validators = 32
+    primary_options = NO_DETECTION
 
-    @classmethod
-    def start_instances(cls):
-        cls.pair = Pair(cls.run_, cls.chain, cls.keystores, cls.cluster, primary_options=NO_DETECTION,
-                        secondary_options=NO_DETECTION).wait_armed()
-        cls.primary = cls.pair.primary
+    def start_instances(self):
+        self.start_pair()
 
     def exit(self, *args, code=0):
         """Runs `holdfast exit` with the pair's key folder and beacon nodes, and returns its output."""
         nodes = [word for url in self.chain.nodes for word in ("--beacon-nodes", url)]
-        done = subprocess.run([program("holdfast"), "exit", "--keystores", self.keystores, *nodes, *map(str, args)],
-                              stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=60, check=False)
-        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
-        return done.stdout + done.stderr
+        return self.holdfast("exit", "--keystores", self.keystores, *nodes, *args, code=code)
 
-    def test_1_refused_before_the_validator_may_exit(self):
-        self.assertLess(self.chain.time.epoch_of(self.chain.time.slot()), 2, "the machine was too slow for this test")
+    def test_refused_before_the_validator_may_exit(self):
+        self.chain.time.wait_slot(1)
         output = self.exit(EXITING, "--yes", code=1)
         self.assertIn(f"validator {EXITING} ", output)
         self.assertIn("has not been active long enough: it may exit from epoch 2,", output)
         self.assertIn("nothing was signed", output)
 
-    def test_2_signed_for_a_future_epoch(self):
+    def test_signed_for_a_future_epoch(self):
+        self.chain.time.wait_slot(1)
         file = self.run_.path("exit.json")
         self.exit(EXITING + 1, "--yes", "--output", file, "--epoch", "1000")
         self.assertEqual(os.stat(file).st_mode & 0o777, 0o600)
@@ -47,7 +39,7 @@ class Exits(RigTest):
         self.assertIn("voluntary exit epoch is in the future", output)
         self.assertIn("no beacon node accepted an exit", output)
 
-    def test_3_requires_confirmation(self):
+    def test_a_confirmed_exit_is_logged_once_and_the_others_continue(self):
         self.chain.time.wait_slot(self.chain.time.first_slot(2) + 1, 0.5)
         self.assertIn("Name the validators to exit", self.exit())
         output = self.exit(EXITING, code=1)
@@ -55,7 +47,6 @@ class Exits(RigTest):
         self.assertIn("confirmation needs a terminal", output)
         self.assertNotIn("is still pending", self.exit())
 
-    def test_4_the_validator_exits_and_the_others_continue(self):
         output = self.exit(EXITING, "--yes")
         self.assertIn("The exits of 1 of 1 validator were accepted by a beacon node", output)
         self.assertRegex(self.exit(EXITING, "--yes"), "waiting for inclusion in a block|is already exiting")
@@ -71,7 +62,6 @@ class Exits(RigTest):
             self.assertEqual(total, self.validators - (epoch == EXIT_EPOCH), f"epoch {epoch}")
         self.assertIn("has already exited", self.exit(EXITING, "--yes"))
 
-    def test_5_the_pair_logs_the_exit_once_and_misses_nothing(self):
         for instance in self.pair.both:
             log = instance.process.printed()
             self.assertEqual(log.count("Exiting: "), 1, instance.process.last_lines(30))
@@ -81,17 +71,9 @@ class Exits(RigTest):
             self.assertNotRegex(log, rf"missed.*\b{EXITING}\b")
         self.assertTrue(self.primary.active())
 
-    def test_6_keys_in_use_cannot_be_deleted(self):
+    def test_keys_in_use_cannot_be_deleted(self):
         keys = sorted(os.listdir(self.keystores))
-        key = json.loads(subprocess.run([program("holdfast"), "keys", "list", "--json", "--keystores", self.keystores],
-                                        capture_output=True, text=True, timeout=60, check=True).stdout)["keys"][0]["pubkey"]
-        args = ["keys", "delete", key, "--keystores", self.keystores, "--cluster", self.cluster.file]
-        done = subprocess.run([program("holdfast"), *args],
-                              stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=60, check=False)
-        self.assertEqual(done.returncode, 1, done.stdout + done.stderr)
-        self.assertIn("an instance or a signer on this machine is using the keys in", done.stderr)
+        key = self.holdfast_json("keys", "list", "--keystores", self.keystores)["keys"][0]["pubkey"]
+        self.assertIn("an instance or a signer on this machine is using the keys in",
+                      self.holdfast("keys", "delete", key, "--keystores", self.keystores, "--cluster", self.cluster.file, code=1))
         self.assertEqual(sorted(os.listdir(self.keystores)), keys)
-
-
-if __name__ == "__main__":
-    unittest.main()

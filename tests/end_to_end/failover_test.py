@@ -1,43 +1,21 @@
-"""The pair, with real processes: whatever happens to the primary, the secondary does its duties, nothing is missed, and never are two
-on duty. Every test begins and ends with the primary on duty and the secondary armed."""
+"""The pair: whatever happens to the primary, the secondary does its duties, nothing is missed, and never are two
+on duty. Every test begins with the primary on duty and the secondary armed."""
 import json
 import signal
-import unittest
 
-from harness.pair import ARMED, Pair, moves
+from harness.pair import ARMED, moves
 from harness.processes import ProcessError, wait_until
-from rig import NO_DETECTION, RigTest
-
-TIMEOUT = 40.0
+from harness.rig import NO_DETECTION, TIMEOUT, RigTest
 
 
 class Failover(RigTest):
     validators = 32
+    primary_options = NO_DETECTION
 
-    @classmethod
-    def start_instances(cls):
-        cls.pair = Pair(cls.run_, cls.chain, cls.keystores, cls.cluster, primary_options=NO_DETECTION,
-                        secondary_options=NO_DETECTION).wait_armed()
-        cls.primary, cls.secondary = cls.pair.primary, cls.pair.secondary
-
-    def setUp(self):
-        self.pair.wait_armed(TIMEOUT)
+    def start_instances(self):
+        self.start_pair()
+        self.chain.time.wait_slot(1)
         self.assertIs(self.pair.holder(), self.primary)
-
-    def tearDown(self):
-        self.assertEqual(self.chain.totals([]).slashable, 0)
-        self.primary.process.resume()
-        for node in range(self.nodes):
-            self.chain.faults(node)
-        if self._outcome.result.wasSuccessful():
-            return
-        # So that one failure isn't all others', too.
-        for instance in self.pair.both:
-            if not instance.process.running:
-                instance.start()
-            wait_until(lambda i=instance: i.command("resume")[0] == 0, TIMEOUT, "to be told to go on")
-        if not self.primary.active():
-            wait_until(lambda: self.primary.command("failback", "--force")[0] == 0, TIMEOUT, "the primary to be ready")
 
     def assert_none_missed(self, first, last=None):
         """From slot `first` to `last` (or the one that is now) every attestation is in the chain."""
@@ -190,12 +168,9 @@ class Failover(RigTest):
         wait_until(lambda: len(self.pair.on_duty()) == 1, TIMEOUT, "exactly one to be on duty: " + self.pair.describe())
         first = self.next_slot() + 1
         self.assert_none_missed(first, first)
-        # Whoever was well again first.
-        if self.pair.holder() is self.secondary:
-            self.give_back()
 
     def test_drill(self):
-        code, text = self.secondary.command("drill", "--slots", "2")
+        code, text = self.secondary.command("drill", "--slots", "2", timeout=TIMEOUT)
         self.assertEqual(code, 0, text)
         self.assertIn("same", text)
         self.assertIs(self.pair.holder(), self.primary)
@@ -210,7 +185,3 @@ class Failover(RigTest):
         self.assertEqual(self.primary.ask("/activez")[0], 200)
         self.assertEqual(self.secondary.ask("/activez")[0], 503)
         self.assertEqual([instance.ask("/readyz")[0] for instance in self.pair.both], [200, 200])
-
-
-if __name__ == "__main__":
-    unittest.main()

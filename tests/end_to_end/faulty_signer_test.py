@@ -1,8 +1,10 @@
 """Two of three remote signers return anything but a valid signature. The third signs, and no duty is missed."""
-from all_duties import FEE_RECIPIENT, AllDutiesTest
+import contextlib
+
 from harness.cluster import Primary
 from harness.faulty_signer import FAULTS, FaultySigner
 from harness.remote_signer import RemoteSigner, mock_signer_argv
+from harness.rig import FEE_RECIPIENT, AllDutiesTest
 
 QUICK = ("a page", "200 with an error", "no such key", "500", "no answer")
 # Limit on the bytes sent of an endless response: well above the client's limit plus socket buffers, but below the limit for key lists.
@@ -11,17 +13,13 @@ SENT_BYTES_MAX = 16 << 20
 
 class FaultySigners(AllDutiesTest):
     nodes = 2
-    slot_ms = 3000  # an unresponsive signer delays each message by half a second
 
-    @classmethod
-    def start_instances(cls):
-        signer = RemoteSigner(cls.run_, "signer", mock_signer_argv(cls.chain, 0, cls.validators))
-        cls.faulty = [FaultySigner(signer.url) for _ in range(2)]
-        for one in cls.faulty:
-            cls.addClassCleanup(one.close)
-        urls = [*(one.url for one in cls.faulty), signer.url]
+    def start_instances(self):
+        signer = RemoteSigner(self.run_, "signer", mock_signer_argv(self.chain, 0, self.validators))
+        self.faulty = [self.enterContext(contextlib.closing(FaultySigner(signer.url))) for _ in range(2)]
+        urls = [*(one.url for one in self.faulty), signer.url]
         options = ["--fee-recipient", FEE_RECIPIENT, "--remote-signer", ",".join(urls)]
-        cls.primary = Primary(cls.run_, cls.chain.nodes, None, cls.cluster, options).wait_ready()
+        self.primary = Primary(self.run_, self.chain.nodes, None, self.cluster, options).wait_ready()
 
     def assert_counted(self, signer, *results):
         metrics = self.primary.metrics()
@@ -41,9 +39,3 @@ class FaultySigners(AllDutiesTest):
         self.assertLess(self.faulty[0].longest, SENT_BYTES_MAX)
         self.assert_counted(self.faulty[0], "signed", "failed", "timeout")
         self.assert_counted(self.faulty[1], "signed", "wrong")
-
-
-if __name__ == "__main__":
-    import unittest
-
-    unittest.main()

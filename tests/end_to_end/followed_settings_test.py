@@ -1,49 +1,38 @@
 """A pair follows proposer settings at a URL and a fee recipient file. The fee recipients are read from the chain's blocks."""
-import http.server
 import json
 import pathlib
 import shutil
-import threading
-import unittest
 from collections.abc import Callable
 from typing import Any
 
 from harness import http_json
 from harness.cluster import Instance, Primary
-from harness.pair import ARMED, Secondary, times_for
+from harness.http_server import Handler, Server
+from harness.pair import ARMED, Secondary
 from harness.processes import wait_until
-from rig import BLOCK_MS, NO_DETECTION, RigTest
+from harness.rig import NO_DETECTION, TIMEOUT, RigTest
 
-TIMEOUT = 60.0
 SECRET = "token-in-the-path"
 A, B, C, D, E = ("0x" + digit * 40 for digit in "12345")
 
 
-class SettingsServer(http.server.ThreadingHTTPServer):
+class SettingsServer(Server):
     """Responds to every GET with `status` and `body`."""
 
     def __init__(self) -> None:
-        super().__init__(("127.0.0.1", 0), SettingsHandler)
+        super().__init__(SettingsHandler)
         self.status, self.body = 200, ""
-        self.url = f"http://127.0.0.1:{self.server_port}/{SECRET}/config?key={SECRET}"
-        threading.Thread(target=self.serve_forever, daemon=True).start()
+        self.url += f"/{SECRET}/config?key={SECRET}"
 
     def set_default(self, address: str) -> None:
         self.status, self.body = 200, json.dumps({"default_config": {"fee_recipient": address}})
 
 
-class SettingsHandler(http.server.BaseHTTPRequestHandler):
+class SettingsHandler(Handler):
     server: SettingsServer
 
     def do_GET(self) -> None:
-        body = self.server.body.encode()
-        self.send_response(self.server.status)
-        self.send_header("content-length", str(len(body)))
-        self.end_headers()
-        self.wfile.write(body)
-
-    def log_message(self, *_: object) -> None:
-        pass
+        self.respond(self.server.status, self.server.body)
 
 
 def wait_check(instance: Instance, condition: Callable[[dict[str, Any]], bool], what: str) -> None:
@@ -56,32 +45,17 @@ class FollowedSettings(RigTest):
     validators = 16
     members = 1
     quorum = 1
-    chain_options = {"options": ["--block-ms", BLOCK_MS, "--proposals-of-ours", 1]}  # noqa: RUF012
+    proposals_of_ours = 1
 
-    @classmethod
-    def start_instances(cls) -> None:
-        cls.times = [*times_for(cls.chain.time.slot_ms), *NO_DETECTION]
-
-    def setUp(self) -> None:
+    def start_instances(self) -> None:
         self.server = SettingsServer()
-        self.addCleanup(self.server.server_close)
-        self.addCleanup(self.server.shutdown)
+        self.addCleanup(self.server.close)
 
     def start_primary(self, *options: str) -> Primary:
-        primary = Primary(self.run_, self.chain.nodes, self.keystores, self.cluster, [*self.times, *options])
-        self.addCleanup(primary.kill)
-        return primary
+        return Primary(self.run_, self.chain.nodes, self.keystores, self.cluster, [*NO_DETECTION, *options])
 
     def wait_for_block_paying(self, address: str) -> None:
-        def pays() -> bool:
-            try:
-                block = http_json.get(self.chain.nodes[0] + "/eth/v2/beacon/blocks/head")["data"]["message"]
-            except http_json.HttpError as error:
-                if error.status != http.HTTPStatus.NOT_FOUND:  # before the first block
-                    raise
-                return False
-            return bool(block["body"]["execution_payload"]["fee_recipient"] == address)
-        wait_until(pays, TIMEOUT, f"a block that pays {address}")
+        wait_until(lambda: self.head_fee_recipient() == address, TIMEOUT, f"a block that pays {address}")
 
     def test_url(self) -> None:
         data = pathlib.Path(self.run_.path("data"))
@@ -123,8 +97,7 @@ class FollowedSettings(RigTest):
         (keystores / "settings.toml").write_text(f'[keys."{disabled}"]\nenabled = false\n')
         file.write_text("")
         primary = Primary(self.run_, self.chain.nodes, str(keystores), self.cluster,
-                          [*self.times, "--proposer-settings", str(file), "--data-dir", str(data)])
-        self.addCleanup(primary.kill)
+                          [*NO_DETECTION, "--proposer-settings", str(file), "--data-dir", str(data)])
         self.assertEqual(primary.process.wait(TIMEOUT), 2)
         file.write_text(json.dumps({"default_config": {"fee_recipient": D}}))
         primary.start()
@@ -147,8 +120,7 @@ class FollowedSettings(RigTest):
             file.write_text(A)
         primary = self.start_primary("--fee-recipient-file", str(files["primary"]), "--graffiti", "ours").wait_ready()
         secondary = Secondary(self.run_, self.chain.nodes, self.keystores, self.cluster, primary.url,
-                              [*self.times, "--fee-recipient-file", str(files["secondary"])]).start()
-        self.addCleanup(secondary.kill)
+                              [*NO_DETECTION, "--fee-recipient-file", str(files["secondary"])]).start()
         secondary.wait_state(ARMED, timeout=TIMEOUT)
         wait_until(lambda: any('has "" here, "ours" at the primary' in text for text in secondary.status()["peer"]["differences"]),
                    TIMEOUT, "the warning about graffiti")
@@ -165,7 +137,3 @@ class FollowedSettings(RigTest):
         primary.kill()
         secondary.wait_state("on_duty", timeout=TIMEOUT)
         self.wait_for_block_paying(C)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,18 +1,11 @@
 """A slashing halts a whole pair. The halt outlives the protector's data, and one command ends it without a restart."""
-import json
 import shutil
-import subprocess
-import typing
-import unittest
-from pathlib import Path
 
 from harness import http_json
-from harness.cluster import Primary, program
-from harness.pair import ARMED, Secondary, times_for
+from harness.pair import ARMED
 from harness.processes import wait_until
-from rig import BLOCK_MS, FINALIZING, RigTest
+from harness.rig import FINALIZING, TIMEOUT, RigTest, check_of
 
-TIMEOUT = 60.0
 VICTIM = 5
 
 
@@ -21,27 +14,15 @@ class HaltAll(RigTest):
     validators = 16
     members = 1
     quorum = 1
-    chain_options: typing.ClassVar = {"genesis_delay_ms": 3000, "options": ["--block-ms", BLOCK_MS, *FINALIZING]}
+    sim_options = FINALIZING
 
-    @classmethod
-    def start_instances(cls):
-        def options(name):
-            Path(cls.run_.path(name)).mkdir()
-            return ["--on-slashing", "halt-all", "--data-dir", cls.run_.path(name), *times_for(cls.chain.time.slot_ms)]
-
-        cls.primary = Primary(cls.run_, cls.chain.nodes, cls.keystores, cls.cluster, options("primary-data"))
-        cls.primary.wait_state("on_duty")
-        cls.secondary = Secondary(cls.run_, cls.chain.nodes, cls.keystores, cls.cluster, cls.primary.url,
-                                  options("secondary-data")).start()
-        cls.secondary.wait_state(ARMED)
-
-    def protection(self, *words):
-        argv = [program("holdfast"), "protection", *words, "--cluster", self.cluster.file, "--operator", "admin"]
-        return subprocess.run(argv, capture_output=True, text=True, timeout=TIMEOUT, check=True).stdout
+    def start_instances(self):
+        self.start_pair(**{name + "_options": ["--on-slashing", "halt-all", "--data-dir", self.make_directory(name + "-data")]
+                           for name in ("primary", "secondary")})
 
     def wait_for_check(self, ok):
         def halts(instance):
-            return next(check for check in instance.health()["checks"] if check["name"] == "halts")
+            return check_of(instance.health(), "halts")
 
         wait_until(lambda: halts(self.primary)["ok"] == halts(self.secondary)["ok"] == ok, TIMEOUT, "the check at both instances")
         return halts(self.secondary)["detail"]
@@ -63,15 +44,10 @@ class HaltAll(RigTest):
         self.primary.start().wait_state("on_duty")
         self.secondary.start().wait_state(ARMED)
         self.wait_for_flags(self.validators)
-        reasons = [halt["reason"] for halt in json.loads(self.protection("halts", "--json"))["records"]]
+        reasons = [halt["reason"] for halt in self.holdfast_json("protection", "halts", "--cluster", self.cluster.file)["records"]]
         self.assertEqual(reasons, ["slashed", "slashing"])
 
-        self.assertRegex(self.protection("lift", "--all"), r"(?s)on-slashing is halt-all.*Not lifted.*15 no longer halted")
+        self.assertRegex(self.protection("lift", "--all", "--operator", "admin"), r"(?s)on-slashing is halt-all.*Not lifted.*15 no longer halted")
         self.wait_for_check(ok=True)
         wait_until(lambda: self.primary.status()["validators"]["held_back"] <= 1, TIMEOUT, "the other keys to resume")
         self.assertEqual(self.primary.health()["state"], "on_duty", "a halt moves no duty")
-        self.assertEqual(self.chain.totals([]).slashable, 0)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -2,17 +2,13 @@
 import json
 import os
 import shutil
-import subprocess
-import unittest
 
 from harness import http_json
-from harness.cluster import Chain, Primary, TlsCluster, program
-from harness.pair import ARMED, Secondary, times_for
-from harness.processes import Run, free_port, free_ports, wait_until
-from rig import BLOCK_MS, GENESIS_DELAY_MS, NO_DETECTION, SETTLE_SLOTS, SLOT_MS
+from harness.cluster import Primary, TlsCluster, program
+from harness.pair import ARMED, Secondary
+from harness.processes import free_port, free_ports, run_program, wait_until
+from harness.rig import NO_DETECTION, SETTLE_SLOTS, TIMEOUT, RigTest
 
-TIMEOUT = 40.0
-VALIDATORS = 32
 LATER = 3  # number of keys imported through the API
 FEE_RECIPIENT = "0x8943545177806ed17b9f23f0a21ee5948ecaa776"
 
@@ -24,28 +20,24 @@ class Other:
         self.file = cluster.path("secondary", "cluster.toml")
 
 
-class Keymanager(unittest.TestCase):
-    @classmethod
-    def setUpClass(cls):
-        cls.run_ = Run("Keymanager")
-        cls.addClassCleanup(cls.run_.end)
-        keystores = cls.run_.path("keystores")
-        cls.chain = Chain(cls.run_, nodes=2, validators=VALIDATORS, slot_ms=SLOT_MS, keystores=keystores,
-                          genesis_delay_ms=GENESIS_DELAY_MS, options=["--block-ms", BLOCK_MS])
-        cls.cluster = TlsCluster(cls.run_, "home", cls.chain, free_ports(4)).start()
-        cls.later = [cls.take(keystores) for _ in range(LATER)]
-        cls.ports = {name: free_port() for name in ("primary", "secondary")}
-        cls.primary = Primary(cls.run_, cls.chain.nodes, keystores, cls.cluster, cls.options("primary"), control=True)
-        cls.secondary = Secondary(cls.run_, cls.chain.nodes, keystores, Other(cls.cluster),
-                                  f"https://127.0.0.1:{cls.primary.control_port}", cls.options("secondary")).start()
-        cls.primary.wait_ready()
-        cls.secondary.wait_state(ARMED, timeout=TIMEOUT)
+class Keymanager(RigTest):
+    nodes = 2
+    validators = 32
+    members = 0  # they use TLS
 
-    @classmethod
-    def options(cls, name):
-        os.makedirs(cls.run_.path(name + "-data"))
-        return [*times_for(SLOT_MS), *NO_DETECTION, "--fee-recipient", "0x" + "11" * 20, "--data-dir", cls.run_.path(name + "-data"),
-                "--keymanager-listen", f"127.0.0.1:{cls.ports[name]}"]
+    def start_instances(self):
+        self.cluster = TlsCluster(self.run_, "home", self.chain, free_ports(4)).start()
+        self.later = [self.take(self.keystores) for _ in range(LATER)]
+        self.ports = {name: free_port() for name in ("primary", "secondary")}
+        self.primary = Primary(self.run_, self.chain.nodes, self.keystores, self.cluster, self.options("primary"), control=True)
+        self.secondary = Secondary(self.run_, self.chain.nodes, self.keystores, Other(self.cluster),
+                                  f"https://127.0.0.1:{self.primary.control_port}", self.options("secondary")).start()
+        self.primary.wait_ready()
+        self.secondary.wait_state(ARMED, timeout=TIMEOUT)
+
+    def options(self, name):
+        return [*NO_DETECTION, "--fee-recipient", "0x" + "11" * 20, "--data-dir", self.make_directory(name + "-data"),
+                "--keymanager-listen", f"127.0.0.1:{self.ports[name]}"]
 
     @staticmethod
     def take(folder):
@@ -83,52 +75,60 @@ class Keymanager(unittest.TestCase):
             missing += self.chain.missed(one)
         return missing
 
-    def test_1_authorization(self):
+    def test_authorization(self):
         self.assertEqual(401, self.ask("primary", "GET", "/eth/v1/keystores", token="")[0])
         self.assertEqual(403, self.ask("primary", "GET", "/eth/v1/keystores", token="NIL")[0])
         status, document = self.ask("primary", "GET", "/eth/v1/keystores")
-        self.assertEqual((200, VALIDATORS - LATER), (status, len(document["data"])))
+        self.assertEqual((200, self.validators - LATER), (status, len(document["data"])))
         self.assertEqual((200, {"data": []}), self.ask("secondary", "GET", "/eth/v1/remotekeys"))
         # The headers that DAppNode's staking brain sends.
         self.assertEqual(200, self.ask("primary", "GET", "/eth/v1/keystores", Origin="http://brain.web3signer.dappnode", Host="validator.dappnode:3500")[0])
 
-    def test_2_imported_keys_attest(self):
+    def import_keys(self):
+        """Imports the keys at the primary, waits until the secondary has them, and returns the request."""
         history = {"metadata": {"interchange_format_version": "5", "genesis_validators_root": self.chain.info["genesis_validators_root"]},
                    "data": [{"pubkey": self.keys()[0], "signed_blocks": [], "signed_attestations": []}]}
         body = {"keystores": [keystore for keystore, _ in self.later], "passwords": [password for _, password in self.later],
                 "slashing_protection": json.dumps(history)}
         status, document = self.ask("primary", "POST", "/eth/v1/keystores", body)
         self.assertEqual((200, ["imported"] * LATER), (status, [one["status"] for one in document["data"]]), document)
-        body["slashing_protection"] = history  # as Stereum sends it
-        self.assertEqual(["duplicate"] * LATER, [one["status"] for one in self.ask("primary", "POST", "/eth/v1/keystores", body)[1]["data"]])
         wait_until(lambda: self.listed("secondary") == set(self.keys()), TIMEOUT, "the secondary to have the keys")
         self.secondary.wait_state(ARMED, timeout=TIMEOUT)
+        return body
+
+    def test_imported_keys_attest(self):
+        body = self.import_keys()
+        body["slashing_protection"] = json.loads(body["slashing_protection"])  # as Stereum sends it
+        self.assertEqual(["duplicate"] * LATER, [one["status"] for one in self.ask("primary", "POST", "/eth/v1/keystores", body)[1]["data"]])
         self.assertEqual([], self.epoch_after(self.chain.time.slot()), self.primary.process.last_lines(20))
 
-    def test_3_settings_reach_the_other_instance(self):
+    def test_settings_reach_the_other_instance(self):
+        self.import_keys()
         path = f"/eth/v1/validator/{self.keys()[0]}/feerecipient"
         self.assertEqual(202, self.ask("secondary", "POST", path, {"ethaddress": FEE_RECIPIENT})[0])
         wait_until(lambda: self.ask("primary", "GET", path)[1]["data"]["ethaddress"] == FEE_RECIPIENT, TIMEOUT, "the primary to use the new address")
         self.secondary.wait_state(ARMED, timeout=TIMEOUT)
         self.assertEqual(413, self.ask("primary", "POST", path, {"list": [0] * 5000})[0])
         backup = self.run_.path("backup")
-        subprocess.run([program("holdfast"), "keys", "backup", "--all", "--without-history", "--keystores", self.run_.path("keystores"),
-                        "--data-dir", self.run_.path("primary-data"), "--to", backup], check=True, capture_output=True)
-        listed = subprocess.run([program("holdfast"), "keys", "list", "--json", "--keystores", backup], check=True, capture_output=True)
-        fee_recipients = {key["pubkey"]: key.get("fee_recipient") for key in json.loads(listed.stdout)["keys"]}
-        self.assertEqual((VALIDATORS, FEE_RECIPIENT), (len(fee_recipients), fee_recipients[self.keys()[0]]))
+        self.holdfast("keys", "backup", "--all", "--without-history", "--keystores", self.keystores, "--data-dir",
+                      self.run_.path("primary-data"), "--to", backup)
+        fee_recipients = {key["pubkey"]: key.get("fee_recipient") for key in self.holdfast_json("keys", "list", "--keystores", backup)["keys"]}
+        self.assertEqual((self.validators, FEE_RECIPIENT), (len(fee_recipients), fee_recipients[self.keys()[0]]))
         self.assertEqual(204, self.ask("primary", "DELETE", path)[0])
         wait_until(lambda: self.ask("secondary", "GET", path)[1]["data"]["ethaddress"] == "0x" + "11" * 20, TIMEOUT,
                    "the secondary to revert to the default")
 
-    def test_4_the_chain_accepts_a_signed_exit(self):
+    def test_the_chain_accepts_a_signed_exit(self):
+        self.import_keys()
         self.chain.time.wait_slot(self.chain.time.first_slot(2) + 1)
         status, document = self.ask("primary", "POST", f"/eth/v1/validator/{self.keys()[1]}/voluntary_exit")
         self.assertEqual(200, status, document)
         published = http_json.request("POST", self.chain.nodes[0] + "/eth/v1/beacon/pool/voluntary_exits", document["data"])
         self.assertEqual(200, published[0], published)
 
-    def test_5_a_deleted_key_stops_attesting(self):
+    def test_a_deleted_key_stops_attesting(self):
+        self.import_keys()
+        self.epoch_after(self.chain.time.slot())
         gone = self.keys()[0]
         status, document = self.ask("secondary", "DELETE", "/eth/v1/keystores", {"pubkeys": [gone]})
         self.assertEqual((200, [{"status": "deleted"}]), (status, document["data"]))
@@ -145,16 +145,17 @@ class Keymanager(unittest.TestCase):
         self.assertEqual([left, left], [self.listed("primary"), self.listed("secondary")])
         again = self.ask("primary", "DELETE", "/eth/v1/keystores", {"pubkeys": [gone]})[1]
         self.assertEqual("not_active", again["data"][0]["status"])
-        self.assertEqual(0, self.chain.totals([]).slashable)
 
-    def test_6_a_replaced_machine_gets_keystores_only_after_pairing(self):
+    def test_a_replaced_machine_gets_keystores_only_after_pairing(self):
         def check():
             return next(one for one in self.primary.status()["checks"] if one["name"] == "keymanager")
 
         def pair(name, *key):
-            return subprocess.run([program("holdfast"), "keys", "pair", *key, "--data-dir", self.run_.path(name + "-data")],
-                                  check=True, capture_output=True, text=True).stdout.split()[-1]
+            return run_program([program("holdfast"), "keys", "pair", *key, "--data-dir", self.run_.path(name + "-data")],
+                               check=True).stdout.split()[-1]
 
+        self.import_keys()
+        self.assertEqual(200, self.ask("secondary", "DELETE", "/eth/v1/keystores", {"pubkeys": self.keys()[:1]})[0])
         self.assertTrue(check()["ok"], check())
         self.secondary.kill()
         shutil.rmtree(self.run_.path("secondary-data") + "/keymanager")
@@ -167,7 +168,3 @@ class Keymanager(unittest.TestCase):
         self.assertEqual(204, self.ask("secondary", "DELETE", f"/eth/v1/validator/{in_folder}/graffiti")[0])
         wait_until(lambda: self.listed("secondary") == set(self.keys()[1:]), TIMEOUT, "the secondary to have the keys")
         wait_until(lambda: check()["ok"], TIMEOUT, "the check to recover")
-
-
-if __name__ == "__main__":
-    unittest.main()

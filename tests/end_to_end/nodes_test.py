@@ -1,15 +1,22 @@
-"""Decisions over many beacon nodes, with real processes: each test makes the chain or some of its nodes misbehave for a few
+"""Decisions over many beacon nodes: each test makes the chain or some of its nodes misbehave for a few
 slots, and the score of exactly those slots tells whether the duties were done right."""
 import contextlib
-import unittest
 
-from rig import RigTest
+from harness.rig import RigTest
 
 SLOTS = 2
 
 
 class Nodes(RigTest):
     validators = 32
+
+    def setUp(self):
+        super().setUp()
+        self.chain.time.wait_slot(2)
+
+    def tearDown(self):
+        super().tearDown()
+        self.assertTrue(self.primary.process.running)
 
     @contextlib.contextmanager
     def faults(self, by_node):
@@ -87,11 +94,3 @@ class Nodes(RigTest):
         self.assert_all_right([edge + 1, edge + 2])
         after = self.chain.time.first_slot(epoch + 1)
         self.assert_all_right([after, after + 1], "with the duties of the new branch,")
-
-    def tearDown(self):
-        self.assertTrue(self.primary.process.running)
-        self.assertEqual(self.chain.totals([]).slashable, 0)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,73 +1,58 @@
-"""Notifications and earnings reports, with real processes."""
+"""Notifications and earnings reports."""
 import collections
+import contextlib
 import csv
-import http.server
 import io
 import json
-import os
-import threading
 import unittest
 
 from harness import browser, http_json
-from harness.pair import Pair
+from harness.http_server import Handler, Server, exposed
 from harness.processes import wait_until
+from harness.rig import NO_DETECTION, TIMEOUT, RigTest
 from page_checks import check_page
-from rig import NO_DETECTION, RigTest
-
-TIMEOUT = 90.0
 
 
-class Receiver(http.server.ThreadingHTTPServer):
+class Receiver(Server):
     """A webhook that records the notifications posted to it."""
-    daemon_threads = True
 
     def __init__(self):
         self.received = []
-        super().__init__(("127.0.0.1", 0), _Handler)
-        threading.Thread(target=self.serve_forever, daemon=True).start()
+        super().__init__(_Handler)
 
     def of(self, event):
         return [one for one in self.received if one["event"] == event]
 
 
-class _Handler(http.server.BaseHTTPRequestHandler):
+class _Handler(Handler):
     def do_POST(self):
-        self.server.received.append(json.loads(self.rfile.read(int(self.headers["content-length"]))))
-        self.send_response(204)
-        self.end_headers()
-
-    def log_message(self, *_):
-        pass
+        self.server.received.append(json.loads(self.read_body()))
+        self.respond(204)
 
 
-class Services(http.server.ThreadingHTTPServer):
+class Services(Server):
     """Mocks of ntfy, Telegram, Discord and Slack that enforce the documented limits. Each responds to its first request with 429."""
-    daemon_threads = True
 
     def __init__(self):
         self.requests = collections.Counter()
         self.accepted = {}
         self.refused = []
-        super().__init__(("127.0.0.1", 0), _ServiceHandler)
-        threading.Thread(target=self.serve_forever, daemon=True).start()
+        super().__init__(_ServiceHandler)
 
     def urls(self):
-        base = f"http://127.0.0.1:{self.server_port}"
+        base = self.url
         return [f"ntfy {base}/topic", f"telegram {base}/bot1:token/sendMessage?chat_id=-1001&message_thread_id=5",
                 f"discord {base}/api/webhooks/1/token", f"slack {base}/services/T/B/token"]
 
 
-class _ServiceHandler(http.server.BaseHTTPRequestHandler):
-    def log_message(self, *_):
-        pass
-
+class _ServiceHandler(Handler):
     def do_POST(self):
-        body = self.rfile.read(int(self.headers["content-length"])).decode()
+        body = self.read_body().decode()
         service = {"/topic": "ntfy", "/bot1:token/sendMessage": "telegram", "/api/webhooks/1/token": "discord",
                    "/services/T/B/token": "slack"}.get(self.path, self.path)
         self.server.requests[service] += 1
         if self.server.requests[service] == 1:
-            return self.respond(429, "{}", [("Retry-After", "1")])
+            return self.respond(429, "{}", {"Retry-After": "1"})
         try:
             text, status, reply = getattr(self, "parse_" + service)(body)
         except (AssertionError, AttributeError, KeyError, TypeError, ValueError) as error:
@@ -75,14 +60,6 @@ class _ServiceHandler(http.server.BaseHTTPRequestHandler):
             return self.respond(400, "{}")
         self.server.accepted.setdefault(service, []).append(text)
         self.respond(status, reply)
-
-    def respond(self, status, body, headers=()):
-        self.send_response(status)
-        for name, value in headers:
-            self.send_header(name, value)
-        self.send_header("content-length", str(len(body)))
-        self.end_headers()
-        self.wfile.write(body.encode())
 
     def parse_ntfy(self, body):
         """docs.ntfy.sh/publish: more than 4,096 bytes would become a file."""
@@ -118,26 +95,19 @@ class _ServiceHandler(http.server.BaseHTTPRequestHandler):
 class Reporting(RigTest):
     validators = 32
 
-    @classmethod
-    def start_instances(cls):
-        cls.receiver = Receiver()
-        cls.addClassCleanup(cls.receiver.server_close)
-        cls.addClassCleanup(cls.receiver.shutdown)
-        url = f"http://127.0.0.1:{cls.receiver.server_port}/a-secret-path"
-        cls.services = Services()
-        cls.addClassCleanup(cls.services.server_close)
-        cls.addClassCleanup(cls.services.shutdown)
+    def start_instances(self):
+        self.receiver, self.services = Receiver(), Services()
+        self.addCleanup(self.receiver.close)
+        self.addCleanup(self.services.close)
 
         def options(name):
-            os.mkdir(cls.run_.path(name + "-data"))
-            return [*NO_DETECTION, "--notify", ",".join([url, *cls.services.urls()]), "--data-dir", cls.run_.path(name + "-data"),
-                    "--history" if name == "primary" else "--earnings-days", "1"]
+            return [*NO_DETECTION, "--notify", ",".join([self.receiver.url + "/a-secret-path", *self.services.urls()]), "--data-dir",
+                    self.make_directory(name + "-data"), "--history" if name == "primary" else "--earnings-days", "1"]
 
-        cls.pair = Pair(cls.run_, cls.chain, cls.keystores, cls.cluster, primary_options=options("primary"),
-                        secondary_options=options("secondary")).wait_armed()
-        cls.primary, cls.secondary = cls.pair.primary, cls.pair.secondary
+        self.start_pair(primary_options=options("primary"), secondary_options=options("secondary"))
 
-    def test_1_standby_and_active_instance_record_the_same_earnings(self):
+    def earnings_of_an_epoch(self):
+        """Waits for an epoch that both instances have recorded, and returns the primary's and the secondary's row."""
         def rows(instance):
             text = instance.ask("/earnings?form=csv")[1]
             return {row["epoch"]: row for row in csv.DictReader(io.StringIO(text)) if row["epoch"] != "0"}
@@ -147,8 +117,10 @@ class Reporting(RigTest):
             return [(row, theirs[epoch]) for epoch, row in ours.items()
                     if all(one.get("income_gwei") and one.get("distance") for one in (row, theirs.get(epoch, {})))]
 
-        row, standby_row = wait_until(counted_by_both, TIMEOUT, "an epoch that both instances have recorded",
-                                      meanwhile=self.next_slot)[-1]
+        return wait_until(counted_by_both, 3 * TIMEOUT, "an epoch that both instances have recorded", meanwhile=self.next_slot)[-1]
+
+    def test_standby_and_active_instance_record_the_same_earnings(self):
+        row, standby_row = self.earnings_of_an_epoch()
         self.assertEqual(row, standby_row)
         self.assertEqual("32", row["attestations"])
         route = f"{self.chain.nodes[0]}/eth/v1/beacon/rewards/attestations/{row['epoch']}"
@@ -157,22 +129,23 @@ class Reporting(RigTest):
         self.assertIn("attestations in the chain", self.secondary.must("report"))
         self.assertIn("<svg", self.secondary.must("report", "--svg"))
         self.assertEqual(33, len(self.secondary.must("report", "--validators", "--csv").splitlines()))
-        if not browser.find():
-            self.skipTest("no browser: install chromium, or name one in HOLDFAST_CHROMIUM")
-        tab = browser.Browser(self.run_)
-        self.addCleanup(tab.close)
-        check_page(self, tab, self.primary.url + "/earnings?form=page", "Income", "attestations in the chain", "execution-layer fees")
-        self.assertTrue(tab.run("document.querySelector('.drawing').decode().then(() => true)"), "the chart must load")
-        self.assertEqual([], tab.complaints)
 
-    def test_1_services_get_their_formats_after_a_rate_limit(self):
+    @unittest.skipUnless(browser.find(), "no browser: install chromium, or name one in HOLDFAST_CHROMIUM")
+    def test_the_earnings_page_in_a_browser(self):
+        self.earnings_of_an_epoch()
+        with exposed(self.primary.url) as url, contextlib.closing(browser.Browser(self.run_)) as tab:
+            check_page(self, tab, url + "/earnings?form=page", "Income", "attestations in the chain", "execution-layer fees")
+            self.assertTrue(tab.run("document.querySelector('.drawing').decode().then(() => true)"), "the chart must load")
+            self.assertEqual([], tab.complaints)
+
+    def test_services_get_their_formats_after_a_rate_limit(self):
         services = ("ntfy", "telegram", "discord", "slack")
         wait_until(lambda: all(self.services.accepted.get(one) for one in services), TIMEOUT, "all services to be notified")
         self.assertEqual([], self.services.refused)
         for one in services:
             self.assertIn("on duty now", self.services.accepted[one][0])
 
-    def test_2_a_takeover_is_notified(self):
+    def test_a_takeover_is_notified(self):
         wait_until(lambda: [one for one in self.receiver.of("takeover") if one["role"] == "primary"], TIMEOUT, "the primary's notification")
         self.primary.kill()
         notifications = wait_until(lambda: [one for one in self.receiver.of("takeover") if one["role"] == "secondary"], TIMEOUT,
@@ -180,7 +153,3 @@ class Reporting(RigTest):
         self.assertEqual("warning", notifications[0]["severity"])
         self.assertRegex(notifications[0]["text"], "on duty now: .*the primary is unreachable")
         self.assertNotIn("a-secret-path", self.secondary.process.printed())
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,14 +1,11 @@
 """A block is proposed over Lighthouse 8.0.1, which lacks v2 of proposer duties. When a reorg removes it, the operator is notified."""
-import unittest
-
 from harness import http_json
 from harness.cluster import Primary
 from harness.processes import wait_until
+from harness.rig import NO_DETECTION, TIMEOUT, RigTest
 from notifications_test import Receiver
-from rig import BLOCK_MS, NO_DETECTION, RigTest
 
 OURS_EVERY = 4
-TIMEOUT = 90.0
 
 
 class OrphanedBlock(RigTest):
@@ -16,17 +13,13 @@ class OrphanedBlock(RigTest):
     members = 1
     quorum = 1
     makes = ("lighthouse/8.0.1",)
-    # This release states the slot duration in whole seconds.
-    chain_options = {"slot_ms": 2000, "options": ["--block-ms", BLOCK_MS, "--proposals-of-ours", OURS_EVERY]}  # noqa: RUF012
-    receiver: Receiver
+    proposals_of_ours = OURS_EVERY
 
-    @classmethod
-    def start_instances(cls) -> None:
-        cls.receiver = Receiver()
-        cls.addClassCleanup(cls.receiver.server_close)
-        cls.addClassCleanup(cls.receiver.shutdown)
-        options = [*NO_DETECTION, "--notify", f"http://127.0.0.1:{cls.receiver.server_port}/hook"]
-        cls.primary = Primary(cls.run_, cls.chain.nodes, cls.keystores, cls.cluster, options).wait_ready()
+    def start_instances(self) -> None:
+        self.receiver = Receiver()
+        self.addCleanup(self.receiver.close)
+        options = [*NO_DETECTION, "--notify", self.receiver.url + "/hook"]
+        self.primary = Primary(self.run_, self.chain.nodes, self.keystores, self.cluster, options).wait_ready()
 
     def test_warning_notification_and_metric(self) -> None:
         metric = 'vc_included_blocks_total{result="orphaned"}'
@@ -41,7 +34,3 @@ class OrphanedBlock(RigTest):
         self.assertRegex(self.primary.process.printed(),
                          rf"warning +Slot {slot}: our block was published but is not in the chain; validator \d+")
         self.assertIn(f"{metric} 1", self.primary.metrics())
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,19 +1,7 @@
-"""Failover by outcome, with real processes. Each instance has one beacon node of its own, and the tests count what reaches the chain."""
-import unittest
-
-from harness.cluster import Primary
-from harness.pair import Pair, Secondary, moves, times_for
+"""Failover by outcome. Each instance has one beacon node of its own, and the tests count what reaches the chain."""
+from harness.pair import moves
 from harness.processes import wait_until
-from rig import NO_DETECTION, RigTest
-
-TIMEOUT = 40.0
-
-
-class OwnNodes(Pair):
-    def __init__(self, run, chain, keystores, cluster):
-        options = [*times_for(chain.time.slot_ms), *NO_DETECTION]
-        self.primary = Primary(run, chain.nodes[:1], keystores, cluster, options, control=True)
-        self.secondary = Secondary(run, chain.nodes[1:], keystores, cluster, self.primary.control_url, options).start()
+from harness.rig import NO_DETECTION, TIMEOUT, RigTest
 
 
 def bad_checks(instance):
@@ -24,17 +12,14 @@ class Outcome(RigTest):
     nodes = 2
     validators = 16
     members = quorum = 1
+    primary_options = NO_DETECTION
 
-    @classmethod
-    def start_instances(cls):
-        cls.pair = OwnNodes(cls.run_, cls.chain, cls.keystores, cls.cluster).wait_armed()
-        cls.primary, cls.secondary = cls.pair.both
-
-    def setUp(self):
+    def start_instances(self):
+        self.start_pair(primary_nodes=self.chain.nodes[:1], secondary_nodes=self.chain.nodes[1:])
         self.chain.time.wait_slot(2)
 
     def tearDown(self):
-        self.assertEqual(self.chain.totals([]).slashable, 0)
+        """After the faults, both instances recover and the primary can return to duty."""
         for node in range(self.nodes):
             self.chain.faults(node)
         for instance in self.pair.both:
@@ -47,6 +32,7 @@ class Outcome(RigTest):
             self.pair.wait_primary_standby(TIMEOUT)
             self.pair.hand_over(self.primary, timeout=TIMEOUT)
         self.pair.wait_armed(TIMEOUT)
+        super().tearDown()
 
     def assert_takes_over(self, instance, why):
         instance.wait_for(lambda health: health["on_duty"], TIMEOUT, "to take over")
@@ -115,7 +101,3 @@ class Outcome(RigTest):
         # After a timeout, the last heartbeat would be more than a second old.
         self.assert_takes_over(self.primary, r"secondary was last seen 0\.\d s ago, on duty and healthy, and has since disconnected")
         wait_until(lambda: bad_checks(self.primary).get("standby") == "degraded", TIMEOUT, "the lost redundancy to be reported")
-
-
-if __name__ == "__main__":
-    unittest.main()

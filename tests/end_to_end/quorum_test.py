@@ -1,15 +1,14 @@
 """No quorum, no signature: with two of four protectors gone nothing is signed, seen from the chain and from the protectors'
 databases; one that comes back brings the duties back, and has kept its records."""
 import collections
-import unittest
 
 from harness import http_json
+from harness.rig import RigTest
 from records import recorded_targets
-from rig import RigTest
 
 
 class Quorum(RigTest):
-    def test_1_no_quorum_no_signature(self):
+    def test_no_quorum_no_signature(self):
         whole = self.next_slot() + 1
         self.chain.time.wait_slot(whole, 0.9)
         self.assertEqual(self.chain.accepted(whole), self.chain.slot_totals(whole).due)
@@ -25,7 +24,6 @@ class Quorum(RigTest):
 
         self.protectors[0].restart()
         self.assert_all_right([self.next_slot(), self.chain.time.slot() + 1], "after one protector is back,")
-        self.assertEqual(self.chain.totals([]).slashable, 0)
         self.protectors[1].restart()
 
     def assert_never_a_quorum(self, slots):
@@ -37,7 +35,8 @@ class Quorum(RigTest):
         for record, count in holders.items():
             self.assertLess(count, self.quorum, record)
 
-    def test_2_a_killed_protector_keeps_its_records(self):
+    def test_a_killed_protector_keeps_its_records(self):
+        self.chain.time.wait_slot(1)
         member = self.protectors[3]
         first = self.ask(member, signing_root="0x" + "11" * 32)
         self.assertEqual(first["verdict"], "approved")
@@ -50,20 +49,9 @@ class Quorum(RigTest):
 
     def ask(self, member, signing_root):
         """One vote of a validator that nobody else uses."""
-        target = max(0, self.chain.time.epoch_of(self.asked_slot))
-        message = {"pubkey": "0x" + "ab" * 48, "signing_root": signing_root, "source_epoch": "0", "target_epoch": str(target)}
+        message = {"pubkey": "0x" + "ab" * 48, "signing_root": signing_root, "source_epoch": "0", "target_epoch": "0"}
         status = member.status()
         answer = http_json.post(member.url + "/v1/attestations", {
             "cluster": status["cluster"], "instance": "test", "generation": status["generation"],
             "genesis_validators_root": self.chain.info["genesis_validators_root"], "messages": [message]})
         return answer["verdicts"][0]
-
-    @property
-    def asked_slot(self):
-        if not hasattr(self, "_asked_slot"):
-            self._asked_slot = self.chain.time.slot()
-        return self._asked_slot
-
-
-if __name__ == "__main__":
-    unittest.main()

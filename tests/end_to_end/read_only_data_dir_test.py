@@ -1,13 +1,11 @@
 """An instance with a read-only data-dir starts, attests, and fails the check `data_dir` until the directory is writable."""
 import ctypes
 import os
-import unittest
 
 from harness.cluster import Primary
 from harness.processes import wait_until
-from rig import NO_DETECTION, RigTest
+from harness.rig import NO_DETECTION, TIMEOUT, RigTest
 
-TIMEOUT = 30.0
 PR_CAPBSET_DROP = 24
 CAP_DAC_OVERRIDE = 1
 
@@ -23,13 +21,15 @@ class ReadOnlyDataDir(RigTest):
     quorum = 1
     data_dir: str
 
-    @classmethod
-    def start_instances(cls) -> None:
-        cls.data_dir = cls.run_.path("data")
-        os.mkdir(cls.data_dir, 0o500)
+    def setUp(self) -> None:
         make_children_obey_file_modes()
-        options = [*NO_DETECTION, "--data-dir", cls.data_dir]
-        cls.primary = Primary(cls.run_, cls.chain.nodes, cls.keystores, cls.cluster, options).wait_ready()
+        super().setUp()
+
+    def start_instances(self) -> None:
+        self.data_dir = self.run_.path("data")
+        os.mkdir(self.data_dir, 0o500)
+        options = [*NO_DETECTION, "--data-dir", self.data_dir]
+        self.primary = Primary(self.run_, self.chain.nodes, self.keystores, self.cluster, options).wait_ready()
 
     def writable(self) -> bool:
         return bool(next(check["ok"] for check in self.primary.health()["checks"] if check["name"] == "data_dir"))
@@ -41,7 +41,3 @@ class ReadOnlyDataDir(RigTest):
         self.assertIn("cannot write to the data-dir", self.primary.process.log().lower())
         os.chmod(self.data_dir, 0o700)
         wait_until(self.writable, TIMEOUT, "the check to pass")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,15 +1,10 @@
-"""Second signers and recovery, with real processes: another client with the same keys, a power cut, and a protector that is
+"""Second signers and recovery: another client with the same keys, a power cut, and a protector that is
 replaced while its site is cut off."""
-import subprocess
-import typing
-import unittest
 from pathlib import Path
 
-from harness.cluster import Cluster, Primary, Protector, program
+from harness.cluster import Primary, Protector
 from harness.processes import free_port, wait_until
-from rig import BLOCK_MS, FINALIZING, NO_DETECTION, RigTest
-
-TIMEOUT = 60.0
+from harness.rig import FINALIZING, NO_DETECTION, TIMEOUT, RigTest
 
 
 class OneMachine(RigTest):
@@ -17,15 +12,6 @@ class OneMachine(RigTest):
     validators = 16
     members = 1
     quorum = 1
-    chain_options: typing.ClassVar = {"slot_ms": 1000, "genesis_delay_ms": 4000, "options": ["--block-ms", BLOCK_MS]}
-
-    def attested(self, epoch):
-        found = set()
-        first = self.chain.time.first_slot(epoch)
-        for slot in range(first, first + self.chain.time.slots_per_epoch):
-            self.after(slot)
-            found |= {item["validator"] for item in self.chain.received(slot)["received"]}
-        return found
 
     def power_cut(self, from_epoch, to_epoch):
         self.chain.time.wait_slot(self.chain.time.first_slot(from_epoch), 0.9)
@@ -36,7 +22,7 @@ class OneMachine(RigTest):
 
 
 class PowerCut(OneMachine):
-    chain_options: typing.ClassVar = {**OneMachine.chain_options, "options": ["--block-ms", BLOCK_MS, *FINALIZING]}
+    sim_options = FINALIZING
 
     def test_attestations_resume_with_the_next_epoch(self):
         self.power_cut(1, 4)
@@ -51,8 +37,7 @@ class PowerCutWithoutFinality(OneMachine):
         self.primary.start()
         self.primary.wait_for(lambda health: any(check["name"] == "locked_out" and not check["ok"] for check in health["checks"]),
                               TIMEOUT, "to report the lockout")
-        subprocess.run([str(program("holdfast")), "protection", "complete", "--all", "--nothing-missing", "--cluster",
-                        str(self.cluster.file)], check=True, capture_output=True, timeout=TIMEOUT)
+        self.protection("complete", "--all", "--nothing-missing")
         wait_until(lambda: self.chain.accepted(self.chain.time.slot()) > 0, TIMEOUT, "an attestation")
 
 
@@ -60,8 +45,7 @@ class Resume(OneMachine):
     def test_the_operator_ends_the_wait(self):
         self.power_cut(0, 2)
         self.assertIn("holdfast protection resume", self.protectors[0].status()["detail"])
-        subprocess.run([str(program("holdfast")), "protection", "resume", "--not-restored", "--cluster", str(self.cluster.file)],
-                       check=True, capture_output=True, timeout=TIMEOUT)
+        self.protection("resume", "--not-restored")
         status = self.protectors[0].status()
         self.assertEqual((status["state"], status["floor_target_epoch"]), ("voting", "0"))
 
@@ -71,7 +55,7 @@ class NodesThatHangOnBlocks(OneMachine):
         self.chain.time.wait_slot(self.chain.time.first_slot(1) - 2)
         self.primary.kill()
         for node in range(self.nodes):
-            self.chain.faults(node, path_latency_ms={"v2/beacon/blocks/": 60000})
+            self.chain.faults(node, path_latency_ms={"v2/beacon/blocks/": 60 * self.slot_ms})
         self.chain.time.wait_slot(self.chain.time.first_slot(2) + 1)
         self.primary.start()
 
@@ -79,16 +63,15 @@ class NodesThatHangOnBlocks(OneMachine):
             return any(check["name"] == "missed_attestations" and not check["ok"] and "cannot be read" in check["detail"]
                        for check in health["checks"])
 
-        self.primary.wait_for(reported, TIMEOUT, "to report the cause")
-        wait_until(lambda: self.primary.status()["validators"]["held_back"] == 0, TIMEOUT, "the full wait to end")
+        self.primary.wait_for(reported, 3 * TIMEOUT, "to report the cause")
+        wait_until(lambda: self.primary.status()["validators"]["held_back"] == 0, 3 * TIMEOUT, "the full wait to end")
 
 
 class SecondSigner(OneMachine):
     def test_a_client_that_signs_while_we_cannot_halts_its_keys(self):
         """Our instance is cut off from its protector, so that the other client's attestations are the only ones."""
         self.chain.time.wait_slot(self.chain.time.first_slot(1))
-        other = Cluster(self.run_, 1, 1, self.chain.time, self.chain.info["genesis_validators_root"], name="other", prefix="q")
-        other.start()
+        other = self.make_cluster("other").start()
         self.protectors[0].kill()
         rival = Primary(self.run_, self.chain.nodes, self.keystores, other, NO_DETECTION, instance="rival")
         rival.wait_ready()
@@ -102,10 +85,8 @@ class SecondSigner(OneMachine):
 class Replacement(RigTest):
     nodes = 1
     validators = 8
-    chain_options: typing.ClassVar = {"slot_ms": 500, "genesis_delay_ms": 0}
 
-    @classmethod
-    def start_instances(cls):
+    def start_instances(self):
         pass
 
     def test_a_new_address_needs_a_majority_or_the_flag(self):
@@ -123,7 +104,3 @@ class Replacement(RigTest):
         new.launch(options=["--rejoin", "--replace-without-majority"]).ready()
         self.assertIn(new.status()["state"], ("starting", "rejoining"))
         self.assertTrue(Path(new.data, "protection.sqlite").exists())
-
-
-if __name__ == "__main__":
-    unittest.main()

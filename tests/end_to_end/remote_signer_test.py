@@ -3,15 +3,19 @@ while one signer is down."""
 import glob
 import json
 import os
-import subprocess
-import unittest
 
-from all_duties import GLOAS_KINDS, KINDS, AllDutiesTest
 from harness import http_json
 from harness.cluster import Primary
-from harness.processes import free_port, wait_until
+from harness.processes import free_port, run_program, wait_until
 from harness.remote_signer import RemoteSigner, mock_signer_argv, self_signed
-from rig import NO_DETECTION, SLOT_MS, RigTest
+from harness.rig import (
+    GLOAS_KINDS,
+    KINDS,
+    NO_DETECTION,
+    TIMEOUT,
+    AllDutiesTest,
+    RigTest,
+)
 
 FORK = 2  # epoch
 
@@ -19,22 +23,20 @@ FORK = 2  # epoch
 class RemoteSigners(AllDutiesTest):
     makes = ("teku", "lighthouse", "lodestar")
     sim_options = ("--gloas-epoch", FORK)
-    slot_ms = 2 * SLOT_MS  # the signers make each signature in a request of its own, on the same processors
 
-    @classmethod
-    def start_instances(cls):
-        argv = mock_signer_argv(cls.chain, 0, cls.validators // 2)
-        server, client = self_signed(cls.run_, "signer"), self_signed(cls.run_, "holdfast")
-        cls.signers = [RemoteSigner(cls.run_, "signer-a", argv), RemoteSigner(cls.run_, "signer-b", argv, (*server, client[0]))]
-        cls.urls = [cls.signers[0].url, cls.signers[1].tls_url]
-        remote = {key.removeprefix("0x") for key in cls.signers[0].listed()}
-        for path in glob.glob(os.path.join(cls.keystores, "*.json")):
+    def start_instances(self):
+        argv = mock_signer_argv(self.chain, 0, self.validators // 2)
+        server, client = self_signed(self.run_, "signer"), self_signed(self.run_, "holdfast")
+        self.signers = [RemoteSigner(self.run_, "signer-a", argv), RemoteSigner(self.run_, "signer-b", argv, (*server, client[0]))]
+        self.urls = [self.signers[0].url, self.signers[1].tls_url]
+        remote = {key.removeprefix("0x") for key in self.signers[0].listed()}
+        for path in glob.glob(os.path.join(self.keystores, "*.json")):
             with open(path) as file:
                 if json.load(file)["pubkey"] in remote:
                     os.remove(path)
-        options = [*cls.primary_options, "--remote-signer", ",".join(cls.urls), "--remote-signer-ca", server[0],
-                   "--remote-signer-certificate", f"{cls.urls[1]} {client[0]}", "--remote-signer-key", f"{cls.urls[1]} {client[1]}"]
-        cls.primary = Primary(cls.run_, cls.chain.nodes, cls.keystores, cls.cluster, options).wait_ready()
+        options = [*self.primary_options, "--remote-signer", ",".join(self.urls), "--remote-signer-ca", server[0],
+                   "--remote-signer-certificate", f"{self.urls[1]} {client[0]}", "--remote-signer-key", f"{self.urls[1]} {client[1]}"]
+        self.primary = Primary(self.run_, self.chain.nodes, self.keystores, self.cluster, options).wait_ready()
 
     def signed(self):
         """Returns the message types that the signers have signed, and asserts that they refused nothing."""
@@ -46,13 +48,13 @@ class RemoteSigners(AllDutiesTest):
                 types |= {what.split()[0] for what in count}
         return types
 
-    def test_0_check_lists_the_signers(self):
-        done = subprocess.run([*map(str, self.primary.argv), "--check"], capture_output=True, text=True, timeout=60, check=False)
+    def test_check_lists_the_signers(self):
+        done = run_program([*self.primary.argv, "--check"])
         for url in self.urls:
             self.assertRegex(done.stdout, rf"{url} +healthy +{self.validators // 2} keys")
         self.assertIn(f"a signer is available for each of {self.validators // 2} keys", done.stdout)
 
-    def test_1_all_duties_across_the_fork_and_without_a_signer(self):
+    def test_all_duties_across_the_fork_and_without_a_signer(self):
         states = self.primary.status()["remote_signers"]
         self.assertEqual([(True, self.validators // 2)] * 2, [(state["well"], state["keys"]) for state in states])
         fork = self.chain.time.first_slot(FORK)
@@ -64,14 +66,16 @@ class RemoteSigners(AllDutiesTest):
         killed = self.next_slot() + 1
         self.assert_all_done(range(killed, killed + 8), KINDS | GLOAS_KINDS, "with one signer,")
         self.assertLessEqual({"PAYLOAD_ATTESTATION_MESSAGE", "PROPOSER_PREFERENCES", "EXECUTION_PAYLOAD_ENVELOPE"}, self.signed())
-        health = self.primary.wait_for(lambda health: health["healthy"], 10.0, "to remain healthy")
+        health = self.primary.wait_for(lambda health: health["healthy"], TIMEOUT, "to remain healthy")
         check = next(check for check in health["checks"] if check["name"] == "remote_signers")
         self.assertTrue(check["ok"], check)
         self.assertIn("1 of 2 healthy", check["detail"])
         self.assertIn(f'holdfast_remote_signer_up{{signer="{self.signers[0].url}"}} 0', self.primary.metrics())
 
-    def test_2_local_keys_continue_without_any_signer(self):
-        self.signers[1].kill()
+    def test_local_keys_continue_without_any_signer(self):
+        self.chain.time.wait_slot(self.chain.time.first_slot(FORK + 1))
+        for signer in self.signers:
+            signer.kill()
         first = self.chain.time.first_slot(self.next_slot() // self.chain.time.slots_per_epoch + 1)
         arrived = 0
         for slot in range(first, first + self.chain.time.slots_per_epoch):  # each validator attests once per epoch
@@ -96,23 +100,22 @@ class SignerOfApiKeys(RigTest):
     nodes = members = quorum = 1
     validators = 8
 
-    @classmethod
-    def start_instances(cls) -> None:
-        cls.signer = RemoteSigner(cls.run_, "signer", mock_signer_argv(cls.chain, 0, 1))
-        cls.key = cls.signer.listed()[0]
-        for path in glob.glob(os.path.join(cls.keystores, "*.json")):
+    def start_instances(self) -> None:
+        self.signer = RemoteSigner(self.run_, "signer", mock_signer_argv(self.chain, 0, 1))
+        self.key = self.signer.listed()[0]
+        for path in glob.glob(os.path.join(self.keystores, "*.json")):
             with open(path) as file:
-                if "0x" + json.load(file)["pubkey"] == cls.key:
+                if "0x" + json.load(file)["pubkey"] == self.key:
                     os.remove(path)
-        cls.api = f"127.0.0.1:{free_port()}"
-        os.makedirs(cls.run_.path("data"))
-        options = [*NO_DETECTION, "--data-dir", cls.run_.path("data"), "--keymanager-listen", cls.api]
-        cls.primary = Primary(cls.run_, cls.chain.nodes, cls.keystores, cls.cluster, options).wait_ready()
+        self.api = f"127.0.0.1:{free_port()}"
+        os.makedirs(self.run_.path("data"))
+        options = [*NO_DETECTION, "--data-dir", self.run_.path("data"), "--keymanager-listen", self.api]
+        self.primary = Primary(self.run_, self.chain.nodes, self.keystores, self.cluster, options).wait_ready()
 
     def expect(self, ok: bool, verdict: str) -> None:
         self.primary.wait_for(lambda health: [c["ok"] for c in health["checks"] if c["name"] == "remote_signers"] == [ok],
-                              30.0, f"the check remote_signers to be {ok}")
-        done = subprocess.run([*map(str, self.primary.argv), "--check"], capture_output=True, text=True, timeout=60, check=False)
+                              TIMEOUT, f"the check remote_signers to be {ok}")
+        done = run_program([*self.primary.argv, "--check"])
         self.assertIn(verdict, done.stdout)
         self.assertEqual(done.returncode, 0 if ok else 1, done.stdout)
 
@@ -126,10 +129,6 @@ class SignerOfApiKeys(RigTest):
         def listed() -> list[tuple[str, str]]:
             rows = http_json.get(f"{self.primary.url}/validators?form=json&q={self.key}", 30.0)["validators"]
             return [(row["status"], row["location"]) for row in rows]
-        wait_until(lambda: listed() == [("active_ongoing", "keymanager_remote")], 60.0, "the validator list to show the remote key")
+        wait_until(lambda: listed() == [("active_ongoing", "keymanager_remote")], TIMEOUT, "the validator list to show the remote key")
         self.signer.kill()
         self.expect(False, "no signer is available for 1 of them")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -2,31 +2,27 @@
 the next epoch, nothing slashable is signed, and no step can be skipped."""
 import json
 import os
-import subprocess
-import unittest
 
-from harness.cluster import Chain, Cluster, Primary, program
-from harness.processes import Run, free_ports, wait_until
+from harness.cluster import Primary, program
+from harness.processes import free_ports, wait_until
+from harness.rig import SLOT_MS, TIMEOUT, RigTest
 from harness.shares import ShareNode, start_nodes, take
 
 NODES = 4
 LEAVING = 2
 STAY = [node for node in range(NODES) if node != LEAVING]
-SLOT_MS = 2000
 COMPLETE_SLOTS = 2  # in a row
-TIMEOUT = 60
 
 
-class ReplacingTest(unittest.TestCase):
-    def setUp(self):
-        self.run_ = Run("replacing")
-        self.addCleanup(self.run_.end)
-        keystores = self.run_.path("keystores")
-        self.chain = Chain(self.run_, nodes=NODES, validators=16, slot_ms=SLOT_MS, keystores=keystores, genesis_delay_ms=8000)
-        self.old = start_nodes(self.run_, self.chain, keystores, NODES)
+class ReplacingTest(RigTest):
+    nodes = NODES
+    validators = 16
+    members = 0  # each node has its own protector
+
+    def start_instances(self):
+        self.old = start_nodes(self.run_, self.chain, self.keystores, NODES)
         self.make_new_shares(os.path.join(self.old[0].folder, "cluster-lock.json"))
-        root = self.chain.info["genesis_validators_root"]
-        newcomer = Cluster(self.run_, 1, 1, self.chain.time, root, name="newcomer", prefix="newcomer-").start()
+        newcomer = self.make_cluster("newcomer").start()
         self.protectors = [newcomer if node == LEAVING else self.old[node].protectors for node in range(NODES)]
 
     def folder(self, node):
@@ -37,18 +33,13 @@ class ReplacingTest(unittest.TestCase):
         past = [lock if node == LEAVING else self.old[node].folder for node in range(NODES)]
         for node, port in enumerate(free_ports(NODES)):
             own = () if node == LEAVING else ("--old", past[node])
-            self.distributed("identity", self.folder(node), "--url", f"http://127.0.0.1:{port}", *own)
+            self.holdfast("distributed", "identity", self.folder(node), "--url", f"http://127.0.0.1:{port}", *own)
         plan = self.run_.path("plan.toml")
-        self.distributed("plan", *(os.path.join(self.folder(node), "identity.toml") for node in range(NODES)), "--old-lock", lock, "--out", plan)
+        self.holdfast("distributed", "plan", *(os.path.join(self.folder(node), "identity.toml") for node in range(NODES)), "--old-lock", lock, "--out", plan)
         making = [self.run_.start(f"generate{node}", [program("holdfast"), "distributed", "generate", self.folder(node), "--plan", plan,
                                                       "--yes", "--old", past[node]]) for node in range(NODES)]
         for process in making:
             self.assertEqual(process.wait(TIMEOUT), 0, process.last_lines())
-
-    def distributed(self, *args):
-        done = subprocess.run([program("holdfast"), "distributed", *args], stdin=subprocess.DEVNULL, capture_output=True, text=True,
-                              timeout=TIMEOUT, check=False)
-        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
     def start_new(self, node):
         if node != LEAVING:
@@ -78,19 +69,14 @@ class ReplacingTest(unittest.TestCase):
         # The new shares cannot be used without the old shares' slashing-protection data.
         self.assertIn("the protectors lack the slashing-protection data of the replaced shares", self.refused(0, self.folder(0)))
 
-        last = self.chain.time.slot()
         receipts = [self.old[node].stop_for_good() for node in STAY]
-        too_few = subprocess.run([program("holdfast"), "distributed", "take", self.folder(LEAVING), *receipts[:2], "--cluster",
-                                  self.protectors[LEAVING].file], capture_output=True, text=True, timeout=60, check=False)
-        self.assertEqual(too_few.returncode, 1)
-        self.assertIn("3 of the 4 old nodes must stop before", too_few.stderr)
+        self.assertIn("3 of the 4 old nodes must stop before", self.holdfast("distributed", "take", self.folder(LEAVING), *receipts[:2],
+                                                                             "--cluster", self.protectors[LEAVING].file, code=1))
         for node in range(NODES):
             take(self.folder(node), receipts, self.protectors[node])
         new = [self.start_new(node) for node in (1, LEAVING, 3)]
         wait_until(lambda: self.chain.accepted(max(0, self.chain.time.slot())) > 0, TIMEOUT, "an attestation by the new shares")
         first = self.chain.time.slot()
-        silent = [slot for slot in range(last, first) if self.chain.accepted(slot) == 0]
-        print(f"nothing was signed in {len(silent)} slots of {SLOT_MS / 1000:g} s")
         # One operator switches late. The old instance reports why it signs nothing.
         self.old[0].instance.process.wait_line("have stopped permanently", TIMEOUT)
         self.old[0].instance.wait_for(lambda health: "key shares are permanently stopped" in json.dumps(health), TIMEOUT,
@@ -103,8 +89,3 @@ class ReplacingTest(unittest.TestCase):
         self.assertTrue(self.old[LEAVING].instance.process.running)
         self.assertIn("its shares have stopped permanently", self.refused(0, self.old[0].folder))
         self.assertTrue(all(node.instance.process.running for node in new))
-        self.assertEqual(self.chain.totals(range(1000)).slashable, 0)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,23 +1,13 @@
-"""A simulated chain, protectors and a primary, as real processes on 127.0.0.1."""
+"""A simulated chain, protectors and a primary on 127.0.0.1, in real or virtual time."""
 import dataclasses
 import json
 import os
-import subprocess
-import time
 
-from . import http_json
-from .processes import ProcessError, free_ports, wait_until
+from . import clock, http_json
+from .processes import ROOT as ROOT
+from .processes import ProcessError, free_ports, program, run_program, wait_until
 
-ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 START_TIMEOUT = 60.0
-
-
-def program(name):
-    """The path of a built program: HOLDFAST_BIN, or the release build."""
-    path = os.path.join(os.environ.get("HOLDFAST_BIN") or os.path.join(ROOT, "build", "release", "bin"), name)
-    if not os.access(path, os.X_OK):
-        raise ProcessError(f"{path} not found: build first, or set HOLDFAST_BIN to the directory of the programs")
-    return path
 
 
 @dataclasses.dataclass(frozen=True)
@@ -29,7 +19,7 @@ class ChainTime:
 
     def slot(self, at=None):
         """The slot at a time (now); -1 before genesis."""
-        passed = (time.time() if at is None else at) - self.genesis_time
+        passed = (clock.now() if at is None else at) - self.genesis_time
         return -1 if passed < 0 else int(passed * 1000 // self.slot_ms)
 
     def start_of(self, slot):
@@ -44,10 +34,10 @@ class ChainTime:
     def wait_slot(self, slot, fraction=0.0):
         """Sleeps until that fraction of the slot has passed."""
         while True:
-            left = self.start_of(slot) + fraction * self.slot_ms / 1000 - time.time()
+            left = self.start_of(slot) + fraction * self.slot_ms / 1000 - clock.now()
             if left <= 0:
                 return
-            time.sleep(min(left, 0.5))
+            clock.sleep(left)
 
 
 @dataclasses.dataclass
@@ -280,12 +270,11 @@ class TlsCluster:
     def __init__(self, run, name, chain, ports):
         self._folder = run.path(name)
         members = [f"--member=p{number}=https://127.0.0.1:{port}" for number, port in enumerate(ports, 1)]
-        subprocess.run([program("holdfast"), "cluster", "create", "--dir", self._folder, "--name", name, "--quorum", "3", *members,
-                        "--instance", "primary=127.0.0.1", "--instance", "secondary=127.0.0.1", "--operator", "admin",
-                        "--genesis-time", str(int(chain.time.genesis_time)),
-                        "--genesis-validators-root", chain.info["genesis_validators_root"], "--slot-duration-ms",
-                        str(chain.time.slot_ms), "--slots-per-epoch", str(chain.time.slots_per_epoch)],
-                       check=True, stdout=subprocess.DEVNULL)
+        run_program([program("holdfast"), "cluster", "create", "--dir", self._folder, "--name", name, "--quorum", "3", *members,
+                     "--instance", "primary=127.0.0.1", "--instance", "secondary=127.0.0.1", "--operator", "admin",
+                     "--genesis-time", str(int(chain.time.genesis_time)),
+                     "--genesis-validators-root", chain.info["genesis_validators_root"], "--slot-duration-ms",
+                     str(chain.time.slot_ms), "--slots-per-epoch", str(chain.time.slots_per_epoch)], check=True)
         self.file = self.path("primary", "cluster.toml")
         self.members = [Protector(run, self.path(f"p{number}", "cluster.toml"), f"p{number}", port)
                         for number, port in enumerate(ports, 1)]
@@ -326,7 +315,7 @@ class Instance:
 
     def kill(self):
         """SIGKILL. Returns the moment (wall clock)."""
-        when = time.time()
+        when = clock.now()
         self.process.kill()
         return when
 
@@ -365,19 +354,19 @@ class Instance:
 
     def wait_for(self, condition, timeout, what):
         """Waits until condition(body of /healthz) is true, and returns that body; ProcessError also when the process ends."""
-        end = time.monotonic() + timeout
+        deadline = clock.Deadline(timeout, 0.05)
         while True:
             health = self.health()
             if health and condition(health):
                 return health
             if not self.process.running:
                 raise ProcessError(f"{self.name} exited with code {self.process.exit_code}:\n{self.process.last_lines()}")
-            if time.monotonic() > end:
+            if deadline.passed:
                 names = ("state", "rules_state", "reason", "ready", "why_not_ready", "healthy", "generation", "paused")
                 said = {name: health.get(name) for name in names} if health else "no response"
                 raise ProcessError(f"timed out after {timeout:.0f} s waiting for {self.name}: {what}; it reports {said}\n"
                                    f"{self.process.last_lines()}")
-            time.sleep(0.05)
+            deadline.pause()
 
     def wait_state(self, *states, timeout=START_TIMEOUT):
         """Waits for one of these states ("on_duty", "standby", "armed", ...); returns the body of /healthz."""
@@ -386,19 +375,18 @@ class Instance:
 
     def wait_ready(self, timeout=START_TIMEOUT):
         """Waits until /healthz answers 200."""
-        end = time.monotonic() + timeout
+        deadline = clock.Deadline(timeout, 0.05)
         while self.ask("/healthz")[0] != 200:
             if not self.process.running:
                 raise ProcessError(f"{self.name} exited with code {self.process.exit_code}:\n{self.process.last_lines()}")
-            if time.monotonic() > end:
+            if deadline.passed:
                 raise ProcessError(f"{self.name} was not healthy after {timeout:.0f} s:\n{self.process.last_lines()}")
-            time.sleep(0.05)
+            deadline.pause()
         return self
 
     def command(self, *words, timeout=60.0):
         """`holdfast WORDS` through the control socket: (exit code, what it printed)."""
-        argv = [program("holdfast"), *words, "--socket", self.socket]
-        done = subprocess.run(argv, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=timeout, check=False)
+        done = run_program([program("holdfast"), *words, "--socket", self.socket], timeout)
         return done.returncode, done.stdout + done.stderr
 
     def begin_command(self, *words):

@@ -3,23 +3,18 @@ faults."""
 import collections
 import itertools
 import json
-import threading
-import time
 from collections.abc import Callable
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-from . import http_json
+from . import clock, http_json
+from .http_server import Handler, Server
 
 _PIECE = b"a" * 65536
 _PAUSE = 0.1
 
 
-class _Handler(BaseHTTPRequestHandler):
+class _Handler(Handler):
     protocol_version = "HTTP/1.1"
     server: "_Server"
-
-    def log_message(self, *_: object) -> None:
-        pass
 
     def ask(self, method: str, body: object = None) -> None:
         try:
@@ -35,7 +30,7 @@ class _Handler(BaseHTTPRequestHandler):
         self.ask("GET")
 
     def do_POST(self) -> None:
-        body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        body = json.loads(self.read_body())
         name = next(self.server.faults, "")
         self.server.seen[name] += 1
         if name:
@@ -62,7 +57,7 @@ class _Handler(BaseHTTPRequestHandler):
             while True:
                 self.wfile.write(piece)
                 sent += len(piece)
-                time.sleep(pause)
+                clock.sleep(pause)
         except OSError:
             self.server.longest = max(self.server.longest, sent)
 
@@ -77,20 +72,18 @@ FAULTS: dict[str, Callable[[_Handler], None]] = {
     "no such key": lambda handler: handler.say(404, "Public Key not found", "text/plain"),
     "500": lambda handler: handler.say(500, '{"code": 500, "message": "database"}'),
     "no answer": _drop,
-    "without end": lambda handler: handler.go_on(_PIECE, 0),
+    "without end": lambda handler: handler.go_on(_PIECE, 0.0001),
     "too slow": lambda handler: handler.go_on(b" ", _PAUSE, 200),
     "an old signature": lambda handler: handler.say(200, handler.server.last_signature),
 }
 
 
-class _Server(ThreadingHTTPServer):
-    daemon_threads = True
-    request_queue_size = 128
+class _Server(Server):
     last_signature = ""
     longest = 0
 
     def __init__(self, signer: str) -> None:
-        super().__init__(("127.0.0.1", 0), _Handler)
+        super().__init__(_Handler)
         self.signer = signer
         self.faults: itertools.cycle[str] = itertools.cycle([""])
         self.seen: collections.Counter[str] = collections.Counter()
@@ -101,8 +94,7 @@ class FaultySigner:
 
     def __init__(self, signer: str) -> None:
         self._server = _Server(signer)
-        self.url = f"http://127.0.0.1:{self._server.server_address[1]}"
-        threading.Thread(target=self._server.serve_forever, daemon=True).start()
+        self.url = self._server.url
 
     def behave(self, *faults: str) -> None:
         """Cycles through these faults (names in FAULTS), one per signing request. Without faults, requests are forwarded
@@ -119,5 +111,4 @@ class FaultySigner:
         return self._server.longest
 
     def close(self) -> None:
-        self._server.shutdown()
-        self._server.server_close()
+        self._server.close()

@@ -3,6 +3,8 @@ import json
 import urllib.error
 import urllib.request
 
+from . import simulation
+
 _direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
@@ -22,6 +24,9 @@ def request(method, url, body=None, timeout=10.0, headers=None):
     if data is not None:
         headers.setdefault("Content-Type", "application/json")
     try:
+        if simulated := simulation.current():
+            response = simulated.request(method, url, headers.items(), data or b"", timeout)
+            return response["status"], response["body"].decode(errors="replace")
         with _direct.open(urllib.request.Request(url, data, headers, method=method), timeout=timeout) as answer:
             return answer.status, answer.read().decode()
     except urllib.error.HTTPError as error:

@@ -1,9 +1,9 @@
-"""The pair: a primary and the secondary that takes over from it, as real processes beside a chain and its protectors."""
+"""The pair: a primary and the secondary that takes over from it, beside a chain and its protectors."""
 import collections
 import datetime
 import re
-import time
 
+from . import clock
 from .cluster import START_TIMEOUT, Instance, Primary, program
 from .processes import ProcessError, wait_until
 
@@ -80,7 +80,7 @@ class Pair:
     def hand_over(self, to, at=None, timeout=START_TIMEOUT):
         """Planned: `holdfast failover` to the secondary, `failback` to the primary, told to `at` (default: the one that is to
         take duty). Returns the seconds from the command until that one was on duty, by its own account; the other is not, then."""
-        started = time.time()
+        started = clock.now()
         (at or to).must("failover" if to is self.secondary else "failback", timeout=timeout)
         wait_until(to.active, timeout, f"{to.name} to be on duty after the operator's command")
         move = first_move(to.status() or {"changes": []}, started, ON_DUTY)

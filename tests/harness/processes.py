@@ -1,7 +1,7 @@
 """Starts programs, keeps what they print, and ends them all when the run ends, however it ends.
 
 Every program runs in a session of its own, so Ctrl-C reaches only the run, which then ends them in its own order; and the
-kernel kills them should the run itself be killed.
+kernel kills them should the run itself be killed. In a SimulatedRun, the programs run in virtual time instead (simulation.py).
 """
 import contextlib
 import ctypes
@@ -18,15 +18,41 @@ import time
 
 from packager import ProcessError
 
+from . import clock, simulation
+
+ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 _PR_SET_PDEATHSIG = 1
 _libc = ctypes.CDLL(None, use_errno=True)
 _TICKS = os.sysconf("SC_CLK_TCK")
 _PORTS = range(10240, 32000)
 
 
+def program(name):
+    """The path of a built program: HOLDFAST_BIN, or the release build. In virtual time, the host contains the program."""
+    path = os.path.join(os.environ.get("HOLDFAST_BIN") or os.path.join(ROOT, "build", "release", "bin"), name)
+    if not simulation.current() and not os.access(path, os.X_OK):
+        raise ProcessError(f"{path} not found: build first, or set HOLDFAST_BIN to the directory of the programs")
+    return path
+
+
+def run_program(argv, timeout=60.0, *, check=False, env=None, cwd=None, text=None):
+    """Runs a program of the project to its end, with `text` as its standard input. Returns a subprocess.CompletedProcess with
+    its output as text. With `check`, raises ProcessError unless it exits with 0."""
+    argv = [str(word) for word in argv]
+    if simulated := simulation.current():
+        done = simulated.run(argv, timeout, env=env, cwd=cwd, text=text)
+    else:
+        done = subprocess.run(argv, input=text or "", capture_output=True, text=True, timeout=timeout, env=env, cwd=cwd, check=False)
+    if check and done.returncode:
+        raise ProcessError(f"{' '.join(argv)} exited with code {done.returncode}:\n{done.stdout}{done.stderr}")
+    return done
+
+
 def free_ports(count):
     """TCP ports on 127.0.0.1 that are free, and that nobody else gets from here soon. They lie below those that the system gives to
     outgoing connections: such a one could come before the program that is to listen there."""
+    if simulated := simulation.current():
+        return [next(simulated.ports) for _ in range(count)]
     found = []
     with open(os.path.join(tempfile.gettempdir(), f"holdfast-ports-{os.getuid()}"), "a+", encoding="utf-8") as file:
         fcntl.flock(file, fcntl.LOCK_EX)
@@ -49,15 +75,15 @@ def free_port():
 def wait_until(condition, timeout, what, meanwhile=lambda: None, describe=str):
     """Polls until condition() is true and returns its value; does meanwhile() in between. ProcessError after `timeout` seconds, with
     what describe() adds."""
-    end = time.monotonic() + timeout
+    deadline = clock.Deadline(timeout)
     while True:
         value = condition()
         if value:
             return value
-        if time.monotonic() > end:
+        if deadline.passed:
             raise ProcessError(f"timed out after {timeout:.0f} s waiting for: {what}{describe()}")
         meanwhile()
-        time.sleep(0.02)
+        deadline.pause()
 
 
 class Process:
@@ -68,6 +94,10 @@ class Process:
         self.argv = [str(word) for word in argv]
         self.out_path = os.path.join(folder, name + ".out")
         self.log_path = os.path.join(folder, name + ".log")
+        self.simulation = simulation.current()
+        if self.simulation:
+            self._popen = self.simulation.start(self.argv, self.out_path, self.log_path, env)
+            return
         with open(self.out_path, "ab") as out, open(self.log_path, "ab") as log:
             self._popen = subprocess.Popen(self.argv, stdin=subprocess.DEVNULL, stdout=out, stderr=log, env=env,
                                            start_new_session=True, preexec_fn=_die_with_parent, pass_fds=pass_fds)
@@ -102,7 +132,7 @@ class Process:
     def wait_line(self, pattern, timeout=30.0):
         """Waits until a line matches the pattern; returns the match. ProcessError if it ends or the time is over first."""
         regex = re.compile(pattern, re.MULTILINE)
-        end = time.monotonic() + timeout
+        deadline = clock.Deadline(timeout)
         while True:
             ended = not self.running
             found = regex.search(self.printed())
@@ -110,9 +140,9 @@ class Process:
                 return found
             if ended:
                 raise ProcessError(f"{self.name} exited with code {self.exit_code}:\n{self.last_lines()}")
-            if time.monotonic() > end:
+            if deadline.passed:
                 raise ProcessError(f"{self.name} did not print '{pattern}' in {timeout:.0f} s:\n{self.last_lines()}")
-            time.sleep(0.02)
+            deadline.pause()
 
     def wait(self, timeout=30.0):
         """Waits for the end; returns the exit code (negative: the signal)."""
@@ -127,7 +157,9 @@ class Process:
 
     def kill(self):
         """SIGKILL to its whole group, and waits."""
-        if self.running:
+        if self.simulation:
+            self.signal(signal.SIGKILL)
+        elif self.running:
             try:
                 os.killpg(self.pid, signal.SIGKILL)
             except ProcessLookupError:
@@ -167,10 +199,10 @@ class Process:
 class Run:
     """A folder for logs and data, and every process started in it. Use as a context manager."""
 
-    def __init__(self, name, keep=False):
+    def __init__(self, name, keep=False, parent=None):
         self._keep = keep
         self._ended = False
-        self.folder = tempfile.mkdtemp(prefix=f"holdfast-{name}-")
+        self.folder = tempfile.mkdtemp(prefix=f"holdfast-{name}-", dir=parent)
         self.processes = []
 
     def __enter__(self):
@@ -200,6 +232,13 @@ class Run:
         if self._ended:
             return
         self._ended = True
+        self._end_processes()
+        if keep:
+            print(f"logs are kept in {self.folder}", file=sys.stderr, flush=True)
+        else:
+            shutil.rmtree(self.folder, ignore_errors=True)
+
+    def _end_processes(self):
         for process in reversed(self.processes):
             process.signal(signal.SIGTERM)
             process.signal(signal.SIGCONT)
@@ -208,10 +247,24 @@ class Run:
             while process.running and time.monotonic() < end:
                 time.sleep(0.02)
             process.kill()
-        if keep:
-            print(f"logs are kept in {self.folder}", file=sys.stderr, flush=True)
-        else:
-            shutil.rmtree(self.folder, ignore_errors=True)
+
+
+class SimulatedRun(Run):
+    """A Run in virtual time. From construction until its end, the harness uses its simulation."""
+
+    def __init__(self, name, keep=False):
+        with simulation.selected(None):
+            host = program("holdfast-host")
+        super().__init__(name, keep, "/dev/shm" if os.access("/dev/shm", os.W_OK) else None)
+        self.simulation = simulation.Simulation(host, self.folder)
+        self._selection = contextlib.ExitStack()
+        self._selection.enter_context(simulation.selected(self.simulation))
+
+    def _end_processes(self):
+        self._selection.close()
+        self.simulation.close()
+        self.processes = [process for process in self.processes if not process.simulation]
+        super()._end_processes()
 
 
 def end_with_parent(number):

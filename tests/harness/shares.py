@@ -2,12 +2,11 @@
 import os
 import re
 import shutil
-import subprocess
 
 from . import http_json
 from .cluster import Cluster, Primary, program
 from .pair import ARMED, ON_DUTY, Secondary, times_for
-from .processes import ProcessError, free_ports
+from .processes import ProcessError, free_ports, run_program
 
 FEE_RECIPIENT = "0x" + "ab" * 20
 _LINK = re.compile(r"http://(127\.0\.0\.\d+):(\d+)")
@@ -44,7 +43,7 @@ class ShareNode:
 
     def stop_for_good(self):
         """Stops the node's key shares permanently. Returns the path of the stop receipt, which records what they signed."""
-        _distributed("stop", self.folder, "--yes", cluster=self.protectors)
+        _distributed("stop", self.folder, "--yes", "--cluster", self.protectors.file)
         return os.path.join(self.folder, f"stopped-node{self.number}.json")
 
     def sign_at(self, signer):
@@ -96,17 +95,13 @@ class ShareNode:
         return float(found[1]) if found else 0.0
 
 
-def _distributed(*words, cluster):
-    """Runs `holdfast distributed ...` with these protectors."""
-    done = subprocess.run([program("holdfast"), "distributed", *words, "--cluster", cluster.file], stdin=subprocess.DEVNULL,
-                          capture_output=True, text=True, timeout=60, check=False)
-    if done.returncode:
-        raise ProcessError(f"holdfast distributed {' '.join(words)} exited with code {done.returncode}: {done.stdout}{done.stderr}")
+def _distributed(*words):
+    run_program([program("holdfast"), "distributed", *words], 600.0, check=True)
 
 
 def take(folder, receipts, protectors):
     """Imports the old nodes' stop receipts into a new node's protectors."""
-    _distributed("take", folder, *receipts, cluster=protectors)
+    _distributed("take", folder, *receipts, "--cluster", protectors.file)
 
 
 def deal(run, chain, keystores, nodes, pairs=(), dv_options=(), scheme="http"):
@@ -115,9 +110,8 @@ def deal(run, chain, keystores, nodes, pairs=(), dv_options=(), scheme="http"):
     folder = run.path("shares")
     genesis = http_json.get(chain.nodes[0] + "/eth/v1/beacon/genesis")["data"]
     urls = [f"{scheme}://127.0.0.1:{port}" for port in free_ports(nodes)]
-    subprocess.run([program("holdfast"), "distributed", "create", "--dir", folder, "--split", keystores, "--nodes", str(nodes),
-                    "--fork-version", genesis["genesis_fork_version"], "--fee-recipient", FEE_RECIPIENT, "--withdrawal",
-                    FEE_RECIPIENT, "--urls", ",".join(urls), *dv_options], check=True, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE)
+    _distributed("create", "--dir", folder, "--split", keystores, "--nodes", nodes, "--fork-version", genesis["genesis_fork_version"],
+                 "--fee-recipient", FEE_RECIPIENT, "--withdrawal", FEE_RECIPIENT, "--urls", ",".join(urls), *dv_options)
     for node in range(nodes):
         path = os.path.join(folder, f"node{node}", "nodes.toml")
         with open(path, encoding="utf-8") as file:
@@ -152,33 +146,25 @@ def lead_through(relays, folder, nodes, alone):
 
 def make_outbound_only(folder: str, node: int) -> None:
     """From its next start the node listens on a port that its peers do not know, so they cannot connect to it."""
-    subprocess.run([program("holdfast"), "distributed", "identity", os.path.join(folder, f"node{node}"), "--listen",
-                    f"127.0.0.1:{free_ports(1)[0]}"], check=True, stdout=subprocess.DEVNULL)
+    _distributed("identity", os.path.join(folder, f"node{node}"), "--listen", f"127.0.0.1:{free_ports(1)[0]}")
 
 
-def reshare_keys(folder, nodes, dv_options=()):
+def reshare_keys(run, folder, nodes, dv_options=()):
     """Reshares the keys of a cluster from deal(), with one process per node, and replaces the old node directories. The old
     shares must not have signed anything."""
-    def holdfast(*words):
-        return subprocess.Popen([program("holdfast"), "distributed", *words], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                                stderr=subprocess.STDOUT, text=True)
-
-    def finish(*processes):
-        for process in processes:
-            said = process.communicate(timeout=120)[0]
-            if process.returncode:
-                raise RuntimeError(f"{process.args}: {said}")
-
     old = [os.path.join(folder, f"node{node}") for node in range(nodes)]
     new = [path + "-new" for path in old]
     with open(os.path.join(old[0], "nodes.toml"), encoding="utf-8") as file:
         urls = [f"http://{host}:{port}" for host, port in _LINK.findall(file.read())]
     for node in range(nodes):
-        finish(holdfast("identity", new[node], "--url", urls[node], "--old", old[node], *dv_options))
+        _distributed("identity", new[node], "--url", urls[node], "--old", old[node], *dv_options)
     plan = os.path.join(folder, "plan.toml")
-    finish(holdfast("plan", *(os.path.join(path, "identity.toml") for path in new), "--old-lock", os.path.join(old[0], "cluster-lock.json"),
-                    "--out", plan))
-    finish(*[holdfast("generate", new[node], "--plan", plan, "--old", old[node], "--yes") for node in range(nodes)])
+    _distributed("plan", *(os.path.join(path, "identity.toml") for path in new), "--old-lock", os.path.join(old[0], "cluster-lock.json"),
+                 "--out", plan)
+    for process in [run.start("generate", [program("holdfast"), "distributed", "generate", new[node], "--plan", plan, "--old", old[node],
+                                           "--yes"]) for node in range(nodes)]:
+        if process.wait(120):
+            raise ProcessError(f"resharing failed:\n{process.last_lines()}")
     for node in range(nodes):
         shutil.rmtree(old[node])
         os.remove(os.path.join(new[node], "old-cluster-lock.json"))

@@ -17,6 +17,9 @@ endif()
 # The blst mock.
 add_subdirectory(bls)
 
+# The backend of the Python tests that run in virtual time.
+add_subdirectory(host)
+
 # Distributed validator clusters.
 
 # The programs.

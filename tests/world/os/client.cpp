@@ -108,6 +108,9 @@ Task<Result<net::HttpResponse>> Pool::transfer(net::HttpRequest request, Duratio
     }
     for (SteadyTime deadline = steady() + patience; !exchange.outcome;) {
         const bool in_time = co_await exchange.changed.wait_until(*loop_, deadline);
+        if (!on_data && exchange.response && exchange.response->body.size() > options_.response_bytes_max) {
+            co_return net::request_failure(shown, ErrorCode::kMalformed, net::larger_than(options_.response_bytes_max));
+        }
         if (on_data && exchange.response && exchange.response->status >= 300) {
             const int status = exchange.response->status;
             Error error = net::request_failure(shown, status / 100 == 4 ? ErrorCode::kRefused : ErrorCode::kUnavailable,
@@ -126,9 +129,6 @@ Task<Result<net::HttpResponse>> Pool::transfer(net::HttpRequest request, Duratio
     }
     if (!*exchange.outcome)
         co_return net::request_failure(shown, exchange.outcome->error().code, exchange.outcome->error().message);
-    if (exchange.response->body.size() > options_.response_bytes_max) {
-        co_return net::request_failure(shown, ErrorCode::kMalformed, net::larger_than(options_.response_bytes_max));
-    }
     transfer.keep_connection = !closed_;
     exchange.connection->last_used = now();
     if (!closed_) transfer.idle->push_back(exchange.connection);

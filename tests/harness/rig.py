@@ -1,0 +1,160 @@
+"""The base class of end-to-end tests. Every test gets a new simulated chain, protectors and a primary, in virtual time."""
+import json
+import os
+import unittest
+from collections.abc import Iterable, Sequence
+from typing import Any
+
+from . import http_json
+from .cluster import Chain, Cluster, Instance, Primary, Score
+from .pair import Pair
+from .processes import Run, SimulatedRun, program, run_program
+
+SLOT_MS = 12000
+TIMEOUT = 20 * SLOT_MS / 1000
+SETTLE_SLOTS = 2  # after a slot, until its attestations are in a block
+FEE_RECIPIENT = "0x" + "ab" * 20
+# For tests that are not about the wait after a start.
+NO_DETECTION = ("--doppelganger-detection", "off")
+# Options of a chain that finalizes without our validators. Otherwise a bound of missing history locks them out for good.
+FINALIZING = ("--others", 128)
+KINDS = frozenset({"proposal", "aggregation", "sync_message", "sync_contribution"})
+GLOAS_KINDS = frozenset({"envelope", "payload_attestation", "preferences"})
+
+
+def check_of(health: dict[str, Any], name: str) -> dict[str, Any]:
+    """A check in the body of /healthz or /status. If it is absent, "ok" is None."""
+    return next((check for check in health["checks"] if check["name"] == name), {"ok": None, "detail": ""})
+
+
+class RigTest(unittest.TestCase):
+    """Every test also asserts that nothing slashable was signed. With HOLDFAST_TEST_KEEP=1, its logs and data are kept."""
+
+    simulated = True  # False: real processes in real time
+    preset = "minimal"
+    slot_ms = SLOT_MS
+    nodes = 3
+    makes: Sequence[str] = ()  # the consensus clients that the nodes imitate, in rotation
+    validators = 64
+    proposals_of_ours = 0  # the interval in slots
+    sim_options: Sequence[object] = ()
+    members = 4  # 0: no protectors
+    quorum = 3
+    mode = "fenced"
+    primary_options: Sequence[object] = ()
+    primary: Instance
+
+    def setUp(self) -> None:
+        self.run_ = self.enterContext((SimulatedRun if self.simulated else Run)(type(self).__name__, "HOLDFAST_TEST_KEEP" in os.environ))
+        self.keystores = self.run_.path("keystores")
+        options = ["--block-ms", self.block_ms, "--proposals-of-ours", self.proposals_of_ours, *self.sim_options]
+        self.chain = Chain(self.run_, nodes=self.nodes, validators=self.validators, keystores=self.keystores, preset=self.preset,
+                           slot_ms=self.slot_ms, genesis_delay_ms=8000,
+                           options=[*options, *(["--makes", ",".join(self.makes)] if self.makes else [])])
+        if self.members:
+            self.cluster = self.make_cluster("cluster", self.members, self.quorum, self.mode, "p").start()
+            self.protectors = self.cluster.members
+        self.start_instances()
+
+    @property
+    def block_ms(self) -> int:
+        """How far into its slot a block arrives."""
+        return self.slot_ms // 8
+
+    def tearDown(self) -> None:
+        if self.chain.process.running:
+            self.assertEqual(self.chain.totals([]).slashable, 0)
+
+    def start_instances(self) -> None:
+        self.primary = Primary(self.run_, self.chain.nodes, self.keystores, self.cluster, self.primary_options).wait_ready()
+
+    def start_pair(self, **options: Any) -> None:
+        """Starts a primary on duty and an armed secondary. `options` are those of Pair; by default both get `primary_options`."""
+        options = {"primary_options": self.primary_options, "secondary_options": self.primary_options, **options}
+        self.pair = Pair(self.run_, self.chain, self.keystores, self.cluster, **options).wait_armed()
+        self.primary, self.secondary = self.pair.both
+
+    def make_cluster(self, name: str, count: int = 1, quorum: int = 1, mode: str = "fenced", prefix: str = "") -> Cluster:
+        """Protectors for this chain, not started."""
+        return Cluster(self.run_, count, quorum, self.chain.time, self.chain.info["genesis_validators_root"], mode, name,
+                       prefix or name + "-p")
+
+    def make_directory(self, name: str) -> str:
+        path: str = self.run_.path(name)
+        os.mkdir(path, 0o700)
+        return path
+
+    def holdfast(self, *words: object, code: int = 0) -> str:
+        """Runs `holdfast`, asserts its exit code, and returns its standard output followed by its standard error."""
+        done = run_program([program("holdfast"), *words], TIMEOUT)
+        output: str = done.stdout + done.stderr
+        self.assertEqual(done.returncode, code, f"{words}\n{output}")
+        return output
+
+    def holdfast_json(self, *words: object) -> Any:
+        return json.loads(run_program([program("holdfast"), *words, "--json"], TIMEOUT, check=True).stdout)
+
+    def protection(self, *words: object, code: int = 0) -> str:
+        return self.holdfast("protection", *words, "--cluster", self.cluster.file, code=code)
+
+    def next_slot(self) -> int:
+        """Waits for the beginning of the next slot, and returns it."""
+        slot: int = self.chain.time.slot() + 1
+        self.chain.time.wait_slot(slot)
+        return slot
+
+    def next_epoch(self) -> int:
+        """Does not wait."""
+        return int(self.chain.time.epoch_of(self.chain.time.slot())) + 1
+
+    def slots_of(self, epoch: int) -> range:
+        return range(self.chain.time.first_slot(epoch), self.chain.time.first_slot(epoch + 1))
+
+    def after(self, slot: int) -> Score:
+        """Waits until the attestations of a slot can be in a block, and returns their score."""
+        self.chain.time.wait_slot(slot + SETTLE_SLOTS, 0.6)
+        score: Score = self.chain.slot_totals(slot)
+        return score
+
+    def attested(self, epoch: int) -> set[int]:
+        """Waits until an epoch is over, and returns the validators whose attestations arrived."""
+        found = set()
+        for slot in self.slots_of(epoch):
+            self.after(slot)
+            found |= {item["validator"] for item in self.chain.received(slot)["received"]}
+        return found
+
+    def head_fee_recipient(self) -> str | None:
+        """None before the first block."""
+        block = http_json.get_or_none(self.chain.nodes[0] + "/eth/v2/beacon/blocks/head")
+        return block["data"]["message"]["body"]["execution_payload"]["fee_recipient"] if block else None
+
+    def assert_all_right(self, slots: Iterable[int], message: str = "", by: Instance | None = None) -> None:
+        """Every attestation of these slots is in the chain with the right source, target and head. A failure shows the log of `by`,
+        or else of the primary."""
+        for slot in slots:  # in order, because the chain forgets the slots of older epochs
+            total = self.after(slot)
+            self.assertGreater(total.due, 0)
+            if not total.perfect():
+                self.fail(f"{message} slot {slot}: {total.figures()}\n{self.chain.missed(slot)}\n{(by or self.primary).process.last_lines(20)}")
+
+    def assert_all_done(self, slots: Sequence[int], kinds: Iterable[str] = KINDS, message: str = "") -> None:
+        """Every duty of these slots was performed correctly, and each of `kinds` was due at least once."""
+        self.chain.time.wait_slot(slots[-1] + SETTLE_SLOTS, 0.1)
+        found = self.chain.kinds(slots)
+        lacking = [f"no {kind} was due" for kind in sorted(set(kinds) - found.keys())]
+        lacking += [f"{kind}: {duties.figures()}, missed {duties.missed[:5]}" for kind, duties in found.items() if not duties.perfect()]
+        for slot in slots:
+            total = self.chain.slot_totals(slot)
+            if total.due and not total.perfect():
+                lacking.append(f"slot {slot}: {total.figures()} {self.chain.missed(slot)[:3]}")
+        if lacking:
+            self.fail(f"{message} slots {slots[0]} to {slots[-1]}: {lacking}\n{self.primary.process.last_lines(30)}")
+
+
+class AllDutiesTest(RigTest):
+    """Every slot's proposer is one of our validators."""
+
+    makes: Sequence[str] = ("lighthouse", "prysm", "nimbus")
+    proposals_of_ours = 1
+    primary_options: Sequence[object] = ("--fee-recipient", FEE_RECIPIENT)

@@ -1,0 +1,30 @@
+// holdfast-host ORIGIN SEED: runs programs in virtual time for a test script. ORIGIN is the initial Unix time in seconds.
+// Each line of standard input is a command in JSON (host.hpp), and each line of standard output is a reply.
+#include <cstdio>
+#include <iostream>
+#include <memory>
+#include <string>
+
+#include "tests/world/host/host.hpp"
+
+int main(int argc, char** argv) {
+    using namespace holdfast;
+    if (argc != 3) {
+        std::fputs("usage: holdfast-host ORIGIN SEED\n", stderr);
+        return 2;
+    }
+    world::System& system =
+        world::System::create(WallTime{std::chrono::seconds{std::stoll(argv[1])}}, {}, std::stoull(argv[2]));
+    // Never destroyed, like the System whose processes refer to it.
+    static world::Host& host = *new world::Host{system};  // NOLINT(cppcoreguidelines-avoid-non-const-global-variables)
+    const std::unique_ptr<Json::CharReader> reader{Json::CharReaderBuilder{}.newCharReader()};
+    Json::StreamWriterBuilder writer;
+    writer["indentation"] = "";
+    for (std::string line; std::getline(std::cin, line);) {
+        Json::Value command;
+        if (!reader->parse(line.data(), line.data() + line.size(), &command, nullptr)) return 2;
+        const std::string reply = Json::writeString(writer, host.execute(command));
+        std::cout << reply << std::endl;
+    }
+    return 0;
+}
