@@ -74,11 +74,13 @@ private:
     net::HttpServerOptions options_;
     net::HttpHandler handler_;
     std::unique_ptr<TaskGroup> tasks_;  // null after close()
+    Executor listening_;                // keeps the loop running, as a pending accept does
     std::uint16_t port_{0};
     std::string socket_path_;
     bool stopping_{false};
     Notifier served_;
 
+    void start_listening(const std::tuple<std::size_t, std::uint16_t, std::string>& address);
     void stop_listening();
     Task<void> serve(std::shared_ptr<Exchange> exchange, std::shared_ptr<SimulatedServer> keep_alive);
 };

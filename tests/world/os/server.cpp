@@ -62,7 +62,7 @@ Result<void> SimulatedServer::listen(const std::string& address, std::uint16_t p
     });
     if (used)
         return failure(ErrorCode::kIo, "cannot listen on " + address + ":" + std::to_string(port) + ": address already in use");
-    network_.listeners[{machine, port, address}] = shared_from_this();
+    start_listening({machine, port, address});
     port_ = port;
     return success();
 }
@@ -77,7 +77,7 @@ Result<void> SimulatedServer::listen_unix(const std::string& path) {
     if (::mknod(path.c_str(), S_IFSOCK | S_IRUSR | S_IWUSR, 0) != 0) {
         return failure(ErrorCode::kIo, cannot + std::generic_category().message(errno));
     }
-    network_.listeners[{0, 0, path}] = shared_from_this();
+    start_listening({0, 0, path});
     socket_path_ = path;
     return success();
 }
@@ -89,7 +89,13 @@ Result<void> SimulatedServer::reload_tls() {
     return success();
 }
 
+void SimulatedServer::start_listening(const Network::Impl::Address& address) {
+    network_.listeners[address] = shared_from_this();
+    listening_ = boost::asio::require(loop_->io()->get_executor(), boost::asio::execution::outstanding_work_t::tracked);
+}
+
 void SimulatedServer::stop_listening() {
+    listening_ = {};
     stopping_ = true;
     port_ = 0;
     std::erase_if(network_.listeners, [this](const auto& listener) { return listener.second.get() == this; });
