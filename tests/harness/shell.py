@@ -9,8 +9,9 @@ from . import clock, simulation
 from .processes import ProcessError
 
 # Each function sends one line: the shell's pid, its directory and the command. The reply is an exit code and a value.
+# Descriptors 200 and 201 are the command's output streams, because 1 is redirected while the line is sent.
 _FUNCTIONS = """
-_call() { local code; { printf '%s\\0' $BASHPID "$PWD" "$@"; echo; } >&$_requests; read -r code _value <&$_replies; return $code; }
+_call() { local code; { printf '%s\\0' $BASHPID "$PWD" "$@"; echo; } >&$_requests; read -r code _value <&$_replies; return $code; } 200>&1 201>&2
 date() { _call date "$@"; echo $_value; }
 for _name in holdfast holdfast-{sim,protector,primary,secondary,signer} sleep kill wait; do
   eval "$_name() { _call $_name \\"\\$@\\"; }"
@@ -74,7 +75,7 @@ class Shell:
             case ["wait", job]:
                 return self._jobs[int(job)].wait(left), 0
             case _:
-                child = self._simulation.start([word for word in argv if word != "&"], f"/proc/{pid}/fd/1", f"/proc/{pid}/fd/2", cwd=directory)
+                child = self._simulation.start([word for word in argv if word != "&"], f"/proc/{pid}/fd/200", f"/proc/{pid}/fd/201", cwd=directory)
                 if argv[-1] != "&":
                     return child.wait(left), 0
                 self._jobs.append(child)
