@@ -4,6 +4,8 @@
 #include <utility>
 #include <vector>
 
+#include "healthcheck/failover_rule.hpp"
+
 namespace holdfast::healthcheck {
 
 namespace {
@@ -55,17 +57,17 @@ bool on_different_branches(const HeadList& one, const HeadList& other) {
 // `other`: "the primary" or "the secondary". The first difference decides, so that at most one of the two is better.
 Advantage find_advantage(const Performance& one, const Performance& two, bool two_is_behind, const std::string& other) {
     const HeadList& heads = one.progress.heads;
-    if (two_is_behind) {
+    if (two_is_behind && in_force(FailoverRule::kLaggingHeadMovesDuty)) {
         return {Advantage::Kind::kHead, "the beacon nodes of " + other + " are at slot " +
                                             to_string(network_head(two.progress.heads).slot) + ", and the chain is at slot " +
                                             to_string(heads.front().slot)};
     }
     if (one.progress.signable_keys < two.progress.signable_keys) return {};
-    if (one.progress.signable_keys > two.progress.signable_keys) {
+    if (one.progress.signable_keys > two.progress.signable_keys && in_force(FailoverRule::kFewerKeysMoveDuty)) {
         return {Advantage::Kind::kKeys, other + " can sign for only " + std::to_string(two.progress.signable_keys) + " of " +
                                             std::to_string(one.progress.signable_keys) + " keys"};
     }
-    if (!one.impaired.empty() || two.impaired.empty()) return {};
+    if (!one.impaired.empty() || two.impaired.empty() || !in_force(FailoverRule::kImpairmentMovesDuty)) return {};
     return {Advantage::Kind::kNotImpaired, other + " is degraded: " + two.impaired};
 }
 
@@ -103,7 +105,10 @@ void Comparer::track_conflict(const validator::Progress& ours, const std::option
     if (peer_head_ && ours.verified == peer_head_->root) conflict_since_.reset();
     if (!peer_head_ || ours.heads.empty()) return;
     const auto [older, newer] = std::minmax(peer_head_->slot, network_head(ours.heads).slot);
-    if (older + kRivalBranchEpochs * slots_per_epoch < newer) conflict_since_.reset();
+    if (older + kRivalBranchEpochs * slots_per_epoch < newer && conflict_since_ &&
+        in_force(FailoverRule::kRivalBranchExpires)) {
+        conflict_since_.reset();
+    }
 }
 
 Advantage Comparer::hold(Advantage found, Held& held, Duration slot, SteadyTime now) {
@@ -111,7 +116,8 @@ Advantage Comparer::hold(Advantage found, Held& held, Duration slot, SteadyTime 
     // Three missing blocks are already two slots of evidence.
     Duration needed = found.kind == Advantage::Kind::kHead ? std::max(slot / 4, kHeadSkew) : std::max(slot, kAdvantageHoldMin);
     if (found.kind == Advantage::Kind::kNotImpaired) needed = kImpairedSlots * slot;
-    return now - held.since >= needed ? std::move(found) : Advantage{};
+    const bool too_short = found.exists() && now - held.since < needed && in_force(FailoverRule::kAdvantageMustLast);
+    return too_short ? Advantage{} : std::move(found);
 }
 
 Comparison Comparer::compare(const Performance& ours, const std::optional<Performance>& peer, Duration slot,
@@ -123,7 +129,8 @@ Comparison Comparer::compare(const Performance& ours, const std::optional<Perfor
     const HeadList& here = ours.progress.heads;
     track_conflict(ours.progress, peer, slots_per_epoch, now);
     if (conflict_since_) result.unknown_head = peer_head_;
-    result.diverged = conflict_since_ || ours.disputed || (peer && peer->disputed);
+    result.diverged =
+        (conflict_since_ || ours.disputed || (peer && peer->disputed)) && in_force(FailoverRule::kDivergenceMovesNoDuty);
     // A conflict that was confirmed does not end when the primary goes down.
     if (!conflict_since_) conflict_.clear();
     if (peer && conflict_since_ && conflict_.empty() && now - *conflict_since_ >= kConflictSlots * slot) {

@@ -1,5 +1,7 @@
 #include "healthcheck/drain.hpp"
 
+#include "healthcheck/failover_rule.hpp"
+
 namespace holdfast::healthcheck {
 
 namespace {

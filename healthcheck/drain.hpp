@@ -5,7 +5,6 @@
 #include <optional>
 #include <string>
 
-#include "healthcheck/failover_rule.hpp"
 #include "shared/base/types.hpp"
 
 namespace holdfast::healthcheck {

@@ -1,9 +1,9 @@
-// Every single rule of the failover, by name. In the programs in_force() is always true and vanishes. The mutation tests
-// compile the same sources once more with HOLDFAST_MUTATION_TEST, where one rule at a time can be taken out: the simulation
-// must then fail (tests/simulation/pair).
+// The rules that move duty between the instances. Mutation tests switch them off: see shared/base/rule_switch.hpp.
 #pragma once
 
 #include <cstdint>
+
+#include "shared/base/rule_switch.hpp"
 
 namespace holdfast::healthcheck {
 
@@ -36,17 +36,16 @@ enum class FailoverRule : std::uint8_t {
     // drain
     kDrainWaitsForDuties,
     kDrainWaitsForProposal,
-    kLast = kDrainWaitsForProposal,
+    // comparison and outcome
+    kLaggingHeadMovesDuty,
+    kFewerKeysMoveDuty,
+    kImpairmentMovesDuty,
+    kAdvantageMustLast,
+    kDivergenceMovesNoDuty,
+    kRivalBranchExpires,
+    kPoorOutcomeStartsTrial,
+    kTrialsBackOff,
+    kLast = kTrialsBackOff,
 };
-
-#ifdef HOLDFAST_MUTATION_TEST
-inline FailoverRule& failover_rule_taken_out() {
-    static thread_local FailoverRule rule = FailoverRule::kNone;
-    return rule;
-}
-[[nodiscard]] inline bool in_force(FailoverRule rule) { return rule != failover_rule_taken_out(); }
-#else
-[[nodiscard]] constexpr bool in_force(FailoverRule) { return true; }
-#endif
 
 }  // namespace holdfast::healthcheck

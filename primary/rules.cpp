@@ -12,7 +12,6 @@ namespace holdfast::primary {
 using healthcheck::Action;
 using healthcheck::Command;
 using healthcheck::FailoverRule;
-using healthcheck::in_force;
 using healthcheck::Readiness;
 using healthcheck::Sight;
 using healthcheck::Transition;

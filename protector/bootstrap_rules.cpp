@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "shared/protection/bound.hpp"
+#include "shared/protection/rules.hpp"
 
 namespace holdfast::protector {
 
@@ -44,7 +45,7 @@ bool shows_history(const protection::StatusAnswer& status) {
 protection::RejoinPlan new_database_plan(const protection::ChainIdentity& chain, WallTime now) {
     protection::RejoinPlan plan;
     plan.position = {1, 0};
-    plan.bound = protection::bound_at(chain, now);
+    if (in_force(protection::Rule::kNewDatabaseBounded)) plan.bound = protection::bound_at(chain, now);
     return plan;
 }
 

@@ -5,8 +5,11 @@
 #include "shared/protection/bound.hpp"
 #include "shared/protection/quorum_overlap.hpp"
 #include "shared/protection/rejoin.hpp"
+#include "shared/protection/rules.hpp"
 
 namespace holdfast::protector {
+
+using protection::Rule;
 
 namespace {
 
@@ -20,7 +23,7 @@ Continuity::Continuity(const protection::Cluster& cluster, std::optional<WallTim
       chain_{cluster.chain},
       gap_max_{static_cast<std::int64_t>(cluster.chain.slots_per_epoch) * cluster.chain.slot_duration + kTimestampSlack},
       needed_{protection::blocking_set_size(cluster.members.size(), cluster.quorum)},
-      start_unconfirmed_{alive.has_value() && cluster.members.size() > 1} {
+      start_unconfirmed_{alive.has_value() && cluster.members.size() > 1 && in_force(Rule::kUnconfirmedStartBounded)} {
     if (start_unconfirmed_) noticed_ = started;
     if (alive) alive_ = Moment{*alive, started};
 }
@@ -32,7 +35,7 @@ void Continuity::update(WallTime now, SteadyTime steady) {
         if (!behind_since_) behind_since_ = steady;
         if (steady - *behind_since_ < gap_max_) return;
     }
-    if ((start_unconfirmed_ || now > expected + gap_max_) && !vouched_) {
+    if ((start_unconfirmed_ || (now > expected + gap_max_ && in_force(Rule::kGapBounded))) && !vouched_) {
         if (!noticed_) noticed_ = steady;
         behind_since_.reset();
         return;
@@ -75,7 +78,7 @@ protection::Bound Continuity::pending(WallTime now, SteadyTime steady) const {
 
 void Continuity::vouched_by(const std::string& member, const protection::Bound& its_bound) {
     if (!interrupted()) return;
-    inherited_ = std::max(inherited_, its_bound);
+    if (its_bound > inherited_ && in_force(Rule::kPeerBoundInherited)) inherited_ = its_bound;
     vouchers_.insert(member);
     vouched_ = vouched_ || vouchers_.size() >= needed_;
 }

@@ -15,6 +15,7 @@
 #include "shared/protection/error_message.hpp"
 #include "shared/protection/interchange.hpp"
 #include "shared/protection/quorum_tally.hpp"
+#include "shared/protection/rules.hpp"
 
 namespace holdfast::protector {
 
@@ -112,7 +113,9 @@ Result<void> Daemon::start(std::optional<protection::RejoinPlan> plan) {
     StoreOptions store;
     store.directory = options_.data_directory;
     store.identity = identity();
-    if (rejoining_) store.identity.before = rejoining_->before();
+    if (rejoining_ && rejoining_->before() && in_force(protection::Rule::kRejoinAfterChange)) {
+        store.identity.before = rejoining_->before();
+    }
     store.start = plan ? Start::kRejoin : options_.start;
     store.rejoin = std::move(plan);
     store.change_cluster = options_.change_cluster;

@@ -13,7 +13,6 @@ using protection::AttestationMark;
 using protection::BlockMark;
 using protection::Bound;
 using protection::Fence;
-using protection::in_force;
 using protection::KeyIndex;
 using protection::Outcome;
 using protection::Reason;

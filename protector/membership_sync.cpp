@@ -5,6 +5,7 @@
 #include "protector/member_call.hpp"
 #include "shared/base/log.hpp"
 #include "shared/protection/messages.hpp"
+#include "shared/protection/rules.hpp"
 #include "shared/protection/wire.hpp"
 
 namespace holdfast::protector {
@@ -57,6 +58,7 @@ Task<void> MembershipSync::fetch_records(protection::ClusterMember member) {
     }
     Command bound = FloorCommand{{}, false, records.value().bound};
     co_await dependencies_.store.apply(std::move(bound));
+    if (!in_force(protection::Rule::kChangeTakesRecords)) records.value().entries.clear();
     Command merge = ImportCommand{std::move(records.value().entries), false, records.value().tenure};
     co_await dependencies_.store.apply(std::move(merge));
     co_await dependencies_.membership.on_told(member.name, stage);

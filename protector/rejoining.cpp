@@ -11,6 +11,7 @@
 #include "shared/base/systemd.hpp"
 #include "shared/protection/messages.hpp"
 #include "shared/protection/replacement.hpp"
+#include "shared/protection/rules.hpp"
 #include "shared/protection/wire.hpp"
 
 namespace holdfast::protector {
@@ -101,6 +102,7 @@ Rejoining::Rejoining(Clock& clock, net::HttpClient& http, protection::Cluster cl
 
 Task<void> Rejoining::wait_for_requests_in_flight() {
     if (cluster_.members.size() == 1) co_return;  // run() will refuse
+    if (!in_force(protection::Rule::kRejoinWaits)) co_return;
     const Duration wait = 2 * cluster_.chain.slot_duration;
     detail_ = "approvals given before the database was lost must expire first, which takes " + format_duration(wait);
     log_warn("Waiting to rejoin: {}", detail_);

@@ -2,10 +2,13 @@
 
 #include <algorithm>
 
+#include "healthcheck/failover_rule.hpp"
+
 namespace holdfast::secondary {
 
 using healthcheck::Advantage;
 using healthcheck::Comparison;
+using healthcheck::FailoverRule;
 
 namespace {
 
@@ -33,7 +36,8 @@ std::optional<OutcomeRules::Move> OutcomeRules::take_over(const Comparison& comp
     const Advantage& better = comparison.ours_is_better;
     if (better.kind == Advantage::Kind::kHead) return Move{Move::Cause::kHead, better.why};
     if (!comparison.we_lose.empty()) return std::nullopt;
-    if (!comparison.peer_loses.empty() && !comparison.we_are_behind && now >= next_trial_) {
+    if (!comparison.peer_loses.empty() && !comparison.we_are_behind && now >= next_trial_ &&
+        in_force(FailoverRule::kPoorOutcomeStartsTrial)) {
         return Move{Move::Cause::kTrial, "the primary is missing duties: " + comparison.peer_loses};
     }
     if (better.exists() && !we_failed_ && !impairment_accepted_) return Move{Move::Cause::kOther, better.why};
@@ -49,7 +53,8 @@ std::optional<OutcomeRules::Move> OutcomeRules::hand_back(const Comparison& comp
     const Advantage& better = comparison.peer_is_better;
     if (better.kind == Advantage::Kind::kHead) return Move{Move::Cause::kHead, better.why};
     if (!comparison.peer_loses.empty()) return std::nullopt;
-    if (!comparison.we_lose.empty() && !comparison.peer_is_behind && now >= next_trial_) {
+    if (!comparison.we_lose.empty() && !comparison.peer_is_behind && now >= next_trial_ &&
+        in_force(FailoverRule::kPoorOutcomeStartsTrial)) {
         return Move{Move::Cause::kTrial, "the secondary is missing duties: " + comparison.we_lose};
     }
     // An impaired secondary waits for the ordinary failback.
@@ -72,7 +77,7 @@ void OutcomeRules::on_handed_back(const std::optional<Move>& move, SteadyTime no
 }
 
 void OutcomeRules::count_trial(SteadyTime now) {
-    if (++trials_ < kFreeTrials) return;
+    if (++trials_ < kFreeTrials || !in_force(FailoverRule::kTrialsBackOff)) return;
     const Duration longest = std::max(times_.failback_after_max, kTrialPauseMin);
     Duration pause = std::max(times_.failback_after, kTrialPauseMin);
     for (std::uint32_t trial = kFreeTrials; trial <= trials_ && pause < longest; ++trial) pause *= 2;

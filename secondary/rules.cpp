@@ -11,7 +11,6 @@ namespace holdfast::secondary {
 using healthcheck::Action;
 using healthcheck::Command;
 using healthcheck::FailoverRule;
-using healthcheck::in_force;
 using healthcheck::Poll;
 using healthcheck::Readiness;
 using healthcheck::Sight;

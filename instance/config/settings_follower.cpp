@@ -13,6 +13,7 @@
 #include "shared/ethereum/hash.hpp"
 #include "shared/net/url.hpp"
 #include "shared/signing/fee_recipient_file.hpp"
+#include "shared/signing/safety_rule.hpp"
 
 namespace holdfast::instance {
 
@@ -163,7 +164,7 @@ Task<Result<void>> SettingsFollower::load_source(Source& source) {
     const SteadyTime give_up = clock_.steady() + (settings_.check ? Duration{} : kFirstReadWait);
     for (;;) {
         const Result<void> updated = co_await update(source);
-        if (!source.applied && !settings_.data_dir.empty()) {
+        if (!source.applied && !settings_.data_dir.empty() && in_force(SafetyRule::kLastValidSettingsApply)) {
             std::string path = duties::last_good_path(settings_.data_dir, source.location);
             const Result<Version> copy = co_await read(std::move(path));
             if (copy) {

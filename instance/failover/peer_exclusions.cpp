@@ -12,6 +12,7 @@
 #include "shared/base/json_writer.hpp"
 #include "shared/base/log.hpp"
 #include "shared/ethereum/hash.hpp"
+#include "shared/signing/safety_rule.hpp"
 
 namespace holdfast::instance {
 
@@ -94,7 +95,8 @@ void PeerExclusions::update(healthcheck::Configuration& configuration) {
 Task<Result<void>> PeerExclusions::take(std::string json) {
     Result<duties::ExcludedKeys> keys = parse_excluded_keys(json);
     if (!keys) co_return keys.error();
-    if (keys.value() == settings_.registry.peer_exclusions()) co_return success();
+    if (keys.value() == settings_.registry.peer_exclusions() || !in_force(SafetyRule::kPeerExclusionsApply))
+        co_return success();
     log_info("The other instance has {} disabled and {} deleted keys; they do not sign here either",
              keys.value().disabled.size(), keys.value().deleted.size());
     auto write = [path = path_, text = render_excluded_keys(keys.value())] {

@@ -1,9 +1,10 @@
-// Consensus rules whose necessity only a whole cluster can show; unit tests cover the rules for single messages. In shipped
-// programs in_force() is always true and is optimized away. The mutation test (tests/simulation/qbft) compiles the same sources
-// with HOLDFAST_MUTATION_TEST and disables one rule at a time: the simulation must then fail.
+// Consensus rules whose necessity only a whole cluster can show; unit tests cover the rules for single messages. The mutation
+// test (tests/simulation/qbft) switches them off: see shared/base/rule_switch.hpp.
 #pragma once
 
 #include <cstdint>
+
+#include "shared/base/rule_switch.hpp"
 
 namespace holdfast::distributed {
 
@@ -29,15 +30,5 @@ enum class Rule : std::uint8_t {
     kShareAfterRecord,
     kLast = kShareAfterRecord,
 };
-
-#ifdef HOLDFAST_MUTATION_TEST
-inline Rule& rule_taken_out() {
-    static thread_local Rule rule = Rule::kNone;
-    return rule;
-}
-[[nodiscard]] inline bool in_force(Rule rule) { return rule != rule_taken_out(); }
-#else
-[[nodiscard]] constexpr bool in_force(Rule) { return true; }
-#endif
 
 }  // namespace holdfast::distributed

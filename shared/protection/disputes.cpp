@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "shared/protection/rules.hpp"
+
 namespace holdfast::protection {
 
 const char* to_string(Dispute::State state) {
@@ -64,7 +66,7 @@ const Dispute* Disputes::of(const std::string& witness) const {
 const Dispute* Disputes::blocking(Epoch target) const {
     const auto found =
         std::ranges::find_if(records_, [target](const Dispute& one) { return one.open() && one.epoch() <= target; });
-    return found == records_.end() ? nullptr : &*found;
+    return found == records_.end() || !in_force(Rule::kDisputeBlocksAttestations) ? nullptr : &*found;
 }
 
 const Dispute* Disputes::resolved_against(const ethereum::Checkpoint& target) const {

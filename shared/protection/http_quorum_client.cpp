@@ -11,6 +11,7 @@
 #include "shared/protection/approval_issuer.hpp"
 #include "shared/protection/key_index.hpp"
 #include "shared/protection/quorum_tally.hpp"
+#include "shared/protection/rules.hpp"
 #include "shared/protection/wire.hpp"
 
 namespace holdfast::protection {
@@ -160,7 +161,8 @@ Task<Decision> HttpQuorumClient::ask(std::shared_ptr<Round> round, std::string p
     for (std::size_t i = 0; i < members_.size(); ++i) {
         requests_.spawn("ask protector " + members_[i]->status().name, ask_one(members_[i], i, round, path, body, deadline));
     }
-    co_await wait(round, std::min(deadline, round->counted_until));
+    if (round->counted_until < deadline && in_force(Rule::kLateResponseIgnored)) deadline = round->counted_until;
+    co_await wait(round, deadline);
     co_return conclude(*round);
 }
 
@@ -169,7 +171,9 @@ Task<void> HttpQuorumClient::ask_one(MemberPtr member, std::size_t index, std::s
     const std::size_t count = round->keys.size();
     auto result = co_await member->verdicts(std::move(path), std::move(body), round->request_id, count, deadline);
     const bool too_late = clock_.steady() >= round->counted_until || clock_.now() >= round->counted_until_wall;
-    if (too_late) result = failure(ErrorCode::kTimeout, "the response arrived more than a slot after the request");
+    if (too_late && in_force(Rule::kLateResponseIgnored)) {
+        result = failure(ErrorCode::kTimeout, "the response arrived more than a slot after the request");
+    }
     const std::string why_not = result ? std::string{} : result.error().message;
     round->on_result(index, why_not, std::move(result));
 }

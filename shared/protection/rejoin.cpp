@@ -128,7 +128,9 @@ Result<RejoinPlan> plan_rejoin(const std::vector<MemberRecords>& answers, std::s
     RejoinPlan plan;
     plan.entries = merge_entries(usable);
     plan.floor = make_floor(usable, now, slots_per_epoch);
-    for (const MemberRecords* answer : usable) plan.bound = std::max(plan.bound, answer->bound);
+    for (const MemberRecords* answer : usable) {
+        if (answer->bound > plan.bound && in_force(Rule::kRejoinTakesBound)) plan.bound = answer->bound;
+    }
     std::uint64_t incarnation = 1;
     std::vector<Tenure> tenures;
     for (const MemberRecords& answer : answers) {

@@ -1,9 +1,9 @@
-// Every single rule that keeps the quorum safe or alive, by name. In the programs in_force() is always true and vanishes. The
-// mutation tests compile the same sources once more with HOLDFAST_MUTATION_TEST, where one rule at a time can be taken out: the
-// simulation must then fail (tests/simulation). There is no such switch in anything that is shipped.
+// The rules that keep the quorum safe and available. Mutation tests switch them off: see shared/base/rule_switch.hpp.
 #pragma once
 
 #include <cstdint>
+
+#include "shared/base/rule_switch.hpp"
 
 namespace holdfast::protection {
 
@@ -30,6 +30,7 @@ enum class Rule : std::uint8_t {
     kQuorumOverHalf,
     kQuorumCounted,
     kMemberCountsOnce,
+    kLateResponseIgnored,  // more than a slot after the request
     // adoption
     kAdoptionReadsQuorum,
     kAdoptionTakesRecorded,
@@ -39,6 +40,7 @@ enum class Rule : std::uint8_t {
     kRejoinSetsFloor,
     kRejoinIgnoresRejoining,
     kRejoinChecksClock,
+    kRejoinWaits,  // two slots, for requests in flight
     kStaleRefuses,
     // changes of members
     kChangeOverlaps,
@@ -55,17 +57,14 @@ enum class Rule : std::uint8_t {
     kImportSetsBound,
     kLiftSetsBound,
     kNewKeyBounded,
-    kLast = kNewKeyBounded,
+    kNewDatabaseBounded,
+    kUnconfirmedStartBounded,
+    kGapBounded,
+    kPeerBoundInherited,
+    kRejoinTakesBound,
+    // disputes
+    kDisputeBlocksAttestations,
+    kLast = kDisputeBlocksAttestations,
 };
-
-#ifdef HOLDFAST_MUTATION_TEST
-inline Rule& rule_taken_out() {
-    static thread_local Rule rule = Rule::kNone;
-    return rule;
-}
-[[nodiscard]] inline bool in_force(Rule rule) { return rule != rule_taken_out(); }
-#else
-[[nodiscard]] constexpr bool in_force(Rule) { return true; }
-#endif
 
 }  // namespace holdfast::protection

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <iterator>
 
+#include "shared/signing/safety_rule.hpp"
+
 namespace holdfast::validator {
 
 namespace {
@@ -15,7 +17,7 @@ constexpr Epoch kFirstToWatch{2};
 void Doppelganger::add(const std::vector<PublicKey>& keys, Epoch now) {
     for (const PublicKey& key : keys) {
         if (cleared_.contains(key) || watched_.contains(key)) continue;
-        if (now < kFirstToWatch) {
+        if (now < kFirstToWatch || !in_force(SafetyRule::kImportWaits)) {
             cleared_.emplace(key, now);
         } else {
             watched_.emplace(key, now);
@@ -91,6 +93,7 @@ std::size_t Doppelganger::expire_all(Epoch now) {
 }
 
 std::size_t Doppelganger::watch_again(const std::vector<PublicKey>& keys, Epoch now) {
+    if (keys.empty() || !in_force(SafetyRule::kClearanceExpires)) return 0;
     for (const PublicKey& key : keys) {
         cleared_.erase(key);
         watched_.emplace(key, now);
@@ -126,7 +129,7 @@ Doppelganger::Change Doppelganger::on_round(const Round& round) {
     for (const auto& [key, since] : watched_) {
         std::optional<Epoch> seen;
         for (const auto& [epoch, live] : round.live) {
-            if (epoch > since && live.contains(key)) seen = epoch;
+            if (epoch > since && live.contains(key) && in_force(SafetyRule::kLivenessRestartsWait)) seen = epoch;
         }
         if (seen) {
             change.found.emplace(key, *seen);

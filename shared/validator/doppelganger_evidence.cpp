@@ -3,6 +3,7 @@
 
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
+#include "shared/signing/safety_rule.hpp"
 #include "shared/validator/doppelganger_watch.hpp"
 
 namespace holdfast::validator {
@@ -142,7 +143,7 @@ Task<bool> DoppelgangerWatch::clear_by_blocks(Candidates candidates, SteadyTime 
     }
 
     const std::uint64_t doubts = doubts_;
-    if (after_gap || !keys.empty()) {
+    if ((after_gap || !keys.empty()) && in_force(SafetyRule::kRestartSearchesBlocks)) {
         const std::size_t enough = after_gap ? options_.threshold : 1;
         const Result<ForeignMessages> messages = co_await foreign_->search(std::move(request), keys, enough, deadline);
         if (!messages) co_return false;
@@ -229,7 +230,7 @@ Task<void> DoppelgangerWatch::monitor(const duties::DutyBook& duties) {
             return one.slot + 2 * nodes_.spec().slots_per_epoch() < now ||
                    !is_searched(sought_keys_.at(one.validator), one.slot);
         });
-        if (open.empty()) continue;
+        if (open.empty() || !in_force(SafetyRule::kSearchWhileSigning)) continue;
 
         std::vector<Sightings> seen(1);
         seen.front().found = open;
@@ -297,10 +298,12 @@ void DoppelgangerWatch::on_foreign(const ForeignMessages& messages) {
         const bool permitted = (signed_here || established(key)) && !halts_.halted_before(key, message.first);
         std::string evidence = "the chain has a message of validator " + to_hex(key) + " for slot " + to_string(message.last) +
                                " that the protectors have no record of";
-        if (message.proving_nodes < std::min(kNodesToHalt, nodes_.size())) {
+        const bool too_few_nodes = message.proving_nodes < std::min(kNodesToHalt, nodes_.size());
+        if ((too_few_nodes && in_force(SafetyRule::kProofNeedsTwoNodes)) || !in_force(SafetyRule::kProofHalts)) {
+            if (!in_force(SafetyRule::kWeakEvidenceWaits)) continue;
             if (permitted && !rule_.found().contains(key)) doubt_all(std::move(evidence));
             rule_.on_found(key, epoch, now);
-        } else if (permitted) {
+        } else if (permitted ? in_force(SafetyRule::kProofHaltsInstallation) : !in_force(SafetyRule::kOtherKeyHaltsAlone)) {
             log_error("Doppelganger detection: halting all keys, because another client signs with them");
             const protection::HaltId id = protection::make_halt_id(Reason::kSecondSigner, "all " + evidence);
             halts_.halt_installation(id, Reason::kSecondSigner, std::move(evidence));

@@ -8,6 +8,7 @@
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
 #include "shared/protection/halt_messages.hpp"
+#include "shared/signing/safety_rule.hpp"
 
 namespace holdfast::validator {
 
@@ -46,7 +47,7 @@ HaltWatch::HaltWatch(Clock& clock, protection::QuorumClient& quorum, ethereum::C
       disk_{file_.empty() ? 0 : options.disk_threads} {}
 
 Task<void> HaltWatch::begin(SteadyTime deadline) {
-    if (!file_.empty()) co_await load();
+    if (!file_.empty() && in_force(SafetyRule::kInstanceStoresHalts)) co_await load();
     co_await exchange(deadline);
 }
 

@@ -7,13 +7,15 @@
 
 #include "shared/base/log.hpp"
 #include "shared/beacon/consensus_clients.hpp"
+#include "shared/signing/safety_rule.hpp"
 
 namespace holdfast::validator {
 
 // A node that is stuck or syncing sees no attestations, whatever it says about itself.
 bool NodeLiveness::has_followed(const beacon::NodeState& node, Epoch epoch) const {
     const std::uint64_t quarter = std::max<std::uint64_t>(1, nodes_.spec().slots_per_epoch() / 4);
-    return !node.syncing && node.head_slot + quarter >= nodes_.spec().first_slot(epoch + 1);
+    const bool reached = node.head_slot + quarter >= nodes_.spec().first_slot(epoch + 1);
+    return !node.syncing && (reached || !in_force(SafetyRule::kSilenceNeedsCurrentHead));
 }
 
 bool NodeLiveness::followed(Epoch epoch) const {

@@ -5,6 +5,7 @@
 
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
+#include "shared/signing/safety_rule.hpp"
 #include "shared/validator/signature_records.hpp"
 
 namespace holdfast::validator {
@@ -74,7 +75,8 @@ void SlashingRule::conclude(const PublicKey& key, Change& change) {
     const Suspicion& suspicion = suspected_.at(key);
     std::set<std::size_t> reporting = suspicion.events;
     reporting.insert(suspicion.slashed.begin(), suspicion.slashed.end());
-    if (reporting.size() < std::min(kReportsNeeded, nodes_)) return;
+    if (reporting.empty()) return;
+    if (reporting.size() < std::min(kReportsNeeded, nodes_) && in_force(SafetyRule::kSlashingNeedsTwoNodes)) return;
     suspected_.erase(key);
     confirmed_.insert(key);
     change.confirmed.push_back(key);
@@ -187,7 +189,7 @@ void SlashingDetection::apply(const SlashingRule::Change& change, const std::str
 // A key that is new, halted, or known to be slashed says nothing about the other keys.
 bool SlashingDetection::halts_all(const PublicKey& key, const Report& report) const {
     return options_.on_slashing == OnSlashing::kHaltAll && report.signed_here.value_or(false) && !halts_.halted(key) &&
-           !halts_.has(slashing_id(HaltWatch::Reason::kSlashed, key));
+           !halts_.has(slashing_id(HaltWatch::Reason::kSlashed, key)) && in_force(SafetyRule::kSlashingHaltsInstallation);
 }
 
 void SlashingDetection::halt_confirmed() {

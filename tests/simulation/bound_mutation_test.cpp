@@ -7,6 +7,7 @@
 
 #include "protector/ledger.hpp"
 #include "shared/protection/rules.hpp"
+#include "tests/simulation/disabled_rule.hpp"
 
 namespace holdfast::simulation {
 namespace {
@@ -81,10 +82,9 @@ TEST(MissingHistory, ExactlyThePossibleConflictsAreRefused) {
 TEST(MissingHistory, EachRuleIsNeeded) {
     for (const Rule rule : {Rule::kBoundLimitsTarget, Rule::kBoundLimitsSource, Rule::kBoundLimitsSlot, Rule::kImportSetsBound,
                             Rule::kLiftSetsBound, Rule::kNewKeyBounded}) {
-        protection::rule_taken_out() = rule;
+        const DisabledRule disabled{rule};
         EXPECT_GT(search().unsafe, 0) << static_cast<int>(rule);
     }
-    protection::rule_taken_out() = Rule::kNone;
 }
 
 }  // namespace

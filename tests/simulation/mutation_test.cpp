@@ -3,6 +3,7 @@
 
 #include "shared/protection/rules.hpp"
 #include "tests/simulation/campaign.hpp"
+#include "tests/simulation/disabled_rule.hpp"
 
 namespace holdfast::simulation {
 namespace {
@@ -10,14 +11,6 @@ namespace {
 using protection::Rule;
 
 constexpr std::uint64_t kWorldsMax = 1500;
-
-class TakenOut {
-public:
-    explicit TakenOut(Rule rule) { protection::rule_taken_out() = rule; }
-    TakenOut(const TakenOut&) = delete;
-    TakenOut& operator=(const TakenOut&) = delete;
-    ~TakenOut() { protection::rule_taken_out() = Rule::kNone; }
-};
 
 struct Mutation {
     Rule rule;
@@ -37,7 +30,7 @@ std::string find_failure(Story story) {
 }
 
 TEST_P(Mutations, AreCaught) {
-    const TakenOut out{GetParam().rule};
+    const DisabledRule out{GetParam().rule};
     const std::string failure = find_failure(GetParam().story);
     EXPECT_TRUE(failure.starts_with(GetParam().catch_by)) << "'" << failure << "'";
     RecordProperty("failure", failure);
@@ -67,8 +60,6 @@ INSTANTIATE_TEST_SUITE_P(
                     MUTATION(kChangeTakesRecords, kChanges, ""), MUTATION(kRejoinAfterChange, kChanges, "rejoin")),
     [](const testing::TestParamInfo<Mutation>& mutation) { return std::string{mutation.param.name}; });
 #undef MUTATION
-
-static_assert(static_cast<int>(Rule::kLast) == 39, "a new rule needs a line above, or in bound_mutation_test.cpp");
 
 TEST(Mutations, WithNone_NothingFails) {
     for (std::uint64_t seed = 1; seed <= 40; ++seed) EXPECT_EQ(run_world(make_setup(seed)).failure, "");

@@ -37,6 +37,7 @@ BANNED = [
     # Secret keys meet only blst's arithmetic unless the operator asks for the table.
     (r"\bMessageTable\b", r"^shared/ethereum/message_table\.|^shared/signing/prepared_message\.|^tests/|^bench/", "sign with bls_sign or LocalDoor"),
     (r"\bkUnauditedTable\b", r"^shared/signing/(arithmetic|prepared_message)\.hpp$|^tests/|^bench/", "pass the operator's option to arithmetic_for"),
+    (r"\brule_filter\b", r"^shared/base/rule_switch\.hpp$|^tests/", "call in_force: only tests switch a rule off"),
     # The temporary is destroyed before the first iteration, so the loop may silently do nothing.
     (r"\bfor \([^;]* : [^;{]*(?<!\.value\()\)\[[^\]]*\]\)", r"^$", "name the result of the call before looping over its element"),
 ]

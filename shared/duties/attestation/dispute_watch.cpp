@@ -4,6 +4,7 @@
 
 #include "shared/base/log.hpp"
 #include "shared/base/tick.hpp"
+#include "shared/signing/safety_rule.hpp"
 
 namespace holdfast::duties {
 
@@ -95,7 +96,7 @@ void DisputeWatch::on_agreement(const ethereum::Checkpoint& target) {
     std::vector<Dispute> resolved;
     for (const Dispute& dispute : disputes_.all()) {
         const bool ends = &dispute == own() ? awaits_agreement() : dispute.open() && dispute.agreed == target;
-        if (!ends) continue;
+        if (!ends || !in_force(SafetyRule::kAgreementEndsDispute)) continue;
         resolved.push_back(dispute);
         resolved.back().state = Dispute::State::kResolved;
         resolved.back().agreed = target;
@@ -126,7 +127,9 @@ Task<void> DisputeWatch::examine_disagreements() {
         std::erase_if(answers, [this](const NodeData& answer) { return !has_live_head(answer.node); });
         const std::uint64_t agreements = agreements_;
         const bool conflict = co_await conflicting(answers);
-        if (conflict && agreements == agreements_ && !awaits_agreement()) open(answers);
+        if (conflict && agreements == agreements_ && !awaits_agreement() && in_force(SafetyRule::kDisagreementOpensDispute)) {
+            open(answers);
+        }
     }
 }
 
@@ -144,7 +147,8 @@ Task<bool> DisputeWatch::conflicting(std::vector<NodeData> answers) {
 
 bool DisputeWatch::has_live_head(std::size_t node) const {
     const Slot head = parts_.nodes.states()[node].head_slot;
-    return head + kLiveBranchEpochs * parts_.nodes.spec().slots_per_epoch() >= parts_.slots.slot_at(parts_.clock.now());
+    const Slot live_until = head + kLiveBranchEpochs * parts_.nodes.spec().slots_per_epoch();
+    return live_until >= parts_.slots.slot_at(parts_.clock.now()) || !in_force(SafetyRule::kDisputeNeedsLiveBranch);
 }
 
 // Publishes or withdraws the target of our only live branch.

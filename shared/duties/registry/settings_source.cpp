@@ -8,6 +8,7 @@
 
 #include "shared/net/url.hpp"
 #include "shared/signing/proposer_config.hpp"
+#include "shared/signing/safety_rule.hpp"
 
 namespace holdfast::duties {
 
@@ -53,7 +54,9 @@ ProposerFile parse_proposer_settings(std::string_view text, const std::string& n
 
 Result<ProposerFile> parse_followed_settings(std::string_view text, const std::string& name) {
     const std::string advice = "; to have no settings, write [keys] or proposer_config: {}";
-    if (is_blank_source(text)) return failure(ErrorCode::kInvalidArgument, name + " is empty" + advice);
+    if (is_blank_source(text) && in_force(SafetyRule::kEmptySettingsRejected)) {
+        return failure(ErrorCode::kInvalidArgument, name + " is empty" + advice);
+    }
     try {
         Problems problems;
         ProposerFile file = parse_proposer_settings(text, name, problems);

@@ -13,6 +13,7 @@
 #include "shared/ethereum/bls.hpp"
 #include "shared/signing/key_storage.hpp"
 #include "shared/signing/keystore.hpp"
+#include "shared/signing/safety_rule.hpp"
 
 namespace holdfast::keymanager {
 
@@ -81,7 +82,7 @@ Result<KeyRegistry> KeyFiles::load_registry(const std::string& owner) const {
     Result<KeyRegistry> copy = read_registry(folder_ / kRegistryCopyFile, owner);
     if (registry && copy) registry.value().merge(copy.value());
     if (registry) return registry;
-    if (copy) {
+    if (copy && in_force(SafetyRule::kKeyRegistryHasCopy)) {
         log_warn("{}; using its copy {}", registry.error().message, kRegistryCopyFile);
         return copy;
     }

@@ -7,6 +7,7 @@
 
 #include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
+#include "shared/signing/safety_rule.hpp"
 
 namespace holdfast::keymanager {
 
@@ -101,7 +102,7 @@ void KeyRegistry::choose(const PublicKey& key, Setting setting, const signing::K
 
 bool KeyRegistry::merge(const PublicKey& key, const KeyRow& row, const std::string& from) {
     const KeyRow* known = find(key);
-    if (known != nullptr && row.stamp <= known->stamp) return false;
+    if (known != nullptr && (row.stamp <= known->stamp || !in_force(SafetyRule::kLaterChangeWins))) return false;
     keys_[key] = {row, {++changes_, from}};
     return true;
 }
@@ -115,7 +116,7 @@ bool KeyRegistry::merge(const PublicKey& key, const ChoiceRow& row, const std::s
         const bool is_newer = row.stamp > ours.stamp;
         if (!is_newer && is_of_older_version(row)) return false;
         merged = is_newer ? later_settings(received, ours) : later_settings(ours, received);
-        if (merged == ours) return false;
+        if (merged == ours || !in_force(SafetyRule::kLaterChangeWins)) return false;
     }
     // The sender lacks a row that combines both sides.
     choices_[key] = {merged, {++changes_, merged == received ? from : std::string{}}};

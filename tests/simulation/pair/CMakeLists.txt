@@ -11,14 +11,7 @@ holdfast_test(pair_test
     LABELS unit simulation)
 holdfast_program(holdfast-simulate-pair SOURCES main.cpp LINKS pair_simulation)
 
-# Recompiles the same sources so that one rule at a time can be disabled.
-set(failover_sources check check_impact check_logger comparison coordinator document drain drift failover sight operator_overrides stops times)
-list(TRANSFORM failover_sources PREPEND ${CMAKE_SOURCE_DIR}/healthcheck/)
-list(APPEND failover_sources ${CMAKE_SOURCE_DIR}/primary/rules ${CMAKE_SOURCE_DIR}/secondary/rules
-     ${CMAKE_SOURCE_DIR}/secondary/outcome_rules)
-list(TRANSFORM failover_sources APPEND .cpp)
-holdfast_test(pair_mutation_test
-    SOURCES mutation_test.cpp ${pair_sources} ${failover_sources}
-    LINKS simulation validator
-    LABELS unit simulation)
-target_compile_definitions(pair_mutation_test PRIVATE HOLDFAST_MUTATION_TEST)
+if(HOLDFAST_RULE_SWITCHES)
+    holdfast_test(pair_mutation_test SOURCES mutation_test.cpp LINKS pair_simulation LABELS unit simulation)
+    holdfast_rule_switches(pair_mutation_test)
+endif()

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "healthcheck/failover_rule.hpp"
+#include "tests/simulation/disabled_rule.hpp"
 #include "tests/simulation/pair/campaign.hpp"
 #include "tests/simulation/pair/scenes.hpp"
 
@@ -12,14 +13,6 @@ namespace {
 using healthcheck::FailoverRule;
 
 constexpr std::uint64_t kWorldsMax = 60;
-
-class TakenOut {
-public:
-    explicit TakenOut(FailoverRule rule) { healthcheck::failover_rule_taken_out() = rule; }
-    TakenOut(const TakenOut&) = delete;
-    TakenOut& operator=(const TakenOut&) = delete;
-    ~TakenOut() { healthcheck::failover_rule_taken_out() = FailoverRule::kNone; }
-};
 
 struct Mutation {
     FailoverRule rule;
@@ -46,7 +39,7 @@ std::string find_failure(const Mutation& mutation) {
 }
 
 TEST_P(PairMutations, AreCaught) {
-    const TakenOut out{GetParam().rule};
+    const DisabledRule out{GetParam().rule};
     const std::string failure = find_failure(GetParam());
     EXPECT_TRUE(!failure.empty() && failure.starts_with(GetParam().catch_by)) << "'" << failure << "'";
     RecordProperty("failure", failure);
@@ -79,8 +72,6 @@ INSTANTIATE_TEST_SUITE_P(
     [](const testing::TestParamInfo<Mutation>& mutation) { return std::string{mutation.param.name}; });
 #undef BY_SCENE
 #undef BY_STORY
-
-static_assert(static_cast<int>(FailoverRule::kLast) == 23, "a new rule needs a line above");
 
 TEST(PairMutations, WithNone_NothingFails) {
     for (std::uint64_t seed = 1; seed <= 40; ++seed) EXPECT_EQ(run_world(make_pair_setup(seed)).failure, "");

@@ -2,20 +2,13 @@
 #include <gtest/gtest.h>
 
 #include "shared/distributed/rules.hpp"
+#include "tests/simulation/disabled_rule.hpp"
 #include "tests/simulation/qbft/world.hpp"
 
 namespace holdfast::distributed::simulation {
 namespace {
 
 constexpr std::uint64_t kWorldsMax = 2000;
-
-class DisabledRule {
-public:
-    explicit DisabledRule(Rule rule) { rule_taken_out() = rule; }
-    DisabledRule(const DisabledRule&) = delete;
-    DisabledRule& operator=(const DisabledRule&) = delete;
-    ~DisabledRule() { rule_taken_out() = Rule::kNone; }
-};
 
 struct Mutation {
     Rule rule;

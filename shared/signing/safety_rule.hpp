@@ -1,0 +1,42 @@
+// The rules by which an instance decides whether a key may sign, and with which settings. See shared/base/rule_switch.hpp, and
+// docs/develop/audit.md for the invariants. The protectors' rules are in shared/protection/rules.hpp.
+#pragma once
+
+#include <cstdint>
+
+#include "shared/base/rule_switch.hpp"
+
+namespace holdfast {
+
+enum class SafetyRule : std::uint8_t {
+    kNone = 0,
+    // S2: halts
+    kSearchWhileSigning,
+    kProofHalts,
+    kProofNeedsTwoNodes,
+    kProofHaltsInstallation,
+    kOtherKeyHaltsAlone,  // a key that was not permitted to sign here
+    kWeakEvidenceWaits,
+    kInstanceStoresHalts,
+    kSlashingNeedsTwoNodes,
+    kSlashingHaltsInstallation,
+    // S3: waits
+    kImportWaits,
+    kLivenessRestartsWait,
+    kRestartSearchesBlocks,
+    kSilenceNeedsCurrentHead,
+    kClearanceExpires,
+    // S4: files and settings
+    kEmptySettingsRejected,
+    kLastValidSettingsApply,
+    kKeyRegistryHasCopy,
+    kLaterChangeWins,
+    kPeerExclusionsApply,
+    // Disputes
+    kDisagreementOpensDispute,
+    kDisputeNeedsLiveBranch,
+    kAgreementEndsDispute,
+    kLast = kAgreementEndsDispute,
+};
+
+}  // namespace holdfast
