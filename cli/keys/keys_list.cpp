@@ -9,9 +9,9 @@
 #include "shared/base/json_writer.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
+#include "shared/distributed/duties/cluster_validators.hpp"
 #include "shared/distributed/operations/lock_lookup.hpp"
 #include "shared/distributed/operations/registration_store.hpp"
-#include "shared/duties/registry/cluster_validators.hpp"
 #include "shared/duties/registry/registry_json.hpp"
 
 namespace holdfast::cli {
@@ -95,7 +95,7 @@ Result<void> add_cluster_settings(const std::string& keystores, const std::strin
     if (!cluster) return success();
     HOLDFAST_TRY(const auto store, distributed::RegistrationStore::open(cluster->lock, cluster->folder, data_dir));
     if (!store.problem().empty()) installation.unknown.push_back(store.problem());
-    installation.registry.set_cluster(duties::cluster_validators(cluster->lock, cluster->node, store.registrations()));
+    installation.registry.set_cluster(distributed::cluster_validators(cluster->lock, cluster->node, store.registrations()));
     return success();
 }
 

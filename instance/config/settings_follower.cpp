@@ -8,7 +8,7 @@
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
-#include "shared/duties/registry/cluster_validators.hpp"
+#include "shared/distributed/duties/cluster_validators.hpp"
 #include "shared/duties/registry/settings_source.hpp"
 #include "shared/ethereum/hash.hpp"
 #include "shared/net/url.hpp"
@@ -215,7 +215,7 @@ Task<Result<void>> SettingsFollower::load_cluster(const distributed::NodeFolder&
 
 void SettingsFollower::apply_cluster() {
     const distributed::NodeFolder& folder = cluster_->folder;
-    settings_.registry.set_cluster(duties::cluster_validators(folder.lock, folder.node, cluster_->store.registrations()));
+    settings_.registry.set_cluster(distributed::cluster_validators(folder.lock, folder.node, cluster_->store.registrations()));
 }
 
 Task<void> SettingsFollower::save_and_report_cluster() {

@@ -43,7 +43,7 @@ duties::ProposerOptions read_proposer_options(const Settings& settings, std::vec
     }
     options.fee_recipient_file = settings.fee_recipient_file;
     options.builder_min_bid = settings.builder_min_bid;
-    options.of_cluster = settings.distributed;
+    options.behind_middleware = settings.distributed;
     return options;
 }
 

@@ -10,8 +10,8 @@
 #include "shared/base/json_writer.hpp"
 #include "shared/beacon/proposers_types.hpp"
 #include "shared/beacon/ssz_json.hpp"
+#include "shared/distributed/duties/shared_block.hpp"
 #include "shared/duties/proposal/block_choice.hpp"
-#include "shared/duties/proposal/shared_block.hpp"
 #include "shared/duties/proposal/signed_block.hpp"
 #include "shared/ethereum/signing_root.hpp"
 #include "shared/ethereum/ssz.hpp"
@@ -100,7 +100,7 @@ Result<ProducedBlock> ClientApi::agreed_block(Slot slot) const {
     const auto agreed = deps_.consensus.agreed(block_at(slot));
     if (!agreed) return failure(ErrorCode::kNotFound, "the DV cluster has not agreed on a block for this slot");
     const ForkName fork = fork_at(slot);
-    HOLDFAST_TRY(duties::SharedBlock shared, duties::decode_shared(*agreed, fork, deps_.nodes.types()->of(fork)));
+    HOLDFAST_TRY(distributed::SharedBlock shared, distributed::decode_shared(*agreed, fork, deps_.nodes.types()->of(fork)));
     return std::move(shared).block;
 }
 
@@ -112,10 +112,10 @@ Task<std::optional<ProducedBlock>> ClientApi::block_with_payload(Slot slot, Stea
     const ForkName fork = agreed.value().fork;
     const ethereum::TypeTablePtr types = deps_.nodes.types();
     const Root root = ethereum::ssz::hash_tree_root(duties::header_of(agreed.value().block()));
-    distributed::Consensus::ContentsCheck fits = duties::contents_of(root, fork, types);
+    distributed::Consensus::ContentsCheck fits = distributed::contents_of(root, fork, types);
     const auto contents = co_await deps_.consensus.contents(block_at(slot), std::move(fits), until);
     if (!contents) co_return std::nullopt;
-    Result<duties::SharedBlock> whole = duties::decode_shared(*contents, fork, types->of(fork));
+    Result<distributed::SharedBlock> whole = distributed::decode_shared(*contents, fork, types->of(fork));
     if (!whole || !whole.value().block.with_contents) co_return std::nullopt;
     co_return std::move(whole).value().block;
 }

@@ -51,7 +51,7 @@ ValidatorRow make_row(const validator::Engine& engine, const duties::ValidatorRe
     row.disabled = registry.is_disabled(key) || registry.is_excluded_by_peer(registry.share_key(key));
     if (!row.disabled) row.chain = engine.validators().find(key);
     if (row.chain && row.chain->attests()) row.suspension = suspension_of(engine, key);
-    if (!registry.proposers().of_cluster) {
+    if (!registry.proposers().behind_middleware) {
         row.fee_recipient = entry.settings.fee_recipient;
         row.builder = registry.proposers().uses_builder(key);
     }

@@ -14,11 +14,20 @@
 #include "shared/protection/quorum_client.hpp"
 #include "shared/signing/door.hpp"
 
-namespace holdfast::distributed {
-class Consensus;
-}  // namespace holdfast::distributed
-
 namespace holdfast::duties {
+
+class Agreement;
+// The Agreement that signs every candidate as it is.
+[[nodiscard]] Agreement& local_agreement();
+
+// What an Agreement or a signer may require of the duties' schedule.
+struct DutyPolicy {
+    bool decide_every_slot{false};         // attestation data is decided also in slots without an attester of ours
+    bool keep_previous_epoch{false};       // attester duties of the previous epoch are fetched and kept
+    bool early_payload_attestation{true};  // a payload that is present is attested before the deadline
+    bool signer_may_be_late{false};        // signing ahead may fail without a fault, and is retried until it is too late
+    bool standby_can_sign{true};           // builder registrations can be signed off duty
+};
 
 struct DutyParts {
     Executor executor;
@@ -29,8 +38,8 @@ struct DutyParts {
     signing::SigningDoor& door;
     protection::QuorumClient& quorum;
     std::size_t threshold{1};  // nodes that must agree
-    // Of a cluster whose nodes have shares of our keys; null: we are alone.
-    distributed::Consensus* agreement{nullptr};
+    Agreement* agreement{&local_agreement()};
+    DutyPolicy policy{};
 
     // Whether duties of `slot` may be performed now: the gate is open for it and nobody has fenced us. Asked before each step
     // that asks protectors, signs or publishes; what is signed is published.

@@ -4,8 +4,10 @@
 #pragma once
 
 #include <algorithm>
+#include <bit>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -30,6 +32,12 @@ struct Fullest {
     std::vector<std::pair<std::size_t, std::size_t>> votes_of;  // by node
     std::string why_not;                                        // while there is none: what the last node said
 };
+
+[[nodiscard]] inline std::size_t count_set_bits(std::span<const std::uint8_t> bytes) {
+    std::size_t count = 0;
+    for (const std::uint8_t byte : bytes) count += static_cast<std::size_t>(std::popcount(byte));
+    return count;
+}
 
 // `question` is put to the nodes; `fault` says what is wrong with an answer, nothing if it is right.
 template <class T>

@@ -23,7 +23,7 @@ Duration ask_again(const DutyParts& parts) { return std::max<Duration>(kAskAgain
 
 bool proofs_may_come(const DutyParts& parts, Slot slot, Duration due) {
     const Duration attempt = parts.nodes.spec().slot_duration() / 6;
-    return parts.agreement != nullptr && parts.clock.steady() < parts.start_of(slot) + due - attempt;
+    return parts.policy.signer_may_be_late && parts.clock.steady() < parts.start_of(slot) + due - attempt;
 }
 
 SteadyTime last_moment(const DutyParts& parts, Slot slot) {

@@ -20,7 +20,6 @@ namespace holdfast::duties {
 // The pause before nodes that have nothing yet are asked again: 250 ms of a slot of 12 s, at least 50 ms.
 [[nodiscard]] Duration ask_again(const DutyParts& parts);
 // Whether selection proofs of `slot` that can't be had are worth another attempt before they are needed, `due` after its start.
-// So it is in a cluster: the validator clients of its other nodes may sign theirs only when the slot, or its epoch, has begun.
 [[nodiscard]] bool proofs_may_come(const DutyParts& parts, Slot slot, Duration due);
 // Of use to the next proposer until then: a twelfth before the end of `slot`.
 [[nodiscard]] SteadyTime last_moment(const DutyParts& parts, Slot slot);

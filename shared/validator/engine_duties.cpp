@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "shared/base/log.hpp"
+#include "shared/distributed/duties/cluster_agreement.hpp"
 
 namespace holdfast::validator {
 
@@ -65,36 +66,48 @@ Task<beacon::HeadEvent> request_dependent_roots(duties::DutyParts parts, Validat
     co_return head;
 }
 
+duties::DutyParts with_cluster(duties::DutyParts parts, distributed::ClusterAgreement* cluster) {
+    if (cluster == nullptr) return parts;
+    parts.agreement = cluster;
+    parts.policy = distributed::kClusterPolicy;
+    return parts;
+}
+
 }  // namespace
+
+std::unique_ptr<distributed::ClusterAgreement> EngineDuties::make_cluster(const duties::DutyParts& parts,
+                                                                          const EngineDutiesOptions& options) {
+    if (options.consensus == nullptr) return nullptr;
+    distributed::ClusterAgreement::Hooks hooks;
+    hooks.attestation.known_blocks = [this](const ethereum::AttestationData& data) {
+        return distributed::KnownBlocks{
+            heads_.slot(data.beacon_block_root, parts_.nodes.fit_count(), parts_.threshold).has_value(),
+            heads_.nodes_with(data.target.root) >= parts_.threshold};
+    };
+    hooks.attestation.on_confirmed = [this](const ethereum::Checkpoint& target) { disputes_.on_agreement(target); };
+    hooks.attestation.attest_late = [this](const ethereum::AttestationData& data) { return attestation_.attest_late(data); };
+    hooks.attestation_data = [this](Slot slot) { return attestation_.vote_of(slot); };
+    return std::make_unique<distributed::ClusterAgreement>(parts, *options.consensus, options.proposal, std::move(hooks));
+}
 
 duties::SyncOptions EngineDuties::sync_options() {
     duties::SyncOptions result;
     result.attestations_first = [this](Slot slot, SteadyTime until) { return attestation_.wait_sent(slot, until); };
     result.own_block = [this](Slot slot) { return proposal_.to_come(slot); };
-    if (parts_.agreement == nullptr) return result;
-    result.agreed_head = [this](Slot slot) {
-        const std::optional<ethereum::AttestationData> vote = attestation_.vote_of(slot);
-        return vote ? std::optional{vote->beacon_block_root} : std::nullopt;
-    };
     return result;
 }
 
 duties::AttestationOptions EngineDuties::attestation_options(duties::AttestationOptions options) {
     options.own_block = [this](Slot slot) { return proposal_.to_come(slot); };
-    options.agreement = parts_.agreement;
     options.disputes = &disputes_;
     options.wait_for_duties = [this](Epoch epoch, Root block, SteadyTime until) {
         return attester_duties_.wait_until_valid(epoch, block, until);
     };
-    options.known_head = [this](const Root& block) {
-        return heads_.slot(block, parts_.nodes.fit_count(), parts_.threshold).has_value();
-    };
-    options.confirmed_head = [this](const Root& block) { return heads_.nodes_with(block) >= parts_.threshold; };
     return options;
 }
 
 duties::ProposalOptions EngineDuties::proposal_options(duties::ProposalOptions options) {
-    if (parts_.agreement == nullptr) return options;
+    if (!cluster_) return options;
     options.published_fee_recipient = [this](const beacon::ProposerDuty& duty) {
         return preparation_.published_fee_recipient(duty);
     };
@@ -110,38 +123,30 @@ duties::DutyOutlookOptions EngineDuties::outlook_options(const duties::DutyParts
 EngineDuties::EngineDuties(const duties::DutyParts& parts, const ValidatorSet& validators,
                            const duties::ProposerSettings& settings, const EngineDutiesOptions& options,
                            const EngineDutiesObservers& observers)
-    : parts_{parts},
+    : cluster_{make_cluster(parts, options)},
+      parts_{with_cluster(parts, cluster_.get())},
       validators_{validators},
-      attester_duties_{parts, active(validators), duty_options<duties::AttesterDutiesOptions>(parts, options)},
-      outlook_{parts, active(validators), outlook_options(parts, options)},
-      cross_check_{parts, attester_duties_, outlook_, active(validators), options.call_timeout},
-      builders_{parts, settings},
-      proposal_{parts,
+      attester_duties_{parts_, active(validators), duty_options<duties::AttesterDutiesOptions>(parts, options)},
+      outlook_{parts_, active(validators), outlook_options(parts, options)},
+      cross_check_{parts_, attester_duties_, outlook_, active(validators), options.call_timeout},
+      builders_{parts_, settings},
+      proposal_{parts_,
                 settings,
                 builders_,
                 proposal_options(options.proposal),
                 [this](Slot slot) { return proposer_at(slot); },
                 [this](const Root& block) { return heads_.slot(block, parts_.nodes.fit_count(), parts_.threshold); },
                 observers.on_duty},
-      attestation_{parts.executor,
-                   parts.clock,
-                   parts.nodes,
-                   parts.slots,
-                   attester_duties_.book(),
-                   parts.gate,
-                   parts.door,
-                   parts.quorum,
-                   attestation_options(options.attestation),
-                   observers.on_attestations},
-      sync_duties_{parts, with_index(validators), duty_options<duties::SyncDutiesOptions>(parts, options)},
-      sync_{parts, sync_duties_.members(), sync_options(), observers.on_duty},
-      proofs_{parts, attester_duties_.book(), [this](Slot slot) { attester_duties_.on_aggregators_known(slot); }},
-      aggregation_{parts, attester_duties_.book(), proofs_, [this](Slot slot) { return attestation_.vote_of(slot); },
+      attestation_{parts_, attester_duties_.book(), attestation_options(options.attestation), observers.on_attestations},
+      sync_duties_{parts_, with_index(validators), duty_options<duties::SyncDutiesOptions>(parts, options)},
+      sync_{parts_, sync_duties_.members(), sync_options(), observers.on_duty},
+      proofs_{parts_, attester_duties_.book(), [this](Slot slot) { attester_duties_.on_aggregators_known(slot); }},
+      aggregation_{parts_, attester_duties_.book(), proofs_, [this](Slot slot) { return attestation_.vote_of(slot); },
                    observers.on_duty},
-      payload_duties_{parts, active(validators), options.call_timeout},
-      payload_attestation_{parts, payload_duties_, observers.on_duty},
-      notices_{parts, options.call_timeout},
-      preparation_{parts,
+      payload_duties_{parts_, active(validators), options.call_timeout},
+      payload_attestation_{parts_, payload_duties_, observers.on_duty},
+      notices_{parts_, options.call_timeout},
+      preparation_{parts_,
                    notices_,
                    settings,
                    builders_,
@@ -155,6 +160,8 @@ EngineDuties::EngineDuties(const duties::DutyParts& parts, const ValidatorSet& v
     attester_duties_.use(std::move(hooks));
     proofs_.use(options.ask_who_aggregates);
 }
+
+EngineDuties::~EngineDuties() = default;
 
 // Nodes are told when duties become known; this is for those that come back.
 void EngineDuties::post_subscriptions() {
@@ -209,6 +216,7 @@ void EngineDuties::on_event(const beacon::NodeEventAt& at) {
     const bool valid_head = head != nullptr && !head->execution_optimistic && parts_.nodes.fit(at.node);
     if (valid_head) heads_.add(at.node, head->block, head->slot);  // first: a peer's proposal may be waiting for it
     attestation_.on_event(at);
+    if (cluster_ && head != nullptr) cluster_->on_head(head->slot);
     sync_.on_event(at);
     payload_attestation_.on_event(at);
     if (valid_head) on_head(at.node, *head);
@@ -331,6 +339,7 @@ void EngineDuties::begin_no_more() { proposal_.look_no_more(); }
 Task<void> EngineDuties::join() { return attestation_.join(); }
 
 Task<void> EngineDuties::stop() {
+    if (cluster_) co_await cluster_->stop();
     co_await attestation_.stop();
     co_await sync_.stop();
     co_await aggregation_.stop();

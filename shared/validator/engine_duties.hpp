@@ -26,6 +26,11 @@
 #include "shared/validator/upcoming.hpp"
 #include "shared/validator/validator_set.hpp"
 
+namespace holdfast::distributed {
+class ClusterAgreement;
+class Consensus;
+}  // namespace holdfast::distributed
+
 namespace holdfast::validator {
 
 struct EngineDutiesOptions {
@@ -33,6 +38,7 @@ struct EngineDutiesOptions {
     duties::ProposalOptions proposal;
     Duration call_timeout{std::chrono::seconds{10}};
     duties::SelectionProofs::AskOther ask_who_aggregates{};  // the instance on duty; empty: there is none to ask
+    distributed::Consensus* consensus{nullptr};              // of a distributed validator; else null
 };
 
 struct EngineDutiesObservers {
@@ -53,6 +59,7 @@ public:
                  const EngineDutiesOptions& options, const EngineDutiesObservers& observers);
     EngineDuties(const EngineDuties&) = delete;
     EngineDuties& operator=(const EngineDuties&) = delete;
+    ~EngineDuties();
 
     // Keeps what duties stand on up to date: tasks of `background`, which end by cancellation.
     void follow(TaskGroup& background);
@@ -102,6 +109,7 @@ public:
     [[nodiscard]] const duties::PreparationSender& notices() const { return notices_; }
 
 private:
+    std::unique_ptr<distributed::ClusterAgreement> cluster_;  // null unless the validators are distributed
     duties::DutyParts parts_;
     const ValidatorSet& validators_;
     duties::AttesterDutiesService attester_duties_;
@@ -121,6 +129,8 @@ private:
     duties::PreparationSender notices_;
     duties::ProposerPreparation preparation_;
 
+    [[nodiscard]] std::unique_ptr<distributed::ClusterAgreement> make_cluster(const duties::DutyParts& parts,
+                                                                              const EngineDutiesOptions& options);
     [[nodiscard]] duties::SyncOptions sync_options();
     [[nodiscard]] duties::AttestationOptions attestation_options(duties::AttestationOptions options);
     [[nodiscard]] duties::DutyOutlookOptions outlook_options(const duties::DutyParts& parts,

@@ -123,15 +123,7 @@ void Engine::tell_of_exits() {
 }
 
 duties::DutyParts Engine::parts() {
-    return {executor_,
-            clock_,
-            nodes_,
-            *slots_,
-            gate_,
-            door_,
-            quorum_,
-            options_.attestation.threshold,
-            options_.covalidator == nullptr ? nullptr : &options_.covalidator->consensus()};
+    return {executor_, clock_, nodes_, *slots_, gate_, door_, quorum_, options_.attestation.threshold};
 }
 
 // Before it is known who is held back nobody signs.
@@ -161,10 +153,11 @@ void Engine::on_validators_changed() {
 void Engine::make_duties() {
     const auto observer = [this](const duties::SlotReport& report) { on_report(report); };
     const EngineDutiesObservers observers{observer, [this](const duties::DutyReport& report) { on_duty_report(report); }};
-    duties_ = std::make_unique<EngineDuties>(
-        parts(), validators_, options_.proposers,
-        EngineDutiesOptions{options_.attestation, options_.proposal, options_.call_timeout, hooks_.ask_who_aggregates},
-        observers);
+    distributed::Consensus* consensus = options_.covalidator == nullptr ? nullptr : &options_.covalidator->consensus();
+    duties_ = std::make_unique<EngineDuties>(parts(), validators_, options_.proposers,
+                                             EngineDutiesOptions{options_.attestation, options_.proposal, options_.call_timeout,
+                                                                 hooks_.ask_who_aggregates, consensus},
+                                             observers);
     duties_->attestation().tell_of_published(
         [this](const ethereum::AttestationData& data, const std::vector<beacon::AttesterDuty>& duties) {
             safety_->on_published(data, duties);

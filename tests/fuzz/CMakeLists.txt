@@ -29,7 +29,7 @@ holdfast_fuzz_target(node_messages SOURCES fuzz_node_messages.cpp LINKS distribu
 holdfast_fuzz_target(ssz SOURCES fuzz_ssz.cpp ${PROJECT_SOURCE_DIR}/tests/shared/ethereum/sample_objects.cpp LINKS ethereum)
 holdfast_fuzz_target(wire SOURCES fuzz_wire.cpp LINKS protection)
 holdfast_fuzz_target(client SOURCES fuzz_client.cpp LINKS net)
-holdfast_fuzz_target(distributed SOURCES fuzz_distributed.cpp LINKS distributed_testing distributed_reshare distributed_operations duties)
+holdfast_fuzz_target(distributed SOURCES fuzz_distributed.cpp LINKS distributed_testing distributed_reshare distributed_operations distributed_duties)
 holdfast_fuzz_target(keys SOURCES fuzz_keys.cpp LINKS keymanager_store signing_remote duties)
 holdfast_fuzz_target(requests SOURCES fuzz_requests.cpp LINKS signer keymanager validator_api distributed_testing beacon_testing)
 holdfast_fuzz_target(stakewise SOURCES fuzz_stakewise.cpp LINKS relayer)

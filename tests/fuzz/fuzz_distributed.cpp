@@ -3,6 +3,7 @@
 #include <array>
 #include <variant>
 
+#include "shared/distributed/duties/shared_choice.hpp"
 #include "shared/distributed/lock/deposit_file.hpp"
 #include "shared/distributed/lock/enr.hpp"
 #include "shared/distributed/lock/lock.hpp"
@@ -13,7 +14,6 @@
 #include "shared/distributed/p2p/nodes_file.hpp"
 #include "shared/distributed/p2p/nodes_view.hpp"
 #include "shared/distributed/reshare/stop_receipt.hpp"
-#include "shared/duties/shared_choice.hpp"
 #include "tests/fuzz/encodings.hpp"
 #include "tests/fuzz/parsers.hpp"
 #include "tests/shared/distributed/dealt.hpp"
@@ -68,9 +68,9 @@ bool stop_statement(std::string_view edit) {
 }
 
 bool choice(std::string_view bytes) {
-    const auto parse = [](std::string_view text) { return duties::decode_choice({text.begin(), text.end()}); };
-    return round_trips(bytes, parse, [](const duties::Choice& parsed) {
-        const distributed::Octets encoded = duties::encode_choice(parsed);
+    const auto parse = [](std::string_view text) { return distributed::decode_choice({text.begin(), text.end()}); };
+    return round_trips(bytes, parse, [](const distributed::Choice& parsed) {
+        const distributed::Octets encoded = distributed::encode_choice(parsed);
         return std::string{encoded.begin(), encoded.end()};
     });
 }

@@ -10,7 +10,7 @@
 #include "instance/validator_api/returned_block.hpp"
 #include "shared/base/virtual_clock.hpp"
 #include "shared/beacon/ssz_json.hpp"
-#include "shared/duties/proposal/shared_block.hpp"
+#include "shared/distributed/duties/shared_block.hpp"
 #include "tests/fuzz/parsers.hpp"
 #include "tests/shared/beacon/fake_beacon_node.hpp"
 #include "tests/shared/distributed/dealt.hpp"
@@ -75,7 +75,7 @@ bool signed_block(std::string_view edit) {
 }
 
 bool shared_block(std::string_view bytes) {
-    return accepted(duties::decode_shared({bytes.begin(), bytes.end()}, ForkName::kFulu, types().of(ForkName::kFulu)));
+    return accepted(distributed::decode_shared({bytes.begin(), bytes.end()}, ForkName::kFulu, types().of(ForkName::kFulu)));
 }
 
 // One DV node with one validator (index 0), in virtual time. It has decided nothing and forwards nothing.

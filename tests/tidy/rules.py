@@ -3,7 +3,7 @@ import re
 
 # A directory may use only those listed before it (docs/develop/architecture.md).
 FOLDERS = ["shared/base", "shared/storage", "shared/net", "shared/page", "shared/ethereum", "shared/beacon", "shared/signing",
-           "shared/protection", "shared/distributed", "shared/stakewise", "shared/duties", "shared/validator",
+           "shared/protection", "shared/duties", "shared/distributed", "shared/stakewise", "shared/validator",
            "healthcheck", "instance"]
 # Programs never use each other, and of the folders those up to this one.
 PROGRAMS = {"primary": "instance", "secondary": "instance", "protector": "shared/protection", "cli": "healthcheck",
@@ -38,6 +38,8 @@ BANNED = [
     (r"\bMessageTable\b", r"^shared/ethereum/message_table\.|^shared/signing/prepared_message\.|^tests/|^bench/", "sign with bls_sign or LocalDoor"),
     (r"\bkUnauditedTable\b", r"^shared/signing/(arithmetic|prepared_message)\.hpp$|^tests/|^bench/", "pass the operator's option to arithmetic_for"),
     (r"\brule_filter\b", r"^shared/base/rule_switch\.hpp$|^tests/", "call in_force: only tests switch a rule off"),
+    # FOLDERS forbids the includes; this forbids forward declarations too.
+    (r"\bholdfast::distributed\b|\bdistributed::", r"^(?!shared/duties/)", "add what is needed to duties::Agreement"),
     # The temporary is destroyed before the first iteration, so the loop may silently do nothing.
     (r"\bfor \([^;]* : [^;{]*(?<!\.value\()\)\[[^\]]*\]\)", r"^$", "name the result of the call before looping over its element"),
 ]

@@ -7,10 +7,8 @@
 
 #include "shared/base/text.hpp"
 #include "shared/beacon/committees_encode.hpp"
-#include "shared/distributed/qbft/consensus.hpp"
 #include "shared/duties/fullest.hpp"
 #include "shared/duties/performing.hpp"
-#include "shared/duties/shared_choice.hpp"
 #include "shared/duties/signed_proof.hpp"
 #include "shared/ethereum/containers.hpp"
 #include "shared/ethereum/signing_root.hpp"
@@ -67,8 +65,6 @@ std::string fault_of(const Aggregate& aggregate, const Question& asked) {
         return what + " has " + std::to_string(size) + " aggregation bits instead of " + std::to_string(asked.length);
     return {};
 }
-
-constexpr const char* kNotAgreed = "too few DV peers agreed on the aggregates";
 
 }  // namespace
 
@@ -163,13 +159,9 @@ Task<void> AggregationDuty::aggregate(WorkPtr work) {
         work->report.miss(MissedReason::kNoVote, work->report.due, "no attestation data was selected");
         co_return;
     }
-    SideBySide committees{tasks_};
-    for (std::size_t i = 0; i < work->committees.size(); ++i) {
-        committees.add("committee aggregate", parts_.agreement == nullptr ? aggregate_committee(work, i) : find(work, i));
-    }
-    co_await committees.join();
+    const AggregateSteps steps = steps_of(work);
+    co_await parts_.agreement->aggregates(steps, tasks_);
     compare_nodes(*work);
-    if (parts_.agreement != nullptr) co_await agree(work);
     note(*work);
     if (!work->made.empty()) co_await publish(work);
 }
@@ -195,49 +187,45 @@ Task<bool> AggregationDuty::wait_for_vote(WorkPtr work) {
     co_return true;
 }
 
-Task<void> AggregationDuty::aggregate_committee(WorkPtr work, std::size_t place) {
-    co_await find(work, place);
-    co_await sign_all(work, place);
-}
-
-// In a cluster all nodes must sign the same: once each has found what there is, the fullest of one leader are everybody's.
-Task<void> AggregationDuty::agree(WorkPtr work) {
-    Choice ours;
+AggregateSteps AggregationDuty::steps_of(const WorkPtr& work) {
+    using Encoded = AggregateSteps::Encoded;
+    AggregateSteps steps;
+    steps.kind = DutyKind::kAggregation;
+    steps.slot = work->slot;
+    steps.end = work->end;
     std::map<std::uint64_t, Question> questions;
     const ethereum::ForkName fork = parts_.fork_of(work->slot);
     const ethereum::schema::TypePtr type = parts_.nodes.types()->of(fork).attestation;
     for (const Work::Committee& committee : work->committees) {
         const std::uint64_t index = committee.index.value;
+        steps.committees.push_back(index);
         questions.emplace(index, Question{fork, type, work->slot, work->data_root, committee.index, committee.length});
-        if (committee.found.best) ours.emplace(index, committee.found.best->object.bytes);
     }
-    const auto read = [fork, type](const std::vector<std::uint8_t>& bytes) -> std::optional<Aggregate> {
+    const auto read = [fork, type](const Encoded& bytes) -> std::optional<Aggregate> {
         Result<Object> object = Object::make(type, bytes);
         if (!object) return std::nullopt;
         Aggregate aggregate{fork, std::move(object).value(), 0};
         aggregate.votes = count_set_bits(aggregate.object.find({"aggregation_bits"}).bytes) - 1;
         return aggregate;
     };
-    // Of a committee in which we know of no aggregator nothing is signed here.
-    ValidateChoice judge = [&questions, &read](std::uint64_t place, const std::vector<std::uint8_t>& bytes) {
-        const auto question = questions.find(place);
-        const std::optional<Aggregate> aggregate = read(bytes);
-        const bool right = aggregate && (question == questions.end() || fault_of(*aggregate, question->second).empty());
-        return right ? distributed::Validation::kGood : distributed::Validation::kBad;
+    steps.find = [this, work](std::size_t position) { return find(work, position); };
+    steps.candidate = [work](std::size_t position) {
+        const std::optional<Aggregate>& best = work->committees[position].found.best;
+        return best ? &best->object.bytes : nullptr;
     };
-    const distributed::ConsensusId id{distributed::ConsensusKind::kAggregate, work->slot};
-    const std::optional<Choice> agreed =
-        co_await agree_on_choice(*parts_.agreement, id, std::move(ours), std::move(judge), work->end);
-    SideBySide committees{tasks_};
-    for (std::size_t i = 0; i < work->committees.size(); ++i) {
-        Fullest<Aggregate>& found = work->committees[i].found;
-        if (!agreed && found.best) found.why_not = kNotAgreed;
-        found.best.reset();
-        const auto object = agreed ? agreed->find(work->committees[i].index.value) : Choice::const_iterator{};
-        if (agreed && object != agreed->end()) found.best = read(object->second);
-        committees.add("committee aggregators", sign_all(work, i));
-    }
-    co_await committees.join();
+    // Nothing is signed for a committee in which we know of no aggregator.
+    steps.is_valid = [questions = std::move(questions), read](std::uint64_t committee, const Encoded& bytes) {
+        const auto question = questions.find(committee);
+        const std::optional<Aggregate> aggregate = read(bytes);
+        return aggregate && (question == questions.end() || fault_of(*aggregate, question->second).empty());
+    };
+    steps.replace = [work, read](std::size_t position, const Encoded* bytes, std::string_view why_not) {
+        Fullest<Aggregate>& found = work->committees[position].found;
+        found.best = bytes == nullptr ? std::nullopt : read(*bytes);
+        if (!why_not.empty()) found.why_not = why_not;
+    };
+    steps.sign = [this, work](std::size_t position) { return sign_all(work, position); };
+    return steps;
 }
 
 Task<void> AggregationDuty::find(WorkPtr work, std::size_t place) {

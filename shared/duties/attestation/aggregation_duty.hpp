@@ -3,6 +3,7 @@
 // Specification: consensus-specs, phase0/validator.md, "Attestation aggregation"; electra/validator.md.
 #pragma once
 
+#include "shared/duties/agreement/agreement.hpp"
 #include "shared/duties/attestation/duty_book.hpp"
 #include "shared/duties/attestation/selection_proofs.hpp"
 #include "shared/duties/duty_parts.hpp"
@@ -44,9 +45,8 @@ private:
     Task<void> aggregate(WorkPtr work);
     void compare_nodes(const Work& work);
     Task<bool> wait_for_vote(WorkPtr work);
-    Task<void> aggregate_committee(WorkPtr work, std::size_t committee);
+    [[nodiscard]] AggregateSteps steps_of(const WorkPtr& work);
     Task<void> find(WorkPtr work, std::size_t committee);
-    Task<void> agree(WorkPtr work);
     Task<void> sign_all(WorkPtr work, std::size_t committee);
     Task<void> sign(WorkPtr work, std::size_t committee, std::size_t aggregator);
     Task<void> publish(WorkPtr work);

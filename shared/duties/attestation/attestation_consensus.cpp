@@ -4,8 +4,6 @@
 #include <tuple>
 #include <utility>
 
-#include "shared/distributed/qbft/qbft_instance.hpp"
-
 namespace holdfast::duties {
 
 using ethereum::AttestationData;
@@ -243,27 +241,16 @@ GaveUp AttestationConsensus::give_up() const {
                                             " beacon nodes agreed, the threshold is " + threshold};
 }
 
-bool AttestationConsensus::confirms(const AttestationData& data) const {
-    return cache_.confirms(data) || count_checkpoints(data) >= settings_.threshold;
-}
-
-bool AttestationConsensus::supports(const AttestationData& data, KnownBlocks known) const {
-    return why_impossible(Node{}, data).empty() && (confirms(data) || (known.target && cache_.confirms_source(data)));
-}
-
-// A leader whose view is behind must not cost the whole cluster its head votes, so the first round accepts only the best data
-// that we know. Peers are followed on the head only, never on checkpoints.
-distributed::Validation AttestationConsensus::judge(const AttestationData& data, std::uint64_t round, KnownBlocks known) const {
-    using distributed::Validation;
-    if (!why_impossible(Node{}, data).empty()) return Validation::kBad;
-    if (!supports(data, known)) return finished() ? Validation::kBad : Validation::kPending;
-    const bool announced = count_announced(data.beacon_block_root) > 0;
-    const bool confirmed = confirms(data);
-    const bool other_head = !announced && announced_by_most() != nullptr;
-    if (round == 1 && (other_head || (!confirmed && !announced && finished()))) return Validation::kBad;
-    // An older head is right once the slot's block is late.
-    const bool right_head = announced || (known.head && (phase_ == Phase::kRounds || phase_ == Phase::kFinished));
-    return right_head && confirmed ? Validation::kGood : Validation::kIfPeersAccept;
+DataEvidence AttestationConsensus::evidence_for(const AttestationData& data) const {
+    DataEvidence evidence;
+    evidence.possible = why_impossible(Node{}, data).empty();
+    evidence.confirmed = cache_.confirms(data) || count_checkpoints(data) >= settings_.threshold;
+    evidence.source_confirmed = cache_.confirms_source(data);
+    evidence.head_announced = count_announced(data.beacon_block_root) > 0;
+    evidence.other_head_announced = !evidence.head_announced && announced_by_most() != nullptr;
+    evidence.waiting_for_head = phase_ == Phase::kWaiting || phase_ == Phase::kEvent;
+    evidence.finished = finished();
+    return evidence;
 }
 
 bool AttestationConsensus::askable(const Node& node) const {

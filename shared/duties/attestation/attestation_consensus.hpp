@@ -29,10 +29,6 @@
 #include "shared/duties/missed_reasons.hpp"
 #include "shared/ethereum/attestation.hpp"
 
-namespace holdfast::distributed {
-enum class Validation : std::uint8_t;
-}  // namespace holdfast::distributed
-
 namespace holdfast::duties {
 
 struct ConsensusSettings {
@@ -91,6 +87,17 @@ struct ConsensusCounters {
     std::uint64_t other_blocks_late{0};  // another block for the slot after the decision
 };
 
+// What the beacon nodes have shown so far about given attestation data.
+struct DataEvidence {
+    bool possible{false};              // it is well-formed for this slot
+    bool confirmed{false};             // the threshold gave its source and target in this epoch
+    bool source_confirmed{false};      // the same of its source alone
+    bool head_announced{false};        // a node has announced its head as this slot's block
+    bool other_head_announced{false};  // none has, and another block can be followed
+    bool waiting_for_head{false};      // the slot's block is still expected
+    bool finished{false};              // no more responses count
+};
+
 class AttestationConsensus {
 public:
     AttestationConsensus(ConsensusSettings settings, CheckpointCache& cache);
@@ -106,18 +113,8 @@ public:
     void expect_own_block(bool to_come) { own_block_to_come_ = to_come; }
     [[nodiscard]] bool expects_own_block() const { return own_block_to_come_; }
 
-    // For a distributed validator: what our own nodes know of the attestation data that a peer proposes.
-    struct KnownBlocks {
-        bool head{false};    // they have had its block as their head lately
-        bool target{false};  // the threshold of them have had its target as their head lately
-    };
-    // Whether the threshold of our nodes gave this source and target in this epoch.
-    [[nodiscard]] bool confirms(const ethereum::AttestationData& data) const;
-    // Whether they gave this source, and either this target or another one after they had validated this target's block. The
-    // latter happens when an epoch's first block is late. Nothing else may be signed, whatever the peers decide.
-    [[nodiscard]] bool supports(const ethereum::AttestationData& data, KnownBlocks known) const;
-    [[nodiscard]] distributed::Validation judge(const ethereum::AttestationData& data, std::uint64_t round,
-                                                KnownBlocks known) const;
+    [[nodiscard]] DataEvidence evidence_for(const ethereum::AttestationData& data) const;
+    [[nodiscard]] CheckpointCache& checkpoints() { return cache_; }
 
     // One answer for each pair of source and target, if there are several and none has the threshold, once all fit nodes have
     // answered or have had `confirmation_wait` after the deadline. Otherwise empty.

@@ -5,7 +5,7 @@
 
 #include "shared/base/assert.hpp"
 #include "shared/base/log.hpp"
-#include "shared/distributed/qbft/consensus.hpp"
+#include "shared/duties/agreement/agreement.hpp"
 #include "shared/ethereum/signing_root.hpp"
 
 namespace holdfast::duties {
@@ -26,22 +26,22 @@ struct CloseAtEnd {
 
 }  // namespace
 
-AttestationDuty::AttestationDuty(Executor executor, Clock& clock, beacon::BeaconNodes& nodes, const ethereum::SlotClock& slots,
-                                 const DutyBook& book, const Gate& gate, signing::SigningDoor& door,
-                                 protection::QuorumClient& quorum, AttestationOptions options, Observer observer)
-    : executor_{std::move(executor)},
-      clock_{clock},
-      nodes_{nodes},
-      slots_{slots},
+AttestationDuty::AttestationDuty(const DutyParts& parts, const DutyBook& book, AttestationOptions options, Observer observer)
+    : executor_{parts.executor},
+      clock_{parts.clock},
+      nodes_{parts.nodes},
+      slots_{parts.slots},
       book_{book},
-      gate_{gate},
-      door_{door},
-      quorum_{quorum},
+      gate_{parts.gate},
+      door_{parts.door},
+      quorum_{parts.quorum},
+      agreement_{*parts.agreement},
+      policy_{parts.policy},
       options_{options},
       observer_{std::move(observer)},
-      cache_{nodes.spec().slots_per_epoch()},
+      cache_{nodes_.spec().slots_per_epoch()},
       late_delivery_{executor_, nodes_},
-      kept_{nodes.spec().slots_per_epoch()},
+      kept_{nodes_.spec().slots_per_epoch()},
       catching_up_{executor_},
       offering_{executor_} {}
 
@@ -55,8 +55,7 @@ Task<void> AttestationDuty::perform(Slot slot) {
     report.started = clock_.now() - slots_.start_of(slot);
     report.due = pending_at(slot).size();
     if (options_.disputes != nullptr && options_.disputes->needs_confirmation()) cache_.drop();
-    // Others may need us to agree.
-    if (report.due == 0 && cache_.knows(report.epoch) && options_.agreement == nullptr) co_return;
+    if (report.due == 0 && cache_.knows(report.epoch) && !policy_.decide_every_slot) co_return;
     const std::optional<GaveUp> hopeless = why_hopeless(report);
     if (hopeless) {
         Work work = make_work(report, *hopeless);
@@ -119,7 +118,6 @@ void AttestationDuty::on_event(const beacon::NodeEventAt& at) {
     if (!current_ || current_->slot() != event.slot) return;
     const std::uint64_t others = current_->machine().counters().other_blocks_late;
     current_->on_head(at.node, event);
-    if (options_.agreement != nullptr) options_.agreement->revalidate({distributed::ConsensusKind::kAttestation, event.slot});
     if (current_->machine().counters().other_blocks_late > others) {
         log_warn("Slot {}: beacon node {} announced block {} after another head had been chosen for the attestation",
                  event.slot.value, at.node + 1, to_short_hex(event.block));
@@ -191,12 +189,7 @@ Task<void> AttestationDuty::wait_sent(Slot slot, SteadyTime until) {
 
 Task<AttestationDuty::Work> AttestationDuty::decide(SlotReport& report, std::shared_ptr<ConsensusRun> run) {
     const Marked deciding{deciding_, report.slot};
-    ConsensusOutcome outcome;
-    if (options_.agreement == nullptr) {
-        outcome = co_await run->run();
-    } else {
-        outcome = co_await agree(run);
-    }
+    ConsensusOutcome outcome = co_await agreement_.attestation(run);
     run->close();
     report.decided = clock_.now() - slots_.start_of(report.slot);
     note_head(report, run->machine());

@@ -20,14 +20,10 @@
 #include "shared/duties/attestation/kept_votes.hpp"
 #include "shared/duties/attestation/late_delivery.hpp"
 #include "shared/duties/attestation/slot_report.hpp"
-#include "shared/duties/gate.hpp"
+#include "shared/duties/duty_parts.hpp"
 #include "shared/duties/parallel_signing.hpp"
 #include "shared/protection/quorum_client.hpp"
 #include "shared/signing/door.hpp"
-
-namespace holdfast::distributed {
-class Consensus;
-}  // namespace holdfast::distributed
 
 namespace holdfast::duties {
 
@@ -38,10 +34,6 @@ struct AttestationOptions {
     Duration quorum_retry{std::chrono::milliseconds{250}};  // between two requests for keys that got no quorum
     Duration publish_timeout{std::chrono::seconds{10}};
     OwnBlock own_block{};  // the slot's vote waits for it, halfway to the aggregates at most
-    // Of a cluster with shares of our keys: its nodes sign the same vote, and decide on one in every slot. Null: we are alone.
-    distributed::Consensus* agreement{nullptr};
-    std::function<bool(const Root& block)> known_head{};  // our nodes have called it their head lately; needed for agreement
-    std::function<bool(const Root& block)> confirmed_head{};  // the same of the threshold of our nodes
     // AttesterDutiesService::wait_until_valid(); may be empty.
     std::function<Task<bool>(Epoch epoch, Root block, SteadyTime until)> wait_for_duties{};
     DisputeWatch* disputes{nullptr};  // may be null
@@ -54,9 +46,7 @@ public:
     using OnPublished = std::function<void(const ethereum::AttestationData&, const std::vector<beacon::AttesterDuty>&)>;
 
     // Everything passed must outlive the object.
-    AttestationDuty(Executor executor, Clock& clock, beacon::BeaconNodes& nodes, const ethereum::SlotClock& slots,
-                    const DutyBook& book, const Gate& gate, signing::SigningDoor& door, protection::QuorumClient& quorum,
-                    AttestationOptions options, Observer observer);
+    AttestationDuty(const DutyParts& parts, const DutyBook& book, AttestationOptions options, Observer observer);
 
     void tell_of_published(OnPublished on_published) { on_published_ = std::move(on_published); }
 
@@ -74,6 +64,8 @@ public:
     // Performs what was only decided, of validators that were not left out, beside what else goes on: this slot first, then
     // the newest first. Reported as caught up.
     void catch_up();
+    // Attests for the validators of a past slot that have not attested yet. Reported as caught up.
+    Task<void> attest_late(ethereum::AttestationData data);
     // Whether votes of the epoch before `epoch` are kept.
     [[nodiscard]] bool keeps_votes_before(Epoch epoch) const { return kept_.of_last_epoch(epoch) != nullptr; }
     // Whether a validator of ours has a duty in `slot` that it has not signed for.
@@ -148,6 +140,8 @@ private:
     const Gate& gate_;
     signing::SigningDoor& door_;
     protection::QuorumClient& quorum_;
+    Agreement& agreement_;
+    DutyPolicy policy_;
     AttestationOptions options_;
     Observer observer_;
     OnPublished on_published_;
@@ -163,8 +157,6 @@ private:
     std::set<Slot> unsent_;    // whose votes are not sent yet
     Notifier sent_;
     std::map<Slot, ethereum::AttestationData> votes_;
-    std::map<Slot, ethereum::AttestationData> left_over_;  // what we would have voted for; too few nodes of the cluster agreed
-    std::optional<Epoch> previous_requested_;              // our nodes were asked for this past epoch's checkpoints
     std::size_t performing_{0};
     std::unordered_map<ValidatorIndex, Epoch> attested_;  // the highest target each has signed in this run
 
@@ -176,12 +168,8 @@ private:
     [[nodiscard]] std::optional<GaveUp> why_hopeless(const SlotReport& report) const;
     Task<void> vote(SlotReport& report);
     Task<Work> decide(SlotReport& report, std::shared_ptr<ConsensusRun> run);
-    Task<ConsensusOutcome> agree(std::shared_ptr<ConsensusRun> run);
     void note_for_disputes(const ConsensusRun& run, ConsensusOutcome& outcome);
     [[nodiscard]] std::optional<std::string> disputed(const Work& work) const;
-    [[nodiscard]] AttestationConsensus::KnownBlocks known_blocks(const ethereum::AttestationData& data) const;
-    Task<void> confirm_previous_epoch(Epoch previous);
-    Task<void> agree_late(Slot now);
     Task<void> perform_vote(SlotReport& report, Work& work);
     void keep(SlotReport& report, const Work& work);
     void set_data(Work& work, const ethereum::AttestationData& data) const;

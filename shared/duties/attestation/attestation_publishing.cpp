@@ -322,6 +322,15 @@ Task<void> AttestationDuty::work_off() {
     }
 }
 
+Task<void> AttestationDuty::attest_late(ethereum::AttestationData data) {
+    KeptVote vote;
+    vote.report.slot = data.slot;
+    vote.report.epoch = nodes_.spec().epoch_of(data.slot);
+    vote.report.vote = Decided{data};
+    vote.duties = book_.at(data.slot);
+    return catch_up_with(std::move(vote), clock_.steady() + nodes_.spec().slot_duration(), false);
+}
+
 Task<void> AttestationDuty::catch_up_with(KeptVote vote, SteadyTime end, bool before_opening) {
     Work work;
     work.slot = vote.report.slot;

@@ -41,7 +41,7 @@ Task<void> AttesterDutiesService::run() {
     for (;;) {
         forget_before(parts_.epoch_of(now()));
         const bool all = co_await fetch_all();
-        if (!looked_ && parts_.agreement != nullptr) co_await fetch_last();
+        if (!looked_ && parts_.policy.keep_previous_epoch) co_await fetch_last();
         looked_ = true;
         pause = all ? options_.retry_min : std::min<Duration>(pause * 2, options_.retry_max);
         co_await tell_aggregators();
@@ -52,7 +52,7 @@ Task<void> AttesterDutiesService::run() {
 }
 
 void AttesterDutiesService::forget_before(Epoch epoch) {
-    const bool keeps_last = parts_.agreement != nullptr && epoch.value > 0;
+    const bool keeps_last = parts_.policy.keep_previous_epoch && epoch.value > 0;
     book_.forget_before(keeps_last ? Epoch{epoch.value - 1} : epoch);
     again_.forget_before(epoch);
     unknown_.forget_before(epoch);
@@ -61,8 +61,6 @@ void AttesterDutiesService::forget_before(Epoch epoch) {
     asked_all_.erase(asked_all_.begin(), asked_all_.lower_bound(epoch));
 }
 
-// A cluster in which too few nodes were there signs the last epoch's votes late, and needs those that have just come back for
-// it.
 Task<void> AttesterDutiesService::fetch_last() {
     const Epoch now_on = parts_.epoch_of(now());
     if (now_on.value == 0 || parts_.before_genesis()) co_return;

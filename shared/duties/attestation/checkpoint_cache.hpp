@@ -31,7 +31,7 @@ public:
         previous_.reset();
     }
 
-    // The same for the epoch before, whose attestations a distributed validator may sign late.
+    // The same for the epoch before, whose attestations may still be signed late.
     void confirm_previous(const ethereum::AttestationData& data) { previous_ = Confirmed{data.source, data.target}; }
     [[nodiscard]] bool confirms_previous(const ethereum::AttestationData& data) const {
         return previous_ && previous_->source == data.source && previous_->target == data.target;

@@ -33,13 +33,14 @@ public:
     void on_head(std::size_t node, const beacon::HeadEvent& event);
     // The set of usable nodes has changed.
     void wake() { changed_.notify_all(); }
-    // The other nodes of the cluster were faster: this is what everybody votes for.
+    // Ends run() with this data, unless there is an outcome already.
     void settle(const ethereum::AttestationData& data);
     // No more actions from here on; questions under way are cancelled.
     void close();
     Task<void> join() { return askers_.join(); }
 
     [[nodiscard]] const AttestationConsensus& machine() const { return machine_; }
+    [[nodiscard]] CheckpointCache& checkpoints() { return machine_.checkpoints(); }
     [[nodiscard]] Slot slot() const { return slot_; }
     [[nodiscard]] SteadyTime end() const { return end_; }
     [[nodiscard]] const std::optional<ConsensusOutcome>& outcome() const { return outcome_; }

@@ -148,8 +148,7 @@ Task<std::optional<SignedRegistration>> BuilderRegistrations::registration(Publi
         signed_.insert_or_assign(key, agreed->second);
         co_return agreed->second;
     }
-    // In a DV cluster only the instance on duty exchanges partial signatures.
-    if (!on_duty_ && parts_.agreement != nullptr) co_return std::nullopt;
+    if (!on_duty_ && !parts_.policy.standby_can_sign) co_return std::nullopt;
     const WallTime now = parts_.clock.now();
     const WallTime signed_at = on_duty_ ? now : std::min(now, parts_.slots.genesis());
     ValidatorRegistration wanted;

@@ -82,7 +82,7 @@ BlockExpectation ProposalDuty::expectation(const Work& work) const {
     expected.builder_boost_factor = settings_.boost_factor(work.duty.key);
     expected.use_builder = settings_.uses_builder(work.duty.key);
     expected.known_head = known_head_;
-    if (settings_.of_cluster) {
+    if (settings_.behind_middleware) {
         expected.randao_reveal.reset();
         expected.fee_recipient.reset();
         expected.use_builder = true;
@@ -186,7 +186,7 @@ Task<void> ProposalDuty::choose(Work& work) {
     if (begun > work.start + options_.retry) {
         choosing.reminder_deadline = begun + std::max(choosing.cutoffs.with_builder_block, kReminderRetries * options_.retry);
     }
-    while (!choosing.decided(parts_.clock.steady()) && parts_.clock.steady() < work.end && !agreed_elsewhere(work.duty.slot)) {
+    while (!choosing.decided(parts_.clock.steady()) && parts_.clock.steady() < work.end && !work.settled) {
         // Wait in short steps: the gate may close, or another instance may have produced the block.
         SteadyTime step_end = std::min(work.end, parts_.clock.steady() + options_.retry);
         if (parts_.clock.steady() < choosing.deadline()) step_end = std::min(step_end, choosing.deadline());

@@ -52,8 +52,7 @@ Task<void> ProposalDuty::prepare(Slot slot) {
     const std::optional<beacon::ProposerDuty> duty = proposer_at_(slot);
     if (!duty) co_return;
     const Result<Signature> made = co_await reveal(*duty);
-    // In a cluster the validator clients of other nodes may give theirs when they ask for the block.
-    if (!made && parts_.agreement == nullptr)
+    if (!made && !parts_.policy.signer_may_be_late)
         log_warn("Slot {}: cannot sign the RANDAO reveal in advance: {}", slot.value, made.error().message);
     if (parts_.fork_of(slot) < ethereum::ForkName::kGloas) co_return;
     const beacon::BuilderConfig builders = co_await builders_.config(*duty);
@@ -103,6 +102,7 @@ Task<void> ProposalDuty::perform(Slot slot) {
     work->start = parts_.start_of(slot);
     work->end = work->start + spec.slot_duration();
     work->report = begin_report(parts_, DutyKind::kProposal, slot, spec.attestation_due(slot));
+    work->expectation = [this, self = work.get()] { return expectation(*self); };
     work->report.due = 1;
     work->report.validators.add(duty->validator_index);
     const std::optional<Obstacle> obstacle = find_obstacle(parts_, work->report, work->end);
@@ -148,20 +148,19 @@ Task<void> ProposalDuty::propose(WorkPtr work) {
     }
     work->randao = randao.value();
     if (parts_.fork_of(work->duty.slot) >= ethereum::ForkName::kGloas) work->builders = co_await builders_in_time(work);
-    if (parts_.agreement == nullptr) {
-        co_await choose(*work);
-    } else {
-        const bool agreed = co_await choose_together(work);
-        if (!agreed) co_return;
-    }
-    if (!work->best) co_return;
+    Task<void> choosing = choose(*work);
+    const std::shared_ptr<Proposal> proposal = work;
+    const bool chosen = co_await parts_.agreement->block(proposal, std::move(choosing));
+    if (!chosen) co_return;
     const std::optional<Signature> signature = co_await sign(*work);
     if (!signature) co_return;
-    if (work->of_another) {
-        const bool to_publish = co_await wait_for_contents(work);
-        if (!to_publish) co_return;
+    Agreement::WaitForInclusion wait_for_inclusion = [this, work](SteadyTime until) { return wait_for_block(work, until); };
+    const bool to_publish = co_await parts_.agreement->block_contents(*work, std::move(wait_for_inclusion));
+    if (to_publish) {
+        co_await publish(work, *signature);
+    } else if (work->report.done > 0) {
+        published_ = work->duty.slot;
     }
-    co_await publish(work, *signature);
 }
 
 Task<std::optional<Signature>> ProposalDuty::sign(Work& work) {

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "shared/base/notifier.hpp"
+#include "shared/duties/agreement/agreement.hpp"
 #include "shared/duties/duty_parts.hpp"
 #include "shared/duties/duty_report.hpp"
 #include "shared/duties/performing.hpp"
@@ -38,7 +39,7 @@ struct ProposalOptions {
     std::size_t payload_to_rest{3};    // so often to each node that refuses the payload after another one took it
     std::vector<std::size_t> nodes{};  // by index: who is asked for blocks; all if none of these is fit
     WorkerPool* workers{nullptr};      // hashes and copies blocks; must outlive the duty. Null: done in place
-    // On a DV node, which has no fallback to a block with an unexpected recipient: see BlockExpectation.
+    // May be empty. Needed if the Agreement has no fallback to a block with an unexpected recipient: see BlockExpectation.
     std::function<std::optional<Address>(const beacon::ProposerDuty&)> published_fee_recipient{};
 };
 
@@ -81,19 +82,10 @@ private:
         Signature reveal;
     };
     // One proposal; its payload goes its own way as soon as the block may be out.
-    struct Work {
+    struct Work : Proposal {
         explicit Work(TaskGroup& tasks) : payload{tasks} {}
-        beacon::ProposerDuty duty;
-        SteadyTime start;
-        SteadyTime end;
-        DutyReport report;
         Signature randao;
         beacon::BuilderConfig builders;
-        std::optional<BlockChoice::Best> best;
-        ethereum::BeaconBlockHeader header;
-        Root root;                       // of the block
-        bool of_another{false};          // node of the cluster
-        bool by_builder{false};          // that node's block needs no contents to be published
         std::set<std::size_t> blamed{};  // nodes, for their blocks
         // The signing root of another block that the protectors have approved for this slot.
         std::optional<Root> recorded{};
@@ -137,10 +129,6 @@ private:
     Task<void> choose(Work& work);
     void warn_of_cutoff(const Work& work, const Choosing& choosing) const;
     void take(Work& work, Choosing& choosing, beacon::NodeAnswer<beacon::ProducedBlock> answer);
-    // In a cluster whose nodes have shares of the key.
-    [[nodiscard]] bool agreed_elsewhere(Slot slot) const;
-    Task<bool> choose_together(WorkPtr work);
-    Task<bool> wait_for_contents(WorkPtr work);
     Task<std::optional<Signature>> sign(Work& work);
     Task<std::optional<signing::Approval>> approve(Work& work, Domain domain);
     Task<void> publish(WorkPtr work, Signature signature);

@@ -129,12 +129,7 @@ Task<Result<Signature>> ProposalDuty::sign_payload(const Work& work) {
         co_return failure(ErrorCode::kNotFound,
                           "beacon node " + std::to_string(work.best->node + 1) + " did not return the payload");
     }
-    if (work.of_another) {
-        const BlockVerdict verdict = judge_block(work.best->block, expectation(work));
-        if (verdict.fault >= BlockFault::kForeignPayee) {
-            co_return failure(ErrorCode::kRefused, "refused the payload of a peer's block: " + verdict.detail);
-        }
-    }
+    HOLDFAST_CO_TRY(parts_.agreement->check_payload(work));
     const ethereum::schema::Part envelope = payload_envelope(work.best->block);
     signing::Message message;
     message.kind = signing::MessageKind::kExecutionPayloadEnvelope;

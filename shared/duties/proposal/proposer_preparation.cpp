@@ -233,9 +233,9 @@ Task<void> ProposerPreparation::tell_builders(Slot slot) {
 Task<std::optional<SignedPreferences>> ProposerPreparation::sign_preferences(PublicKey key, ProposerPreferences preferences) {
     const Domain domain = parts_.domain_at(ethereum::kDomainProposerPreferences, parts_.epoch_of(preferences.proposal_slot));
     signing::Message message = message_of(signing::MessageKind::kProposerPreferences, preferences, domain);
-    // In a cluster other nodes and their validator clients sign when they like: it is asked for until the slot before.
+    // A late signer is asked until the slot before the proposal.
     const Slot last = parts_.slots.slot_at(parts_.clock.now()) + 1;
-    const bool again = parts_.agreement != nullptr && preferences.proposal_slot > last;
+    const bool again = parts_.policy.signer_may_be_late && preferences.proposal_slot > last;
     const std::optional<Signature> signature = co_await sign_ahead(parts_.door, std::move(message), key, again);
     if (!signature) co_return std::nullopt;
     co_return SignedPreferences{preferences, *signature};

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "shared/beacon/committees_encode.hpp"
-#include "shared/distributed/qbft/consensus.hpp"
 #include "shared/duties/performing.hpp"
 #include "shared/duties/ptc/payload_majority.hpp"
 #include "shared/duties/retrying_request.hpp"
@@ -45,8 +44,7 @@ Task<void> PayloadAttestationDuty::perform(Slot slot) {
     if (parts_.fork_of(slot) < ethereum::ForkName::kGloas) co_return;
     const Duration due = parts_.nodes.spec().payload_attestation_due(slot);
     Outcome outcome;
-    // The peers of a DV cluster begin their consensus together, at the deadline.
-    if (parts_.agreement == nullptr) outcome = co_await decide_early(slot, parts_.start_of(slot) + due);
+    if (parts_.policy.early_payload_attestation) outcome = co_await decide_early(slot, parts_.start_of(slot) + due);
     if (!outcome.data) co_await sleep_until(parts_.clock, parts_.slots.start_of(slot) + due);
     std::vector<PtcDuty> members = without_held_back(parts_, duties_.members_at(slot));
     if (members.empty()) co_return;
@@ -57,7 +55,7 @@ Task<void> PayloadAttestationDuty::perform(Slot slot) {
     const std::optional<Obstacle> obstacle = find_obstacle(parts_, report, end);
     std::vector<std::size_t> all_nodes;
     if (!obstacle && !outcome.data) outcome = co_await decide(slot, end, std::move(all_nodes));
-    if (!obstacle && parts_.agreement != nullptr) co_await agree(slot, outcome, end);
+    if (!obstacle) outcome = co_await parts_.agreement->payload_status(slot, end, std::move(outcome));
     if (outcome.no_block) co_return;
     if (outcome.data) report.decided = since_start_of(parts_, slot);
     report.what = outcome.detail;
@@ -143,36 +141,6 @@ Task<PayloadAttestationDuty::Outcome> PayloadAttestationDuty::decide(Slot slot, 
                          std::to_string(majority.count(*outcome.data)) + " of " + std::to_string(asking.asked()) + " nodes";
     }
     co_return outcome;
-}
-
-// In a cluster all nodes must say the same. Where they see different things the second leader decides, as long as it speaks of
-// the same block.
-Task<void> PayloadAttestationDuty::agree(Slot slot, Outcome& outcome, SteadyTime end) {
-    using distributed::Octets;
-    using distributed::Validation;
-    distributed::Consensus& agreement = *parts_.agreement;
-    const distributed::ConsensusId id{distributed::ConsensusKind::kPayloadAttestation, slot};
-    distributed::Consensus::Check check = [slot, ours = outcome.data](std::uint64_t round, const Octets& value) {
-        const auto data = ethereum::ssz::deserialize<PayloadAttestationData>(value);
-        if (!data || data.value().slot != slot) return Validation::kBad;
-        if (!ours || data.value().beacon_block_root != ours->beacon_block_root) return Validation::kIfPeersAccept;
-        return data.value() == *ours || round > 1 ? Validation::kGood : Validation::kIfPeersAccept;
-    };
-    distributed::Consensus::OnDecided on_decided = [](const Octets& /*value*/) {};
-    const distributed::Consensus::Subscription subscription = agreement.subscribe(id, std::move(check), std::move(on_decided));
-    if (outcome.data) agreement.propose(id, ethereum::ssz::serialize(*outcome.data));
-    // Where we see no block there is mostly none, and nobody has anything to say.
-    const SteadyTime until = outcome.no_block ? std::min(end, parts_.clock.steady() + answer_wait(parts_)) : end;
-    const std::optional<Octets> value = co_await agreement.await_decision(id, until);
-    if (!value) {
-        if (outcome.data) outcome.detail = "too few DV peers agreed on the payload status";
-        outcome.data.reset();
-        co_return;
-    }
-    const auto data = ethereum::ssz::deserialize<PayloadAttestationData>(*value);
-    if (!data) co_return;
-    outcome.data = data.value();
-    outcome.no_block = false;
 }
 
 // The same message for all: signed in one go.

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "shared/base/notifier.hpp"
+#include "shared/duties/agreement/agreement.hpp"
 #include "shared/duties/duty_parts.hpp"
 #include "shared/duties/duty_report.hpp"
 #include "shared/duties/ptc/payload_duties.hpp"
@@ -31,11 +32,7 @@ public:
     Task<void> stop();
 
 private:
-    struct Outcome {
-        std::optional<ethereum::PayloadAttestationData> data;
-        bool no_block{false};  // a node has seen none, and none has seen one
-        std::string detail;
-    };
+    using Outcome = PayloadStatus;
 
     DutyParts parts_;
     const PayloadDutiesService& duties_;
@@ -51,7 +48,6 @@ private:
     Task<Outcome> decide_early(Slot slot, SteadyTime deadline);
     // `only`: the nodes to ask; empty: all that are fit.
     Task<Outcome> decide(Slot slot, SteadyTime end, std::vector<std::size_t> only);
-    Task<void> agree(Slot slot, Outcome& outcome, SteadyTime end);
     Task<void> sign_and_publish(DutyReport& report, ethereum::PayloadAttestationData data,
                                 std::vector<beacon::PtcDuty> members);
 };

@@ -33,9 +33,8 @@ public:
     SettingsByKey by_key{};    // wins, field by field
     std::uint64_t version{0};  // another number after each change
     bool use_builder{false};   // register, and take builders' blocks
-    // The nodes are a middleware of distributed validators, and our keys are shares: the RANDAO reveal of a block is that of
-    // the whole key, and whom it pays and whether a builder makes it is the cluster's matter.
-    bool of_cluster{false};
+    // The beacon nodes are a middleware that sets a block's RANDAO reveal, fee recipient and builder: none of them is checked.
+    bool behind_middleware{false};
     // What the nodes of a cluster with shares of the keys have agreed on, signed by the whole keys. Goes before all else: a
     // block that pays whom one operator likes the others don't sign.
     std::unordered_map<PublicKey, beacon::SignedRegistration> agreed{};

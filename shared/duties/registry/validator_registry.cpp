@@ -299,7 +299,7 @@ void ValidatorRegistry::update_proposers() {
     proposers_.otherwise = general.settings;
     proposers_.use_builder = general.settings.builder.value_or(false);
     proposers_.builder_boost_factor = general.settings.builder_boost_factor.value_or(ProposerSettings{}.builder_boost_factor);
-    proposers_.of_cluster = options_.of_cluster;
+    proposers_.behind_middleware = options_.behind_middleware;
     proposers_.builder_min_bid = options_.builder_min_bid;
     proposers_.builders = proposer_file_.builders;
     proposers_.builders.insert(proposers_.builders.end(), options_.builders.begin(), options_.builders.end());

@@ -72,7 +72,7 @@ struct ProposerOptions {
     std::string fee_recipient_file{};
     std::vector<ExternalBuilder> builders{};
     std::uint64_t builder_min_bid{0};  // Gwei
-    bool of_cluster{false};
+    bool behind_middleware{false};
 };
 
 // A validator of this instance's DV cluster.

@@ -5,6 +5,7 @@
 
 #include "shared/base/tick.hpp"
 #include "shared/beacon/committees_encode.hpp"
+#include "shared/duties/agreement/agreement.hpp"
 #include "shared/duties/performing.hpp"
 #include "shared/duties/retrying_request.hpp"
 #include "shared/ethereum/signing_root.hpp"
@@ -92,10 +93,15 @@ Task<void> SyncCommitteeDuty::send_messages(Slot slot) {
     const SteadyTime end = last_moment(parts_, slot);
     const std::optional<Obstacle> obstacle = find_obstacle(parts_, report, end);
     std::optional<Root> block;
-    if (!obstacle && options_.agreed_head) {
-        block = co_await wait_for_agreed(slot, end);
-    } else if (!obstacle) {
-        block = co_await decide(slot, end);
+    std::string why_not;
+    if (!obstacle) {
+        Task<std::optional<Root>> candidate = decide(slot, end);
+        const Result<Root> head = co_await parts_.agreement->sync_head(slot, end, std::move(candidate));
+        if (head) {
+            block = head.value();
+        } else {
+            why_not = head.error().message;
+        }
     }
     std::vector<SyncDuty> members = without_held_back(parts_, members_at(slot));
     report.due = members.size();
@@ -103,7 +109,7 @@ Task<void> SyncCommitteeDuty::send_messages(Slot slot) {
     if (members.empty()) co_return;
     if (block) {
         blocks_.insert_or_assign(slot, *block);
-        heads_of(slot)->set_fit(fit());  // in a cluster nobody has asked them
+        heads_of(slot)->set_fit(fit());  // decide() may not have run
         report.decided = since_start_of(parts_, slot);
         report.what = "block " + to_short_hex(*block) + ", head of " + std::to_string(heads_of(slot)->count(*block)) + " of " +
                       std::to_string(parts_.nodes.fit_count()) + " nodes";
@@ -114,10 +120,7 @@ Task<void> SyncCommitteeDuty::send_messages(Slot slot) {
     } else if (obstacle) {
         report.miss(obstacle->reason, report.due, obstacle->detail);
     } else if (!block) {
-        report.miss(MissedReason::kNoHead, report.due,
-                    parts_.nodes.fit_count() == 0 ? "no beacon node is synced"
-                    : options_.agreed_head        ? "the peers decided on no attestation data that this node accepts"
-                                                  : "no beacon node responded in time");
+        report.miss(MissedReason::kNoHead, report.due, parts_.nodes.fit_count() == 0 ? "no beacon node is synced" : why_not);
     } else {
         const Counted performing{performing_};
         co_await send(report, *block, std::move(members), end);
@@ -136,15 +139,6 @@ Task<void> SyncCommitteeDuty::send(DutyReport& report, Root block, std::vector<S
     } else {
         leave_to_others(report, report.due);
     }
-}
-
-Task<std::optional<Root>> SyncCommitteeDuty::wait_for_agreed(Slot slot, SteadyTime end) {
-    std::optional<Root> block = options_.agreed_head(slot);
-    while (!block && parts_.clock.steady() < end) {
-        co_await sleep_for(parts_.clock, kLook);
-        block = options_.agreed_head(slot);
-    }
-    co_return block;
 }
 
 Task<std::optional<Root>> SyncCommitteeDuty::decide(Slot slot, SteadyTime end) {

@@ -22,8 +22,6 @@ struct SyncOptions {
     std::function<Task<void>(Slot, SteadyTime)> attestations_first;
     // Messages wait for a block of ours, halfway to the contributions at most: they count only if they name the slot's block.
     std::function<bool(Slot)> own_block{};
-    // In a cluster: the head that its nodes have agreed to vote for in a slot, once they have. Messages name that one.
-    std::function<std::optional<Root>(Slot)> agreed_head{};
 };
 
 class SyncCommitteeDuty {
@@ -64,7 +62,6 @@ private:
     Task<void> contribute(Slot slot);
     Task<void> send_messages(Slot slot);
     Task<std::optional<Root>> decide(Slot slot, SteadyTime end);
-    Task<std::optional<Root>> wait_for_agreed(Slot slot, SteadyTime end);
     Task<std::optional<Root>> ask_heads(std::shared_ptr<HeadMajority> heads, SteadyTime end);
     Task<void> send(DutyReport& report, Root block, std::vector<beacon::SyncDuty> members, SteadyTime end);
     Task<void> sign_and_publish(DutyReport& report, Root block, std::vector<beacon::SyncDuty> members);

@@ -3,11 +3,9 @@
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
 #include "shared/beacon/committees_encode.hpp"
-#include "shared/distributed/qbft/consensus.hpp"
 #include "shared/duties/attestation/selection_proofs.hpp"
 #include "shared/duties/fullest.hpp"
 #include "shared/duties/performing.hpp"
-#include "shared/duties/shared_choice.hpp"
 #include "shared/duties/signed_proof.hpp"
 #include "shared/ethereum/signing_root.hpp"
 #include "shared/ethereum/validator_messages.hpp"
@@ -100,8 +98,7 @@ Task<void> SyncContributions::perform(Slot slot) {
         const bool may = co_await wait_to_perform(parts_, report, last_moment(parts_, slot));
         if (!may) co_return;
         co_await prepare(slot);
-    } else if (parts_.agreement != nullptr && !parts_.gate.closed()) {
-        // Other nodes of the cluster may have been too late with theirs.
+    } else if (parts_.policy.signer_may_be_late && !parts_.gate.closed()) {
         co_await prepare(slot);
     }
     const WorkPtr work = begin(slot);
@@ -165,12 +162,8 @@ Task<void> SyncContributions::contribute(WorkPtr work) {
         work->report.miss(MissedReason::kNoVote, work->report.due, "no block was selected for the sync committee messages");
         co_return;
     }
-    SideBySide subcommittees{tasks_};
-    for (std::size_t i = 0; i < work->subcommittees.size(); ++i) {
-        subcommittees.add("subcommittee contribution", parts_.agreement == nullptr ? contribute_one(work, i) : find(work, i));
-    }
-    co_await subcommittees.join();
-    if (parts_.agreement != nullptr) co_await agree(work);
+    const AggregateSteps steps = steps_of(work);
+    co_await parts_.agreement->aggregates(steps, tasks_);
     note(*work);
     if (!work->made.empty()) co_await publish(work);
 }
@@ -185,43 +178,37 @@ Task<bool> SyncContributions::wait_for_block(WorkPtr work) {
     co_return block.has_value();
 }
 
-Task<void> SyncContributions::contribute_one(WorkPtr work, std::size_t place) {
-    co_await find(work, place);
-    co_await sign_all(work, place);
-}
-
-// As AggregationDuty does it.
-Task<void> SyncContributions::agree(WorkPtr work) {
-    Choice ours;
-    for (const Work::Subcommittee& subcommittee : work->subcommittees) {
-        if (subcommittee.found.best) ours.emplace(subcommittee.index, subcommittee.found.best->object.bytes);
-    }
+AggregateSteps SyncContributions::steps_of(const WorkPtr& work) {
+    using Encoded = AggregateSteps::Encoded;
+    AggregateSteps steps;
+    steps.kind = DutyKind::kSyncContribution;
+    steps.slot = work->slot;
+    steps.end = work->end;
+    for (const Work::Subcommittee& subcommittee : work->subcommittees) steps.committees.push_back(subcommittee.index);
     const ethereum::schema::TypePtr type = parts_.nodes.types()->of(parts_.fork_of(work->slot)).sync_contribution;
-    const auto read = [type](const std::vector<std::uint8_t>& bytes) -> std::optional<SyncContribution> {
+    const auto read = [type](const Encoded& bytes) -> std::optional<SyncContribution> {
         Result<Object> object = Object::make(type, bytes);
         if (!object) return std::nullopt;
         SyncContribution contribution{std::move(object).value(), 0};
         contribution.votes = count_set_bits(contribution.object.find({"aggregation_bits"}).bytes);
         return contribution;
     };
-    ValidateChoice judge = [work, &read](std::uint64_t place, const std::vector<std::uint8_t>& bytes) {
-        const std::optional<SyncContribution> contribution = read(bytes);
-        const bool right = contribution && fault_of(*contribution, work->slot, place, work->block).empty();
-        return right ? distributed::Validation::kGood : distributed::Validation::kBad;
+    steps.find = [this, work](std::size_t position) { return find(work, position); };
+    steps.candidate = [work](std::size_t position) {
+        const std::optional<SyncContribution>& best = work->subcommittees[position].found.best;
+        return best ? &best->object.bytes : nullptr;
     };
-    const distributed::ConsensusId id{distributed::ConsensusKind::kContribution, work->slot};
-    const std::optional<Choice> agreed =
-        co_await agree_on_choice(*parts_.agreement, id, std::move(ours), std::move(judge), work->end);
-    SideBySide subcommittees{tasks_};
-    for (std::size_t i = 0; i < work->subcommittees.size(); ++i) {
-        Fullest<SyncContribution>& found = work->subcommittees[i].found;
-        if (!agreed && found.best) found.why_not = "too few DV peers agreed on the contributions";
-        found.best.reset();
-        const auto object = agreed ? agreed->find(work->subcommittees[i].index) : Choice::const_iterator{};
-        if (agreed && object != agreed->end()) found.best = read(object->second);
-        subcommittees.add("subcommittee aggregators", sign_all(work, i));
-    }
-    co_await subcommittees.join();
+    steps.is_valid = [work, read](std::uint64_t subcommittee, const Encoded& bytes) {
+        const std::optional<SyncContribution> contribution = read(bytes);
+        return contribution && fault_of(*contribution, work->slot, subcommittee, work->block).empty();
+    };
+    steps.replace = [work, read](std::size_t position, const Encoded* bytes, std::string_view why_not) {
+        Fullest<SyncContribution>& found = work->subcommittees[position].found;
+        found.best = bytes == nullptr ? std::nullopt : read(*bytes);
+        if (!why_not.empty()) found.why_not = why_not;
+    };
+    steps.sign = [this, work](std::size_t position) { return sign_all(work, position); };
+    return steps;
 }
 
 Task<void> SyncContributions::find(WorkPtr work, std::size_t place) {

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "shared/base/task_group.hpp"
+#include "shared/duties/agreement/agreement.hpp"
 #include "shared/duties/duty_parts.hpp"
 #include "shared/duties/duty_report.hpp"
 #include "shared/duties/sync_committee/sync_members.hpp"
@@ -49,9 +50,8 @@ private:
     [[nodiscard]] WorkPtr begin(Slot slot) const;
     Task<void> contribute(WorkPtr work);
     Task<bool> wait_for_block(WorkPtr work);
-    Task<void> contribute_one(WorkPtr work, std::size_t subcommittee);
+    [[nodiscard]] AggregateSteps steps_of(const WorkPtr& work);
     Task<void> find(WorkPtr work, std::size_t subcommittee);
-    Task<void> agree(WorkPtr work);
     Task<void> sign_all(WorkPtr work, std::size_t subcommittee);
     Task<void> sign(WorkPtr work, std::size_t subcommittee, std::size_t aggregator);
     Task<void> publish(WorkPtr work);

@@ -10,8 +10,8 @@ holdfast_test(distributed_test
         dkg/ceremony_test.cpp dkg/node_files_test.cpp dkg/dkg_transport_test.cpp dkg/participants.cpp dkg/plan_test.cpp
         dkg/released_formats_test.cpp reshare/history_transfer_test.cpp reshare/past_shares_test.cpp
         reshare/stop_receipt_test.cpp operations/combination_test.cpp operations/operation_files_test.cpp
-        operations/registration_store_test.cpp
-    LINKS distributed_testing distributed duties beacon_testing PkgConfig::JSONCPP distributed_p2p net distributed_dkg
+        operations/registration_store_test.cpp duties/shared_block_test.cpp
+    LINKS distributed_testing distributed_duties beacon_testing PkgConfig::JSONCPP distributed_p2p net distributed_dkg
         distributed_reshare distributed_operations
     LABELS unit distributed
     TIMEOUT 480)

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <array>
 
+#include "shared/distributed/duties/shared_block.hpp"
+#include "shared/distributed/duties/shared_choice.hpp"
 #include "shared/distributed/p2p/frame.hpp"
-#include "shared/duties/proposal/shared_block.hpp"
 #include "shared/duties/proposal/signed_block.hpp"
-#include "shared/duties/shared_choice.hpp"
 #include "shared/ethereum/containers.hpp"
 #include "shared/ethereum/hash.hpp"
 #include "shared/ethereum/ssz.hpp"
@@ -93,7 +93,7 @@ Adversary::Forgery Adversary::forge_attestation(std::size_t peer, const Octets& 
 // With kForeignValues: a local block that pays a wrong fee recipient. Otherwise a second valid block.
 Adversary::Forgery Adversary::forge_block(std::size_t peer, const Octets& value) {
     const ethereum::BlockTypes& types = context_.types->of(kFork);
-    const Result<duties::SharedBlock> original = duties::decode_shared(value, kFork, types);
+    const Result<distributed::SharedBlock> original = distributed::decode_shared(value, kFork, types);
     if (!original) return {value, {}};
     const beacon::ProducedBlock& light = original.value().block;
     const NodeContext::Template made = context_.templates.at(ethereum::ssz::hash_tree_root(duties::header_of(light.block())));
@@ -102,10 +102,10 @@ Adversary::Forgery Adversary::forge_block(std::size_t peer, const Octets& value)
     const beacon::ProducedBlock block = context_.produce(
         types, {made.parent, made.slot, light.object.find({"body", "randao_reveal"}).as_bytes<Signature>(),
                 address_of(foreign ? kWrongFeeRecipient : made.fee_recipient), from_builder, peer, kForgedGraffiti});
-    duties::SharedBlock forged = duties::light_form(block, types);
+    distributed::SharedBlock forged = distributed::light_form(block, types);
     // A builder's header does not show whom it pays, so only a cluster without builders can reject this claim.
     if (foreign && context_.scenario.builder == 0 && below(2) == 0) forged.by_builder = true;
-    return {duties::encode_shared(forged), from_builder ? Octets{} : duties::encode_shared({block, false})};
+    return {distributed::encode_shared(forged), from_builder ? Octets{} : distributed::encode_shared({block, false})};
 }
 
 Adversary::Forgery Adversary::forge(std::size_t peer, const ConsensusMessage& proposal) {
@@ -113,10 +113,10 @@ Adversary::Forgery Adversary::forge(std::size_t peer, const ConsensusMessage& pr
     if (does(peer, FaultKind::kGarbage)) return {random_bytes(below(2) == 0 ? proposal.value.size() : 1 + below(300)), {}};
     if (kind == ConsensusKind::kAttestation) return forge_attestation(peer, proposal.value);
     if (kind == ConsensusKind::kBlock) return forge_block(peer, proposal.value);
-    duties::Choice choice = duties::decode_choice(proposal.value).value();
+    distributed::Choice choice = distributed::decode_choice(proposal.value).value();
     if (kind != ConsensusKind::kLateAttestation) choice.clear();
     for (auto& [slot, data] : choice) data = forge_attestation(peer, data).value;
-    return {duties::encode_choice(choice), {}};
+    return {distributed::encode_choice(choice), {}};
 }
 
 // An equivocating peer shows the forgery to every second peer only.

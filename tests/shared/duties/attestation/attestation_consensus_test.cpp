@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-#include "shared/distributed/qbft/qbft_instance.hpp"
+#include "shared/distributed/duties/attestation_agreement.hpp"
 #include "tests/shared/numbered.hpp"
 
 namespace holdfast::duties {
@@ -109,20 +109,23 @@ TEST_F(AttestationConsensusTest, EventDataAndCheckpointsOfTwoNodesDecide) {
 
 TEST_F(AttestationConsensusTest, PeersCheckpoints_AreNeverAcceptedBeforeOurNodesConfirmThem) {
     using distributed::Validation;
+    const auto judge = [this](const AttestationData& data, std::uint64_t round, distributed::KnownBlocks known) {
+        return distributed::validate_attestation(machine->evidence_for(data), round, known);
+    };
     AttestationData forked = data_for(kBlock);
     forked.source.root = root(0x66);
-    EXPECT_EQ(machine->judge(data_for(kBlock), 2, {true, true}), Validation::kPending);
+    EXPECT_EQ(judge(data_for(kBlock), 2, {true, true}), Validation::kPending);
     for (const std::size_t node : {0U, 1U}) {
         head(300ms, node, kBlock);
         answer(305ms, node, data_for(kBlock));
     }
     for (const std::uint64_t round : {1U, 2U, 7U}) {
-        EXPECT_EQ(machine->judge(data_for(kBlock), round, {}), Validation::kGood);
-        EXPECT_EQ(machine->judge(forked, round, {true, true}), Validation::kBad);
-        EXPECT_EQ(machine->judge(data_for(kBlock, 0x77), round, {true, false}), Validation::kBad);
+        EXPECT_EQ(judge(data_for(kBlock), round, {}), Validation::kGood);
+        EXPECT_EQ(judge(forked, round, {true, true}), Validation::kBad);
+        EXPECT_EQ(judge(data_for(kBlock, 0x77), round, {true, false}), Validation::kBad);
     }
-    EXPECT_EQ(machine->judge(data_for(kBlock, 0x77), 2, {true, true}), Validation::kIfPeersAccept);
-    EXPECT_EQ(machine->judge(data_for(kOther), 2, {}), Validation::kIfPeersAccept);
+    EXPECT_EQ(judge(data_for(kBlock, 0x77), 2, {true, true}), Validation::kIfPeersAccept);
+    EXPECT_EQ(judge(data_for(kOther), 2, {}), Validation::kIfPeersAccept);
 }
 
 AttestationData with_index(AttestationData data, std::uint64_t index) {

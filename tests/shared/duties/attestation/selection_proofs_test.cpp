@@ -1,9 +1,7 @@
 // Who aggregates, by the specification's definition; and proofs signed ahead: in which order, how urgently, and when not.
 #include "shared/duties/attestation/selection_proofs.hpp"
-#include "shared/distributed/qbft/consensus.hpp"
 
 #include "shared/ethereum/ssz.hpp"
-#include "tests/shared/distributed/test_transport.hpp"
 #include "tests/shared/duties/committee_fixture.hpp"
 #include "tests/shared/numbered.hpp"
 
@@ -215,11 +213,8 @@ TEST_F(SelectionProofsTest, OneKeyMissing_TheOthersAreSigned_AndItIsTriedAgainNe
 // Validator clients of some makes sign an epoch's proofs when it has begun.
 TEST_F(SelectionProofsTest, InACluster_TriedAgainInTheSlotItself_WhileItIsOfUse) {
     begin(16);
-    SeededRandom random{1};
-    distributed::TestNetwork network{2, clock, random};
-    distributed::Consensus agreement{clock, network.transport(0), {.nodes = 2, .me = 0, .slot = 12s}};
     DutyParts with = parts();
-    with.agreement = &agreement;
+    with.policy.signer_may_be_late = true;
     proofs = std::make_unique<SelectionProofs>(with, *book);
     put(0);
     door.missing = {key_of(0), key_of(1)};

@@ -1,6 +1,8 @@
 // Sync committees in virtual time: who is due when, which block is named, and what is signed and sent.
 #include "shared/duties/sync_committee/sync_committee_duty.hpp"
 
+#include "shared/distributed/duties/cluster_agreement.hpp"
+#include "tests/shared/distributed/test_transport.hpp"
 #include "tests/shared/duties/sync_fixture.hpp"
 
 namespace holdfast::duties {
@@ -131,8 +133,21 @@ TEST_F(SyncCommitteeDutyTest, MembersKnownOnlyAfterTheDeadline_MessagesAndContri
 // Shares of messages that name different heads make no signature.
 TEST_F(SyncCommitteeDutyTest, InACluster_NothingIsSignedBeforeItsNodesHaveAgreedOnTheHead) {
     std::optional<Root> agreed;
-    options.agreed_head = [&agreed](Slot) { return agreed; };
+    distributed::ClusterAgreement::Hooks hooks;
+    hooks.attestation_data = [&agreed](Slot) -> std::optional<ethereum::AttestationData> {
+        if (!agreed) return std::nullopt;
+        ethereum::AttestationData data;
+        data.beacon_block_root = *agreed;
+        return data;
+    };
     begin();
+    SeededRandom random{1};
+    distributed::TestNetwork network{2, clock, random};
+    distributed::Consensus consensus{clock, network.transport(0), {.nodes = 2, .me = 0, .slot = 12s}};
+    distributed::ClusterAgreement cluster{parts(), consensus, {}, std::move(hooks)};
+    DutyParts with = parts();
+    with.agreement = &cluster;
+    duty = std::make_unique<SyncCommitteeDuty>(with, service->members(), options, observer());
     all_heads(root_of(1));
     perform(1);
     for (const std::size_t node : {0U, 1U, 2U}) announce(node, 1, root_of(1));
@@ -149,6 +164,7 @@ TEST_F(SyncCommitteeDutyTest, InACluster_NothingIsSignedBeforeItsNodesHaveAgreed
     time.advance(100ms);
     ASSERT_NE(report_of(DutyKind::kSyncMessage, 2), nullptr);
     EXPECT_THAT(report_of(DutyKind::kSyncMessage, 2)->what, HasSubstr("head of 2 of 3 nodes"));
+    go_to(3, 0s);  // the contributions use `cluster` until their slot ends
 }
 
 TEST_F(SyncCommitteeDutyTest, AttestationsOfTheSlotGoFirst_NotWaitedForLong) {

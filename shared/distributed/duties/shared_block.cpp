@@ -1,4 +1,4 @@
-#include "shared/duties/proposal/shared_block.hpp"
+#include "shared/distributed/duties/shared_block.hpp"
 
 #include <string>
 #include <string_view>
@@ -10,11 +10,16 @@
 #include "shared/ethereum/ssz.hpp"
 #include "shared/protection/octets.hpp"
 
-namespace holdfast::duties {
+namespace holdfast::distributed {
 
 using beacon::ProducedBlock;
-using distributed::Octets;
-using distributed::Validation;
+using duties::BlockExpectation;
+using duties::BlockFault;
+using duties::BlockVerdict;
+using duties::header_of;
+using duties::is_from_builder;
+using duties::judge_block;
+using duties::wrong_in_envelope;
 using ethereum::BlockTypes;
 using ethereum::ForkName;
 using ethereum::schema::assemble_fields;
@@ -131,7 +136,7 @@ Result<SharedBlock> decode_shared(const Octets& bytes, ForkName fork, const Bloc
     return shared;
 }
 
-distributed::Consensus::ContentsCheck contents_of(const Root& block, ForkName fork, ethereum::TypeTablePtr types) {
+Consensus::ContentsCheck contents_of(const Root& block, ForkName fork, ethereum::TypeTablePtr types) {
     return [block, fork, types = std::move(types)](const Octets& contents) {
         const Result<SharedBlock> whole = decode_shared(contents, fork, types->of(fork));
         if (!whole || ethereum::ssz::hash_tree_root(header_of(whole.value().block.block())) != block) return false;
@@ -170,4 +175,4 @@ Validation validate_shared(const SharedBlock& block, const BlockExpectation& exp
     return round == 1 && !our_parent ? Validation::kIfPeersAccept : Validation::kGood;
 }
 
-}  // namespace holdfast::duties
+}  // namespace holdfast::distributed

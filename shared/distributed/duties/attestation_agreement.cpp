@@ -1,23 +1,23 @@
-// Attestations of a distributed validator: the peers decide on the same data, and each signs it only if its own beacon nodes
-// support the checkpoints. Slots that were missed for lack of peers are attested late.
+#include "shared/distributed/duties/attestation_agreement.hpp"
+
 #include <algorithm>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "shared/base/log.hpp"
-#include "shared/distributed/qbft/consensus.hpp"
-#include "shared/duties/attestation/attestation_duty.hpp"
-#include "shared/duties/shared_choice.hpp"
+#include "shared/distributed/duties/shared_choice.hpp"
 #include "shared/ethereum/containers.hpp"
 
-namespace holdfast::duties {
+namespace holdfast::distributed {
 
-using distributed::Consensus;
-using distributed::ConsensusId;
-using distributed::ConsensusKind;
-using distributed::Octets;
-using distributed::Validation;
+using duties::CheckpointCache;
+using duties::ConsensusOutcome;
+using duties::ConsensusRun;
+using duties::DataEvidence;
+using duties::Decided;
+using duties::GaveUp;
+using duties::MissedReason;
 using ethereum::AttestationData;
 
 namespace {
@@ -35,36 +35,57 @@ std::string describe_difference(const AttestationData& theirs, const Attestation
 
 }  // namespace
 
-AttestationConsensus::KnownBlocks AttestationDuty::known_blocks(const AttestationData& data) const {
-    return {options_.known_head(data.beacon_block_root), options_.confirmed_head(data.target.root)};
+bool is_supported(const DataEvidence& evidence, KnownBlocks known) {
+    return evidence.possible && (evidence.confirmed || (known.target && evidence.source_confirmed));
 }
 
-Task<ConsensusOutcome> AttestationDuty::agree(std::shared_ptr<ConsensusRun> run) {
-    Consensus& consensus = *options_.agreement;
+// A leader whose view is behind must not cost the whole cluster its head votes, so the first round accepts only the best data
+// that we know. Peers are followed on the head only, never on checkpoints.
+Validation validate_attestation(const DataEvidence& evidence, std::uint64_t round, KnownBlocks known) {
+    if (!evidence.possible) return Validation::kBad;
+    if (!is_supported(evidence, known)) return evidence.finished ? Validation::kBad : Validation::kPending;
+    const bool unseen = !evidence.confirmed && !evidence.head_announced && evidence.finished;
+    if (round == 1 && (evidence.other_head_announced || unseen)) return Validation::kBad;
+    // An older head is right once the slot's block is late.
+    const bool right_head = evidence.head_announced || (known.head && !evidence.waiting_for_head);
+    return right_head && evidence.confirmed ? Validation::kGood : Validation::kIfPeersAccept;
+}
+
+AttestationAgreement::AttestationAgreement(const duties::DutyParts& parts, Consensus& consensus, AttestationHooks hooks)
+    : parts_{parts}, consensus_{consensus}, hooks_{std::move(hooks)}, late_{parts.executor} {}
+
+Task<void> AttestationAgreement::stop() {
+    late_.cancel();
+    co_await late_.join();
+}
+
+Task<ConsensusOutcome> AttestationAgreement::agree(std::shared_ptr<ConsensusRun> run) {
+    CheckpointCache& cache = run->checkpoints();
     const ConsensusId id{ConsensusKind::kAttestation, run->slot()};
     std::optional<AttestationData> refused;  // the last proposal whose checkpoints our beacon nodes do not support
     Consensus::Check check = [this, run, &refused](std::uint64_t round, const Octets& value) {
         const auto data = ethereum::ssz::deserialize<AttestationData>(value);
         if (!data) return Validation::kBad;
-        const AttestationConsensus::KnownBlocks known = known_blocks(data.value());
-        const Validation result = run->machine().judge(data.value(), round, known);
-        if (result == Validation::kBad && !run->machine().supports(data.value(), known)) refused = data.value();
+        const KnownBlocks known = hooks_.known_blocks(data.value());
+        const DataEvidence evidence = run->machine().evidence_for(data.value());
+        const Validation result = validate_attestation(evidence, round, known);
+        if (result == Validation::kBad && !is_supported(evidence, known)) refused = data.value();
         return result;
     };
     // The peers may be faster than our beacon nodes. If those have already confirmed the checkpoints, do not wait for them.
     Consensus::OnDecided on_decided = [run](const Octets& value) {
         const auto data = ethereum::ssz::deserialize<AttestationData>(value);
-        if (data && run->machine().supports(data.value(), {})) run->settle(data.value());
+        if (data && is_supported(run->machine().evidence_for(data.value()), {})) run->settle(data.value());
     };
-    const Consensus::Subscription subscription = consensus.subscribe(id, std::move(check), std::move(on_decided));
+    const Consensus::Subscription subscription = consensus_.subscribe(id, std::move(check), std::move(on_decided));
     ConsensusOutcome ours = co_await run->run();
     const auto* candidate = std::get_if<Decided>(&ours);
     if (candidate != nullptr) {
-        const bool fresh = candidate->agreeing.size() >= options_.threshold;
-        if (fresh && options_.disputes != nullptr) options_.disputes->on_agreement(candidate->data.target);
-        consensus.propose(id, ethereum::ssz::serialize(candidate->data));
+        const bool fresh = candidate->agreeing.size() >= parts_.threshold;
+        if (fresh) hooks_.on_confirmed(candidate->data.target);
+        consensus_.propose(id, ethereum::ssz::serialize(candidate->data));
     }
-    const std::optional<Octets> value = co_await consensus.await_decision(id, run->end());
+    const std::optional<Octets> value = co_await consensus_.await_decision(id, run->end());
     if (candidate == nullptr) co_return ours;
     if (!value) {
         left_over_.insert_or_assign(run->slot(), candidate->data);
@@ -76,9 +97,11 @@ Task<ConsensusOutcome> AttestationDuty::agree(std::shared_ptr<ConsensusRun> run)
     if (!decided) co_return GaveUp{MissedReason::kNoAgreement, "the DV peers decided on invalid attestation data"};
     const AttestationData& data = decided.value();
     // The block of an unknown target may still arrive.
-    const auto supported = [&] { return data == candidate->data || run->machine().supports(data, known_blocks(data)); };
-    while (!supported() && cache_.confirms_source(data) && clock_.steady() + kTargetPoll < run->end()) {
-        co_await sleep_for(clock_, kTargetPoll);
+    const auto supported = [&] {
+        return data == candidate->data || is_supported(run->machine().evidence_for(data), hooks_.known_blocks(data));
+    };
+    while (!supported() && cache.confirms_source(data) && parts_.clock.steady() + kTargetPoll < run->end()) {
+        co_await sleep_for(parts_.clock, kTargetPoll);
     }
     if (!supported()) {
         co_return GaveUp{MissedReason::kNoAgreement,
@@ -88,58 +111,58 @@ Task<ConsensusOutcome> AttestationDuty::agree(std::shared_ptr<ConsensusRun> run)
         log_warn("Slot {}: rejected a proposal from a DV peer that may be on a fork: it has {}", run->slot().value,
                  describe_difference(*refused, candidate->data));
     }
-    offering_.spawn("late attestations of a distributed validator", agree_late(run->slot()));
+    late_.spawn("late attestations of a distributed validator", agree_late(cache, run->slot()));
     if (candidate->data == data) co_return ours;
     co_return Decided{data};
 }
 
 // A DV node that has just started has not seen the previous epoch. Some clients refuse attestation data for a past slot; in
 // that case this node signs no late attestations for that epoch.
-Task<void> AttestationDuty::confirm_previous_epoch(Epoch previous) {
-    if (cache_.knows_previous(previous) || std::exchange(previous_requested_, previous) == previous) co_return;
-    const ethereum::ChainSpec spec = nodes_.spec();
+Task<void> AttestationAgreement::confirm_previous_epoch(CheckpointCache& cache, Epoch previous) {
+    if (cache.knows_previous(previous) || std::exchange(previous_requested_, previous) == previous) co_return;
+    const ethereum::ChainSpec spec = parts_.nodes.spec();
     const Slot last{spec.first_slot(previous + 1).value - 1};
-    const SteadyTime deadline = clock_.steady() + spec.slot_duration() / 12;
+    const SteadyTime deadline = parts_.clock.steady() + spec.slot_duration() / 12;
     std::vector<AttestationData> responses;
-    for (std::size_t node = 0; node < nodes_.size(); ++node) {
-        if (!nodes_.fit(node)) continue;
-        const Result<AttestationData> response = co_await nodes_.node(node).attestation_data(last, deadline);
+    for (std::size_t node = 0; node < parts_.nodes.size(); ++node) {
+        if (!parts_.nodes.fit(node)) continue;
+        const Result<AttestationData> response = co_await parts_.nodes.node(node).attestation_data(last, deadline);
         if (!response || response.value().target.epoch != previous) continue;
         const AttestationData& data = responses.emplace_back(response.value());
         const auto same = [&data](const AttestationData& other) {
             return other.source == data.source && other.target == data.target;
         };
-        if (static_cast<std::size_t>(std::ranges::count_if(responses, same)) < options_.threshold) continue;
-        cache_.confirm_previous(data);
+        if (static_cast<std::size_t>(std::ranges::count_if(responses, same)) < parts_.threshold) continue;
+        cache.confirm_previous(data);
         co_return;
     }
 }
 
 // Called once enough peers are present in slot `now`. Peers that stayed up still hold their data for the missed slots.
-Task<void> AttestationDuty::agree_late(Slot now) {
-    const ethereum::ChainSpec spec = nodes_.spec();
+Task<void> AttestationAgreement::agree_late(CheckpointCache& cache, Slot now) {
+    const ethereum::ChainSpec spec = parts_.nodes.spec();
     const Epoch epoch = spec.epoch_of(now);
-    if (epoch.value > 0) co_await confirm_previous_epoch(Epoch{epoch.value - 1});
+    if (epoch.value > 0) co_await confirm_previous_epoch(cache, Epoch{epoch.value - 1});
     // Blocks include attestations of this and the previous epoch.
     const auto valid = [&](Slot slot, const AttestationData& data) {
         const Epoch of = spec.epoch_of(slot);
         return data.slot == slot && slot < now && of + 1 >= epoch && data.target.epoch == of &&
-               (cache_.confirms(data) || cache_.confirms_previous(data));
+               (cache.confirms(data) || cache.confirms_previous(data));
     };
     std::erase_if(left_over_, [&](const auto& left) { return left.first < now && !valid(left.first, left.second); });
     Choice ours;
     for (const auto& [slot, data] : left_over_) {
         if (slot < now) ours.emplace(slot.value, ethereum::ssz::serialize(data));
     }
-    ValidateChoice judge = [&](std::uint64_t slot_number, const std::vector<std::uint8_t>& bytes) {
+    ValidateChoice validate = [&](std::uint64_t slot_number, const std::vector<std::uint8_t>& bytes) {
         const auto data = ethereum::ssz::deserialize<AttestationData>(bytes);
         if (!data || !valid(Slot{slot_number}, data.value())) return Validation::kBad;
         const auto known = left_over_.find(Slot{slot_number});
         return known != left_over_.end() && known->second == data.value() ? Validation::kGood : Validation::kIfPeersAccept;
     };
-    const SteadyTime end = clock_.steady_at(slots_.start_of(now + 1)) + spec.slot_duration() / 2;
-    const std::optional<Choice> agreed = co_await agree_on_choice(*options_.agreement, {ConsensusKind::kLateAttestation, now},
-                                                                  std::move(ours), std::move(judge), end);
+    const SteadyTime end = parts_.clock.steady_at(parts_.slots.start_of(now + 1)) + spec.slot_duration() / 2;
+    const std::optional<Choice> agreed =
+        co_await agree_on_choice(consensus_, {ConsensusKind::kLateAttestation, now}, std::move(ours), std::move(validate), end);
     if (!agreed) {
         // Peers that cannot confirm the previous epoch refuse the whole list.
         std::erase_if(left_over_, [&](const auto& left) { return spec.epoch_of(left.first) < epoch; });
@@ -149,13 +172,8 @@ Task<void> AttestationDuty::agree_late(Slot now) {
         const auto data = ethereum::ssz::deserialize<AttestationData>(bytes);
         left_over_.erase(Slot{slot_number});
         if (!data || !valid(Slot{slot_number}, data.value())) continue;
-        KeptVote vote;
-        vote.report.slot = Slot{slot_number};
-        vote.report.epoch = spec.epoch_of(Slot{slot_number});
-        vote.report.vote = Decided{data.value()};
-        vote.duties = book_.at(Slot{slot_number});
-        co_await catch_up_with(std::move(vote), clock_.steady() + spec.slot_duration(), false);
+        co_await hooks_.attest_late(data.value());
     }
 }
 
-}  // namespace holdfast::duties
+}  // namespace holdfast::distributed

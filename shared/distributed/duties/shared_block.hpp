@@ -8,7 +8,7 @@
 #include "shared/ethereum/block_types.hpp"
 #include "shared/ethereum/type_table.hpp"
 
-namespace holdfast::duties {
+namespace holdfast::distributed {
 
 struct SharedBlock {
     beacon::ProducedBlock block;
@@ -16,20 +16,19 @@ struct SharedBlock {
 };
 
 [[nodiscard]] SharedBlock light_form(const beacon::ProducedBlock& block, const ethereum::BlockTypes& types);
-[[nodiscard]] distributed::Octets encode_shared(const SharedBlock& block);
+[[nodiscard]] Octets encode_shared(const SharedBlock& block);
 // `fork` and `types` are those of the block's slot. Fails with kMalformed.
-[[nodiscard]] Result<SharedBlock> decode_shared(const distributed::Octets& bytes, ethereum::ForkName fork,
+[[nodiscard]] Result<SharedBlock> decode_shared(const Octets& bytes, ethereum::ForkName fork,
                                                 const ethereum::BlockTypes& types);
 // Accepts the contents of the block with this root. From Gloas on their payload must also match the block's bid.
-[[nodiscard]] distributed::Consensus::ContentsCheck contents_of(const Root& block, ethereum::ForkName fork,
-                                                                ethereum::TypeTablePtr types);
+[[nodiscard]] Consensus::ContentsCheck contents_of(const Root& block, ethereum::ForkName fork, ethereum::TypeTablePtr types);
 // Why this block must not be signed, whatever the peers decide; empty if it may. Before Gloas the recipient of a builder's
 // payment is not visible in the block.
-[[nodiscard]] std::string why_refused(const SharedBlock& block, BlockExpectation expected);
+[[nodiscard]] std::string why_refused(const SharedBlock& block, duties::BlockExpectation expected);
 // Validates the light form of a peer's block. The first round refuses a parent older than `our_parent`, that of our own block.
 // `contents`: the full block from the leader, if it has arrived; from Gloas on it shows the fee recipient.
-[[nodiscard]] distributed::Validation validate_shared(const SharedBlock& block, const BlockExpectation& expected,
-                                                      std::uint64_t round, const std::optional<Root>& our_parent,
-                                                      const beacon::ProducedBlock* contents = nullptr);
+[[nodiscard]] Validation validate_shared(const SharedBlock& block, const duties::BlockExpectation& expected,
+                                         std::uint64_t round, const std::optional<Root>& our_parent,
+                                         const beacon::ProducedBlock* contents = nullptr);
 
-}  // namespace holdfast::duties
+}  // namespace holdfast::distributed

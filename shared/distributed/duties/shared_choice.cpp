@@ -1,17 +1,13 @@
-#include "shared/duties/shared_choice.hpp"
+#include "shared/distributed/duties/shared_choice.hpp"
 
 #include <algorithm>
-#include <bit>
 #include <string>
 #include <string_view>
 #include <utility>
 
 #include "shared/protection/octets.hpp"
 
-namespace holdfast::duties {
-
-using distributed::Octets;
-using distributed::Validation;
+namespace holdfast::distributed {
 
 namespace {
 
@@ -47,15 +43,9 @@ Result<Choice> decode_choice(const Octets& value) {
     return choice;
 }
 
-std::size_t count_set_bits(std::span<const std::uint8_t> bytes) {
-    std::size_t count = 0;
-    for (const std::uint8_t byte : bytes) count += static_cast<std::size_t>(std::popcount(byte));
-    return count;
-}
-
-Task<std::optional<Choice>> agree_on_choice(distributed::Consensus& agreement, distributed::ConsensusId id, Choice ours,
-                                            ValidateChoice validate, SteadyTime until) {
-    distributed::Consensus::Check check = [&ours, &validate](std::uint64_t round, const Octets& value) {
+Task<std::optional<Choice>> agree_on_choice(Consensus& agreement, ConsensusId id, Choice ours, ValidateChoice validate,
+                                            SteadyTime until) {
+    Consensus::Check check = [&ours, &validate](std::uint64_t round, const Octets& value) {
         const Result<Choice> choice = decode_choice(value);
         if (!choice) return Validation::kBad;
         Validation worst = Validation::kGood;
@@ -69,8 +59,8 @@ Task<std::optional<Choice>> agree_on_choice(distributed::Consensus& agreement, d
         // In the first round, reject a leader that has fewer objects than we do.
         return lacks_some && round == 1 ? Validation::kBad : worst;
     };
-    distributed::Consensus::OnDecided on_decided = [](const Octets& /*value*/) {};
-    const distributed::Consensus::Subscription subscription = agreement.subscribe(id, std::move(check), std::move(on_decided));
+    Consensus::OnDecided on_decided = [](const Octets& /*value*/) {};
+    const Consensus::Subscription subscription = agreement.subscribe(id, std::move(check), std::move(on_decided));
     if (!ours.empty()) agreement.propose(id, encode_choice(ours));
     const std::optional<Octets> value = co_await agreement.await_decision(id, until);
     if (!value) co_return std::nullopt;
@@ -79,4 +69,4 @@ Task<std::optional<Choice>> agree_on_choice(distributed::Consensus& agreement, d
     co_return std::move(choice).value();
 }
 
-}  // namespace holdfast::duties
+}  // namespace holdfast::distributed

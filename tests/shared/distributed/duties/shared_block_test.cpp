@@ -1,14 +1,16 @@
 // The light form of a block has the block's root, and a lagging peer cannot make the DV cluster build on an old block.
-#include "shared/duties/proposal/shared_block.hpp"
+#include "shared/distributed/duties/shared_block.hpp"
 
 #include <gtest/gtest.h>
 
 #include "tests/shared/duties/test_blocks.hpp"
 
-namespace holdfast::duties {
+namespace holdfast::distributed {
 namespace {
 
-using distributed::Validation;
+namespace testing = duties::testing;
+using duties::BlockExpectation;
+using duties::header_of;
 
 struct SharedBlockTest : ::testing::Test {
     const Root older = testing::root_of(0xA1);
@@ -110,4 +112,4 @@ TEST_F(GloasSharedBlockTest, PayloadThatIsNotTheBids_IsRefused) {
 }
 
 }  // namespace
-}  // namespace holdfast::duties
+}  // namespace holdfast::distributed

@@ -6,29 +6,26 @@
 #include <functional>
 #include <map>
 #include <optional>
-#include <span>
 #include <vector>
 
 #include "shared/base/task.hpp"
 #include "shared/base/time.hpp"
 #include "shared/distributed/qbft/consensus.hpp"
 
-namespace holdfast::duties {
+namespace holdfast::distributed {
 
 // Encoded objects by committee.
 using Choice = std::map<std::uint64_t, std::vector<std::uint8_t>>;
 
-[[nodiscard]] distributed::Octets encode_choice(const Choice& choice);
+[[nodiscard]] Octets encode_choice(const Choice& choice);
 // Fails with kMalformed.
-[[nodiscard]] Result<Choice> decode_choice(const distributed::Octets& value);
-
-[[nodiscard]] std::size_t count_set_bits(std::span<const std::uint8_t> bytes);
+[[nodiscard]] Result<Choice> decode_choice(const Octets& value);
 
 // Validates the object that a peer proposes for a committee.
-using ValidateChoice = std::function<distributed::Validation(std::uint64_t, const std::vector<std::uint8_t>&)>;
+using ValidateChoice = std::function<Validation(std::uint64_t, const std::vector<std::uint8_t>&)>;
 
 // Proposes `ours` and returns the decided set. Empty if there is no decision by `until`.
-Task<std::optional<Choice>> agree_on_choice(distributed::Consensus& agreement, distributed::ConsensusId id, Choice ours,
-                                            ValidateChoice validate, SteadyTime until);
+Task<std::optional<Choice>> agree_on_choice(Consensus& agreement, ConsensusId id, Choice ours, ValidateChoice validate,
+                                            SteadyTime until);
 
-}  // namespace holdfast::duties
+}  // namespace holdfast::distributed
