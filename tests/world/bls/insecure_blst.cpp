@@ -144,7 +144,7 @@ Number weighted_sum(const Affine* const* points, std::size_t count, const byte* 
 template <class Point>
 const Point* generator() {
     static const Point kPoint = [] {
-        Point point;
+        Point point{};
         store(&point, kGenerator);
         return point;
     }();
