@@ -39,7 +39,8 @@ AttesterDutiesService::AttesterDutiesService(const DutyParts& parts, std::functi
 Task<void> AttesterDutiesService::run() {
     Duration pause = options_.retry_min;
     for (;;) {
-        forget_before(parts_.epoch_of(now()));
+        // An attestation that finds no data ends with its slot, and its duties are then reported as missed.
+        forget_before(parts_.epoch_of(Slot{now().value - std::min<std::uint64_t>(now().value, 1)}));
         const bool all = co_await fetch_all();
         if (!looked_ && parts_.policy.keep_previous_epoch) co_await fetch_last();
         looked_ = true;

@@ -58,6 +58,14 @@ TEST_F(AttesterDutiesTest, ThisEpochAndTheNext) {
     EXPECT_EQ(service.not_known(), "");
 }
 
+TEST_F(AttesterDutiesTest, AnEpochsDuties_AreKeptUntilItsLastSlotIsReported) {
+    begin();
+    go_to(Slot{kSlots}, 1s);
+    EXPECT_EQ(count(0), 4U);
+    go_to(Slot{kSlots + 2}, 1s);
+    EXPECT_EQ(count(0), 0U);
+}
+
 TEST_F(AttesterDutiesTest, DutiesOmittedByOneNode_ComeFromTheOthers) {
     for (std::size_t node = 0; node < 3; ++node)
         set_duties(fakes[node], node == 2 ? std::set<std::uint64_t>{} : std::set<std::uint64_t>{1, 2, 3, 4});
