@@ -124,9 +124,9 @@ void Rules::count_poll(const Poll& poll) {
         sight_.reset();
         look_at_ = {};
     }
+    start_is_over_ = start_is_over_ || poll.on_duty;
     if (good) {
         bad_polls_ = 0;
-        start_is_over_ = start_is_over_ || poll.on_duty;
     } else if (poll.outcome == Poll::Outcome::kRefused && in_force(FailoverRule::kRefusedCountsAtOnce)) {
         bad_polls_ = options_.times.polls_to_suspect;
     } else {

@@ -277,6 +277,16 @@ TEST_F(SecondaryRulesTest, PrimaryNeverSeen_GetsItsGrace) {
     EXPECT_EQ(rules().state(), State::kTakingOver);
 }
 
+TEST_F(SecondaryRulesTest, PrimarySeenOnDutyButUnhealthy_GetsNoGrace) {
+    rules().on_started(now);
+    rules().on_readiness(kNotReady, now);
+    poll(unwell());
+    poll(refused());
+    rules().on_readiness(kReady, now);
+    rules().on_sight(nobody_heard(), now);
+    EXPECT_EQ(rules().state(), State::kTakingOver);
+}
+
 TEST_F(SecondaryRulesTest, ForcedInVain_ThePrimarysStartIsNotWaitedForAfterwards) {
     rules().on_started(now);
     rules().on_readiness(kNotReady, now);
