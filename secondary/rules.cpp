@@ -35,7 +35,8 @@ constexpr std::array kTransitions{
     Transition<State>{State::kArmed, State::kStandby, "no longer ready"},
     Transition<State>{State::kArmed, State::kSuspecting,
                       "the primary is unreachable, cannot sign, performs worse or has drained"},
-    Transition<State>{State::kArmed, State::kTakingOver, "the operator forced a failover"},
+    Transition<State>{State::kArmed, State::kTakingOver,
+                      "the operator forced a failover, or it was paused on duty and has restarted"},
     Transition<State>{State::kSuspecting, State::kArmed, "the primary has recovered, or failover is paused"},
     Transition<State>{State::kSuspecting, State::kStandby, "no longer ready"},
     Transition<State>{State::kSuspecting, State::kTakingOver,
@@ -388,7 +389,12 @@ void Rules::think_off_duty(SteadyTime now) {
     if (held_back() && (suspicious(now) || in_doubt())) look_if_due(now);
     if (state() != State::kArmed) return;
     if (!readiness_.ready && in_force(FailoverRule::kOnlyArmedTakesOver)) return move(State::kStandby, readiness_.why_not);
-    if (held_back()) return;
+    if (held_back()) {
+        // A pause keeps duty where it is, so a restart must not end it (invariant S5).
+        const bool still_ours = suspicious(now) && sight_ && sight_->vacant && sight_->under_our_name;
+        if (still_ours) take_over("this instance was on duty before its restart");
+        return;
+    }
     if (!suspicious(now)) {
         if (in_doubt()) look_if_due(now);
         return;

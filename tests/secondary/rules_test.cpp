@@ -525,6 +525,20 @@ TEST_F(SecondaryRulesTest, PausedDoesNothingByItself) {
     EXPECT_EQ(rules().state(), State::kSuspecting);
 }
 
+TEST_F(SecondaryRulesTest, PausedAndRestarted_ResumesOnlyItsOwnGeneration) {
+    arm();
+    ASSERT_TRUE(rules().on_command(Command::kPause, now));
+    polls(starting(), 3);
+    auto sight = nobody_heard();
+    sight.vacant = true;
+    rules().on_sight(sight, now);
+    EXPECT_EQ(rules().state(), State::kArmed);
+    wait(2s);
+    sight.under_our_name = true;
+    rules().on_sight(sight, now);
+    EXPECT_EQ(rules().state(), State::kTakingOver);
+}
+
 TEST_F(SecondaryRulesTest, PausedTakesWhatIsHandedOver) {
     arm();
     ASSERT_TRUE(rules().on_command(Command::kPause, now));
