@@ -114,12 +114,12 @@ Task<void> ProposalDuty::perform(Slot slot) {
         if (may && proposer_at_(slot)) co_await propose(work);
     }
     if (work->report.missed_count() > 0) gave_up_ = slot;
-    if (work->recorded && work->report.taken_over) {
-        // A handover can be faster than the previous instance's block.
+    if (work->recorded) {
+        // A handover can be faster than the previous instance's block, and in shared mode every instance proposes.
         const bool in_chain = co_await wait_for_block(work, work->end);
         if (in_chain) {
             work->report.missed.clear();
-            work->report.what = "proposed by the previous instance";
+            work->report.what = work->report.taken_over ? "proposed by the previous instance" : "proposed by another instance";
         }
     }
     if (work->report.done + work->report.missed_count() == 0) leave_to_others(work->report, 1);
