@@ -292,7 +292,9 @@ std::vector<SlotInclusion> InclusionBook::latest(Slot since) {
     // An attestation for a block that we saw in the chain and that has left it says nothing about this instance.
     const auto reorged_out = [this](const Vote& vote) {
         const auto block = blocks_.find(vote.data.beacon_block_root);
-        return block != blocks_.end() && branch(block->second.slot).at(block->second.slot) != block->first;
+        if (block == blocks_.end()) return false;
+        // The blocks that would tell may not have been fetched.
+        return branch(block->second.slot).at(block->second.slot).value_or(block->first) != block->first;
     };
     std::vector<SlotInclusion> slots;
     for (auto entry = open_.rbegin(); entry != open_.rend() && entry->first >= since; ++entry) {

@@ -449,6 +449,18 @@ TEST_P(InclusionBookTest, LatestSlots_NameAFailedProposal_WhichIsNoOrphanedBlock
     for (const InclusionReport& report : book.settle(Slot{200})) EXPECT_EQ(report.blocks_orphaned, 0U);
 }
 
+TEST_P(InclusionBookTest, LatestSlots_CountAttestationsForAStuckNodesHead) {
+    ethereum::AttestationData stuck = vote_for(kSlot);
+    stuck.beacon_block_root = root_of(75);
+    add(75);
+    book.expect(stuck, {duty(kSlot, 1, 0, 2)});
+    fill(80, 88);
+    const std::vector<SlotInclusion> latest = book.latest(kSlot);
+    ASSERT_EQ(latest.size(), 1U);
+    EXPECT_EQ(latest[0].published, 1U);
+    EXPECT_EQ(latest[0].included, 0U);
+}
+
 TEST_P(InclusionBookTest, LatestSlots_LeaveOutAttestationsThatAReorgHasOrphaned) {
     book.expect(vote_for(kSlot), {duty(kSlot, 1, 0, 2)});
     fill(80, 86);
