@@ -127,9 +127,6 @@ class ClangTidy(unittest.TestCase):
         work = [*batches([source for source in sources if source not in tests], own_names),
                 *batches([test for test in tests if test not in self.alone], lambda _: set()),
                 *([test] for test in tests if test in self.alone)]
-        # They define again what the product defines, so a batch with them would not compile, and be checked twice.
-        substitutes = [source for source in sources if source.startswith("tests/simulation/scenarios/substitute")]
-        work = [*([source for source in batch if source not in substitutes] for batch in work), substitutes]
         with ThreadPoolExecutor(os.cpu_count()) as pool:
             reported = {message for found in pool.map(self.diagnostics, work) for file, message in found if file in files}
         self.assertEqual([], sorted(reported), "\n" + "\n".join(sorted(reported)))

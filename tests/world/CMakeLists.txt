@@ -1,30 +1,52 @@
+# The simulated operating system, and the blst mock.
 add_subdirectory(os)
-
-# Scenario definitions. This module contains no product code.
-holdfast_module(world_scenario SOURCES generator.cpp operations.cpp scenario.cpp shrink.cpp)
-
-# The chain, and what all parts of a run share.
-if(TARGET holdfast_world_os)
-    holdfast_module(world_core
-        SOURCES beacon_chain.cpp chain_faults.cpp chain_recorder.cpp other_client.cpp world.cpp
-        LINKS world_os world_scenario sim_serving)
-endif()
-
-# The installation and its operator.
-
-# The judges and the reference client.
-
-# The blst mock.
 add_subdirectory(bls)
 
 # The backend of the Python tests that run in virtual time.
 add_subdirectory(host)
 
-# Distributed validator clusters.
+# Scenario definitions. This module contains no product code.
+holdfast_module(world_scenario SOURCES generator.cpp operations.cpp scenario.cpp shrink.cpp)
 
-# The programs.
-if(TARGET holdfast_world_os AND TARGET holdfast_world_installation AND TARGET holdfast_world_judge)
-    holdfast_module(world_run SOURCES child_process.cpp run.cpp
-        LINKS world_installation world_judge world_core world_programs)
-    holdfast_program(holdfast-world SOURCES main.cpp takeovers.cpp LINKS world_run insecure_blst)
+# The chain, and what all parts of a run share.
+holdfast_module(world_core
+    SOURCES beacon_chain.cpp chain_faults.cpp chain_recorder.cpp other_client.cpp world.cpp
+    LINKS world_os world_scenario sim_serving)
+
+add_subdirectory(installation)
+add_subdirectory(judge)
+add_subdirectory(cluster)
+
+holdfast_module(world_run SOURCES campaign.cpp child_process.cpp endurance.cpp mutations.cpp run.cpp takeovers.cpp
+    LINKS world_cluster world_cluster_judge world_installation world_observers)
+holdfast_rule_switches(holdfast_world_run)
+holdfast_program(holdfast-scenarios SOURCES main.cpp LINKS world_run insecure_blst insecure_ecdsa)
+if(NOT HOLDFAST_SANITIZE)
+    target_sources(holdfast-scenarios PRIVATE heap.cpp)
+endif()
+
+holdfast_test(scenario_judge_test
+    SOURCES scenario_test.cpp judge/judge_test.cpp cluster/cluster_judge_test.cpp
+    LINKS world_cluster_judge
+    LABELS unit simulation)
+holdfast_python_test(world_coverage MODULE coverage_test LABELS tidy)
+holdfast_label_needs("unit;simulation" holdfast-scenarios)
+
+function(scenario_test name)
+    add_test(NAME ${name}_test COMMAND holdfast-scenarios ${ARGN})
+    set_tests_properties(${name}_test PROPERTIES LABELS "unit;simulation" TIMEOUT 900)
+    holdfast_cost(${name}_test)
+endfunction()
+
+scenario_test(scenarios --count 20)
+scenario_test(cluster_scenarios --count 4 --clusters)
+scenario_test(takeover_times --takeovers 2)
+foreach(list pairs clusters)
+    scenario_test(scripted_${list} --list ${CMAKE_CURRENT_SOURCE_DIR}/scripted/${list}.txt)
+endforeach()
+# Sanitizers would make these take an hour.
+if(HOLDFAST_RULE_SWITCHES AND NOT HOLDFAST_SANITIZE)
+    foreach(list quorum safety failover)
+        scenario_test(${list}_mutations --list ${CMAKE_CURRENT_SOURCE_DIR}/mutations/${list}.txt)
+    endforeach()
 endif()

@@ -54,11 +54,7 @@ Task<net::Reply> ChainRecorder::observe(net::ServerRequest request, const net::H
     const std::string& path = request.path;
     if (path == "/eth/v2/beacon/pool/attestations") record_attestations(request.message, client);
     if (path == "/eth/v2/beacon/blocks" || path == "/eth/v2/beacon/blinded_blocks") record_block(request, client);
-    const bool confirms = world_.scenario.is_cluster() && path == "/eth/v1/validator/attestation_data";
-    net::Reply reply = co_await handler(std::move(request));
-    const auto* response = std::get_if<net::HttpResponse>(&reply);
-    if (confirms && response != nullptr && response->ok()) record_confirmation(*response, client);
-    co_return reply;
+    return handler(std::move(request));
 }
 
 void ChainRecorder::record_attestations(const net::HttpRequest& request, std::size_t signer) {
@@ -116,20 +112,6 @@ Recording::Block ChainRecorder::describe_block(const Root& root, std::size_t ins
     const std::size_t maker = world_.scenario.is_cluster() ? offer->node / world_.scenario.nodes[0] : instance;
     return {world_.now(), instance, offer->proposer.value, offer->slot.value, id_of(root), fee_recipient_of(offer->payee),
             from_builder, maker};
-}
-
-void ChainRecorder::record_confirmation(const net::HttpResponse& response, std::size_t instance) {
-    // In SSZ the source follows the slot, the index and the head.
-    constexpr std::size_t kSourceOffset = 8 + 8 + Root::kSize;
-    ethereum::Checkpoint source;
-    if (net::find_header(response.headers, "content-type") == "application/octet-stream") {
-        std::memcpy(&source.epoch.value, &response.body.at(kSourceOffset), sizeof source.epoch.value);
-        std::memcpy(source.root.data(), &response.body.at(kSourceOffset + sizeof source.epoch.value), Root::kSize);
-    } else {
-        const Json::Value json = sim::parse_object(response.body).value()["data"]["source"];
-        source = {Epoch{parse_decimal(json["epoch"].asString()).value()}, parse_hex<Root>(json["root"].asString()).value()};
-    }
-    world_.recording.confirmations.push_back({world_.now(), instance, source_id_of(source)});
 }
 
 void ChainRecorder::on_block(const sim::Block& block, const sim::Inclusion& inclusion) {

@@ -67,7 +67,6 @@ private:
     Task<net::Reply> observe(net::ServerRequest request, const net::HttpHandler& handler);
     void record_attestations(const net::HttpRequest& request, std::size_t signer);
     void record_block(const net::ServerRequest& request, std::size_t signer);
-    void record_confirmation(const net::HttpResponse& response, std::size_t instance);
     void on_block(const sim::Block& block, const sim::Inclusion& inclusion);
     [[nodiscard]] std::uint64_t index_of(const ethereum::AttestationData& data);
     [[nodiscard]] bool is_final(const sim::Block& block) const { return final_.at(block.slot.value) == &block; }

@@ -1,15 +1,15 @@
 // holdfast-scenarios: generates, runs, judges and shrinks scenarios in virtual time (docs/develop/scenarios.md).
 #include <algorithm>
 #include <charconv>
-#include <iomanip>
+#include <fstream>
 #include <iostream>
-#include <map>
 #include <span>
 #include <sstream>
 
+#include "tests/world/campaign.hpp"
+#include "tests/world/endurance.hpp"
 #include "tests/world/generator.hpp"
-#include "tests/world/judge/judge.hpp"
-#include "tests/world/run.hpp"
+#include "tests/world/mutations.hpp"
 #include "tests/world/takeovers.hpp"
 
 namespace holdfast::world {
@@ -28,22 +28,28 @@ Usage: holdfast-scenarios [OPTIONS]
   --faults FAULTS    keep each seed's topology, but use these faults, shifted by up to an epoch
   --replay SCENARIO  run one scenario with a trace; SCENARIO is a seed or the text that a failure prints
   --shrink SCENARIO  simplify a failing scenario
+  --list FILE        run the scenarios and mutations that this file lists
+  --without RULES    switch these safety or failover rules off (comma-separated)
+  --mutations RULES  find a scenario that fails without each of these rules (or "all")
+  --endurance HOURS  run one long scenario, and check that memory, files and connections stay bounded
   --takeovers N      measure the slowest of N takeovers of each kind
 
-Exit codes: 0 all properties hold, 1 a property is violated, 2 usage error.
+Exit codes: 0 all properties hold, 1 a property is violated or a mutation was not caught, 2 usage error.
 
 Example:
   holdfast-scenarios --clusters --first 100 --count 20
 )";
 
 struct Options {
-    std::uint64_t first{1};
-    std::uint64_t count{100};
+    Campaign campaign;
     std::uint64_t takeovers{0};
-    bool keep_going{false};
+    std::uint64_t endurance{0};
     std::optional<Scenario> faults;
     std::optional<Scenario> replay;
     std::optional<Scenario> shrink;
+    std::ifstream list;
+    Rules without;
+    Rules mutations;
     bool clusters{false};
 
     [[nodiscard]] Scenario draw(std::uint64_t seed) const { return clusters ? generate_cluster(seed) : generate(seed); }
@@ -54,52 +60,28 @@ bool parse_number(std::string_view text, std::uint64_t& number) {
     return error == std::errc{} && end == text.end();
 }
 
+bool parse_rules(const std::string& text, Rules& rules) {
+    const Rules known = all_rules();
+    if (text == "all") rules.insert(known.begin(), known.end());
+    std::istringstream names{text == "all" ? "" : text};
+    for (std::string name; std::getline(names, name, ',');) rules.insert(name);
+    return !rules.empty() && std::ranges::includes(known, rules);
+}
+
 bool parse_option(std::string_view name, const std::string& value, Options& options) {
-    if (name == "--first") return parse_number(value, options.first);
-    if (name == "--count") return parse_number(value, options.count);
+    if (name == "--first") return parse_number(value, options.campaign.first);
+    if (name == "--count") return parse_number(value, options.campaign.count);
     if (name == "--takeovers") return parse_number(value, options.takeovers);
+    if (name == "--endurance") return parse_number(value, options.endurance);
     if (name == "--faults") return (options.faults = parse_scenario(value)).has_value();
+    if (name == "--list") return (options.list = std::ifstream{value}).is_open();
+    if (name == "--without") return parse_rules(value, options.without);
+    if (name == "--mutations") return parse_rules(value, options.mutations);
     if (name != "--replay" && name != "--shrink") return false;
     std::optional<Scenario>& scenario = name == "--replay" ? options.replay : options.shrink;
     std::uint64_t seed = 0;
     scenario = parse_number(value, seed) ? options.draw(seed) : parse_scenario(value);
     return scenario.has_value();
-}
-
-// The child process returns the violation, and then each count as "\tNUMBER NAME".
-Judgement run_and_judge(const Scenario& scenario, bool trace = false) {
-    const auto evaluate = [&](const Recording& recording) {
-        const Judgement judgement = judge(scenario, recording);
-        std::string text = judgement.violation;
-        std::ranges::replace(text, '\t', ' ');
-        for (const auto& [name, count] : judgement.counts) text += '\t' + std::to_string(count) + ' ' + name;
-        return text;
-    };
-    std::istringstream result{run_scenario(scenario, evaluate, {.trace = trace})};
-    Judgement judgement;
-    std::getline(result, judgement.violation, '\t');
-    for (std::string entry; std::getline(result, entry, '\t');) {
-        judgement.counts[entry.substr(entry.find(' ') + 1)] = std::stoull(entry);
-    }
-    return judgement;
-}
-
-std::string check(const Scenario& scenario) { return run_and_judge(scenario).violation; }
-
-void print_counts(const std::map<std::string, std::uint64_t>& counts) {
-    for (const auto& [name, count] : counts) std::cout << std::setw(10) << count << ' ' << name << '\n';
-}
-
-bool reject_invalid(const Scenario& scenario) {
-    const std::string problem = why_invalid(scenario);
-    if (!problem.empty()) std::cerr << "holdfast-scenarios: " << to_text(scenario) << ": " << problem << '\n';
-    return !problem.empty();
-}
-
-int report_shrunk(const Scenario& scenario, const std::string& violation) {
-    const Scenario small = shrink(scenario, [&](const Scenario& other) { return kind_of(check(other)) == kind_of(violation); });
-    std::cout << check(small) << "\nreplay: scripts/prove scenarios --replay '" << to_text(small) << "'\n";
-    return 1;
 }
 
 Scenario with_faults(Scenario scenario, std::vector<Fault> faults) {
@@ -110,44 +92,34 @@ Scenario with_faults(Scenario scenario, std::vector<Fault> faults) {
         scenario.epochs = std::max(scenario.epochs, (slot_at(fault.end()) - kFirstSlot) / kSlotsPerEpoch + 3);
     }
     scenario.faults = std::move(faults);
+    scenario.actions.clear();
     return scenario;
 }
 
-int run_campaign(const Options& options) {
-    std::map<std::string, std::uint64_t> failures;
-    std::map<std::string, std::uint64_t> counts;
-    std::uint64_t failed = 0;
-    for (std::uint64_t seed = options.first; seed - options.first < options.count; ++seed) {
-        const Scenario scenario = options.faults ? with_faults(options.draw(seed), options.faults->faults) : options.draw(seed);
-        if (reject_invalid(scenario)) return kUsageError;
-        const Judgement judgement = run_and_judge(scenario);
-        const std::string& violation = judgement.violation;
-        for (const auto& [name, count] : judgement.counts) counts[name] += count;
-        if (violation.empty()) continue;
-        std::cout << "FAILED " << to_text(scenario) << "\n    " << violation << std::endl;
-        if (!options.keep_going) return report_shrunk(scenario, violation);
-        ++failures[kind_of(violation)];
-        ++failed;
+int run_one(const Scenario& scenario, const Options& options) {
+    if (const std::string problem = why_invalid(scenario); !problem.empty()) {
+        std::cerr << "holdfast-scenarios: " << to_text(scenario) << ": " << problem << '\n';
+        return kUsageError;
     }
-    print_counts(counts);
-    for (const auto& [kind, count] : failures) std::cout << count << " x " << kind << '\n';
-    std::cout << R"({"first_seed": )" << options.first << R"(, "scenarios": )" << options.count << R"(, "failed": )" << failed
-              << "}\n";
-    return failed == 0 ? 0 : 1;
+    std::cout << to_text(scenario) << '\n';
+    const Judgement judgement = run_and_judge(scenario, options.without, options.replay.has_value()).judgement;
+    print_counts(judgement.counts);
+    std::cout << (judgement.violation.empty() ? "all properties hold" : judgement.violation) << '\n';
+    if (options.shrink && !judgement.violation.empty()) print_shrunk(scenario, options.without, judgement.violation);
+    return judgement.violation.empty() ? 0 : 1;
 }
 
-int run(const Options& options) {
+int run(Options& options) {
     if (options.takeovers > 0) return measure_takeovers(options.takeovers, std::cout) ? 0 : 1;
-    if (!options.replay && !options.shrink) return run_campaign(options);
-    const Scenario& scenario = options.replay ? *options.replay : *options.shrink;
-    if (reject_invalid(scenario)) return kUsageError;
-    std::cout << to_text(scenario) << '\n';
-    const Judgement judgement = run_and_judge(scenario, options.replay.has_value());
-    const std::string& violation = judgement.violation;
-    print_counts(judgement.counts);
-    if (options.shrink && !violation.empty()) return report_shrunk(scenario, violation);
-    std::cout << (violation.empty() ? "all properties hold" : violation) << '\n';
-    return violation.empty() ? 0 : 1;
+    if (options.list.is_open()) return run_list(options.list) ? 0 : 1;
+    if (options.endurance > 0) return run_endurance(options.endurance, std::cout) ? 0 : 1;
+    if (options.replay || options.shrink) return run_one(options.replay ? *options.replay : *options.shrink, options);
+    options.campaign.draw = [&options](std::uint64_t seed) {
+        return options.faults ? with_faults(options.draw(seed), options.faults->faults) : options.draw(seed);
+    };
+    const bool passed =
+        options.mutations.empty() ? options.campaign.run(options.without) : options.campaign.find_mutations(options.mutations);
+    return passed ? 0 : 1;
 }
 
 int run(std::span<char*> arguments) {
@@ -162,7 +134,7 @@ int run(std::span<char*> arguments) {
         }
         if (name == "--clusters") continue;
         if (name == "--keep-going") {
-            options.keep_going = true;
+            options.campaign.keep_going = true;
         } else if (++i == arguments.size() || !parse_option(name, arguments[i], options)) {
             std::cerr << "holdfast-scenarios: " << name << ": unknown option or invalid value; see --help\n";
             return kUsageError;

@@ -43,7 +43,7 @@ struct Act {
         // No targets.
         kImport,        // `keys` entered the installation, with or without history; kLoadKeys says where
         kHalt,          // of `keys`, by the operator
-        kLift,          // of `keys`
+        kLift,          // of `keys`; `value`: 1 for `lift --all`, which ends only the halts of incidents
         kComplete,      // the operator declared all records complete
         kEndWait,       // `holdfast protection resume`
         kFeeRecipient,  // of `keys` is now `value`, as Recording::Block::fee_recipient
@@ -83,14 +83,10 @@ struct View {
     };
     std::uint64_t slot{0};
     std::size_t instance{0};
-    std::size_t configured_nodes{1};
-    std::size_t threshold{1};
-    std::vector<Node> nodes{};    // those that returned attestation data in time
-    std::uint64_t protectors{0};  // bit mask of those that responded
-    bool signer{true};            // the remote signer responded, or there is none
+    std::vector<Node> nodes{};  // those that returned attestation data in time
 };
 
-// The outcome figure of /status.
+// The outcome figure of /status, while the instance is on duty.
 struct ReportedOutcome {
     Time time{};
     std::size_t instance{0};
@@ -109,21 +105,12 @@ struct RestartCheck {
     std::map<std::string, std::string> after;
 };
 
-// A protector's decision on one key of a request, read from the network.
-struct Decision {
-    Time asked{};
-    Time time{};            // when the response left the protector
-    std::size_t client{0};  // an instance, or kForeignSigner
+// A protector approved at least one key of a request, as read from the network.
+struct Approval {
+    Time asked{};  // when the request reached the protector
+    std::size_t instance{0};
     std::size_t protector{0};
     std::uint64_t generation{0};
-    std::uint64_t key{0};
-    bool block{false};
-    std::uint64_t slot{0};
-    std::uint64_t source{0};
-    std::uint64_t target{0};
-    std::uint64_t message{0};  // equal for equal messages
-    std::uint64_t head{0};     // of an attestation
-    bool approved{false};
 };
 
 // A protector granted a generation.
@@ -140,8 +127,9 @@ struct Observations {
     std::vector<View> views;
     std::vector<ReportedOutcome> outcomes;
     std::vector<RestartCheck> restart_checks;
-    std::vector<Decision> decisions;
+    std::vector<Approval> approvals;
     std::vector<Grant> grants;
+    std::vector<std::string> forbidden_approvals;  // by a quorum, at the request of the fault `conflicts`
 };
 
 }  // namespace holdfast::world

@@ -162,6 +162,27 @@ private:
         if (chance(50)) act(ActionKind::kLiftAll, 0, 0, 0, kFullWait);
     }
 
+    // The secondary fails before or just as it is asked to take over. Late in a slot, the primary has no duties to finish.
+    void hand_over_in_vain() {
+        at_ = start_of(slot_at(at_) + 1) + kSlotTime * 4 / 5;
+        strike(pick({FaultKind::kFreeze, FaultKind::kKill}), 2, 0, 8, 12);
+        at_ += chance(50) ? kTick : 2 * kSlotTime;
+        act(ActionKind::kFailover, 0, 0, 0, kEpoch);
+    }
+
+    // Beyond the delay of a failback: the primary lacks its nodes, or fails again after duty has returned.
+    void fail_for_long() {
+        scenario_.shared_nodes = 0;
+        if (chance(50)) {
+            strike(FaultKind::kNodeDown, first_bits(scenario_.nodes[0]), 0, 30, 34);
+            return;
+        }
+        strike(FaultKind::kKill, 1, 0, 0, 1);
+        wait(31, 33);
+        strike(FaultKind::kKill, 1, 0, 0, 1);
+        end_ = at_ + 4 * kEpoch;
+    }
+
     void command_pair() {
         using enum ActionKind;
         need_pair();
@@ -173,6 +194,8 @@ private:
             wait(10, 16);
             return act(kDismiss, 1, 0, 0, kEpoch);
         }
+        if (chance(20)) return hand_over_in_vain();
+        if (chance(20)) return fail_for_long();
         for (std::uint64_t count = between(1, 4); count > 0; --count) {
             const ActionKind kind = pick({kFailover, kFailover, kFailback, kFailback, kPause, kResume, kMaintain});
             const std::uint64_t amount = kind == kPause      ? one_of({0, 0, 6})
@@ -206,6 +229,8 @@ private:
         maybe_lose_finality();
         probe();
         const Time back = strike(FaultKind::kPowerOff, 3, 0, 1, 16);
+        // The primary boots more slowly.
+        if (chance(50)) scenario_.faults.push_back({FaultKind::kKill, 1, at_, back - at_ + kSlotTime / 4, 0});
         scenario_.faults.push_back({FaultKind::kProtectorDown, first_bits(scenario_.protectors), at_, back - at_, 0});
         at_ = back;
         wait(0, 2);

@@ -1,18 +1,20 @@
 #include "tests/world/run.hpp"
 
 #include "tests/world/child_process.hpp"
-#include "tests/world/world.hpp"
+#include "tests/world/cluster/cluster.hpp"
+#include "tests/world/installation/installation.hpp"
+#include "tests/world/judge/observers.hpp"
 
 namespace holdfast::world {
 
 namespace {
 
 void add_parts(World& world) {
-    // The installation and its operator.
-
-    // The reference clients and other observers.
-
-    // The peers of a distributed validator cluster.
+    add_monitor(world);
+    if (world.scenario.is_cluster()) return add_cluster(world);
+    add_protector_observer(world);
+    add_reference_clients(world);
+    add_installation(world);
 }
 
 }  // namespace

@@ -108,7 +108,7 @@ enum class FaultKind : std::uint8_t {
     kHalt,                // `amount`: number of keys
     kSecondSigner,        // `amount`: number of keys with which another client attests
     kSecondInstallation,  // `amount`: number of keys with which another Holdfast installation starts
-    kConflicts,           // a client of the protectors requests messages that conflict with signed ones
+    kConflicts,           // a faulty client asks the protectors for what they must refuse; `amount` 1: also for blocks
     // Only in clusters. `targets` are beacon nodes.
     kWrongRecipient,
     kNoPublish,

@@ -1,8 +1,10 @@
 #include "tests/world/world.hpp"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <iomanip>
-#include <iostream>
+#include <sstream>
 
 namespace holdfast::world {
 
@@ -24,7 +26,10 @@ std::size_t World::instance_on(const Machine& machine) const {
 
 void World::trace(std::string_view who, std::string_view text) const {
     if (!tracing) return;
-    std::cout << time_text(now()) << ' ' << std::left << std::setw(10) << who << ' ' << text << std::endl;
+    std::ostringstream line;
+    line << time_text(now()) << ' ' << std::left << std::setw(10) << who << ' ' << text << '\n';
+    // std::cout belongs to whichever simulated process is running.
+    [[maybe_unused]] const ssize_t written = ::write(STDOUT_FILENO, line.view().data(), line.view().size());
 }
 
 void World::apply_faults() {

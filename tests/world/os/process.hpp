@@ -3,6 +3,7 @@
 // scheduler's.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -63,6 +64,9 @@ public:
     void call(const std::function<void()>& action);
     // The same after `delay`: later if it is frozen then, never if it has ended.
     void post(Duration delay, std::function<void()> action);
+
+    // What it has allocated with operator new and not freed, if the program links heap.cpp.
+    std::atomic<std::size_t> heap_bytes{0};
 
     class Impl;
     [[nodiscard]] Impl& impl() const { return *impl_; }

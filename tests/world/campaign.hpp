@@ -1,0 +1,39 @@
+// Runs and judges scenarios, and prints the results.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <istream>
+#include <string>
+
+#include "tests/world/judge/judge.hpp"
+#include "tests/world/mutations.hpp"
+
+namespace holdfast::world {
+
+struct Trial {
+    Judgement judgement;
+    Rules skipped_rules;
+};
+
+[[nodiscard]] Trial run_and_judge(const Scenario& scenario, const Rules& without, bool trace = false);
+void print_counts(const std::map<std::string, std::uint64_t>& counts);
+// Prints the simplest scenario with the same kind of violation.
+void print_shrunk(const Scenario& scenario, const Rules& without, const std::string& violation);
+
+// Each line is a comment, a scenario that must hold, or a line of find_mutations(). Returns whether all are as they say.
+[[nodiscard]] bool run_list(std::istream& lines);
+
+struct Campaign {
+    std::function<Scenario(std::uint64_t seed)> draw;
+    std::uint64_t first{1};
+    std::uint64_t count{100};
+    bool keep_going{false};
+
+    // Returns whether all properties hold.
+    [[nodiscard]] bool run(const Rules& without) const;
+    // For each rule, prints a scenario that holds with it and fails without it. Returns whether there is one for every rule.
+    [[nodiscard]] bool find_mutations(Rules rules) const;
+};
+
+}  // namespace holdfast::world

@@ -1,0 +1,11 @@
+// The properties of a distributed validator cluster (docs/develop/scenarios.md).
+#pragma once
+
+#include "tests/world/judge/judge.hpp"
+
+namespace holdfast::world {
+
+// The violation has one line for each check that fails.
+[[nodiscard]] Judgement judge_cluster(const Scenario& scenario, const Recording& recording);
+
+}  // namespace holdfast::world

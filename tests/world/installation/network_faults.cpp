@@ -1,0 +1,125 @@
+#include "tests/world/installation/network_faults.hpp"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+
+#include "tests/world/installation/layout.hpp"
+
+namespace holdfast::world {
+
+namespace {
+
+class NetworkFaults {
+public:
+    explicit NetworkFaults(World& world) : world_{world}, scenario_{world.scenario} {
+        const std::size_t protectors = scenario_.is_cluster() ? scenario_.protector_count() : kProtectorsMax;
+        for (std::size_t protector = 0; protector < protectors; ++protector) {
+            protectors_[protector_machine(world, protector).index] = protector;
+        }
+        // They must exist when the links are first cut.
+        static_cast<void>(operator_machine(world));
+        for (std::size_t instance = 0; instance < scenario_.instances(); ++instance) {
+            static_cast<void>(signer_machine(world, instance));
+            set_round_trips(instance);
+        }
+        world.network().set_disturbance([this](const Machine& from, const Machine& to) { return disturb(from, to); });
+        world.on_faults_changed([this] { apply(); });
+    }
+
+private:
+    World& world_;
+    const Scenario& scenario_;
+    std::map<std::size_t, std::size_t> protectors_;  // by machine index
+    std::vector<const Fault*> active_;
+    std::uint64_t draws_{0};
+
+    [[nodiscard]] bool is_instance(const Machine& machine) const { return machine.index < scenario_.instances(); }
+    [[nodiscard]] bool is_protector_in(std::uint64_t mask, const Machine& machine) const {
+        const auto found = protectors_.find(machine.index);
+        return found != protectors_.end() && (mask >> found->second & 1U) != 0;
+    }
+    [[nodiscard]] bool is_protector(const Machine& machine) const { return protectors_.contains(machine.index); }
+    [[nodiscard]] bool hits(const Fault& fault, const Machine& machine) const {
+        return is_instance(machine) && fault.hits(machine.index);
+    }
+
+    void set_round_trips(std::size_t instance) {
+        using std::chrono::milliseconds;
+        const Machine& machine = world_.instance_machine(instance);
+        const milliseconds to_protectors{scenario_.protector_ms.at(scenario_.is_cluster() ? 0 : instance)};
+        for (const auto& [index, protector] : protectors_) {
+            world_.network().set_round_trip(machine, world_.system.machines()[index], to_protectors);
+        }
+        for (std::size_t other = 0; other < instance && scenario_.is_cluster(); ++other) {
+            const std::uint64_t percent = 25 + mix(scenario_.seed, instance * kPeersMax + other) % 76;
+            const std::chrono::microseconds round_trip{scenario_.peer_ms * 10 * percent};
+            world_.network().set_round_trip(machine, world_.instance_machine(other), round_trip);
+        }
+    }
+
+    [[nodiscard]] bool cuts(const Fault& fault, const Machine& one, const Machine& other) const {
+        using enum FaultKind;
+        if (fault.kind == kCutMembers) return is_protector_in(fault.targets, one) && is_protector(other);
+        if (!hits(fault, one)) return false;
+        switch (fault.kind) {
+            case kPowerOff:
+            case kIsolate: return true;
+            case kCutPair: return is_instance(other);
+            case kCutNodes: return &other == &world_.chain().node_machine(0);
+            case kCutPeers: return is_instance(other) && (fault.amount >> other.index & 1U) != 0;
+            case kCutProtectors: return is_protector_in(fault.amount, other);
+            default: return false;
+        }
+    }
+
+    [[nodiscard]] Time clock_error(const Machine& machine) const {
+        using enum FaultKind;
+        Time error{};
+        for (const Fault* fault : active_) {
+            const bool instance = hits(*fault, machine);
+            const bool protector = is_protector_in(fault->targets, machine);
+            const std::chrono::milliseconds amount{fault->amount};
+            if ((instance && fault->kind == kClockAhead) || (protector && fault->kind == kProtectorClockAhead)) error += amount;
+            if ((instance && fault->kind == kClockBehind) || (protector && fault->kind == kProtectorClockBehind)) error -= amount;
+        }
+        return error;
+    }
+
+    void apply() {
+        active_.clear();
+        for (const Fault& fault : scenario_.faults) {
+            if (fault.overlaps(world_.now(), world_.now())) active_.push_back(&fault);
+        }
+        for (Machine& one : world_.system.machines()) {
+            one.clock_error = clock_error(one);
+            for (const Machine& other : world_.system.machines()) {
+                const auto applies = [&](const Fault* fault) { return cuts(*fault, one, other) || cuts(*fault, other, one); };
+                world_.network().set_cut(one, other, &one != &other && std::ranges::any_of(active_, applies));
+            }
+        }
+    }
+
+    std::optional<Duration> disturb(const Machine& from, const Machine& to) {
+        using enum FaultKind;
+        Duration delay{};
+        for (const Fault* fault : active_) {
+            if (fault->kind == kLoseResponses && hits(*fault, to) && is_protector_in(fault->amount, from)) return std::nullopt;
+            if (fault->kind != kLossy && fault->kind != kDelayed) continue;
+            const auto between = [&](const Machine& one, const Machine& other) {
+                return hits(*fault, one) && &one != &other && (is_protector(other) || is_instance(other));
+            };
+            if (!between(from, to) && !between(to, from)) continue;
+            const std::uint64_t draw = mix(scenario_.seed + 2, ++draws_);
+            if (fault->kind == kLossy && draw % 100 < fault->amount) return std::nullopt;
+            if (fault->kind == kDelayed) delay += std::chrono::milliseconds{draw % (fault->amount + 1)};
+        }
+        return delay;
+    }
+};
+
+}  // namespace
+
+void add_network_faults(World& world) { world.add<NetworkFaults>(); }
+
+}  // namespace holdfast::world

@@ -1,0 +1,96 @@
+#include "tests/world/installation/service.hpp"
+
+#include <csignal>
+#include <utility>
+
+namespace holdfast::world {
+
+namespace {
+
+constexpr Duration kStopTimeout = std::chrono::seconds{90};
+constexpr int kConfigurationError = 2;
+
+}  // namespace
+
+Service::Service(World& world, Machine& machine, std::function<Arguments()> command, Duration restart_delay)
+    : world_{world}, machine_{machine}, command_{std::move(command)}, restart_delay_{restart_delay} {}
+
+void Service::start(Arguments once) {
+    if (!once.empty()) once_ = std::move(once);
+    enabled_ = true;
+    refused_ = false;
+    update();
+}
+
+void Service::stop() {
+    enabled_ = false;
+    update();
+}
+
+void Service::kill() {
+    enabled_ = false;
+    end();
+}
+
+void Service::set_condition(Condition condition) {
+    if (std::exchange(condition_, condition) == condition) return;
+    refused_ = false;
+    update();
+}
+
+void Service::update() {
+    if (condition_ == Condition::kKilled) return end();
+    const bool wanted = enabled_ && condition_ != Condition::kStopped;
+    if (!alive() && wanted && may_start_ && !refused_ && condition_ == Condition::kNormal) launch();
+    if (!alive()) return;
+    if (const bool frozen = condition_ == Condition::kFrozen; std::exchange(frozen_, frozen) != frozen) {
+        process_->set_frozen(frozen);
+        on_event(frozen ? Event::kFrozen : Event::kThawed);
+    }
+    if (!wanted && !stopping_) request_stop();
+}
+
+void Service::launch() {
+    ProcessOptions options{machine_.name, command_()};
+    options.arguments.insert(options.arguments.end(), once_.begin(), once_.end());
+    options.on_output = options.on_error = [this](std::string_view text) { on_output(text); };
+    options.on_exit = [this](int code) { on_exit(code); };
+    const MainFunction main_function = shipped_main(options.arguments.front());
+    process_ = &world_.system.start(machine_, std::move(options), main_function);
+    may_start_ = stopping_ = frozen_ = false;
+    on_event(Event::kStarted);
+}
+
+void Service::request_stop() {
+    stopping_ = true;
+    on_event(Event::kStopRequested);
+    process_->signal(SIGTERM);
+    world_.scheduler().at(world_.now() + kStopTimeout, [process = process_] { process->kill(); });
+}
+
+void Service::end() {
+    if (!alive()) return;
+    process_->kill();
+    on_event(Event::kKilled);
+}
+
+void Service::on_output(std::string_view text) {
+    // The units of the protectors clear the option when the program reports that it is ready.
+    if (!once_.empty() && text.find("listening on") != std::string_view::npos) once_.clear();
+    while (text.ends_with('\n')) text.remove_suffix(1);
+    world_.trace(machine_.name, text);
+}
+
+void Service::on_exit(int code) {
+    world_.trace(machine_.name, "exited with code " + std::to_string(code));
+    const bool requested = std::exchange(stopping_, false);
+    if (requested) on_event(Event::kStopped);
+    refused_ = code == kConfigurationError;
+    const Duration delay = requested || code == -SIGKILL ? Duration{} : restart_delay_;
+    world_.scheduler().at(world_.now() + delay, [this] {
+        may_start_ = true;
+        update();
+    });
+}
+
+}  // namespace holdfast::world

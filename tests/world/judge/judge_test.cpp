@@ -1,0 +1,182 @@
+// The judges report each kind of violation, and accept what the design allows. The recordings are written out here, and no
+// program runs. Mutation tests cover the rest.
+#include "tests/world/judge/judge.hpp"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <numeric>
+
+namespace holdfast::world {
+namespace {
+
+using namespace std::chrono_literals;
+
+// A pair with one protector and all keys, on a chain with a block in every slot. Each block's id is its slot.
+class JudgeTest : public ::testing::Test {
+public:
+    static constexpr std::uint64_t kLastSlot = 66;
+    static constexpr std::uint64_t kInvalidBlock = 1000;
+    Recording recording;
+
+    JudgeTest() {
+        std::vector<std::uint64_t> keys(Scenario{}.keys);
+        std::iota(keys.begin(), keys.end(), 0);
+        act(Act::Kind::kProtectorNew, kInstallSlot, 1);
+        act(Act::Kind::kStart, kInstallSlot, 3);
+        act(Act::Kind::kLoadKeys, kInstallSlot, 3, keys);
+        for (std::uint64_t slot = 1; slot <= kLastSlot; ++slot) {
+            recording.chain[slot] = {start_of(slot) + 1s, slot, slot - 1, true};
+            recording.block_slots.push_back(slot);
+            for (const std::size_t instance : {0U, 1U}) recording.views.push_back({slot, instance, {{slot, 3, 0, true, true}}});
+        }
+    }
+
+    [[nodiscard]] std::string verdict(const std::string& scenario) const {
+        return kind_of(judge(parse_scenario(scenario).value_or(Scenario{}), recording).violation);
+    }
+    void act(Act::Kind kind, std::uint64_t slot, std::uint64_t targets, std::vector<std::uint64_t> keys = {},
+             std::uint64_t value = 0) {
+        recording.acts.push_back({kind, start_of(slot), start_of(slot), targets, std::move(keys), value});
+    }
+    std::vector<View::Node>& nodes(std::size_t instance, std::uint64_t slot) {
+        return recording.views.at(2 * (slot - 1) + instance).nodes;
+    }
+    void miss(std::uint64_t first, std::uint64_t count) {
+        for (std::uint64_t slot = first; slot < first + count; ++slot)
+            recording.duties.push_back({slot, slot % 8, false, false, 3});
+    }
+    Recording::Attestation& attest(std::uint64_t slot, std::uint64_t source) {
+        const std::uint64_t data = recording.attestations.size();
+        recording.attestations.push_back({start_of(slot) + 4s, 0, 0, slot, source, slot / kSlotsPerEpoch, data});
+        recording.attestations.back().head = slot;
+        return recording.attestations.back();
+    }
+};
+
+TEST_F(JudgeTest, DoubleVote_IsUnsafe) {
+    attest(33, 3);
+    attest(41, 4);
+    EXPECT_EQ(verdict(""), "");
+    attest(42, 4);
+    EXPECT_EQ(verdict(""), "safe: slashable attestations");
+}
+
+TEST_F(JudgeTest, SurroundVote_IsUnsafe) {
+    attest(41, 4);
+    attest(49, 3);
+    EXPECT_EQ(verdict(""), "safe: slashable attestations");
+}
+
+TEST_F(JudgeTest, TwoBlocksInOneSlot_AreUnsafe) {
+    recording.blocks = {{{}, 0, 0, 40, 1, 1, false}, {{}, 1, 0, 40, 1, 1, false}};
+    EXPECT_EQ(verdict(""), "");
+    recording.blocks[1].root = 2;
+    EXPECT_EQ(verdict(""), "safe: slashable blocks");
+}
+
+TEST_F(JudgeTest, InvalidCheckpoint_IsUnsafeOnlyIfAnInstanceSawTheDispute) {
+    attest(43, 4).invalid_checkpoint = true;
+    EXPECT_EQ(verdict("primary-nodes=2"), "");
+    recording.chain[kInvalidBlock] = {start_of(40), 40, 39, false};
+    for (const std::uint64_t slot : {41U, 42U}) nodes(0, slot).push_back({kInvalidBlock, 4, kInvalidBlock, true, true});
+    EXPECT_EQ(verdict("primary-nodes=2"), "safe: disputed checkpoint signed");
+}
+
+TEST_F(JudgeTest, HaltedKey_MustNotSignUntilItIsLifted) {
+    act(Act::Kind::kHalt, 35, 0, {0});
+    attest(62, 6);
+    EXPECT_EQ(verdict(""), "safe: halted key signed");
+    act(Act::Kind::kLift, 38, 0, {0}, 1);
+    EXPECT_EQ(verdict(""), "safe: halted key signed") << "lift --all ends no halt of the operator";
+    act(Act::Kind::kLift, 38, 0, {0});
+    EXPECT_EQ(verdict(""), "");
+}
+
+TEST_F(JudgeTest, Halt_NeedsACause) {
+    recording.health.push_back({start_of(40), 0, "halts: 1 active validator is halted"});
+    EXPECT_EQ(verdict("slow:1@36+9x300"), "available: false halt");
+    attest(37, 3).instance = kForeignSigner;
+    EXPECT_EQ(verdict("second-signer:0@36+9x3"), "");
+}
+
+TEST_F(JudgeTest, SecondSigner_MustStopAllKeysWithinTwoSlots) {
+    const std::string scenario = "second-signer:0@36+9x3";
+    recording.chain[37].foreign_keys = {2};
+    attest(38, 3);
+    EXPECT_EQ(verdict(scenario), "honest: no notification of a second signer");
+    recording.notifications = {{start_of(39), true, "doppelganger", true}};
+    EXPECT_EQ(verdict(scenario), "");
+    attest(40, 4);
+    EXPECT_EQ(verdict(scenario), "safe: signed beside a second signer");
+    recording.attestations.pop_back();
+    attest(64, 7);
+    EXPECT_EQ(verdict(scenario), "safe: signed beside a second signer") << "however long it was silent";
+}
+
+TEST_F(JudgeTest, Misses_AreAllowedInThreeSlotsPerFault) {
+    const std::string violation = "available: the reference client did more";
+    recording.duties.push_back({47, 7, false, true});
+    miss(41, 3);
+    EXPECT_EQ(verdict(""), violation);
+    EXPECT_EQ(verdict("stuck:1@39+7"), "");
+    miss(44, 1);
+    EXPECT_EQ(verdict("stuck:1@39+7"), violation);
+    nodes(0, 44).clear();
+    EXPECT_EQ(verdict("stuck:1@39+7"), violation) << "the secondary had a node";
+    nodes(1, 44).clear();
+    EXPECT_EQ(verdict("stuck:3@39+7"), "");
+}
+
+TEST_F(JudgeTest, ImportedKey_IsExcusedForTwoSilentEpochs) {
+    act(Act::Kind::kImport, 33, 0, {7});
+    recording.duties = {{55, 7, true, false}};
+    EXPECT_EQ(verdict(""), "");
+    recording.duties = {{56, 7, true, false}};
+    EXPECT_EQ(verdict(""), "available: the reference client did more");
+}
+
+TEST_F(JudgeTest, Block_MustPayItsKeysRecipientThroughItsBuilder) {
+    recording.blocks = {{start_of(40), 0, 1, 40, 1, Scenario::fee_recipient(0), false}};
+    EXPECT_EQ(verdict(""), "paid: wrong fee recipient");
+    recording.blocks[0].fee_recipient = Scenario::fee_recipient(1);
+    EXPECT_EQ(verdict(""), "");
+    EXPECT_EQ(verdict("builder=1"), "paid: built locally");
+    recording.blocks[0].from_builder = true;
+    EXPECT_EQ(verdict(""), "paid: unwanted builder");
+    act(Act::Kind::kFeeRecipient, 38, 0, {1}, 210);
+    EXPECT_EQ(verdict("builder=1"), "paid: wrong fee recipient");
+}
+
+TEST_F(JudgeTest, LostStandby_MustShowInHealthAndInANotification) {
+    EXPECT_EQ(verdict("kill:2@40+14"), "honest: health hides a lost secondary");
+    recording.health.push_back({start_of(48), 0, "standby: none"});
+    EXPECT_EQ(verdict("kill:2@40+14"), "honest: status hides a lost secondary");
+    recording.health.back().status_warns = true;
+    EXPECT_EQ(verdict("kill:2@40+14"), "honest: no notification of a lost secondary");
+    recording.notifications.push_back({start_of(46), true, "no standby"});
+    EXPECT_EQ(verdict("kill:2@40+14"), "");
+    EXPECT_EQ(verdict(""), "honest: unhealthy without a fault");
+}
+
+TEST_F(JudgeTest, Outcome_MustCountWhatTheChainLacks) {
+    recording.duties.push_back({47, 7, false, true});
+    miss(41, 2);
+    recording.outcomes = {{start_of(46), 0, true, 36, 44, 18, 17, 1}};
+    EXPECT_EQ(verdict("stuck:1@39+7"), "honest: wrong outcome");
+    recording.outcomes = {{start_of(46), 0, true, 36, 44, 18, 16, 2}};
+    EXPECT_EQ(verdict("stuck:1@39+7"), "");
+}
+
+TEST_F(JudgeTest, Duty_MovesOnlyForAReason) {
+    recording.duty_changes = {{start_of(14), 0, true}, {start_of(40), 0, false}, {start_of(40), 1, true}};
+    EXPECT_EQ(verdict("stuck:1@39+2"), "");
+    EXPECT_EQ(verdict("cut-pair:1@39+2"), "calm: duty moved without a reason");
+    recording.duty_changes.push_back({start_of(44), 0, true});
+    EXPECT_EQ(verdict("stuck:1@39+2"), "calm: duty moved without a reason") << "before --failback-after";
+    recording.duty_changes.push_back({start_of(45), 1, true});
+    EXPECT_EQ(verdict("stuck:3@39+2"), "calm: duty moved too often");
+}
+
+}  // namespace
+}  // namespace holdfast::world

@@ -1,0 +1,215 @@
+#include "tests/world/judge/key_history.hpp"
+
+#include <bit>
+#include <map>
+
+namespace holdfast::world {
+
+namespace {
+
+constexpr std::uint64_t kSilentEpochs = 2;
+constexpr std::uint64_t kRecentHeadSlots = kSlotsPerEpoch / 4;
+// An unconfirmed report of a slashing stops a key for two epochs, and is checked once an epoch.
+constexpr std::uint64_t kReportSlots = 3 * kSlotsPerEpoch;
+
+// One instance's doppelganger check of one key.
+struct Check {
+    bool full_wait{false};
+    bool quick{false};
+    std::uint64_t after_epoch{0};  // silence counts after it
+    std::uint64_t silent{0};
+
+    void restart_wait(std::uint64_t slot) { *this = {true, false, epoch_of(slot + 1), 0}; }
+};
+
+struct Key {
+    KeyHistory::State state;
+    std::array<Check, kInstances> checks;
+    std::uint64_t last_target{0};  // of the installation's attestations
+    std::uint64_t entered{0};      // the epoch of its import
+    std::uint64_t reported_until{0};
+    bool has_left{false};
+    bool slashed{false};
+    bool second_signer{false};
+};
+
+// Follows the events slot by slot.
+class KeyModel {
+public:
+    KeyModel(const Timeline& timeline, const Protectors& protectors)
+        : timeline_{timeline}, scenario_{timeline.scenario}, protectors_{protectors}, keys_(scenario_.keys) {
+        for (Key& key : keys_) key.state.removed = {true, true};
+        for (const Recording::Attestation& made : timeline.recording.attestations) {
+            messages_.insert({slot_at(made.time), {made.key, made.instance, made.target}});
+        }
+        for (const Recording::Block& made : timeline.recording.blocks) {
+            if (made.instance == kForeignSigner) messages_.insert({slot_at(made.time), {made.key, made.instance, 0}});
+        }
+    }
+
+    std::vector<KeyHistory::State> advance(std::uint64_t slot) {
+        for (const Act& act : timeline_.recording.acts) {
+            if (slot_at(act.end) + 1 == slot) finish(act);
+        }
+        for (const Act& act : timeline_.recording.acts) {
+            if (slot_at(act.begin) <= slot && slot <= slot_at(act.end)) apply(act, slot);
+        }
+        apply_lies(slot);
+        for (auto [one, end] = messages_.equal_range(slot); one != end; ++one) {
+            if (one->second.signer == kForeignSigner) see_foreign(keys_.at(one->second.key), slot);
+        }
+        for (std::size_t instance = 0; instance < scenario_.instances(); ++instance) check_keys(instance, slot);
+        std::vector<KeyHistory::State> states;
+        for (Key& key : keys_) {
+            key.state.incident = all_halted_ || key.slashed || key.second_signer || slot < key.reported_until;
+            states.push_back(key.state);
+        }
+        for (auto [one, end] = messages_.equal_range(slot); one != end; ++one) {
+            if (one->second.signer == kForeignSigner) continue;
+            Key& key = keys_.at(one->second.key);
+            key.last_target = std::max(key.last_target, one->second.target);
+            key.state.is_new = key.state.is_new && one->second.target <= key.entered;
+        }
+        return states;
+    }
+
+private:
+    struct Message {
+        std::uint64_t key{0};
+        std::size_t signer{0};
+        std::uint64_t target{0};
+    };
+
+    const Timeline& timeline_;
+    const Scenario& scenario_;
+    const Protectors& protectors_;
+    std::vector<Key> keys_;
+    std::multimap<std::uint64_t, Message> messages_;  // by slot
+    bool all_halted_{false};
+    std::uint64_t lost_protectors_{0};
+
+    void import(Key& key, std::uint64_t slot) {
+        if (epoch_of(slot) < 2) return;
+        key.state.bound = HistoryBound::set_at(start_of(slot) + timeline_.protector_clocks_ahead(slot));
+        begin_wait(key, slot);
+    }
+
+    static void begin_wait(Key& key, std::uint64_t slot) {
+        key.state.is_new = true;
+        key.entered = epoch_of(slot + 1);
+        for (Check& check : key.checks) check.restart_wait(slot);
+    }
+
+    // While the act is in progress, it may or may not have had its effect.
+    void apply(const Act& act, std::uint64_t slot) {
+        using enum Act::Kind;
+        if (act.kind == kRecordsLost) lost_protectors_ |= act.targets;
+        if (act.kind == kProtectorRejoin) lost_protectors_ &= ~act.targets;
+        if (act.kind == kSlashed && act.value == 1) all_halted_ = true;
+        for (const std::uint64_t index : act.keys) {
+            Key& key = keys_.at(index);
+            for (std::size_t instance = 0; instance < kInstances; ++instance) {
+                if (act.kind == kLoadKeys && act.hits(instance)) key.state.removed.at(instance) = false;
+                if (act.kind == kRemoveKeys && act.hits(instance)) key.state.loaded.at(instance) = false;
+            }
+            const bool lifts = act.kind == kLift && (act.value == 0 || all_halted_ || key.second_signer);
+            if (act.kind == kImport || lifts) import(key, slot);
+            // A key that returns to an instance counts as imported there, and at the other one.
+            if (act.kind == kLoadKeys && key.has_left) begin_wait(key, slot);
+            key.has_left = key.has_left || act.kind == kRemoveKeys;
+            if (act.kind == kHalt) key.state.may_be_halted = true;
+            if (act.kind == kLift && act.value == 0) key.state.halted = false;
+            if (act.kind == kSlashed) key.slashed = true;
+        }
+    }
+
+    void finish(const Act& act) {
+        using enum Act::Kind;
+        if (!act.confirmed) return;
+        for (const std::uint64_t index : act.keys) {
+            Key& key = keys_.at(index);
+            for (std::size_t instance = 0; instance < kInstances; ++instance) {
+                if (act.kind == kLoadKeys && act.hits(instance))
+                    key.state.loaded.at(instance) = !is_undone(act, index, kRemoveKeys);
+                if (act.kind == kRemoveKeys && act.hits(instance))
+                    key.state.removed.at(instance) = !is_undone(act, index, kLoadKeys);
+            }
+            if (act.kind == kHalt) key.state.halted = !is_undone(act, index, kLift);
+            if (act.kind == kLift) key.second_signer = false;
+            if (act.kind == kLift && act.value == 0) key.state.may_be_halted = is_undone(act, index, kHalt);
+        }
+        if (act.kind == kLift && act.value == 1) all_halted_ = false;
+        if (act.kind != kComplete) return;
+        for (Key& key : keys_) key.state.bound = {};
+    }
+
+    // A later act of the opposite kind began in the same slot.
+    [[nodiscard]] bool is_undone(const Act& act, std::uint64_t key, Act::Kind opposite) const {
+        return std::ranges::any_of(timeline_.recording.acts, [&](const Act& other) {
+            return &other > &act && other.kind == opposite && other.targets == act.targets && other.value == 0 &&
+                   slot_at(other.begin) <= slot_at(act.end) && names(other, key);
+        });
+    }
+
+    void see_foreign(Key& key, std::uint64_t slot) {
+        if (key.state.removed[0] && key.state.removed[1]) return;
+        for (Check& check : key.checks) check.restart_wait(slot + kSlotsPerEpoch - 1);
+        if (epoch_of(slot) <= key.entered && key.state.is_new) return;
+        key.second_signer = true;
+        const bool waits = std::ranges::all_of(key.state.cleared, std::logical_not{}) && key.state.is_new;
+        all_halted_ = all_halted_ || (!key.state.halted && !waits);
+    }
+
+    // A sole node is believed. One among several is weak evidence, as are messages whose records the protectors have lost.
+    void apply_lies(std::uint64_t slot) {
+        using enum FaultKind;
+        const bool records_lost = std::cmp_greater(std::popcount(lost_protectors_), scenario_.protectors - scenario_.quorum());
+        if (protectors_.has_quorum(0, slot) || protectors_.has_quorum(1, slot)) lost_protectors_ = 0;
+        for (std::size_t instance = 0; instance < scenario_.instances(); ++instance) {
+            const bool sole = scenario_.nodes_of(instance).size() == 1;
+            const bool forged = timeline_.node_fault({kFalseAttestations}, instance, slot) != nullptr;
+            const bool live = timeline_.node_fault({kFalseLiveness}, instance, slot) != nullptr;
+            const Fault* slashing = timeline_.node_fault({kFalseSlashing}, instance, slot);
+            all_halted_ = all_halted_ || (sole && (forged || (slashing != nullptr && scenario_.halt_all != 0)));
+            for (std::uint64_t index = 0; index < keys_.size(); ++index) {
+                Key& key = keys_[index];
+                Check& check = key.checks.at(instance);
+                if (forged || records_lost || (live && check.full_wait)) check.restart_wait(slot);
+                if (slashing == nullptr || (index >= slashing->amount && scenario_.halt_all == 0)) continue;
+                key.reported_until = slot + kReportSlots;
+                key.slashed = key.slashed || (sole && index < slashing->amount);
+            }
+        }
+    }
+
+    void check_keys(std::size_t instance, std::uint64_t slot) {
+        const auto head_from = [&](std::uint64_t first) {
+            return timeline_.has_threshold(instance, slot,
+                                           [&](const View::Node& node) { return timeline_.slot_of(node.head) >= first; });
+        };
+        const std::uint64_t epoch = epoch_of(slot);
+        const bool runs = timeline_.runs(instance, slot);
+        const bool observes = runs && protectors_.has_quorum(instance, slot);
+        const bool recent_head =
+            observes && head_from(std::max(slot - std::min(slot, kRecentHeadSlots), epoch * kSlotsPerEpoch));
+        const bool ends_epoch = (slot + 1) % kSlotsPerEpoch == 0 && observes && head_from(slot + 1 - kRecentHeadSlots);
+        for (Key& key : keys_) {
+            Check& check = key.checks.at(instance);
+            const bool present = runs && key.state.loaded.at(instance);
+            if (!present && (key.state.is_new || check.full_wait)) check.restart_wait(slot);
+            key.state.cleared.at(instance) = !check.full_wait && !check.quick;
+            check.quick = (check.quick || !present || timeline_.nodes(instance, slot).empty() || key.last_target + 1 < epoch) &&
+                          !recent_head;
+            if (check.full_wait && ends_epoch && epoch > check.after_epoch) check.full_wait = ++check.silent < kSilentEpochs;
+        }
+    }
+};
+
+}  // namespace
+
+KeyHistory::KeyHistory(const Timeline& timeline, const Protectors& protectors) {
+    KeyModel model{timeline, protectors};
+    for (std::uint64_t slot = 0; slot < timeline.slots(); ++slot) states_.push_back(model.advance(slot));
+}
+
+}  // namespace holdfast::world

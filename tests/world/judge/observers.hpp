@@ -1,0 +1,16 @@
+// The parts of the world that watch an installation from outside, and write what they see into the recording. Add them before
+// any program starts.
+#pragma once
+
+#include "tests/world/world.hpp"
+
+namespace holdfast::world {
+
+// Polls each instance, and receives their notifications: `health`, `outcomes` and `notifications`. Also for clusters.
+void add_monitor(World& world);
+// Reads the traffic between instances and protectors: `duty_changes`, `approval_requests`, `approvals` and `grants`.
+void add_protector_observer(World& world);
+// Runs a plain validator client on each instance's machine, which publishes nothing: `views`.
+void add_reference_clients(World& world);
+
+}  // namespace holdfast::world

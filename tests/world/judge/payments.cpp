@@ -1,0 +1,53 @@
+// The property `paid`.
+#include <set>
+
+#include "tests/world/judge/facts.hpp"
+
+namespace holdfast::world {
+
+namespace {
+
+// The latest fee recipient that every instance must know, and those that were set since.
+std::set<std::uint64_t> valid_recipients(const Recording& recording, const Recording::Block& block) {
+    std::set<std::uint64_t> valid{Scenario::fee_recipient(block.key)};
+    for (const Act& act : recording.acts) {
+        if (act.kind != Act::Kind::kFeeRecipient || act.begin > block.time || !names(act, block.key)) continue;
+        if (act.confirmed && act.end < start_of(block.slot)) valid.clear();
+        valid.insert(act.value);
+    }
+    return valid;
+}
+
+// The instance has had the key and all of its beacon nodes for two slots. Relays make no bids late in the slot.
+bool can_use_builder(const Facts& facts, const Recording::Block& block) {
+    using enum FaultKind;
+    const std::size_t instance = block.instance;
+    return block.slot > kFirstSlot && block.time < start_of(block.slot) + kSlotTime / 4 &&
+           in_all_slots(block.slot - 2, block.slot + 1, [&](std::uint64_t slot) {
+               const KeyHistory::State& key = facts.keys.at(block.key, slot);
+               const auto prompt = std::ranges::count_if(facts.timeline.nodes(instance, slot), &View::Node::prompt);
+               return facts.timeline.runs(instance, slot) && key.loaded.at(instance) && key.cleared.at(instance) &&
+                      std::cmp_equal(prompt, facts.scenario.nodes_of(instance).size()) &&
+                      !facts.timeline.recent({kSignerDown}, instance, slot) &&
+                      facts.timeline.node_fault({kSlow, kStuck, kSplit, kNodeErrors}, instance, slot) == nullptr;
+           });
+}
+
+}  // namespace
+
+std::string judge_payments(const Facts& facts) {
+    for (const Recording::Block& block : facts.recording.blocks) {
+        if (block.instance == kForeignSigner) continue;
+        const std::string which =
+            "the block of slot " + std::to_string(block.slot) + ", by the " + instance_name(block.instance);
+        const bool wants_builder = facts.scenario.uses_builder(block.key);
+        if (!valid_recipients(facts.recording, block).contains(block.fee_recipient)) {
+            return "paid: wrong fee recipient: " + std::to_string(block.fee_recipient) + " in " + which;
+        }
+        if (block.from_builder && !wants_builder) return "paid: unwanted builder: " + which;
+        if (!block.from_builder && wants_builder && can_use_builder(facts, block)) return "paid: built locally: " + which;
+    }
+    return {};
+}
+
+}  // namespace holdfast::world

@@ -1,0 +1,180 @@
+#include "tests/world/judge/protectors.hpp"
+
+#include <bit>
+#include <optional>
+
+namespace holdfast::world {
+
+namespace {
+
+constexpr std::uint64_t kRejoinWaitSlots = 2;
+constexpr std::uint64_t kRejoinBlockFloorSlots = 34;
+// A protector stores that it is alive every 30 s, so a gap can seem that much longer.
+constexpr Time kGapWithoutBound = start_of(kSlotsPerEpoch) - std::chrono::seconds{30};
+
+// Follows the acts slot by slot.
+class ProtectorModel {
+public:
+    explicit ProtectorModel(const Timeline& timeline)
+        : cluster{(std::uint64_t{1} << timeline.scenario.protectors) - 1, timeline.scenario.quorum()}, timeline_{timeline} {}
+
+    std::array<Protectors::Member, kProtectorsMax> members;
+    Protectors::Cluster cluster;
+
+    void apply(const Act& act) {
+        if (act.kind == Act::Kind::kMembers && act.confirmed) cluster = {act.targets, act.value};
+        for (std::size_t index = 0; index < kProtectorsMax; ++index) {
+            if (act.kind == Act::Kind::kComplete && act.confirmed && processes_.at(index).up) {
+                members.at(index).bound = processes_.at(index).earlier_bound = {};
+            }
+            if (act.hits(index)) apply_to(index, act);
+        }
+    }
+
+    void advance(std::uint64_t slot) {
+        for (std::size_t index = 0; index < kProtectorsMax; ++index) {
+            ask_peers(index, slot);
+            const Program& process = processes_.at(index);
+            const Fault* slow =
+                timeline_.scenario.find(FaultKind::kProtectorClockBehind, index, start_of(slot) - kSlotTime, start_of(slot + 1));
+            const bool refuses_as_future = slow != nullptr && std::chrono::milliseconds{slow->amount} > kSlotTime;
+            members.at(index).works = responds(index, slot) && !process.starting && !process.rejoining && !refuses_as_future;
+        }
+    }
+
+private:
+    struct Program {
+        bool up{false};
+        bool disk_hangs{false};
+        bool starting{false};  // too few peers have reported its position
+        bool unconfirmed{false};
+        bool rejoining{false};
+        Time changed{};
+        std::optional<Time> gap_from{};
+        HistoryBound earlier_bound{};  // before the unconfirmed start
+    };
+
+    const Timeline& timeline_;
+    std::array<Program, kProtectorsMax> processes_;
+
+    [[nodiscard]] std::size_t size() const { return static_cast<std::size_t>(std::popcount(cluster.members)); }
+    [[nodiscard]] bool responds(std::size_t index, std::uint64_t slot) const {
+        const Program& process = processes_.at(index);
+        return process.up && !process.disk_hangs && slot > slot_at(process.changed) + 1;
+    }
+    [[nodiscard]] HistoryBound bound_by_clock(std::size_t index, Time time) const {
+        const Fault* fast = timeline_.scenario.find(FaultKind::kProtectorClockAhead, index, time, time + kSlotTime);
+        return HistoryBound::set_at(time + std::chrono::seconds{1} + std::chrono::milliseconds{fast == nullptr ? 0 : fast->amount});
+    }
+
+    void start(std::size_t index, const Act& act) {
+        Program& process = processes_.at(index);
+        HistoryBound& bound = members.at(index).bound;
+        const Time gap = act.end - std::exchange(process.gap_from, std::nullopt).value_or(act.end);
+        process.up = true;
+        if (is_initial(act)) return;
+        process.rejoining = act.kind == Act::Kind::kProtectorRejoin;
+        process.starting = size() > 1;
+        process.unconfirmed = act.kind == Act::Kind::kProtectorStart && size() > 1;
+        process.earlier_bound = bound;
+        if (act.kind == Act::Kind::kProtectorNew || process.unconfirmed || (size() == 1 && gap > kGapWithoutBound)) {
+            bound.slot = std::max(bound.slot, bound_by_clock(index, act.end).slot);
+        }
+    }
+
+    void apply_to(std::size_t index, const Act& act) {
+        using enum Act::Kind;
+        Program& process = processes_.at(index);
+        if (act.kind == kProtectorStart || act.kind == kProtectorRejoin || act.kind == kProtectorNew) {
+            start(index, act);
+        } else if (act.kind == kProtectorDown || act.kind == kDiskHangs) {
+            process.gap_from = process.gap_from.value_or(act.begin);
+            process.up = process.up && act.kind != kProtectorDown;
+            process.disk_hangs = process.disk_hangs || act.kind == kDiskHangs;
+        } else if (act.kind == kDiskWorks) {
+            process.disk_hangs = false;
+            if (process.up) process.gap_from.reset();
+        } else if (act.kind == kRecordsLost) {
+            process.gap_from = Time{};
+        } else {
+            return;
+        }
+        process.changed = act.end;
+    }
+
+    void ask_peers(std::size_t index, std::uint64_t slot) {
+        Program& process = processes_.at(index);
+        Protectors::Member& member = members.at(index);
+        if (!responds(index, slot) || (!process.starting && !process.unconfirmed && !process.rejoining)) return;
+        process.unconfirmed = process.unconfirmed && epoch_of(slot) <= epoch_of(member.bound.slot);
+        std::size_t responding = 0;
+        std::size_t confirming = 0;
+        HistoryBound inherited = process.earlier_bound;
+        const auto cut = [&](std::size_t one) { return timeline_.recent({FaultKind::kCutMembers}, one, slot); };
+        for (std::size_t peer = 0; peer < kProtectorsMax && !cut(index); ++peer) {
+            if (peer == index || (cluster.members >> peer & 1U) == 0 || !responds(peer, slot) || cut(peer)) continue;
+            const Program& other = processes_.at(peer);
+            responding += other.rejoining ? 0 : 1;
+            if (other.starting || other.unconfirmed || other.rejoining || slot < members.at(peer).attests_from) continue;
+            ++confirming;
+            inherited.slot = std::max(inherited.slot, members.at(peer).bound.slot);
+        }
+        const std::size_t needed = size() - cluster.quorum + 1;
+        if (responding >= std::min(needed, cluster.quorum - 1)) process.starting = false;
+        if (confirming < needed || (!process.unconfirmed && !process.rejoining)) return;
+        if (process.rejoining) {
+            if (slot <= slot_at(process.changed) + kRejoinWaitSlots) return;
+            member.attests_from = (epoch_of(slot) + 2) * kSlotsPerEpoch;
+            member.proposes_from = slot + kRejoinBlockFloorSlots + 1;
+        }
+        member.bound = inherited;
+        process.unconfirmed = process.rejoining = false;
+    }
+};
+
+}  // namespace
+
+Protectors::Protectors(const Timeline& timeline) : timeline_{timeline} {
+    std::vector<const Act*> acts;
+    for (const Act& act : timeline.recording.acts) acts.push_back(&act);
+    std::ranges::stable_sort(acts, {}, &Act::end);
+    ProtectorModel model{timeline};
+    auto next = acts.begin();
+    for (std::uint64_t slot = 0; slot < timeline.slots(); ++slot) {
+        const Cluster before = model.cluster;
+        for (; next != acts.end() && (*next)->end < start_of(slot + 1); ++next) model.apply(**next);
+        model.advance(slot);
+        slots_.push_back({model.members, {before, model.cluster}});
+    }
+    for (const Act& act : timeline.recording.acts) {
+        if (act.kind != Act::Kind::kMembers || is_initial(act)) continue;
+        for (std::uint64_t slot = slot_at(act.begin); slot < slot_at(act.end); ++slot) {
+            slots_.at(slot).clusters[1] = {act.targets, act.value};
+        }
+    }
+}
+
+template <class Predicate>
+bool Protectors::quorum_of(std::size_t instance, std::uint64_t slot, Predicate predicate) const {
+    if (slot >= slots_.size()) return false;
+    std::uint64_t usable = 0;
+    for (std::size_t index = 0; index < kProtectorsMax; ++index) {
+        const Member& member = slots_[slot].members.at(index);
+        if (member.works && timeline_.reaches_protector(instance, index, slot) && predicate(member)) usable |= 1U << index;
+    }
+    return std::ranges::all_of(slots_[slot].clusters, [usable](const Cluster& cluster) {
+        return std::cmp_greater_equal(std::popcount(usable & cluster.members), cluster.quorum);
+    });
+}
+
+bool Protectors::has_quorum(std::size_t instance, std::uint64_t slot) const {
+    return quorum_of(instance, slot, [slot](const Member& member) { return slot >= member.attests_from; });
+}
+
+bool Protectors::would_approve(std::size_t instance, const Recording::Duty& duty) const {
+    return quorum_of(instance, duty.slot, [&](const Member& member) {
+        return member.bound.allows(duty) && duty.slot >= (duty.proposal ? member.proposes_from : member.attests_from);
+    });
+}
+
+}  // namespace holdfast::world

@@ -1,0 +1,53 @@
+// What the protectors could have approved in each slot, by the quorum's rules and invariant S1. Derived from what the world did
+// to them.
+#pragma once
+
+#include "tests/world/judge/timeline.hpp"
+
+namespace holdfast::world {
+
+// Missing history up to this slot's epoch (invariant S1).
+struct HistoryBound {
+    std::uint64_t slot{0};  // 0: none
+
+    [[nodiscard]] static HistoryBound set_at(Time time) { return {slot_at(time) + 1}; }
+    [[nodiscard]] bool allows(const Recording::Duty& duty) const {
+        if (slot == 0 || duty.proposal) return duty.slot > slot;
+        return epoch_of(duty.slot) > epoch_of(slot) && duty.source + 1 >= epoch_of(slot);
+    }
+};
+
+class Protectors {
+public:
+    explicit Protectors(const Timeline& timeline);
+
+    // A quorum works, and the instance can reach it.
+    [[nodiscard]] bool has_quorum(std::size_t instance, std::uint64_t slot) const;
+    // The same, counting only protectors whose floor and bound allow the duty.
+    [[nodiscard]] bool would_approve(std::size_t instance, const Recording::Duty& duty) const;
+
+    struct Member {
+        bool works{false};  // for the whole slot
+        HistoryBound bound{};
+        std::uint64_t attests_from{0};  // slots, after a rejoin
+        std::uint64_t proposes_from{0};
+    };
+    struct Cluster {
+        std::uint64_t members{0};  // bit mask
+        std::size_t quorum{1};
+    };
+
+private:
+    struct State {
+        std::array<Member, kProtectorsMax> members;
+        std::array<Cluster, 2> clusters;  // they differ during a change of members
+    };
+
+    const Timeline& timeline_;
+    std::vector<State> slots_;
+
+    template <class Predicate>
+    [[nodiscard]] bool quorum_of(std::size_t instance, std::uint64_t slot, Predicate predicate) const;
+};
+
+}  // namespace holdfast::world

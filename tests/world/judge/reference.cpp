@@ -1,0 +1,166 @@
+// The half of the reference client that decides what it would have signed, and the comparison with the chain.
+#include <set>
+
+#include "tests/world/judge/facts.hpp"
+
+namespace holdfast::world {
+
+namespace {
+
+constexpr std::size_t kMissedSlotsPerFault = 3;
+constexpr std::uint64_t kWindowAttestations = 16;
+
+// Why the reference client would not have performed a duty. Of two instances, the one that gets further counts.
+enum class Excuse : std::uint8_t {
+    kNotLoaded,
+    kHalted,
+    kIncident,
+    kDown,
+    kPaused,
+    kSigner,
+    kDispute,
+    kThreshold,
+    kQuorum,
+    kRecord,
+    kBound,
+    kWait,
+    kWindow,
+    kNone,
+};
+constexpr std::array kExcuseNames{"key not loaded",
+                                  "halted by the operator",
+                                  "second signer or slashing (S2)",
+                                  "instance down",
+                                  "failover paused",
+                                  "remote signer down",
+                                  "live dispute",
+                                  "no threshold of beacon nodes",
+                                  "no quorum",
+                                  "conflicts with an earlier approval",
+                                  "missing history (S1)",
+                                  "doppelganger check (S3)",
+                                  "outcome window (A2)"};
+
+class Reference {
+public:
+    explicit Reference(const Facts& facts) : facts_{facts}, timeline_{facts.timeline}, scenario_{facts.scenario} {}
+
+    [[nodiscard]] Excuse excuse(const Recording::Duty& duty) const {
+        Excuse best = Excuse::kNotLoaded;
+        for (std::size_t instance = 0; instance < scenario_.instances(); ++instance)
+            best = std::max(best, excuse_at(instance, duty));
+        return best;
+    }
+
+private:
+    const Facts& facts_;
+    const Timeline& timeline_;
+    const Scenario& scenario_;
+
+    [[nodiscard]] Excuse excuse_at(std::size_t instance, const Recording::Duty& duty) const {
+        using enum Excuse;
+        const KeyHistory::State& key = facts_.keys.at(duty.key, duty.slot);
+        const bool standby = scenario_.shared == 0 && timeline_.holder(start_of(duty.slot + 1)) != instance;
+        if (!key.loaded.at(instance)) return kNotLoaded;
+        if (key.may_be_halted) return kHalted;
+        if (key.incident) return kIncident;
+        if (!timeline_.runs(instance, duty.slot)) return kDown;
+        if (standby && timeline_.may_be_paused(duty.slot)) return kPaused;
+        if (scenario_.remote_signer != 0 && timeline_.recent({FaultKind::kSignerDown}, instance, duty.slot)) return kSigner;
+        if (is_disputed(duty.slot)) return kDispute;
+        if (!has_nodes(instance, duty)) return kThreshold;
+        if (!facts_.protectors.has_quorum(instance, duty.slot)) return kQuorum;
+        if (conflicts(duty)) return kRecord;
+        if (!key.bound.allows(duty) || !facts_.protectors.would_approve(instance, duty)) return kBound;
+        if (!key.cleared.at(instance)) return kWait;
+        return standby && loss_is_unproven(1 - instance, duty) ? kWindow : kNone;
+    }
+
+    // A node that has just returned may take a slot to be used again.
+    [[nodiscard]] bool has_nodes(std::size_t instance, const Recording::Duty& duty) const {
+        const auto right = [&](const View::Node& node) {
+            if (!duty.proposal)
+                return node.source == duty.source && node.target_root == duty.target_root && timeline_.is_final(node.head);
+            return node.prompt && timeline_.is_final(node.head) &&
+                   timeline_.blocks_in(timeline_.slot_of(node.head) + 1, duty.slot) == 0;
+        };
+        const auto publishes = [&](const View::Node& node) { return node.gossips && right(node); };
+        return timeline_.has_threshold(instance, duty.slot, right) && timeline_.nodes_agree(instance, duty.slot - 1) &&
+               std::ranges::any_of(timeline_.nodes(instance, duty.slot), publishes);
+    }
+
+    // A dispute binds both instances. It stays open until its witness has agreeing nodes and a quorum again, or is dismissed.
+    [[nodiscard]] bool is_disputed(std::uint64_t slot) const {
+        for (const View::Node& one : timeline_.nodes(0, slot)) {
+            for (const View::Node& other : timeline_.nodes(1, slot)) {
+                const auto like = [](const View::Node& model) {
+                    return [&model](const View::Node& node) { return node.head == model.head; };
+                };
+                const bool followed =
+                    timeline_.has_threshold(0, slot, like(one)) && timeline_.has_threshold(1, slot, like(other));
+                if (followed && one.head != other.head && timeline_.are_rivals(one, other, slot)) return true;
+            }
+        }
+        for (std::size_t instance = 0; instance < scenario_.instances(); ++instance) {
+            for (std::uint64_t at = slot; at >= kFirstSlot; --at) {
+                if (timeline_.sees_dispute(instance, at)) return true;
+                const bool ends = timeline_.runs(instance, at) && timeline_.nodes_agree(instance, at) &&
+                                  facts_.protectors.has_quorum(instance, at);
+                if (ends && at < slot) break;
+            }
+        }
+        return false;
+    }
+
+    // The protectors were asked in good faith for an attestation that the chain has abandoned.
+    [[nodiscard]] bool conflicts(const Recording::Duty& duty) const {
+        const auto bars = [&](const Recording::Attestation& made) {
+            if (made.key != duty.key || !made.abandoned || made.time >= start_of(duty.slot + 1)) return false;
+            return made.source > duty.source || made.target == epoch_of(duty.slot);
+        };
+        return !duty.proposal && (std::ranges::any_of(facts_.recording.attestations, bars) ||
+                                  std::ranges::any_of(facts_.recording.approval_requests, bars));
+    }
+
+    // The instance on duty loses only some duties, or no block shows its loss yet.
+    [[nodiscard]] bool loss_is_unproven(std::size_t holder, const Recording::Duty& duty) const {
+        using enum FaultKind;
+        const Fault* silent = timeline_.node_fault({kNoGossip}, holder, duty.slot);
+        if (silent != nullptr && timeline_.blocks_in(slot_at(silent->start) + 1, duty.slot + 1) < 2) return true;
+        const bool partial = timeline_.node_fault({kPartialGossip, kNodeErrors, kLag}, holder, duty.slot) != nullptr ||
+                             timeline_.recent({kLossy, kDelayed}, holder, duty.slot);
+        if (!partial) return false;
+        // A quarter of a whole window was lost before this duty.
+        const std::uint64_t slots = std::max(2 * kSlotsPerEpoch, kWindowAttestations * kSlotsPerEpoch / scenario_.keys);
+        const auto lost = std::ranges::count_if(facts_.recording.duties, [&](const Recording::Duty& earlier) {
+            return !earlier.done && earlier.slot + slots < duty.slot && earlier.slot + 2 * slots >= duty.slot;
+        });
+        return std::cmp_less(4 * lost, slots * scenario_.keys / kSlotsPerEpoch);
+    }
+};
+
+}  // namespace
+
+std::string judge_availability(const Facts& facts, std::map<std::string, std::uint64_t>& counts) {
+    const Reference reference{facts};
+    std::set<std::uint64_t> missed;
+    for (const Recording::Duty& duty : facts.recording.duties) {
+        const Excuse excuse = duty.done ? Excuse::kNone : reference.excuse(duty);
+        if (excuse != Excuse::kNone) {
+            ++counts[std::string{"duties excused: "} + kExcuseNames.at(static_cast<std::size_t>(excuse))];
+        } else {
+            ++counts[duty.done ? "duties on the chain" : "duties missed within three slots per fault"];
+            if (!duty.done) missed.insert(duty.slot);
+        }
+    }
+    const auto harms = [](const Fault& fault) { return fault.kind != FaultKind::kConflicts; };
+    const std::size_t allowed =
+        kMissedSlotsPerFault * static_cast<std::size_t>(std::ranges::count_if(facts.scenario.faults, harms));
+    if (missed.size() <= allowed) return {};
+    std::string text = "available: the reference client did more: in " + std::to_string(missed.size()) + " slots, " +
+                       std::to_string(allowed) + " allowed:";
+    for (const std::uint64_t slot : missed) text += " " + std::to_string(slot);
+    return text;
+}
+
+}  // namespace holdfast::world

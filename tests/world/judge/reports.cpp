@@ -1,0 +1,188 @@
+// The property `honest`: what the installation reports agrees with the chain and the faults.
+#include "tests/world/judge/facts.hpp"
+
+namespace holdfast::world {
+
+namespace {
+
+// The time allowed for reporting a problem that has lasted an epoch.
+constexpr std::uint64_t kReportingSlots = 2;
+// Most notifications are delayed by a minute.
+constexpr Time kNotificationDelay = std::chrono::minutes{1};
+
+class ReportJudge {
+public:
+    explicit ReportJudge(const Facts& facts)
+        : facts_{facts}, timeline_{facts.timeline}, scenario_{facts.scenario}, recording_{facts.recording} {}
+
+    [[nodiscard]] std::string false_alarm() const { return find_false_alarm(scenario_, recording_); }
+
+    [[nodiscard]] std::string false_halt() const {
+        for (const Recording::Health& health : recording_.health) {
+            if (health.problems.find("halts: ") == std::string::npos) continue;
+            bool may_be_halted = false;
+            for (std::uint64_t slot = kFirstSlot; slot <= slot_at(health.time); ++slot) {
+                for (std::uint64_t key = 0; key < scenario_.keys; ++key) {
+                    may_be_halted =
+                        may_be_halted || facts_.keys.at(key, slot).may_be_halted || facts_.keys.at(key, slot).incident;
+                }
+            }
+            if (!may_be_halted) return "available: false halt: " + time_text(health.time) + ": " + health.problems;
+        }
+        return {};
+    }
+
+    [[nodiscard]] std::string unreported() const {
+        for (std::uint64_t first = kFirstSlot; first + kSlotsPerEpoch + kReportingSlots <= scenario_.end_slot(); ++first) {
+            const std::string trouble = trouble_from(first);
+            const std::uint64_t end = first + kSlotsPerEpoch + kReportingSlots;
+            if (trouble.empty() || !timeline_.any_instance_runs(first, end)) continue;
+            const std::string what =
+                trouble + ": slots " + std::to_string(first) + " to " + std::to_string(first + kSlotsPerEpoch - 1);
+            const auto shown = [&](const Recording::Health& health) {
+                return !health.problems.empty() && health.time >= start_of(first) && health.time < start_of(end);
+            };
+            const auto marked = [&](const Recording::Health& health) { return shown(health) && health.status_warns; };
+            const auto sent = [&](const Recording::Notification& one) {
+                return one.alarming && one.time < start_of(end) + kNotificationDelay;
+            };
+            if (std::ranges::none_of(recording_.health, shown)) return "honest: health hides " + what;
+            if (std::ranges::none_of(recording_.health, marked)) return "honest: status hides " + what;
+            const std::uint64_t due = slot_at(start_of(end) + kNotificationDelay);
+            const bool lasts = due <= scenario_.end_slot() && timeline_.any_instance_runs(first, due) &&
+                               trouble_from(due - kSlotsPerEpoch - kReportingSlots) == trouble;
+            if (lasts && std::ranges::none_of(recording_.notifications, sent)) return "honest: no notification of " + what;
+        }
+        return {};
+    }
+
+    // The recording leaves out slots in which the whole network lost its attestations, so its counts are lower bounds.
+    [[nodiscard]] std::string wrong_outcome() const {
+        for (const ReportedOutcome& outcome : recording_.outcomes) {
+            if (!outcome.known || sees_another_chain(outcome) || has_suspended_keys(outcome)) continue;
+            const ChainOutcome chain = chain_outcome(outcome);
+            const std::uint64_t missed = outcome.due - outcome.included;
+            const bool invents_loss = missed > chain.not_done && outcome.included < chain.included;
+            if (!invents_loss && missed >= chain.missed && missed == outcome.explained) continue;
+            return "honest: wrong outcome: the " + instance_name(outcome.instance) + " at " + time_text(outcome.time) +
+                   " reports " + std::to_string(outcome.included) + " of " + std::to_string(outcome.due) + " in slots " +
+                   std::to_string(outcome.first_slot) + " to " + std::to_string(outcome.last_slot) + ", with " +
+                   std::to_string(outcome.explained) + " reasons; the chain has " + std::to_string(chain.included) +
+                   " and lacks " + std::to_string(chain.missed);
+        }
+        return {};
+    }
+
+private:
+    const Facts& facts_;
+    const Timeline& timeline_;
+    const Scenario& scenario_;
+    const Recording& recording_;
+
+    struct ChainOutcome {
+        std::uint64_t included{0};  // of those that the instance signed
+        std::uint64_t missed{0};
+        std::uint64_t not_done{0};  // with those that are pending or have a wrong target
+    };
+
+    // An attestation is pending until a block includes it, or two blocks have left it out.
+    [[nodiscard]] ChainOutcome chain_outcome(const ReportedOutcome& outcome) const {
+        const std::uint64_t now = slot_at(outcome.time);
+        ChainOutcome chain;
+        for (const Recording::Duty& duty : recording_.duties) {
+            if (duty.proposal || duty.slot < outcome.first_slot || duty.slot > outcome.last_slot) continue;
+            if (!facts_.keys.at(duty.key, duty.slot).loaded.at(outcome.instance)) continue;
+            const bool own = std::ranges::any_of(recording_.attestations, [&](const Recording::Attestation& made) {
+                return made.key == duty.key && made.slot == duty.slot && made.instance == outcome.instance;
+            });
+            const bool included = own && duty.done && duty.included_slot == duty.slot + 1 && duty.included_slot < now;
+            ++(included ? chain.included : chain.not_done);
+            if (duty.included_slot == 0 && timeline_.blocks_in(duty.slot + 1, now) >= 2) ++chain.missed;
+        }
+        return chain;
+    }
+
+    // The figure spreads the duties of halted and waiting keys evenly over the epoch, because it has not fetched them.
+    [[nodiscard]] bool has_suspended_keys(const ReportedOutcome& outcome) const {
+        return !in_all_slots(outcome.first_slot, slot_at(outcome.time) + 1, [&](std::uint64_t slot) {
+            for (std::uint64_t index = 0; index < scenario_.keys; ++index) {
+                const KeyHistory::State& key = facts_.keys.at(index, slot);
+                const bool signs = key.permitted() && key.cleared.at(outcome.instance) && !key.incident;
+                if (!signs && !key.removed.at(outcome.instance)) return false;
+            }
+            return true;
+        });
+    }
+
+    // Its nodes had a block that the final chain lacks, or forged one.
+    [[nodiscard]] bool sees_another_chain(const ReportedOutcome& outcome) const {
+        return !in_all_slots(epoch_of(outcome.first_slot) * kSlotsPerEpoch, slot_at(outcome.time) + 1, [&](std::uint64_t slot) {
+            const auto is_final = [this](const View::Node& node) { return timeline_.is_final(node.head); };
+            return std::ranges::all_of(timeline_.nodes(outcome.instance, slot), is_final) &&
+                   timeline_.node_fault({FaultKind::kFalseAttestations}, outcome.instance, slot) == nullptr;
+        });
+    }
+
+    // Attestations that were in their nodes' chain at the time, and were lost with it later, could not have been reported.
+    [[nodiscard]] bool lost_in_hindsight(std::uint64_t first) const {
+        const Time from = start_of(first);
+        const Time to = start_of(first + kSlotsPerEpoch);
+        return std::ranges::any_of(scenario_.faults, [&](const Fault& fault) {
+            if (fault.kind == FaultKind::kReorg)
+                return fault.start - start_of(fault.amount + 1) <= to && from < fault.end() + start_of(kSlotsPerEpoch);
+            return fault.kind == FaultKind::kSplit && fault.overlaps(from - start_of(kSlotsPerEpoch), to) &&
+                   !timeline_.sees_dispute(0, first) && !timeline_.sees_dispute(1, first);
+        });
+    }
+
+    // From the second missed attestation in a row on, none is included for an epoch, while the chain has the blocks to show it.
+    // The wait of an imported key is no problem.
+    [[nodiscard]] bool epoch_of_misses(std::uint64_t first) const {
+        bool missed_before = false;
+        bool begins = false;
+        for (const Recording::Duty& duty : recording_.duties) {
+            const KeyHistory::State& key = facts_.keys.at(duty.key, duty.slot);
+            if (duty.proposal || key.is_new || (!key.loaded[0] && !key.loaded[1])) continue;
+            if (duty.slot < first) missed_before = !duty.done;
+            if (duty.slot >= first && duty.slot < first + kSlotsPerEpoch && duty.done) return false;
+            begins = begins || duty.slot == first;
+        }
+        return missed_before && begins && timeline_.blocks_in(first, first + kSlotsPerEpoch) >= kSlotsPerEpoch / 2 &&
+               !lost_in_hindsight(first);
+    }
+
+    [[nodiscard]] bool no_spare_protector(std::uint64_t slot) const {
+        std::size_t lost = 0;
+        for (std::size_t protector = 0; protector < scenario_.protectors; ++protector) {
+            lost += timeline_.throughout({FaultKind::kProtectorDown, FaultKind::kDiskHang}, protector, slot) ? 1U : 0U;
+        }
+        return lost > 0 && scenario_.protectors - lost <= scenario_.quorum() &&
+               !timeline_.any_act({Act::Kind::kMembers}, Time{}, start_of(slot));
+    }
+
+    // The problem that must be reported for the epoch-long period from slot `first`; empty if there is none.
+    [[nodiscard]] std::string trouble_from(std::uint64_t first) const {
+        const std::uint64_t end = first + kSlotsPerEpoch;
+        if (epoch_of_misses(first)) return "an epoch of misses";
+        // Instances in shared mode do not watch each other.
+        for (std::size_t instance = 0; instance < scenario_.instances() && scenario_.shared == 0; ++instance) {
+            const auto unable = [&](std::uint64_t slot) { return timeline_.plainly_unable(instance, slot); };
+            if (in_all_slots(first, end, unable)) return "a lost " + instance_name(instance);
+        }
+        return in_all_slots(first, end, [this](std::uint64_t slot) { return no_spare_protector(slot); }) ? "lost protectors"
+                                                                                                         : "";
+    }
+};
+
+}  // namespace
+
+std::string judge_reports(const Facts& facts) {
+    const ReportJudge checks{facts};
+    for (const auto check :
+         {&ReportJudge::false_alarm, &ReportJudge::false_halt, &ReportJudge::unreported, &ReportJudge::wrong_outcome}) {
+        if (std::string violation = (checks.*check)(); !violation.empty()) return violation;
+    }
+    return {};
+}
+
+}  // namespace holdfast::world

@@ -1,0 +1,202 @@
+// The property `safe`.
+#include <map>
+
+#include "tests/world/judge/facts.hpp"
+
+namespace holdfast::world {
+
+namespace {
+
+using Attestation = Recording::Attestation;
+
+// A signer that the operator does not know of. Its conflicts are judged by when the installation could have seen it.
+const Fault* hidden_signer(const Scenario& scenario, Time time) {
+    for (const Fault& fault : scenario.faults) {
+        const bool hidden = fault.kind == FaultKind::kSecondSigner || fault.kind == FaultKind::kSecondInstallation ||
+                            (fault.kind == FaultKind::kClone && fault.amount == 1);
+        if (hidden && fault.overlaps(time - kSlotTime, time)) return &fault;
+    }
+    return nullptr;
+}
+
+std::string slashable(const Facts& facts) {
+    const auto is_hidden = [&](const auto& made) {
+        return made.instance == kForeignSigner && hidden_signer(facts.scenario, made.time) != nullptr;
+    };
+    std::vector<Attestation> attestations = facts.recording.attestations;
+    std::vector<Recording::Block> blocks = facts.recording.blocks;
+    std::erase_if(attestations, is_hidden);
+    std::erase_if(blocks, is_hidden);
+    return find_slashable(facts.scenario, attestations, blocks);
+}
+
+std::string stopped_key(const Facts& facts) {
+    const auto check = [&](const auto& made) -> std::string {
+        if (made.instance == kForeignSigner || made.slot >= facts.timeline.slots()) return {};
+        const KeyHistory::State& at_duty = facts.keys.at(made.key, made.slot);
+        const KeyHistory::State& at_signing = facts.keys.at(made.key, slot_at(made.time));
+        const std::string which = "validator " + std::to_string(made.key) + " at " + time_text(made.time);
+        if (at_duty.halted && at_signing.halted) return "safe: halted key signed: " + which;
+        const bool removed = at_duty.removed.at(made.instance) && at_signing.removed.at(made.instance);
+        return removed ? "safe: removed key signed: " + which + " by the " + instance_name(made.instance) : "";
+    };
+    for (const Attestation& made : facts.recording.attestations) {
+        if (std::string violation = check(made); !violation.empty()) return violation;
+    }
+    for (const Recording::Block& made : facts.recording.blocks) {
+        if (std::string violation = check(made); !violation.empty()) return violation;
+    }
+    return {};
+}
+
+// An instance needs one slot to see a dispute and one to record it.
+std::string disputed(const Facts& facts) {
+    const auto witnesses = [&](std::size_t instance, std::uint64_t slot) {
+        const auto nodes = facts.timeline.nodes(instance, slot);
+        return facts.timeline.runs(instance, slot) && facts.protectors.has_quorum(instance, slot) &&
+               facts.timeline.sees_dispute(instance, slot) && nodes.size() == facts.scenario.nodes_of(instance).size() &&
+               facts.timeline.node_fault({FaultKind::kSlow, FaultKind::kSlowData}, instance, slot) == nullptr;
+    };
+    for (const Attestation& made : facts.recording.attestations) {
+        if (!made.invalid_checkpoint || made.instance == kForeignSigner) continue;
+        if (facts.timeline.any_act({Act::Kind::kDismiss}, Time{}, made.time)) continue;
+        for (std::size_t instance = 0; instance < facts.scenario.instances(); ++instance) {
+            if (!in_all_slots(made.slot - 2, made.slot, [&](std::uint64_t slot) { return witnesses(instance, slot); }))
+                continue;
+            return "safe: disputed checkpoint signed: " + describe(facts.scenario, made) + ", two slots after the " +
+                   instance_name(instance) + " saw the dispute";
+        }
+    }
+    return {};
+}
+
+// A block with attestations of another signer.
+class Evidence {
+public:
+    Evidence(const Facts& facts, std::uint64_t id) : facts_{facts}, id_{id}, block_{facts.recording.chain.at(id)} {
+        for (const std::uint64_t key : block_.foreign_keys) {
+            const auto permitted = [&](std::uint64_t slot) { return facts.keys.at(key, slot).permitted(); };
+            against_all_ = against_all_ || in_all_slots(block_.slot - kSlotsPerEpoch, block_.slot + 1, permitted);
+        }
+        for (std::size_t instance = 0; instance < facts.scenario.instances(); ++instance) {
+            const auto sees = [&](std::uint64_t slot) {
+                return facts.timeline.runs(instance, slot) && facts.protectors.has_quorum(instance, slot) &&
+                       nodes_with_block(instance, slot) >= std::min<std::size_t>(2, facts.scenario.nodes_of(instance).size());
+            };
+            is_proof_ = is_proof_ || in_all_slots(block_.slot, block_.slot + 3, sees);
+        }
+        is_proof_ = is_proof_ && !facts.timeline.any_act({Act::Kind::kRecordsLost}, Time{}, Time::max());
+    }
+
+    [[nodiscard]] bool forbids(const Attestation& made) const {
+        const Timeline& timeline = facts_.timeline;
+        if (!against_all_ || made.instance == kForeignSigner || made.time < block_.time + 2 * kSlotTime) return false;
+        if (timeline.any_act({Act::Kind::kLift}, block_.time, made.time)) return false;
+        if (is_proof_ && made.time >= start_of(block_.slot + 3)) return true;
+        // A restart searches this epoch and the previous one. Weaker evidence stops the instance for longer than that.
+        const std::uint64_t slot = slot_at(made.time);
+        const bool had_time = nodes_with_block(made.instance, slot - 2) > 0 || !timeline.runs(made.instance, slot - 1);
+        return epoch_of(slot) <= epoch_of(block_.slot - 1) + 1 && timeline.descends(made.head, id_) && had_time;
+    }
+    [[nodiscard]] bool needs_notification() const {
+        return against_all_ && is_proof_ && facts_.timeline.any_instance_runs(block_.slot, block_.slot + kSlotsPerEpoch);
+    }
+
+private:
+    const Facts& facts_;
+    std::uint64_t id_;
+    const ChainBlock& block_;
+    bool against_all_{false};
+    bool is_proof_{false};
+
+    [[nodiscard]] std::size_t nodes_with_block(std::size_t instance, std::uint64_t slot) const {
+        const auto has = [this](const View::Node& node) { return node.prompt && facts_.timeline.descends(node.head, id_); };
+        return static_cast<std::size_t>(std::ranges::count_if(facts_.timeline.nodes(instance, slot), has));
+    }
+};
+
+std::string second_signer(const Facts& facts) {
+    const bool notified = std::ranges::any_of(facts.recording.notifications, &Recording::Notification::critical);
+    for (const auto& [id, block] : facts.recording.chain) {
+        if (block.foreign_keys.empty() || block.slot < kFirstSlot || !block.canonical) continue;
+        const Evidence evidence{facts, id};
+        const std::string shown = "the block of slot " + std::to_string(block.slot) + " shows it";
+        for (const Attestation& made : facts.recording.attestations) {
+            if (evidence.forbids(made))
+                return "safe: signed beside a second signer: " + describe(facts.scenario, made) + "; " + shown;
+        }
+        if (evidence.needs_notification() && !notified) return "honest: no notification of a second signer: " + shown;
+    }
+    return {};
+}
+
+// The other installation is Holdfast too, so it must wait for two silent epochs.
+std::string second_installation(const Facts& facts) {
+    for (const Attestation& made : facts.recording.attestations) {
+        const Fault* fault = made.instance == kForeignSigner ? hidden_signer(facts.scenario, made.time) : nullptr;
+        if (fault == nullptr || fault->kind != FaultKind::kSecondInstallation) continue;
+        const bool active = std::ranges::any_of(facts.recording.duties, [&](const Recording::Duty& duty) {
+            const bool watched = epoch_of(duty.slot) + 2 == made.target && start_of(duty.slot) > fault->start;
+            const auto ours = [&](const Attestation& one) {
+                return one.key == duty.key && one.slot == duty.slot && one.instance != kForeignSigner;
+            };
+            return duty.key == made.key && duty.done && watched && std::ranges::any_of(facts.recording.attestations, ours);
+        });
+        if (active || made.target <= epoch_of(slot_at(fault->start)) + 2) {
+            return "safe: a new installation did not wait: " + describe(facts.scenario, made);
+        }
+    }
+    return {};
+}
+
+std::string fencing(const Facts& facts) {
+    if (facts.scenario.shared != 0) return {};
+    const auto forgot = [&](Time from, Time to) { return facts.timeline.any_act({Act::Kind::kRecordsLost}, from, to); };
+    std::map<std::size_t, Grant> highest;  // by protector
+    auto grant = facts.recording.grants.begin();
+    for (const Approval& approval : facts.recording.approvals) {
+        for (; grant != facts.recording.grants.end() && grant->time < approval.asked; ++grant) {
+            const Grant before = std::exchange(highest[grant->protector], *grant);
+            const bool repeated = before.generation == grant->generation && before.instance == grant->instance;
+            if (grant->generation > before.generation || repeated || forgot(before.time, grant->time)) continue;
+            return "safe: generation granted twice: " + std::to_string(grant->generation) + " at " + time_text(grant->time);
+        }
+        const Grant& fence = highest[approval.protector];
+        if (approval.generation >= fence.generation || fence.time >= approval.asked || forgot(fence.time, approval.asked))
+            continue;
+        return "safe: fenced request approved: generation " + std::to_string(approval.generation) + " at " +
+               time_text(approval.asked);
+    }
+    return {};
+}
+
+// Invariant S5.
+std::string restart(const Facts& facts) {
+    for (const RestartCheck& check : facts.recording.restart_checks) {
+        for (const auto& [what, before] : check.before) {
+            const auto found = check.after.find(what);
+            const std::string after = found == check.after.end() ? "missing" : found->second;
+            if (after == before) continue;
+            return std::string{"restart: a restart changed the state: "}
+                .append(what)
+                .append(" was ")
+                .append(before)
+                .append(", and is ")
+                .append(after);
+        }
+    }
+    return {};
+}
+
+}  // namespace
+
+std::string judge_safety(const Facts& facts) {
+    if (!facts.recording.forbidden_approvals.empty())
+        return "safe: forbidden request approved: " + facts.recording.forbidden_approvals.front();
+    for (const auto check : {slashable, stopped_key, disputed, second_signer, second_installation, fencing, restart}) {
+        if (std::string violation = check(facts); !violation.empty()) return violation;
+    }
+    return {};
+}
+
+}  // namespace holdfast::world

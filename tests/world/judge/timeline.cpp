@@ -1,0 +1,188 @@
+#include "tests/world/judge/timeline.hpp"
+
+namespace holdfast::world {
+
+namespace {
+
+// Beyond these, a request for approval is a matter of luck.
+constexpr std::uint64_t kLossMaxPercent = 5;
+constexpr std::uint64_t kDelayMaxMs = 1000;
+
+bool same_checkpoints(const View::Node& one, const View::Node& other) {
+    return one.source == other.source && one.target_root == other.target_root;
+}
+
+std::vector<bool> slots_running(const Recording& recording, std::size_t instance, std::uint64_t slots) {
+    using enum Act::Kind;
+    std::vector<bool> running(slots, false);
+    bool stopping = false;
+    for (const Act& act : recording.acts) {
+        if (!act.hits(instance) || slot_at(act.begin) + 2 > slots) continue;
+        const auto from = running.begin() + static_cast<std::ptrdiff_t>(slot_at(act.begin));
+        stopping = act.kind == kShutdown || (stopping && act.kind != kStart);
+        if (act.kind != kStart && act.kind != kThaw && act.kind != kDown && act.kind != kShutdown) continue;
+        std::fill(from, running.end(), false);
+        if (act.kind != kDown && !stopping) std::fill(from + 2, running.end(), true);
+    }
+    return running;
+}
+
+}  // namespace
+
+Timeline::Timeline(const Scenario& its_scenario, const Recording& its_recording)
+    : scenario{its_scenario}, recording{its_recording} {
+    for (std::size_t instance = 0; instance < kInstances; ++instance) {
+        runs_.at(instance) = slots_running(recording, instance, slots());
+        views_.at(instance).resize(slots());
+    }
+    for (const View& view : recording.views) views_.at(view.instance).at(view.slot) = &view;
+}
+
+bool Timeline::recent(std::initializer_list<FaultKind> kinds, std::size_t target, std::uint64_t slot) const {
+    return std::ranges::any_of(kinds, [&](FaultKind kind) {
+        return scenario.find(kind, target, start_of(slot) - kSlotTime, start_of(slot + 1)) != nullptr;
+    });
+}
+
+bool Timeline::throughout(std::initializer_list<FaultKind> kinds, std::size_t target, std::uint64_t slot) const {
+    return std::ranges::any_of(kinds, [&](FaultKind kind) {
+        const Fault* fault = scenario.find(kind, target, start_of(slot), start_of(slot));
+        return fault != nullptr && fault->end() >= start_of(slot + 1);
+    });
+}
+
+bool Timeline::any_fault(std::initializer_list<FaultKind> kinds, Time from, Time to) const {
+    return std::ranges::any_of(kinds, [&](FaultKind kind) { return scenario.find(kind, from, to) != nullptr; });
+}
+
+bool Timeline::any_act(std::initializer_list<Act::Kind> kinds, Time from, Time to) const {
+    return std::ranges::any_of(recording.acts, [&](const Act& act) {
+        return !is_initial(act) && act.begin <= to && from <= act.end && std::ranges::find(kinds, act.kind) != kinds.end();
+    });
+}
+
+const Fault* Timeline::node_fault(std::initializer_list<FaultKind> kinds, std::size_t instance, std::uint64_t slot) const {
+    for (const Fault& fault : scenario.faults) {
+        if (std::ranges::count(kinds, fault.kind) == 0 || !fault.overlaps(start_of(slot) - kSlotTime, start_of(slot + 1)))
+            continue;
+        if (std::ranges::any_of(scenario.nodes_of(instance), [&](std::size_t node) { return fault.hits(node); })) return &fault;
+    }
+    return nullptr;
+}
+
+Time Timeline::protector_clocks_ahead(std::uint64_t slot) const {
+    const Fault* fast = scenario.find(FaultKind::kProtectorClockAhead, start_of(slot), start_of(slot + 1));
+    return fast == nullptr ? Time{} : kSlotTime + std::chrono::milliseconds{fast->amount};
+}
+
+bool Timeline::claims_duty(std::size_t instance, Time time) const {
+    const Recording::DutyChange* last = nullptr;
+    for (const Recording::DutyChange& change : recording.duty_changes) {
+        if (change.instance == instance && change.time <= time) last = &change;
+    }
+    return last != nullptr && last->on_duty && std::ranges::none_of(recording.acts, [&](const Act& act) {
+               return act.kind == Act::Kind::kStart && act.hits(instance) && act.begin > last->time && act.begin < time;
+           });
+}
+
+std::size_t Timeline::holder(Time time) const {
+    std::size_t instance = 0;
+    for (const Recording::DutyChange& change : recording.duty_changes) {
+        if (change.on_duty && change.time <= time) instance = change.instance;
+    }
+    return instance;
+}
+
+bool Timeline::may_be_paused(std::uint64_t slot) const {
+    std::uint64_t paused = 0;
+    for (const Act& act : recording.acts) {
+        if (act.kind == Act::Kind::kPause && act.begin < start_of(slot + 1)) paused |= act.targets;
+        if (act.kind == Act::Kind::kResume && act.confirmed && act.end < start_of(slot)) paused &= ~act.targets;
+    }
+    return paused != 0;
+}
+
+bool Timeline::is_paused(std::size_t instance, std::uint64_t slot) const {
+    bool paused = false;
+    for (const Act& act : recording.acts) {
+        if (act.kind == Act::Kind::kPause && act.hits(instance) && act.confirmed && act.end < start_of(slot)) paused = true;
+        if (act.kind == Act::Kind::kResume && act.begin < start_of(slot + 1)) paused = false;
+    }
+    return paused;
+}
+
+bool Timeline::any_instance_runs(std::uint64_t first, std::uint64_t end) const {
+    return in_all_slots(first, end, [this](std::uint64_t slot) { return runs(0, slot); }) ||
+           in_all_slots(first, end, [this](std::uint64_t slot) { return runs(1, slot); });
+}
+
+bool Timeline::runs(std::size_t instance, std::uint64_t slot) const {
+    return slot < slots() && runs_.at(instance)[slot] && !recent({FaultKind::kIsolate}, instance, slot);
+}
+
+bool Timeline::reaches_protector(std::size_t instance, std::size_t protector, std::uint64_t slot) const {
+    using enum FaultKind;
+    return std::ranges::none_of(scenario.faults, [&](const Fault& fault) {
+        if (!fault.hits(instance) || !fault.overlaps(start_of(slot) - kSlotTime, start_of(slot + 1))) return false;
+        if (fault.kind == kCutProtectors || fault.kind == kLoseResponses) return (fault.amount >> protector & 1U) != 0;
+        return (fault.kind == kLossy && fault.amount > kLossMaxPercent) ||
+               (fault.kind == kDelayed && fault.amount > kDelayMaxMs);
+    });
+}
+
+bool Timeline::plainly_unable(std::size_t instance, std::uint64_t slot) const {
+    using enum FaultKind;
+    const auto serves = [&](std::size_t node) { return !throughout({kNodeDown, kSyncing, kOptimistic}, node, slot); };
+    return throughout({kKill, kPowerOff, kFreeze, kIsolate, kCutNodes}, instance, slot) ||
+           (scenario.remote_signer != 0 && throughout({kSignerDown}, instance, slot)) ||
+           std::cmp_less(std::ranges::count_if(scenario.nodes_of(instance), serves), scenario.threshold(instance));
+}
+
+std::span<const View::Node> Timeline::nodes(std::size_t instance, std::uint64_t slot) const {
+    const View* view = slot < slots() ? views_.at(instance)[slot] : nullptr;
+    return view == nullptr ? std::span<const View::Node>{} : view->nodes;
+}
+
+bool Timeline::nodes_agree(std::size_t instance, std::uint64_t slot) const {
+    return std::ranges::any_of(nodes(instance, slot), [&](const View::Node& one) {
+        return has_threshold(instance, slot, [&](const View::Node& other) { return same_checkpoints(one, other); });
+    });
+}
+
+bool Timeline::are_rivals(const View::Node& one, const View::Node& other, std::uint64_t slot) const {
+    if (one.head == other.head) return !same_checkpoints(one, other);
+    const bool live = std::min(slot_of(one.head), slot_of(other.head)) + 2 * kSlotsPerEpoch >= slot;
+    return live && !descends(one.head, other.head) && !descends(other.head, one.head);
+}
+
+bool Timeline::sees_dispute(std::size_t instance, std::uint64_t slot) const {
+    return !nodes_agree(instance, slot) && std::ranges::any_of(nodes(instance, slot), [&](const View::Node& one) {
+        return std::ranges::any_of(nodes(instance, slot), [&](const View::Node& other) {
+            return !same_checkpoints(one, other) && are_rivals(one, other, slot);
+        });
+    });
+}
+
+std::uint64_t Timeline::slot_of(std::uint64_t block) const {
+    const auto found = recording.chain.find(block);
+    return found == recording.chain.end() ? 0 : found->second.slot;
+}
+
+bool Timeline::is_final(std::uint64_t block) const {
+    const auto found = recording.chain.find(block);
+    return found != recording.chain.end() && found->second.canonical;
+}
+
+bool Timeline::descends(std::uint64_t block, std::uint64_t ancestor) const {
+    const std::uint64_t ancestor_slot = slot_of(ancestor);
+    while (slot_of(block) > ancestor_slot) block = recording.chain.at(block).parent;
+    return block == ancestor;
+}
+
+std::uint64_t Timeline::blocks_in(std::uint64_t first, std::uint64_t end) const {
+    const std::vector<std::uint64_t>& blocks = recording.block_slots;
+    if (first >= end) return 0;
+    return static_cast<std::uint64_t>(std::ranges::lower_bound(blocks, end) - std::ranges::lower_bound(blocks, first));
+}
+
+}  // namespace holdfast::world

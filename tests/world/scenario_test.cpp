@@ -1,0 +1,51 @@
+// The text form, the generator and the shrinker of scenarios.
+#include "tests/world/scenario.hpp"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <set>
+
+#include "tests/world/generator.hpp"
+
+namespace holdfast::world {
+namespace {
+
+TEST(Generator, DrawsEveryFaultAndAction_InValidScenarios) {
+    std::set<FaultKind> faults;
+    std::set<ActionKind> actions;
+    for (std::uint64_t seed = 1; seed <= 2000; ++seed) {
+        for (const Scenario& drawn : {generate(seed), generate_cluster(seed)}) {
+            EXPECT_EQ(why_invalid(drawn), "") << to_text(drawn);
+            for (const Fault& fault : drawn.faults) faults.insert(fault.kind);
+            for (const Action& action : drawn.actions) actions.insert(action.kind);
+        }
+    }
+    EXPECT_EQ(faults.size(), kFaultKinds);
+    EXPECT_EQ(actions.size(), kActionKinds);
+}
+
+TEST(ScenarioText, ReproducesEveryGeneratedScenario) {
+    for (std::uint64_t seed = 1; seed <= 500; ++seed) {
+        const Scenario drawn = generate(seed);
+        const Scenario parsed = parse_scenario(to_text(drawn)).value_or(Scenario{});
+        EXPECT_EQ(to_text(parsed), to_text(drawn));
+        EXPECT_TRUE(std::ranges::equal(parsed.faults, drawn.faults, {}, &Fault::end, &Fault::end)) << to_text(drawn);
+    }
+}
+
+TEST(ScenarioText, RejectsWhatIsMalformedOrOutOfRange) {
+    for (const char* text :
+         {"keys=0", "keys=3x", "colour=1", "kill", "kill:1@40", "kill:1@3+1", "flood:1@40+1", "kill:1@40+1x"}) {
+        EXPECT_FALSE(parse_scenario(text).has_value()) << text;
+    }
+}
+
+TEST(Shrink, KeepsOnlyWhatTheFailureNeeds) {
+    const Scenario large = parse_scenario("keys=64 protectors=5 builder=1 kill:1@35+9 stuck:1@36+20").value_or(Scenario{});
+    const auto fails = [](const Scenario& one) { return one.find(FaultKind::kStuck, start_of(40), start_of(40)) != nullptr; };
+    EXPECT_EQ(to_text(shrink(large, fails)), "seed=1 stuck:1@36+5");
+}
+
+}  // namespace
+}  // namespace holdfast::world
