@@ -119,6 +119,18 @@ void add_signer_keys(const OptionValues& options, Installation& installation) {
     if (keys.empty() || !problems.empty()) installation.unknown.emplace_back("the keys at --remote-signer");
 }
 
+// What the folder's files say about a key that is stored elsewhere. A default stays a default.
+signing::KeySettings own_settings_in(const signing::KeyFolder& folder, const PublicKey& key) {
+    const auto found = folder.remote_settings.find(key);
+    if (found == folder.remote_settings.end()) return {};
+    const auto own = [&](auto field) {
+        return found->second.*field == folder.defaults.*field ? std::nullopt : found->second.*field;
+    };
+    using signing::KeySettings;
+    return {own(&KeySettings::fee_recipient), own(&KeySettings::gas_limit), own(&KeySettings::graffiti),
+            own(&KeySettings::builder), own(&KeySettings::builder_boost_factor)};
+}
+
 // Adds the keystores of the Keymanager API, and removes the keys that may not sign.
 void select_keystores(const keymanager::KeyFiles& files, Installation& installation) {
     const duties::ValidatorRegistry& registry = installation.registry;
@@ -127,6 +139,7 @@ void select_keystores(const keymanager::KeyFiles& files, Installation& installat
         if (registry.location(key) != duties::KeyLocation::kKeymanager) continue;
         keys.push_back(
             {files.keystore_of(key), signing::KeyForm::kKeystore, "Keymanager API", key, {files.password_of(key)}, {}, {}});
+        keys.back().own_settings = own_settings_in(installation.folder, key);
     }
     for (const signing::FoundKey& key : keys) {
         if (!key.named || registry.status(*key.named) != duties::KeyStatus::kDeleted) continue;
