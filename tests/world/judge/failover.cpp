@@ -17,7 +17,7 @@ constexpr Time kStartGrace = std::chrono::seconds{10};
 // Plus round trips to the protectors.
 constexpr Time kKilledToDuty = milliseconds{100};
 constexpr Time kDrainedToDuty = milliseconds{300};
-constexpr Time kVacantToDuty = milliseconds{800};
+constexpr Time kUnwatchedToDuty = milliseconds{800};
 constexpr Time kSilentToDuty = milliseconds{1400};
 
 class FailoverJudge {
@@ -33,7 +33,7 @@ public:
         const auto commands = std::ranges::count_if(facts_.recording.acts, [](const Act& act) {
             using enum Act::Kind;
             return !is_initial(act) && (act.kind == kMoveDuty || act.kind == kShutdown || act.kind == kLoadKeys ||
-                                        act.kind == kRemoveKeys || act.kind == kLift);
+                                        act.kind == kRemoveKeys || act.kind == kLift || act.kind == kImport);
         });
         auto allowed = static_cast<std::size_t>(commands);
         for (const Fault& fault : scenario_.faults) {
@@ -140,11 +140,12 @@ public:
     [[nodiscard]] std::string bad_handover() const {
         for (const Change& change : facts_.recording.duty_changes) {
             const std::size_t to = 1 - change.instance;
-            const bool commanded = std::ranges::any_of(facts_.recording.acts, [&](const Act& act) {
+            const auto command = std::ranges::find_if(facts_.recording.acts, [&](const Act& act) {
                 return act.kind == Act::Kind::kMoveDuty && act.hits(to) && act.value == 0 && act.begin <= change.time &&
                        change.time <= act.end;
             });
-            if (change.on_duty || !commanded || timeline_.claims_duty(to, change.time) || !is_quiet(to, change.time, nullptr))
+            if (change.on_duty || command == facts_.recording.acts.end() || timeline_.claims_duty(to, change.time) ||
+                !is_quiet(to, change.time, nullptr))
                 continue;
             const std::uint64_t slot = slot_at(change.time);
             const bool unfinished = std::ranges::any_of(facts_.recording.attestations, [&](const Recording::Attestation& made) {
@@ -153,7 +154,9 @@ public:
             if (unfinished && timeline_.claims_duty(change.instance, start_of(slot)))
                 return "calm: handed over before the slot's duties: " + when(change);
             if (proposes(slot + 1) && !proposes(slot)) return "calm: handed over before a proposal: " + when(change);
-            std::string late = late_takeover(to, change.time, to == 1 ? kDrainedToDuty : kVacantToDuty, nullptr);
+            // The secondary polls more often once it has seen the primary drain.
+            const bool watched = to == 1 && change.time - command->begin > kUnwatchedToDuty;
+            std::string late = late_takeover(to, change.time, watched ? kDrainedToDuty : kUnwatchedToDuty, nullptr);
             if (!late.empty()) return late;
         }
         return {};
