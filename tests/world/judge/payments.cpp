@@ -37,7 +37,10 @@ bool can_use_builder(const Facts& facts, const Recording::Block& block) {
 
 std::string judge_payments(const Facts& facts) {
     for (const Recording::Block& block : facts.recording.blocks) {
-        if (block.instance == kForeignSigner) continue;
+        // A stuck node refuses the fee recipient of a proposer that it does not expect, and nobody builds on its block.
+        const bool stale = !facts.timeline.is_final(block.root) &&
+                           facts.timeline.node_fault({FaultKind::kStuck}, block.instance, block.slot) != nullptr;
+        if (block.instance == kForeignSigner || stale) continue;
         const std::string which =
             "the block of slot " + std::to_string(block.slot) + ", by the " + instance_name(block.instance);
         const bool wants_builder = facts.scenario.uses_builder(block.key);
