@@ -97,7 +97,10 @@ private:
             });
             const bool included = own && duty.done && duty.included_slot == duty.slot + 1 && duty.included_slot < now;
             ++(included ? chain.included : chain.not_done);
-            if (duty.included_slot == 0 && timeline_.blocks_in(duty.slot + 1, now) >= 2) ++chain.missed;
+            // A stuck node computes other duties, and the true ones are fetched only for the slots that remain.
+            const Fault* stuck = timeline_.node_fault({FaultKind::kStuck}, outcome.instance, duty.slot);
+            const bool unknown = stuck != nullptr && epoch_of(slot_at(stuck->end())) == epoch_of(duty.slot);
+            if (duty.included_slot == 0 && timeline_.blocks_in(duty.slot + 1, now) >= 2 && !unknown) ++chain.missed;
         }
         return chain;
     }
