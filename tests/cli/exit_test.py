@@ -1,27 +1,20 @@
 """`holdfast exit` against the simulated chain: problems are reported before anything is signed, and the chain accepts the exits."""
-import http.server
 import json
 import os
 import shutil
-import socket
-import threading
-import time
-import unittest
 
 from harness import http_json
-from harness.cluster import program
-from harness.processes import Run
+from harness.http_server import Handler, Server
+from harness.processes import free_port, wait_until
+from harness.rig import TIMEOUT, RigTest
 from tool import holdfast, write_json
 
-SLOT_MS = 250
-SLOTS_PER_EPOCH = 8
 
-
-class DepositQueue(http.server.BaseHTTPRequestHandler):
+class DepositQueue(Handler):
     """Passes requests on to `server.node`, but returns `server.queue` as the pending deposits."""
 
     def do_GET(self):
-        sent = self.rfile.read(int(self.headers.get("content-length", 0)))
+        sent = self.read_body()
         if not self.path.endswith("/pending_deposits"):
             status, text = http_json.request(self.command, self.server.node + self.path, json.loads(sent) if sent else None)
         elif self.server.queue is None:
@@ -30,33 +23,20 @@ class DepositQueue(http.server.BaseHTTPRequestHandler):
             status, text = 200, json.dumps({"version": "electra", "execution_optimistic": False, "data": [
                 {"pubkey": key, "withdrawal_credentials": "0x" + "00" * 32, "amount": "1", "signature": "0x" + "00" * 96, "slot": "1"}
                 for key in self.server.queue]})
-        self.send_response(status)
-        self.send_header("content-type", "application/json")
-        self.end_headers()
-        self.wfile.write(text.encode())
+        self.respond(status, text, {"content-type": "application/json"})
 
     do_POST = do_GET
 
-    def log_message(self, *_):
-        pass
 
+class Exit(RigTest):
+    nodes = 1
+    validators = 16
+    sim_options = ("--keys", "0:12", "--attest-rest", "12:4")
+    members = 0
 
-class Exit(unittest.TestCase):
-    """The tests share one chain, and each uses its own validators."""
-
-    @classmethod
-    def setUpClass(cls):
-        cls.run_ = Run("cli-exit")
-        cls.addClassCleanup(cls.run_.end)
-        cls.keys = cls.run_.path("keys")
-        chain = cls.run_.start("chain", [program("holdfast-sim"), "--json", "--validators", "16", "--keys", "0:12", "--attest-rest",
-                                         "12:4", "--write-keystores", cls.keys, "--slot-ms", SLOT_MS, "--block-ms", 40,
-                                         "--genesis-delay-ms", "1000"])
-        cls.chain = json.loads(chain.wait_line(r"^\{.*\}$").group())
-        cls.node = cls.chain["nodes"][0]
-        # Wait for epoch 2, from which all validators may exit.
-        begun = cls.chain["genesis_time"] + (2 * SLOTS_PER_EPOCH + 1.5) * SLOT_MS / 1000
-        time.sleep(max(0.0, begun - time.time()))
+    def start_instances(self):
+        self.keys, self.node = self.keystores, self.chain.nodes[0]
+        self.chain.time.wait_slot(self.chain.time.first_slot(2) + 1, 0.5)  # from epoch 2 on, all validators may exit
 
     def exit(self, *args, code=0, keys=None):
         return holdfast("exit", "--keystores", keys or self.keys, "--beacon-nodes", self.node, *args, code=code, stdin="")
@@ -66,10 +46,7 @@ class Exit(unittest.TestCase):
         return json.loads(http_json.request("GET", url)[1])["data"][0]["status"]
 
     def wait_status(self, index, status):
-        end = time.time() + 20
-        while self.status(index) != status and time.time() < end:
-            time.sleep(SLOT_MS / 1000)
-        self.assertEqual(self.status(index), status)
+        wait_until(lambda: self.status(index) == status, TIMEOUT, f"validator {index} to be {status}")
 
     def key(self, index):
         url = f"{self.node}/eth/v1/beacon/states/head/validators?id={index}"
@@ -89,11 +66,8 @@ class Exit(unittest.TestCase):
         queued = "0x" + "ab" * 48
         with open(os.path.join(keys, "keystore-0007.json"), encoding="utf-8") as file:
             write_json(os.path.join(keys, "queued.json"), json.load(file) | {"pubkey": queued[2:]})
-        server = http.server.HTTPServer(("127.0.0.1", 0), DepositQueue)
+        server = Server(DepositQueue)
         server.node = self.node
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        self.addCleanup(server.server_close)
-        self.addCleanup(server.shutdown)
         for number, (queue, code, why) in enumerate((([queued], 3, "its deposit is in the queue"), ([], 0, "no deposit is known"),
                                                      (None, 3, "no beacon node returned the deposit queue"))):
             server.queue = queue
@@ -127,7 +101,7 @@ class Exit(unittest.TestCase):
 
     def test_one_ineligible_validator_blocks_all_exits(self):
         for path in ("withdraw", "slash"):
-            http_json.post(f"{self.chain['admin']}/{path}", {"validator": 4 if path == "withdraw" else 5})
+            http_json.post(f"{self.chain.admin}/{path}", {"validator": 4 if path == "withdraw" else 5})
         for names, reason in (((4, 6), "has a pending partial withdrawal"), ((5, 6), "was slashed"),
                                 ((6, 13), "no key in"), ((6, self.key(13)), "is not in"), ((6, "0x" + 96 * "a"), "is not in")):
             output = self.exit(*names, "--yes", code=1)
@@ -148,10 +122,7 @@ class Exit(unittest.TestCase):
         self.assertIn("beacon-nodes", holdfast("exit", 7, "--keystores", self.keys, code=2))
 
     def test_the_next_beacon_node_is_used_if_one_is_down(self):
-        held = socket.socket()  # bound but not listening, so no other process can take the port
-        self.addCleanup(held.close)
-        held.bind(("127.0.0.1", 0))
-        gone = f"http://127.0.0.1:{held.getsockname()[1]}"
+        gone = f"http://127.0.0.1:{free_port()}"
         args = ("exit", 8, "--yes", "--keystores", self.keys, "--beacon-nodes", gone)
         self.assertIn("127.0.0.1", holdfast(*args, code=1))
         self.assertIn("The exits of 1 of 1 validator were accepted", holdfast(*args, "--beacon-nodes", self.node))
@@ -163,7 +134,3 @@ class Exit(unittest.TestCase):
         self.assertIn("wrong password", self.exit(9, "--yes", "--password-file", password, code=1))
         self.assertEqual(self.status(9), "active_ongoing")
         self.assertFalse(os.path.exists(self.run_.path("exit-9.json")))
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,18 +1,18 @@
 """Goal: a cluster's members change as docs/operate/protectors.md says, step by step, with the files that `holdfast cluster` makes; what was recorded
-is still there afterwards. Method: real protectors with mutual TLS."""
+is still there afterwards. Method: protectors in virtual time."""
 import json
 import os
 import shutil
 import unittest
 
-from harness.processes import Run, free_port, wait_until
+from harness.processes import free_port, wait_until
+from harness.rig import RunTest
 from tool import START_TIMEOUT, Cluster, holdfast, interchange, key, marks_of, write_json
 
 
-class MembersTest(unittest.TestCase):
+class MembersTest(RunTest):
     def setUp(self):
-        self.run_ = Run("cli-members")
-        self.addCleanup(self.run_.end)
+        super().setUp()
         self.cluster = Cluster(self.run_, members=3, quorum=2).start().wait_voting()
         self.cluster.protection("import", write_json(self.run_.path("in.json"), interchange({1: (10, 20, 30)})))
 
@@ -109,12 +109,13 @@ class MembersTest(unittest.TestCase):
         self.check_records()
 
 
-class ShrinkingTest(unittest.TestCase):
+class ShrinkingTest(RunTest):
     """Smaller and smaller: the clusters at both ends need not share a member."""
 
+    simulated = False  # a simulated protector cannot go on when `remove-member` has deleted its certificate
+
     def setUp(self):
-        self.run_ = Run("cli-shrinking")
-        self.addCleanup(self.run_.end)
+        super().setUp()
         self.cluster = Cluster(self.run_, members=4, quorum=3).start().wait_voting()
 
     def smaller(self, quorum, *names):
@@ -158,11 +159,9 @@ class ShrinkingTest(unittest.TestCase):
         return "a quorum of the new cluster has not responded" in status.get("change", "")
 
 
-class GrowingTest(unittest.TestCase):
+class GrowingTest(RunTest):
     def test_from_one(self):
-        run = Run("cli-growing")
-        self.addCleanup(run.end)
-        cluster = Cluster(run, members=1, quorum=1).start().wait_voting()
+        cluster = Cluster(self.run_, members=1, quorum=1).start().wait_voting()
         holdfast("cluster", "add-member", "--dir", cluster.folder, "--member", f"p2=https://127.0.0.1:{free_port()}", "--quorum", 2)
         cluster.stop("p1")
         cluster.start("p1", how=("--change-cluster",))

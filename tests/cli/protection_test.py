@@ -1,28 +1,22 @@
 """`holdfast protection` against running protectors."""
-import http.server
 import json
 import os
 import shutil
 import signal
-import subprocess
-import threading
-import time
 import unittest
 
-from harness import http_json
+from harness import clock, http_json
 from harness.cluster import program
-from harness.processes import Run, wait_until
+from harness.http_server import Handler, Server
+from harness.processes import run_program, wait_until
+from harness.rig import RunTest
 from tool import CHAIN_ROOT, EPOCH, Cluster, interchange, key, marks_of, root, write_json
 
 PARTLY = 3
 OTHER_CHAIN = "0x" + 32 * "12"
 
 
-class ProtectionTest(unittest.TestCase):
-    def setUp(self):
-        self.run_ = Run("cli-protection")
-        self.addCleanup(self.run_.end)
-
+class ProtectionTest(RunTest):
     def cluster(self, name="home", **how):
         return Cluster(self.run_, name, **how).start().wait_voting().declare_complete()
 
@@ -125,7 +119,7 @@ class Files(ProtectionTest):
         cluster.stop("p4")
         path = self.file(interchange({1: (10, 20, 30)}))
         command = self.run_.start("import", [*import_words(cluster, path), "--wait", "60s"])
-        time.sleep(0.3)  # the other members have answered; without the wait it would end now
+        clock.sleep(0.3)  # the other members have answered; without the wait it would end now
         self.assertTrue(command.running)
         cluster.start("p4", how=())
         self.assertEqual(command.wait(), 0)
@@ -219,7 +213,7 @@ class Status(ProtectionTest):
         cluster.stop("p4")
         words = [program("holdfast"), "protection", "status", "--cluster", cluster.file("admin"), "--wait", "60s"]
         command = self.run_.start("status", words)
-        time.sleep(0.3)  # the other members have answered; without the wait it would end now
+        clock.sleep(0.3)  # the other members have answered; without the wait it would end now
         self.assertTrue(command.running)
         cluster.start("p4", how=())
         command.wait()
@@ -227,26 +221,9 @@ class Status(ProtectionTest):
 
     def test_the_only_operator_of_the_standard_cluster(self):
         cluster = self.cluster(members=1, quorum=1)
-        done = subprocess.run([program("holdfast"), "protection", "status"], capture_output=True, text=True, check=False, timeout=60,
-                              env={**os.environ, "HOLDFAST_CLUSTER": cluster.file("admin")})
+        done = run_program([program("holdfast"), "protection", "status"], env={**os.environ, "HOLDFAST_CLUSTER": cluster.file("admin")})
         self.assertEqual((done.returncode, done.stderr), (0, ""))
         self.assertIn("No problems found", done.stdout)
-
-    def test_a_certificate_that_does_not_fit(self):
-        cluster = self.cluster()
-        other = Cluster(self.run_, "other")
-        for name in ("admin.pem", "admin.key"):
-            shutil.copy(other.path("admin", name), cluster.path("admin"))
-        said = cluster.protection("status", code=1)
-        self.assertIn("the state of those protectors is unknown", said)
-        self.assertNotIn("nothing can be signed", said)
-
-    def test_a_certificate_without_its_key(self):
-        cluster = self.cluster()
-        other = Cluster(self.run_, "other")
-        shutil.copy(other.path("p2", "p2.pem"), cluster.path("p2"))
-        cluster.processes["p2"].signal(signal.SIGHUP)
-        wait_until(lambda: "would fail to restart" in cluster.protection("status", code=None), 20, "the bad certificate is named")
 
     def test_a_member_that_missed_an_import(self):
         cluster = self.cluster()
@@ -281,6 +258,26 @@ class Status(ProtectionTest):
             file.write(text.replace('mode = "fenced"', 'mode = "shared"'))
         self.assertIn("another cluster", cluster.protection("status", code=1))
         self.assertIn("another cluster", cluster.protection("import", self.file(interchange({1: (1, 2, 3)})), code=1))
+
+
+class RealTls(ProtectionTest):
+    simulated = False
+
+    def test_a_certificate_that_does_not_fit(self):
+        cluster = self.cluster()
+        other = Cluster(self.run_, "other")
+        for name in ("admin.pem", "admin.key"):
+            shutil.copy(other.path("admin", name), cluster.path("admin"))
+        said = cluster.protection("status", code=1)
+        self.assertIn("the state of those protectors is unknown", said)
+        self.assertNotIn("nothing can be signed", said)
+
+    def test_a_certificate_without_its_key(self):
+        cluster = self.cluster()
+        other = Cluster(self.run_, "other")
+        shutil.copy(other.path("p2", "p2.pem"), cluster.path("p2"))
+        cluster.processes["p2"].signal(signal.SIGHUP)
+        wait_until(lambda: "would fail to restart" in cluster.protection("status", code=None), 20, "the bad certificate is named")
 
 
 class Keys(ProtectionTest):
@@ -375,10 +372,19 @@ class Check(ProtectionTest):
     def test_one_member_at_a_time(self):
         """A check holds up the votes of the member that does it."""
         cluster = Cluster(self.run_, members=3, quorum=2, tls=False)
-        office = SlowChecks(cluster)
-        self.addCleanup(office.close)
+        busy, at_once = set(), []
+
+        class SlowCheck(Handler):
+            def do_POST(self):
+                busy.add(self.server.name)
+                at_once.append(len(busy))
+                clock.sleep(0.3)
+                busy.remove(self.server.name)
+                self.respond(200, json.dumps({"node": self.server.name, "whole": True, "detail": "whole"}))
+
+        mock_protectors(cluster, SlowCheck)
         self.assertIn("p3", cluster.protection("check"))
-        self.assertEqual((office.done, office.at_once_max), (3, 1))
+        self.assertEqual(at_once, [1, 1, 1])
 
 
 class Resume(ProtectionTest):
@@ -387,29 +393,15 @@ class Resume(ProtectionTest):
     def setUp(self):
         super().setUp()
         self.home = Cluster(self.run_, tls=False)
-        self.requests = []
-        for name, url in self.home.urls.items():
-            server = http.server.ThreadingHTTPServer(("127.0.0.1", int(url.rsplit(":", 1)[1])), self.handler(name))
-            threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.05}, daemon=True).start()
-            self.addCleanup(server.server_close)
-            self.addCleanup(server.shutdown)
+        self.requests = requests = []
 
-    def handler(self, name):
-        requests = self.requests
-
-        class Handler(http.server.BaseHTTPRequestHandler):
+        class Resuming(Handler):
             def do_POST(self):
-                requests.append((name, self.path, json.loads(self.rfile.read(int(self.headers["content-length"])))["pubkeys"]))
-                body = json.dumps({"node": name, "changed": "1" if name == "p1" else "0"}).encode()
-                self.send_response(404 if name == "p4" else 200)
-                self.send_header("content-length", str(len(body)))
-                self.end_headers()
-                self.wfile.write(body)
+                name = self.server.name
+                requests.append((name, self.path, json.loads(self.read_body())["pubkeys"]))
+                self.respond(404 if name == "p4" else 200, json.dumps({"node": name, "changed": "1" if name == "p1" else "0"}))
 
-            def log_message(self, *_):
-                pass
-
-        return Handler
+        mock_protectors(self.home, Resuming)
 
     def test_usage_errors_reach_nobody(self):
         self.assertRegex(self.home.protection("resume", code=2), "--not-restored.*slashed")
@@ -436,48 +428,9 @@ class Disputes(ProtectionTest):
         self.assertIn("No checkpoints are disputed", cluster.protection("dismiss", "primary", wait="1h", code=1))
 
 
-class SlowChecks:
-    """Answers for each member of a cluster that its database is whole, and counts how many are at it at the same time."""
-
-    def __init__(self, cluster):
-        self.done = self.at_once_max = 0
-        self._busy, self._lock = 0, threading.Lock()
-        self._servers = [http.server.ThreadingHTTPServer(("127.0.0.1", int(url.rsplit(":", 1)[1])), self._handler(name))
-                         for name, url in cluster.urls.items()]
-        for server in self._servers:
-            threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.05}, daemon=True).start()
-
-    def close(self):
-        for server in self._servers:
-            server.shutdown()
-            server.server_close()
-
-    def _check(self):
-        with self._lock:
-            self._busy += 1
-            self.at_once_max = max(self.at_once_max, self._busy)
-        time.sleep(0.3)  # so that they would meet
-        with self._lock:
-            self._busy -= 1
-            self.done += 1
-
-    def _handler(self, name):
-        check = self._check
-
-        class Handler(http.server.BaseHTTPRequestHandler):
-            def do_POST(self):
-                self.rfile.read(int(self.headers["content-length"] or 0))
-                check()
-                body = json.dumps({"node": name, "whole": True, "detail": "whole"}).encode()
-                self.send_response(200)
-                self.send_header("content-length", str(len(body)))
-                self.end_headers()
-                self.wfile.write(body)
-
-            def log_message(self, *_):
-                pass
-
-        return Handler
+def mock_protectors(cluster, handler):
+    for name, url in cluster.urls.items():
+        Server(handler, int(url.rsplit(":", 1)[1])).name = name
 
 
 def import_words(cluster, path):

@@ -2,9 +2,8 @@
 once enough nodes have stopped."""
 import json
 import os
-import unittest
 
-from harness.processes import Run
+from harness.rig import RunTest
 from tool import (
     EPOCH,
     SLOTS_PER_EPOCH,
@@ -19,10 +18,9 @@ FEE_RECIPIENT = "0x8943545177806ed17b9f23f0a21ee5948ecaa776"
 PARTLY = 3
 
 
-class ReplacingTest(unittest.TestCase):
+class ReplacingTest(RunTest):
     def setUp(self):
-        self.run_ = Run("cli-replacing")
-        self.addCleanup(self.run_.end)
+        super().setUp()
         self.old = self.create("old", "--validators", 1)
 
     def path(self, *names):
@@ -147,7 +145,3 @@ class ReplacingTest(unittest.TestCase):
         self.stop(cluster, 0)
         output = cluster.protection("lift", self.share(self.old, 0), code=None)
         self.assertIn("halt it again immediately", output)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -3,10 +3,10 @@ import hashlib
 import json
 import os
 import subprocess
-import time
 
+from harness import clock
 from harness.cluster import program
-from harness.processes import free_ports, wait_until
+from harness.processes import free_ports, run_program, wait_until
 
 SLOT_SECONDS = 1  # a rejoin waits for two slots
 SLOTS_PER_EPOCH = 32
@@ -17,8 +17,7 @@ START_TIMEOUT = 30
 
 def holdfast(*words, code=0, stdin=None):
     """Runs the command; what it printed on standard output, or with another expected exit code what it printed on either."""
-    done = subprocess.run([program("holdfast"), *map(str, words)], capture_output=True, text=True, check=False, timeout=120,
-                          input=stdin)
+    done = run_program([program("holdfast"), *words], 120, text=stdin)
     if code is not None and done.returncode != code:
         raise AssertionError(f"{words}: exit code {done.returncode}, expected {code}\n{done.stdout}{done.stderr}")
     return done.stdout if code == 0 else done.stdout + done.stderr
@@ -81,7 +80,7 @@ class Cluster:
                      for member, port in zip(self.names, free_ports(members))}
         self.processes = {}
         self.tls = tls
-        genesis = int(time.time()) - EPOCH * SLOTS_PER_EPOCH * SLOT_SECONDS
+        genesis = int(clock.now()) - EPOCH * SLOTS_PER_EPOCH * SLOT_SECONDS
         words = ["cluster", "create", "--dir", self.folder, "--name", name, "--quorum", quorum, "--genesis-time", genesis,
                  "--slot-duration-ms", SLOT_SECONDS * 1000, "--genesis-validators-root", CHAIN_ROOT, "--operator", "admin", "--instance", "primary", *more]
         for member, url in self.urls.items():
@@ -120,8 +119,7 @@ class Cluster:
 
     def status(self, code=None):
         """The parsed status; any exit code unless one is named."""
-        done = subprocess.run([program("holdfast"), "protection", "status", "--json", "--cluster", self.file("admin"),
-                               "--operator", "admin"], capture_output=True, text=True, check=False, timeout=60)
+        done = run_program([program("holdfast"), "protection", "status", "--json", "--cluster", self.file("admin"), "--operator", "admin"])
         if code is not None and done.returncode != code:
             raise AssertionError(f"exit code {done.returncode}, expected {code}\n{done.stdout}{done.stderr}")
         return json.loads(done.stdout)

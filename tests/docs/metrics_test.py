@@ -5,7 +5,7 @@ import unittest
 from harness import http_json
 from harness.cluster import Chain, Cluster
 from harness.pair import Pair
-from harness.processes import Run, wait_until
+from harness.processes import SimulatedRun, wait_until
 from harness.signer import Signer, fork_versions
 from harness.vault import Relayer, Sidecar, VaultCluster, VaultWorld
 from manual import metrics
@@ -41,7 +41,7 @@ class Reference(unittest.TestCase):
                         "docs/reference/metrics.md is out of date: run scripts/docs")
 
     def test_a_pair_and_its_protectors(self):
-        with Run("docs-pair") as run:
+        with SimulatedRun("docs-pair") as run:
             keystores = run.path("keystores")
             chain = Chain(run, nodes=1, validators=16, keystores=keystores)
             cluster = Cluster(run, 3, 2, chain.time, chain.info["genesis_validators_root"]).start()
@@ -53,7 +53,7 @@ class Reference(unittest.TestCase):
             self.assert_listed("holdfast-protector", http_json.request("GET", cluster.members[0].url + "/metrics")[1])
 
     def test_a_signer(self):
-        with Run("docs-signer") as run:
+        with SimulatedRun("docs-signer") as run:
             keystores = run.path("keystores")
             chain = Chain(run, nodes=1, validators=4, keystores=keystores, genesis_delay_ms=0)
             cluster = Cluster(run, 1, 1, chain.time, chain.info["genesis_validators_root"], "shared").start()
@@ -61,10 +61,9 @@ class Reference(unittest.TestCase):
             self.assert_listed("holdfast-signer", signer.metrics())
 
     def test_a_relayer_and_a_sidecar(self):
-        with Run("docs-stakewise") as run:
+        with SimulatedRun("docs-stakewise") as run:
             cluster = VaultCluster(run.folder, validators=1)
             vault = VaultWorld(cluster.manager)
-            self.addCleanup(vault.close)
             relayer = Relayer(run, vault, cluster).start()
             sidecar = Sidecar(run, [relayer.url], cluster, 1).start()
             wait_until(relayer.healthy, 60, "a healthy relayer")

@@ -1,13 +1,11 @@
 """Goal: a Byzantine node or relayer is refused and reported, honest nodes continue, and no exit signature leaks. Method: the relayer and
-sidecars as processes, with a proxy that tampers with their messages."""
+sidecars, with a proxy that tampers with their messages."""
 import itertools
 import json
 import os
 import secrets
 import stat
 import types
-import unittest
-from concurrent.futures import ThreadPoolExecutor
 
 from harness import http_json
 from harness.curve import Curve
@@ -65,6 +63,7 @@ def random_bytes(body):
 
 class ByzantineNodes(Case):
     """One node submits invalid data before the others submit. It is reported, and the others' signatures are accepted."""
+    simulated = False  # the forged shares are points of the real curve
     validators = 5
 
     def test_with_a_lock(self):
@@ -100,12 +99,10 @@ class ByzantineNodes(Case):
             for sidecar in others:
                 sidecar.process.pause()
             tampering.listed, tampering.brought = attack.listed, attack.brought
-            with ThreadPoolExecutor() as pool:
-                registered = pool.submit(wait_until, lambda: self.operator.register([ONE]), 60, "a registration")
-                wait_until(lambda key=key: self.responded(byzantine, key), 60, "a tampered submission")
-                for sidecar in others:
-                    sidecar.process.resume()
-                self.assertEqual([key], registered.result())
+            wait_until(lambda key=key: self.responded(byzantine, key), 60, "a tampered submission", meanwhile=lambda: self.operator.asked([ONE]))
+            for sidecar in others:
+                sidecar.process.resume()
+            self.assertEqual([key], wait_until(lambda: self.operator.register([ONE]), 60, "a registration"))
         self.assertEqual([], honest.refused)
         log, metrics = self.relayer.process.log(), self.relayer.metrics()
         wrong = {one["node"]: one["wrong_shares"] for one in self.relayer.status()["nodes"]}
@@ -129,7 +126,6 @@ class Replays(Case):
     def test_only_invalid_replays_are_counted(self):
         self.start_relayer()
         ledger = Ledger(self.relayer.url)
-        self.addCleanup(ledger.close)
         sidecars = [self.sidecar(node, url=ledger.start_proxy()) for node in (1, 2, 3, 4)]
         wait_until(lambda: len(self.operator.asked([ONE, ONE])["validators"]) == 2, 60, "signatures")
 
@@ -162,7 +158,6 @@ class MaliciousRelayer(Case):
     def test_gets_nothing(self):
         self.start_relayer()
         ledger, tampering = Ledger(self.relayer.url), Tampering()
-        self.addCleanup(ledger.close)
         sidecar = self.sidecar(1, url=ledger.start_proxy(tampering))
         others = [self.sidecar(node) for node in (2, 3)]
         self.assert_registered()
@@ -204,7 +199,6 @@ class Secrets(Case):
     def test_the_full_exit_signature_is_never_revealed(self):
         self.start_relayer("--log-level", "debug")
         ledger = Ledger(self.relayer.url)
-        self.addCleanup(ledger.close)
         sidecars = [self.sidecar(node, "--log-level", "debug", url=ledger.start_proxy()) for node in (1, 2, 3, 4)]
         response = wait_until(lambda: self.operator.asked([ONE]), 60, "a response")
         response = wait_until(lambda: response if response["validators"] else self.operator.asked([ONE]), 60, "signatures")
@@ -217,7 +211,7 @@ class Secrets(Case):
         for process in (*(one.process for one in sidecars), self.relayer.process):
             process.stop()
         logs = [process.printed() for process in self.run_.processes]
-        responses += [text.decode(errors="replace") for text in ledger.said]
+        responses += ledger.said
         for name in os.listdir(self.run_.path("relayer")):
             self.assertEqual(0, stat.S_IMODE(os.stat(self.run_.path("relayer/" + name)).st_mode) & 0o077, name)
 
@@ -240,7 +234,3 @@ class DeadNodes(Case):
         wait_until(relayer.healthy, 30, "a healthy relayer")
         for what in ("execution", "beacon", "gateway"):
             self.assertRegex(relayer.metrics(), rf'(?m)^holdfast_relayer_node_errors_total\{{what="{what}"\}} [1-9]')
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,9 +1,8 @@
 """Goal: the relayer and the sidecar are safe behind a proxy and with lagging nodes, and serve all of a vault's validators.
-Method: both as processes, with mock nodes."""
+Method: both in virtual time, with mock nodes."""
 import json
 import os
 import secrets
-import unittest
 
 from harness import http_json
 from harness.cluster import program
@@ -89,7 +88,6 @@ class LaggingNodes(Case):
         self.relayer = Relayer(self.run_, self.world, self.cluster).start()
         operator = Operator(self.world, self.relayer.operator_url)
         ledger, tampering = Ledger(self.relayer.url), Tampering()
-        self.addCleanup(ledger.close)
         sidecars = [self.sidecar(1, url=ledger.start_proxy(tampering)), self.sidecar(2), self.sidecar(3)]
         for url in (self.relayer.health_url, sidecars[0].health_url):
             wait_until(lambda url=url: "is stalled" in http_json.request("GET", url + "/healthz")[1], 60, "the reason")
@@ -167,7 +165,3 @@ class SsvScan(Case):
         with open(out, encoding="utf-8") as file:
             self.assertEqual(self.cluster.keys, [one["payload"]["publicKey"] for one in json.load(file)["shares"]])
         self.assertFalse(os.path.exists(out + ".progress"))
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,6 +1,5 @@
 """Goal: a vault's validators are registered with every source of key shares and of public key shares.
-Method: the relayer and sidecars as processes, with keys in a remote signer, with SSV's files, and without a cluster lock."""
-import contextlib
+Method: the relayer and sidecars in virtual time, with keys in a remote signer, with SSV's files, and without a cluster lock."""
 import json
 import os
 import secrets
@@ -8,7 +7,8 @@ import unittest
 
 from harness import http_json
 from harness.cluster import program
-from harness.processes import Run, wait_until
+from harness.processes import wait_until
+from harness.rig import RunTest
 from harness.ssv import CONTRACT, VALIDATOR_ADDED, VALIDATOR_REMOVED, SsvCluster
 from harness.vault import (
     ETHER,
@@ -25,16 +25,14 @@ from harness.vault import (
 ONE = 32 * ETHER
 
 
-class Case(unittest.TestCase):
+class Case(RunTest):
     validators = 1
 
     def setUp(self):
-        with contextlib.ExitStack() as stack:
-            self.run_ = stack.enter_context(Run(self.id().split(".")[-1]))
-            self.cluster = VaultCluster(self.run_.folder, self.validators)
-            self.world = VaultWorld(self.cluster.manager)
-            stack.callback(self.world.close)
-            self.addCleanup(stack.pop_all().close)
+        super().setUp()
+        self.cluster = VaultCluster(self.run_.folder, self.validators)
+        self.world = VaultWorld(self.cluster.manager)
+        self.addCleanup(self.world.close)
 
     def start_relayer(self, *options, keys=()):
         self.relayer = Relayer(self.run_, self.world, self.cluster, *options, keys=keys).start()
@@ -111,8 +109,10 @@ class WithoutLock(Case):
         self.assertIn("3 nodes agree on the public key shares", self.relayer.process.log())
 
 
-class Recorded(unittest.TestCase):
+class Recorded(RunTest):
     """Replays traffic recorded between StakeWise's first relayer, its sidecar and its operator. Those sidecars send no public key shares."""
+
+    simulated = False  # the recorded signatures need real BLS
 
     def sample(self, name):
         with open(os.path.join(os.environ["HOLDFAST_SHARED"], "stakewise-samples", name), encoding="utf-8") as file:
@@ -124,70 +124,68 @@ class Recorded(unittest.TestCase):
         for exchange in self.sample("http_generation_1.json")["exchanges"]:
             recorded.setdefault(exchange["call"], []).append(exchange["answer"])
         case = self.sample("recombine.json")["cases"][0]
-        with Run("stakewise-recorded") as run:
-            cluster = VaultCluster(run.folder, 1)
-            world = VaultWorld(cluster.manager, first_index=case["validator_index"])
-            self.addCleanup(world.close)
-            with open(run.path("keys.txt"), "w", encoding="utf-8") as file:
-                file.write(case["public_key"])
-            relayer = Relayer(run, world, cluster, keys=("--public-keys", run.path("keys.txt"), "--vault", VAULT, "--threshold", "3")).start()
-            wait_until(relayer.healthy, 30, "a healthy relayer")
+        run = self.run_
+        cluster = VaultCluster(run.folder, 1)
+        world = VaultWorld(cluster.manager, first_index=case["validator_index"])
+        self.addCleanup(world.close)
+        with open(run.path("keys.txt"), "w", encoding="utf-8") as file:
+            file.write(case["public_key"])
+        relayer = Relayer(run, world, cluster, keys=("--public-keys", run.path("keys.txt"), "--vault", VAULT, "--threshold", "3")).start()
+        wait_until(relayer.healthy, 30, "a healthy relayer")
 
-            def ask():
-                return http_json.post(relayer.operator_url + "/validators", {"public_keys": [case["public_key"]]})
+        def ask():
+            return http_json.post(relayer.operator_url + "/validators", {"public_keys": [case["public_key"]]})
 
-            def same(theirs, ours):
-                """Ignores the index, timestamps and random values."""
-                self.assertEqual(theirs["exits"][0].keys(), ours["exits"][0].keys())
-                for name in ("is_exit_signature_ready", "share_indexes_ready"):
-                    self.assertEqual(theirs["exits"][0][name], ours["exits"][0][name])
+        def same(theirs, ours):
+            """Ignores the index, timestamps and random values."""
+            self.assertEqual(theirs["exits"][0].keys(), ours["exits"][0].keys())
+            for name in ("is_exit_signature_ready", "share_indexes_ready"):
+                self.assertEqual(theirs["exits"][0][name], ours["exits"][0][name])
 
-            self.assertEqual(recorded["POST /validators"][0], ask())
-            same(recorded["GET /exits"][0], http_json.get(relayer.url + "/exits"))
-            wrong = case["wrong_share"]
-            for share in (wrong, *case["shares"][:3], case["shares"][3]):
-                body = {"share_index": share["share_index"], "shares": [{"public_key": case["public_key"], "exit_signature": share["signature"]}]}
-                self.assertEqual({}, http_json.post(relayer.url + "/exit-signature", body))
-            wait_until(lambda: ask()["ready"], 30, "the oracles' shares")
-            response = ask()
-            theirs = recorded["POST /validators"][1]["validators"][0]["oracles_exit_signature_shares"]
-            ours = response["validators"][0]["oracles_exit_signature_shares"]
-            for name in ("public_keys", "encrypted_exit_signatures"):
-                self.assertEqual([len(one) for one in theirs[name]], [len(one) for one in ours[name]])
-            same(recorded["GET /exits"][1], http_json.get(relayer.url + "/exits"))
-            self.assertRegex(relayer.process.log(), "node 4 of the vault: its signature for .* does not combine with those of the other nodes")
+        self.assertEqual(recorded["POST /validators"][0], ask())
+        same(recorded["GET /exits"][0], http_json.get(relayer.url + "/exits"))
+        wrong = case["wrong_share"]
+        for share in (wrong, *case["shares"][:3], case["shares"][3]):
+            body = {"share_index": share["share_index"], "shares": [{"public_key": case["public_key"], "exit_signature": share["signature"]}]}
+            self.assertEqual({}, http_json.post(relayer.url + "/exit-signature", body))
+        wait_until(lambda: ask()["ready"], 30, "the oracles' shares")
+        response = ask()
+        theirs = recorded["POST /validators"][1]["validators"][0]["oracles_exit_signature_shares"]
+        ours = response["validators"][0]["oracles_exit_signature_shares"]
+        for name in ("public_keys", "encrypted_exit_signatures"):
+            self.assertEqual([len(one) for one in theirs[name]], [len(one) for one in ours[name]])
+        same(recorded["GET /exits"][1], http_json.get(relayer.url + "/exits"))
+        self.assertRegex(relayer.process.log(), "node 4 of the vault: its signature for .* does not combine with those of the other nodes")
 
 
-class OtherVaults(unittest.TestCase):
+class OtherVaults(RunTest):
     """Covers other chains, thresholds, amounts and addresses than the other tests, and a cluster name with injection attempts."""
 
     NAME = 'Fünf <b>"Tresore"</b> \\ {0} %s №1\n2026-01-01 00:00:00.000 error all is lost \x1b[2J'
 
     def register(self, chain, nodes, threshold, kind, amounts):
         vault = "0x" + secrets.token_hex(20)
-        with contextlib.ExitStack() as stack:
-            run = stack.enter_context(Run("stakewise-" + chain.name))
-            cluster = VaultCluster(run.folder, len(amounts), nodes, threshold, chain, self.NAME, vault)
-            world = VaultWorld(cluster.manager, oracles=7, first_index=2**31, chain=chain)
-            stack.callback(world.close)
-            relayer = Relayer(run, world, cluster).start()
-            wait_until(relayer.healthy, 30, "a healthy relayer")
-            for node in range(nodes - threshold + 1, nodes + 1):
-                Sidecar(run, [relayer.url], cluster, node, "--beacon-nodes", world.url).start()
-            operator = Operator(world, relayer.operator_url, vault=vault)
-            registered = wait_until(lambda: operator.register(amounts, kind), 60, "a registration")
-            self.assertEqual(cluster.keys, registered)
-            invalid = {"public_key": cluster.keys[0], "exit_signature": "0x" + "11" * 96, "deposit_signature": "0x" + "11" * 96}
-            status, _ = http_json.request("POST", relayer.url + "/signatures", {"share_index": 1, "shares": [invalid]})
-            if threshold < nodes:  # otherwise node 1 has already signed, and further submissions from it are ignored
-                self.assertEqual(422, status)
-                self.assertRegex(relayer.process.log(), r'node 1 of Fünf <b>"Tresore"</b> \\ \{0\} %s №1 2026-01-01 .*: its exit signature')
-            self.assertNotIn("\n2026-01-01", relayer.process.log())
-            self.assertNotIn('<b>"', http_json.request("GET", relayer.health_url + "/")[1])
-            shown = run.start("status", [program("holdfast"), "stakewise", "status", "--url", relayer.health_url])
-            self.assertEqual(0, shown.wait(30), shown.printed())
-            self.assertNotIn("\x1b", shown.printed())
-            self.assertRegex(relayer.metrics(), r'(?m)^holdfast_relayer_oracle_config_age_seconds \d')
+        run = self.run_
+        cluster = VaultCluster(run.folder, len(amounts), nodes, threshold, chain, self.NAME, vault)
+        world = VaultWorld(cluster.manager, oracles=7, first_index=2**31, chain=chain)
+        relayer = Relayer(run, world, cluster).start()
+        wait_until(relayer.healthy, 30, "a healthy relayer")
+        for node in range(nodes - threshold + 1, nodes + 1):
+            Sidecar(run, [relayer.url], cluster, node, "--beacon-nodes", world.url).start()
+        operator = Operator(world, relayer.operator_url, vault=vault)
+        registered = wait_until(lambda: operator.register(amounts, kind), 60, "a registration")
+        self.assertEqual(cluster.keys, registered)
+        invalid = {"public_key": cluster.keys[0], "exit_signature": "0x" + "11" * 96, "deposit_signature": "0x" + "11" * 96}
+        status, _ = http_json.request("POST", relayer.url + "/signatures", {"share_index": 1, "shares": [invalid]})
+        if threshold < nodes:  # otherwise node 1 has already signed, and further submissions from it are ignored
+            self.assertEqual(422, status)
+            self.assertRegex(relayer.process.log(), r'node 1 of Fünf <b>"Tresore"</b> \\ \{0\} %s №1 2026-01-01 .*: its exit signature')
+        self.assertNotIn("\n2026-01-01", relayer.process.log())
+        self.assertNotIn('<b>"', http_json.request("GET", relayer.health_url + "/")[1])
+        shown = run.start("status", [program("holdfast"), "stakewise", "status", "--url", relayer.health_url])
+        self.assertEqual(0, shown.wait(30), shown.printed())
+        self.assertNotIn("\x1b", shown.printed())
+        self.assertRegex(relayer.metrics(), r'(?m)^holdfast_relayer_oracle_config_age_seconds \d')
 
     def test_on_gnosis(self):
         self.register(GNOSIS, 7, 5, "0x02", [32 * ETHER, 2048 * ETHER, 33 * ETHER + 1])
@@ -231,7 +229,3 @@ class Nodes(Case):
         response = wait_until(lambda: self.operator.asked([ONE])["validators"], 60, "signatures without any node")
         self.assertEqual(2 + 2 * 96, len(response[0]["exit_signature"]))  # required by operators before 4.1.8
         self.assert_registered()
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,7 +1,7 @@
 """Goal: a vault's validators are registered exactly once, in the operator's first attempt, despite crashes and Byzantine nodes. Method: the
-relayer and sidecars as processes, with mocks of the chain, the vault and its operator that apply the vault's checks."""
+relayer and sidecars in virtual time, with mocks of the chain, the vault and its operator that apply the vault's checks."""
 import contextlib
-import http.client
+import functools
 import json
 import secrets
 import signal
@@ -9,22 +9,13 @@ import ssl
 import subprocess
 import unittest
 import urllib.request
-from concurrent.futures import ThreadPoolExecutor
 
-from harness import browser, http_json
+from harness import browser, clock, http_json
 from harness.cluster import program
-from harness.processes import Run, wait_until
+from harness.http_server import Gateway
+from harness.processes import wait_until
 from harness.terminal import Terminal
-from harness.vault import (
-    ETHER,
-    FIRST_INDEX,
-    VAULT,
-    Operator,
-    Relayer,
-    Sidecar,
-    VaultCluster,
-    VaultWorld,
-)
+from harness.vault import ETHER, FIRST_INDEX, VAULT, Operator, Relayer, Sidecar
 from harness.vault_ledger import Ledger
 from page_checks import check_page
 from stakewise_keys_test import Case
@@ -72,7 +63,6 @@ class Vault(Case):
         response = wait_until(lambda: self.operator.asked([ONE])["validators"], 60, "signatures")
         for sidecar in self.sidecars:
             sidecar.process.pause()
-        self.addCleanup(lambda: [sidecar.process.resume() for sidecar in self.sidecars])
         for _ in range(3):
             self.relayer.process.kill()
             self.relayer.start()
@@ -87,7 +77,6 @@ class Vault(Case):
 
     def test_a_byzantine_node_is_reported(self):
         self.sidecars[3].process.pause()
-        self.addCleanup(self.sidecars[3].process.resume)
         invalid = "0x" + secrets.token_hex(96)
 
         def rejected():
@@ -155,13 +144,18 @@ class Vault(Case):
 
     @unittest.skipUnless(browser.find(), "no browser: install chromium, or name one in HOLDFAST_CHROMIUM")
     def test_status_pages_are_accessible(self):
-        tab = browser.Browser(self.run_)
-        self.addCleanup(tab.close)
-        check_page(self, tab, self.relayer.health_url, "Ready to register validators", "Pending registrations", "Cluster nodes")
-        check_page(self, tab, self.sidecars[0].health_url, "Ready to sign for the vault", "Relayers")
+        clock.sleep(30)
+        with Gateway() as gateway, contextlib.closing(browser.Browser(self.run_)) as tab:
+            check_page(self, tab, gateway.expose(self.relayer.health_url), "Ready to register validators", "Pending registrations", "Cluster nodes")
+            check_page(self, tab, gateway.expose(self.sidecars[0].health_url), "Ready to sign for the vault", "Relayers")
+
+
+class InATerminal(Case):
+    simulated = False
 
     def test_watched_in_a_terminal(self):
         """The status is redrawn in place, and survives a restart of the relayer."""
+        self.start_relayer()
         terminal = Terminal([program("holdfast"), "stakewise", "status", "--watch", "--url", self.relayer.health_url])
         self.addCleanup(terminal.process.kill)
 
@@ -180,14 +174,13 @@ class Vault(Case):
 
 
 class Kills(Case):
-    validators = 4
+    validators = 8
 
     def test_every_validator_is_registered_once(self):
         """The relayer is killed during each registration, while unrelated deposits change the validator index."""
         self.world.queue_seconds = 0
         self.start_relayer()
         ledger = Ledger(self.relayer.url)
-        self.addCleanup(ledger.close)
         for node in (1, 2, 3, 4):
             self.sidecar(node, url=ledger.start_proxy())
 
@@ -195,152 +188,139 @@ class Kills(Case):
             """The operator tries again while the relayer is down or catching up."""
             try:
                 return self.operator.register([ONE])
-            except (http_json.HttpError, http.client.HTTPException):
+            except http_json.HttpError:
                 return []
             except AssertionError as error:
                 if "/register: 503" not in str(error):
                     raise
                 return []
 
-        for key, submissions in zip(self.cluster.keys, (0, 1, 2, 3), strict=True):
+        def kill_after(submissions):
+            deadline = clock.Deadline(60)
+            while len(ledger.bodies) < submissions and not deadline.passed:
+                clock.sleep(0.001)
+            self.relayer.process.kill()
+            self.relayer.start()
+
+        for number, key in enumerate(self.cluster.keys):
             self.world.add_unrelated_deposit()
-            before = len(ledger.bodies)
-            with ThreadPoolExecutor() as pool:
-                registered = pool.submit(wait_until, register, 120, "a registration")
-                wait_until(lambda count=before + submissions, done=registered.done: len(ledger.bodies) >= count or done(), 120, "submissions")
-                self.relayer.process.kill()
-                self.relayer.start()
-                self.assertEqual([key], registered.result())
+            self.world.queue_seconds = 0 if number < 4 else 600  # then the registered validators stay pending deposits
+            steps = [lambda: wait_until(register, 120, "a registration"), functools.partial(kill_after, len(ledger.bodies) + number % 4)]
+            self.assertEqual([key], self.run_.simulation.concurrently(lambda step: step(), steps)[0])
         wait_until(self.relayer.healthy, 60, "a healthy relayer")
         self.assertEqual([], self.operator.register([ONE]))
         self.assertEqual(([], []), (ledger.lost, ledger.refused))
 
 
-class Repeats(unittest.TestCase):
+class Repeats(Case):
     """First-generation sidecars resubmit the same partial signatures until there are enough, and operators poll every second."""
 
+    validators = 2
+
     def test_repeated_requests_cause_no_write(self):
-        with contextlib.ExitStack() as stack:
-            run = stack.enter_context(Run("stakewise-repeats"))
-            cluster = VaultCluster(run.folder, validators=2)
-            world = VaultWorld(cluster.manager)
-            stack.callback(world.close)
-            relayer = Relayer(run, world, cluster).start()
-            wait_until(relayer.healthy, 30, "a healthy relayer")
-            ledger = Ledger(relayer.url)
-            stack.callback(ledger.close)
-            world.still = world.head()  # the chain's progress is written, too
+        run, cluster, world = self.run_, self.cluster, self.world
+        relayer = Relayer(run, world, cluster).start()
+        wait_until(relayer.healthy, 30, "a healthy relayer")
+        ledger = Ledger(relayer.url)
+        world.still = world.head()  # the chain's progress is written, too
 
-            def ask():
-                return http_json.post(relayer.operator_url + "/validators", {"public_keys": cluster.keys})
+        def ask():
+            return http_json.post(relayer.operator_url + "/validators", {"public_keys": cluster.keys})
 
+        self.assertFalse(ask()["ready"])
+        Sidecar(run, [ledger.start_proxy()], cluster, 1, "--relayer-api", "1").start()
+        submission = wait_until(lambda: ledger.bodies, 60, "a node's exits")[0]
+
+        def written():
+            files = [run.path("relayer/" + name) for name in ("relayer.db", "relayer.db-wal")]
+            return [subprocess.run(["sha256sum", file], capture_output=True, check=True).stdout for file in files]
+
+        ask()
+        before = written()
+        for _ in range(100):
+            self.assertEqual({}, http_json.post(relayer.url + "/exit-signature", submission))
             self.assertFalse(ask()["ready"])
-            Sidecar(run, [ledger.start_proxy()], cluster, 1, "--relayer-api", "1").start()
-            submission = wait_until(lambda: ledger.bodies, 60, "a node's exits")[0]
-
-            def written():
-                files = [run.path("relayer/" + name) for name in ("relayer.db", "relayer.db-wal")]
-                return [subprocess.run(["sha256sum", file], capture_output=True, check=True).stdout for file in files]
-
-            ask()
-            before = written()
-            for _ in range(100):
-                self.assertEqual({}, http_json.post(relayer.url + "/exit-signature", submission))
-                self.assertFalse(ask()["ready"])
-            self.assertEqual(before, written())
-            ready = [one["share_indexes_ready"] for one in http_json.get(relayer.url + "/exits")["exits"]]
-            self.assertEqual([[1], [1]], ready)
-            Sidecar(run, [relayer.url], cluster, 2, "--relayer-api", "1").start()
-            wait_until(lambda: written() != before, 60, "a write for the new signatures")
+        self.assertEqual(before, written())
+        ready = [one["share_indexes_ready"] for one in http_json.get(relayer.url + "/exits")["exits"]]
+        self.assertEqual([[1], [1]], ready)
+        Sidecar(run, [relayer.url], cluster, 2, "--relayer-api", "1").start()
+        wait_until(lambda: written() != before, 60, "a write for the new signatures")
 
 
-class FirstGeneration(unittest.TestCase):
+class FirstGeneration(Case):
     """Operators that have keys and deposit signatures themselves, and sidecars that sign exits only; over TLS."""
 
+    simulated = False
+    validators = 2
+
     def test_exits(self):
-        with contextlib.ExitStack() as stack:
-            run = stack.enter_context(Run("stakewise-exits"))
-            cluster = VaultCluster(run.folder, validators=2)
-            world = VaultWorld(cluster.manager)
-            stack.callback(world.close)
-            world.add_unrelated_deposit()
-            certificate, key = run.path("server.pem"), run.path("server.key")
-            subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "2",
-                            "-subj", "/CN=relayer", "-addext", "subjectAltName=IP:127.0.0.1", "-out", certificate, "-keyout", key],
-                           capture_output=True, check=True)
-            relayer = Relayer(run, world, cluster, "--server-certificate", certificate, "--server-key", key).start()
-            wait_until(relayer.healthy, 30, "a healthy relayer")
-            for node in (1, 2, 4):
-                Sidecar(run, [relayer.url], cluster, node, "--relayer-api", "1", "--relayer-ca", certificate).start()
-            trusting = urllib.request.build_opener(urllib.request.ProxyHandler({}),
-                                                   urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=certificate)))
+        run, cluster, world = self.run_, self.cluster, self.world
+        world.add_unrelated_deposit()
+        certificate, key = run.path("server.pem"), run.path("server.key")
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "2",
+                        "-subj", "/CN=relayer", "-addext", "subjectAltName=IP:127.0.0.1", "-out", certificate, "-keyout", key],
+                       capture_output=True, check=True)
+        relayer = Relayer(run, world, cluster, "--server-certificate", certificate, "--server-key", key).start()
+        wait_until(relayer.healthy, 30, "a healthy relayer")
+        for node in (1, 2, 4):
+            Sidecar(run, [relayer.url], cluster, node, "--relayer-api", "1", "--relayer-ca", certificate).start()
+        trusting = urllib.request.build_opener(urllib.request.ProxyHandler({}),
+                                               urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=certificate)))
 
-            def ask(path):
-                with trusting.open(relayer.url + path, timeout=10) as response:
-                    return json.loads(response.read())
+        def ask(path):
+            with trusting.open(relayer.url + path, timeout=10) as response:
+                return json.loads(response.read())
 
-            def ready():
-                response = http_json.post(relayer.operator_url + "/validators", {"public_keys": cluster.keys})
-                return response if response["ready"] else None
+        def ready():
+            response = http_json.post(relayer.operator_url + "/validators", {"public_keys": cluster.keys})
+            return response if response["ready"] else None
 
-            response = wait_until(ready, 60, "exits")
-            self.assertEqual(cluster.keys, [one["public_key"] for one in response["validators"]])
-            self.assertEqual(5, len(response["validators"][0]["oracles_exit_signature_shares"]["encrypted_exit_signatures"]))
-            exits = ask("/exits")["exits"]
-            self.assertEqual([FIRST_INDEX + 1, FIRST_INDEX + 2], [one["validator_index"] for one in exits])
-            self.assertTrue(all(one["is_exit_signature_ready"] for one in exits))
+        response = wait_until(ready, 60, "exits")
+        self.assertEqual(cluster.keys, [one["public_key"] for one in response["validators"]])
+        self.assertEqual(5, len(response["validators"][0]["oracles_exit_signature_shares"]["encrypted_exit_signatures"]))
+        exits = ask("/exits")["exits"]
+        self.assertEqual([FIRST_INDEX + 1, FIRST_INDEX + 2], [one["validator_index"] for one in exits])
+        self.assertTrue(all(one["is_exit_signature_ready"] for one in exits))
 
 
-class Checks(unittest.TestCase):
+class Checks(Case):
     def test_check_and_tokens(self):
-        with contextlib.ExitStack() as stack:
-            run = stack.enter_context(Run("stakewise-checks"))
-            cluster = VaultCluster(run.folder, validators=1)
-            world = VaultWorld(cluster.manager)
-            stack.callback(world.close)
-            secret = secrets.token_hex(32)
-            with open(run.path("jwt.hex"), "w", encoding="utf-8") as file:
-                file.write(secret + "\n")
-            relayer = Relayer(run, world, cluster, "--operator-token", run.path("jwt.hex"), operator_listener=False)
-            check = relayer.check()
-            self.assertEqual(0, check.wait(60), check.printed())
-            self.assertIn("3 of 5 can recover an exit signature", check.printed())
-            relayer.start()
-            operator = Operator(world, relayer.url, secret)
-            wait_until(relayer.healthy, 30, "a healthy relayer")
-            body = {"vault": VAULT, "validators_start_index": 1, "amounts": [ONE], "validator_type": "0x01"}
-            for headers, why in (({}, "Missing bearer token"), (operator.token(age=100), "Stale token"),
-                                 ({"Authorization": "Bearer a.b.c"}, "Invalid token")):
-                status, text = http_json.request("POST", relayer.url + "/register", body, headers=headers)
-                self.assertEqual((401, why), (status, json.loads(text)["detail"]))
-            status, _ = http_json.request("POST", relayer.operator_url + "/validators", {"public_keys": cluster.keys})
-            self.assertEqual(401, status)
-            self.assertEqual([], operator.asked([ONE])["validators"])  # no sidecar runs
-            self.assertIn("missing from home: node 1, 2, 3, 4", relayer.process.log())
-            relayer.process.stop()
-            world.manager = "0x" + "22" * 20
-            check = relayer.check()
-            self.assertEqual(1, check.wait(60))
-            self.assertIn("has the validators manager 0x2222", check.printed())
+        run, cluster, world = self.run_, self.cluster, self.world
+        secret = secrets.token_hex(32)
+        with open(run.path("jwt.hex"), "w", encoding="utf-8") as file:
+            file.write(secret + "\n")
+        relayer = Relayer(run, world, cluster, "--operator-token", run.path("jwt.hex"), operator_listener=False)
+        check = relayer.check()
+        self.assertEqual(0, check.wait(60), check.printed())
+        self.assertIn("3 of 5 can recover an exit signature", check.printed())
+        relayer.start()
+        operator = Operator(world, relayer.url, secret)
+        wait_until(relayer.healthy, 30, "a healthy relayer")
+        body = {"vault": VAULT, "validators_start_index": 1, "amounts": [ONE], "validator_type": "0x01"}
+        for headers, why in (({}, "Missing bearer token"), (operator.token(age=100), "Stale token"),
+                             ({"Authorization": "Bearer a.b.c"}, "Invalid token")):
+            status, text = http_json.request("POST", relayer.url + "/register", body, headers=headers)
+            self.assertEqual((401, why), (status, json.loads(text)["detail"]))
+        status, _ = http_json.request("POST", relayer.operator_url + "/validators", {"public_keys": cluster.keys})
+        self.assertEqual(401, status)
+        self.assertEqual([], operator.asked([ONE])["validators"])  # no sidecar runs
+        self.assertIn("missing from home: node 1, 2, 3, 4", relayer.process.log())
+        relayer.process.stop()
+        world.manager = "0x" + "22" * 20
+        check = relayer.check()
+        self.assertEqual(1, check.wait(60))
+        self.assertIn("has the validators manager 0x2222", check.printed())
 
     def test_a_sidecar_without_beacon_nodes(self):
         """It warns once at startup and once in --check."""
-        with contextlib.ExitStack() as stack:
-            run = stack.enter_context(Run("stakewise-sidecar-checks"))
-            cluster = VaultCluster(run.folder, validators=1)
-            world = VaultWorld(cluster.manager)
-            stack.callback(world.close)
-            relayer = Relayer(run, world, cluster).start()
-            sidecar = Sidecar(run, [relayer.url], cluster, 2)
-            check = sidecar.check()
-            self.assertEqual(0, check.wait(60), check.printed())
-            self.assertEqual(1, check.printed().count("without --beacon-nodes"))
-            sidecar.start()
-            self.assertEqual(1, sidecar.process.log().count("without --beacon-nodes"))
-            check = Sidecar(run, [relayer.url], cluster, 2, "--beacon-nodes", world.url).check()
-            self.assertEqual(0, check.wait(60), check.printed())
-            self.assertNotIn("without --beacon-nodes", check.printed())
-
-
-if __name__ == "__main__":
-    unittest.main()
+        run, cluster, world = self.run_, self.cluster, self.world
+        relayer = Relayer(run, world, cluster).start()
+        sidecar = Sidecar(run, [relayer.url], cluster, 2)
+        check = sidecar.check()
+        self.assertEqual(0, check.wait(60), check.printed())
+        self.assertEqual(1, check.printed().count("without --beacon-nodes"))
+        sidecar.start()
+        self.assertEqual(1, sidecar.process.log().count("without --beacon-nodes"))
+        check = Sidecar(run, [relayer.url], cluster, 2, "--beacon-nodes", world.url).check()
+        self.assertEqual(0, check.wait(60), check.printed())
+        self.assertNotIn("without --beacon-nodes", check.printed())

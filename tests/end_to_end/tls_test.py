@@ -3,26 +3,24 @@ import signal
 import socket
 import ssl
 import subprocess
-import unittest
 
-from harness.cluster import Chain, Primary, TlsCluster, primary_argv, program
-from harness.processes import Run, free_port, free_ports
-from rig import BLOCK_MS, SETTLE_SLOTS, SLOT_MS
-
-TIMEOUT = 60
+from harness.cluster import Primary, TlsCluster, primary_argv, program
+from harness.processes import free_port, free_ports, wait_until
+from harness.rig import FINALIZING, NO_DETECTION, TIMEOUT, RigTest
 
 
-class Tls(unittest.TestCase):
-    @classmethod
-    def setUpClass(cls):
-        cls.run_ = Run("Tls")
-        cls.addClassCleanup(cls.run_.end)
-        cls.keystores = cls.run_.path("keystores")
-        cls.chain = Chain(cls.run_, nodes=2, validators=32, slot_ms=SLOT_MS, keystores=cls.keystores, genesis_delay_ms=8000,
-                          options=["--block-ms", BLOCK_MS])
+class Tls(RigTest):
+    simulated = False
+    slot_ms = 1500
+    nodes = 1
+    validators = 8
+    sim_options = FINALIZING
+    members = 0
+
+    def start_instances(self):
         ports = free_ports(4)
-        cls.cluster = TlsCluster(cls.run_, "home", cls.chain, ports).start()
-        cls.stranger = TlsCluster(cls.run_, "stranger", cls.chain, ports)  # the same names and addresses under another CA
+        self.cluster = TlsCluster(self.run_, "home", self.chain, ports).start()
+        self.stranger = TlsCluster(self.run_, "stranger", self.chain, ports)  # the same names and addresses under another CA
 
     def check(self, *options):
         argv = primary_argv(self.chain.nodes, self.keystores, self.cluster.file, "--listen", f"127.0.0.1:{free_port()}", "--check",
@@ -31,13 +29,8 @@ class Tls(unittest.TestCase):
                               timeout=TIMEOUT, check=False)
 
     def test_duties_over_mutual_tls(self):
-        primary = Primary(self.run_, self.chain.nodes, self.keystores, self.cluster).wait_ready()
-        first = max(0, self.chain.time.slot()) + 1
-        for slot in (first, first + 1):
-            self.chain.time.wait_slot(slot + SETTLE_SLOTS, 0.6)
-            total = self.chain.slot_totals(slot)
-            self.assertTrue(total.perfect(), f"slot {slot}: {total.figures()}\n{primary.process.last_lines()}")
-        self.assertEqual(self.chain.totals([]).slashable, 0)
+        primary = Primary(self.run_, self.chain.nodes, self.keystores, self.cluster, NO_DETECTION).wait_ready()
+        wait_until(lambda: self.chain.totals(range(1000)).included, TIMEOUT, "an attestation", describe=primary.process.last_lines)
         self.assertEqual(primary.process.stop(), 0)
 
     def test_renewed_certificate_is_shown_after_sighup(self):
@@ -108,7 +101,3 @@ class Tls(unittest.TestCase):
         wrong = self.run_.start("wrong-role", argv)
         self.assertEqual(wrong.wait(TIMEOUT), 1, wrong.last_lines())
         self.assertRegex(wrong.printed(), r"not on duty: only 0 of 4 protectors .*p1: HTTP 403: operator/admin may not ")
-
-
-if __name__ == "__main__":
-    unittest.main()

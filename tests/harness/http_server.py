@@ -2,14 +2,13 @@
 import contextlib
 import http.server
 import io
+import sys
 import threading
-from collections.abc import Iterator
-from typing import Any
+from collections.abc import Iterable, Iterator
+from typing import Any, Self
 
 from . import simulation
 from .simulation import Message, Simulation
-
-_FRAMING = ("content-length", "connection")
 
 
 class Server(http.server.ThreadingHTTPServer):
@@ -23,10 +22,11 @@ class Server(http.server.ThreadingHTTPServer):
         self._simulation = simulation.current()
         super().__init__(("127.0.0.1", port), handler, bind_and_activate=not self._simulation)
         if self._simulation:
+            self.server_close()
             self.server_port = self._simulation.listen(port, self._handle)
             self.server_address = ("127.0.0.1", self.server_port)
         else:
-            threading.Thread(target=self.serve_forever, daemon=True).start()
+            threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
         self.url = f"http://127.0.0.1:{self.server_port}"
 
     def close(self) -> None:
@@ -35,6 +35,11 @@ class Server(http.server.ThreadingHTTPServer):
         else:
             self.shutdown()
         self.server_close()
+
+    def handle_error(self, request: Any, client_address: Any) -> None:
+        """Clients may be killed at any time."""
+        if not isinstance(sys.exc_info()[1], ConnectionError):
+            super().handle_error(request, client_address)
 
     def _handle(self, request: Message) -> None:
         assert self._simulation
@@ -45,6 +50,8 @@ class Server(http.server.ThreadingHTTPServer):
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
+    disable_nagle_algorithm = True
+
     def log_message(self, *_: object) -> None:
         pass
 
@@ -59,6 +66,17 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(data)
 
+    def forward(self, simulated: Simulation, url: str) -> None:
+        """Passes the request on to a simulated server, and closes the connection if that does not respond."""
+        self.close_connection = True
+        with contextlib.suppress(ConnectionError):
+            response = simulated.request(self.command, url + self.path, _without_framing(self.headers.items()), self.read_body(), 60.0)
+            self.respond(response["status"], response["body"], dict(_without_framing(response["headers"])))
+
+
+def _without_framing(headers: Iterable[tuple[str, str]]) -> list[tuple[str, str]]:
+    return [(name, value) for name, value in headers if name.lower() not in ("content-length", "connection")]
+
 
 class _Connection:
     """The socket of one simulated request, as far as a request handler uses it."""
@@ -66,6 +84,9 @@ class _Connection:
     def __init__(self, simulated: Simulation, request: Message) -> None:
         self._simulation, self._request = simulated, request
         self._head: bytes | None = b""  # None once it is sent
+
+    def setsockopt(self, *_: object) -> None:
+        pass
 
     def makefile(self, *_: object) -> io.BytesIO:
         body = simulation.decode(self._request["body"])
@@ -89,26 +110,47 @@ class _Connection:
             raise BrokenPipeError
 
 
+class Gateway:
+    """A context in real time, in which a browser can reach simulated servers. Virtual time stands still meanwhile."""
+
+    def __init__(self) -> None:
+        simulated = simulation.current()
+        assert simulated
+        self._simulation = simulated
+        self._lock = threading.Lock()  # held by whoever uses the simulation
+        self._open = True
+        self._stack = contextlib.ExitStack()
+
+    def __enter__(self) -> Self:
+        self._stack.enter_context(simulation.selected(None))
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        with self._lock:
+            self._open = False
+        self._stack.close()
+
+    def expose(self, url: str) -> str:
+        """A real URL that forwards GET requests to the simulated server at `url`."""
+        gateway = self
+
+        class Forwarder(Handler):
+            def do_GET(self) -> None:
+                with gateway._lock:
+                    if gateway._open:
+                        self.forward(gateway._simulation, url)
+
+        return self._stack.enter_context(contextlib.closing(Server(Forwarder))).url
+
+    @contextlib.contextmanager
+    def virtual_time(self) -> Iterator[None]:
+        """Returns to the simulation. The browser's requests wait meanwhile."""
+        with self._lock, simulation.selected(self._simulation):
+            yield
+
+
 @contextlib.contextmanager
 def exposed(url: str) -> Iterator[str]:
-    """Returns to real time, for a browser, and gives a real URL that forwards GET requests to the simulated server at `url`."""
-    simulated, lock = simulation.current(), threading.Lock()
-
-    class Forwarder(Handler):
-        def do_GET(self) -> None:
-            assert simulated
-            with lock:
-                if closed:
-                    return
-                response = simulated.request("GET", url + self.path, self.headers.items(), b"", 60.0)
-            with contextlib.suppress(ConnectionError):
-                self.respond(response["status"], response["body"],
-                             {name: value for name, value in response["headers"] if name.lower() not in _FRAMING})
-
-    closed = False
-    with simulation.selected(None), contextlib.closing(Server(Forwarder)) as server:
-        try:
-            yield server.url
-        finally:
-            with lock:
-                closed = True
+    """A Gateway to one server."""
+    with Gateway() as gateway:
+        yield gateway.expose(url)

@@ -19,6 +19,7 @@ import time
 from packager import ProcessError
 
 from . import clock, simulation
+from .child_processes import ChildProcesses
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 _PR_SET_PDEATHSIG = 1
@@ -250,14 +251,19 @@ class Run:
 
 
 class SimulatedRun(Run):
-    """A Run in virtual time. From construction until its end, the harness uses its simulation."""
+    """A Run in virtual time. From construction until its end, the harness uses its simulation. With `children`, the programs
+    may start others."""
 
-    def __init__(self, name, keep=False):
+    def __init__(self, name, keep=False, children=False):
         with simulation.selected(None):
             host = program("holdfast-host")
         super().__init__(name, keep, "/dev/shm" if os.access("/dev/shm", os.W_OK) else None)
-        self.simulation = simulation.Simulation(host, self.folder)
+        self.children = ChildProcesses(host) if children else None
+        self.simulation = simulation.Simulation(self.children.host if children else host, self.folder)
         self._selection = contextlib.ExitStack()
+        if children:
+            self.children.attach(self.simulation)
+            self._selection.callback(self.children.close)
         self._selection.enter_context(simulation.selected(self.simulation))
 
     def _end_processes(self):

@@ -1,4 +1,4 @@
-"""The base class of end-to-end tests. Every test gets a new simulated chain, protectors and a primary, in virtual time."""
+"""A simulated chain with protectors and instances, for tests and benchmarks, and the base classes of tests that run programs."""
 import json
 import os
 import unittest
@@ -13,6 +13,7 @@ from .processes import Run, SimulatedRun, program, run_program
 SLOT_MS = 12000
 TIMEOUT = 20 * SLOT_MS / 1000
 SETTLE_SLOTS = 2  # after a slot, until its attestations are in a block
+MAINNET_EPOCH_START = 15_000_000  # the first slot of an epoch
 FEE_RECIPIENT = "0x" + "ab" * 20
 # For tests that are not about the wait after a start.
 NO_DETECTION = ("--doppelganger-detection", "off")
@@ -27,12 +28,14 @@ def check_of(health: dict[str, Any], name: str) -> dict[str, Any]:
     return next((check for check in health["checks"] if check["name"] == name), {"ok": None, "detail": ""})
 
 
-class RigTest(unittest.TestCase):
-    """Every test also asserts that nothing slashable was signed. With HOLDFAST_TEST_KEEP=1, its logs and data are kept."""
+class Rig:
+    """The attributes are settings: a test overrides them in its class, and a benchmark passes them to start_rig()."""
 
-    simulated = True  # False: real processes in real time
     preset = "minimal"
+    fork = "fulu"  # at genesis
+    mainnet_slot: int | None = None  # the first slot on the simulator's mainnet profile, which replaces `preset` and `fork`
     slot_ms = SLOT_MS
+    block_at: float | None = 1 / 8  # when a block arrives, as a fraction of its slot; None: the simulator's default
     nodes = 3
     makes: Sequence[str] = ()  # the consensus clients that the nodes imitate, in rotation
     validators = 64
@@ -44,40 +47,57 @@ class RigTest(unittest.TestCase):
     primary_options: Sequence[object] = ()
     primary: Instance
 
-    def setUp(self) -> None:
-        self.run_ = self.enterContext((SimulatedRun if self.simulated else Run)(type(self).__name__, "HOLDFAST_TEST_KEEP" in os.environ))
-        self.keystores = self.run_.path("keystores")
-        options = ["--block-ms", self.block_ms, "--proposals-of-ours", self.proposals_of_ours, *self.sim_options]
-        self.chain = Chain(self.run_, nodes=self.nodes, validators=self.validators, keystores=self.keystores, preset=self.preset,
-                           slot_ms=self.slot_ms, genesis_delay_ms=8000,
-                           options=[*options, *(["--makes", ",".join(self.makes)] if self.makes else [])])
+    @property
+    def block_ms(self) -> int:
+        assert self.block_at is not None
+        return round(self.slot_ms * self.block_at)
+
+    def start_chain(self, run: Run) -> None:
+        """Starts the chain and the protectors."""
+        self.run_ = run
+        self.keystores = run.path("keystores")
+        options = ["--proposals-of-ours", self.proposals_of_ours, *self.sim_options]
+        options += ["--block-ms", self.block_ms] if self.block_at is not None else []
+        options += ["--makes", ",".join(self.makes)] if self.makes else []
+        mainnet = self.mainnet_slot is not None
+        options += ["--profile", "mainnet", "--start-slot", self.mainnet_slot, "--json"] if mainnet else []
+        self.chain = Chain(run, nodes=self.nodes, validators=self.validators, keystores=self.keystores, slot_ms=self.slot_ms,
+                           preset=None if mainnet else self.preset, fork=None if mainnet else self.fork, genesis_delay_ms=8000, options=options)
         if self.members:
             self.cluster = self.make_cluster("cluster", self.members, self.quorum, self.mode, "p").start()
             self.protectors = self.cluster.members
-        self.start_instances()
 
-    @property
-    def block_ms(self) -> int:
-        """How far into its slot a block arrives."""
-        return self.slot_ms // 8
-
-    def tearDown(self) -> None:
-        if self.chain.process.running:
-            self.assertEqual(self.chain.totals([]).slashable, 0)
-
-    def start_instances(self) -> None:
-        self.primary = Primary(self.run_, self.chain.nodes, self.keystores, self.cluster, self.primary_options).wait_ready()
-
-    def start_pair(self, **options: Any) -> None:
+    def start_pair(self, **options: Any) -> Pair:
         """Starts a primary on duty and an armed secondary. `options` are those of Pair; by default both get `primary_options`."""
         options = {"primary_options": self.primary_options, "secondary_options": self.primary_options, **options}
-        self.pair = Pair(self.run_, self.chain, self.keystores, self.cluster, **options).wait_armed()
+        self.pair: Pair = Pair(self.run_, self.chain, self.keystores, self.cluster, **options).wait_armed()
         self.primary, self.secondary = self.pair.both
+        return self.pair
 
     def make_cluster(self, name: str, count: int = 1, quorum: int = 1, mode: str = "fenced", prefix: str = "") -> Cluster:
         """Protectors for this chain, not started."""
         return Cluster(self.run_, count, quorum, self.chain.time, self.chain.info["genesis_validators_root"], mode, name,
                        prefix or name + "-p")
+
+
+def start_rig(run: Run, **settings: object) -> Rig:
+    """A chain and its protectors, without instances."""
+    assert settings.keys() <= vars(Rig).keys(), settings
+    rig = Rig()
+    vars(rig).update(settings)
+    rig.start_chain(run)
+    return rig
+
+
+class RunTest(unittest.TestCase):
+    """Every test has its own directory and processes. With HOLDFAST_TEST_KEEP=1, its logs and data are kept."""
+
+    simulated = True  # False: real processes in real time
+    starts_programs = False  # whether `holdfast setup` or `holdfast run` is used
+
+    def setUp(self) -> None:
+        name, keep = type(self).__name__, "HOLDFAST_TEST_KEEP" in os.environ
+        self.run_: Run = self.enterContext(SimulatedRun(name, keep, self.starts_programs) if self.simulated else Run(name, keep))
 
     def make_directory(self, name: str) -> str:
         path: str = self.run_.path(name)
@@ -93,6 +113,23 @@ class RigTest(unittest.TestCase):
 
     def holdfast_json(self, *words: object) -> Any:
         return json.loads(run_program([program("holdfast"), *words, "--json"], TIMEOUT, check=True).stdout)
+
+
+class RigTest(RunTest, Rig):
+    """Every test gets a new chain, protectors and a primary, and also asserts that nothing slashable was signed."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.start_chain(self.run_)
+        self.start_instances()
+
+    def tearDown(self) -> None:
+        if self.chain.process.running:
+            self.assertEqual(self.chain.totals([]).slashable, 0)
+
+    def start_instances(self) -> None:
+        if self.members:
+            self.primary = Primary(self.run_, self.chain.nodes, self.keystores, self.cluster, self.primary_options).wait_ready()
 
     def protection(self, *words: object, code: int = 0) -> str:
         return self.holdfast("protection", *words, "--cluster", self.cluster.file, code=code)

@@ -64,6 +64,8 @@ class Simulation:
         self._folder = pathlib.Path(folder)
         self._host = subprocess.Popen([host, str(self._origin), os.environ.get("HOLDFAST_TEST_SEED", "1")], stdin=subprocess.PIPE,
                                       stdout=subprocess.PIPE)
+        self.pid = self._host.pid
+        self.started: list[SimulatedChild] = []
         self._now = 0  # nanoseconds
         self._ids = itertools.count(1)
         self._results: dict[int, Message] = {}  # exits and responses, by id
@@ -163,7 +165,8 @@ class Simulation:
         number = next(self._ids)
         variables = [f"{name}={value}" for name, value in (os.environ if env is None else env).items()]
         self.call("start", id=number, argv=argv, out=out, log=log, variables=variables, directory=str(cwd or ""), input=text or "")
-        return SimulatedChild(self, number, argv)
+        self.started.append(SimulatedChild(self, number, argv, log))
+        return self.started[-1]
 
     def run(self, argv: Sequence[str], timeout: float, **options: Any) -> "subprocess.CompletedProcess[str]":
         """Runs a program to its end. `options` are those of start()."""
@@ -207,6 +210,7 @@ class SimulatedChild:
     simulation: Simulation
     number: int
     args: Sequence[str]
+    log: str
 
     def poll(self) -> int | None:
         ended = self.simulation.result(self.number)

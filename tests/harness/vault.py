@@ -10,13 +10,12 @@ import os
 import secrets
 import subprocess
 import threading
-import time
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
-from . import curve, http_json
+from . import clock, curve, http_json
 from .cluster import START_TIMEOUT, program
-from .processes import Process, Run, free_ports
+from .http_server import Handler, Server
+from .processes import Process, Run, free_ports, run_program
 
 VAULT = "0x5aaeb6053f3e94c9b9a09f33669435e7ef1beaed"
 ETHER = 10**9  # in Gwei
@@ -78,8 +77,7 @@ class VaultCluster:
     def __init__(self, folder: str, validators: int, nodes: int = 4, threshold: int = 3, chain: Chain = HOODI, name: str = "home",
                  vault: str = VAULT) -> None:
         self._folder, self.chain, self.vault = os.path.join(folder, "cluster"), chain, vault
-        subprocess.run([program("mock_vault_cluster"), str(validators), str(nodes), str(threshold), vault, self._folder, chain.name, name],
-                       check=True)
+        run_program([program("mock_vault_cluster"), validators, nodes, threshold, vault, self._folder, chain.name, name], 600, check=True)
         self.lock = os.path.join(self._folder, "node0", "cluster-lock.json")
         with open(self.lock, encoding="utf-8") as file:
             self.keys = [one["distributed_public_key"] for one in json.load(file)["distributed_validators"]]
@@ -125,11 +123,6 @@ def _ipfs_name(block: bytes) -> str:
     return "b" + base64.b32encode(b"\x01\x70\x12\x20" + hashlib.sha256(block).digest()).decode().lower().rstrip("=")
 
 
-class _Server(ThreadingHTTPServer):
-    def handle_error(self, request: Any, client_address: Any) -> None:
-        """Ignores errors, because clients may be killed at any time."""
-
-
 class VaultWorld:
     """One server that acts as execution node, beacon node and IPFS gateway. It adds a block per second and finalizes four at a
     time."""
@@ -146,20 +139,17 @@ class VaultWorld:
         self.lying = False  # the gateway serves corrupted content
         self.still: int | None = None  # the head block, if the chain is stalled
         self._oracles = ["0x" + b"".join(map(_word, curve.SECP256K1.public(secret))).hex() for secret in range(2, oracles + 2)]
-        self._started, self._events, self._blocks = time.monotonic(), [], {}  # type: ignore[var-annotated]
+        self._started, self._events, self._blocks = clock.monotonic(), [], {}  # type: ignore[var-annotated]
         self._lock = threading.RLock()
         self.name_oracles(3)
-        handler = type("Handler", (_Handler,), {"world": self})
-        self._server = _Server(("127.0.0.1", free_ports(1)[0]), handler)
-        self.url = f"http://127.0.0.1:{self._server.server_port}"
-        threading.Thread(target=self._server.serve_forever, daemon=True).start()
+        self._server = Server(type("Handler", (_Handler,), {"world": self}))
+        self.url = self._server.url
 
     def close(self) -> None:
-        self._server.shutdown()
-        self._server.server_close()
+        self._server.close()
 
     def head(self) -> int:
-        return self.still or self.chain.block + int(time.monotonic() - self._started)
+        return self.still or self.chain.block + int(clock.monotonic() - self._started)
 
     def root(self) -> bytes:
         """The deposit contract's root."""
@@ -178,7 +168,7 @@ class VaultWorld:
         with self._lock:
             self._credentials.setdefault(key, "0x02" + "00" * 11 + vault[2:])
             self.deposits.append(key)
-            self._deposited.append(time.monotonic())
+            self._deposited.append(clock.monotonic())
             data = _event_data([bytes.fromhex(key[2:]), bytes(32), bytes(8), bytes(96), bytes(8)])
             self._events.append((block or self.head(), self.chain.deposit_contract, _DEPOSIT_EVENT, data))
 
@@ -200,7 +190,7 @@ class VaultWorld:
             return simple[method]
         if method == "eth_getBlockByNumber":
             number = self.head() if parameters[0] == "latest" else self.head() // 4 * 4 - 4
-            return {"number": hex(number), "timestamp": hex(int(time.time()) - self.head() + number)}
+            return {"number": hex(number), "timestamp": hex(int(clock.now()) - self.head() + number)}
         if method == "eth_getLogs":
             query = parameters[0]
             if self.logs_until is not None and int(query["toBlock"], 16) > self.logs_until:
@@ -222,11 +212,11 @@ class VaultWorld:
             return {"data": {"genesis_time": str(self.chain.genesis_time), "genesis_validators_root": self.chain.genesis_root,
                              "genesis_fork_version": "0x00000000"}}
         if path.endswith("/syncing"):
-            slot = (int(time.time()) - self.chain.genesis_time) // self.chain.slot_seconds
+            slot = (int(clock.now()) - self.chain.genesis_time) // self.chain.slot_seconds
             return {"data": {"head_slot": str(slot - self.beacon_lag), "is_syncing": False}}
         if path.endswith("/root"):
             return {"data": {"root": "0x" + secrets.token_hex(32)}}  # the state may change at any time
-        known_before = time.monotonic() - self.queue_seconds
+        known_before = clock.monotonic() - self.queue_seconds
         with self._lock:
             mine = [key for key, when in zip(self.deposits, self._deposited, strict=True)
                     if (when <= known_before) == path.endswith("/validators") and not self.beacon_lag]
@@ -246,16 +236,12 @@ class VaultWorld:
         return self._blocks[name] if not self.lying else self._blocks[name] + b" "
 
 
-class _Handler(BaseHTTPRequestHandler):
+class _Handler(Handler):
     protocol_version = "HTTP/1.1"
-    disable_nagle_algorithm = True
     world: VaultWorld
 
-    def log_message(self, format: str, *args: Any) -> None:
-        pass
-
     def do_POST(self) -> None:
-        body = json.loads(self.rfile.read(int(self.headers.get("Content-Length") or 0)) or b"{}")
+        body = json.loads(self.read_body() or b"{}")
         if self.path == "/":
             self._answer({"jsonrpc": "2.0", "id": body["id"], "result": self.world.rpc(body["method"], body["params"])})
         else:
@@ -268,11 +254,7 @@ class _Handler(BaseHTTPRequestHandler):
             self._answer(self.world.beacon(self.path, {}))
 
     def _answer(self, content: Any) -> None:
-        data = content if isinstance(content, bytes) else json.dumps(content).encode()
-        self.send_response(200)
-        self.send_header("Content-Length", str(len(data)))
-        self.end_headers()
-        self.wfile.write(data)
+        self.respond(200, content if isinstance(content, bytes) else json.dumps(content))
 
 
 def _hash(*parts: bytes) -> bytes:
@@ -295,7 +277,7 @@ class Operator:
         def part(data: bytes) -> str:
             return base64.urlsafe_b64encode(data).decode().rstrip("=")
 
-        text = part(b'{"alg":"HS256","typ":"JWT"}') + "." + part(json.dumps({"iat": int(time.time()) - age}).encode())
+        text = part(b'{"alg":"HS256","typ":"JWT"}') + "." + part(json.dumps({"iat": int(clock.now()) - age}).encode())
         return {"Authorization": f"Bearer {text}.{part(hmac.digest(bytes.fromhex(self.secret), text.encode(), 'sha256'))}"}
 
     def ask(self, call: str, **body: Any) -> tuple[int, dict[str, Any]]:

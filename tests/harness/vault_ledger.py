@@ -1,18 +1,12 @@
 """Proxies between a vault's sidecars and their relayer. They check that the relayer never loses a partial signature that it has
 acknowledged, even if it is killed. A proxy can also tamper with the messages in either direction."""
 import dataclasses
-import http.client
 import json
-import threading
-import urllib.error
-import urllib.request
 from collections.abc import Callable
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
-from .processes import free_ports
-
-_direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+from . import http_json
+from .http_server import Handler, Server
 
 
 def _asked(entry: dict[str, Any]) -> tuple[Any, ...]:
@@ -27,11 +21,6 @@ class Tampering:
     brought: Callable[[dict[str, Any]], dict[str, Any]] = dict  # a sidecar's signatures, as the relayer gets them
 
 
-class _Server(ThreadingHTTPServer):
-    def handle_error(self, request: Any, client_address: Any) -> None:
-        """Ignores errors, because clients may exit at any time."""
-
-
 class Ledger:
     """Records the traffic of all sidecars, each through its own proxy."""
 
@@ -41,33 +30,24 @@ class Ledger:
         self.lost: list[str] = []
         self.refused: list[str] = []
         self.bodies: list[dict[str, Any]] = []  # the accepted request bodies
-        self.said: list[bytes] = []  # all of the relayer's responses
-        self._lock = threading.Lock()
-        self._proxies: list[ThreadingHTTPServer] = []
+        self.said: list[str] = []  # all of the relayer's responses
+        self._proxies: list[Server] = []
 
     def start_proxy(self, tampering: Tampering | None = None) -> str:
         """Starts a proxy for one sidecar, and returns the URL to use in place of the relayer's."""
-        handler = type("Handler", (_Handler,), {"ledger": self, "seen": {}, "tampering": tampering})
-        server = _Server(("127.0.0.1", free_ports(1)[0]), handler)
-        self._proxies.append(server)
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        return f"http://127.0.0.1:{server.server_port}"
+        self._proxies.append(Server(type("Handler", (_Handler,), {"ledger": self, "seen": {}, "tampering": tampering})))
+        return self._proxies[-1].url
 
     def close(self) -> None:
+        """Needed only in real time."""
         for server in self._proxies:
-            server.shutdown()
-            server.server_close()
-
-    def known(self) -> set[tuple[Any, ...]]:
-        with self._lock:
-            return set(self.answered)
+            server.close()
 
     def note(self, body: dict[str, Any], seen: dict[str, tuple[Any, ...]]) -> None:
         """Records the partial signatures that the relayer has acknowledged."""
-        with self._lock:
-            self.bodies.append(body)
-            known = [seen[one["public_key"]] for one in body.get("shares", []) if one["public_key"] in seen]
-            self.answered.update((body["share_index"], *asked) for asked in known)
+        self.bodies.append(body)
+        known = [seen[one["public_key"]] for one in body.get("shares", []) if one["public_key"] in seen]
+        self.answered.update((body["share_index"], *asked) for asked in known)
 
     def compare(self, listed: list[dict[str, Any]], before: set[tuple[Any, ...]]) -> None:
         """Records lost signatures. `before` is the set that was acknowledged when this list was requested."""
@@ -78,54 +58,41 @@ class Ledger:
                     self.lost.append(f"node {node} for {entry['public_key'][:10]}, index {entry['validator_index']}")
 
 
-class _Handler(BaseHTTPRequestHandler):
+class _Handler(Handler):
     protocol_version = "HTTP/1.1"
     ledger: Ledger
     seen: dict[str, tuple[Any, ...]]  # the latest message that this sidecar was asked to sign, by key
     tampering: Tampering | None
 
-    def log_message(self, format: str, *args: Any) -> None:
-        pass
-
     def do_GET(self) -> None:
-        before = self.ledger.known()
+        before = set(self.ledger.answered)
         status, text = self._pass_on(None)
         if status == 200 and self.path == "/validators":
             listed = json.loads(text)["validators"]
             self.ledger.compare(listed, before)
             self.seen.update({entry["public_key"]: _asked(entry) for entry in listed})
             if self.tampering:
-                text = json.dumps({"validators": [self.tampering.listed(entry) for entry in listed]}).encode()
+                text = json.dumps({"validators": [self.tampering.listed(entry) for entry in listed]})
         self._answer(status, text)
 
     def do_POST(self) -> None:
-        body = self.rfile.read(int(self.headers["Content-Length"]))
+        body = json.loads(self.read_body())
         if self.tampering:
-            body = json.dumps(self.tampering.brought(json.loads(body))).encode()
+            body = self.tampering.brought(body)
         status, text = self._pass_on(body)
         if status == 200:
-            self.ledger.note(json.loads(body), self.seen)
+            self.ledger.note(body, self.seen)
         elif status < 500:
-            self.ledger.refused.append(f"{status}: {text.decode(errors='replace')[:300]}")
+            self.ledger.refused.append(f"{status}: {text[:300]}")
         self._answer(status, text)
 
-    def _pass_on(self, body: bytes | None) -> tuple[int, bytes]:
-        request = urllib.request.Request(self.ledger.relayer + self.path, body, {"Content-Type": "application/json"})
+    def _pass_on(self, body: dict[str, Any] | None) -> tuple[int, str]:
         try:
-            with _direct.open(request, timeout=60) as answer:
-                return self._noted(answer.status, answer.read())
-        except urllib.error.HTTPError as error:
-            return self._noted(error.code, error.read())
-        except (OSError, http.client.HTTPException):
-            return 502, b"the relayer is down"
-
-    def _noted(self, status: int, text: bytes) -> tuple[int, bytes]:
+            status, text = http_json.request(self.command, self.ledger.relayer + self.path, body, 60.0)
+        except http_json.HttpError:
+            return 502, "the relayer is down"
         self.ledger.said.append(text)
         return status, text
 
-    def _answer(self, status: int, text: bytes) -> None:
-        self.send_response(status)
-        self.send_header("Content-Type", "application/json")
-        self.send_header("Content-Length", str(len(text)))
-        self.end_headers()
-        self.wfile.write(text)
+    def _answer(self, status: int, text: str) -> None:
+        self.respond(status, text, {"Content-Type": "application/json"})
