@@ -2,6 +2,7 @@
 
 import os
 import shutil
+import time
 import unittest
 
 from harness.processes import Run
@@ -30,6 +31,19 @@ class StoredProtectors(unittest.TestCase):
             disputes = cluster.post(member, "disputes", disputes=[])["disputes"]
             self.assertEqual([(one["state"], one["claims"]) for one in disputes], [("dismissed", CLAIMS)])
             self.assertEqual(member.status()["holder"], "primary")
+
+    def test_a_kill_at_any_moment_of_the_first_start_loses_nothing(self) -> None:
+        for first_ms in range(0, 48, 12):
+            with Run("upgrade-interrupted") as run:
+                cluster = Protectors(run, EPOCH + 2)
+                for number, member in enumerate(cluster.members):
+                    shutil.copytree(os.path.join(DATA, member.name), member.data)
+                    member.launch()
+                    time.sleep((first_ms + 4 * number) / 1000)
+                    member.kill()
+                cluster.start()
+                cluster.wait_for("rejoining")
+                self.assert_whole(cluster)
 
     def test_records_halts_and_disputes_survive_the_migration_and_a_restart(self) -> None:
         with Run("upgrade-protectors") as run:

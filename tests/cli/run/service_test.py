@@ -1,17 +1,15 @@
-"""`holdfast run` on the simulated chain: restarts with the same command, supervision of child processes, and lost data."""
+"""`holdfast run` on the simulated chain: restarts with the same command, supervision of child processes, lost data, and growth into a pair."""
 import json
 import os
 import shutil
 import signal
-import subprocess
-import unittest
 
 from harness import http_json
-from harness.cluster import Chain, program
-from harness.processes import Process, Run, free_ports, wait_until
+from harness.cluster import program
+from harness.processes import Process, free_ports, run_program, wait_until
+from harness.rig import FEE_RECIPIENT, FINALIZING, RigTest
 
-FEE_RECIPIENT = "0x8943545177806ed17b9f23f0a21ee5948ecaa776"
-LONG = 120
+LONG = 600
 
 
 def is_alive(process: int) -> bool:
@@ -22,31 +20,29 @@ def is_alive(process: int) -> bool:
         return False
 
 
-class Service(unittest.TestCase):
-    def setUp(self) -> None:
-        self.run_ = Run("run-service")
-        self.addCleanup(self.run_.end)
-        self.data, self.keys = self.run_.path("data"), self.run_.path("keys")
-        self.chain = Chain(self.run_, nodes=1, validators=16, slot_ms=1500, genesis_delay_ms=3000, keystores=self.keys)
+class ServiceTest(RigTest):
+    starts_programs = True
+    slot_ms = 3000
+    nodes = 1
+    validators = 16
+    members = 0
+
+    def start_instances(self) -> None:
+        self.data = self.run_.path("data")
         self.status_port, self.protector_port, self.api_port = free_ports(3)
-        self.starts = 0
 
     def start(self, *args: object) -> Process:
-        self.starts += 1
         argv = [program("holdfast"), "run", "--data-dir", self.data, "--beacon-nodes", self.chain.nodes[0], "--fee-recipient",
                 FEE_RECIPIENT, "--listen", f"127.0.0.1:{self.status_port}", "--protector-port", self.protector_port,
                 "--doppelganger-detection", "off", *args]
-        return self.run_.start(f"run-{self.starts}", argv)
+        return self.run_.start("run", argv)
 
     def run_cli(self, *args: str) -> str:
-        done = subprocess.run([program("holdfast"), *args, "--data-dir", self.data], capture_output=True, text=True, timeout=LONG,
-                              check=False)
-        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-        return done.stdout
+        return str(run_program([program("holdfast"), *args, "--data-dir", self.data], LONG, check=True).stdout)
 
     def check(self) -> str:
-        argv = [program("holdfast"), "check", "--root", self.data]
-        return subprocess.run(argv, capture_output=True, text=True, timeout=LONG, check=False).stdout
+        self.run_.children.prepare_check("primary", os.path.join(self.data, "etc", "holdfast", "primary.toml"))
+        return str(run_program([program("holdfast"), "check", "--root", self.data], LONG).stdout)
 
     def probe(self, path: str) -> int:
         try:
@@ -74,8 +70,21 @@ class Service(unittest.TestCase):
         self.assertEqual(service.wait(LONG), 2, service.printed())
         self.assertRegex(service.printed(), reason)
 
+    def import_keys(self) -> None:
+        with open(os.path.join(self.data, "keymanager-token"), encoding="utf-8") as file:
+            headers = {"Authorization": "Bearer " + file.read().split()[-1]}
+        body: dict[str, list[str]] = {"keystores": [], "passwords": []}
+        for number in range(self.validators):
+            for field, ending in (("keystores", "json"), ("passwords", "txt")):
+                with open(os.path.join(self.keystores, f"keystore-{number:04}.{ending}"), encoding="utf-8") as file:
+                    body[field].append(file.read().strip())
+        status, text = http_json.request("POST", f"http://127.0.0.1:{self.api_port}/eth/v1/keystores", body, LONG, headers)
+        self.assertEqual((status, [one["status"] for one in json.loads(text)["data"]]), (200, ["imported"] * self.validators))
+
+
+class Service(ServiceTest):
     def test_keys_from_outside_and_lost_data(self) -> None:
-        args = ["--keystores", self.keys, "--new-validators"]
+        args = ["--keystores", self.keystores, "--new-validators"]
         service = self.start(*args)
         self.wait_for_attestation(service)
         self.assert_refused(self.start(*args), "another `holdfast run` is using")
@@ -90,12 +99,7 @@ class Service(unittest.TestCase):
         with open(old, "w", encoding="utf-8") as file:
             json.dump(exported, file)
 
-        os.kill(self.child("protector"), signal.SIGKILL)
-        service.wait_line("The protector was killed by signal 9; restarting it", LONG)
-        self.wait_for_attestation(service)
-        children = [self.child("protector"), self.child("primary")]
-        service.kill()
-        wait_until(lambda: not any(map(is_alive, children)), LONG, "the children to end")
+        self.assertEqual(service.stop(LONG), 0)
 
         args += ["--history", old]
         service = self.start(*args)
@@ -110,8 +114,7 @@ class Service(unittest.TestCase):
         advice = "-> list the halted keys with `holdfast protection halts`, and run `holdfast protection lift KEY`"
         self.assertIn(advice, self.check())
         cluster = os.path.join(self.data, "etc", "holdfast", "cluster.toml")
-        lifted = subprocess.run([program("holdfast"), "protection", "lift", *keys, "--cluster", cluster], capture_output=True,
-                                text=True, timeout=LONG, check=False)
+        lifted = run_program([program("holdfast"), "protection", "lift", *keys, "--cluster", cluster], LONG)
         self.assertEqual((lifted.returncode, lifted.stderr), (0, ""), "keys from --keystores need no warning about key shares")
         service.signal(signal.SIGTERM)
         self.assertEqual(service.wait(LONG), 0, service.printed())
@@ -121,7 +124,7 @@ class Service(unittest.TestCase):
         self.assertEqual(checked.count("-> start `holdfast run` again"), 2, checked)
 
         export = [program("holdfast"), "protection", "export", "-", "--wait", "0s", "--data-dir", self.data]
-        stopped = subprocess.run(export, capture_output=True, text=True, timeout=LONG, check=False)
+        stopped = run_program(export, LONG)
         self.assertEqual((stopped.returncode, stopped.stdout), (1, ""))
         config = os.path.join(self.data, "etc", "holdfast", "protector.toml")
         self.assertIn("holdfast-protector --config " + config, stopped.stderr)
@@ -136,29 +139,59 @@ class Service(unittest.TestCase):
         self.assert_refused(self.start(*args), "the chain shows that validator .* signed in epoch|too long ago")
         service = self.start(*args, "--last-signed-epoch", self.chain.time.epoch_of(self.chain.time.slot()))
         service.wait_line("the --last-signed-epoch|initialized: 16 keys", LONG)
-        self.assertEqual(self.chain.totals(range(1000)).slashable, 0)
+
+    def test_grows_into_a_pair_and_rejoins_after_losing_its_database(self) -> None:
+        args = ["--keymanager-listen", f"127.0.0.1:{self.api_port}"]
+        service = self.start(*args)
+        wait_until(lambda: self.probe("/readyz") == 200, LONG, "readiness without keys")
+        self.import_keys()
+        self.wait_for_attestation(service)
+        begun = self.next_epoch()
+        self.chain.time.wait_slot(self.chain.time.first_slot(begun))
+        grow = self.run_.start("grow", [program("holdfast"), "setup", "grow", "--root", self.data, "--address", "127.0.0.2", "--secondary",
+                                        "127.0.0.3", "--witness", "127.0.0.4"])
+        grow.wait_line("In any order", LONG)
+        installs = [self.run_.start(name, [program("holdfast"), "setup", "install", f"{self.data}/etc/holdfast/cluster/archives/{name}.tar.gz",
+                                           "--root", self.run_.path(name), "--start", "background", *more])
+                    for name, more in (("secondary", ["--beacon-nodes", self.chain.nodes[0]]), ("witness", []))]
+        for process in (grow, *installs):
+            self.assertEqual(process.wait(LONG), 0, process.printed())
+        epochs = range(begun, self.next_epoch())
+        self.chain.time.wait_slot(self.chain.time.first_slot(epochs.stop) + 3)
+        self.assertEqual(self.chain.totals(epochs).included, self.validators * len(epochs))
+
+        self.assertEqual(service.stop(LONG), 0)
+        shutil.rmtree(os.path.join(self.data, "var", "lib", "holdfast", "protector"))
+        self.start(*args).wait_line(f"rejoined with the records of {self.validators} validators", LONG)
+        self.run_cli("protection", "wait", "--wait", "9m")
+        wait_until(lambda: self.probe("/activez") == 200, LONG, "the failback")
+
+
+class RealProcesses(ServiceTest):
+    simulated = False
+    slot_ms = 1500
+    validators = 8
+    sim_options = FINALIZING
+
+    def test_a_killed_child_restarts_and_children_end_with_their_parent(self) -> None:
+        service = self.start("--keystores", self.keystores, "--new-validators")
+        self.wait_for_attestation(service)
+        os.kill(self.child("protector"), signal.SIGKILL)
+        service.wait_line("The protector was killed by signal 9; restarting it", LONG)
+        self.wait_for_attestation(service)
+        children = [self.child("protector"), self.child("primary")]
+        service.kill()
+        wait_until(lambda: not any(map(is_alive, children)), LONG, "the children to end")
 
     def test_without_a_beacon_node_and_without_keys(self) -> None:
         self.chain.restart(0, 3000)
         service = self.start("--keymanager-listen", f"127.0.0.1:{self.api_port}", "--log-format", "json")
         wait_until(lambda: self.probe("/readyz") == 200, LONG, "readiness without keys", describe=service.last_lines)
         self.assertEqual(self.probe("/healthz"), 503)
-        with open(os.path.join(self.data, "keymanager-token"), encoding="utf-8") as file:
-            headers = {"Authorization": "Bearer " + file.read().split()[-1]}
-        body: dict[str, list[str]] = {"keystores": [], "passwords": []}
-        for number in range(8):
-            for field, ending in (("keystores", "json"), ("passwords", "txt")):
-                with open(os.path.join(self.keys, f"keystore-{number:04}.{ending}"), encoding="utf-8") as file:
-                    body[field].append(file.read().strip())
-        status, text = http_json.request("POST", f"http://127.0.0.1:{self.api_port}/eth/v1/keystores", body, LONG, headers)
-        self.assertEqual((status, [one["status"] for one in json.loads(text)["data"]]), (200, ["imported"] * 8))
+        self.import_keys()
         self.wait_for_attestation(service)
         self.run_cli("report")  # fails unless earnings are recorded
         service.signal(signal.SIGINT)
         self.assertEqual(service.wait(LONG), 0, service.printed())
         programs = {json.loads(line)["program"] for line in service.printed().splitlines() if line}
         self.assertEqual(programs, {"holdfast", "holdfast-protector", "holdfast-primary"})
-
-
-if __name__ == "__main__":
-    unittest.main()

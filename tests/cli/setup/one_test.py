@@ -1,18 +1,16 @@
 """Goal: `holdfast setup` takes an empty machine to an included attestation, resumes after an interruption, overwrites nothing, and reports
-all missing options at once. Method: the real programs on the simulated chain, in a folder instead of /etc/holdfast."""
+all missing options at once. Method: the programs in virtual time, in a folder instead of /etc/holdfast."""
 import hashlib
 import json
 import os
 import re
 import shlex
 import stat
-import subprocess
-import unittest
 
-from harness.cluster import Chain, program
-from harness.processes import Run, free_ports
+from harness import clock
+from harness.processes import free_ports
+from machine import FEE_RECIPIENT, SetupTest, Typist
 from page import compare
-from rig import FEE_RECIPIENT, Machine, Typist
 
 VALIDATORS = 16
 
@@ -32,17 +30,10 @@ def history_of(chain, keystores, path):
     return path
 
 
-class OneMachine(unittest.TestCase):
+class OneMachineTest(SetupTest):
     def setUp(self):
-        self.run_ = Run("setup")
-        self.addCleanup(self.run_.end)
-        self.machine = Machine(self.run_)
-        self.addCleanup(self.machine.end)
-
-    def start_chain(self, **how):
-        self.keystores = self.run_.path("validator_keys")
-        self.chain = Chain(self.run_, nodes=1, validators=VALIDATORS, keystores=self.keystores, **how)
-        return self.chain
+        super().setUp()
+        self.machine = self.make_machine()
 
     def node_port(self):
         return self.chain.nodes[0].rsplit(":", 1)[1]
@@ -55,8 +46,10 @@ class OneMachine(unittest.TestCase):
                     found[os.path.join(folder, name)] = hashlib.sha256(file.read()).hexdigest()
         return found
 
+
+class OneMachine(OneMachineTest):
     def test_from_nothing_to_an_attestation_in_the_chain(self):
-        chain = self.start_chain()
+        chain = self.chain
         history = history_of(chain, self.keystores, self.run_.path("history.json"))
         args = ["setup", "--yes", "--node-ports", self.node_port(), "--keystores", self.keystores, "--fee-recipient",
                  FEE_RECIPIENT, "--history", history, *self.machine.ports()]
@@ -71,15 +64,13 @@ class OneMachine(unittest.TestCase):
         with self.subTest("the closing advice works as printed"):
             commands = re.findall(r"(?m)^  [A-Z][a-z ]+: +holdfast (.*)$", output)
             self.assertEqual([command.split()[0] for command in commands], ["validators", "status", "check"])
+            self.run_.children.prepare_check("primary", self.machine.settings("primary.toml"))
             for command in [*commands, f"report --socket {self.machine.socket()}"]:
-                done = subprocess.run([program("holdfast"), *shlex.split(command)], capture_output=True, text=True, check=False)
-                self.assertEqual(done.returncode, 0, command + "\n" + done.stdout + done.stderr)
+                self.holdfast(*shlex.split(command))
             self.assertIn(f"Status page:      http://127.0.0.1:{self.machine.status_port}/\n", output)
 
         with self.subTest("exit uses the installed beacon nodes"):
-            done = subprocess.run([program("holdfast"), "exit", "--keystores", self.machine.settings("keystores")],
-                                  capture_output=True, text=True, check=False)
-            self.assertIn("WITHDRAWAL ADDRESS", done.stdout, done.stderr)
+            self.assertIn("WITHDRAWAL ADDRESS", self.holdfast("exit", "--keystores", self.machine.settings("keystores")))
 
         with self.subTest("secrets are readable only by their owner"):
             keys = os.listdir(self.machine.settings("keystores"))
@@ -95,7 +86,7 @@ class OneMachine(unittest.TestCase):
             self.assertEqual((self.hashes(), self.machine.pids()), (files, processes))
 
         with self.subTest("check finds no problem"):
-            compare(self, "sudo holdfast check", self.machine.holdfast("check"))
+            compare(self, "sudo holdfast check", self.machine.check())
 
         with self.subTest("check reports problems with their fixes"):
             os.chmod(self.machine.settings("p1.key"), 0o644)
@@ -104,7 +95,8 @@ class OneMachine(unittest.TestCase):
             os.chmod(folder, 0o755)
             os.chmod(password, 0o644)
             os.kill(self.machine.pids()["primary"], 9)
-            output = self.machine.holdfast("check", code=1)
+            clock.sleep(1)
+            output = self.machine.check(code=1)
             self.assertIn(f"WRONG  {self.machine.settings('p1.key')} can be read by other users\n"
                           f"       -> chmod 600 {self.machine.settings('p1.key')}", output)
             self.assertIn("WRONG  the primary is not running", output)
@@ -112,7 +104,7 @@ class OneMachine(unittest.TestCase):
             self.assertEqual(re.findall(r"WRONG  (\S+) can be read by other users", output),
                              [self.machine.settings("p1.key"), password])
             os.chmod(folder, 0o700)
-            output = self.machine.holdfast("check", code=1)
+            output = self.machine.check(code=1)
             self.assertEqual(re.findall(r"WRONG  (\S+) can be read by other users", output), [self.machine.settings("p1.key")])
             self.assertIn(f"only the mode of {folder} protects 1 file in it", output)
             os.chmod(password, 0o600)
@@ -130,6 +122,23 @@ class OneMachine(unittest.TestCase):
             self.assertIn("is missing, so there is no record of what was signed here", self.machine.holdfast("setup", code=1))
             self.assertEqual(self.machine.pids(), {})
 
+    def test_interrupted_and_repeated(self):
+        """Each attempt is killed later than the one before."""
+        args = ["setup", *self.inputs(), *self.machine.ports()]
+        for seconds in (0.05, 0.3, 0.6, 1, 2, 4):
+            command = self.machine.begin(*args)
+            clock.sleep(seconds)
+            self.assertTrue(command.running, command.printed())
+            self.machine.interrupt(command)
+            clock.sleep(1)
+        self.assertIn("the first attestation is in the chain", self.machine.holdfast(*args))
+        first, files = self.next_epoch(), self.hashes()
+        self.chain.time.wait_slot(self.chain.time.first_slot(first))
+        self.machine.holdfast(*args)
+        self.assertIn("fee-recipient: not applied", self.machine.holdfast("setup", "--yes", "--fee-recipient", "0x" + "11" * 20, code=2))
+        self.assertEqual(self.hashes(), files)
+        self.assert_all_included(first)
+
     def test_missing_options_are_reported_together_and_nothing_is_written(self):
         port = free_ports(1)[0]
         output = self.machine.holdfast("setup", "--yes", "--node-ports", port, "--fee-recipient", FEE_RECIPIENT[:-1], code=2)
@@ -141,8 +150,12 @@ class OneMachine(unittest.TestCase):
         self.assertFalse(os.path.exists(self.machine.root))
         self.assertIn("there is no terminal for prompts", self.machine.holdfast("setup", "--node-ports", port, code=2))
 
+
+class TwoKeys(OneMachineTest):
+    sim_options = ("--keys", "0:2")
+
     def test_history_of_other_keys_is_refused_and_changed_options_are_named(self):
-        chain = self.start_chain(options=["--keys", "0:2"])
+        chain = self.chain
         later = self.run_.path("later")
         os.mkdir(later)
         for name in ["keystore-0001.json", "keystore-0001.txt"]:
@@ -164,9 +177,12 @@ class OneMachine(unittest.TestCase):
         self.assertEqual(re.findall(r"([a-z-]+): not applied", output), ["fee-recipient", "builder", "keystores"])
         self.assertEqual(self.hashes(), files)
 
-    def test_prompts_at_a_terminal(self):
-        self.start_chain(options=["--keys", "0:2"])
-        password = "one for all"
+
+class AtATerminal(OneMachineTest):
+    simulated = False
+    sim_options = ("--keys", "0:2")
+
+    def test_prompts(self):
         with open(os.path.join(self.keystores, "keystore-0000.txt"), encoding="utf-8") as file:
             password = file.read().strip()
         for name in ["keystore-0000.txt", "keystore-0001.txt", "keystore-0001.json"]:
@@ -174,7 +190,7 @@ class OneMachine(unittest.TestCase):
         args = self.machine.argv("setup", "--node-ports", self.node_port(), *self.machine.ports(), start="print")
         typist = Typist(["env", "-u", "SUDO_USER", "HOME=" + os.path.dirname(self.keystores), *args])
         typist.answer("Folder with your keys: ", "nowhere")
-        typist.answer("Folder with your keys: ", "~/validator_keys")
+        typist.answer("Folder with your keys: ", "~/keystores")
         typist.answer("Password of the keystores: ", password)
         typist.answer("or none: ", FEE_RECIPIENT)
         typist.answer("never signed: ", "none")
@@ -191,7 +207,3 @@ class OneMachine(unittest.TestCase):
         for command in commands:
             process = self.run_.start("typed", command.split())
             process.wait_line("listening on|on duty", 60)
-
-
-if __name__ == "__main__":
-    unittest.main()

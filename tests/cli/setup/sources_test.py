@@ -1,33 +1,31 @@
-"""Goal: `holdfast setup` accepts remote signers, and follows Rocket Pool's fee recipient file. Method: the real programs on the
-simulated chain, in a folder instead of /etc/holdfast."""
+"""Goal: `holdfast setup` accepts remote signers, and follows Rocket Pool's fee recipient file. Method: the programs in
+virtual time, in a folder instead of /etc/holdfast."""
 import fcntl
 import json
 import os
 import pathlib
 import re
 import shutil
-import subprocess
-import unittest
 from typing import Any
 
 from harness import http_json
-from harness.cluster import Chain, program
-from harness.processes import Run, wait_until
+from harness.cluster import program
+from harness.processes import run_program, wait_until
 from harness.remote_signer import RemoteSigner, mock_signer_argv
-from rig import FEE_RECIPIENT, Machine
+from machine import FEE_RECIPIENT, Machine, SetupTest
 
 A, B = "0x" + "11" * 20, "0x" + "22" * 20
 TIMEOUT = 60
 
 
-class KeySources(unittest.TestCase):
+class KeySources(SetupTest):
+    validators = 8
+
     def setUp(self) -> None:
-        self.run_ = Run("setup-sources")
-        self.addCleanup(self.run_.end)
-        self.machine = Machine(self.run_)
-        self.addCleanup(self.machine.end)
-        self.keystores = pathlib.Path(self.run_.path("validator_keys"))
-        self.chain = Chain(self.run_, nodes=1, validators=8, slot_ms=1000, keystores=str(self.keystores), genesis_delay_ms=0)
+        super().setUp()
+        self.machine = self.make_machine()
+        self.keystores = pathlib.Path(self.keystores)
+        self.chain.time.wait_slot(0)
 
     def run_setup(self, *args: object, history: object = "none", code: int = 0) -> str:
         return self.machine.holdfast("setup", "--yes", "--beacon-nodes", self.chain.nodes[0], "--fee-recipient", FEE_RECIPIENT,
@@ -46,8 +44,7 @@ class KeySources(unittest.TestCase):
         return {entry["pubkey"]: entry["fee_recipient"] for entry in entries}
 
     def listed(self, machine: Machine) -> dict[str, Any]:
-        done = subprocess.run([program("holdfast"), "keys", "list", "--json", "--keystores", machine.settings("keystores")],
-                              capture_output=True, check=True)
+        done = run_program([program("holdfast"), "keys", "list", "--json", "--keystores", machine.settings("keystores")], check=True)
         return json.loads(done.stdout)
 
     def lighthouse_folder(self, own: str, disabled: str) -> pathlib.Path:
@@ -72,8 +69,8 @@ class KeySources(unittest.TestCase):
         self.assertIn(f"{A}  7 keys, the default: it follows {file}", output)
         for moved in later:
             shutil.copy(self.keystores / moved.name, moved)
-        imported = subprocess.run([program("holdfast"), "keys", "import", "--from", folder, "--to", self.machine.settings("keystores"),
-                                   "--history", "none"], capture_output=True, text=True, check=True)
+        imported = run_program([program("holdfast"), "keys", "import", "--from", folder, "--to", self.machine.settings("keystores"),
+                                   "--history", "none"], check=True)
         self.assertIn("8 keys follow the instance's fee-recipient-file", imported.stdout)
         shutil.rmtree(folder / "teku")
         self.start(self.machine)
@@ -117,8 +114,8 @@ class KeySources(unittest.TestCase):
         wait_until(self.fee_recipients, TIMEOUT, "the primary to have read the file")
         settings.write_text("[keys")
         backup = pathlib.Path(self.run_.path("backup"))
-        done = subprocess.run([program("holdfast"), "keys", "backup", "--all", "--without-history", "--to", backup, "--keystores",
-                               self.machine.settings("keystores")], capture_output=True, text=True, check=True)
+        done = run_program([program("holdfast"), "keys", "backup", "--all", "--without-history", "--to", backup, "--keystores",
+                               self.machine.settings("keystores")], check=True)
         self.assertIn("the last valid version is used", done.stderr)
         self.assertIn(f"not included: {disabled}, which is disabled", done.stderr)
         self.assertIn("Copied 7 keys to", done.stdout)
@@ -127,10 +124,10 @@ class KeySources(unittest.TestCase):
     def test_a_backup_keeps_defaults_as_defaults(self) -> None:
         def backup(name: str) -> tuple[pathlib.Path, set[tuple[str | None, str | None]]]:
             folder = pathlib.Path(self.run_.path(name))
-            subprocess.run([program("holdfast"), "keys", "backup", "--all", "--without-history", "--to", folder, "--keystores",
-                            self.keystores], capture_output=True, check=True)
+            run_program([program("holdfast"), "keys", "backup", "--all", "--without-history", "--to", folder, "--keystores",
+                            self.keystores], check=True)
             self.assertFalse((folder / "settings.toml").exists())
-            done = subprocess.run([program("holdfast"), "keys", "list", "--json", "--keystores", folder], capture_output=True, check=True)
+            done = run_program([program("holdfast"), "keys", "list", "--json", "--keystores", folder], check=True)
             return folder, {(key.get("fee_recipient"), key["origins"].get("fee_recipient")) for key in json.loads(done.stdout)["keys"]}
 
         followed = self.keystores.with_name("followed.json")
@@ -182,18 +179,13 @@ class KeySources(unittest.TestCase):
     def test_the_archives_of_a_pair_have_the_signer_and_those_settings(self) -> None:
         signer = RemoteSigner(self.run_, "signer", mock_signer_argv(self.chain, 0, 3))
         own, disabled, _ = signer.listed()
-        made = subprocess.run(
+        made = run_program(
             [program("holdfast"), "setup", "pair", "--yes", "--dir", self.run_.path("pair"), "--primary", "127.0.0.2", "--secondary",
              "127.0.0.3", "--protector", "127.0.0.4", "--protector", "127.0.0.5", "--protector-port", str(self.machine.protector_port),
              "--beacon-nodes", self.chain.nodes[0], "--fee-recipient", FEE_RECIPIENT, "--history", "none", "--remote-signer", signer.url,
-             "--remote-signer-keys", ",".join(signer.listed()), "--keystores", self.lighthouse_folder(own, disabled)],
-            capture_output=True, text=True, check=True)
+             "--remote-signer-keys", ",".join(signer.listed()), "--keystores", self.lighthouse_folder(own, disabled)], check=True)
         self.machine.holdfast("setup", "install", re.findall(r"\S+/secondary\.tar\.gz", made.stdout)[0], start="print")
         self.assertIn(signer.url, self.machine.read("secondary.toml"))
         listed = self.listed(self.machine)
         self.assertEqual(sorted(entry["fee_recipient"] for entry in listed["remote_keys"]), [A, FEE_RECIPIENT])
         self.assertEqual(listed["disabled"], [disabled])
-
-
-if __name__ == "__main__":
-    unittest.main()

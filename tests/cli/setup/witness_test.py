@@ -1,38 +1,26 @@
 """Goal: the archives of `holdfast setup pair --witness` make a pair on 2 of 3 protectors that survives the loss of the primary's
-machine, and a witness that lost its database never starts empty. Method: the real programs on the simulated chain; a machine is a
+machine, and a witness that lost its database never starts empty. Method: the programs in virtual time; a machine is a
 folder and a loopback address. `scripts/prove witness` does the same, and the growth, on booted machines."""
 import os
 import shutil
 import signal
-import subprocess
 import tarfile
-import unittest
 
-from harness.cluster import Chain, program
-from harness.processes import Run, free_ports, wait_until
+from harness import clock
+from harness.cluster import program
+from harness.processes import wait_until
+from machine import LONG, SetupTest
 from page import compare
-from rig import FEE_RECIPIENT, LONG, Machine
 
 HOSTS = {"primary": "127.0.0.2", "secondary": "127.0.0.3", "witness": "127.0.0.4"}
 
 
-class Witness(unittest.TestCase):
+class Witness(SetupTest):
     def test_three_machines(self) -> None:
-        run = Run("setup-witness")
-        self.addCleanup(run.end)
-        machines = {name: Machine(run, name) for name in HOSTS}
-        for machine in machines.values():
-            self.addCleanup(machine.end)
-        keystores, folder = run.path("validator_keys"), run.path("pair")
-        chain = Chain(run, nodes=1, validators=16, slot_ms=3000, keystores=keystores)
-        protector_port, control_port = map(str, free_ports(2))
-        made = subprocess.run(
-            [program("holdfast"), "setup", "pair", "--yes", "--dir", folder, *(f"--{name}={host}" for name, host in HOSTS.items()),
-             "--beacon-nodes", chain.nodes[0], "--keystores", keystores, "--fee-recipient", FEE_RECIPIENT, "--history", "none",
-             "--protector-port", protector_port, "--control-port", control_port],
-            capture_output=True, text=True, timeout=LONG, check=False)
-        self.assertEqual(made.returncode, 0, made.stdout + made.stderr)
-        compare(self, "holdfast setup pair", made.stdout.replace(folder, "holdfast-pair"))
+        run, chain, folder = self.run_, self.chain, self.run_.path("pair")
+        machines = {name: self.make_machine(name) for name in HOSTS}
+        made = self.holdfast("setup", "pair", "--dir", folder, *(f"--{name}={host}" for name, host in HOSTS.items()), *self.inputs())
+        compare(self, "holdfast setup pair", made.replace(folder, "holdfast-pair"))
         with tarfile.open(os.path.join(folder, "witness.tar.gz")) as archive:
             self.assertEqual(sorted(os.path.basename(entry.name) for entry in archive if entry.isfile()),
                              ["ca.pem", "cluster.toml", "machine.toml", "p3.key", "p3.pem"])
@@ -52,11 +40,11 @@ class Witness(unittest.TestCase):
         witness = machines["witness"]
         self.assertEqual(set(witness.pids()), {"protector"})
         self.assertIn("earnings-days = 400\n", machines["secondary"].read("secondary.toml"))
+        self.assertIn("No problems found.", machines["secondary"].check())
 
         machines["primary"].end(signal.SIGKILL)
-        first = chain.time.slot() + 1
-        wait_until(lambda: any(chain.accepted(slot) for slot in range(max(first, chain.time.slot() - 3), chain.time.slot() + 1)),
-                   LONG, "an attestation without the primary's machine", describe=machines["secondary"].logs)
+        total = self.after(chain.time.slot() + 1)
+        self.assertTrue(total.perfect(), total.figures())
 
         witness.end(signal.SIGKILL)
         shutil.rmtree(witness.path("var", "lib", "holdfast", "protector"))
@@ -69,8 +57,25 @@ class Witness(unittest.TestCase):
         run.start("p1", [program("holdfast-protector"), "--config", machines["primary"].settings("protector.toml")])
         self.assertEqual(again.wait(LONG), 0, again.printed())
         self.assertTrue(os.path.exists(database))
-        self.assertEqual(chain.totals([]).slashable, 0)
 
-
-if __name__ == "__main__":
-    unittest.main()
+    def test_installations_are_interrupted_and_repeated(self) -> None:
+        folder = self.run_.path("pair")
+        self.holdfast("setup", "pair", "--dir", folder, *(f"--{name}={host}" for name, host in HOSTS.items()), *self.inputs())
+        machines = {name: self.make_machine(name) for name in HOSTS}
+        words = {name: ["setup", "install", f"{folder}/{name}.tar.gz", "--status-port", machine.status_port] for name, machine in machines.items()}
+        for seconds in (0.05, 0.3, 0.6, 1, 2):
+            commands = {name: machine.begin(*words[name]) for name, machine in machines.items()}
+            clock.sleep(seconds)
+            for name, command in commands.items():
+                machines[name].interrupt(command)
+            clock.sleep(1)
+        for command in [machine.begin(*words[name]) for name, machine in machines.items()]:
+            self.assertEqual(command.wait(LONG), 0, command.printed())
+        first = self.next_epoch()
+        self.chain.time.wait_slot(self.chain.time.first_slot(first))
+        for name, machine in machines.items():
+            running = machine.pids()
+            machine.holdfast(*words[name])
+            self.assertEqual(machine.pids(), running)
+        self.assert_all_included(first)
+        self.assertIn("No problems found.", machines["secondary"].check())

@@ -2,10 +2,10 @@
 import glob
 import os
 import signal
-import subprocess
 
 from harness.cluster import program
-from harness.processes import ProcessError, free_ports, wait_until
+from harness.processes import ProcessError, free_ports, run_program, wait_until
+from harness.rig import RigTest
 from harness.terminal import Terminal
 
 FEE_RECIPIENT = "0x8943545177806ed17b9f23f0a21ee5948ecaa776"
@@ -16,6 +16,7 @@ class Machine:
     """A root folder with its own free ports."""
 
     def __init__(self, run, name="machine"):
+        self._run = run
         self.root = run.path(name)
         self.protector_port, self.status_port = free_ports(2)
 
@@ -37,11 +38,28 @@ class Machine:
 
     def holdfast(self, *args, code=0, start="background", timeout=LONG):
         """Runs the command and returns stdout and stderr. Raises AssertionError if the exit code is not `code`."""
-        done = subprocess.run(self.argv(*args, start=start), stdin=subprocess.DEVNULL, capture_output=True, text=True,
-                              timeout=timeout, check=False)
-        if done.returncode != code:
+        done = run_program(self.argv(*args, start=start), timeout)
+        if code not in (None, done.returncode):
             raise AssertionError(f"{args}: exit code {done.returncode}, expected {code}\n{done.stdout}{done.stderr}{self.logs()}")
         return done.stdout + done.stderr
+
+    def check(self, code=0):
+        """Runs `holdfast check`. With `code` None, it may end with any exit code."""
+        for part in ("primary", "secondary"):
+            if getattr(self._run, "children", None) and os.path.exists(self.settings(part + ".toml")):
+                self._run.children.prepare_check(part, self.settings(part + ".toml"))
+        return self.holdfast("check", code=code)
+
+    def begin(self, *args):
+        """Starts the command, and returns its process."""
+        return self._run.start("holdfast", self.argv(*args))
+
+    def interrupt(self, command):
+        """Kills a command in virtual time. A temporary protector gets SIGTERM, as it would from the kernel."""
+        command.kill()
+        for process, child in self._run.children.running.items():
+            if self.settings("protector.toml") in child.program.args and process not in self.pids().values():
+                os.kill(process, signal.SIGTERM)
 
     def ports(self):
         return ["--protector-port", self.protector_port, "--status-port", self.status_port]
@@ -73,6 +91,34 @@ class Machine:
             with open(file, encoding="utf-8", errors="replace") as log:
                 text += f"\n{file}\n" + "".join(log.readlines()[-lines:])
         return text
+
+
+class SetupTest(RigTest):
+    """A chain without protectors or instances."""
+
+    starts_programs = True
+    slot_ms = 3000
+    nodes = 1
+    validators = 16
+    members = 0
+
+    def make_machine(self, name="machine"):
+        machine = Machine(self.run_, name)
+        if not self.simulated:
+            self.addCleanup(machine.end)
+        return machine
+
+    def inputs(self):
+        """The options for new validators on this chain."""
+        return ["--yes", "--beacon-nodes", ",".join(self.chain.nodes), "--keystores", self.keystores, "--fee-recipient", FEE_RECIPIENT,
+                "--history", "none"]
+
+    def assert_all_included(self, first_epoch):
+        """From that epoch to the current one."""
+        epochs = range(first_epoch, self.next_epoch())
+        self.chain.time.wait_slot(self.chain.time.first_slot(epochs.stop) + 4)
+        score = self.chain.totals(epochs)
+        self.assertEqual((score.due, score.included), (self.validators * len(epochs),) * 2)
 
 
 class Typist(Terminal):
