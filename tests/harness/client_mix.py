@@ -146,14 +146,16 @@ class ClientMixRun:
 
 # Patterns of expected warnings.
 EXCUSED: tuple[str, ...] = (
+    r"Health check missed_attestations is failing: doppelganger check",
     r"Doppelganger detection: \d+ keys? will not sign until",
     r"Doppelganger detection: a beacon node does not report liveness: .*(liveness-tracking-enabled|track-liveness)",
     r"Doppelganger detection: fewer than \d beacon nodes report liveness for epoch \d+; using its blocks")
 # No Grandine release supports Gloas.
-EXCUSED_WITH_GRANDINE: tuple[str, ...] = (r"(beacon node|Health check forks) .* does not know about fork gloas",)
+EXCUSED_WITH_GRANDINE: tuple[str, ...] = (r"([Bb]eacon node|Health check forks) .* does not know about fork gloas",)
 # Clients whose latest release has no endpoint for proposer preferences. Holdfast must log a warning about them.
 WITHOUT_PREFERENCES: dict[tuple[str, ...], str] = {("teku",): r"No beacon node supports proposer preferences|proposer preferences not accepted"}
 EXCUSED_IN_UPGRADES: tuple[str, ...] = (
+    r"Health check standby is failing: primary is down",
     r"Beacon node .* is left out \((unreachable|failing)\).*connection refused",
     r"beacon node .* does not know about fork \w+ at epoch \d+; upgrade it before then",
     r"only \d of 3 beacon nodes .* know about fork \w+ at epoch \d+, but the threshold is 2; upgrade the others before then")
