@@ -1,14 +1,12 @@
-# Real processes on the simulated chain. Each file is one test; none depends on another.
-foreach(name adoption all_duties bad_input clients cluster_nodes dispute distributed duties exits failover faulty_duties followed_settings forgotten_history forks harness keymanager lab nodes notifications orphaned_block outcome page quorum real_processes recovery remote_signer replacing safety secondary shared_mode signer stakewise stakewise_infrastructure stakewise_keys stakewise_byzantine stakewise_node tls faulty_signer)
+# The programs on the simulated chain, mostly in virtual time. Each file is one test; none depends on another.
+foreach(name
+        adoption all_duties bad_input client_mix clients cluster_nodes containers disabled_keys dispute distributed distributed_manual
+        distributed_operations distributed_pair duties exits failover faulty_duties faulty_signer followed_settings forgotten_history
+        forks halts harness incidents keymanager kills nodes notifications orphaned_block outcome page quorum read_only_data_dir
+        real_processes recovery remote_signer replacing safety secondary shared_mode signer signer_isolation signer_rivals stakewise
+        stakewise_byzantine stakewise_infrastructure stakewise_keys stakewise_node tls validators)
     holdfast_python_test(end_to_end_${name} MODULE ${name}_test LABELS process end_to_end)
 endforeach()
-holdfast_python_test(end_to_end_distributed_operations MODULE distributed_operations_test LABELS process end_to_end)
 holdfast_python_test(incident_verdict MODULE incident_verdict_test LABELS unit end_to_end)
 holdfast_python_test(operators_judge MODULE operators_judge_test LABELS unit end_to_end)
 holdfast_python_test(end_to_end_operators MODULE operators_test LABELS process end_to_end)
-holdfast_python_test(end_to_end_distributed_manual MODULE distributed_manual_test LABELS process end_to_end)
-holdfast_python_test(end_to_end_halts MODULE halts_test LABELS process end_to_end)
-holdfast_python_test(end_to_end_read_only_data_dir MODULE read_only_data_dir_test LABELS process end_to_end)
-holdfast_python_test(end_to_end_validators MODULE validators_test LABELS process end_to_end)
-holdfast_python_test(end_to_end_containers MODULE containers_test LABELS process end_to_end)
-holdfast_python_test(end_to_end_disabled_keys MODULE disabled_keys_test LABELS process end_to_end)

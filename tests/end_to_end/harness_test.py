@@ -1,21 +1,15 @@
 """The harness itself: a proof that could not fail would prove nothing. Counting from blocks, on a chain of a few blocks made
 here; how processes are started and ended."""
-import contextlib
-import io
-import os
-import shutil
 import subprocess
 import sys
-import threading
 import time
 import unittest
 
-from harness import block_count, kill_cycle
+from harness import block_count
 from harness.cluster import ChainTime, Duties, Score
 from harness.distribution import distribution
 from harness.duty_limits import commit_times, limit_ms, said_of
 from harness.pair import first_move, moves
-from harness.pair_rig import run_rigs
 from harness.processes import ProcessError, Run
 from harness.slot_book import Entry, SlotBook
 from harness.slot_range import judge
@@ -154,9 +148,6 @@ class FakeChain:
     def missed(self, slot):
         return [f"validator 7: never received ({slot})"]
 
-    def received(self, slot):
-        return {"head_event_sent_us": 20_000, "received": [{"us": 31_000}, {"us": 25_000}]}
-
 
 class Book(unittest.TestCase):
     def test_what_is_late_counts_and_what_is_missing_is_named(self):
@@ -167,7 +158,6 @@ class Book(unittest.TestCase):
         self.assertEqual([entry.missing for entry in book.of(range(11, 15))], [0, 0, 1, 0])
         self.assertEqual(book.entries[12].distance_max, 2)
         self.assertIn("never received (13)", book.entries[13].describe())
-        self.assertAlmostEqual(book.entries[10].exchange_seconds(), 0.011, 5)
 
     def test_not_before_its_time(self):
         book = SlotBook(FakeChain(), 18)
@@ -190,54 +180,6 @@ class Figures(unittest.TestCase):
         self.assertEqual(first_move(status, first + 0.5, "on_duty").when, first + 2)
         self.assertIsNone(first_move(status, first + 2.5, "on_duty"))
 
-    def test_a_kill_may_cost_only_the_block_of_its_slot(self):
-        entries = [Entry(7, kinds={"proposal": Duties(1, 0), "aggregate": Duties(4, 4), "sync_contribution": Duties(8, 5)}),
-                   Entry(8, kinds={"proposal": Duties(1, 0)})]
-        self.assertEqual(kill_cycle.missed_duties(entries, {7}),
-                         ["slot 7: 3 of 8 sync_contribution missed []", "slot 8: 1 of 1 proposal missed []"])
-
-    def test_moments_of_kills(self):
-        moments = kill_cycle.spread(60, 1, 4000, 667)
-        self.assertEqual(moments, kill_cycle.spread(60, 1, 4000, 667))
-        over_all = sorted(moment.fraction for moment in moments if moment.why == "slot")
-        self.assertEqual([int(fraction * 30) for fraction in over_all], list(range(30)))
-        self.assertEqual((len([m for m in moments if m.why == "head"]), len([m for m in moments if m.late_block])), (20, 10))
-        in_handovers = kill_cycle.spread_in_handovers(10, 1)
-        self.assertEqual(sorted(moment.handover_ms // 60 for moment in in_handovers), list(range(10)))
-        for moment in moments + in_handovers:
-            again = kill_cycle.Moment.parse(str(moment))
-            self.assertEqual((round(again.fraction, 5), again.late_block, again.handover_ms),
-                             (round(moment.fraction, 5), moment.late_block, moment.handover_ms))
-        for wrong in ("1.0", "0.5:early", "0.5:handover", "x"):
-            with self.assertRaises(ValueError):
-                kill_cycle.Moment.parse(wrong)
-
-
-def rig_that_speaks(run, say, number):
-    say("number", number)
-    if number == 3:
-        raise ProcessError("it broke")
-    if number == 4:  # dies in the middle of a sentence
-        shutil.rmtree(run.folder)
-        threading.Thread(target=say, args=("much", "x" * 10_000_000), daemon=True).start()
-        time.sleep(0.01)
-        os._exit(7)
-
-
-class Rigs(unittest.TestCase):
-    def test_side_by_side(self):
-        said = []
-        with contextlib.redirect_stderr(io.StringIO()):
-            problems = run_rigs(rig_that_speaks, {f"rig{number}": (number,) for number in range(1, 5)},
-                                lambda kind, name, content: said.append((kind, name, content)))
-        self.assertLessEqual({("number", f"rig{number}", number) for number in (1, 2, 3)}, set(said))
-        self.assertEqual(problems["rig3"], "it broke")
-        self.assertIn("code 7", problems["rig4"])
-        self.assertEqual(set(problems), {"rig3", "rig4"})
-        for kind, _, folder in said:
-            if kind == "folder":
-                shutil.rmtree(folder, ignore_errors=True)
-
 
 class Stretches(unittest.TestCase):
     """What is missing or wrong in a single slot is a problem of the whole stretch."""
@@ -250,6 +192,12 @@ class Stretches(unittest.TestCase):
         result = judge("calm", self.entries())
         self.assertEqual([], result["problems"])
         self.assertEqual(([16, 0], {"proposal": [2, 0]}, 0), (result["attestations"], result["expected_and_missed"], result["missed"]))
+
+    def test_a_kill_may_cost_only_the_block_of_its_slot(self):
+        no_block, no_aggregate = (self.entries(kinds={kind: Duties(1, 0, 0)}) for kind in ("proposal", "aggregation"))
+        self.assertEqual([], judge("kill", no_block, {2})["problems"])
+        self.assertTrue(judge("kill", no_block, {1})["problems"])
+        self.assertTrue(judge("kill", no_aggregate, {2})["problems"])
 
     def test_each_fault_is_told(self):
         faults = {"included": 7, "right_head": 7, "right_target": 7, "kinds": {"proposal": Duties(1, 0, 0)}}

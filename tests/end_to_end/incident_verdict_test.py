@@ -1,4 +1,4 @@
-"""Goal: `scripts/prove incidents` fails a run for each of its pass conditions. Method: its verdict on made-up reports."""
+"""Goal: incidents_test.py fails for each of its pass conditions. Method: its verdict on made-up reports."""
 import unittest
 
 from harness.incident_verdict import (

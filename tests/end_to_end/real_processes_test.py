@@ -46,6 +46,16 @@ class PairOfProcesses(RealProcesses):
         self.assertEqual(self.secondary.process.stop(TIMEOUT), 0)
 
 
+class FullLogDisk(RealProcesses):
+    def test_duties_continue_although_every_write_to_the_log_fails(self):
+        self.primary.process.stop(TIMEOUT)
+        self.primary.argv = ["sh", "-c", 'exec "$@" >/dev/full 2>&1', "sh", *self.primary.argv]
+        self.after(self.chain.time.slot())
+        self.primary.start()
+        self.wait_for_duties("proposal")
+        self.assertEqual(self.primary.process.stop(TIMEOUT), 0)
+
+
 class SignerBehindMutualTls(RealProcesses):
     def start_instances(self):
         server, client = self_signed(self.run_, "signer"), self_signed(self.run_, "holdfast")

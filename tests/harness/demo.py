@@ -16,8 +16,8 @@ from .cluster import Chain, Cluster
 from .demo_view import DemoView
 from .http_json import HttpError
 from .pair import ON_DUTY, Pair, first_move
-from .pair_rig import FEE_RECIPIENT
 from .processes import ProcessError, Run
+from .rig import FEE_RECIPIENT
 from .screen import Screen
 
 NODES, PROTECTORS, QUORUM, VALIDATORS = 3, 4, 3, 64

@@ -6,16 +6,7 @@ import sys
 
 from .cluster import program
 from .http_json import HttpError
-from .netlab import LabError
 from .processes import ProcessError
-
-
-def slot_times(text):
-    """Parses a comma-separated --slot-ms option."""
-    found = [int(word) for word in text.split(",")]
-    if min(found) < 1000:
-        raise ValueError(text)
-    return found
 
 
 def declare_history_complete(cluster_folder, interchange=None):
@@ -31,7 +22,7 @@ def conclude(name, work, again=""):
     says whether it passed; if not, `again` is printed as a hint for reproducing it. An aborted run prints its error instead."""
     try:
         figures = work()
-    except (ProcessError, HttpError, LabError) as error:
+    except (ProcessError, HttpError) as error:
         print(f"scripts/prove {name}: {error}", file=sys.stderr)
         return 1
     except KeyboardInterrupt:

@@ -4,9 +4,8 @@ A recording with short slots is replayed as if slots took 12 seconds: each sampl
 """
 import collections
 import re
-import threading
-import time
 
+from . import clock, simulation
 from .http_json import HttpError, request
 
 INTERVAL = 15  # seconds between samples, in replay time
@@ -19,11 +18,11 @@ _NAME = re.compile(r"\b[a-z]\w*\b")
 Target = collections.namedtuple("Target", "job instance url")
 
 
-def parse(text):
-    """Parses Prometheus' text format into {(name, labels): value text}, leaving out histograms."""
+def parse(text, names):
+    """Parses Prometheus' text format into {(name, labels): value text}, for the metrics with these names. Histograms are left out."""
     found = {}
     for line in text.splitlines():
-        match = _SAMPLE.fullmatch(line)
+        match = line.partition("{")[0].partition(" ")[0] in names and _SAMPLE.fullmatch(line)
         if match and not match[1].endswith(("_bucket", "_sum", "_count")):
             found[match[1], match[2] or ""] = match[3]
     return found
@@ -72,49 +71,44 @@ def aged(value, speed):
     return value if value is None or float(value) < 0 else f"{float(value) * speed:.0f}"
 
 
-class Recorder(threading.Thread):
-    """Scrapes all targets from start() to end()."""
+class Recorder:
+    """Scrapes the metrics with these names from all targets from now on, in virtual time."""
 
-    def __init__(self, targets, slot_ms):
-        super().__init__(daemon=True)
+    def __init__(self, targets, slot_ms, names):
+        self._names = names
         self._targets = targets
         self._speed = PLAYED_SLOT_MS / slot_ms
-        self._period = INTERVAL / self._speed
-        self._ended = threading.Event()
         self._looks = []  # each is {target: {series: value}, or None if it did not respond}
+        simulation.current().spawn(self._scrape)
 
-    def run(self):
-        due = time.monotonic()
-        while not self._ended.wait(max(0.0, due - time.monotonic())):
+    def _scrape(self):
+        due = clock.monotonic()
+        while True:
             self._looks.append({target: self._look(target) for target in self._targets})
-            due += self._period
+            due += INTERVAL / self._speed
+            clock.sleep(max(0.0, due - clock.monotonic()))
 
-    @staticmethod
-    def _look(target):
+    def _look(self, target):
         try:
             status, text = request("GET", target.url + "/metrics", timeout=_LOOK_TIMEOUT)
         except HttpError:
             return None
-        return parse(text) if status == 200 else None
-
-    def end(self):
-        self._ended.set()
-        self.join()
+        return parse(text, self._names) if status == 200 else None
 
     @property
     def seconds(self):
         """The duration in replay time."""
         return INTERVAL * len(self._looks)
 
-    def series(self, names):
-        """[(series, values in promtool's notation)] for the metrics with these names. Of the counters that stayed at zero, only
+    def series(self):
+        """[(series, values in promtool's notation)]. Of the counters that stayed at zero, only
         one is kept for each value of the first label, such as each duty."""
         found = []
         for target in self._targets:
             looks = [look[target] for look in self._looks]
             labels = f'job="{target.job}", instance="{target.instance}"'
             found.append((f"up{{{labels}}}", notation(["0" if look is None else "1" for look in looks])))
-            known = sorted({key for look in looks if look for key in look if key[0] in names})
+            known = sorted({key for look in looks if look for key in look})
             idle = set()
             for name, own in known:
                 values = [None if look is None else look.get((name, own)) for look in looks]

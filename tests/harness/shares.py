@@ -12,17 +12,6 @@ FEE_RECIPIENT = "0x" + "ab" * 20
 _LINK = re.compile(r"http://(127\.0\.0\.\d+):(\d+)")
 
 
-class RunWith:
-    """Wraps a Run, and adds environment variables to every program that it starts."""
-
-    def __init__(self, run, environment):
-        self._run, self._environment = run, environment
-        self.path = run.path
-
-    def start(self, name, argv, env=None):
-        return self._run.start(name, argv, {**os.environ, **self._environment, **(env or {})})
-
-
 class ShareNode:
     """One distributed validator node. Its protector keeps running when its instance stops."""
 
@@ -33,7 +22,6 @@ class ShareNode:
         self.number = number
         self.folder = folder
         self.protectors = protectors
-        self.paused = False
         self.instance = Primary(run, beacon_nodes, self.keystores, protectors, self._options, instance=f"{name}{number}", control=True)
         self.secondary = None
 
@@ -46,35 +34,11 @@ class ShareNode:
         _distributed("stop", self.folder, "--yes", "--cluster", self.protectors.file)
         return os.path.join(self.folder, f"stopped-node{self.number}.json")
 
-    def sign_at(self, signer):
-        """Restarts the instance with its key shares at the remote signer with this URL."""
-        self.instance.process.stop()
-        self.instance = Primary(self._run, self._beacon_nodes, None, self.protectors, [*self._options, "--remote-signer", signer],
-                                instance=f"node{self.number}", control=True)
-        self.instance.wait_ready()
-
-    @property
-    def processes(self):
-        """The node's running instance processes."""
-        both = [instance.process for instance in (self.instance, self.secondary) if instance]
-        return [process for process in both if process.running]
-
     def kill(self):
         """Sends SIGKILL to the instance and the protector, as if the machine had failed."""
         self.instance.kill()
         for member in self.protectors.members:
             member.kill()
-
-    def pause(self):
-        """Freezes all of the node's processes."""
-        self.paused = True
-        for process in [*self.processes, *(member.process for member in self.protectors.members)]:
-            process.pause()
-
-    def resume(self):
-        for process in [*(member.process for member in self.protectors.members), *self.processes]:
-            process.resume()
-        self.paused = False
 
     def start(self):
         """Restarts the protector and the instance."""
@@ -88,11 +52,6 @@ class ShareNode:
         self.secondary = Secondary(self._run, self._beacon_nodes, self.keystores, self.protectors, self.instance.control_url,
                                    [*times_for(slot_ms), *self._options], instance=f"node{self.number}-secondary").start()
         self.secondary.wait_state(ARMED)
-
-    def frame_count(self):
-        """The number of peer messages that the primary has accepted since it started."""
-        found = re.search(r'^holdfast_node_letters_total\{result="new"\} (\S+)$', self.instance.metrics(), re.MULTILINE)
-        return float(found[1]) if found else 0.0
 
 
 def _distributed(*words):
@@ -123,27 +82,6 @@ def deal(run, chain, keystores, nodes, pairs=(), dv_options=(), scheme="http"):
     return folder
 
 
-def lead_through(relays, folder, nodes, alone):
-    """Routes the connections between the node `alone` and all others through relays (relays.py), from the next start on."""
-    files = [os.path.join(folder, f"node{node}", "nodes.toml") for node in range(nodes)]
-    texts = []
-    for file in files:
-        with open(file, encoding="utf-8") as text:
-            texts.append(text.read())
-    own = _LINK.findall(texts[alone].split("[[node]]")[alone + 1])
-    for node, file in enumerate(files):
-        ports = {}  # both instances of a pair use the same port
-
-        def relayed(link, node=node, ports=ports):
-            if (link.groups() in own) == (node == alone):
-                return link[0]
-            ports[link[2]] = relays.add(link[1], int(link[2]), ports.get(link[2], 0))
-            return f"http://{link[1]}:{ports[link[2]]}"
-
-        with open(file, "w", encoding="utf-8") as text:
-            text.write(_LINK.sub(relayed, texts[node]))
-
-
 def make_outbound_only(folder: str, node: int) -> None:
     """From its next start the node listens on a port that its peers do not know, so they cannot connect to it."""
     _distributed("identity", os.path.join(folder, f"node{node}"), "--listen", f"127.0.0.1:{free_ports(1)[0]}")
@@ -171,17 +109,15 @@ def reshare_keys(run, folder, nodes, dv_options=()):
         os.rename(new[node], old[node])
 
 
-def start_nodes(run, chain, keystores, nodes=4, options=(), pairs=(), dv_options=(), environments=None, prepare=None, scheme="http"):
+def start_nodes(run, chain, keystores, nodes=4, options=(), pairs=(), dv_options=(), prepare=None, scheme="http"):
     """Starts one node for each beacon node of the chain, and waits until all are ready. `options` is a list for all instances,
-    or a function of the node number. `environments` is {node: extra variables}. `prepare` is called with the cluster's
-    directory before the nodes start."""
+    or a function of the node number. `prepare` is called with the cluster's directory before the nodes start."""
     folder = deal(run, chain, keystores, nodes, pairs, dv_options, scheme)
     if prepare:
         prepare(folder)
     root = chain.info["genesis_validators_root"]
-    runs = [RunWith(run, (environments or {}).get(number, {})) for number in range(nodes)]
-    protectors = [Cluster(runs[number], 1, 1, chain.time, root, name=f"node{number}", prefix=f"protector{number}-") for number in range(nodes)]
-    started = [ShareNode(runs[number], number, [chain.nodes[number]], os.path.join(folder, f"node{number}"), protectors[number].start(),
+    protectors = [Cluster(run, 1, 1, chain.time, root, name=f"node{number}", prefix=f"protector{number}-") for number in range(nodes)]
+    started = [ShareNode(run, number, [chain.nodes[number]], os.path.join(folder, f"node{number}"), protectors[number].start(),
                          options(number) if callable(options) else options) for number in range(nodes)]
     for node in started:
         node.instance.wait_ready()

@@ -1,8 +1,17 @@
 """The pass condition shared by the scenarios that count duties: every duty in a range of slots was performed correctly."""
 from .cluster import Score
-from .pair_rig import kinds_of
 
 PROBLEMS_SHOWN = 5
+
+
+def kinds_of(entries):
+    """{kind: [expected, missed]} of all duties besides attestations."""
+    found = {}
+    for entry in entries:
+        for kind, duties in entry.kinds.items():
+            expected, missed = found.get(kind, (0, 0))
+            found[kind] = [expected + duties.expected, missed + duties.expected - duties.accepted]
+    return found
 
 
 def judge(name, entries, without_block=()):

@@ -1,26 +1,20 @@
-"""Goal: each fault fires exactly its alert, once, and dashboards query only existing metrics. Method: promtool over series recorded from
-running pairs (`scripts/prove alerts --save tests/packaging/alerts`, and chaos and kills with --record), and over handwritten series for the
-remaining cases."""
+"""Goal: the alert rules are complete and correct, and dashboards query only existing metrics. Method: promtool over the series in alerts/,
+for the cases that fault_alerts_test.py cannot produce, or only slowly."""
 import json
-import os
 import pathlib
 import re
 import subprocess
 import tempfile
 import unittest
-from concurrent.futures import ThreadPoolExecutor
 
 import yaml
-from harness.alert_recording import RULES, debian_program, promtool_test, run_promtool
-from harness.chaos_scenarios import all_scenarios
+from harness.alert_rules import PROMTOOL, RULES, promtool_test, run_promtool
 from harness.dashboards import lost_in_grafana, queries
 from harness.recording import aged, notation
-from scenarios.prove_alerts import SCENARIOS
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 HERE = pathlib.Path(__file__).parent
 DASHBOARDS = sorted((ROOT / "packaging" / "grafana").glob("*.json"))
-PROMTOOL = debian_program("promtool")
 needs_promtool = unittest.skipUnless(PROMTOOL, "promtool is missing: apt install prometheus")
 
 
@@ -44,26 +38,23 @@ def metrics_in(expr):
 class Alerts(unittest.TestCase):
     @needs_promtool
     def test_each_fault_fires_its_alert_once(self):
-        known = {"by-hand", "by-hand-hours", "distributed", "kills-4000-0", *(scenario.name for scenario in SCENARIOS),
-                 *(f"chaos-{scenario.name}" for scenario in all_scenarios())}
-        self.assertLessEqual({file.stem for file in HERE.glob("alerts/*.yml")}, known)
         files = sorted(HERE.glob("alerts/*.yml"))
-        with ThreadPoolExecutor(os.cpu_count()) as pool:
-            for file, wrong in zip(files, pool.map(run_promtool, files), strict=True):
-                with self.subTest(test=file.name):
-                    self.assertEqual("", wrong)
+        self.assertTrue(files)
+        for file in files:
+            with self.subTest(test=file.name):
+                self.assertEqual("", run_promtool(file))
 
     @needs_promtool
     def test_unexpected_and_repeated_alerts_are_detected(self):
         """Uses handwritten series in which no instance responds for four minutes, once or twice."""
         once, twice = "1+0x8 0+0x15 1+0x40", "1+0x8 0+0x15 1+0x8 0+0x15 1+0x15"
         with tempfile.TemporaryDirectory() as folder:
-            for values, alerts, right in ((once, {"HoldfastNobodyOnDuty": 1}, True), (once, {}, False), (twice, {"HoldfastNobodyOnDuty": 1}, False),
-                                          (once, {"HoldfastNobodyOnDuty": 1, "HoldfastNoQuorum": 1}, False)):
+            for values, alerts, right in ((once, ["HoldfastNobodyOnDuty"], True), (once, [], False), (twice, ["HoldfastNobodyOnDuty"], False),
+                                          (once, ["HoldfastNobodyOnDuty", "HoldfastNoQuorum"], False)):
                 with self.subTest(values=values, alerts=alerts):
                     series = [('up{job="holdfast", instance="primary"}', values), ('ha_state{job="holdfast", instance="primary", state="on_duty"}', values)]
                     file = pathlib.Path(folder) / "made.yml"
-                    file.write_text(promtool_test("nothing", "made by hand", alerts, series, 60 * 15, RULES))
+                    file.write_text(promtool_test(alerts, series, 60 * 15))
                     self.assertEqual(right, not run_promtool(file))
 
     def test_recordings_are_short(self):

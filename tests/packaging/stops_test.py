@@ -5,11 +5,10 @@ import tempfile
 import unittest
 
 import yaml
-from harness.alert_recording import RULES, debian_program, promtool_test, run_promtool
+from harness.alert_rules import PROMTOOL, RULES, promtool_test, run_promtool
 from manual import stops
 from manual.pages import ROOT, regenerated
 
-PROMTOOL = debian_program("promtool")
 STEPS = 40  # of 15 s
 CHECKS = re.findall(r'CheckRow\{"(\w+)", Impact::(\w+)', (ROOT / "healthcheck/check_impact.cpp").read_text(encoding="utf-8"))
 
@@ -58,7 +57,7 @@ class Alerts(unittest.TestCase):
     def assert_fires(self, series: list[tuple[str, str]], *alerts: str) -> None:
         with tempfile.TemporaryDirectory() as folder:
             file = pathlib.Path(folder) / "stop.yml"
-            file.write_text(promtool_test("nothing", "a stop", dict.fromkeys(alerts, 1), series, STEPS * 15, RULES), encoding="utf-8")
+            file.write_text(promtool_test(alerts, series, STEPS * 15), encoding="utf-8")
             self.assertEqual("", run_promtool(file))
 
     def test_every_failing_stop_fires_its_critical_alert(self) -> None:

@@ -152,6 +152,8 @@ PROOFS = [
     Proof("cluster-scenarios", SEEDS, "--count 100", command="scenarios --clusters"),
     Proof("models", sentence("{wrong} of {cases} searches had an unexpected result."), "--short"),
     Proof("durability", sentence("{kills:,} kills and {approved:,} approvals; {losses} lost."), "--kills 200"),
+    Proof("key-changes", sentence("{kills} kills interrupted {interrupted[import]} imports and {interrupted[delete]} deletions; {votes} "
+                                  "attestations were checked."), "--kills 60"),
     Proof("fuzz", fuzz, "--minutes 0.5"),
     Proof("upgrade", sentence("{handovers} handovers; {included} of {due} attestations were included."), older_release=True),
     Proof("distributed-upgrade", sentence("{missed} duties were missed in {slots} slots with {attestations[0]} attestations."), older_release=True),

@@ -6,28 +6,25 @@ A takeover, a failback and some block proposals happen before the queries run. F
 without data are only listed. Requires Prometheus (Debian package: prometheus), which listens only on the loopback.
 """
 import argparse
-import http.server
 import json
 import os
 import pathlib
 import re
 import sys
-import threading
 import time
 import urllib.parse
 
 from harness import http_json
-from harness.alert_recording import ROOT, RULES, debian_program
-from harness.cluster import Chain, Cluster
+from harness.alert_rules import ROOT, RULES, debian_program
 from harness.dashboards import lost_in_grafana, queries
-from harness.pair_rig import FEE_RECIPIENT
+from harness.http_server import Handler, Server
+from harness.pair import Pair
 from harness.processes import ProcessError, Run, free_port, wait_until
 from harness.proof import conclude
 from harness.recording import Target
+from harness.rig import FEE_RECIPIENT, NO_DETECTION, start_rig
 from harness.shares import start_nodes
 from harness.signer import Signer, fork_versions
-
-from .prove_alerts import AlertRig
 
 SLOT_MS = 1500
 WATCHED = 60  # seconds in total
@@ -43,46 +40,33 @@ def arguments():
     return parser.parse_args()
 
 
-class Listener(http.server.BaseHTTPRequestHandler):
+class Listener(Handler):
     """Receives notifications."""
 
-    def do_POST(self):
-        self.rfile.read(int(self.headers["content-length"]))
-        self.send_response(204)
-        self.end_headers()
-
-    def log_message(self, *_):
-        pass
+    def do_POST(self) -> None:
+        self.read_body()
+        self.respond(204)
 
 
-class Rig(AlertRig):
+def start_pair(run: Run) -> tuple[Pair, list[Target]]:
     """A pair with notifications, and with half of its keys at a remote signer."""
-
-    def __init__(self, run, signer_run, *options):
-        self._signer_run = signer_run
-        super().__init__(run, SLOT_MS, *options)
-
-    def options_for(self, keystores):
-        listener = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Listener)
-        threading.Thread(target=listener.serve_forever, daemon=True).start()
-        away = self._signer_run.path("keystores")
-        os.mkdir(away)
-        for key in sorted(name for name in os.listdir(keystores) if name.endswith(".json"))[::2]:
-            for name in (key, key.removesuffix(".json") + ".txt"):
-                os.rename(os.path.join(keystores, name), os.path.join(away, name))
-        own = Cluster(self._signer_run, 4, 3, self.chain.time, self.chain.info["genesis_validators_root"], "shared", "signers").start()
-        self.signer = Signer(self._signer_run, "signer", away, own.file, "--fork-versions", fork_versions(self.chain)).start()
-        return ["--remote-signer", self.signer.url, "--notify", f"http://127.0.0.1:{listener.server_port}/"]
-
-    def targets(self):
-        return [*super().targets(), Target("holdfast-signer", "signer", self.signer.health_url)]
+    rig = start_rig(run, slot_ms=SLOT_MS, validators=32, proposals_of_ours=2, sim_options=["--builder-every", 4])
+    away = run.path("signer-keystores")
+    os.mkdir(away)
+    for key in sorted(pathlib.Path(rig.keystores).glob("*.json"))[::2]:
+        for file in (key, key.with_suffix(".txt")):
+            file.rename(os.path.join(away, file.name))
+    signer = Signer(run, "signer", away, rig.make_cluster("signers", 4, 3, "shared").start().file, "--fork-versions", fork_versions(rig.chain)).start()
+    options = ["--fee-recipient", FEE_RECIPIENT, *NO_DETECTION, "--remote-signer", signer.url, "--notify", Server(Listener).url + "/"]
+    pair = rig.start_pair(primary_options=options, secondary_options=[*options, "--failback", "manual"])
+    return pair, [*(Target("holdfast", instance.name, instance.url) for instance in pair.both), Target("holdfast-signer", "signer", signer.health_url),
+                  *(Target("holdfast-protector", member.name, member.url) for member in rig.protectors)]
 
 
 def distributed_targets(run: Run) -> list[Target]:
     """Starts four nodes of a distributed validator on a chain of their own."""
-    keystores = run.path("keystores")
-    chain = Chain(run, nodes=4, validators=8, slot_ms=2 * SLOT_MS, keystores=keystores)
-    return [Target("holdfast", node.instance.name, node.instance.url) for node in start_nodes(run, chain, keystores)]
+    rig = start_rig(run, nodes=4, validators=8, slot_ms=2 * SLOT_MS, members=0)
+    return [Target("holdfast", node.instance.name, node.instance.url) for node in start_nodes(run, rig.chain, rig.keystores)]
 
 
 class Prometheus:
@@ -126,17 +110,16 @@ def prove(options):
     started, problems, empty, count = time.time(), [], [], 0
     for file in [] if options.files else files:
         problems += [f"{file.name}: Grafana does not accept {place}" for place in lost_in_grafana(file) or []]
-    with Run("dashboards") as run, Run("dashboards-signer") as signer_run, Run("dashboards-distributed") as distributed_run:
-        fees = ["--fee-recipient", FEE_RECIPIENT]
-        rig = Rig(run, signer_run, ["--proposals-of-ours", 2, "--builder-every", 4], fees)
-        prometheus = Prometheus(run, [*rig.targets(), *distributed_targets(distributed_run)])
-        rig.calm()
-        rig.pair.primary.kill()
-        wait_until(rig.pair.secondary.active, 30, "the secondary to take over")
-        rig.pair.primary.start()
-        rig.give_back()
+    with Run("dashboards") as run, Run("dashboards-distributed") as distributed_run:
+        pair, targets = start_pair(run)
+        prometheus = Prometheus(run, [*targets, *distributed_targets(distributed_run)])
+        pair.primary.kill()
+        wait_until(pair.secondary.active, 30, "the secondary to take over")
+        pair.primary.start()
+        pair.wait_primary_standby()
+        pair.hand_over(pair.primary)
         time.sleep(max(0, started + WATCHED - time.time()))
-        primary = rig.pair.primary.url.removeprefix("http://")
+        primary = pair.primary.url.removeprefix("http://")
         for file in files:
             for query in queries(file, {"instance": primary}):
                 # One instance only where a dashboard asks for one.

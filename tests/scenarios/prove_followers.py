@@ -14,11 +14,12 @@ from collections.abc import Callable
 from typing import Any
 
 from harness import http_json
-from harness.cluster import ROOT, Chain, Cluster, Instance
+from harness.cluster import ROOT, Instance
 from harness.distribution import distribution
 from harness.pair import Pair
 from harness.processes import ProcessError, Run, free_port, wait_until
 from harness.proof import conclude
+from harness.rig import start_rig
 
 FLOATING_ADDRESS = "10.0.0.50"  # as in packaging/keepalived/holdfast.conf
 TIMEOUT = 60.0
@@ -89,10 +90,8 @@ def seconds_until(followers: dict[str, Callable[[], str | None]], instance: Inst
 
 def prove(options: argparse.Namespace) -> dict[str, Any]:
     with Run("followers", keep=options.keep_logs) as run:
-        keystores = run.path("keystores")
-        chain = Chain(run, nodes=1, validators=16, slot_ms=4000, keystores=keystores)
-        cluster = Cluster(run, 3, 2, chain.time, chain.info["genesis_validators_root"]).start()
-        pair = Pair(run, chain, keystores, cluster, secondary_options=["--failback", "manual"]).wait_armed()
+        rig = start_rig(run, nodes=1, validators=16, slot_ms=4000, members=3, quorum=2)
+        chain, pair = rig.chain, rig.start_pair(secondary_options=["--failback", "manual"])
         followers = {"HAProxy": start_haproxy(run, pair), "keepalived": start_keepalived(run, pair)}
         seconds_until(followers, pair.primary, time.time())
         measured: dict[str, list[dict[str, float]]] = {"Primary killed": [], "Failback": []}

@@ -11,15 +11,9 @@ import sys
 from typing import Any
 from unittest import mock
 
-from harness.mainnet_rig import (
-    EPOCH_START,
-    NODES_EACH,
-    start_chain,
-    start_pair,
-    start_protectors,
-)
 from harness.processes import ProcessError, Run
 from harness.proof import conclude
+from harness.rig import FEE_RECIPIENT, MAINNET_EPOCH_START, NO_DETECTION, start_rig
 
 LIMIT_MS = 20.0
 
@@ -59,13 +53,14 @@ def longest_turns(path: str, pid: int, since: float) -> dict[str, float]:
 def prove(options: argparse.Namespace) -> dict[str, Any]:
     with Run("loop-stall", keep=options.keep_logs) as run:
         environment = preload(run)
-        chain = start_chain(run, NODES_EACH, options.validators, EPOCH_START - 2 - options.slots // 2,
-                            ["--blobs", options.blobs, "--proposals-of-ours", 1, "--builder-every", 0])
-        for node in range(NODES_EACH):
+        rig = start_rig(run, mainnet_slot=MAINNET_EPOCH_START - 2 - options.slots // 2, block_at=None, validators=options.validators,
+                        proposals_of_ours=1, sim_options=["--blobs", options.blobs, "--builder-every", 0], members=3, quorum=2,
+                        primary_options=["--fee-recipient", FEE_RECIPIENT, *NO_DETECTION])
+        chain = rig.chain
+        for node in range(rig.nodes):
             chain.faults(node, json_only=not options.ssz)
-        cluster = start_protectors(run, chain)
         with mock.patch.dict(os.environ, environment):
-            pair = start_pair(run, chain, cluster)
+            pair = rig.start_pair()
         # Keys without slashing-protection data sign no block up to the slot after their first start.
         first = max(chain.time.slot() + 1, chain.info["start_slot"]) + 1
         chain.time.wait_slot(first + options.slots, 0.6)

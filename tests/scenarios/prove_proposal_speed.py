@@ -14,16 +14,15 @@ import statistics
 import sys
 from typing import Any
 
-from harness.cluster import Chain, Cluster, Primary
+from harness.cluster import Chain, Primary
 from harness.duty_limits import block_limit_ms, measure_parts
-from harness.mainnet_rig import EPOCH_START, NODES_EACH, start_chain
-from harness.pair_rig import FEE_RECIPIENT
 from harness.processes import Run, wait_until
 from harness.proof import conclude
 from harness.proposal_timer import Proposal, ProposalTimer, loopback_ms
+from harness.rig import FEE_RECIPIENT, MAINNET_EPOCH_START, start_rig
 
 BLOBS = {"typical": 7, "large": 70, "blinded": 7}
-MEMBERS, QUORUM = 4, 3
+NODES, MEMBERS, QUORUM = 3, 4, 3
 VALIDATORS = 64
 SCORE_TIMEOUT = 60
 
@@ -56,7 +55,7 @@ def measure_case(chain: Chain, timer: ProposalTimer, block: str, ssz: bool, slot
     for slot in slots:
         if slot == slots[-1]:
             chain.time.wait_slot(slot, 0.9)
-            for node in range(NODES_EACH):
+            for node in range(NODES):
                 chain.faults(node, json_only=True)
         chain.time.wait_slot(slot + 1, 0.6)
         duties = wait_until(functools.partial(chain.kinds, [slot]), SCORE_TIMEOUT, f"the simulator to verify slot {slot}").get("proposal")
@@ -69,7 +68,7 @@ def measure_case(chain: Chain, timer: ProposalTimer, block: str, ssz: bool, slot
             arrivals.append(duties.last_ms)
             timed.append(proposal)
     return {"block": block, "blobs": BLOBS[block], "encoding": "ssz" if ssz else "json", "blocks": len(timed), "missed": missed,
-            "released_early": sum(each.released_together < NODES_EACH for each in timed),
+            "released_early": sum(each.released_together < NODES for each in timed),
             "block_bytes": statistics.median_low([each.request_bytes for each in timed] or [0]),
             "wire_bytes": statistics.median_low([sum(each.response_bytes) + each.request_bytes for each in timed] or [0]),
             "arrival_ms": spread(arrivals), "own_ms": spread([(each.published - each.released) * 1000 for each in timed])}
@@ -78,15 +77,14 @@ def measure_case(chain: Chain, timer: ProposalTimer, block: str, ssz: bool, slot
 def measure_block(block: str, options: argparse.Namespace) -> list[dict[str, Any]]:
     builder = block == "blinded"
     with Run(f"proposal-speed-{block}", keep=options.keep_logs) as run:
-        chain = start_chain(run, NODES_EACH, VALIDATORS, EPOCH_START + 2,
-                            ["--blobs", BLOBS[block], "--proposals-of-ours", 1, "--builder-every", int(builder)],
-                            options.slot_ms)
-        cluster = Cluster(run, MEMBERS, QUORUM, chain.time, chain.info["genesis_validators_root"]).start()
+        rig = start_rig(run, mainnet_slot=MAINNET_EPOCH_START + 2, slot_ms=options.slot_ms, block_at=None, nodes=NODES, validators=VALIDATORS,
+                        proposals_of_ours=1, sim_options=["--blobs", BLOBS[block], "--builder-every", int(builder)], members=MEMBERS, quorum=QUORUM)
+        chain = rig.chain
         with ProposalTimer(chain.nodes, options.slot_ms / 4000) as timer:
             # The simulator's encoding time does not shrink with the slot, so the cutoff is the latest one allowed.
             flags = ["--fee-recipient", FEE_RECIPIENT, "--doppelganger-detection", "off",
                      "--block-cutoff", f"{options.slot_ms // 3}ms", *(["--builder"] if builder else [])]
-            Primary(run, timer.urls, run.path("keystores"), cluster, flags).wait_ready()
+            Primary(run, timer.urls, rig.keystores, rig.cluster, flags).wait_ready()
             first = max(chain.time.slot() + 1, chain.info["start_slot"]) + 1
             cases = [measure_case(chain, timer, block, True, range(first, first + options.slots))]
             first += options.slots + 1

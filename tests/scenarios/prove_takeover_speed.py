@@ -9,11 +9,11 @@ import sys
 import time
 from typing import Any
 
-from harness.cluster import Chain, Cluster
 from harness.distribution import distribution
-from harness.pair import ON_DUTY, Pair, first_move
+from harness.pair import ON_DUTY, first_move
 from harness.processes import Run
 from harness.proof import conclude
+from harness.rig import start_rig
 from harness.slot_book import SlotBook
 
 VALIDATORS = 256
@@ -24,10 +24,8 @@ FAILBACK = "`holdfast failback`"
 def prove(options: argparse.Namespace) -> dict[str, Any]:
     seconds: dict[str, list[float]] = {event: [] for event in (*FAULTS, FAILBACK)}
     with Run("takeover-speed", keep=options.keep_logs) as run:
-        keystores = run.path("keystores")
-        chain = Chain(run, validators=VALIDATORS, slot_ms=options.slot_ms, keystores=keystores, options=["--block-ms", options.slot_ms // 6])
-        cluster = Cluster(run, 4, 3, chain.time, chain.info["genesis_validators_root"]).start()
-        pair = Pair(run, chain, keystores, cluster, secondary_options=["--failback", "manual"]).wait_armed()
+        rig = start_rig(run, validators=VALIDATORS, slot_ms=options.slot_ms, block_at=1 / 6)
+        chain, pair = rig.chain, rig.start_pair(secondary_options=["--failback", "manual"])
         book = SlotBook(chain, max(1, chain.time.slot() + 1))
         for number in range(options.rounds):
             for fault, begin, end in zip(FAULTS, (pair.primary.kill, lambda: pair.primary.process.pause()),

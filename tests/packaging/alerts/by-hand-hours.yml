@@ -1,4 +1,4 @@
-# Constructed series for cases that span hours or weeks.
+# Constructed series for cases that span up to two hours. Longer ones are in by-hand-long.yml.
 rule_files: [../../../packaging/prometheus/holdfast.rules.yml]
 evaluation_interval: 1m
 tests:
@@ -38,26 +38,6 @@ tests:
               runbook: "operate/alerts.md#holdfastblockorphaned"
       - {eval_time: 50m, alertname: HoldfastBlockOrphaned}
 
-  - name: certificates that expire within a month
-    interval: 1m
-    input_series:
-      - series: 'holdfast_certificate_expiry_seconds{job="holdfast", instance="primary"}'
-        values: '2600000x400'
-      - series: 'holdfast_ca_expiry_seconds{job="holdfast", instance="primary"}'
-        values: '90000000x400'
-      - series: 'holdfast_protector_certificate_expiry_seconds{job="holdfast-protector", instance="p1"}'
-        values: '90000000x400'
-    alert_rule_test:
-      - {eval_time: 2h, alertname: HoldfastCertificateEnding}
-      - eval_time: 5h
-        alertname: HoldfastCertificateEnding
-        exp_alerts:
-          - exp_labels: {severity: warning, job: holdfast, instance: primary}
-            exp_annotations:
-              summary: "A certificate of primary expires in 29d 21h 13m 20s."
-              description: "Run `holdfast cluster renew --dir DIR` and install the new certificates. They are reloaded without a restart."
-              runbook: "operate/alerts.md#holdfastcertificateending"
-
   - name: attestations that are missed for a reason that has no alert of its own
     interval: 1m
     input_series:
@@ -77,32 +57,6 @@ tests:
               summary: "2.913% of the attestation duties were missed in the last half hour."
               description: "The status page shows the reason for each slot, and the duties dashboard shows the totals by reason."
               runbook: "operate/alerts.md#holdfastdutiesmissed"
-
-  - name: wrong head votes, attestations not included, suspended validators, a failing check
-    interval: 1m
-    input_series:
-      - series: 'ha_state{job="holdfast", instance="primary", state="on_duty"}'
-        values: '1x200'
-      - series: 'vc_attestation_votes_total{job="holdfast", instance="primary", vote="head", right="true"}'
-        values: '0+80x200'
-      - series: 'vc_attestation_votes_total{job="holdfast", instance="primary", vote="head", right="false"}'
-        values: '0+20x200'
-      - series: 'vc_included_attestations_total{job="holdfast", instance="primary", distance="1"}'
-        values: '0+90x200'
-      - series: 'vc_not_included_attestations_total{job="holdfast", instance="primary", result="missed"}'
-        values: '0+10x200'
-      - series: 'validators_held_back{job="holdfast", instance="primary"}'
-        values: '2x200'
-      - series: 'holdfast_check_good{job="holdfast", instance="primary", check="clock"}'
-        values: '0x200'
-    promql_expr_test:
-      - expr: count by (alertname) (ALERTS{alertstate="firing"})
-        eval_time: 3h
-        exp_samples:
-          - {labels: '{alertname="HoldfastWrongHeads"}', value: 1}
-          - {labels: '{alertname="HoldfastNotIncluded"}', value: 1}
-          - {labels: '{alertname="HoldfastValidatorsHeldBack"}', value: 1}
-          - {labels: '{alertname="HoldfastCheckBad"}', value: 1}
 
   - name: both on duty, and repeated failovers
     interval: 1m

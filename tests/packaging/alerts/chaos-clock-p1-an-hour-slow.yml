@@ -1,4 +1,4 @@
-# Made by `scripts/prove chaos --record`: the clock of p1 is set an hour slow.
+# Recorded from a running pair: the clock of p1 is set an hour slow.
 rule_files: [../../../packaging/prometheus/holdfast.rules.yml]
 evaluation_interval: 15s
 tests:

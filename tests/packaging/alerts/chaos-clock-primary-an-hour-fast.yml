@@ -1,4 +1,4 @@
-# Made by `scripts/prove chaos --record`: the clock of the primary is set an hour fast.
+# Recorded from a running pair: the clock of the primary is set an hour fast.
 rule_files: [../../../packaging/prometheus/holdfast.rules.yml]
 evaluation_interval: 15s
 tests:

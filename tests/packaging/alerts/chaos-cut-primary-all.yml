@@ -1,4 +1,4 @@
-# Made by `scripts/prove chaos --record`: the primary alone.
+# Recorded from a running pair: the primary alone.
 rule_files: [../../../packaging/prometheus/holdfast.rules.yml]
 evaluation_interval: 15s
 tests:

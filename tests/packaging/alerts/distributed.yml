@@ -1,6 +1,6 @@
 # Alerts of distributed validators, over constructed series of node 0 of four.
 rule_files: [../../../packaging/prometheus/holdfast.rules.yml]
-evaluation_interval: 15s
+evaluation_interval: 1m
 tests:
   - name: a short restart of a peer fires nothing
     interval: 1m

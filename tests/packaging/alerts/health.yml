@@ -1,4 +1,4 @@
-# Made by `scripts/prove alerts --save`: an hour of health.
+# Recorded from a running pair: an hour of health.
 rule_files: [../../../packaging/prometheus/holdfast.rules.yml]
 evaluation_interval: 15s
 tests:

@@ -1,0 +1,1 @@
+holdfast_python_test(proofs MODULE proofs_test LABELS tidy)
