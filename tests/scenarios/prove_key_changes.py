@@ -22,9 +22,10 @@ import threading
 import time
 
 from harness import http_json
-from harness.cluster import Chain, Cluster, Primary
+from harness.cluster import Primary
 from harness.processes import Run, free_port, wait_until
 from harness.proof import conclude
+from harness.rig import FINALIZING, start_rig
 
 MEMBERS, QUORUM = 4, 3
 CONFIGURED, COMING = 8, 6  # permanent keys, and keys that are imported and deleted
@@ -69,9 +70,8 @@ class Key:
 class Rig:
     def __init__(self, run: Run, options: argparse.Namespace) -> None:
         self.run = run
-        keystores = run.path("keystores")
-        self.chain = Chain(run, nodes=1, validators=CONFIGURED + COMING, slot_ms=options.slot_ms, keystores=keystores, genesis_delay_ms=10000)
-        self.cluster = Cluster(run, MEMBERS, QUORUM, self.chain.time, self.chain.info["genesis_validators_root"]).start()
+        rig = start_rig(run, nodes=1, validators=CONFIGURED + COMING, slot_ms=options.slot_ms, sim_options=FINALIZING, members=MEMBERS, quorum=QUORUM)
+        self.chain, self.cluster, keystores = rig.chain, rig.cluster, rig.keystores
         self.keys = [self._take(path) for path in sorted(glob.glob(os.path.join(keystores, "*.json")))[CONFIGURED:]]
         self.data, self.port = run.path("data"), free_port()
         os.mkdir(self.data)
@@ -124,7 +124,9 @@ class Rig:
         wanted = max(key.slots)
         count = 0
         for member in self.cluster.members:
-            record = http_json.get(f"{member.url}/v1/records?pubkey={key.pubkey}", headers={"holdfast-cluster": member.status()["cluster"]})
+            status, text = http_json.request("GET", f"{member.url}/v1/records?pubkey={key.pubkey}",
+                                             headers={"holdfast-cluster": member.status()["cluster"]})
+            record = json.loads(text) if status == 200 else {}  # a kill may precede the key's first record
             count += int((record.get("block") or {"slot": "-1"})["slot"]) >= wanted
         return count
 
@@ -137,6 +139,7 @@ class Rig:
             change = Change(time.time(), kind)
         else:
             self._slot = max(self._slot + 1, self.chain.time.slot())
+            self.chain.time.wait_slot(self._slot)  # data from the future is rejected
             key.slots.add(self._slot)
             epoch = self.chain.time.epoch_of(self.chain.time.slot())
             history = {"metadata": {"interchange_format_version": "5", "genesis_validators_root": self.chain.info["genesis_validators_root"]},
@@ -236,6 +239,8 @@ def prove(options: argparse.Namespace) -> dict[str, object]:
             if not options.json and number % 20 == 0:
                 print(f"{number} kills, {rig.votes} attestations, violations: {rig.wrong}", flush=True)
         rig.primary.wait_ready()
+        for key in [key for key in rig.keys if not key.used]:
+            rig.change(key, chance, kill=False)
         last = rig.chain.time.slot() + 2 * rig.chain.time.slots_per_epoch
         for slot in range(rig.chain.time.slot(), last):  # the simulator keeps only recent epochs
             rig.chain.time.wait_slot(slot + 1)
