@@ -50,7 +50,7 @@ class FullLogDisk(RealProcesses):
     def test_duties_continue_although_every_write_to_the_log_fails(self):
         self.primary.process.stop(TIMEOUT)
         self.primary.argv = ["sh", "-c", 'exec "$@" >/dev/full 2>&1', "sh", *self.primary.argv]
-        self.after(self.chain.time.slot())
+        self.after(max(0, self.chain.time.slot()))
         self.primary.start()
         self.wait_for_duties("proposal")
         self.assertEqual(self.primary.process.stop(TIMEOUT), 0)

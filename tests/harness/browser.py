@@ -106,8 +106,13 @@ class Browser:
         return done["result"].get("value")
 
     def text(self):
-        """The visible text of the page."""
-        return self.run("document.body ? document.body.innerText : document.documentElement ? document.documentElement.textContent : ''")
+        """The visible text of the page; empty while the next page replaces it."""
+        try:
+            return self.run("document.body ? document.body.innerText : document.documentElement ? document.documentElement.textContent : ''")
+        except ProcessError as error:
+            if "target navigated" not in str(error):
+                raise
+            return ""
 
     def press(self, key):
         """Presses a key, given by its DOM name, such as "Tab" or "ArrowLeft"."""
