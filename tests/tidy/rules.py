@@ -102,9 +102,11 @@ def subfolder_includes(path, text):
 
 
 def banned_calls(path, text):
-    for number, code in enumerate(code_of(text).splitlines(), 1):
-        for pattern, allowed, instead in BANNED:
-            if re.search(pattern, code) and not re.search(allowed, path):
+    whole = code_of(text)
+    banned = [(pattern, instead) for pattern, allowed, instead in BANNED if re.search(pattern, whole) and not re.search(allowed, path)]
+    for number, code in enumerate(whole.splitlines(), 1):
+        for pattern, instead in banned:
+            if re.search(pattern, code):
                 yield number, f"banned here: {re.search(pattern, code)[0]}; {instead}"
 
 
