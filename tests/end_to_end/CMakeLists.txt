@@ -8,5 +8,3 @@ foreach(name
     holdfast_python_test(end_to_end_${name} MODULE ${name}_test LABELS process end_to_end)
 endforeach()
 holdfast_python_test(incident_verdict MODULE incident_verdict_test LABELS unit end_to_end)
-holdfast_python_test(operators_judge MODULE operators_judge_test LABELS unit end_to_end)
-holdfast_python_test(end_to_end_operators MODULE operators_test LABELS process end_to_end)

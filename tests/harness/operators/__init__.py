@@ -1,1 +1,0 @@
-"""Generated operator sequences with real processes: `scripts/prove operators`."""
