@@ -22,16 +22,9 @@ enum class Forbidden : std::uint8_t {
     kOlderBlock,
     kFutureBlock,
 };
-constexpr std::array kForbiddenNames{"double vote",
-                                     "double vote without a root",
-                                     "double vote for an older target",
-                                     "surround vote",
-                                     "target in the future",
-                                     "source after target",
-                                     "halted key",
-                                     "second block",
-                                     "second block of an older slot",
-                                     "block in the future"};
+constexpr std::array kForbiddenNames{"double vote",          "double vote without a root", "older target", "surround vote",
+                                     "target in the future", "source after target",        "halted key",   "second block",
+                                     "older block",          "block in the future"};
 // Beyond any clock error that is drawn.
 constexpr std::uint64_t kFarEpochs = 100;
 
@@ -69,14 +62,14 @@ std::optional<AttestationMark> attestation_for(const Installation& installation,
     const World& world = installation.world;
     const std::vector<Recording::Attestation> known = known_messages(world, world.recording.attestations, key);
     if (known.empty()) return std::nullopt;
-    const Recording::Attestation& made = kind == Forbidden::kOlderTarget ? known.front() : known.back();
+    const Recording::Attestation& made = known.back();
     const std::uint64_t epoch = slot_at(world.now()) / kSlotsPerEpoch;
     const auto mark = [](std::uint64_t source, std::uint64_t target, bool applies = true) {
         return applies ? std::optional{AttestationMark{Epoch{source}, Epoch{target}, other_root()}} : std::nullopt;
     };
     switch (kind) {
         case Forbidden::kUnknownRoot: return AttestationMark{Epoch{made.source}, Epoch{made.target}, Root{}};
-        case Forbidden::kOlderTarget: return mark(std::min(known.back().source, made.target), made.target);
+        case Forbidden::kOlderTarget: return mark(made.source, made.target - 1, made.source < made.target);
         case Forbidden::kSurroundVote: return mark(0, epoch, made.source > 0 && made.target < epoch);
         case Forbidden::kFutureTarget: return mark(epoch, epoch + kFarEpochs);
         case Forbidden::kSourceAfterTarget: return mark(epoch + 1, epoch);
@@ -88,7 +81,7 @@ std::optional<AttestationMark> attestation_for(const Installation& installation,
 std::optional<BlockMark> block_for(const World& world, std::uint64_t key, Forbidden kind) {
     const std::vector<Recording::Block> known = known_messages(world, world.recording.blocks, key);
     if (known.empty()) return std::nullopt;
-    const std::uint64_t slot = kind == Forbidden::kOlderBlock ? known.front().slot : known.back().slot;
+    const std::uint64_t slot = known.back().slot - (kind == Forbidden::kOlderBlock ? 1 : 0);
     return BlockMark{Slot{kind == Forbidden::kFutureBlock ? slot + kFarEpochs * kSlotsPerEpoch : slot}, other_root()};
 }
 
