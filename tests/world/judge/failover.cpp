@@ -56,7 +56,10 @@ public:
                 return "calm: duty moved during a pause: " + when(move);
             const auto unable = [&](std::uint64_t at) { return timeline_.plainly_unable(move.instance, at); };
             const bool starts = has_act({Act::Kind::kStart, Act::Kind::kThaw}, move.instance, move.time - kSlotTime, move.time);
-            if (unable(slot - 1) && unable(slot) && !starts) return "calm: an unable instance took duty: " + when(move);
+            // After a reorg or a split, a node that is behind cannot be told from one on another branch.
+            const bool forked = timeline_.any_fault({FaultKind::kReorg, FaultKind::kSplit}, Time{}, move.time);
+            if (unable(slot - 1) && unable(slot) && !starts && !forked)
+                return "calm: an unable instance took duty: " + when(move);
             if (!is_troubled(1 - move.instance, move.time - 3 * start_of(kSlotsPerEpoch), move.time) && !is_failback(move)) {
                 return "calm: duty moved without a reason: " + when(move);
             }
