@@ -1,4 +1,3 @@
-add_subdirectory(mocks/byzantine_node)
 add_subdirectory(mocks/transport_node)
 add_subdirectory(mocks/mock_middleware)
 add_subdirectory(mocks/mock_signer)
