@@ -6,6 +6,7 @@
 #include "extras/sim/attestation_json.hpp"
 #include "extras/sim/replies.hpp"
 #include "shared/base/assert.hpp"
+#include "shared/base/json_reader.hpp"
 
 namespace holdfast::world {
 
@@ -54,7 +55,22 @@ Task<net::Reply> ChainRecorder::observe(net::ServerRequest request, const net::H
     const std::string& path = request.path;
     if (path == "/eth/v2/beacon/pool/attestations") record_attestations(request.message, client);
     if (path == "/eth/v2/beacon/blocks" || path == "/eth/v2/beacon/blinded_blocks") record_block(request, client);
+    if (path == "/eth/v1/validator/prepare_beacon_proposer" && client != kForeignSigner)
+        record_preparations(request.message, client);
     return handler(std::move(request));
+}
+
+void ChainRecorder::record_preparations(const net::HttpRequest& request, std::size_t instance) {
+    JsonReader json{request.body};
+    json.array([&] {
+        Preparation made{world_.now(), instance};
+        json.object([&](std::string_view name) {
+            if (name == "validator_index") made.key = json.decimal();
+            if (name == "fee_recipient") made.fee_recipient = fee_recipient_of(json.bytes<Address>());
+        });
+        const bool changed = std::exchange(prepared_[{instance, made.key}], made.fee_recipient) != made.fee_recipient;
+        if (changed) world_.recording.preparations.push_back(made);
+    });
 }
 
 void ChainRecorder::record_attestations(const net::HttpRequest& request, std::size_t signer) {

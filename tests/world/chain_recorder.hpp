@@ -57,14 +57,16 @@ private:
     sim::Domains domains_;
     std::vector<KnownData> data_;  // Recording::Attestation::data is an index
     std::unordered_map<Root, std::uint64_t> data_by_root_;
-    std::set<std::tuple<bool, std::uint64_t, std::uint64_t>> signed_;  // foreign or not, key and data
-    std::map<std::size_t, std::string> last_body_;                     // of attestations, by signer
+    std::set<std::tuple<bool, std::uint64_t, std::uint64_t>> signed_;          // foreign or not, key and data
+    std::map<std::size_t, std::string> last_body_;                             // of attestations, by signer
+    std::map<std::pair<std::size_t, std::uint64_t>, std::uint64_t> prepared_;  // by instance and key
     std::map<std::uint64_t, Time> publications_;
     std::map<std::uint64_t, KnownBlock> blocks_;  // by id_of()
     std::map<std::uint64_t, SlotFacts> slots_;
     std::vector<const sim::Block*> final_;  // by slot: the final chain's last block up to it
 
     Task<net::Reply> observe(net::ServerRequest request, const net::HttpHandler& handler);
+    void record_preparations(const net::HttpRequest& request, std::size_t instance);
     void record_attestations(const net::HttpRequest& request, std::size_t signer);
     void record_block(const net::ServerRequest& request, std::size_t signer);
     void on_block(const sim::Block& block, const sim::Inclusion& inclusion);

@@ -121,7 +121,16 @@ struct Grant {
     std::uint64_t generation{0};
 };
 
+// An instance gave a beacon node another fee recipient for a key than before.
+struct Preparation {
+    Time time{};
+    std::size_t instance{0};
+    std::uint64_t key{0};
+    std::uint64_t fee_recipient{0};
+};
+
 struct Observations {
+    std::vector<Preparation> preparations;
     std::vector<Act> acts;
     std::map<std::uint64_t, ChainBlock> chain;  // by the first eight bytes of the root
     std::vector<View> views;

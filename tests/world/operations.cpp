@@ -170,6 +170,15 @@ private:
         act(ActionKind::kFailover, 0, 0, 0, kEpoch);
     }
 
+    // Just before a slot's duties, or at any time.
+    void move_back_and_forth() {
+        for (std::uint64_t count = 0; count < 8; ++count) {
+            if (chance(50)) at_ = start_of(slot_at(at_) + 1) + kTick;
+            act(count % 2 == 0 ? ActionKind::kFailover : ActionKind::kFailback, 0, 0, 0, kEpoch);
+            wait(1, 1);
+        }
+    }
+
     // Beyond the delay of a failback: the primary lacks its nodes, or fails again after duty has returned.
     void fail_for_long() {
         scenario_.shared_nodes = 0;
@@ -196,6 +205,7 @@ private:
         }
         if (chance(20)) return hand_over_in_vain();
         if (chance(20)) return fail_for_long();
+        if (chance(20)) return move_back_and_forth();
         for (std::uint64_t count = between(1, 4); count > 0; --count) {
             const ActionKind kind = pick({kFailover, kFailover, kFailback, kFailback, kPause, kResume, kMaintain});
             const std::uint64_t amount = kind == kPause      ? one_of({0, 0, 6})

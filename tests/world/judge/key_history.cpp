@@ -61,7 +61,8 @@ public:
         for (std::size_t instance = 0; instance < scenario_.instances(); ++instance) check_keys(instance, slot);
         std::vector<KeyHistory::State> states;
         for (Key& key : keys_) {
-            key.state.incident = all_halted_ || key.slashed || key.second_signer || slot < key.reported_until;
+            key.state.incident = all_halted_ || key.slashed || key.second_signer;
+            key.state.reported = slot < key.reported_until;
             states.push_back(key.state);
         }
         for (auto [one, end] = messages_.equal_range(slot); one != end; ++one) {

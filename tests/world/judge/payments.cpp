@@ -8,11 +8,11 @@ namespace holdfast::world {
 namespace {
 
 // The latest fee recipient that every instance must know, and those that were set since.
-std::set<std::uint64_t> valid_recipients(const Recording& recording, const Recording::Block& block) {
-    std::set<std::uint64_t> valid{Scenario::fee_recipient(block.key)};
+std::set<std::uint64_t> valid_recipients(const Recording& recording, std::uint64_t key, Time time) {
+    std::set<std::uint64_t> valid{Scenario::fee_recipient(key)};
     for (const Act& act : recording.acts) {
-        if (act.kind != Act::Kind::kFeeRecipient || act.begin > block.time || !names(act, block.key)) continue;
-        if (act.confirmed && act.end < start_of(block.slot)) valid.clear();
+        if (act.kind != Act::Kind::kFeeRecipient || act.begin > time || !names(act, key)) continue;
+        if (act.confirmed && act.end < start_of(slot_at(time))) valid.clear();
         valid.insert(act.value);
     }
     return valid;
@@ -36,6 +36,11 @@ bool can_use_builder(const Facts& facts, const Recording::Block& block) {
 }  // namespace
 
 std::string judge_payments(const Facts& facts) {
+    for (const Preparation& made : facts.recording.preparations) {
+        if (valid_recipients(facts.recording, made.key, made.time).contains(made.fee_recipient)) continue;
+        return "paid: wrong fee recipient registered: " + std::to_string(made.fee_recipient) + " for validator " +
+               std::to_string(made.key) + ", by the " + instance_name(made.instance) + " at " + time_text(made.time);
+    }
     for (const Recording::Block& block : facts.recording.blocks) {
         // A stuck node refuses the fee recipient of a proposer that it does not expect, and nobody builds on its block.
         const bool stale = !facts.timeline.is_final(block.root) &&
@@ -44,7 +49,7 @@ std::string judge_payments(const Facts& facts) {
         const std::string which =
             "the block of slot " + std::to_string(block.slot) + ", by the " + instance_name(block.instance);
         const bool wants_builder = facts.scenario.uses_builder(block.key);
-        if (!valid_recipients(facts.recording, block).contains(block.fee_recipient)) {
+        if (!valid_recipients(facts.recording, block.key, block.time).contains(block.fee_recipient)) {
             return "paid: wrong fee recipient: " + std::to_string(block.fee_recipient) + " in " + which;
         }
         if (block.from_builder && !wants_builder) return "paid: unwanted builder: " + which;

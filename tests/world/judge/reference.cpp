@@ -63,7 +63,7 @@ private:
         const bool standby = scenario_.shared == 0 && timeline_.holder(start_of(duty.slot + 1)) != instance;
         if (!key.loaded.at(instance)) return kNotLoaded;
         if (key.may_be_halted) return kHalted;
-        if (key.incident) return kIncident;
+        if (key.incident || key.reported) return kIncident;
         if (!timeline_.runs(instance, duty.slot)) return kDown;
         if (standby && timeline_.may_be_paused(duty.slot)) return kPaused;
         if (scenario_.remote_signer != 0 && timeline_.recent({FaultKind::kSignerDown}, instance, duty.slot)) return kSigner;

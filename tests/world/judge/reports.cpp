@@ -110,7 +110,7 @@ private:
         return !in_all_slots(outcome.first_slot, slot_at(outcome.time) + 1, [&](std::uint64_t slot) {
             for (std::uint64_t index = 0; index < scenario_.keys; ++index) {
                 const KeyHistory::State& key = facts_.keys.at(index, slot);
-                const bool signs = key.permitted() && key.cleared.at(outcome.instance) && !key.incident;
+                const bool signs = key.permitted() && key.cleared.at(outcome.instance) && !key.incident && !key.reported;
                 if (!signs && !key.removed.at(outcome.instance)) return false;
             }
             return true;
