@@ -163,7 +163,8 @@ void Rules::follow_primary(const Poll& poll, SteadyTime now) {
 void Rules::on_sight(const Sight& sight, SteadyTime now) {
     looking_ = false;
     sight_ = sight;
-    hung_up_until_ = sight.enough && sight.other_hung_up ? disconnected_until_ : SteadyTime{};
+    const bool hung_up = sight.enough && sight.other_hung_up && in_force(FailoverRule::kHungUpIsGone);
+    hung_up_until_ = hung_up ? disconnected_until_ : SteadyTime{};
     // Not before it can have changed, and not long after.
     Duration pause = options_.times.look_interval;
     if (sight.performs_for) pause = std::min(pause, *sight.performs_for + std::chrono::milliseconds{1});

@@ -57,6 +57,7 @@ struct Recording : Observations {
         std::size_t instance{0};
         std::string problems;      // empty: status 200 and no failing check
         bool status_warns{false};  // `holdfast status` marks a problem
+        bool on_duty{false};
     };
     struct Notification {
         Time time{};

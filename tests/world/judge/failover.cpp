@@ -104,7 +104,10 @@ public:
         for (std::uint64_t slot = kFirstSlot; slot + 1 < scenario_.end_slot(); ++slot) {
             const auto claims = [&](std::size_t instance) {
                 return in_all_slots(slot, slot + 2, [&](std::uint64_t at) {
-                    return timeline_.claims_duty(instance, start_of(at)) && timeline_.runs(instance, at) &&
+                    const auto on_duty = [&](const Recording::Health& health) {
+                        return health.on_duty && health.instance == instance && slot_at(health.time) == at;
+                    };
+                    return std::ranges::any_of(facts_.recording.health, on_duty) && timeline_.runs(instance, at) &&
                            facts_.protectors.has_quorum(instance, at);
                 });
             };
