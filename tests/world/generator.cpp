@@ -19,7 +19,10 @@ public:
     Scenario draw() {
         draw_topology();
         onset_ = start_of(kFirstSlot + 1) + slots(0, 8);
-        if (chance(2)) return scenario_;
+        if (chance(2)) {
+            if (chance(60)) draw_brief_fault();
+            return scenario_;
+        }
         chance(55) ? draw_operations_with_faults() : draw_faults();
         std::ranges::stable_sort(scenario_.faults, {}, &Fault::start);
         return scenario_;
@@ -62,6 +65,12 @@ private:
         const Time last = draw_operations(scenario_, onset_);
         onset_ += (last - onset_) / kTick * static_cast<std::int64_t>(between(0, 60)) / 100 * kTick;
         for (std::uint64_t count = one_of({0, 0, 1, 1, 2}); count > 0; --count) draw_fault();
+    }
+
+    // Alone, so that it explains whatever follows.
+    void draw_brief_fault() {
+        const FaultKind kind = pick({kFreeze, kProtectorDown, kNodeDown});
+        scenario_.faults.push_back({kind, 1, onset_, kTick * 20 + slots(0, 2), 0});
     }
 
     // Something flaps.

@@ -129,7 +129,17 @@ struct Preparation {
     std::uint64_t fee_recipient{0};
 };
 
+// A line of an instance's log that reports a handover, or that the check `protectors` has recovered.
+struct LoggedChange {
+    enum class Kind : std::uint8_t { kHandover, kQuorumRecovers };
+    Time time{};
+    std::size_t instance{0};
+    Kind kind{};
+    std::string text;
+};
+
 struct Observations {
+    std::vector<LoggedChange> logged_changes;
     std::vector<Preparation> preparations;
     std::vector<Act> acts;
     std::map<std::uint64_t, ChainBlock> chain;  // by the first eight bytes of the root

@@ -32,8 +32,10 @@ Hosts::Hosts(World& world) : world_{world} {
 
 Service& Hosts::add_instance(std::function<Arguments()> command) {
     const std::size_t instance = instances.size();
-    Service& service = instances.emplace_back(world_, world_.instance_machine(instance), std::move(command), std::chrono::seconds{3});
+    Service& service =
+        instances.emplace_back(world_, world_.instance_machine(instance), std::move(command), std::chrono::seconds{3});
     service.on_event = [this, instance](Service::Event event) { record_instance(instance, event); };
+    service.on_log = [this, instance](std::string_view line) { record_log(instance, line); };
     return service;
 }
 
@@ -48,7 +50,8 @@ Service& Hosts::add_protector(std::function<Arguments()> command) {
 
 void Hosts::on_approval(std::size_t instance) {
     const Fault* fault = world_.active(FaultKind::kKillAtApproval, instance);
-    if (fault != nullptr && kills_at_approval_.insert(fault).second) instances.at(instance).set_condition(Service::Condition::kKilled);
+    if (fault != nullptr && kills_at_approval_.insert(fault).second)
+        instances.at(instance).set_condition(Service::Condition::kKilled);
 }
 
 Service::Condition Hosts::instance_condition(std::size_t instance) const {
@@ -90,6 +93,18 @@ void Hosts::record_instance(std::size_t instance, Service::Event event) {
     if (event == kStopped) shutdowns_.at(instance).finish();
     if (event == kKilled || event == kFrozen) record_act(world_, Act::Kind::kDown, target);
     if (event == kThawed) record_act(world_, Act::Kind::kThaw, target);
+}
+
+// In an event of the world, so that the recording does not count as the instance's memory.
+void Hosts::record_log(std::size_t instance, std::string_view line) {
+    using enum LoggedChange::Kind;
+    const auto has = [line](std::string_view text) { return line.find(text) != std::string_view::npos; };
+    const bool handover = has("on_duty -> draining") || has("on_duty -> yielding");
+    if (!handover && !has("check protectors recovered")) return;
+    const LoggedChange change{world_.now(), instance,
+                              handover ? kHandover : kQuorumRecovers,
+                              std::string{line}};
+    world_.scheduler().at(world_.now(), [this, change] { world_.recording.logged_changes.push_back(change); });
 }
 
 void Hosts::record_protector(std::size_t protector, Service::Event event) {

@@ -55,6 +55,7 @@ private:
     [[nodiscard]] Service::Condition instance_condition(std::size_t instance) const;
     void apply_to_protector(std::size_t protector);
     void record_instance(std::size_t instance, Service::Event event);
+    void record_log(std::size_t instance, std::string_view line);
     void record_protector(std::size_t protector, Service::Event event);
 };
 

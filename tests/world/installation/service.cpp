@@ -79,6 +79,7 @@ void Service::on_output(std::string_view text) {
     if (!once_.empty() && text.find("listening on") != std::string_view::npos) once_.clear();
     while (text.ends_with('\n')) text.remove_suffix(1);
     world_.trace(machine_.name, text);
+    on_log(text);
 }
 
 void Service::on_exit(int code) {

@@ -26,6 +26,8 @@ public:
     // Not called when the program exits by itself: that is the product's doing.
     std::function<void(Event)> on_event{[](Event) {}};
 
+    std::function<void(std::string_view)> on_log{[](std::string_view) {}};
+
     // As `systemctl start`. `once` is added to the command until a start succeeds.
     void start(Arguments once = {});
     // As `systemctl stop`, but returns at once.

@@ -14,6 +14,7 @@ constexpr std::size_t kMovesPerFault = 2;
 // The defaults of --failback-after and --start-grace.
 constexpr Time kFailbackAfter = std::chrono::minutes{5};
 constexpr Time kStartGrace = std::chrono::seconds{10};
+constexpr Time kSampleInterval = milliseconds{250};
 // Plus round trips to the protectors.
 constexpr Time kKilledToDuty = milliseconds{100};
 constexpr Time kDrainedToDuty = milliseconds{300};
@@ -56,9 +57,7 @@ public:
                 return "calm: duty moved during a pause: " + when(move);
             const auto unable = [&](std::uint64_t at) { return timeline_.plainly_unable(move.instance, at); };
             const bool starts = has_act({Act::Kind::kStart, Act::Kind::kThaw}, move.instance, move.time - kSlotTime, move.time);
-            // After a reorg or a split, a node that is behind cannot be told from one on another branch.
-            const bool forked = timeline_.any_fault({FaultKind::kReorg, FaultKind::kSplit}, Time{}, move.time);
-            if (unable(slot - 1) && unable(slot) && !starts && !forked)
+            if (unable(slot - 1) && unable(slot) && !starts && !has_forked(move.time))
                 return "calm: an unable instance took duty: " + when(move);
             if (!is_troubled(1 - move.instance, move.time - 3 * start_of(kSlotsPerEpoch), move.time) && !is_failback(move)) {
                 return "calm: duty moved without a reason: " + when(move);
@@ -100,7 +99,7 @@ public:
         return {};
     }
 
-    [[nodiscard]] std::string two_or_none() const {
+    [[nodiscard]] std::string both_on_duty() const {
         for (std::uint64_t slot = kFirstSlot; slot + 1 < scenario_.end_slot(); ++slot) {
             const auto claims = [&](std::size_t instance) {
                 return in_all_slots(slot, slot + 2, [&](std::uint64_t at) {
@@ -113,13 +112,27 @@ public:
             };
             if (claims(0) && claims(1)) return "calm: both instances stay on duty: slot " + std::to_string(slot);
         }
-        for (const Change& change : facts_.recording.duty_changes) {
+        return {};
+    }
+
+    [[nodiscard]] std::string futile_handover() const {
+        for (const LoggedChange& change : facts_.recording.logged_changes) {
+            const auto unable = [&](std::uint64_t slot) { return timeline_.plainly_unable(1 - change.instance, slot); };
             const std::uint64_t slot = slot_at(change.time);
-            const auto unable = [&](std::uint64_t at) { return timeline_.plainly_unable(1 - change.instance, at); };
-            if (change.on_duty || !in_all_slots(slot - 1, slot + 1, unable) ||
-                is_disturbed(change.instance, change.time - kSlotTime, change.time))
-                continue;
-            return "calm: handed over to an unable instance: " + when(change);
+            if (change.kind != LoggedChange::Kind::kHandover || !in_all_slots(slot - 1, slot + 1, unable)) continue;
+            if (is_disturbed(change.instance, change.time - 2 * kSlotTime, change.time) || has_forked(change.time)) continue;
+            return "calm: handed over to an unable instance: " + change.text;
+        }
+        return {};
+    }
+
+    // A check needs two good samples to recover. Only a scenario's sole fault is sure to be the cause.
+    [[nodiscard]] std::string hasty_check() const {
+        if (scenario_.faults.size() != 1 || !scenario_.actions.empty() || scenario_.faults[0].kind != FaultKind::kProtectorDown) return {};
+        for (const LoggedChange& change : facts_.recording.logged_changes) {
+            const Time after = change.time - scenario_.faults[0].end();
+            const bool recovers = change.kind == LoggedChange::Kind::kQuorumRecovers;
+            if (recovers && after >= Time{} && after < kSampleInterval) return "calm: a check changed after one sample: " + change.text;
         }
         return {};
     }
@@ -203,6 +216,11 @@ private:
                timeline_.any_act({kLoadKeys, kRemoveKeys, kImport, kLift, kFalseReport}, from - start_of(kSlotsPerEpoch), to);
     }
 
+    // After that, a node that is behind cannot be told from one on another branch.
+    [[nodiscard]] bool has_forked(Time time) const {
+        return timeline_.any_fault({FaultKind::kReorg, FaultKind::kSplit}, Time{}, time);
+    }
+
     // A request stays pending when its command times out.
     [[nodiscard]] bool is_requested(const Change& move) const {
         return std::ranges::any_of(facts_.recording.acts, [&](const Act& act) {
@@ -276,9 +294,9 @@ private:
 std::string judge_failover(const Facts& facts) {
     if (facts.scenario.instances() == 1 || facts.scenario.shared != 0) return {};
     const FailoverJudge checks{facts};
-    for (const auto check :
-         {&FailoverJudge::too_many, &FailoverJudge::needless, &FailoverJudge::no_failback, &FailoverJudge::hasty_start,
-          &FailoverJudge::two_or_none, &FailoverJudge::slow, &FailoverJudge::bad_handover}) {
+    for (const auto check : {&FailoverJudge::too_many, &FailoverJudge::needless, &FailoverJudge::no_failback,
+                             &FailoverJudge::hasty_start, &FailoverJudge::both_on_duty, &FailoverJudge::futile_handover,
+                             &FailoverJudge::hasty_check, &FailoverJudge::slow, &FailoverJudge::bad_handover}) {
         if (std::string violation = (checks.*check)(); !violation.empty()) return violation;
     }
     return {};
