@@ -1,7 +1,6 @@
 // Runs one instance's side of the failover, between its role's rules and the duty engine. It derives readiness from health
 // samples, stands down when fenced, steps through a drain, and triggers a heartbeat when the state changes. Pure: it takes
-// events and times, and returns orders and its next wake time. The programs (instance/failover/driver) and the simulation
-// (tests/simulation/pair) drive the same object.
+// events and times, and returns orders and its next wake time. instance/failover/driver drives it.
 //
 //   coordinator.start(now);
 //   while (const auto order = coordinator.next()) { ... execute it; report the results of kLook and kGoOnDuty }
