@@ -79,7 +79,6 @@ struct Recording : Observations {
     std::vector<DutyChange> duty_changes;
     std::vector<Health> health;
     std::vector<Notification> notifications;
-    std::vector<Start> restarts;
     std::vector<std::uint64_t> block_slots;  // of the final chain
     std::vector<std::string> errors;  // of the world itself or of a program, such as a command that should have succeeded
 

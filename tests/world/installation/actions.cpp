@@ -38,7 +38,9 @@ Task<void> run_protection(Installation& installation, Act::Kind kind, std::uint6
 
 // The operator makes only true statements.
 Task<void> declare(Installation& installation, ActionKind kind) {
-    const auto has_had = [&](FaultKind fault) { return installation.scenario.find(fault, Time{}, installation.world.now()) != nullptr; };
+    const auto has_had = [&](FaultKind fault) {
+        return installation.scenario.find(fault, Time{}, installation.world.now()) != nullptr;
+    };
     using enum FaultKind;
     if (!installation.records_complete || has_had(kSecondSigner)) co_return;
     if (kind == ActionKind::kComplete) {
@@ -64,7 +66,8 @@ Task<void> change_files(Installation& installation, const Action& action) {
     if (action.kind == ActionKind::kDisable) plan.disabled.at(action.target) |= keys;
     for (KeySet& disabled : plan.disabled) disabled &= enables ? ~keys : ~KeySet{};
     if (action.kind == ActionKind::kSetDefaultFee) plan.default_fee = action.amount;
-    for (const std::uint64_t key : keys_in(action.kind == ActionKind::kSetFee ? keys : KeySet{})) plan.file_fees[key] = action.amount;
+    for (const std::uint64_t key : keys_in(action.kind == ActionKind::kSetFee ? keys : KeySet{}))
+        plan.file_fees[key] = action.amount;
     return apply_settings(installation, enables || action.kind == ActionKind::kSetDefaultFee);
 }
 
@@ -129,7 +132,8 @@ void add_installation(World& world) {
     auto& installation = world.add<Installation>();
     for (std::size_t instance = 0; instance < world.scenario.instances(); ++instance) {
         installation.hosts.add_instance([&world, &installation, instance] {
-            return instance_command(installation, instance, world.instance_machine(instance), world.scenario.nodes_of(instance));
+            return instance_command(installation, instance, world.instance_machine(instance),
+                                    world.scenario.nodes_of(instance));
         });
     }
     add_settings_server(installation);

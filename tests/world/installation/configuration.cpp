@@ -82,8 +82,8 @@ void copy_cluster_files(const Installation& installation, const std::string& nam
 
 Arguments protector_command(const World& world, const Machine& machine, const std::string& name) {
     const std::filesystem::path directory = directory_of(world, machine);
-    Arguments command{"holdfast-protector", "--cluster", directory / "etc/cluster.toml", "--node-id", name, "--data-dir",
-                      directory / "data"};
+    Arguments command{"holdfast-protector", "--cluster",       directory / "etc/cluster.toml", "--node-id", name,
+                      "--data-dir",         directory / "data"};
     command.insert(command.end(), {"--metrics-listen", machine.address + ":" + std::to_string(kProtectorMetricsPort)});
     if (world.scenario.bootstrap != 0) command.emplace_back("--bootstrap");
     return command;

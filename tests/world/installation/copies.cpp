@@ -31,12 +31,16 @@ private:
     std::deque<Service> services_;
 
     void start(const Arguments& command) {
-        services_.emplace_back(world_, machine_, [command] { return command; }, std::chrono::seconds{3}).start();
+        services_
+            .emplace_back(
+                world_, machine_, [command] { return command; }, std::chrono::seconds{3})
+            .start();
     }
 
     void start_protector(const std::string& name) {
         const std::filesystem::path own = directory_ / name;
-        start({"holdfast-protector", "--cluster", own / "etc/cluster.toml", "--node-id", name, "--data-dir", own / "data", "--bootstrap"});
+        start({"holdfast-protector", "--cluster", own / "etc/cluster.toml", "--node-id", name, "--data-dir", own / "data",
+               "--bootstrap"});
     }
 
     // As if the installation had been on one machine.

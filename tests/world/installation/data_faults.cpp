@@ -35,7 +35,8 @@ private:
     }
 
     [[nodiscard]] std::filesystem::path data_of(std::size_t target, bool of_protectors) const {
-        return directory_of(world_, of_protectors ? protector_machine(world_, target) : world_.instance_machine(target)) / "data";
+        return directory_of(world_, of_protectors ? protector_machine(world_, target) : world_.instance_machine(target)) /
+               "data";
     }
 
     void plan_loss(const Fault& fault, bool of_protectors) {
@@ -84,7 +85,8 @@ private:
         const bool starts = restored || by_mistake || world_.scenario.bootstrap != 0;
         const Time delay = start_of(mix(world_.scenario.seed, 77) % (starts ? 14 : 3));
         // Also during another procedure, which may be waiting for a quorum.
-        world_.scheduler().at(fault.end() + delay + Time{1}, [this] { installation_.shell.spawn(repair_protectors(installation_)); });
+        world_.scheduler().at(fault.end() + delay + Time{1},
+                              [this] { installation_.shell.spawn(repair_protectors(installation_)); });
     }
 
     [[nodiscard]] std::filesystem::path file_of(std::size_t instance, DamagedFile file) const {
@@ -94,7 +96,9 @@ private:
             case DamagedFile::kKeyRegistryCopy: return data / "keymanager/book.copy.json";
             case DamagedFile::kHalts: return data / "instance-halts.json";
             case DamagedFile::kDuties: return data / "duties.json";
-            default: return installation_.plan.settings_damaged(instance, world_.now()) ? settings_file(installation_, instance) : "";
+            default:
+                return installation_.plan.settings_damaged(instance, world_.now()) ? settings_file(installation_, instance)
+                                                                                   : "";
         }
     }
 

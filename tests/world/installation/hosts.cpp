@@ -86,7 +86,6 @@ void Hosts::record_instance(std::size_t instance, Service::Event event) {
     using enum Service::Event;
     const std::uint64_t target = bit_of(instance);
     if (event == kStarted) {
-        if (world_.now() >= start_of(kFirstSlot)) world_.recording.restarts.push_back({world_.now(), instance});
         record_act(world_, on_instance_start(instance) ? Act::Kind::kStart : Act::Kind::kDown, target);
     }
     if (event == kStopRequested) shutdowns_.insert_or_assign(instance, OpenAct{world_, Act::Kind::kShutdown, target});
@@ -101,9 +100,7 @@ void Hosts::record_log(std::size_t instance, std::string_view line) {
     const auto has = [line](std::string_view text) { return line.find(text) != std::string_view::npos; };
     const bool handover = has("on_duty -> draining") || has("on_duty -> yielding");
     if (!handover && !has("check protectors recovered")) return;
-    const LoggedChange change{world_.now(), instance,
-                              handover ? kHandover : kQuorumRecovers,
-                              std::string{line}};
+    const LoggedChange change{world_.now(), instance, handover ? kHandover : kQuorumRecovers, std::string{line}};
     world_.scheduler().at(world_.now(), [this, change] { world_.recording.logged_changes.push_back(change); });
 }
 

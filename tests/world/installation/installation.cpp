@@ -56,12 +56,14 @@ bool Installation::quiet_since(Time from) const {
 }
 
 Task<void> Installation::insist(Machine& machine, std::string command) {
-    for (const Time begun = world.now();; co_await shell.wait(kSlotTime)) {
+    for (const Time begun = world.now();;) {
         const Shell::Output output = co_await shell.run(machine, command);
         if (output.quorum_ok()) co_return;
+        co_await shell.wait(kSlotTime);
         const Time from = world.now() - 2 * kEpochTime;
         if (begun > from || !quiet_since(from) || !hosts.damaged.empty()) continue;
-        world.recording.errors.push_back("holdfast " + command + " keeps failing with exit code " + std::to_string(output.code));
+        world.recording.errors.push_back("holdfast " + command + " keeps failing with exit code " +
+                                         std::to_string(output.code));
         co_return;
     }
 }

@@ -1,4 +1,5 @@
-// A single instance or a pair, with its protectors and its operator. The operator follows the manual, with the shipped commands.
+// A single instance or a pair, with its protectors and its operator. The operator follows the manual, with the shipped
+// commands.
 #pragma once
 
 #include <deque>
@@ -30,9 +31,9 @@ struct Installation {
     std::string accept_drift;  // in the secondary's configuration
 
     // What the operator remembers.
-    KeySet halted;                 // by a command, and not lifted
-    KeySet deleted;                // and not imported again
-    bool records_complete{true};   // no import has left out messages, and no protector has lost any
+    KeySet halted;                // by a command, and not lifted
+    KeySet deleted;               // and not imported again
+    bool records_complete{true};  // no import has left out messages, and no protector has lost any
     std::uint64_t files_written{0};
 
     // The operator does one thing at a time, in this order.

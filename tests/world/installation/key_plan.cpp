@@ -36,7 +36,8 @@ std::uint64_t KeyPlan::fee_of(std::uint64_t key) const {
 }
 
 bool KeyPlan::is_settled() const {
-    return std::ranges::all_of(instances_, [](const Instance& one) { return one.has_settings && one.has_default_fee && one.has_api_changes; });
+    return std::ranges::all_of(
+        instances_, [](const Instance& one) { return one.has_settings && one.has_default_fee && one.has_api_changes; });
 }
 
 bool KeyPlan::settings_damaged(std::size_t instance, Time from) const {

@@ -41,9 +41,10 @@ std::string take_from_other_client(Installation& installation, const KeySet& key
 
 // Repeats the request until the response has a success status and reports no error for any key.
 Task<void> insist_on_request(Installation& installation, std::string method, std::string url, std::string body) {
-    for (const Time begun = installation.world.now();; co_await installation.shell.wait(kSlotTime)) {
+    for (const Time begun = installation.world.now();;) {
         const net::HttpResponse response = co_await installation.shell.request(method, url, body);
         if (response.ok() && response.body.find(R"("status":"error")") == std::string::npos) co_return;
+        co_await installation.shell.wait(kSlotTime);
         const Time from = installation.world.now() - 2 * kEpochTime;
         if (begun > from || !installation.quiet_since(from) || !installation.plan.paired) continue;
         installation.world.recording.errors.push_back(fmt::format("{} {} keeps failing: {}", method, url, response.body));
@@ -88,8 +89,9 @@ Task<void> delete_from_folders(Installation& installation, KeySet keys) {
     const OpenAct act{installation.world, Act::Kind::kHalt, 0, keys_in(keys)};
     for (std::size_t instance = 0; instance < installation.scenario.instances(); ++instance) {
         const std::string command =
-            fmt::format("keys delete --while-running --keystores {} --to {}{}{}", (installation.directory(instance) / "etc/keystores").string(),
-                        installation.new_path().string(), installation.cluster_option(), installation.key_words(keys));
+            fmt::format("keys delete --while-running --keystores {} --to {}{}{}",
+                        (installation.directory(instance) / "etc/keystores").string(), installation.new_path().string(),
+                        installation.cluster_option(), installation.key_words(keys));
         co_await installation.insist(installation.world.instance_machine(instance), command);
         if (instance == 0) act.finish();
     }
@@ -98,7 +100,8 @@ Task<void> delete_from_folders(Installation& installation, KeySet keys) {
 
 Task<void> import_folder(Installation& installation, std::size_t instance, std::string from, std::string options) {
     const std::string to = installation.directory(instance) / "etc/keystores";
-    const std::string command = fmt::format("keys import --from {} --to {}{}{}", from, to, options, installation.cluster_option());
+    const std::string command =
+        fmt::format("keys import --from {} --to {}{}{}", from, to, options, installation.cluster_option());
     co_await installation.insist(installation.world.instance_machine(instance), command);
     for (std::size_t other = 0; other < installation.scenario.instances(); ++other) {
         if (other != instance) copy_tree(to, installation.directory(other) / "etc/keystores");
@@ -112,17 +115,19 @@ std::string key_setting_url(const Installation& installation, std::size_t at, st
 
 // Only a running instance that has been told of every key can change their settings.
 Task<bool> has_key(Installation& installation, std::size_t at, std::uint64_t key) {
-    for (;; co_await installation.shell.wait(kSlotTime)) {
-        const net::HttpResponse response = co_await installation.shell.request("GET", key_setting_url(installation, at, key, "gas_limit"));
+    for (;;) {
+        const net::HttpResponse response =
+            co_await installation.shell.request("GET", key_setting_url(installation, at, key, "gas_limit"));
         if (response.status != 0 && response.status != 503) co_return response.ok();
+        co_await installation.shell.wait(kSlotTime);
     }
 }
 
 Task<void> pair_again(Installation& installation, std::size_t instance) {
     const std::string command = "keys pair --data-dir ";
     World& world = installation.world;
-    const Shell::Output shown =
-        co_await installation.shell.run(world.instance_machine(instance), command + (installation.directory(instance) / "data").string());
+    const Shell::Output shown = co_await installation.shell.run(world.instance_machine(instance),
+                                                                command + (installation.directory(instance) / "data").string());
     const std::size_t key = shown.text.find("0x");
     if (key == std::string::npos) co_return world.recording.errors.push_back("holdfast keys pair shows no key: " + shown.text);
     const std::string word = shown.text.substr(key, shown.text.find_first_of(" \n", key) - key);
@@ -133,7 +138,8 @@ Task<void> pair_again(Installation& installation, std::size_t instance) {
 }  // namespace
 
 Task<void> enrol_keys(Installation& installation, KeySet keys) {
-    if (installation.scenario.enrolment != 0 && keys.any()) co_await installation.protection("enrol" + installation.key_words(keys));
+    if (installation.scenario.enrolment != 0 && keys.any())
+        co_await installation.protection("enrol" + installation.key_words(keys));
 }
 
 Task<void> halt_keys(Installation& installation, KeySet keys) {
@@ -202,7 +208,8 @@ Task<void> delete_keys(Installation& installation, std::size_t at, KeySet keys, 
     installation.deleted |= keys;
     if (to_other_client) {
         installation.world.scheduler().at(installation.world.now() + 2 * kEpochTime, [&installation, keys] {
-            for (const std::uint64_t key : keys_in(keys & installation.deleted)) installation.world.chain().set_other_client(key, true);
+            for (const std::uint64_t key : keys_in(keys & installation.deleted))
+                installation.world.chain().set_other_client(key, true);
         });
     }
     if (in_folders.none()) co_return;
@@ -268,8 +275,8 @@ Task<void> restore_backup(Installation& installation, std::size_t at, std::uint6
     while (!plan.has_api_changes(at)) co_await installation.shell.wait(kSlotTime);
     const std::string backup = installation.new_path();
     const std::string folder = installation.directory(at) / "etc/keystores";
-    co_await installation.insist(world.instance_machine(at),
-                                 fmt::format("keys backup --all --to {} --keystores {}{}", backup, folder, installation.cluster_option()));
+    co_await installation.insist(world.instance_machine(at), fmt::format("keys backup --all --to {} --keystores {}{}", backup,
+                                                                         folder, installation.cluster_option()));
     co_await installation.shell.wait(start_of(slots));
 
     for (Service& service : installation.hosts.instances) service.kill();

@@ -81,7 +81,8 @@ private:
             const bool protector = is_protector_in(fault->targets, machine);
             const std::chrono::milliseconds amount{fault->amount};
             if ((instance && fault->kind == kClockAhead) || (protector && fault->kind == kProtectorClockAhead)) error += amount;
-            if ((instance && fault->kind == kClockBehind) || (protector && fault->kind == kProtectorClockBehind)) error -= amount;
+            if ((instance && fault->kind == kClockBehind) || (protector && fault->kind == kProtectorClockBehind))
+                error -= amount;
         }
         return error;
     }

@@ -27,7 +27,8 @@ Task<void> pause_failover(Installation& installation, std::size_t at, std::uint6
     if (!is_pair(world.scenario) || !installation.hosts.instances[at].running()) co_return;
     const OpenAct act{world, Act::Kind::kPause, bit_of(at)};
     const std::size_t index = world.recording.acts.size();
-    const std::string command = slots == 0 ? "pause" : "pause --for " + std::to_string(start_of(slots) / std::chrono::seconds{1}) + "s";
+    const std::string command =
+        slots == 0 ? "pause" : "pause --for " + std::to_string(start_of(slots) / std::chrono::seconds{1}) + "s";
     const Shell::Output output = co_await command_instance(installation, at, command);
     act.finish(output.ok());
     if (slots == 0 || !output.ok()) co_return;

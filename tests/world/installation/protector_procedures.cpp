@@ -48,9 +48,9 @@ Task<Shell::Output> cluster_command(Installation& installation, const std::strin
 
 // Returns false if it is not available within `limit`.
 Task<bool> wait_until_available(Installation& installation, std::size_t protector, Time limit) {
-    const std::string command = "protection wait " + installation.members.at(protector) + " --wait " +
-                                std::to_string(limit / std::chrono::seconds{1}) + "s --cluster " +
-                                (installation.home() / (installation.scenario.tls != 0 ? "admin" : "") / "cluster.toml").string();
+    const std::string command =
+        "protection wait " + installation.members.at(protector) + " --wait " + std::to_string(limit / std::chrono::seconds{1}) +
+        "s --cluster " + (installation.home() / (installation.scenario.tls != 0 ? "admin" : "") / "cluster.toml").string();
     const Shell::Output output = co_await installation.shell.run(operator_machine(installation.world), command);
     co_return output.ok();
 }
@@ -99,7 +99,8 @@ Task<void> rebuild_cluster(Installation& installation) {
     const std::string file = installation.new_path();
     const std::string command = "protection export --allow-partial " + file + installation.cluster_option();
     co_await installation.shell.run(operator_machine(world), command);
-    for (const auto& member : installation.members) co_await stop_and_wait(installation, installation.hosts.protectors[member.first]);
+    for (const auto& member : installation.members)
+        co_await stop_and_wait(installation, installation.hosts.protectors[member.first]);
     record_act(world, Act::Kind::kRecordsLost, mask_of(installation.members));
     co_await start_without_records(installation);
     const OpenAct act{world, Act::Kind::kImport, 0, keys_in(installation.plan.installed())};
@@ -231,7 +232,8 @@ Task<void> replace_protector(Installation& installation, std::size_t protector) 
 
 Task<void> renew_certificates(Installation& installation) {
     if (installation.scenario.tls == 0) co_return;
-    co_await installation.shell.must(operator_machine(installation.world), "cluster renew --dir " + installation.home().string());
+    co_await installation.shell.must(operator_machine(installation.world),
+                                     "cluster renew --dir " + installation.home().string());
     for (const auto& member : installation.members) copy_to_protector(installation, member.first);
     copy_to_clients(installation);
     for (const std::deque<Service>* services : {&installation.hosts.instances, &installation.hosts.protectors}) {

@@ -52,7 +52,8 @@ private:
         if (request.path.starts_with(kSignPath)) co_return sign(request.path.substr(kSignPath.size()), request.message.body);
         if (request.path == "/api/v1/eth2/publicKeys") {
             JsonWriter json;
-            json.list(keys_in(installation_.plan.folder), [&](std::uint64_t key) { json.value(world_.chain().public_key(key)); });
+            json.list(keys_in(installation_.plan.folder),
+                      [&](std::uint64_t key) { json.value(world_.chain().public_key(key)); });
             co_return net::make_response(200, "application/json", json.take());
         }
         // With one key file that it cannot load, Web3Signer reports DOWN and signs with all other keys.

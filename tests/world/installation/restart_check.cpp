@@ -23,7 +23,8 @@ Task<void> describe_instance(Installation& installation, std::size_t instance, S
             snapshot[about + " " + setting] = response.ok() ? response.body : std::to_string(response.status);
         }
     }
-    const net::HttpResponse response = co_await installation.shell.request("GET", instance_url(installation.world, instance) + "/healthz");
+    const net::HttpResponse response =
+        co_await installation.shell.request("GET", instance_url(installation.world, instance) + "/healthz");
     const Result<healthcheck::HealthDocument> health = healthcheck::parse_health(response.body);
     if (!health) co_return;
     snapshot[name + ": paused"] = health.value().paused ? "yes" : "no";

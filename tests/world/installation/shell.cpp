@@ -69,13 +69,6 @@ Task<net::HttpResponse> Shell::request(std::string method, std::string url, std:
 
 Task<void> Shell::wait(Duration time) { return sleep_for(process_.clock(), std::max(time, Duration{})); }
 
-Task<bool> Shell::wait_for(std::function<bool()> condition, Duration limit) {
-    for (const Time end = world_.now() + limit; !condition(); co_await wait(std::chrono::seconds{1})) {
-        if (world_.now() >= end) co_return false;
-    }
-    co_return true;
-}
-
 void put_file(const std::filesystem::path& file, std::string_view content) {
     std::filesystem::create_directories(file.parent_path());
     std::filesystem::remove(file);

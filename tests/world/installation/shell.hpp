@@ -35,8 +35,6 @@ public:
     // Status 0 if there is no response.
     Task<net::HttpResponse> request(std::string method, std::string url, std::string body = {});
     Task<void> wait(Duration time);
-    // Checks once a second. Returns false if `limit` has passed.
-    Task<bool> wait_for(std::function<bool()> condition, Duration limit);
 
 private:
     World& world_;

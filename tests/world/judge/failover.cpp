@@ -128,11 +128,13 @@ public:
 
     // A check needs two good samples to recover. Only a scenario's sole fault is sure to be the cause.
     [[nodiscard]] std::string hasty_check() const {
-        if (scenario_.faults.size() != 1 || !scenario_.actions.empty() || scenario_.faults[0].kind != FaultKind::kProtectorDown) return {};
+        if (scenario_.faults.size() != 1 || !scenario_.actions.empty() || scenario_.faults[0].kind != FaultKind::kProtectorDown)
+            return {};
         for (const LoggedChange& change : facts_.recording.logged_changes) {
             const Time after = change.time - scenario_.faults[0].end();
             const bool recovers = change.kind == LoggedChange::Kind::kQuorumRecovers;
-            if (recovers && after >= Time{} && after < kSampleInterval) return "calm: a check changed after one sample: " + change.text;
+            if (recovers && after >= Time{} && after < kSampleInterval)
+                return "calm: a check changed after one sample: " + change.text;
         }
         return {};
     }

@@ -35,8 +35,8 @@ public:
         for (std::size_t index = 0; index < kProtectorsMax; ++index) {
             ask_peers(index, slot);
             const Program& process = processes_.at(index);
-            const Fault* slow =
-                timeline_.scenario.find(FaultKind::kProtectorClockBehind, index, start_of(slot) - kSlotTime, start_of(slot + 1));
+            const Fault* slow = timeline_.scenario.find(FaultKind::kProtectorClockBehind, index, start_of(slot) - kSlotTime,
+                                                        start_of(slot + 1));
             const bool refuses_as_future = slow != nullptr && std::chrono::milliseconds{slow->amount} > kSlotTime;
             members.at(index).works = responds(index, slot) && !process.starting && !process.rejoining && !refuses_as_future;
         }
@@ -64,7 +64,8 @@ private:
     }
     [[nodiscard]] HistoryBound bound_by_clock(std::size_t index, Time time) const {
         const Fault* fast = timeline_.scenario.find(FaultKind::kProtectorClockAhead, index, time, time + kSlotTime);
-        return HistoryBound::set_at(time + std::chrono::seconds{1} + std::chrono::milliseconds{fast == nullptr ? 0 : fast->amount});
+        return HistoryBound::set_at(time + std::chrono::seconds{1} +
+                                    std::chrono::milliseconds{fast == nullptr ? 0 : fast->amount});
     }
 
     void start(std::size_t index, const Act& act) {
