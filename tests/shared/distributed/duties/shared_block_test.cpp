@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "shared/duties/proposal/signed_block.hpp"
 #include "tests/shared/duties/test_blocks.hpp"
 
 namespace holdfast::distributed {
