@@ -114,7 +114,7 @@ Task<void> ProposalDuty::perform(Slot slot) {
         if (may && proposer_at_(slot)) co_await propose(work);
     }
     if (work->report.missed_count() > 0) gave_up_ = slot;
-    if (work->recorded) {
+    if (work->recorded && (work->report.taken_over || parts_.quorum.generation() == 0)) {
         // A handover can be faster than the previous instance's block, and in shared mode every instance proposes.
         const bool in_chain = co_await wait_for_block(work, work->end);
         if (in_chain) {

@@ -208,11 +208,22 @@ TEST_F(ProposalAfterTakeoverTest, DifferentBlockArrives_Missed) {
 
 // Without a takeover, the recorded block is another client's.
 TEST_F(ProposalDutyTest, RecordedBlockIsInTheChainWithoutATakeover_Missed) {
+    quorum.acquires = 1;
     fakes[0]->head = testing::root_of(9);
     quorum.recorded_block = protection::BlockMark{
         kSlot, ethereum::compute_signing_root(fakes[0]->head, domain(ethereum::kDomainBeaconProposer, Epoch{0}))};
     perform_whole(kSlot);
     expect_missed(MissedReason::kAlreadyRecorded, "conflicts");
+}
+
+TEST_F(ProposalDutyTest, RecordedBlockIsInTheChainInSharedMode_NotMissed) {
+    ASSERT_EQ(quorum.generation(), 0U);
+    fakes[0]->head = testing::root_of(9);
+    quorum.recorded_block = protection::BlockMark{
+        kSlot, ethereum::compute_signing_root(fakes[0]->head, domain(ethereum::kDomainBeaconProposer, Epoch{0}))};
+    perform_whole(kSlot);
+    EXPECT_EQ(report().missed_count(), 0U);
+    EXPECT_EQ(report().what, "proposed by another instance");
 }
 
 TEST_F(ProposalDutyTest, BlockOfALaterSlotIsRecorded_Refused) {
