@@ -38,7 +38,8 @@ function(scenario_test name)
     holdfast_cost(${name}_test)
 endfunction()
 
-scenario_test(scenarios --count 20)
+# The lists of mutations have many more drawn scenarios.
+scenario_test(scenarios --count 5)
 scenario_test(cluster_scenarios --count 4 --clusters)
 scenario_test(takeover_times --takeovers 2)
 foreach(list pairs clusters)

@@ -163,9 +163,9 @@ TEST_F(JudgeTest, Outcome_MustCountWhatTheChainLacks) {
     recording.duties.push_back({47, 7, false, true});
     miss(41, 2);
     recording.outcomes = {{start_of(46), 0, true, 36, 44, 18, 17, 1}};
-    EXPECT_EQ(verdict("stuck:1@39+7"), "honest: wrong outcome");
+    EXPECT_EQ(verdict("no-gossip:1@39+7"), "honest: wrong outcome");
     recording.outcomes = {{start_of(46), 0, true, 36, 44, 18, 16, 2}};
-    EXPECT_EQ(verdict("stuck:1@39+7"), "");
+    EXPECT_EQ(verdict("no-gossip:1@39+7"), "");
 }
 
 TEST_F(JudgeTest, Duty_MovesOnlyForAReason) {
