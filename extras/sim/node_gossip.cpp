@@ -65,7 +65,8 @@ Object Node::with_false_attestation(const Block& block, const Object& signed_blo
     json["message"]["body"]["attestations"].append(to_json(type, added));
     Result<Object> altered = from_json(signed_block.type, json);
     // A full block stays as it is.
-    return altered && !attesters.empty() ? std::move(altered.value()) : signed_block;
+    if (!altered || attesters.empty()) return signed_block;
+    return std::move(altered).value();
 }
 
 }  // namespace holdfast::sim

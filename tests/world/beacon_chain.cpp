@@ -54,7 +54,7 @@ struct BeaconChain::Impl {
     std::size_t pairs_seen{0};
     std::set<std::uint64_t> slashed;
 
-    Task<void> wait_until(Time time) { return sleep_for(process.clock(), time - world.now()); }
+    [[nodiscard]] Task<void> wait_until(Time time) const { return sleep_for(process.clock(), time - world.now()); }
 
     Task<void> follow_slots() {
         using std::chrono::milliseconds;

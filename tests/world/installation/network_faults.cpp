@@ -58,17 +58,17 @@ private:
         }
     }
 
-    [[nodiscard]] bool cuts(const Fault& fault, const Machine& one, const Machine& other) const {
+    [[nodiscard]] bool cuts(const Fault& fault, const Machine& target, const Machine& peer) const {
         using enum FaultKind;
-        if (fault.kind == kCutMembers) return is_protector_in(fault.targets, one) && is_protector(other);
-        if (!hits(fault, one)) return false;
+        if (fault.kind == kCutMembers) return is_protector_in(fault.targets, target) && is_protector(peer);
+        if (!hits(fault, target)) return false;
         switch (fault.kind) {
             case kPowerOff:
             case kIsolate: return true;
-            case kCutPair: return is_instance(other);
-            case kCutNodes: return &other == &world_.chain().node_machine(0);
-            case kCutPeers: return is_instance(other) && (fault.amount >> other.index & 1U) != 0;
-            case kCutProtectors: return is_protector_in(fault.amount, other);
+            case kCutPair: return is_instance(peer);
+            case kCutNodes: return &peer == &world_.chain().node_machine(0);
+            case kCutPeers: return is_instance(peer) && (fault.amount >> peer.index & 1U) != 0;
+            case kCutProtectors: return is_protector_in(fault.amount, peer);
             default: return false;
         }
     }
