@@ -97,9 +97,12 @@ private:
             });
             const bool included = own && duty.done && duty.included_slot == duty.slot + 1 && duty.included_slot < now;
             ++(included ? chain.included : chain.not_done);
-            // A stuck node computes other duties, and the true ones are fetched only for the slots that remain.
+            // A stuck node computes other duties, so only its whole epochs have as many as the chain's.
             const Fault* stuck = timeline_.node_fault({FaultKind::kStuck}, outcome.instance, duty.slot);
-            const bool unknown = stuck != nullptr && epoch_of(slot_at(stuck->end())) == epoch_of(duty.slot);
+            const std::uint64_t epoch = epoch_of(duty.slot);
+            const bool unknown =
+                stuck != nullptr && (epoch == epoch_of(slot_at(stuck->end())) || epoch == epoch_of(outcome.first_slot) ||
+                                     epoch == epoch_of(outcome.last_slot));
             if (duty.included_slot == 0 && timeline_.blocks_in(duty.slot + 1, now) >= 2 && !unknown) ++chain.missed;
         }
         return chain;
