@@ -49,7 +49,13 @@ std::string judge_payments(const Facts& facts) {
         const std::string which =
             "the block of slot " + std::to_string(block.slot) + ", by the " + instance_name(block.instance);
         const bool wants_builder = facts.scenario.uses_builder(block.key);
-        if (!valid_recipients(facts.recording, block.key, block.time).contains(block.fee_recipient)) {
+        std::set<std::uint64_t> valid = valid_recipients(facts.recording, block.key, block.time);
+        // From Gloas on, a proposal's preferences are published in the epoch before it, and cannot be changed.
+        if (facts.scenario.gloas != 0 && epoch_of(block.slot) >= facts.scenario.gloas) {
+            for (std::uint64_t slot = (epoch_of(block.slot) - 1) * kSlotsPerEpoch; slot < block.slot; ++slot)
+                valid.merge(valid_recipients(facts.recording, block.key, start_of(slot)));
+        }
+        if (!valid.contains(block.fee_recipient)) {
             return "paid: wrong fee recipient: " + std::to_string(block.fee_recipient) + " in " + which;
         }
         if (block.from_builder && !wants_builder) return "paid: unwanted builder: " + which;
