@@ -77,10 +77,13 @@ Task<void> delete_through_api(Installation& installation, std::size_t at, KeySet
     json.object([&] {
         json.list("pubkeys", keys_in(keys), [&](std::uint64_t key) { json.value(installation.world.chain().public_key(key)); });
     });
+    // The keys are halted too if the other instance does not confirm the deletion.
+    const OpenAct halt{installation.world, Act::Kind::kHalt, 0, keys_in(keys)};
     installation.plan.api_keys &= ~keys;
     std::erase_if(installation.plan.api_fees, [&](const auto& entry) { return keys[entry.first]; });
     installation.plan.api_changed();
     co_await insist_on_request(installation, "DELETE", installation.keymanager_url(at) + "/eth/v1/keystores", json.take());
+    halt.finish(false);
     installation.plan.api_confirmed(at, keys);
 }
 
