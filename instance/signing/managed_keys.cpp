@@ -92,9 +92,19 @@ keymanager::ManagerHooks ManagedKeys::manager_hooks() {
 
 keymanager::ApiSources ManagedKeys::api_sources() {
     keymanager::ApiSources sources;
-    sources.keystores = [this] { return backends_.local->keys(); };
-    sources.remote_keys = [this] { return remote_keys(); };
-    sources.has = [this](const PublicKey& key) { return has(key); };
+    // A key that is disabled while the instance runs stays loaded, but a restart would not load it.
+    const auto disabled = [this](const PublicKey& key) { return settings_.registry.is_disabled(key); };
+    sources.keystores = [this, disabled] {
+        std::vector<PublicKey> keys = backends_.local->keys();
+        std::erase_if(keys, disabled);
+        return keys;
+    };
+    sources.remote_keys = [this, disabled] {
+        std::vector<keymanager::ListedRemoteKey> keys = remote_keys();
+        std::erase_if(keys, [&disabled](const keymanager::ListedRemoteKey& one) { return disabled(one.key); });
+        return keys;
+    };
+    sources.has = [this, disabled](const PublicKey& key) { return has(key) && !disabled(key); };
     sources.settings = [this]() -> const duties::ProposerSettings& { return settings_.registry.proposers(); };
     sources.of_files = [this](const PublicKey& key) { return settings_.registry.file_settings(key); };
     sources.gas_limit_of_chain = [this]() -> std::optional<std::uint64_t> {
