@@ -50,7 +50,8 @@ Task<Snapshot> describe(Installation& installation) {
 // Nothing that the operator or a fault has begun is still taking effect.
 bool is_quiet(const Installation& installation, Time from) {
     const auto recent = [from](const Act& act) {
-        return (act.kind == Act::Kind::kSlashed || act.kind == Act::Kind::kStart) && act.end > from;
+        using enum Act::Kind;
+        return (act.kind == kSlashed || act.kind == kStart || act.kind == kShutdown) && act.end > from;
     };
     return installation.quiet_since(from) && installation.hosts.damaged.empty() && installation.plan.is_settled() &&
            std::ranges::none_of(installation.world.recording.acts, recent);
