@@ -1,5 +1,7 @@
 #include "tests/world/installation/key_procedures.hpp"
 
+#include <spdlog/fmt/fmt.h>
+
 #include "shared/base/json_writer.hpp"
 #include "tests/world/installation/configuration.hpp"
 #include "tests/world/installation/pair_procedures.hpp"

@@ -1,5 +1,7 @@
 #include "tests/world/installation/pair_procedures.hpp"
 
+#include <span>
+
 namespace holdfast::world {
 
 namespace {

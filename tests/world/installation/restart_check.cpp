@@ -1,3 +1,5 @@
+#include <spdlog/fmt/fmt.h>
+
 #include "healthcheck/document.hpp"
 #include "tests/world/installation/pair_procedures.hpp"
 #include "tests/world/installation/parts.hpp"
