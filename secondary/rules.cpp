@@ -393,8 +393,9 @@ void Rules::think_off_duty(SteadyTime now) {
     if (held_back()) {
         // A pause keeps duty where it is, so a restart must not end it (invariant S5).
         const bool still_ours = suspicious(now) && sight_ && sight_->vacant && sight_->under_our_name;
-        if (still_ours) take_over("this instance was on duty before its restart");
-        return;
+        if (!still_ours) return;
+        sight_.reset();  // it no longer holds once this instance is fenced
+        return take_over("this instance was on duty before its restart");
     }
     if (!suspicious(now)) {
         if (in_doubt()) look_if_due(now);

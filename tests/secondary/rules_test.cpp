@@ -539,6 +539,24 @@ TEST_F(SecondaryRulesTest, PausedAndRestarted_ResumesOnlyItsOwnGeneration) {
     EXPECT_EQ(rules().state(), State::kTakingOver);
 }
 
+TEST_F(SecondaryRulesTest, PausedResumedAndFenced_LeavesDutyWithAFailingPrimary) {
+    arm();
+    ASSERT_TRUE(rules().on_command(Command::kPause, now));
+    polls(starting(), 3);
+    auto sight = nobody_heard();
+    sight.vacant = sight.under_our_name = true;
+    rules().on_sight(sight, now);
+    rules().on_duty_begun(now);
+    ASSERT_EQ(rules().state(), State::kOnDuty);
+    rules().on_fenced("generation 3", now);
+    rules().on_readiness(kReady, now);
+    healthcheck::Comparison comparison;
+    comparison.peer_loses = "its attestations are not in the chain";
+    rules().on_comparison(comparison);
+    polls(performing(), 3);
+    EXPECT_EQ(rules().state(), State::kArmed);
+}
+
 TEST_F(SecondaryRulesTest, PausedTakesWhatIsHandedOver) {
     arm();
     ASSERT_TRUE(rules().on_command(Command::kPause, now));
