@@ -151,6 +151,7 @@ std::unique_ptr<signing::RemoteSignerPool> make_remote_backend(const Executor& e
     }
     signing::RemoteSignerPoolOptions options;
     options.named = settings.signer_keys;
+    options.may_be_empty = settings.ready_without_keys && !settings.keymanager_listen.empty();
     options.excluded.insert(local_keys.begin(), local_keys.end());
     for (const PublicKey& key : settings.registry.excluded_keys()) options.excluded.insert(key);
     use_hooks(options, std::move(hooks));

@@ -199,8 +199,7 @@ Task<Result<SignerPointer>> SignerStack::connect_signers(std::vector<PublicKey> 
         make_remote_backend(deps_.executor, deps_.clock, deps_.workers, settings, local, deps_.signer_metrics, signer_hooks());
     const Duration start_limit = std::chrono::seconds{static_cast<std::int64_t>(settings.start_timeout)};
     notify_starting(start_limit + kStartMargin);
-    const bool awaits_imports = settings.ready_without_keys && !settings.keymanager_listen.empty();
-    const bool alone = local.empty() && !(managed_ && managed_->has_keys()) && !awaits_imports;
+    const bool alone = local.empty() && !(managed_ && managed_->has_keys());
     const Duration limit = alone && !settings.check ? start_limit : kOptionalSignerWait;
     const Result<void> known = co_await remote->begin(alone, deps_.clock.steady() + limit);
     HOLDFAST_CO_TRY(known);

@@ -203,7 +203,8 @@ Task<Result<void>> RemoteSigner::list_keys(SteadyTime deadline, bool out_of_turn
     } else {
         keys = read_listed_keys(response.value().body);
     }
-    if (keys && keys.value().empty()) keys = failure(ErrorCode::kUnavailable, "the key list is empty");
+    sent_empty_list_ = keys && keys.value().empty();
+    if (sent_empty_list_) keys = failure(ErrorCode::kUnavailable, "the key list is empty");
     if (!keys) {
         if (listing_.on_failure(keys.error().message, clock_.steady())) {
             log_warn("Remote signer {}: cannot fetch the key list: {}", name(), keys.error().message);

@@ -78,6 +78,7 @@ public:
     // Fetches the key list. An error changes nothing. `out_of_turn`: see ListedKeys::refresh().
     Task<Result<void>> list_keys(SteadyTime deadline, bool out_of_turn = false);
     [[nodiscard]] const ListedKeys& listed() const { return listed_; }
+    [[nodiscard]] bool sent_empty_list() const { return sent_empty_list_; }
     // Queries the health page.
     Task<void> check_health(SteadyTime deadline);
     [[nodiscard]] RemoteSignerState state() const;
@@ -97,6 +98,7 @@ private:
     std::vector<std::string> secrets_;
     RequestLimiter limiter_;
     ListedKeys listed_;
+    bool sent_empty_list_{false};
     bool reachable_{true};  // assumed until the first health check
     std::string trouble_;   // the fault that it reports, or why it is unreachable
     std::string version_;

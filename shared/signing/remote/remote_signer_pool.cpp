@@ -319,7 +319,8 @@ Task<Result<void>> RemoteSignerPool::begin(bool needs_keys, SteadyTime deadline)
         }
         co_await group.join();
         merge_lists();
-        if (!needs_keys || !keys_.empty()) co_return success();
+        const bool awaits_keys = options_.may_be_empty && std::ranges::any_of(signers_, &RemoteSigner::sent_empty_list);
+        if (!needs_keys || !keys_.empty() || awaits_keys) co_return success();
         if (clock_.steady() + kListRetryInterval >= deadline) break;
         co_await sleep_for(clock_, kListRetryInterval);
     }

@@ -33,6 +33,8 @@ struct RemoteSignerPoolOptions {
     std::set<PublicKey> named{};
     // Use only `named`, even if it is empty.
     bool only_named{false};
+    // Keys may be imported later, so begin() accepts an empty list.
+    bool may_be_empty{false};
     // Never use these keys: they are local or disabled.
     std::set<PublicKey> excluded{};
     // Returns nullopt until the chain is known.

@@ -93,6 +93,10 @@ struct RemoteSignerPoolTest : net::NetTest {
         return one;
     }
     void open() {
+        create();
+        EXPECT_TRUE(run(pool->begin(true, clock.steady() + net::kLong)).has_value());
+    }
+    void create() {
         RemoteSignerPool::Signers list;
         for (One& one : signers) {
             net::HttpClientOptions limits;
@@ -104,7 +108,6 @@ struct RemoteSignerPoolTest : net::NetTest {
         }
         options.chain = [this] { return std::optional{chain}; };
         pool = std::make_unique<RemoteSignerPool>(clock, workers, std::move(list), options);
-        EXPECT_TRUE(run(pool->begin(true, clock.steady() + net::kLong)).has_value());
     }
 
     [[nodiscard]] Domain domain(DomainType type) const {
@@ -140,6 +143,15 @@ struct RemoteSignerPoolTest : net::NetTest {
     }
     std::string why;  // error of the last reveal()
 };
+
+TEST_F(RemoteSignerPoolTest, MayBeEmpty_AcceptsAnEmptyListButNotASignerThatIsDown) {
+    options.may_be_empty = true;
+    One& one = add(0, 0);
+    open();
+    create();
+    run(one.server->stop(clock.steady()));
+    EXPECT_FALSE(run(pool->begin(true, clock.steady() + std::chrono::milliseconds{100})).has_value());
+}
 
 TEST_F(RemoteSignerPoolTest, SignsWithEveryKeyOfEverySigner) {
     add(0, 20);
