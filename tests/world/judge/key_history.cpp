@@ -176,6 +176,7 @@ private:
                 Key& key = keys_[index];
                 Check& check = key.checks.at(instance);
                 if (forged || records_lost || (live && check.full_wait)) check.restart_wait(slot);
+                key.state.doubts.at(instance) = forged || (key.state.doubts.at(instance) && check.full_wait);
                 if (slashing == nullptr || (index >= slashing->amount && scenario_.halt_all == 0)) continue;
                 key.reported_until = slot + kReportSlots;
                 key.slashed = key.slashed || (sole && index < slashing->amount);

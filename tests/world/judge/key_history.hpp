@@ -12,6 +12,7 @@ public:
         std::array<bool, kInstances> loaded{};   // for certain
         std::array<bool, kInstances> removed{};  // for certain
         std::array<bool, kInstances> cleared{};  // no doppelganger check or wait is pending
+        std::array<bool, kInstances> doubts{};   // its wait follows evidence of a second signer
         bool may_be_halted{false};               // by the operator
         bool halted{false};                      // for certain
         bool incident{false};                    // there is or was evidence of a second signer or a slashing

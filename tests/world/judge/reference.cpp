@@ -73,6 +73,8 @@ private:
         if (conflicts(duty)) return kRecord;
         if (!key.bound.allows(duty) || !facts_.protectors.would_approve(instance, duty)) return kBound;
         if (!key.cleared.at(instance)) return kWait;
+        // A takeover would sign beside the second signer that the instance on duty suspects.
+        if (standby && key.doubts.at(1 - instance) && timeline_.runs(1 - instance, duty.slot)) return kWait;
         return standby && loss_is_unproven(1 - instance, duty) ? kWindow : kNone;
     }
 
