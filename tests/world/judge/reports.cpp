@@ -103,7 +103,12 @@ private:
             const bool unknown =
                 stuck != nullptr && (epoch == epoch_of(slot_at(stuck->end())) || epoch == epoch_of(outcome.first_slot) ||
                                      epoch == epoch_of(outcome.last_slot));
-            if (duty.included_slot == 0 && timeline_.blocks_in(duty.slot + 1, now) >= 2 && !unknown) ++chain.missed;
+            // On another branch the duty had another slot, and it counts there.
+            const bool moved = std::ranges::any_of(recording_.approval_requests, [&](const Recording::Attestation& asked) {
+                return asked.key == duty.key && asked.target == epoch && asked.slot != duty.slot &&
+                       asked.instance != outcome.instance;
+            });
+            if (duty.included_slot == 0 && timeline_.blocks_in(duty.slot + 1, now) >= 2 && !unknown && !moved) ++chain.missed;
         }
         return chain;
     }
