@@ -13,9 +13,13 @@ Scheduler::EventId Scheduler::at(Time when, std::function<void()> action, std::s
     const std::size_t index = free_.back();
     free_.pop_back();
     const EventId id = ++serial_ << kIndexBits | index;
-    events_[index] = {id, std::move(action), std::move(owner)};
-    queue_.push({std::max(when, now_).count(), id});
+    events_[index] = {id, std::move(action), std::move(owner), std::max(when, now_)};
+    queue_.push({events_[index].when.count(), id});
     return id;
+}
+
+void Scheduler::repeat(EventId id) {
+    if (const Event* event = find(id)) queue_.push({event->when.count(), id});
 }
 
 Scheduler::Event* Scheduler::find(EventId id) {
@@ -39,7 +43,7 @@ bool Scheduler::run_until(Time end, const std::function<bool()>& done) {
         queue_.pop();
         const Event* event = find(id);
         if (event == nullptr) continue;
-        now_ = Time{when};
+        now_ = std::max(now_, Time{when});
         if (const std::shared_ptr<Owner> owner = event->owner) {
             owner->on_due(id);
         } else {

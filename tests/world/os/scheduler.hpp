@@ -33,8 +33,8 @@ public:
     void cancel(EventId id) { take(id); }
     // Removes the event. Empty if it has run or was cancelled.
     std::function<void()> take(EventId id);
-    // Makes an event that was not taken due again.
-    void repeat(EventId id) { queue_.push({now_.count(), id}); }
+    // Makes an event that was not taken due again. Overdue events run in their original order.
+    void repeat(EventId id);
 
     // Not from within an event.
     void run_until(Time end);
@@ -48,6 +48,7 @@ private:
         EventId id{0};  // 0: free
         std::function<void()> action;
         std::shared_ptr<Owner> owner;
+        Time when{};
     };
     struct Due {
         Time::rep when{0};
