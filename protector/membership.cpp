@@ -72,9 +72,22 @@ std::string Membership::twin() const {
 // can wait for the next decision. A position doesn't say whether its commit was one, and a note that is not on the disk yet may
 // be the one by which an old copy of that member would have been found out.
 Task<void> Membership::note_peer(std::string node, protection::Position position) {
-    if (position <= seen_of(node)) co_return;
+    if (position <= store_.facts().seen.of(node)) co_return;
     Command command = SeenCommand{std::move(node), position};
     co_await store_.apply(std::move(command));
+}
+
+void Membership::on_relayed(const protection::Positions& positions) {
+    const protection::SeenPositions stored = store_.facts().seen;
+    for (const auto& [name, position] : positions) {
+        // An instance must not be able to use up the incarnations, which would prevent a rejoin.
+        const bool plausible = position.incarnation <= stored.of(name).incarnation + 1;
+        if (plausible && name != node() && member(name) != nullptr) relayed_.note(name, position);
+    }
+}
+
+protection::Position Membership::seen_of(const std::string& node) const {
+    return std::max(store_.facts().seen.of(node), relayed_.of(node));
 }
 
 void Membership::vouched_by(const std::string& name, const Bound& its_bound) {

@@ -46,7 +46,9 @@ public:
     [[nodiscard]] std::string twin() const;
     // Another member says where it is.
     Task<void> note_peer(std::string node, protection::Position position);
-    [[nodiscard]] protection::Position seen_of(const std::string& node) const { return store_.facts().seen.of(node); }
+    // An instance has seen the other protectors there. Kept in memory until note_peer() stores it.
+    void on_relayed(const protection::Positions& positions);
+    [[nodiscard]] protection::Position seen_of(const std::string& node) const;
 
     // Changes of members. What they change is on disk when they return.
     // A validator client has asked in that cluster.
@@ -124,6 +126,7 @@ private:
     std::string twin_;
     SteadyTime twin_heard_;
     SteadyTime started_;
+    protection::SeenPositions relayed_;
     std::optional<SteadyTime> before_used_;  // by a validator client
     bool cluster_used_{false};
     std::optional<Epoch> confirmed_epoch_;

@@ -42,7 +42,8 @@ Task<void> Peers::follow(Peer& peer) {
     while (parts_.membership.member(peer.member.name) != nullptr) {
         const Result<PeerAnswer> answer = co_await exchange(peer);
         take(peer, answer);
-        if (answer) co_await parts_.membership.note_peer(peer.member.name, answer.value().position);
+        const protection::Position position = answer ? answer.value().position : parts_.membership.seen_of(peer.member.name);
+        co_await parts_.membership.note_peer(peer.member.name, position);
         if (peer.heard) {
             co_await sleep_for(parts_.clock, kPause);
         } else {

@@ -67,6 +67,8 @@ Service::Answer Service::beat(Question& question) {
     const SteadyTime now = parts_.clock.steady();
     const auto head = protection::parse_chain_head(question.request.parameter("head").value_or(""));
     if (head) parts_.membership.on_chain_head(head->slot);
+    if (const auto others = net::find_header(question.request.message.headers, protection::kSeenOthersHeader))
+        parts_.membership.on_relayed(protection::parse_positions(*others));
     heartbeats_.on_beat({name, request.head.generation, request.on_duty, request.well, head}, now, question.request.peer,
                         request.head.request_id);
     co_return json_response(render(protection::HeartbeatAnswer{answer_head(request.head.request_id), heartbeats_.heard(now)}));

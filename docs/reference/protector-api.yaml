@@ -150,6 +150,11 @@ paths:
       x-any-time: true
       parameters:
         - $ref: '#/components/parameters/Seen'
+        - name: holdfast-seen-others
+          in: header
+          description: The positions at which the caller has just seen the other protectors, as `p2:1.980,p3:2.1041`.
+          schema:
+            type: string
       requestBody:
         required: true
         content:

@@ -96,6 +96,7 @@ private:
     struct Told {
         SteadyTime when;
         std::vector<Heard> heard;
+        Position position;
     };
     std::map<std::string, Told> told_;  // by each member, in answer to its last heartbeat
     Notifier beat_wanted_;

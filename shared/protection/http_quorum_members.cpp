@@ -112,11 +112,19 @@ Task<void> HttpQuorumClient::beat_for_ever(MemberPtr member, std::function<Beat(
         const Beat now = beat();
         const RequestHead head = make_head();
         const auto body = std::make_shared<const std::string>(render(HeartbeatRequest{head, now.on_duty, now.well}));
-        auto answer = co_await member->beat(body, head.request_id, now.head, begun + kBeatTimeout);
+        // Protectors that cannot reach each other can then still detect a restored database. An older position may be that of
+        // a database that has since been replaced on purpose.
+        Positions others;
+        for (const auto& [name, told] : told_) {
+            if (name != member->status().name && begun - told.when <= heard_lately()) others.emplace(name, told.position);
+        }
+        auto answer = co_await member->beat(body, head.request_id, now.head, std::move(others), begun + kBeatTimeout);
         // The member's status has the generation in force.
         const auto is_twin = [this](const Heard& heard) { return heard.twins && heard.beat.instance == options_.instance; };
         if (answer && std::ranges::any_of(answer.value().heard, is_twin)) twin_heard_ = clock_.steady();
-        if (answer) told_.insert_or_assign(member->status().name, Told{clock_.steady(), std::move(answer.value().heard)});
+        if (answer)
+            told_.insert_or_assign(member->status().name,
+                                   Told{clock_.steady(), std::move(answer.value().heard), answer.value().head.position});
         if (answer && member->came_back()) {
             requests_.spawn("status of protector", ask_status(member, clock_.steady() + kBeatTimeout));
         }

@@ -35,6 +35,8 @@ inline constexpr std::string_view kJsonType = "application/json";
 inline constexpr std::string_view kOctetType = "application/octet-stream";
 // Of a request: the position that the sender has seen this protector at, "INCARNATION.SEQUENCE". Optional.
 inline constexpr std::string_view kSeenHeader = "holdfast-seen";
+// Of a heartbeat: the positions at which the instance has just seen the other protectors. Optional.
+inline constexpr std::string_view kSeenOthersHeader = "holdfast-seen-others";
 // Of a request whose body doesn't say it (GET, interchange): the cluster id in hex.
 inline constexpr std::string_view kClusterHeader = "holdfast-cluster";
 // Query parameter of a request for approval: how many milliseconds ago the client loaded the newest of the request's keys.

@@ -28,6 +28,25 @@ Result<Position> parse_position(std::string_view text) {
     return failure(ErrorCode::kMalformed, "expected a position like 2.1041");
 }
 
+std::string to_string(const Positions& positions) {
+    std::string text;
+    for (const auto& [name, position] : positions) text += (text.empty() ? "" : ",") + name + ":" + to_string(position);
+    return text;
+}
+
+Positions parse_positions(std::string_view text) {
+    Positions positions;
+    while (!text.empty()) {
+        const std::string_view entry = text.substr(0, text.find(','));
+        text.remove_prefix(std::min(entry.size() + 1, text.size()));
+        const std::size_t colon = entry.find(':');
+        if (colon == std::string_view::npos) continue;
+        if (const auto position = parse_position(entry.substr(colon + 1)))
+            positions.emplace(entry.substr(0, colon), position.value());
+    }
+    return positions;
+}
+
 Standing::Standing(std::size_t members, std::size_t quorum)
     : needed_{std::min(blocking_set_size(members, quorum), quorum - 1)},
       state_{needed_ == 0 ? State::kVoting : State::kStarting} {}

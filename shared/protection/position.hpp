@@ -23,6 +23,11 @@ struct Position {
 [[nodiscard]] std::string to_string(Position position);
 [[nodiscard]] Result<Position> parse_position(std::string_view text);
 
+// Of several protectors, by name: "p1:2.1041,p2:1.980". Parsing skips malformed entries.
+using Positions = std::map<std::string, Position>;
+[[nodiscard]] std::string to_string(const Positions& positions);
+[[nodiscard]] Positions parse_positions(std::string_view text);
+
 // May this protector vote?
 class Standing {
 public:

@@ -50,6 +50,7 @@ net::HttpRequest QuorumMember::make_request(const Question& question) const {
     request.headers.push_back({std::string{kClusterHeader}, to_hex(cluster_)});
     request.headers.push_back({"accept", std::string{question.form}});
     if (seen_ != Position{}) request.headers.push_back({std::string{kSeenHeader}, to_string(seen_)});
+    if (!question.others.empty()) request.headers.push_back({std::string{kSeenOthersHeader}, to_string(question.others)});
     if (!question.body) return request;
     request.headers.push_back({"content-type", std::string{question.form}});
     request.body = *question.body;
@@ -218,10 +219,10 @@ Task<Result<KeysAnswer>> QuorumMember::halt(std::string target, std::shared_ptr<
 }
 
 Task<Result<HeartbeatAnswer>> QuorumMember::beat(std::shared_ptr<const std::string> body, std::uint64_t request_id,
-                                                 std::optional<ChainHead> head, SteadyTime deadline) {
+                                                 std::optional<ChainHead> head, Positions others, SteadyTime deadline) {
     // In the query, because older protectors refuse unknown members in the body.
     std::string path = head ? "/v1/heartbeats?head=" + to_string(*head) : "/v1/heartbeats";
-    Question question{"POST", std::move(path), std::move(body), kJsonType, false, true};
+    Question question{"POST", std::move(path), std::move(body), kJsonType, false, true, std::move(others)};
     const auto text = co_await send(std::move(question), deadline);
     // An outage explains the timeouts, and is reported as such.
     if (!text) timeouts_ = 0;

@@ -52,7 +52,7 @@ public:
     Task<Result<std::vector<Dispute>>> disputes(std::shared_ptr<const std::string> body, SteadyTime deadline);
     // Once, without repetition: the next heartbeat comes soon.
     Task<Result<HeartbeatAnswer>> beat(std::shared_ptr<const std::string> body, std::uint64_t request_id,
-                                       std::optional<ChainHead> head, SteadyTime deadline);
+                                       std::optional<ChainHead> head, Positions others, SteadyTime deadline);
     Task<Result<HeartbeatAnswer>> heard(SteadyTime deadline);
     // Once. kRefused if it protects another chain or belongs to another cluster.
     Task<Result<StatusAnswer>> ask_status(SteadyTime deadline);
@@ -77,6 +77,7 @@ private:
         std::string_view form{kJsonType};         // of body and answer
         bool again{true};
         bool patient{false};  // as HttpRequest has it
+        Positions others{};
     };
 
     net::HttpClient& http_;

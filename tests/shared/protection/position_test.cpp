@@ -64,6 +64,12 @@ TEST(Standing, AClientsMemoryCountsToo) {
     EXPECT_EQ(standing.state(), Standing::State::kStale);
 }
 
+TEST(Positions, MalformedEntriesAreSkipped) {
+    const Positions positions{{"p1", {2, 1041}}, {"site-2.p", {1, 7}}};
+    EXPECT_EQ(to_string(positions), "p1:2.1041,site-2.p:1.7");
+    EXPECT_EQ(parse_positions(",p0,p1:2.1041,p3:x,site-2.p:1.7,"), positions);
+}
+
 TEST(SeenPositions, OnlyGrow) {
     SeenPositions seen;
     EXPECT_TRUE(seen.note("p1", {1, 5}));
