@@ -78,7 +78,7 @@ const Candidate* choose(const Candidates& candidates, const Messages& messages, 
 
 Result<AdoptionPlan> plan_adoption(const std::vector<std::vector<RecordGroup>>& answers, std::size_t quorum,
                                    std::size_t members) {
-    if (answers.size() < quorum && in_force(Rule::kAdoptionReadsQuorum)) {
+    if (answers.size() < quorum) {
         return failure(ErrorCode::kUnavailable, "only " + std::to_string(answers.size()) + " of " + std::to_string(members) +
                                                     " protectors returned their records; " + std::to_string(quorum) +
                                                     " are needed");

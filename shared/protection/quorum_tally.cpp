@@ -60,7 +60,7 @@ QuorumTally::QuorumTally(std::vector<std::string> member_names, std::size_t quor
 
 QuorumTally::Step QuorumTally::on_answer(std::size_t member, std::vector<Verdict> verdicts, Tenure tenure) {
     Member& from = members_.at(member);
-    if (from.done && in_force(Rule::kMemberCountsOnce)) return {};
+    if (from.done) return {};
     if (verdicts.size() != keys_.size()) return on_failure(member, "the response is for other keys");
     for (std::size_t i = 0; i < keys_.size(); ++i) {
         if (verdicts[i].yes()) ++keys_[i].yes;

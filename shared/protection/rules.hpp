@@ -29,10 +29,8 @@ enum class Rule : std::uint8_t {
     // quorum count
     kQuorumOverHalf,
     kQuorumCounted,
-    kMemberCountsOnce,
     kLateResponseIgnored,  // more than a slot after the request
     // adoption
-    kAdoptionReadsQuorum,
     kAdoptionTakesRecorded,
     // rejoin and staleness
     kRejoinReadsEnough,

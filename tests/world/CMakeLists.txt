@@ -6,7 +6,7 @@ add_subdirectory(bls)
 add_subdirectory(host)
 
 # Scenario definitions. This module contains no product code.
-holdfast_module(world_scenario SOURCES generator.cpp operations.cpp scenario.cpp shrink.cpp)
+holdfast_module(world_scenario SOURCES combinations.cpp generator.cpp operations.cpp scenario.cpp shrink.cpp)
 
 # The chain, and what all parts of a run share.
 holdfast_module(world_core

@@ -1,4 +1,4 @@
-"""The world draws every command and procedure, and catches the loss of every rule, or a list says that it does not."""
+"""The world catches the loss of every rule, and draws every command and procedure unless a list says why not."""
 import re
 import tomllib
 import unittest
@@ -33,8 +33,8 @@ class Coverage(unittest.TestCase):
         known = set(re.findall(r'"([a-z-]+)"', (HERE / "scenario.cpp").read_text()))
         self.assertEqual(set(), {draw for draws in self.lists["drawn"].values() for draw in draws.split()} - known)
 
-    def test_every_rule_has_a_mutation_or_a_reason(self) -> None:
+    def test_every_rule_has_a_mutation(self) -> None:
         for name, header in RULES.items():
             rules = set(re.findall(r"^    (k\w+),", (ROOT / header).read_text(), re.MULTILINE))
-            listed = re.findall(r"^(?:# )?(k[A-Z]\w+)(?: \| |: )", (HERE / f"mutations/{name}.txt").read_text(), re.MULTILINE)
+            listed = re.findall(r"^(k[A-Z]\w+) \| ", (HERE / f"mutations/{name}.txt").read_text(), re.MULTILINE)
             self.assertCountEqual(rules, listed, name)

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 
+#include "tests/world/combinations.hpp"
 #include "tests/world/draws.hpp"
 #include "tests/world/operations.hpp"
 
@@ -18,6 +19,7 @@ public:
 
     Scenario draw() {
         draw_topology();
+        if (mix(scenario_.seed, 2) % 100 < 15) return with_combination(scenario_);
         onset_ = start_of(kFirstSlot + 1) + slots(0, 8);
         if (chance(2)) {
             if (chance(60)) draw_brief_fault();

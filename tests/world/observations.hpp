@@ -20,7 +20,7 @@ inline constexpr std::size_t kForeignSigner = 99;
 struct Act {
     enum class Kind : std::uint8_t {
         // `targets`: instances. All are down until their first kStart.
-        kStart,       // a new process
+        kStart,       // a new process; `value`: 1 if the previous one exited by itself
         kDown,        // killed, powered off, frozen, or left without a usable configuration
         kShutdown,    // asked to stop (SIGTERM); `end`: it has exited
         kThaw,        // the frozen process continues
@@ -113,6 +113,23 @@ struct Approval {
     std::uint64_t generation{0};
 };
 
+// An instance received a protector's approval of attestations.
+struct ReceivedApproval {
+    Time delay{};  // since it sent the request
+    std::size_t instance{0};
+    std::string protector;
+    std::uint64_t target{0};
+    std::vector<std::uint64_t> keys{};
+};
+
+// A protector sent all its records to another one.
+struct RecordsRead {
+    Time time{};
+    std::size_t reader{0};
+    std::size_t peer{0};
+    Time clock_difference{};
+};
+
 // A protector granted a generation.
 struct Grant {
     Time time{};
@@ -129,9 +146,9 @@ struct Preparation {
     std::uint64_t fee_recipient{0};
 };
 
-// A line of an instance's log that reports a handover, or that the check `protectors` has recovered.
+// A line of an instance's log that reports a handover, or that the check `protectors` has changed.
 struct LoggedChange {
-    enum class Kind : std::uint8_t { kHandover, kQuorumRecovers };
+    enum class Kind : std::uint8_t { kHandover, kQuorumFails, kQuorumRecovers };
     Time time{};
     std::size_t instance{0};
     Kind kind{};
@@ -147,8 +164,10 @@ struct Observations {
     std::vector<ReportedOutcome> outcomes;
     std::vector<RestartCheck> restart_checks;
     std::vector<Approval> approvals;
+    std::vector<ReceivedApproval> received_approvals;
+    std::vector<RecordsRead> records_reads;
     std::vector<Grant> grants;
-    std::vector<std::string> forbidden_approvals;  // by a quorum, at the request of the fault `conflicts`
+    std::vector<std::string> forbidden_approvals;  // at the request of the fault `conflicts`
 };
 
 }  // namespace holdfast::world

@@ -255,7 +255,8 @@ private:
         if (kind == 2 || kind == 3) at_ = strike(FaultKind::kRestoreData, targets, between(4, 16), 1, 4);
         if (kind >= 4 && kind < 8) {
             const FaultKind damage = chance(50) ? FaultKind::kEmptyFile : FaultKind::kMissingFile;
-            strike(damage, targets, chance(40) ? between(0, 1) : between(0, kDamagedFiles - 1), 6, 16);
+            strike(damage, targets, chance(40) ? between(0, 1) : between(0, static_cast<std::uint64_t>(DamagedFile::kDuties)),
+                   6, 16);
         }
         if (kind >= 4) strike(FaultKind::kKill, targets, 0, 0, 3);
         wait(1, 4);

@@ -136,8 +136,8 @@ enum class DamagedFile : std::uint8_t {
     kKeyRegistryCopy,
     kHalts,
     kDuties,
+    kSomeKeystores,  // those of the first two keys; only missing, and restored when the fault ends
 };
-inline constexpr std::size_t kDamagedFiles = static_cast<std::size_t>(DamagedFile::kDuties) + 1;
 
 struct Fault {
     FaultKind kind{};
@@ -181,6 +181,9 @@ enum class ActionKind : std::uint8_t {
     kRestartProtectors,
     kAddProtector,
     kSetQuorum,  // to the other valid size
+    // Edits the cluster file by hand, and restarts some protectors with it, but no instance. `amount`: the quorum. `keys`: the
+    // bit mask of its members, plus 256 times that of the protectors that get it.
+    kEditCluster,
     kRenewCertificates,
     kRestartAll,
     // `target` is a protector.

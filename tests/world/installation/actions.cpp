@@ -104,6 +104,7 @@ Task<void> perform(Installation& installation, const Action& action) {
         case kAddProtector:
         case kSetQuorum:
         case kRemoveProtector: return change_members(installation, action);
+        case kEditCluster: return edit_cluster(installation, action.keys % 256, action.amount, action.keys / 256);
         case kRenewCertificates: return renew_certificates(installation);
         case kRestartAll: return check_restart(installation, action.amount == 1);
         case kReplaceProtector: break;

@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "tests/world/installation/configuration.hpp"
+#include "tests/world/installation/conflict_probe.hpp"
 #include "tests/world/installation/forbidden_requests.hpp"
 #include "tests/world/installation/parts.hpp"
 
@@ -58,6 +59,8 @@ private:
     std::map<std::size_t, std::unique_ptr<net::HttpClient>> clients_;  // with the certificate of each instance
     std::optional<net::HttpRequest> latest_;                           // request for attestations
     std::size_t latest_instance_{0};
+    ConflictProbe probe_{installation_,
+                         [this](net::HttpRequest request) { return send_as(latest_instance_, std::move(request)); }};
 
     void on_request(std::size_t instance, net::HttpRequest request) {
         if (request.shared_body) request.body = *std::exchange(request.shared_body, nullptr);
@@ -116,11 +119,13 @@ private:
         }
     }
 
-    // A double vote in every slot, and one other kind.
+    // For the validators' keys, a double vote in every slot, and one other kind.
     Task<void> request_conflicts(Fault fault) {
         for (std::uint64_t slot = slot_at(fault.start) + 1; start_of(slot) < fault.end(); ++slot) {
             co_await installation_.shell.wait(start_of(slot) + kSlotTime * 5 / 6 - world_.now());
             if (!latest_) continue;
+            const protection::RequestHead head = protection::wire::decode_attestation_request(latest_->body).value().head;
+            co_await probe_.run_slot(head);
             co_await request_forbidden(*latest_, 0, false);
             co_await request_forbidden(*latest_, slot, fault.amount == 1);
         }

@@ -16,6 +16,11 @@ public:
                 plan_loss(fault, of_protectors);
             }
             if (fault.kind != FaultKind::kEmptyFile && fault.kind != FaultKind::kMissingFile) continue;
+            if (static_cast<DamagedFile>(fault.amount) == DamagedFile::kSomeKeystores) {
+                world.scheduler().at(fault.start, [this, &fault] { set_keystores(fault, false); });
+                world.scheduler().at(fault.end(), [this, &fault] { set_keystores(fault, true); });
+                continue;
+            }
             world.scheduler().at(fault.start, [this, &fault] { damage_file(fault); });
             world.scheduler().at(fault.end(), [this] { write_settings(installation_); });
         }
@@ -99,6 +104,17 @@ private:
             default:
                 return installation_.plan.settings_damaged(instance, world_.now()) ? settings_file(installation_, instance)
                                                                                    : "";
+        }
+    }
+
+    void set_keystores(const Fault& fault, bool present) {
+        const KeySet keys = first_keys(2) & installation_.plan.folder;
+        for (const std::size_t instance : targets_of(fault, false)) {
+            const std::filesystem::path folder = installation_.directory(instance) / "etc/keystores";
+            for (const std::uint64_t key : keys_in(keys))
+                std::filesystem::remove(folder / (to_hex(world_.chain().public_key(key)) + ".json"));
+            if (present) write_keystores(world_, keys, folder);
+            installation_.plan.missing.at(instance) = present ? KeySet{} : keys;
         }
     }
 

@@ -34,14 +34,14 @@ Root other_root() {
     return root;
 }
 
-// The protectors must know what the installation signed, and what was signed before an import.
+// The protectors must know what the installation signed, and what was signed before an import or the lift of a named key.
 template <class Message>
 std::vector<Message> known_messages(const World& world, const std::vector<Message>& all, std::uint64_t key) {
     std::vector<Message> known;
     std::ranges::copy_if(all, std::back_inserter(known), [&](const Message& made) {
         const auto imports = [&](const Act& act) {
-            return act.kind == Act::Kind::kImport && act.confirmed && act.begin > made.time &&
-                   std::ranges::count(act.keys, key) != 0;
+            const bool enters = act.kind == Act::Kind::kImport || (act.kind == Act::Kind::kLift && act.value == 0);
+            return enters && act.confirmed && act.begin > made.time && std::ranges::count(act.keys, key) != 0;
         };
         if (made.key != key || made.time > world.now() - 2 * kSlotTime) return false;
         return made.instance != kForeignSigner || std::ranges::any_of(world.recording.acts, imports);

@@ -85,8 +85,9 @@ void Hosts::apply_faults() {
 void Hosts::record_instance(std::size_t instance, Service::Event event) {
     using enum Service::Event;
     const std::uint64_t target = bit_of(instance);
-    if (event == kStarted) {
-        record_act(world_, on_instance_start(instance) ? Act::Kind::kStart : Act::Kind::kDown, target);
+    if (event == kStarted || event == kRestarted) {
+        record_act(world_, on_instance_start(instance) ? Act::Kind::kStart : Act::Kind::kDown, target, {},
+                   event == kRestarted ? 1 : 0);
     }
     if (event == kStopRequested) shutdowns_.insert_or_assign(instance, OpenAct{world_, Act::Kind::kShutdown, target});
     if (event == kStopped) shutdowns_.at(instance).finish();
@@ -99,8 +100,10 @@ void Hosts::record_log(std::size_t instance, std::string_view line) {
     using enum LoggedChange::Kind;
     const auto has = [line](std::string_view text) { return line.find(text) != std::string_view::npos; };
     const bool handover = has("on_duty -> draining") || has("on_duty -> yielding");
-    if (!handover && !has("check protectors recovered")) return;
-    const LoggedChange change{world_.now(), instance, handover ? kHandover : kQuorumRecovers, std::string{line}};
+    const bool fails = has("armed -> standby: protectors");
+    if (!handover && !fails && !has("check protectors recovered")) return;
+    LoggedChange change{world_.now(), instance, fails ? kQuorumFails : kQuorumRecovers, std::string{line}};
+    if (handover) change.kind = kHandover;
     world_.scheduler().at(world_.now(), [this, change] { world_.recording.logged_changes.push_back(change); });
 }
 
@@ -109,7 +112,7 @@ void Hosts::record_protector(std::size_t protector, Service::Event event) {
     if (event == Service::Event::kStopRequested || event == Service::Event::kKilled) {
         record_act(world_, kProtectorDown, bit_of(protector));
     }
-    if (event != Service::Event::kStarted || damaged.contains(protector)) return;
+    if ((event != Service::Event::kStarted && event != Service::Event::kRestarted) || damaged.contains(protector)) return;
     const Act::Kind without_database = rejoining.contains(protector) ? kProtectorRejoin : kProtectorNew;
     record_act(world_, has_database(world_, protector) ? kProtectorStart : without_database, bit_of(protector));
 }

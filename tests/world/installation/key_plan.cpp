@@ -87,7 +87,7 @@ bool KeyPlan::on_start(std::size_t instance) {
     const bool readable =
         !settings_damaged(instance, world_.now()) && (!from_url || world_.active(FaultKind::kIsolate, instance) == nullptr);
     state.started = world_.now();
-    state.folder = {folder, folder};
+    state.folder = {folder & ~missing.at(instance), folder};
     state.has_default_fee = true;
     if (readable) {
         state.disabled = {disabled.at(instance), disabled.at(instance)};

@@ -28,6 +28,8 @@ public:
     std::uint64_t default_fee{1};
     void files_changed();
 
+    std::array<KeySet, kInstances> missing;  // from its key folder, by accident
+
     KeySet api_keys;
     std::map<std::uint64_t, std::uint64_t> api_fees;
     // Before the first request.

@@ -2,6 +2,8 @@
 
 #include <csignal>
 
+#include "shared/base/file.hpp"
+#include "shared/protection/cluster.hpp"
 #include "tests/world/installation/configuration.hpp"
 #include "tests/world/installation/key_procedures.hpp"
 #include "tests/world/installation/pair_procedures.hpp"
@@ -228,6 +230,30 @@ Task<void> replace_protector(Installation& installation, std::size_t protector) 
     copy_to_clients(installation);
     co_await restart_instances(installation);
     act.finish();
+}
+
+Task<void> edit_cluster(Installation& installation, std::uint64_t members, std::size_t quorum, std::uint64_t receivers) {
+    auto cluster = std::get<protection::Cluster>(protection::load_cluster(installation.home() / "cluster.toml"));
+    cluster.quorum = quorum;
+    cluster.members.clear();
+    for (const auto& [protector, name] : installation.members) {
+        if ((members & bit_of(protector)) != 0) cluster.members.push_back({name, protector_url(installation, protector)});
+    }
+    // Never finished: the instances' cluster may have no quorum from now on.
+    const OpenAct act{installation.world, Act::Kind::kMembers, 0, {}, installation.quorum};
+    for (const auto& member : installation.members) {
+        if ((receivers & bit_of(member.first)) == 0) continue;
+        Service& service = installation.hosts.protectors[member.first];
+        const std::filesystem::path file = directory_of(installation.world, service.machine()) / "etc/cluster.toml";
+        const std::string previous = read_file(file, 1U << 20U).value();
+        co_await stop_and_wait(installation, service);
+        put_file(file, protection::render_cluster(cluster));
+        service.start(Arguments(1, "--change-cluster"));
+        co_await installation.shell.wait(std::chrono::seconds{2});
+        if (service.alive()) continue;
+        put_file(file, previous);
+        service.start();
+    }
 }
 
 Task<void> renew_certificates(Installation& installation) {

@@ -16,6 +16,8 @@ Task<void> restart_protectors(Installation& installation);
 // For kAddProtector, kRemoveProtector and kSetQuorum. Does nothing if the command refuses the change.
 Task<void> change_members(Installation& installation, Action action);
 Task<void> replace_protector(Installation& installation, std::size_t protector);
+// Not by the manual. A protector that refuses the file gets its previous one again. `members` and `receivers` are bit masks.
+Task<void> edit_cluster(Installation& installation, std::uint64_t members, std::size_t quorum, std::uint64_t receivers);
 Task<void> renew_certificates(Installation& installation);
 
 }  // namespace holdfast::world

@@ -17,6 +17,7 @@ Service::Service(World& world, Machine& machine, std::function<Arguments()> comm
 
 void Service::start(Arguments once) {
     if (!once.empty()) once_ = std::move(once);
+    exited_by_itself_ = false;
     enabled_ = true;
     refused_ = false;
     update();
@@ -34,7 +35,7 @@ void Service::kill() {
 
 void Service::set_condition(Condition condition) {
     if (std::exchange(condition_, condition) == condition) return;
-    refused_ = false;
+    refused_ = exited_by_itself_ = false;
     update();
 }
 
@@ -58,7 +59,7 @@ void Service::launch() {
     const MainFunction main_function = shipped_main(options.arguments.front());
     process_ = &world_.system.start(machine_, std::move(options), main_function);
     may_start_ = stopping_ = frozen_ = false;
-    on_event(Event::kStarted);
+    on_event(std::exchange(exited_by_itself_, false) ? Event::kRestarted : Event::kStarted);
 }
 
 void Service::request_stop() {
@@ -87,7 +88,8 @@ void Service::on_exit(int code) {
     const bool requested = std::exchange(stopping_, false);
     if (requested) on_event(Event::kStopped);
     refused_ = code == kConfigurationError;
-    const Duration delay = requested || code == -SIGKILL ? Duration{} : restart_delay_;
+    exited_by_itself_ = !requested && code != -SIGKILL;
+    const Duration delay = exited_by_itself_ ? restart_delay_ : Duration{};
     world_.scheduler().at(world_.now() + delay, [this] {
         may_start_ = true;
         update();

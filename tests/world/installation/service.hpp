@@ -16,14 +16,14 @@ class Service {
 public:
     // What a fault does to the process, whatever the operator wants.
     enum class Condition : std::uint8_t { kNormal, kFrozen, kStopped, kKilled };
-    enum class Event : std::uint8_t { kStarted, kStopRequested, kStopped, kKilled, kFrozen, kThawed };
+    enum class Event : std::uint8_t { kStarted, kRestarted, kStopRequested, kStopped, kKilled, kFrozen, kThawed };
 
     // `command` is called at every start, and begins with the name of a shipped program. The service is not started yet.
     Service(World& world, Machine& machine, std::function<Arguments()> command, Duration restart_delay);
     Service(const Service&) = delete;
     Service& operator=(const Service&) = delete;
 
-    // Not called when the program exits by itself: that is the product's doing.
+    // Not called when the program exits by itself: that is the product's doing. kRestarted replaces the next kStarted.
     std::function<void(Event)> on_event{[](Event) {}};
 
     std::function<void(std::string_view)> on_log{[](std::string_view) {}};
@@ -54,6 +54,7 @@ private:
     bool enabled_{false};
     bool may_start_{true};  // false until the last process has released its files, and during the restart delay
     bool refused_{false};   // it exited with code 2, which prevents an automatic restart
+    bool exited_by_itself_{false};
     bool stopping_{false};
     bool frozen_{false};
 

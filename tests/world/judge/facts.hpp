@@ -19,6 +19,7 @@ struct Facts {
     KeyHistory keys{timeline, protectors};
 };
 
+[[nodiscard]] std::string judge_quorum(const Facts& facts);
 [[nodiscard]] std::string judge_safety(const Facts& facts);
 // Adds the number of duties, and of those that each rule of the reference client excused, to `counts`.
 [[nodiscard]] std::string judge_availability(const Facts& facts, std::map<std::string, std::uint64_t>& counts);

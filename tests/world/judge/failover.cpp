@@ -11,6 +11,7 @@ using std::chrono::milliseconds;
 using Change = Recording::DutyChange;
 
 constexpr std::size_t kMovesPerFault = 2;
+constexpr std::uint64_t kImpairedSlots = 10;
 // The defaults of --failback-after and --start-grace.
 constexpr Time kFailbackAfter = std::chrono::minutes{5};
 constexpr Time kStartGrace = std::chrono::seconds{10};
@@ -128,15 +129,47 @@ public:
         return {};
     }
 
-    // A check needs two good samples to recover. Only a scenario's sole fault is sure to be the cause.
+    // A check needs several samples to fail, and two to recover. Only a scenario's sole fault is sure to be the cause.
     [[nodiscard]] std::string hasty_check() const {
-        if (scenario_.faults.size() != 1 || !scenario_.actions.empty() || scenario_.faults[0].kind != FaultKind::kProtectorDown)
-            return {};
+        if (only_fault(FaultKind::kProtectorDown) == nullptr) return {};
         for (const LoggedChange& change : facts_.recording.logged_changes) {
             const Time after = change.time - scenario_.faults[0].end();
             const bool recovers = change.kind == LoggedChange::Kind::kQuorumRecovers;
-            if (recovers && after >= Time{} && after < kSampleInterval)
+            const bool brief = scenario_.faults[0].length < kSampleInterval && scenario_.protector_ms.at(change.instance) <= 2;
+            if ((recovers && after >= Time{} && after < kSampleInterval) ||
+                (brief && change.kind == LoggedChange::Kind::kQuorumFails))
                 return "calm: a check changed after one sample: " + change.text;
+        }
+        return {};
+    }
+
+    // An instance whose node sends no events attests late. It is replaced after ten slots, and no sooner.
+    [[nodiscard]] std::string impaired() const {
+        const Fault* fault = only_fault(FaultKind::kNoEvents);
+        if (fault == nullptr || !hits_all_nodes(*fault, 0) || hits_any_node(*fault, 1)) return {};
+        if (!moves_.empty() && moves_[0].time < fault->start + start_of(kImpairedSlots))
+            return "calm: a brief impairment moved duty: " + when(moves_[0]);
+        const Time deadline = fault->start + start_of(kImpairedSlots + kSlotsPerEpoch);
+        if (deadline > std::min(fault->end(), start_of(scenario_.end_slot())) || timeline_.claims_duty(1, deadline)) return {};
+        return "calm: an impaired primary stays on duty: " + time_text(deadline);
+    }
+
+    // The successor publishes what the protectors have approved for its predecessor, even if it sees another head.
+    [[nodiscard]] std::string approval_lost() const {
+        const Fault* kill = scenario_.find(FaultKind::kKillAtApproval, 0, Time{}, Time::max());
+        const auto interferes = [&](const Fault& fault) {
+            return &fault != kill && (fault.kind != FaultKind::kLag || hits_any_node(fault, 0));
+        };
+        if (kill == nullptr || kill->hits(1) || !scenario_.actions.empty() || std::ranges::any_of(scenario_.faults, interferes))
+            return {};
+        if (moves_.empty()) return {};
+        for (const Recording::Attestation& asked : facts_.recording.approval_requests) {
+            const auto same = [&](const Recording::Attestation& made) {
+                return made.key == asked.key && made.data == asked.data;
+            };
+            const bool before_kill = asked.instance == 0 && asked.slot == slot_at(moves_[0].time);
+            if (before_kill && std::ranges::none_of(facts_.recording.attestations, same))
+                return "calm: an approved attestation was not adopted: " + describe(scenario_, asked);
         }
         return {};
     }
@@ -195,6 +228,18 @@ private:
         return "the " + instance_name(change.instance) + " at " + time_text(change.time);
     }
 
+    // The scenario's only event, if it is a fault of this kind.
+    [[nodiscard]] const Fault* only_fault(FaultKind kind) const {
+        const bool alone = scenario_.faults.size() == 1 && scenario_.actions.empty();
+        return alone && scenario_.faults[0].kind == kind ? scenario_.faults.data() : nullptr;
+    }
+    [[nodiscard]] bool hits_all_nodes(const Fault& fault, std::size_t instance) const {
+        return std::ranges::all_of(scenario_.nodes_of(instance), [&](std::size_t node) { return fault.hits(node); });
+    }
+    [[nodiscard]] bool hits_any_node(const Fault& fault, std::size_t instance) const {
+        return std::ranges::any_of(scenario_.nodes_of(instance), [&](std::size_t node) { return fault.hits(node); });
+    }
+
     [[nodiscard]] bool has_act(std::initializer_list<Act::Kind> kinds, std::size_t instance, Time from, Time to) const {
         return std::ranges::any_of(facts_.recording.acts, [&](const Act& act) {
             return std::ranges::count(kinds, act.kind) != 0 && act.hits(instance) && act.begin <= to && from <= act.end;
@@ -207,8 +252,7 @@ private:
         const bool fault = std::ranges::any_of(scenario_.faults, [&](const Fault& one) {
             if (!one.overlaps(from, to) || one.kind == FaultKind::kCutPair || one.kind == FaultKind::kConflicts) return false;
             if (one.kind < FaultKind::kNodeDown) return one.hits(instance) || one.kind == FaultKind::kClone;
-            const auto hit = [&](std::size_t node) { return one.hits(node); };
-            return one.kind >= FaultKind::kSplit || std::ranges::any_of(scenario_.nodes_of(instance), hit);
+            return one.kind >= FaultKind::kSplit || hits_any_node(one, instance);
         });
         return fault || has_act({kStart, kDown, kShutdown}, instance, from, to) ||
                timeline_.any_act({kProtectorStart, kProtectorRejoin, kProtectorNew, kProtectorDown, kMembers}, from, to);
@@ -300,9 +344,10 @@ private:
 std::string judge_failover(const Facts& facts) {
     if (facts.scenario.instances() == 1 || facts.scenario.shared != 0) return {};
     const FailoverJudge checks{facts};
-    for (const auto check : {&FailoverJudge::too_many, &FailoverJudge::needless, &FailoverJudge::no_failback,
-                             &FailoverJudge::hasty_start, &FailoverJudge::both_on_duty, &FailoverJudge::futile_handover,
-                             &FailoverJudge::hasty_check, &FailoverJudge::slow, &FailoverJudge::bad_handover}) {
+    for (const auto check :
+         {&FailoverJudge::too_many, &FailoverJudge::needless, &FailoverJudge::no_failback, &FailoverJudge::hasty_start,
+          &FailoverJudge::both_on_duty, &FailoverJudge::futile_handover, &FailoverJudge::hasty_check, &FailoverJudge::impaired,
+          &FailoverJudge::approval_lost, &FailoverJudge::slow, &FailoverJudge::bad_handover}) {
         if (std::string violation = (checks.*check)(); !violation.empty()) return violation;
     }
     return {};

@@ -13,8 +13,8 @@ Judgement judge(const Scenario& scenario, const Recording& recording) {
     const Facts facts{scenario, recording};
     Judgement judgement;
     for (const std::string& violation :
-         {judge_safety(facts), judge_payments(facts), judge_availability(facts, judgement.counts), judge_failover(facts),
-          judge_reports(facts)}) {
+         {judge_quorum(facts), judge_safety(facts), judge_payments(facts), judge_availability(facts, judgement.counts),
+          judge_failover(facts), judge_reports(facts)}) {
         if (judgement.violation.empty()) judgement.violation = violation;
     }
     return judgement;

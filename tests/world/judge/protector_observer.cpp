@@ -12,28 +12,6 @@ namespace holdfast::world {
 
 namespace {
 
-// Heartbeats are read as they leave, because a cut link would hide them from the protectors.
-class HeartbeatTap final : public net::HttpClient {
-public:
-    HeartbeatTap(std::unique_ptr<net::HttpClient> client, std::function<void(bool)> on_heartbeat)
-        : client_{std::move(client)}, on_heartbeat_{std::move(on_heartbeat)} {}
-
-    Task<Result<net::HttpResponse>> send(net::HttpRequest request, SteadyTime deadline) override {
-        if (request.method == "POST" && request.url.find("/v1/heartbeats") != std::string::npos) {
-            on_heartbeat_(request.content().find(R"("on_duty":true)") != std::string::npos);
-        }
-        return client_->send(std::move(request), deadline);
-    }
-    Task<Result<void>> stream(net::HttpRequest request, Duration silence_max,
-                              std::function<bool(std::string_view)> on_data) override {
-        return client_->stream(std::move(request), silence_max, std::move(on_data));
-    }
-
-private:
-    std::unique_ptr<net::HttpClient> client_;
-    std::function<void(bool)> on_heartbeat_;
-};
-
 class ProtectorObserver {
 public:
     explicit ProtectorObserver(World& world) : world_{world} {
@@ -41,17 +19,20 @@ public:
             protectors_[protector_machine(world, protector).index] = protector;
         }
         world.network().tap_clients([this](Process& process, std::unique_ptr<net::HttpClient> client) {
-            const std::size_t instance = process.machine().index;
-            if (instance >= world_.scenario.instances()) return client;
-            if (process.name() == process.machine().name && std::exchange(processes_.at(instance), &process) != &process)
+            const std::size_t instance = world_.instance_on(process.machine());
+            if (instance == kForeignSigner) return client;
+            const bool is_clone = instance != process.machine().index;
+            if (!is_clone && process.name() == process.machine().name &&
+                std::exchange(processes_.at(instance), &process) != &process)
                 on_duty_.at(instance) = false;
-            client = std::make_unique<HeartbeatTap>(std::move(client), [this, instance](bool on) { note_duty(instance, on); });
+            client = std::make_unique<Tap>(*this, instance, is_clone, std::move(client));
             return client;
         });
         world.network().tap_servers([this](Process& process, net::HttpHandler handler) -> net::HttpHandler {
             const auto found = protectors_.find(process.machine().index);
             if (found == protectors_.end()) return handler;
             return [this, protector = found->second, handler = std::move(handler)](net::ServerRequest request) {
+                if (request.path == "/v1/records") return observe_records(protector, std::move(request), &handler);
                 const bool matters =
                     request.path == "/v1/attestations" || request.path == "/v1/blocks" || request.path == "/v1/generations";
                 return matters ? observe(protector, std::move(request), &handler) : handler(std::move(request));
@@ -63,6 +44,32 @@ public:
     }
 
 private:
+    // Heartbeats are read as they leave, because a cut link would hide them from the protectors.
+    class Tap final : public net::HttpClient {
+    public:
+        Tap(ProtectorObserver& observer, std::size_t instance, bool is_clone, std::unique_ptr<net::HttpClient> client)
+            : observer_{observer}, instance_{instance}, is_clone_{is_clone}, client_{std::move(client)} {}
+
+        Task<Result<net::HttpResponse>> send(net::HttpRequest request, SteadyTime deadline) override {
+            if (!is_clone_ && request.method == "POST" && request.url.find("/v1/heartbeats") != std::string::npos) {
+                observer_.note_duty(instance_, request.content().find(R"("on_duty":true)") != std::string::npos);
+            }
+            if (request.url.find("/v1/attestations?") == std::string::npos) return client_->send(std::move(request), deadline);
+            std::string body{request.content()};
+            return observer_.observe_approval(instance_, std::move(body), client_->send(std::move(request), deadline));
+        }
+        Task<Result<void>> stream(net::HttpRequest request, Duration silence_max,
+                                  std::function<bool(std::string_view)> on_data) override {
+            return client_->stream(std::move(request), silence_max, std::move(on_data));
+        }
+
+    private:
+        ProtectorObserver& observer_;
+        std::size_t instance_;
+        bool is_clone_;
+        std::unique_ptr<net::HttpClient> client_;
+    };
+
     World& world_;
     std::map<std::size_t, std::size_t> protectors_;  // by machine index
     std::array<const Process*, kInstances> processes_{};
@@ -107,7 +114,43 @@ private:
         world_.recording.approvals.push_back({exchange.asked, exchange.instance, exchange.protector, head.generation});
     }
 
-    // It records in events of the world, so that the recording does not count as the protector's memory.
+    void record_approval(ReceivedApproval approval, const std::string& request, const std::string& response) {
+        const protection::AttestationRequest asked = protection::wire::decode_attestation_request(request).value();
+        const protection::VerdictAnswer answer = protection::wire::decode_answer(response).value();
+        approval.protector = answer.head.node;
+        approval.target = asked.data->target.epoch.value;
+        for (std::size_t i = 0; i < answer.verdicts.size(); ++i) {
+            const std::optional<std::uint64_t> key = world_.chain().key_of(asked.keys.at(i));
+            if (key && answer.verdicts[i].yes()) approval.keys.push_back(*key);
+        }
+        world_.recording.received_approvals.push_back(std::move(approval));
+    }
+
+    // These record in events of the world, so that the recording does not count as the program's memory.
+    Task<Result<net::HttpResponse>> observe_approval(std::size_t instance, std::string request,
+                                                     Task<Result<net::HttpResponse>> sending) {
+        const Time sent = world_.now();
+        Result<net::HttpResponse> response = co_await std::move(sending);
+        if (!response || !response.value().ok()) co_return response;
+        const ReceivedApproval approval{world_.now() - sent, instance, {}};
+        world_.scheduler().at(world_.now(), [this, approval, request, body = response.value().body] {
+            record_approval(approval, request, body);
+        });
+        co_return response;
+    }
+
+    Task<net::Reply> observe_records(std::size_t peer, net::ServerRequest request, const net::HttpHandler* handler) {
+        const Machine* machine = world_.network().machine_of_peer(request.peer);
+        net::Reply reply = co_await (*handler)(std::move(request));
+        const auto* response = std::get_if<net::HttpResponse>(&reply);
+        if (machine == nullptr || !protectors_.contains(machine->index) || response == nullptr || !response->ok())
+            co_return reply;
+        const RecordsRead read{world_.now(), protectors_.at(machine->index), peer,
+                               machine->clock_error - protector_machine(world_, peer).clock_error};
+        world_.scheduler().at(world_.now(), [this, read] { world_.recording.records_reads.push_back(read); });
+        co_return reply;
+    }
+
     Task<net::Reply> observe(std::size_t protector, net::ServerRequest request, const net::HttpHandler* handler) {
         const Machine* machine = world_.network().machine_of_peer(request.peer);
         const std::size_t instance = machine == nullptr ? kForeignSigner : world_.instance_on(*machine);

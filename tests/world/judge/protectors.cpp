@@ -7,8 +7,6 @@ namespace holdfast::world {
 
 namespace {
 
-constexpr std::uint64_t kRejoinWaitSlots = 2;
-constexpr std::uint64_t kRejoinBlockFloorSlots = 34;
 // A protector stores that it is alive every 30 s, so a gap can seem that much longer.
 constexpr Time kGapWithoutBound = start_of(kSlotsPerEpoch) - std::chrono::seconds{30};
 

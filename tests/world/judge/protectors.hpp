@@ -6,6 +6,9 @@
 
 namespace holdfast::world {
 
+inline constexpr std::uint64_t kRejoinWaitSlots = 2;
+inline constexpr std::uint64_t kRejoinBlockFloorSlots = 34;
+
 // Missing history up to this slot's epoch (invariant S1).
 struct HistoryBound {
     std::uint64_t slot{0};  // 0: none

@@ -1,6 +1,4 @@
 // The property `safe`.
-#include <map>
-
 #include "tests/world/judge/facts.hpp"
 
 namespace holdfast::world {
@@ -149,23 +147,57 @@ std::string second_installation(const Facts& facts) {
     return {};
 }
 
-std::string fencing(const Facts& facts) {
-    if (facts.scenario.shared != 0) return {};
-    const auto forgot = [&](Time from, Time to) { return facts.timeline.any_act({Act::Kind::kRecordsLost}, from, to); };
-    std::map<std::size_t, Grant> highest;  // by protector
-    auto grant = facts.recording.grants.begin();
-    for (const Approval& approval : facts.recording.approvals) {
-        for (; grant != facts.recording.grants.end() && grant->time < approval.asked; ++grant) {
-            const Grant before = std::exchange(highest[grant->protector], *grant);
-            const bool repeated = before.generation == grant->generation && before.instance == grant->instance;
-            if (grant->generation > before.generation || repeated || forgot(before.time, grant->time)) continue;
-            return "safe: generation granted twice: " + std::to_string(grant->generation) + " at " + time_text(grant->time);
+// Two silent epochs must follow that of the import, and a node's head must have reached the last quarter of the second. A key
+// that a sole node reports as live is not silent.
+std::string hasty_import(const Facts& facts) {
+    const Timeline& timeline = facts.timeline;
+    for (const Act& import : facts.recording.acts) {
+        if (import.kind != Act::Kind::kImport || is_initial(import)) continue;
+        const std::uint64_t begun = slot_at(import.begin);
+        for (const Attestation& made : facts.recording.attestations) {
+            if (made.instance == kForeignSigner || made.time < import.begin || !names(import, made.key)) continue;
+            const KeyHistory::State& before = facts.keys.at(made.key, begun - 1);
+            if (!before.removed[0] || !before.removed[1]) continue;
+            const auto silent_until = [&](std::uint64_t slot, std::size_t instance) {
+                const auto reached = [&](const View::Node& node) {
+                    return timeline.slot_of(node.head) + kSlotsPerEpoch / 4 >= (epoch_of(begun) + 3) * kSlotsPerEpoch;
+                };
+                const std::vector<std::size_t> nodes = facts.scenario.nodes_of(instance);
+                const auto live = [&](std::uint64_t at) {
+                    return timeline.throughout({FaultKind::kFalseLiveness}, nodes[0], at);
+                };
+                return (timeline.nodes(instance, slot).empty() ||
+                        std::ranges::any_of(timeline.nodes(instance, slot), reached)) &&
+                       !(nodes.size() == 1 && in_all_slots(begun + kSlotsPerEpoch, slot + 1, live));
+            };
+            const auto waits = [&](std::uint64_t slot) {
+                return !silent_until(slot, 0) && (facts.scenario.instances() == 1 || !silent_until(slot, 1));
+            };
+            if (in_all_slots(made.slot - 1, made.slot + 2, waits))
+                return "safe: an imported key did not wait: " + describe(facts.scenario, made);
         }
-        const Grant& fence = highest[approval.protector];
-        if (approval.generation >= fence.generation || fence.time >= approval.asked || forgot(fence.time, approval.asked))
-            continue;
-        return "safe: fenced request approved: generation " + std::to_string(approval.generation) + " at " +
-               time_text(approval.asked);
+    }
+    return {};
+}
+
+// A sole node is believed, and sends an event at once. The first key is always among those that it reports.
+std::string ignored_slashing(const Facts& facts) {
+    using enum FaultKind;
+    const Timeline& timeline = facts.timeline;
+    const Fault* report = facts.scenario.find(kFalseSlashing, Time{}, Time::max());
+    if (report == nullptr || facts.scenario.halt_all == 0 || report->length < 3 * kSlotTime) return {};
+    const std::uint64_t first = slot_at(report->start);
+    for (const Attestation& made : facts.recording.attestations) {
+        if (made.instance == kForeignSigner || made.slot < first + 3) continue;
+        const std::vector<std::size_t> nodes = facts.scenario.nodes_of(made.instance);
+        const auto sees = [&](std::uint64_t slot) {
+            const auto prompt = std::ranges::count_if(timeline.nodes(made.instance, slot), &View::Node::prompt);
+            return timeline.runs(made.instance, slot) && prompt == 1 && facts.keys.at(0, slot).permitted() &&
+                   timeline.node_fault({kNoEvents, kNodeErrors}, made.instance, slot) == nullptr;
+        };
+        if (nodes.size() != 1 || !report->hits(nodes[0]) || !in_all_slots(first - 1, first + 3, sees)) continue;
+        if (timeline.any_act({Act::Kind::kLift, Act::Kind::kRecordsLost}, Time{}, made.time)) continue;
+        return "safe: signed after a slashing: " + describe(facts.scenario, made);
     }
     return {};
 }
@@ -191,9 +223,8 @@ std::string restart(const Facts& facts) {
 }  // namespace
 
 std::string judge_safety(const Facts& facts) {
-    if (!facts.recording.forbidden_approvals.empty())
-        return "safe: forbidden request approved: " + facts.recording.forbidden_approvals.front();
-    for (const auto check : {slashable, stopped_key, disputed, second_signer, second_installation, fencing, restart}) {
+    for (const auto check :
+         {slashable, stopped_key, disputed, second_signer, second_installation, hasty_import, ignored_slashing, restart}) {
         if (std::string violation = check(facts); !violation.empty()) return violation;
     }
     return {};

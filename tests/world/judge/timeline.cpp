@@ -19,6 +19,8 @@ std::vector<bool> slots_running(const Recording& recording, std::size_t instance
     for (const Act& act : recording.acts) {
         if (!act.hits(instance) || slot_at(act.begin) + 2 > slots) continue;
         const auto from = running.begin() + static_cast<std::ptrdiff_t>(slot_at(act.begin));
+        // A program that keeps exiting earns no excuse.
+        if (act.kind == kStart && act.value == 1 && running.back()) continue;
         stopping = act.kind == kShutdown || (stopping && act.kind != kStart);
         if (act.kind != kStart && act.kind != kThaw && act.kind != kDown && act.kind != kShutdown) continue;
         std::fill(from, running.end(), false);
