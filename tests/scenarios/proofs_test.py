@@ -6,7 +6,7 @@ from scenarios.catalog import PROOFS
 from scenarios.prove_all import PAGE, ROOT, Outcome, rendered, updated
 
 SCRIPTS = sorted(path.name for path in (ROOT / "scripts" / "proofs").iterdir())
-WITHOUT_A_SECTION = {"all", "quorum"}
+WITHOUT_A_SECTION = {"all"}
 
 
 class Scripts(unittest.TestCase):

@@ -1,5 +1,5 @@
 // Whatever cluster files the protectors are started with, two clusters whose quorums might not overlap never both approve
-// without each other's records. Each rule is tested alone here; tests/simulation tests them together.
+// without each other's records. Each rule is tested alone here; tests/world tests them together.
 #include "shared/protection/membership_change.hpp"
 
 #include <gmock/gmock.h>
