@@ -7,6 +7,8 @@ namespace holdfast::world {
 
 namespace {
 
+// The floor of a rejoin allows for clocks that are this far ahead.
+constexpr std::uint64_t kClockMarginSlots = 2;
 // A protector stores that it is alive every 30 s, so a gap can seem that much longer.
 constexpr Time kGapWithoutBound = start_of(kSlotsPerEpoch) - std::chrono::seconds{30};
 
@@ -123,7 +125,7 @@ private:
         if (confirming < needed || (!process.unconfirmed && !process.rejoining)) return;
         if (process.rejoining) {
             if (slot <= slot_at(process.changed) + kRejoinWaitSlots) return;
-            member.attests_from = (epoch_of(slot) + 2) * kSlotsPerEpoch;
+            member.attests_from = (epoch_of(slot + kClockMarginSlots) + 2) * kSlotsPerEpoch;
             member.proposes_from = slot + kRejoinBlockFloorSlots + 1;
         }
         member.bound = inherited;
