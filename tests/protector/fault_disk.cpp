@@ -8,7 +8,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <fstream>
-#include <iterator>
+#include <sstream>
 #include <utility>
 
 namespace holdfast::protector {
@@ -25,7 +25,9 @@ bool is_there(const std::string& path) { return ::access(path.c_str(), F_OK) == 
 
 std::string read_all(const std::string& path) {
     std::ifstream file{path, std::ios::binary};
-    return {std::istreambuf_iterator<char>{file}, {}};
+    std::ostringstream bytes;
+    bytes << file.rdbuf();
+    return std::move(bytes).str();
 }
 
 void put_into(std::string& contents, const Change& change) {
