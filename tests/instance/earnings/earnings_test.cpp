@@ -21,10 +21,10 @@ struct RewardsScript {
 };
 
 // In epoch 11, validator 1 proposes in slot 89 and misses slot 93, and validator 2 has positions 0 and 9 of the sync committee.
-class RewardsNode final : public validator::SafetyNode {
+class RewardsNode final : public validator::testing::FakeNode {
 public:
     RewardsNode(std::string url, const validator::FakeChain& chain, Clock& clock, validator::Says& says, RewardsScript& script)
-        : SafetyNode{std::move(url), chain, clock, says}, time_{clock}, script_{script} {}
+        : FakeNode{std::move(url), chain, clock, says}, time_{clock}, script_{script} {}
 
     Task<Result<beacon::ProposerDuties>> proposer_duties(Epoch epoch, SteadyTime /*deadline*/) override {
         beacon::ProposerDuties all;

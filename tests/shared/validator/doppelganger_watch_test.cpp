@@ -51,7 +51,7 @@ protected:
     // at position i; every slot has a block.
     void without_liveness() {
         with_blocks();
-        for (Says& node : says) node.refuses_liveness = true;
+        for (Says& node : says) node.tracks_liveness = false;
     }
     void with_blocks() {
         for (Says& node : says) {
@@ -236,20 +236,20 @@ TEST_F(DoppelgangerWatchTest, RestartAfterSomeSlots_AStuckNodeClearsNothing) {
 }
 
 TEST_F(DoppelgangerWatchTest, StuckNodes_DoNotEndTheFullWait) {
-    for (Says& node : says) node.stuck_at = Slot{93};
+    for (Says& node : says) node.last_block = Slot{93};
     active.erase(key_of(3));
     begin();
     go_to_epoch(15);
     EXPECT_TRUE(allowed().empty());
     EXPECT_FALSE(watch->check().ok);
     EXPECT_THAT(watch->check().detail, HasSubstr("may be stuck"));
-    for (Says& node : says) node.stuck_at.reset();
+    for (Says& node : says) node.last_block.reset();
     go_to_epoch(16);
     EXPECT_EQ(allowed().size(), kKeys);
 }
 
 TEST_F(DoppelgangerWatchTest, StuckNodes_DoNotClearKeysThatTheyCallInactive) {
-    for (Says& node : says) node.stuck_at = Slot{80};
+    for (Says& node : says) node.last_block = Slot{80};
     active.clear();
     begin();
     go_to_epoch(15);

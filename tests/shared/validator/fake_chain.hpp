@@ -5,6 +5,7 @@
 #include <json/json.h>
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -111,7 +112,7 @@ struct FakeChain {
     }
 };
 
-class FakeNode final : public beacon::BeaconNode {
+class FakeNode : public beacon::BeaconNode {
 public:
     struct Sent {
         Slot slot;
@@ -121,6 +122,7 @@ public:
     // What a test looks at and changes; it outlives the node.
     struct Control {
         Duration block_delay{std::chrono::milliseconds{300}};
+        Duration latency{std::chrono::milliseconds{4}};
         bool down{false};
         bool hanging{false};  // data calls never end before their deadline
         Duration data_delay{};
@@ -153,6 +155,19 @@ public:
         std::size_t early_questions{0};  // for data, before the block and the deadline
         std::vector<beacon::CommitteeSubscription> subscriptions;
         std::map<Slot, ethereum::AttestationData> frozen;
+
+        // These replace what follows from the chain.
+        std::optional<Root> head;
+        std::map<std::uint64_t, std::string> statuses;  // by index
+        std::function<beacon::AttesterDuty(Epoch, ValidatorIndex)> duties;
+
+        bool tracks_liveness{false};
+        bool answers_in_part{false};                    // liveness omits the first validator
+        std::map<Epoch, std::set<std::uint64_t>> live;  // by index
+        std::vector<Epoch> liveness_asked;
+        std::map<std::string, beacon::ChainBlock> blocks;  // by root
+        bool hangs_on_blocks{false};
+        std::size_t block_calls{0};
     };
 
     FakeNode(std::string url, const FakeChain& chain, Clock& clock, Control& control)
@@ -166,6 +181,7 @@ public:
         return answer(beacon::SyncStatus{head(), false, false, false}, deadline);
     }
     Task<Result<Root>> block_root(std::string block_id, SteadyTime deadline) override {
+        if (control_.head) return answer(*control_.head, deadline);
         const Result<std::uint64_t> number = parse_decimal(block_id);
         const Slot slot = number ? Slot{number.value()} : head();
         if (slot > head() || chain_.head_at(slot) != slot) return refuse<Root>();
@@ -181,6 +197,7 @@ public:
             if (index >= chain_.validators || control_.knows_no_validators) continue;
             const auto status = chain_.statuses.find(index);
             result.push_back({ValidatorIndex{index}, key, status == chain_.statuses.end() ? "active_ongoing" : status->second});
+            if (control_.statuses.contains(index)) result.back().status = control_.statuses.at(index);
             const auto activation = chain_.activations.find(index);
             if (activation != chain_.activations.end()) result.back().activates = activation->second;
             const auto exit = chain_.exits.find(index);
@@ -194,7 +211,10 @@ public:
         ++control_.duty_calls;
         if (control_.duties_refused) return refuse<beacon::AttesterDuties>();
         beacon::AttesterDuties duties{epoch, chain_.dependent_root(epoch), {}};
-        if (control_.leaves_out_attesters) indices.clear();
+        for (const ValidatorIndex index : indices) {
+            if (control_.duties) duties.duties.push_back(control_.duties(epoch, index));
+        }
+        if (control_.leaves_out_attesters || control_.duties) indices.clear();
         for (const ValidatorIndex index : indices) {
             const auto exit = chain_.exits.find(index.value);
             if (exit != chain_.exits.end() && exit->second <= epoch) continue;
@@ -303,6 +323,25 @@ public:
         control_.preferences.push_back(*body);
         co_return success();
     }
+
+    Task<Result<std::vector<beacon::Liveness>>> liveness(Epoch epoch, std::vector<ValidatorIndex> indices,
+                                                         SteadyTime deadline) override {
+        control_.liveness_asked.push_back(epoch);
+        if (!control_.tracks_liveness) co_return failure(ErrorCode::kRefused, "liveness tracking is not enabled");
+        std::vector<beacon::Liveness> result;
+        for (const ValidatorIndex index : indices) result.push_back({index, control_.live[epoch].contains(index.value)});
+        if (control_.answers_in_part) result.erase(result.begin());
+        Task<Result<std::vector<beacon::Liveness>>> given = answer(std::move(result), deadline);
+        co_return co_await std::move(given);
+    }
+
+    Task<Result<beacon::ChainBlock>> block(std::string block_id, SteadyTime deadline) override {
+        ++control_.block_calls;
+        if (control_.hangs_on_blocks) return answer(beacon::ChainBlock{}, deadline, deadline - clock_.steady());
+        const auto found = control_.blocks.find(block_id);
+        return found == control_.blocks.end() ? refuse<beacon::ChainBlock>() : answer(found->second, deadline);
+    }
+
     Task<Result<void>> follow_events(std::function<void(beacon::NodeEvent)> on_event) override {
         Slot slot = slots_.slot_at(clock_.now());
         for (;;) {
@@ -344,7 +383,7 @@ private:
     }
     template <class T>
     Task<Result<T>> answer(T value, SteadyTime deadline, Duration delay = {}) {
-        co_await sleep_for(clock_, std::chrono::milliseconds{4} + delay);
+        co_await sleep_for(clock_, control_.latency + delay);
         if (control_.down) co_return refused();
         if (clock_.steady() >= deadline) co_return failure(ErrorCode::kTimeout, "no answer in time");
         co_return value;

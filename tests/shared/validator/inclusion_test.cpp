@@ -346,7 +346,7 @@ protected:
         event.block = root_of(number);
         for (std::size_t node = 0; node < says.size(); ++node) check->on_head(node, event);
     }
-    [[nodiscard]] std::size_t asked() const { return says[0].blocks_asked + says[1].blocks_asked + says[2].blocks_asked; }
+    [[nodiscard]] std::size_t asked() const { return says[0].block_calls + says[1].block_calls + says[2].block_calls; }
 };
 
 TEST_F(InclusionCheckTest, EpochIsSummedUp_EachBlockFetchedOnce) {
