@@ -50,6 +50,7 @@ public:
         const std::uint64_t data = recording.attestations.size();
         recording.attestations.push_back({start_of(slot) + 4s, 0, 0, slot, source, slot / kSlotsPerEpoch, data});
         recording.attestations.back().head = slot;
+        recording.received_approvals.push_back({1s, 0, "p1", slot / kSlotsPerEpoch, {0, 1}});
         return recording.attestations.back();
     }
 };
@@ -66,6 +67,14 @@ TEST_F(JudgeTest, SurroundVote_IsUnsafe) {
     attest(41, 4);
     attest(49, 3);
     EXPECT_EQ(verdict(""), "safe: slashable attestations");
+}
+
+TEST_F(JudgeTest, OneProtectorsApprovals_CountOnce) {
+    attest(33, 3);
+    recording.received_approvals.push_back(recording.received_approvals.back());
+    EXPECT_EQ(verdict("protectors=3"), "safe: signed without a timely quorum");
+    recording.received_approvals.back().protector = "p2";
+    EXPECT_EQ(verdict("protectors=3"), "");
 }
 
 TEST_F(JudgeTest, TwoBlocksInOneSlot_AreUnsafe) {
