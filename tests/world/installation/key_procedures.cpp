@@ -177,7 +177,7 @@ Task<void> import_into_folders(Installation& installation, std::size_t at, KeySe
     const std::string data = take_from_other_client(installation, keys, history);
     const std::string file = data.empty() ? "none" : installation.new_path().string();
     if (!data.empty()) put_file(file, data);
-    const OpenAct act{installation.world, Act::Kind::kImport, 0, keys_in(keys)};
+    const OpenAct act{installation.world, Act::Kind::kImport, 0, keys_in(keys), data.empty() ? 1U : 0U};
     co_await enrol_keys(installation, keys);
     if (installation.scenario.remote_signer == 0) {
         const std::filesystem::path from = installation.new_path();
