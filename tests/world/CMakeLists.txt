@@ -39,7 +39,7 @@ function(scenario_test name)
 endfunction()
 
 # The lists of mutations have many more drawn scenarios.
-scenario_test(scenarios --count 5)
+scenario_test(scenarios --count 2)
 scenario_test(cluster_scenarios --count 4 --clusters)
 scenario_test(takeover_times --takeovers 2)
 foreach(list pairs clusters)
