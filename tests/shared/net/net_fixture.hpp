@@ -23,7 +23,7 @@ using std::chrono::seconds;
 // Longer than anything that should happen: a test that reaches it has failed.
 inline constexpr Duration kLong = seconds{10};
 
-class NetTest : public testing::Test {
+class NetTest : public ::testing::Test {
 protected:
     NetTest() = default;
     ~NetTest() override;
