@@ -133,6 +133,9 @@ TEST_F(TlsTest, PlainTextOrSilence_ToATlsPort_IsClosed) {
     start_tls_server("ca", options);
     EXPECT_EQ(talk({}), "");
     EXPECT_TRUE(refused.empty());
+    // A handshake may take longer than that.
+    stop_server();
+    start_tls_server("ca");
     EXPECT_EQ(talk({"GET / HTTP/1.1\r\n\r\n"}).find("HTTP"), std::string::npos);
     ASSERT_EQ(refused.size(), 1U);
     EXPECT_NE(refused.front().find("did not use TLS"), std::string::npos) << refused.front();
