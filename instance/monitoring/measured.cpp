@@ -74,7 +74,7 @@ Task<Result<net::HttpResponse>> MeasuredHttpClient::send(net::HttpRequest reques
     const std::string method = request.method;
     const std::string path = path_of(request.url);
     const OfHost bytes = of_host(host);
-    bytes.sent.add(static_cast<double>(request.content().size()));
+    bytes.sent.add(static_cast<double>(request.content_size()));
     const SteadyTime start = clock_.steady();
     Result<net::HttpResponse> answer = co_await http_->send(std::move(request), deadline);
     if (answer) bytes.received.add(static_cast<double>(answer.value().body.size()));

@@ -20,15 +20,6 @@ std::size_t end_of_string(std::string_view text, std::size_t from, std::string_v
     return text.size();
 }
 
-// The position of the quote that closes the JSON string opened at `from`: the first one after an even number of backslashes.
-std::size_t end_of_json_string(std::string_view text, std::size_t from) {
-    for (std::size_t at = text.find('"', from + 1); at != std::string_view::npos; at = text.find('"', at + 1)) {
-        const std::size_t backslashes = at - 1 - text.find_last_not_of('\\', at - 1);
-        if (backslashes % 2 == 0) return at;
-    }
-    return text.size();
-}
-
 bool opens_string_or_comment(char c) { return c == '"' || c == '\'' || c == '#'; }
 
 // The position of the last character of the TOML string or comment that begins at `at`.
@@ -172,6 +163,15 @@ std::optional<std::size_t> find_excess_toml_value(std::string_view text) {
         }
     }
     return std::nullopt;
+}
+
+// The first quote after an even number of backslashes.
+std::size_t end_of_json_string(std::string_view text, std::size_t from) {
+    for (std::size_t at = text.find('"', from + 1); at != std::string_view::npos; at = text.find('"', at + 1)) {
+        const std::size_t backslashes = at - 1 - text.find_last_not_of('\\', at - 1);
+        if (backslashes % 2 == 0) return at;
+    }
+    return text.size();
 }
 
 std::size_t count_json_values(std::string_view text) {

@@ -26,6 +26,8 @@ struct TextPosition {
 // outside strings and comments, or the next visible character after a backslash in a multi-line string.
 [[nodiscard]] std::optional<TextPosition> find_misplaced_toml_character(std::string_view text);
 
+// The position of the quote that closes the JSON string opened at `from`, or the text's size.
+[[nodiscard]] std::size_t end_of_json_string(std::string_view text, std::size_t from);
 // An upper bound of the number of values. A tree takes about 100 bytes for each.
 [[nodiscard]] std::size_t count_json_values(std::string_view text);
 

@@ -9,8 +9,8 @@
 
 namespace holdfast::beacon {
 
-// The block must have the requested slot and fork. Amounts that the node omits are 0.
-[[nodiscard]] Result<ProducedBlock> decode_produced_block(const net::HttpResponse& response, const BlockRequest& request,
+// The block must have the requested slot and fork. Amounts that the node omits are 0. Its blobs keep the response alive.
+[[nodiscard]] Result<ProducedBlock> decode_produced_block(net::HttpResponse response, const BlockRequest& request,
                                                           const ethereum::TypeTable& types);
 // kMalformed for forks before Electra.
 [[nodiscard]] Result<ChainBlock> decode_chain_block(const net::HttpResponse& response, const ethereum::TypeTable& types);

@@ -33,6 +33,7 @@ struct ProducedBlock {
     Wei payload_value{0};             // 0 if the node omits it
     std::string builder_url;          // from Gloas on, if the block's bid came from a builder that the node queried
     ethereum::schema::Object object;  // block_contents, block or blinded_block of the fork's types, checked
+    BlobData blobs{};                 // if cut out of `object`
 
     // The contained block, blinded or not. Valid for the lifetime of `object`.
     [[nodiscard]] ethereum::schema::Part block() const;
@@ -43,23 +44,24 @@ inline ethereum::schema::Part ProducedBlock::block() const {
     return object.find({"block"});
 }
 
-// POST /eth/v2/beacon/blocks, /eth/v2/beacon/blinded_blocks
-struct SignedBlock {
+// What is published.
+struct SignedObject {
     ethereum::ForkName fork{};
-    bool blinded{false};
-    std::string builder_url{};        // from the produced block; the node forwards the block to that builder
-    ethereum::schema::Object object;  // signed_block_contents (up to Fulu, not blinded), signed_block or signed_blinded_block
+    ethereum::schema::Object object;
+    BlobData blobs{};  // if cut out of `object`
     RequestBodies bodies{};
+};
+// POST /eth/v2/beacon/blocks, /eth/v2/beacon/blinded_blocks: signed_block_contents (up to Fulu, not blinded), signed_block or
+// signed_blinded_block
+struct SignedBlock : SignedObject {
+    bool blinded{false};
+    std::string builder_url{};  // from the produced block; the node forwards the block to that builder
 };
 // The outcome for a block that the node does not reject. kSentOn (202): the block was broadcast but is not in the node's
 // database. This happens for builder blocks that the relay publishes and, with some clients, for blocks that are already known.
 enum class BlockReceipt { kTaken, kSentOn };
-// POST /eth/v1/beacon/execution_payload_envelopes
-struct SignedEnvelope {
-    ethereum::ForkName fork{};
-    ethereum::schema::Object object;  // signed_envelope_contents
-    RequestBodies bodies{};
-};
+// POST /eth/v1/beacon/execution_payload_envelopes: signed_envelope_contents
+struct SignedEnvelope : SignedObject {};
 
 // GET /eth/v2/beacon/blocks/{block_id}
 struct ChainBlock {

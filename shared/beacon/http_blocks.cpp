@@ -25,16 +25,18 @@ net::HttpRequest post_of_fork(const char* path, ForkName fork) {
     return request;
 }
 
-using Body = std::shared_ptr<const std::string>;
+using Body = std::shared_ptr<const RequestBody>;
 
-// `object` is encoded, and the encoding freed, on a worker thread.
+// The object is encoded, and the encoding freed, on a worker thread.
 Task<Result<net::HttpResponse>> post_object(const HttpLink& link, WorkerPool* workers, net::HttpRequest request,
-                                            const ethereum::schema::Object& object, const RequestBodies& bodies, bool json,
-                                            SteadyTime deadline) {
-    auto encode = [&object, &bodies, json] { return bodies.encode(object, json); };
-    Body body = co_await offload(workers, encode, kProposalUrgency);
+                                            const SignedObject& sent, bool json, SteadyTime deadline) {
+    auto encode = [&sent, json] { return sent.bodies.encode(sent.object, sent.blobs, json); };
+    Result<Body> encoded = co_await offload(workers, encode, kProposalUrgency);
+    if (!encoded) co_return link.failed(request.url, std::move(encoded).error());
+    Body body = std::move(encoded).value();
     request.headers.push_back({"content-type", json ? kJson : kSsz});
-    request.shared_body = body;
+    request.shared_body = {body, &body->head};
+    request.tail = body->tail;
     Result<net::HttpResponse> response = co_await link.send(std::move(request), deadline);
     discard(workers, std::move(body));
     co_return response;
@@ -71,8 +73,7 @@ Task<Result<ProducedBlock>> HttpBeaconNode::produce_block(BlockRequest request, 
     }
     if (!response) co_return response.error();
     auto decode = [&response, &request, types = types_] {
-        const net::HttpResponse freed_here = std::move(response).value();
-        return decode_produced_block(freed_here, request, *types);
+        return decode_produced_block(std::move(response).value(), request, *types);
     };
     Result<ProducedBlock> produced = co_await offload(options_.workers, std::move(decode), kProposalUrgency);
     co_return link_.decoded(path, std::move(produced));
@@ -91,16 +92,15 @@ Task<Result<ChainBlock>> HttpBeaconNode::block(std::string block_id, SteadyTime 
     co_return link_.decoded(path, std::move(found));
 }
 
-Task<Result<BlockReceipt>> HttpBeaconNode::publish_object(net::HttpRequest request, const ethereum::schema::Object& object,
-                                                          const RequestBodies& bodies, SteadyTime deadline) {
+Task<Result<BlockReceipt>> HttpBeaconNode::publish_object(net::HttpRequest request, const SignedObject& sent,
+                                                          SteadyTime deadline) {
     const std::string path = request.url;
     const bool ssz_first = !json_blocks_;
-    Result<net::HttpResponse> response =
-        co_await post_object(link_, options_.workers, request, object, bodies, json_blocks_, deadline);
+    Result<net::HttpResponse> response = co_await post_object(link_, options_.workers, request, sent, json_blocks_, deadline);
     if (!response) co_return std::move(response).error();
     if (ssz_first && (response.value().status == 415 || response.value().status == 406)) {
         json_blocks_ = true;
-        response = co_await post_object(link_, options_.workers, std::move(request), object, bodies, true, deadline);
+        response = co_await post_object(link_, options_.workers, std::move(request), sent, true, deadline);
         if (!response) co_return std::move(response).error();
     }
     if (!response.value().ok()) co_return link_.status_error(path, response.value());
@@ -111,7 +111,7 @@ Task<Result<BlockReceipt>> HttpBeaconNode::publish_block(std::shared_ptr<const S
     net::HttpRequest request =
         post_of_fork(block->blinded ? "/eth/v2/beacon/blinded_blocks" : "/eth/v2/beacon/blocks", block->fork);
     if (!block->builder_url.empty()) request.headers.push_back({"eth-builder-url", block->builder_url});
-    co_return co_await publish_object(std::move(request), block->object, block->bodies, deadline);
+    co_return co_await publish_object(std::move(request), *block, deadline);
 }
 
 Task<Result<void>> HttpBeaconNode::publish_envelope(std::shared_ptr<const SignedEnvelope> envelope, SteadyTime deadline) {
@@ -123,9 +123,9 @@ Task<Result<void>> HttpBeaconNode::publish_envelope(std::shared_ptr<const Signed
     net::HttpRequest of_prysm = request;
     of_prysm.headers.push_back({"eth-execution-payload-blinded", "false"});
     net::HttpRequest first = envelope_of_prysm_ ? of_prysm : std::move(request);
-    Result<BlockReceipt> receipt = co_await publish_object(std::move(first), envelope->object, envelope->bodies, deadline);
+    Result<BlockReceipt> receipt = co_await publish_object(std::move(first), *envelope, deadline);
     if (!receipt && receipt.error().code == ErrorCode::kRefused && !envelope_of_prysm_) {
-        Result<BlockReceipt> again = co_await publish_object(std::move(of_prysm), envelope->object, envelope->bodies, deadline);
+        Result<BlockReceipt> again = co_await publish_object(std::move(of_prysm), *envelope, deadline);
         if (again) {
             envelope_of_prysm_ = true;
             receipt = std::move(again);

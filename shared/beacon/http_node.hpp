@@ -107,8 +107,7 @@ private:
     Task<Result<net::HttpResponse>> ask_for_block(const BlockRequest& request, SteadyTime deadline);
     Task<Result<net::HttpResponse>> request_attestation_data(std::string path, Slot slot, SteadyTime deadline);
     // As SSZ, or as JSON to a node that doesn't take it; `request` has neither body nor type yet.
-    Task<Result<BlockReceipt>> publish_object(net::HttpRequest request, const ethereum::schema::Object& object,
-                                              const RequestBodies& bodies, SteadyTime deadline);
+    Task<Result<BlockReceipt>> publish_object(net::HttpRequest request, const SignedObject& sent, SteadyTime deadline);
     [[nodiscard]] Error no_types(std::string_view path) const;
     [[nodiscard]] Error nobody(std::string_view path) const;
     Task<Result<void>> follow_topics(const std::string& path, EventStream& stream);

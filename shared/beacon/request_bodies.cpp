@@ -1,17 +1,17 @@
 #include "shared/beacon/request_bodies.hpp"
 
-#include "shared/beacon/ssz_json.hpp"
+#include <utility>
 
 namespace holdfast::beacon {
 
-std::shared_ptr<const std::string> RequestBodies::encode(const ethereum::schema::Object& object, bool json) const {
+Result<std::shared_ptr<const RequestBody>> RequestBodies::encode(const ethereum::schema::Object& object, const BlobData& blobs,
+                                                                 bool json) const {
     Encoding& encoding = json ? json_ : ssz_;
     const std::lock_guard lock{encoding.mutex};
-    std::shared_ptr<const std::string> body = encoding.body.lock();
+    std::shared_ptr<const RequestBody> body = encoding.body.lock();
     if (body) return body;
-    body = std::make_shared<const std::string>(
-        json ? json_text(*object.type, object.bytes)
-             : std::string{reinterpret_cast<const char*>(object.bytes.data()), object.bytes.size()});
+    HOLDFAST_TRY(RequestBody encoded, encode_with_blobs(object, blobs, json));
+    body = std::make_shared<const RequestBody>(std::move(encoded));
     encoding.body = body;
     return body;
 }

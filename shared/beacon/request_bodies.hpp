@@ -5,7 +5,7 @@
 #include <mutex>
 #include <string>
 
-#include "shared/ethereum/schema.hpp"
+#include "shared/beacon/blob_data.hpp"
 
 namespace holdfast::beacon {
 
@@ -24,13 +24,14 @@ public:
     ~RequestBodies() = default;
 
     // Encodes `object` unless a request still holds that encoding. Blocks while another thread encodes it. Every call must pass
-    // the same object.
-    [[nodiscard]] std::shared_ptr<const std::string> encode(const ethereum::schema::Object& object, bool json) const;
+    // the same object and blobs.
+    [[nodiscard]] Result<std::shared_ptr<const RequestBody>> encode(const ethereum::schema::Object& object,
+                                                                    const BlobData& blobs, bool json) const;
 
 private:
     struct Encoding {
         std::mutex mutex;
-        std::weak_ptr<const std::string> body;  // the last request frees it, on a worker thread
+        std::weak_ptr<const RequestBody> body;  // the last request frees it, on a worker thread
     };
     mutable Encoding ssz_;
     mutable Encoding json_;

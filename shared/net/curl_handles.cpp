@@ -119,6 +119,8 @@ void CurlHandles::give_back(std::unique_ptr<CurlHandle> handle, SteadyTime now) 
     curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, nullptr);
     curl_easy_setopt(easy, CURLOPT_HEADERDATA, nullptr);
     curl_easy_setopt(easy, CURLOPT_WRITEDATA, nullptr);
+    curl_easy_setopt(easy, CURLOPT_READDATA, nullptr);
+    curl_easy_setopt(easy, CURLOPT_SEEKFUNCTION, nullptr);
     curl_easy_setopt(easy, CURLOPT_HTTPHEADER, nullptr);
     curl_easy_setopt(easy, CURLOPT_RESOLVE, nullptr);
     curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, nullptr);

@@ -1,10 +1,12 @@
 #include "shared/net/curl_transfer.hpp"
 
 #include <fcntl.h>
+#include <sys/mman.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <memory>
 #include <system_error>
 
 #include "shared/base/assert.hpp"
@@ -22,6 +24,10 @@ constexpr std::size_t kHeaderBytesMax = 1U << 20U;
 constexpr Duration kLinger = std::chrono::seconds{1};
 // CURLE_TOO_LARGE, since libcurl 8.6. Older versions report an oversized header line as CURLE_OUT_OF_MEMORY.
 constexpr int kCurlTooLarge = 100;
+// A body with a tail has megabytes, and curl sends one buffer per turn of the loop.
+constexpr long kTailBufferBytes = 256L << 10U;
+constexpr long kDefaultUploadBufferBytes = 64L << 10U;
+constexpr std::size_t kHugePageBytes = 2U << 20U;
 
 std::string_view trim(std::string_view text) {
     constexpr std::string_view kBlank = " \t\r\n";
@@ -41,6 +47,7 @@ CurlTransfer::~CurlTransfer() {
     // The connection was dead, and those that were idle for longer probably are too.
     if (job_.sends > 1) loop_->handles().close_idle(handle_->origin, started_);
     if (job_.admitted && job_.done && job_.result == CURLE_OK && !loop_->closed()) {
+        if (!request_.tail.parts.empty()) curl_easy_setopt(job_.easy, CURLOPT_UPLOAD_BUFFERSIZE, kDefaultUploadBufferBytes);
         handle_->socket = job_.socket;
         handle_->resends += job_.sends - 1;
         loop_->handles().give_back(std::move(handle_), loop_->clock().steady());
@@ -126,11 +133,18 @@ void CurlTransfer::set_method() {
         return;
     }
     const std::string& body = request_.content();
-    if (method == "GET" && body.empty()) return;
-    if (!body.empty() || method == "POST") {
+    const std::size_t size = request_.content_size();
+    if (method == "GET" && size == 0) return;
+    if (size > 0 || method == "POST") {
         curl_easy_setopt(easy, CURLOPT_POST, 1L);
-        curl_easy_setopt(easy, CURLOPT_POSTFIELDS, body.data());
-        curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(body.size()));
+        // Without POSTFIELDS, curl calls the read function.
+        curl_easy_setopt(easy, CURLOPT_POSTFIELDS, request_.tail.parts.empty() ? body.data() : nullptr);
+        curl_easy_setopt(easy, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(size));
+        curl_easy_setopt(easy, CURLOPT_READFUNCTION, &CurlTransfer::on_read);
+        curl_easy_setopt(easy, CURLOPT_READDATA, this);
+        curl_easy_setopt(easy, CURLOPT_SEEKFUNCTION, &CurlTransfer::on_seek);
+        curl_easy_setopt(easy, CURLOPT_SEEKDATA, this);
+        if (!request_.tail.parts.empty()) curl_easy_setopt(easy, CURLOPT_UPLOAD_BUFFERSIZE, kTailBufferBytes);
     }
     if (method != "POST") curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, method.c_str());
 }
@@ -156,11 +170,33 @@ Result<void> CurlTransfer::set_headers() {
     }
     // What curl would add by itself: a form's type, and a pause before large bodies (its releases differ in what is large).
     constexpr std::size_t kSmall = 1024;
-    const std::size_t size = request_.content().size();
+    const std::size_t size = request_.content_size();
     const bool posts = size > 0 || request_.method == "POST";
     if (posts && !find_header(request_.headers, "content-type")) add_header("Content-Type:");
     if (size >= kSmall) add_header("Expect:");
     return success();
+}
+
+std::size_t CurlTransfer::on_read(char* data, std::size_t size, std::size_t count, void* self) {
+    auto& transfer = *static_cast<CurlTransfer*>(self);
+    std::size_t skip = transfer.sent_;
+    std::size_t copied = 0;
+    const auto copy = [&](std::string_view part) {
+        const std::size_t from = std::min(skip, part.size());
+        skip -= from;
+        copied += part.copy(data + copied, size * count - copied, from);
+    };
+    copy(transfer.request_.content());
+    std::ranges::for_each(transfer.request_.tail.parts, copy);
+    transfer.sent_ += copied;
+    return copied;
+}
+
+// Curl sends the body again if a pooled connection turns out to be dead.
+int CurlTransfer::on_seek(void* self, curl_off_t offset, int origin) {
+    if (origin != SEEK_SET) return CURL_SEEKFUNC_CANTSEEK;
+    static_cast<CurlTransfer*>(self)->sent_ = static_cast<std::size_t>(offset);
+    return CURL_SEEKFUNC_OK;
 }
 
 int CurlTransfer::on_new_socket(void* self, curl_socket_t socket, curlsocktype /*purpose*/) {
@@ -198,7 +234,16 @@ void CurlTransfer::make_room() {
     // simdjson reads past the end of its input, and needs a copy of a body without spare capacity.
     constexpr std::size_t kSpareBytes = 64;
     if (length && length.value() > 0)
-        body_.reserve(std::min<std::size_t>(length.value(), options_.response_bytes_max) + kSpareBytes);
+        reserve_body(std::min<std::size_t>(length.value(), options_.response_bytes_max) + kSpareBytes);
+}
+
+// Faulting in megabytes as 4 KiB pages takes longer than receiving them.
+void CurlTransfer::reserve_body(std::size_t bytes) {
+    body_.reserve(bytes);
+    void* begin = body_.data();
+    std::size_t space = body_.capacity();
+    if (std::align(kHugePageBytes, kHugePageBytes, begin, space) != nullptr)
+        ::madvise(begin, space - space % kHugePageBytes, MADV_HUGEPAGE);
 }
 
 void CurlTransfer::take_header(std::string_view line) {
@@ -232,7 +277,7 @@ std::size_t CurlTransfer::on_body(char* data, std::size_t size, std::size_t coun
     // that stay untouched cost no memory.
     constexpr std::size_t kLargeBytes = 1U << 20U;
     if (transfer.body_.size() + bytes > std::max(transfer.body_.capacity(), kLargeBytes))
-        transfer.body_.reserve(transfer.options_.response_bytes_max);
+        transfer.reserve_body(transfer.options_.response_bytes_max);
     transfer.body_.append(data, bytes);
     transfer.job_.changed.notify_all();
     return bytes;

@@ -70,6 +70,7 @@ private:
     CurlJob job_;
     curl_slist* header_list_{nullptr};
     char error_text_[CURL_ERROR_SIZE]{};
+    std::size_t sent_{0};  // of a body with a tail
     Headers headers_;
     std::size_t header_bytes_{0};
     std::string body_;
@@ -79,12 +80,15 @@ private:
 
     static std::size_t on_header(char* data, std::size_t size, std::size_t count, void* self);
     static std::size_t on_body(char* data, std::size_t size, std::size_t count, void* self);
+    static std::size_t on_read(char* data, std::size_t size, std::size_t count, void* self);
+    static int on_seek(void* self, curl_off_t offset, int origin);
     static int on_new_socket(void* self, curl_socket_t socket, curlsocktype purpose);
     static int on_send(void* self, char* remote_address, char* local_address, int remote_port, int local_port);
     [[nodiscard]] bool reuses_connection() const;
     [[nodiscard]] int last_errno() const;
     void take_header(std::string_view line);
     void make_room();
+    void reserve_body(std::size_t bytes);
     void resume_in_next_turn();
     Result<void> set_addresses();
     Result<void> set_headers();

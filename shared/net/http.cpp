@@ -23,6 +23,19 @@ std::optional<std::string_view> find_header(const Headers& headers, std::string_
     return std::nullopt;
 }
 
+std::size_t HttpRequest::content_size() const {
+    std::size_t size = content().size();
+    for (const std::string_view part : tail.parts) size += part.size();
+    return size;
+}
+
+void HttpRequest::flatten() {
+    if (shared_body) body = *shared_body;
+    for (const std::string_view part : tail.parts) body += part;
+    shared_body.reset();
+    tail = {};
+}
+
 HttpResponse make_response(int status, std::string content_type, std::string body) {
     HttpResponse response;
     response.status = status;

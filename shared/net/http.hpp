@@ -21,15 +21,26 @@ using Headers = std::vector<Header>;
 // The first header of that name (compared without case); nothing if there is none.
 [[nodiscard]] std::optional<std::string_view> find_header(const Headers& headers, std::string_view name);
 
+// The end of a request body, which the client sends from where it lies.
+struct BodyTail {
+    std::vector<std::string_view> parts;
+    std::shared_ptr<const void> owner;  // keeps `parts` valid
+};
+
 struct HttpRequest {
     std::string method{"GET"};
-    std::string url;  // client: whole URL; server: path with query
-    Headers headers;
-    std::string body;
+    std::string url{};  // client: whole URL; server: path with query
+    Headers headers{};
+    std::string body{};
     std::shared_ptr<const std::string> shared_body{};  // instead of `body`: one text for the requests to many servers
     bool patient{false};  // client: the answer may be read some milliseconds later, so that one wake-up does for several
+    BodyTail tail{};      // client: follows content()
 
     [[nodiscard]] const std::string& content() const { return shared_body ? *shared_body : body; }
+    // Including the tail.
+    [[nodiscard]] std::size_t content_size() const;
+    // Copies the shared body and the tail into `body`.
+    void flatten();
 };
 
 struct HttpResponse {

@@ -70,6 +70,12 @@ void look_at_block(const net::HttpResponse& response, ForkName fork) {
     fuzz::require(ethereum::schema::find(*part.type, part.bytes, {"slot"}).as_uint() == kSlot.value, "of another slot");
     fuzz::require(!block.value().blinded || fork < ForkName::kGloas, "a blinded block of Gloas");
     expect_settled(block.value().object);
+    const auto body = encode_with_blobs(block.value().object, block.value().blobs, false);
+    if (!accepted(body)) return;
+    net::HttpRequest sent{.body = body.value().head, .tail = body.value().tail};
+    sent.flatten();
+    fuzz::require(ethereum::schema::Object::make(block.value().object.type, {sent.body.begin(), sent.body.end()}).has_value(),
+                  "the contents are invalid with their blobs");
 }
 
 void look_at_objects(const net::HttpResponse& response, ForkName fork) {

@@ -1,5 +1,6 @@
 #include "shared/distributed/duties/shared_block.hpp"
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -112,7 +113,15 @@ Octets encode_shared(const SharedBlock& block) {
     protection::append_number(head, static_cast<std::uint16_t>(block.block.builder_url.size()));
     head += block.block.builder_url;
     Octets bytes{head.begin(), head.end()};
-    bytes.insert(bytes.end(), block.block.object.bytes.begin(), block.block.object.bytes.end());
+    // Invalid digits in a JSON blob leave no object, which the peers reject.
+    const Result<beacon::RequestBody> whole = beacon::encode_with_blobs(block.block.object, block.block.blobs, false);
+    if (!whole) return bytes;
+    const auto append = [&bytes](std::string_view part) {
+        const auto* begin = reinterpret_cast<const std::uint8_t*>(part.data());
+        bytes.insert(bytes.end(), begin, begin + part.size());
+    };
+    append(whole.value().head);
+    std::ranges::for_each(whole.value().tail.parts, append);
     return bytes;
 }
 

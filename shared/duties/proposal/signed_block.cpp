@@ -20,12 +20,14 @@ ethereum::BeaconBlockHeader header_of(const Part& block) {
 beacon::SignedBlock signed_block(const ProducedBlock& block, const Signature& signature, const BlockTypes& types) {
     const Part message = block.block();
     Object made = assemble(block.blinded ? types.signed_blinded_block : types.signed_block, {message.bytes, signature.bytes});
+    beacon::BlobData attached;
     if (block.with_contents && block.fork < ForkName::kGloas) {
+        attached = block.blobs;
         const Part proofs = block.object.find({"kzg_proofs"});
         const Part blobs = block.object.find({"blobs"});
         made = assemble(types.signed_block_contents, {made.bytes, proofs.bytes, blobs.bytes});
     }
-    return {block.fork, block.blinded, block.builder_url, std::move(made)};
+    return {{block.fork, std::move(made), std::move(attached)}, block.blinded, block.builder_url};
 }
 
 Part payload_envelope(const ProducedBlock& block) { return block.object.find({"execution_payload_envelope"}); }
@@ -34,7 +36,7 @@ beacon::SignedEnvelope signed_envelope(const ProducedBlock& block, const Signatu
     const Object envelope = assemble(types.signed_execution_payload_envelope, {payload_envelope(block).bytes, signature.bytes});
     const Part proofs = block.object.find({"kzg_proofs"});
     const Part blobs = block.object.find({"blobs"});
-    return {block.fork, assemble(types.signed_envelope_contents, {envelope.bytes, proofs.bytes, blobs.bytes})};
+    return {{block.fork, assemble(types.signed_envelope_contents, {envelope.bytes, proofs.bytes, blobs.bytes}), block.blobs}};
 }
 
 }  // namespace holdfast::duties

@@ -4,6 +4,7 @@
 
 #include <future>
 
+#include "shared/base/json_tree.hpp"
 #include "shared/base/worker_pool.hpp"
 #include "shared/beacon/ssz_json.hpp"
 #include "tests/shared/beacon/http_node_fixture.hpp"
@@ -47,6 +48,12 @@ protected:
         Object object = default_object(of(fork).block_contents);
         put_uint(object, {"block", "slot"}, slot);
         return object;
+    }
+    [[nodiscard]] Object with_blobs() const {
+        const Object empty = contents();
+        ethereum::ssz::Bytes blobs(std::size_t{3} * 131'072, 0xC5);
+        blobs[131'072] = 1;
+        return ethereum::schema::assemble(empty.type, {empty.find({"block"}).bytes, ethereum::ssz::Bytes(96, 7), blobs});
     }
     static HttpResponse ssz(const Object& object, const Said& said = {}) {
         HttpResponse response = net::make_response(200, kOctets, text_of(object));
@@ -109,17 +116,59 @@ TEST_F(HttpBlocksTest, ABlockIsTheSameInBothForms) {
     EXPECT_THAT(last_header("accept"), HasSubstr("application/json"));
 }
 
-TEST_F(HttpBlocksTest, ABlobInJsonIsDecodedAndValidated) {
-    const Object empty = contents();
-    const ethereum::ssz::Bytes blob(131'072, 0xC5);
-    const Object object = ethereum::schema::assemble(empty.type, {empty.find({"block"}).bytes, {}, blob});
-    HttpResponse response = json(object);
+TEST_F(HttpBlocksTest, BlobsArePublishedUnchanged_InEveryCombinationOfEncodings) {
+    for (const bool produced_as_json : {false, true}) {
+        for (const bool published_as_json : {false, true}) {
+            answer_always(produced_as_json ? json(with_blobs()) : ssz(with_blobs()));
+            const auto block = produce();
+            ASSERT_TRUE(block.has_value()) << block.error().message;
+            EXPECT_EQ(block.value().object, contents()) << "the blobs stay in the response";
+            const auto body = encode_with_blobs(block.value().object, block.value().blobs, published_as_json);
+            net::HttpRequest sent{.body = body.value().head, .tail = body.value().tail};
+            EXPECT_EQ(sent.tail.owner == block.value().blobs.owner, produced_as_json == published_as_json);
+            sent.flatten();
+            EXPECT_TRUE(sent.body ==
+                        (published_as_json ? json_text(*contents().type, with_blobs().bytes) : text_of(with_blobs())));
+        }
+    }
+}
+
+TEST_F(HttpBlocksTest, TheRequestCarriesTheBlobs_AlsoAfterAChangeToJson) {
+    answer_always(ssz(with_blobs()));
+    SignedBlock block = *signed_block();
+    block.blobs = produce().value().blobs;
+    answer = [](const ServerRequest& request) {
+        const bool is_json = net::find_header(request.message.headers, "content-type") != kOctets;
+        return Reply{net::make_response(is_json ? 200 : 415, "application/json", "{}")};
+    };
+    ASSERT_TRUE(run(node->publish_block(std::make_shared<const SignedBlock>(block), soon())).has_value());
+    const Object source = with_blobs();
+    const Object whole = ethereum::schema::assemble(
+        block.object.type,
+        {block.object.find({"signed_block"}).bytes, source.find({"kzg_proofs"}).bytes, source.find({"blobs"}).bytes});
+    ASSERT_EQ(requests.size(), 3U);
+    EXPECT_TRUE(requests[1].message.body == text_of(whole));
+    EXPECT_TRUE(requests[2].message.body == json_text(*whole.type, whole.bytes));
+}
+
+TEST_F(HttpBlocksTest, JsonBlobsMayBeIndented_ButMustHaveTheirSize) {
+    HttpResponse response = json(with_blobs());
+    response.body = json_lines(parse_json(response.body).value());
     answer_always(response);
-    const auto block = produce();
-    ASSERT_TRUE(block.has_value()) << block.error().message;
-    EXPECT_EQ(block.value().object, object);
+    const ProducedBlock block = produce().value();
+    net::HttpRequest sent{.tail = encode_with_blobs(block.object, block.blobs, false).value().tail};
+    sent.flatten();
+    EXPECT_TRUE(text_of(with_blobs()).ends_with(sent.body) && sent.body.size() > 131'072);
     response.body.insert(response.body.find("c5\""), "c5\\u0000");
     EXPECT_THAT(refused(response).message, HasSubstr("blobs")) << "a NUL does not end the string";
+}
+
+TEST_F(HttpBlocksTest, InvalidDigitsInAJsonBlobFailItsConversion) {
+    HttpResponse response = json(with_blobs());
+    response.body.replace(response.body.find("c5\""), 2, "zz");
+    answer_always(response);
+    const ProducedBlock block = produce().value();
+    EXPECT_THAT(encode_with_blobs(block.object, block.blobs, false).error().message, HasSubstr("blobs"));
 }
 
 TEST_F(HttpBlocksTest, DuplicateJsonFieldsAreRejected) {
@@ -130,15 +179,15 @@ TEST_F(HttpBlocksTest, DuplicateJsonFieldsAreRejected) {
 
 TEST_F(HttpBlocksTest, ConcurrentRequestsShareOneEncoding) {
     const auto block = signed_block();
-    const auto as_ssz = block->bodies.encode(block->object, false);
-    const auto as_json = block->bodies.encode(block->object, true);
-    EXPECT_EQ(*as_ssz, text_of(block->object));
-    EXPECT_EQ(*as_json, json_text(*block->object.type, block->object.bytes));
-    EXPECT_EQ(block->bodies.encode(block->object, false), as_ssz);
-    EXPECT_EQ(block->bodies.encode(block->object, true), as_json);
+    const auto as_ssz = block->bodies.encode(block->object, {}, false).value();
+    const auto as_json = block->bodies.encode(block->object, {}, true).value();
+    EXPECT_EQ(as_ssz->head, text_of(block->object));
+    EXPECT_EQ(as_json->head, json_text(*block->object.type, block->object.bytes));
+    EXPECT_EQ(block->bodies.encode(block->object, {}, false).value(), as_ssz);
+    EXPECT_EQ(block->bodies.encode(block->object, {}, true).value(), as_json);
     SignedBlock changed = *block;
     put_uint(changed.object, {"signed_block", "message", "slot"}, 77);
-    EXPECT_EQ(*changed.bodies.encode(changed.object, false), text_of(changed.object));
+    EXPECT_EQ(changed.bodies.encode(changed.object, {}, false).value()->head, text_of(changed.object));
 }
 
 TEST_F(HttpBlocksTest, ABlindedBlockIsOneInBothForms) {

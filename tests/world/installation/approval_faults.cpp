@@ -63,7 +63,7 @@ private:
                          [this](net::HttpRequest request) { return send_as(latest_instance_, std::move(request)); }};
 
     void on_request(std::size_t instance, net::HttpRequest request) {
-        if (request.shared_body) request.body = *std::exchange(request.shared_body, nullptr);
+        request.flatten();
         if (posts_to(request, "/v1/attestations")) {
             latest_ = request;
             latest_instance_ = instance;

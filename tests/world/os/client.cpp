@@ -41,7 +41,7 @@ std::string make_server_request(net::HttpRequest request, const std::string& use
     const std::size_t query = request.url.find('?');
     received.path = net::percent_decode(std::string_view{request.url}.substr(0, query)).value_or("");
     if (query != std::string::npos) received.query = request.url.substr(query + 1);
-    if (request.shared_body) request.body = *std::exchange(request.shared_body, nullptr);
+    request.flatten();
     received.message = std::move(request);
     return origin;
 }
