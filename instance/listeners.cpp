@@ -116,6 +116,8 @@ Result<void> Listeners::open_keymanager() {
     net::HttpServerOptions options;
     options.body_bytes_max = kKeystoresBytesMax;
     options.body_bytes_max_of = [small = net::small_body_options().body_bytes_max](std::string_view path) {
+        constexpr std::size_t kBuilderConfigBytesMax = 2U << 20U;  // 64 entries of the largest size
+        if (path.ends_with("/builder_config")) return kBuilderConfigBytesMax;
         return path.starts_with("/eth/v1/validator/") ? small : kKeystoresBytesMax;
     };
     options.unsized_body_bytes_max = kKeystoresBytesMax;

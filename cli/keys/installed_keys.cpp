@@ -127,8 +127,12 @@ signing::KeySettings own_settings_in(const signing::KeyFolder& folder, const Pub
         return found->second.*field == folder.defaults.*field ? std::nullopt : found->second.*field;
     };
     using signing::KeySettings;
-    return {own(&KeySettings::fee_recipient), own(&KeySettings::gas_limit), own(&KeySettings::graffiti),
-            own(&KeySettings::builder), own(&KeySettings::builder_boost_factor)};
+    return {own(&KeySettings::fee_recipient),
+            own(&KeySettings::gas_limit),
+            own(&KeySettings::graffiti),
+            own(&KeySettings::builder),
+            own(&KeySettings::builder_boost_factor),
+            own(&KeySettings::builder_config)};
 }
 
 // Adds the keystores of the Keymanager API, and removes the keys that may not sign.

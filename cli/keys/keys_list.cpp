@@ -25,6 +25,7 @@ std::string builder_text(const signing::KeySettings& settings) {
     if (const auto& factor = settings.builder_boost_factor) {
         text += (text.empty() ? "" : ", ") + (*factor == ~std::uint64_t{0} ? "always" : std::to_string(*factor) + " %");
     }
+    if (settings.builder_config) text += text.empty() ? "builder_config" : ", builder_config";
     return text;
 }
 

@@ -13,8 +13,6 @@ namespace holdfast::instance {
 
 namespace {
 
-constexpr std::size_t kBuildersMax = 64;  // MAX_BUILDER_ENTRIES of the Beacon API
-
 std::string without_slash(std::string url) {
     while (url.ends_with('/')) url.pop_back();
     return url;
@@ -88,7 +86,7 @@ void check_source_url(const std::string& option, const std::string& source, std:
 
 std::string builders_problem(const Settings& settings, std::size_t builders_in_file) {
     const std::size_t count = builders_in_file + settings.builder_urls.size();
-    if (count > kBuildersMax) return "builder-urls: at most 64 builders are allowed";
+    if (count > signing::kBuildersMax) return "builder-urls: at most 64 builders are allowed";
     if (count > 0 && !settings.builder)
         return "builder: builders are configured but not enabled; add --builder, or remove them";
     return {};

@@ -25,12 +25,24 @@ std::string fee_recipient_text(const duties::ProposerChoice& settings) {
     return settings.fee_recipient ? to_hex(*settings.fee_recipient) : "no address";
 }
 
-// The next three texts are hashed into digests that the instances of a pair compare: rewording them reports a false difference
+// The next four texts are hashed into digests that the instances of a pair compare: rewording them reports a false difference
 // during an upgrade.
 std::string builder_setting_text(const duties::ProposerChoice& settings) {
     if (!settings.builder.value_or(false)) return "no builder";
     const std::uint64_t factor = settings.builder_boost_factor.value_or(duties::ProposerSettings{}.builder_boost_factor);
     return "a builder with boost factor " + std::to_string(factor);
+}
+
+std::string builder_list_text(const std::vector<duties::ExternalBuilder>& builders) {
+    std::string text;
+    for (const duties::ExternalBuilder& builder : builders) {
+        text.append("\n").append(net::origin(builder.url));
+        for (const std::optional<std::uint64_t>& term :
+             {std::optional{builder.max_execution_payment.value_or(0)}, builder.min_bid, builder.boost_factor}) {
+            text.append(" ").append(term ? std::to_string(*term) : "-");
+        }
+    }
+    return text;
 }
 
 std::string gas_limit_text(const duties::ProposerChoice& settings) {
@@ -90,17 +102,16 @@ void set_setting_digests(const duties::ValidatorRegistry& registry, const std::v
         }
         recipients.emplace(key, settings.fee_recipient);
         builders.append(builder_setting_text(settings)).push_back('\n');
+        if (settings.builder_config) {
+            const duties::BidTerms terms = registry.proposers().bid_terms(registry.validator_key(key));
+            builders +=
+                std::to_string(terms.min_bid) + " " + std::to_string(terms.boost_factor) + builder_list_text(terms.builders);
+        }
         gas_limits.append(gas_limit_text(settings)).push_back('\n');
         graffiti.append(quoted_graffiti(settings)).push_back('\n');
     }
     builders += std::to_string(registry.proposers().builder_min_bid);
-    for (const duties::ExternalBuilder& builder : registry.proposers().builders) {
-        builders.append("\n").append(net::origin(builder.url));
-        for (const std::optional<std::uint64_t>& term :
-             {std::optional{builder.max_execution_payment}, builder.min_bid, builder.boost_factor}) {
-            builders.append(" ").append(term ? std::to_string(*term) : "-");
-        }
-    }
+    builders += builder_list_text(registry.proposers().builders);
     configuration.fee_recipients = healthcheck::digest_of_fee_recipients(recipients);
     configuration.builder = digest_of_text(builders);
     configuration.gas_limit = digest_of_text(gas_limits);

@@ -10,6 +10,7 @@
 #include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/text.hpp"
+#include "shared/signing/builder_settings_json.hpp"
 
 namespace holdfast::keymanager {
 
@@ -25,8 +26,10 @@ constexpr std::string_view kValidator = "/eth/v1/validator/";
 constexpr std::string_view kFeeRecipient = "feerecipient";
 constexpr std::string_view kGasLimit = "gas_limit";
 constexpr std::string_view kGraffiti = "graffiti";
+constexpr std::string_view kBuilderConfig = "builder_config";
 constexpr std::string_view kExit = "voluntary_exit";
-constexpr std::array kSettingRoutes{kFeeRecipient, kGasLimit, kGraffiti};
+// In the order of kSettings.
+constexpr std::array kSettingRoutes{kFeeRecipient, kGasLimit, kGraffiti, kBuilderConfig};
 constexpr const char* kSetByCluster =
     "one node cannot change the fee recipient or gas limit of a distributed validator: a threshold of operators runs "
     "`holdfast distributed fee-recipient sign`, then every operator runs `holdfast distributed fee-recipient combine`";
@@ -71,8 +74,26 @@ std::string graffiti_text(const Root& graffiti) {
     return is_utf8(text) ? std::string{text} : to_hex(graffiti);
 }
 
+// A configuration that asks for bids applies even where the key's `builder` setting is off.
+Result<signing::BuilderSettings> parse_builder_config(std::string_view body) {
+    HOLDFAST_TRY(signing::BuilderSettings config, signing::parse_builder_settings(body));
+    const bool wants_bids = config.boost_factor > 0U || (config.builders && !config.builders->empty());
+    if (wants_bids && !config.enabled) config.enabled = true;
+    return config;
+}
+
+HttpResponse builder_config_response(const duties::BidTerms& terms) {
+    const signing::BuilderSettings resolved{
+        .min_bid = terms.min_bid, .boost_factor = terms.boost_factor, .builders = terms.builders};
+    return data_response([&](JsonWriter& text) { text.splice("data", signing::render_builder_settings(resolved)); });
+}
+
 // Returns `before` with the setting from `body` applied.
 Result<KeySettings> with_setting(KeySettings before, std::string_view what, std::string_view body) {
+    if (what == kBuilderConfig) {
+        HOLDFAST_TRY(before.builder_config, parse_builder_config(body));
+        return before;
+    }
     HOLDFAST_TRY(const Json::Value object, parse_object(body));
     if (what == kFeeRecipient) {
         HOLDFAST_TRY(const std::string text, required_text(object, "ethaddress"));
@@ -100,6 +121,7 @@ bool clear_setting(KeySettings& choice, std::string_view what) {
         return there;
     };
     if (what == kFeeRecipient) return reset(choice.fee_recipient);
+    if (what == kBuilderConfig) return reset(choice.builder_config);
     return what == kGasLimit ? reset(choice.gas_limit) : reset(choice.graffiti);
 }
 
@@ -128,7 +150,7 @@ Task<net::Reply> Api::answer(net::ServerRequest request) {
     } else {
         response = make_error(404,
                               "unknown route; use /eth/v1/keystores, /eth/v1/remotekeys, or /eth/v1/validator/PUBKEY/ with "
-                              "feerecipient, gas_limit, graffiti or voluntary_exit");
+                              "feerecipient, gas_limit, graffiti, builder_config or voluntary_exit");
     }
     co_return response;
 }
@@ -213,7 +235,8 @@ Api::Response Api::of_validator(net::ServerRequest& request) {
     const std::string what{rest.substr(std::min(slash + 1, rest.size()))};
     const bool is_setting = std::ranges::find(kSettingRoutes, what) != kSettingRoutes.end();
     if (!is_setting && what != kExit)
-        co_return make_error(404, "the routes of a validator are feerecipient, gas_limit, graffiti and voluntary_exit");
+        co_return make_error(
+            404, "the routes of a validator are feerecipient, gas_limit, graffiti, builder_config and voluntary_exit");
     const Result<PublicKey> key = parse_hex<PublicKey>(rest.substr(0, slash));
     if (!key) co_return make_error(400, "invalid public key: expected 0x and 96 hexadecimal digits");
     std::optional<DistributedKeys> in_cluster;
@@ -231,12 +254,13 @@ Api::Response Api::of_validator(net::ServerRequest& request) {
     }
     if (method == "GET") co_return show_setting(key.value(), keys.validator, what);
     if (method != "POST" && method != "DELETE") co_return wrong_method(request, "GET, POST, DELETE");
-    if (in_cluster && what != kGraffiti) co_return make_error(403, kSetByCluster);
+    if (in_cluster && (what == kFeeRecipient || what == kGasLimit)) co_return make_error(403, kSetByCluster);
     co_return co_await change_setting(request, keys.share, what);
 }
 
 HttpResponse Api::show_setting(const PublicKey& requested, const PublicKey& validator, std::string_view what) const {
     const duties::ProposerSettings& settings = sources_.settings();
+    if (what == kBuilderConfig) return builder_config_response(settings.bid_terms(validator));
     const std::optional<Address> recipient = settings.fee_recipient(validator);
     if (what == kFeeRecipient && !recipient) {
         return make_error(
@@ -265,6 +289,10 @@ Api::Response Api::change_setting(const net::ServerRequest& request, PublicKey k
         Result<KeySettings> parsed = with_setting(choice, what, request.message.body);
         if (!parsed) co_return make_error(400, parsed.error().message);
         choice = std::move(parsed).value();
+        if (what == kBuilderConfig && !manager_.key_registry().has_room_for(key, choice)) {
+            co_return make_error(
+                400, "the builder configurations of all keys would exceed 48 MiB; list common builders in --builder-urls");
+        }
     } else if (!clear_setting(choice, what)) {
         KeySettings of_files = sources_.of_files(key);
         // Deleting an unset value is recorded too, because the other instance may have set it.
@@ -273,9 +301,8 @@ Api::Response Api::change_setting(const net::ServerRequest& request, PublicKey k
                 403, "this setting comes from --proposer-settings or the key folder, and cannot be deleted through the API");
         }
     }
-    const Setting setting = what == kFeeRecipient ? Setting::kFeeRecipient
-                            : what == kGasLimit   ? Setting::kGasLimit
-                                                  : Setting::kGraffiti;
+    const Setting setting =
+        kSettings.at(static_cast<std::size_t>(std::ranges::find(kSettingRoutes, what) - kSettingRoutes.begin()));
     const Result<void> saved = co_await manager_.set_setting(key, setting, choice);
     if (!saved && is_unavailable(saved.error().code)) co_return make_error(503, saved.error().message);
     if (!saved)

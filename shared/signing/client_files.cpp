@@ -6,6 +6,7 @@
 #include <array>
 #include <type_traits>
 
+#include "shared/signing/builder_settings_json.hpp"
 #include "shared/signing/fee_recipient_file.hpp"
 #include "shared/signing/proposer_config.hpp"
 #include "shared/signing/yaml.hpp"
@@ -161,6 +162,8 @@ KeySettings lodestar_settings(const fs::path& file, Problems& problems) {
     settings.gas_limit = builder.gas_limit("gasLimit");
     settings.builder_boost_factor = builder.number("boostFactor");
     apply_builder_selection(builder.text("selection"), settings);
+    const Json::Value gloas = builder.select({"builders", "minBid", "maxExecutionPayment"});
+    if (!gloas.empty()) settings.builder_config = read_builder_settings(gloas, file.string() + ": builder: ", problems);
     return settings;
 }
 

@@ -14,6 +14,8 @@ void KeySettings::fill_up(const KeySettings& weaker) {
     if (!graffiti) graffiti = weaker.graffiti;
     if (!builder) builder = weaker.builder;
     if (!builder_boost_factor) builder_boost_factor = weaker.builder_boost_factor;
+    if (!builder_config) builder_config = weaker.builder_config;
+    if (builder_config && weaker.builder_config) builder_config->fill_up(*weaker.builder_config);
 }
 
 Result<Address> parse_fee_recipient(std::string_view text) {

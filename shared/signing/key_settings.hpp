@@ -7,6 +7,7 @@
 
 #include "shared/base/result.hpp"
 #include "shared/base/types.hpp"
+#include "shared/signing/builder_settings.hpp"
 
 namespace holdfast::signing {
 
@@ -20,6 +21,7 @@ struct KeySettings {
     std::optional<Root> graffiti{};  // 32 bytes, padded with zeros
     std::optional<bool> builder{};   // register with builders and use their blocks
     std::optional<std::uint64_t> builder_boost_factor{};
+    std::optional<BuilderSettings> builder_config{};
 
     [[nodiscard]] bool empty() const { return *this == KeySettings{}; }
     // Fills the unset fields from `weaker`.

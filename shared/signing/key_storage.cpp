@@ -1,5 +1,7 @@
 #include "shared/signing/key_storage.hpp"
+#include "shared/signing/builder_settings_json.hpp"
 
+#include <json/value.h>
 #include <openssl/crypto.h>
 #include <openssl/rand.h>
 #include <sys/stat.h>
@@ -104,6 +106,17 @@ Result<void> remove_file(const fs::path& file) {
     return failure(ErrorCode::kIo, "cannot remove " + file.string() + ": " + error.message());
 }
 
+// For a tree of objects, arrays, strings and booleans.
+std::string inline_toml(const Json::Value& value) {
+    if (value.isBool()) return value.asString();
+    if (value.isString()) return toml_text(value.asString());
+    std::string text;
+    for (auto child = value.begin(); child != value.end(); ++child) {
+        text.append(text.empty() ? "" : ", ").append(value.isObject() ? child.name() + " = " : "").append(inline_toml(*child));
+    }
+    return value.isObject() ? "{" + text + "}" : "[" + text + "]";
+}
+
 // The text without the tables of these keys.
 std::string without_tables(std::string_view text, const std::unordered_set<PublicKey>& keys) {
     constexpr std::string_view kHead = "[keys.\"";
@@ -198,6 +211,8 @@ std::string render_key_settings(const PublicKey& key, const KeySettings& setting
         const bool always = *factor > static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max());
         text += "builder_boost_factor = " + (always ? "\"always\"" : std::to_string(*factor)) + "\n";
     }
+    if (settings.builder_config)
+        text += "builder_config = " + inline_toml(builder_settings_tree(*settings.builder_config)) + "\n";
     return text;
 }
 

@@ -1,10 +1,13 @@
 #include "shared/signing/key_tables.hpp"
 
+#include <json/value.h>
+
 #include <algorithm>
 #include <optional>
 
 #include "shared/base/toml_error.hpp"
 #include "shared/base/toml_table.hpp"
+#include "shared/signing/builder_settings_json.hpp"
 
 namespace holdfast::signing {
 
@@ -36,11 +39,16 @@ public:
                 choice.builder = boolean(word, node);
             } else if (word == "builder_boost_factor") {
                 choice.builder_boost_factor = percent(word, node);
+            } else if (word == "builder_config") {
+                Problems problems;
+                choice.builder_config = read_builder_settings(json_of_toml(node), "", problems);
+                for (const std::string& problem : problems) blame(word, problem);
             } else if (word == "enabled") {
                 enabled_ = boolean(word, node).value_or(false);
             } else {
                 blame(word,
-                      "unknown setting; expected fee_recipient, gas_limit, graffiti, builder, builder_boost_factor or enabled");
+                      "unknown setting; expected fee_recipient, gas_limit, graffiti, builder, builder_boost_factor, "
+                      "builder_config or enabled");
             }
         }
         return choice;
@@ -86,6 +94,22 @@ private:
 };
 
 }  // namespace
+
+Json::Value json_of_toml(const toml::node& node) {
+    Json::Value value{node.is_array() ? Json::arrayValue : Json::objectValue};
+    if (const toml::table* table = node.as_table()) {
+        for (const auto& [name, child] : *table) value[std::string{name.str()}] = json_of_toml(child);
+    } else if (const toml::array* array = node.as_array()) {
+        for (const toml::node& child : *array) value.append(json_of_toml(child));
+    } else if (const auto flag = node.value_exact<bool>()) {
+        value = *flag;
+    } else if (const auto number = node.value_exact<std::int64_t>()) {
+        value = Json::Int64{*number};
+    } else {
+        value = node.value_or(std::string{});
+    }
+    return value;
+}
 
 void read_key_tables(const toml::table& keys, const std::string& where, KeyTables& into, Problems& problems) {
     for (const auto& [name, node] : keys) {

@@ -2,6 +2,7 @@
 // for an example). Includes toml++, so include it only from source files.
 #pragma once
 
+#include <json/forwards.h>
 #include <toml++/toml.h>
 
 #include <map>
@@ -20,6 +21,8 @@ struct KeyTables {
     std::vector<PublicKey> disabled{};  // keys that must not sign
 };
 
+// Dates and floating-point numbers become empty strings.
+[[nodiscard]] Json::Value json_of_toml(const toml::node& node);
 // Reads the `keys` table into `into`. `where` names the file in the errors, which are added to `problems`.
 void read_key_tables(const toml::table& keys, const std::string& where, KeyTables& into, Problems& problems);
 // Parses a file that contains only the `keys` table.

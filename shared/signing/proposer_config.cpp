@@ -7,6 +7,7 @@
 #include <set>
 
 #include "shared/base/text.hpp"
+#include "shared/signing/builder_settings_json.hpp"
 #include "shared/signing/yaml.hpp"
 #include "shared/signing/yaml_fields.hpp"
 
@@ -55,10 +56,9 @@ public:
     }
 
     [[nodiscard]] std::vector<std::string> warnings(const std::string& file) const {
-        std::string names;
-        for (const std::string& name : ignored_) names.append(names.empty() ? "builder." : ", builder.").append(name);
-        if (names.empty()) return {};
-        return {file + ": ignored " + names + "; from Gloas on, --builder-urls and --builder-min-bid select the builders"};
+        if (ignored_.empty()) return {};
+        return {file + ": ignored builder." + *ignored_.begin() +
+                (ignored_.size() > 1 ? ", and " + std::to_string(ignored_.size() - 1) + " more builder settings" : "")};
     }
 
 private:
@@ -73,9 +73,14 @@ private:
         // Prysm, version 2: a list of builders turns MEV-Boost on, and an empty list turns it off.
         const std::optional<std::size_t> builders = builder.list_size("builders");
         if (builders) settings.builder = *builders > 0 || settings.builder.value_or(false);
-        if (builders.value_or(0) > 0) ignored_.insert("builders");
-        for (const char* name : {"min_bid", "max_execution_payment", "registration_overrides"}) {
-            if (builder.has(name)) ignored_.insert(name);
+        if (builder.has("registration_overrides")) ignored_.insert("registration_overrides");
+        // Earlier releases did not read these fields, so an invalid one must not invalidate the file.
+        for (const char* name : {"builders", "min_bid", "max_execution_payment"}) {
+            if (!builder.has(name)) continue;
+            std::vector<std::string> problems;
+            BuilderSettings config = read_builder_settings(builder.select({name}), "", problems);
+            ignored_.insert(problems.begin(), problems.end());
+            if (problems.empty()) settings.fill_up({.builder_config = std::move(config)});
         }
         read_selection(builder, settings);
     }
@@ -125,7 +130,7 @@ private:
         }
     }
 
-    // Two fields hold other public keys than those of validators. EntryReader warns that it ignores them.
+    // Two fields hold other public keys than those of validators.
     void check_builder(const Json::Value& builder) {
         for (const std::string& name : builder.getMemberNames()) {
             visit(name, builder[name], false, name == "builders" || name == "registration_overrides");

@@ -55,6 +55,14 @@ public:
     [[nodiscard]] std::vector<std::string> names() const {
         return object_.isObject() ? object_.getMemberNames() : std::vector<std::string>{};
     }
+    // The fields with these names, as an object.
+    [[nodiscard]] Json::Value select(std::initializer_list<const char*> wanted) const {
+        Json::Value selected{Json::objectValue};
+        for (const char* name : wanted) {
+            if (has(name)) selected[name] = object_[name];
+        }
+        return selected;
+    }
     std::optional<bool> boolean(const char* name) {
         if (!has(name)) return std::nullopt;
         const std::string word = text(name);

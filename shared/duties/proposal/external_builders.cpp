@@ -12,30 +12,27 @@ using beacon::BuilderPreferences;
 using beacon::SignedRequestAuth;
 
 BuilderConfig ExternalBuilders::config_without_list(const PublicKey& key) const {
-    return {settings_.builder_min_bid, settings_.uses_builder(key) ? settings_.boost_factor(key) : 0};
+    const BidTerms terms = settings_.bid_terms(key);
+    return {terms.min_bid, terms.boost_factor};
 }
 
 Task<BuilderConfig> ExternalBuilders::config(beacon::ProposerDuty duty) {
-    BuilderConfig config = config_without_list(duty.key);
-    if (!settings_.uses_builder(duty.key)) co_return config;
-    const std::vector<ExternalBuilder> builders = settings_.builders;  // the settings may change while this waits
-    for (const ExternalBuilder& builder : builders) {
+    const BidTerms terms = settings_.bid_terms(duty.key);
+    BuilderConfig config{terms.min_bid, terms.boost_factor};
+    for (const ExternalBuilder& builder : terms.builders) {
         const std::optional<SignedRequestAuth> made = co_await auth(duty, builder.auth_data);
         if (!made) continue;
-        config.builders.push_back({builder.url, *made, builder.keys, builder.max_execution_payment,
-                                   builder.min_bid.value_or(settings_.builder_min_bid),
-                                   builder.boost_factor.value_or(settings_.boost_factor(duty.key))});
+        config.builders.push_back({builder.url, *made, builder.keys, builder.max_execution_payment.value_or(0),
+                                   builder.min_bid.value_or(0), builder.boost_factor.value_or(0)});
     }
     co_return config;
 }
 
 Task<std::vector<BuilderPreferences>> ExternalBuilders::preferences(beacon::ProposerDuty duty) {
+    const BuilderConfig wanted = co_await config(duty);
     std::vector<BuilderPreferences> all;
-    if (!settings_.uses_builder(duty.key)) co_return all;
-    const std::vector<ExternalBuilder> builders = settings_.builders;  // the settings may change while this waits
-    for (const ExternalBuilder& builder : builders) {
-        const std::optional<SignedRequestAuth> made = co_await auth(duty, builder.auth_data);
-        if (made) all.push_back({duty.key, builder.url, *made, builder.max_execution_payment});
+    for (const beacon::BuilderEntry& entry : wanted.builders) {
+        all.push_back({duty.key, entry.url, entry.auth, entry.max_execution_payment});
     }
     co_return all;
 }

@@ -211,7 +211,9 @@ Task<void> ProposerPreparation::tell_builders(Slot slot) {
         if (parts_.nodes.spec().fork_at(epoch).name < ethereum::ForkName::kGloas) continue;
         for (const beacon::ProposerDuty& duty : proposals.duties) {
             if (!parts_.may_perform(slot)) co_return;
-            if (duty.slot <= slot || !builders_told_.emplace(duty.slot, duty.key).second) continue;
+            if (duty.slot <= slot) continue;
+            const std::vector<ExternalBuilder> wanted = settings_.bid_terms(duty.key).builders;
+            if (std::exchange(builders_told_[{duty.slot, duty.key}], wanted) == wanted) continue;
             const std::vector<beacon::BuilderPreferences> preferences = co_await builders_.preferences(duty);
             if (preferences.empty()) continue;
             const auto body = std::make_shared<const std::string>(beacon::encode_builder_preferences(preferences));

@@ -79,7 +79,7 @@ private:
     std::uint64_t prepared_mark_{0};  // of whom it was
     std::set<PreferenceKey> preferences_;
     std::map<std::pair<Slot, ValidatorIndex>, Address> published_recipients_;
-    std::set<std::pair<Slot, PublicKey>> builders_told_;
+    std::map<std::pair<Slot, PublicKey>, std::vector<ExternalBuilder>> builders_told_;
 
     void tell_fee_recipients(Slot slot);
     void post_fee_recipients(Slot slot);

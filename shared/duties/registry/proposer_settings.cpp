@@ -1,5 +1,6 @@
 #include "shared/duties/registry/proposer_settings.hpp"
 
+#include <json/value.h>
 #include <toml++/toml.h>
 
 #include <algorithm>
@@ -11,14 +12,13 @@
 #include "shared/base/toml_error.hpp"
 #include "shared/base/toml_table.hpp"
 #include "shared/duties/registry/settings_source.hpp"
+#include "shared/signing/builder_settings_json.hpp"
 #include "shared/signing/key_tables.hpp"
 
 namespace holdfast::duties {
 
 namespace {
 
-constexpr std::size_t kAuthDataMax = 4096;   // MAX_DATA_SIZE of builder-specs
-constexpr std::size_t kBuilderKeysMax = 64;  // MAX_BUILDER_PUBKEYS
 // Keys in one sentence.
 constexpr std::size_t kNamedMax = 20;
 
@@ -28,85 +28,6 @@ std::optional<T> chosen(const ProposerSettings& settings, const PublicKey& key, 
     const auto own = settings.by_key.find(key);
     if (own != settings.by_key.end() && own->second.*field) return own->second.*field;
     return settings.otherwise.*field;
-}
-
-class BuilderReader : TomlTable {
-public:
-    BuilderReader(const toml::table& table, std::string where, Problems& problems)
-        : TomlTable{table, std::move(where), problems} {}
-
-    std::optional<ExternalBuilder> read() {
-        const Result<ExternalBuilder> at = builder_at(table()["url"].value_or(std::string{}));
-        if (!at) {
-            blame("url", at.error().message);
-            return std::nullopt;
-        }
-        ExternalBuilder builder = at.value();
-        for (const auto& [name, node] : table()) {
-            const std::string_view word = name.str();
-            if (word == "auth_data") {
-                read_auth_data(node, builder.auth_data);
-            } else if (word == "builder_pubkeys") {
-                read_pubkeys(node, builder.keys);
-            } else if (word == "max_execution_payment") {
-                builder.max_execution_payment = number(word, node).value_or(0);
-            } else if (word == "min_bid") {
-                builder.min_bid = number(word, node);
-            } else if (word == "boost_factor") {
-                builder.boost_factor = number(word, node);
-            } else if (word != "url") {
-                blame(word,
-                      "unknown setting; expected url, auth_data, builder_pubkeys, max_execution_payment, min_bid or "
-                      "boost_factor");
-            }
-        }
-        return builder;
-    }
-
-private:
-    std::optional<std::uint64_t> number(std::string_view name, const toml::node& node) {
-        const auto value = node.value_exact<std::int64_t>();
-        if (value && *value >= 0) return static_cast<std::uint64_t>(*value);
-        blame(name, "expected a non-negative integer");
-        return std::nullopt;
-    }
-    void read_auth_data(const toml::node& node, std::vector<std::uint8_t>& data) {
-        const std::string text = node.value_or(std::string{});
-        std::vector<std::uint8_t> bytes(text.starts_with("0x") ? text.size() / 2 - 1 : 0);
-        const bool fits = !bytes.empty() && bytes.size() <= kAuthDataMax;
-        if (fits && from_hex(text, bytes.data(), bytes.size())) {
-            data = std::move(bytes);
-        } else {
-            blame("auth_data", "expected 0x followed by 1 to 4096 bytes in hexadecimal");
-        }
-    }
-    void read_pubkeys(const toml::node& node, std::vector<PublicKey>& keys) {
-        const toml::array* array = node.as_array();
-        if (array == nullptr || array->size() > kBuilderKeysMax) {
-            blame("builder_pubkeys", "expected a list of at most 64 public keys");
-            return;
-        }
-        for (const toml::node& one : *array) {
-            const Result<PublicKey> key = parse_hex<PublicKey>(one.value_or(std::string{}));
-            if (!key) blame("builder_pubkeys", "expected public keys, each 0x and 96 hexadecimal digits");
-            if (key) keys.push_back(key.value());
-        }
-    }
-};
-
-void read_builders(const toml::array& array, const std::string& where, std::vector<ExternalBuilder>& builders,
-                   Problems& problems) {
-    for (std::size_t i = 0; i < array.size(); ++i) {
-        const std::string place = where + "builders " + std::to_string(i + 1);
-        const toml::table* table = array[i].as_table();
-        if (table == nullptr) {
-            problems.push_back(place + ": expected a table of settings");
-            continue;
-        }
-        BuilderReader reader{*table, place + ": ", problems};
-        const std::optional<ExternalBuilder> builder = reader.read();
-        if (builder) builders.push_back(*builder);
-    }
 }
 
 }  // namespace
@@ -154,6 +75,25 @@ std::uint64_t ProposerSettings::boost_factor(const PublicKey& key) const {
     return chosen(*this, key, &ProposerChoice::builder_boost_factor).value_or(builder_boost_factor);
 }
 
+BidTerms ProposerSettings::bid_terms(const PublicKey& key) const {
+    ProposerChoice choice = otherwise;
+    if (const auto own = by_key.find(key); own != by_key.end()) {
+        choice = own->second;
+        choice.fill_up(otherwise);
+    }
+    const signing::BuilderSettings config = choice.builder_config.value_or(signing::BuilderSettings{});
+    BidTerms terms{config.enabled.value_or(uses_builder(key)), config.min_bid.value_or(builder_min_bid)};
+    if (!terms.enabled) return terms;
+    terms.boost_factor = config.boost_factor.value_or(boost_factor(key));
+    terms.builders = config.builders.value_or(builders);
+    for (ExternalBuilder& builder : terms.builders) {
+        builder.max_execution_payment = builder.max_execution_payment.value_or(config.max_execution_payment.value_or(0));
+        builder.min_bid = builder.min_bid.value_or(terms.min_bid);
+        builder.boost_factor = builder.boost_factor.value_or(terms.boost_factor);
+    }
+    return terms;
+}
+
 ProposerFile parse_proposer_file(std::string_view text, const std::string& where, Problems& problems) {
     ProposerFile file;
     signing::KeyTables of_keys;
@@ -161,11 +101,10 @@ ProposerFile parse_proposer_file(std::string_view text, const std::string& where
         const toml::table root = parse_toml(text);
         for (const auto& [name, node] : root) {
             const toml::table* keys = node.as_table();
-            const toml::array* builders = node.as_array();
             if (name.str() == "keys" && keys != nullptr) {
                 signing::read_key_tables(*keys, where, of_keys, problems);
-            } else if (name.str() == "builders" && builders != nullptr) {
-                read_builders(*builders, where, file.builders, problems);
+            } else if (name.str() == "builders" && node.is_array()) {
+                file.builders = signing::read_builder_list(signing::json_of_toml(node), where, problems);
             } else {
                 problems.push_back(where + std::string{name.str()} +
                                    R"(: expected only tables like [keys."0x93247f22.."] and [[builders]])");

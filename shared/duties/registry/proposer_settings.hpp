@@ -13,7 +13,6 @@
 #include "shared/base/result.hpp"
 #include "shared/base/types.hpp"
 #include "shared/beacon/proposers_types.hpp"
-#include "shared/duties/registry/builder_settings.hpp"
 #include "shared/signing/key_settings.hpp"
 
 namespace holdfast::duties {
@@ -21,11 +20,21 @@ namespace holdfast::duties {
 inline constexpr std::uint64_t kGasLimitIfNotTold = 60'000'000;
 
 using ProposerChoice = signing::KeySettings;
+using signing::builder_at;
+using signing::ExternalBuilder;
 using signing::parse_fee_recipient;
 using signing::parse_graffiti;
 
 // Ordered, because a file may hold keys that differ in a few digits only, and those collide in a hash table.
 using SettingsByKey = std::map<PublicKey, ProposerChoice>;
+
+// A key's effective settings from Gloas on. With builders disabled, the factor is 0 and the list is empty.
+struct BidTerms {
+    bool enabled{false};
+    std::uint64_t min_bid{0};  // this and the factor: for bids from the p2p network
+    std::uint64_t boost_factor{0};
+    std::vector<ExternalBuilder> builders{};  // with all terms set
+};
 
 class ProposerSettings {
 public:
@@ -55,6 +64,7 @@ public:
     [[nodiscard]] bool uses_builder(const PublicKey& key) const;
     [[nodiscard]] bool anybody_uses_builders() const;
     [[nodiscard]] std::uint64_t boost_factor(const PublicKey& key) const;
+    [[nodiscard]] BidTerms bid_terms(const PublicKey& key) const;
     // A sentence that names the keys of by_key that are not loaded; empty if all are.
     [[nodiscard]] std::string unknown_keys(const std::vector<PublicKey>& loaded) const;
 };

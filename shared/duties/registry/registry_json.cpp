@@ -40,6 +40,7 @@ void write_entry(JsonWriter& json, const RegistryEntry& entry) {
         write("graffiti", entry.origins.graffiti);
         write("builder", entry.origins.builder);
         write("builder_boost_factor", entry.origins.builder_boost_factor);
+        write("builder_config", entry.origins.builder_config);  // its value may hold credentials
     });
 }
 

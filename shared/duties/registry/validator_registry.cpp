@@ -19,6 +19,7 @@ void for_each_setting(const Visit& visit) {
     visit(&ProposerChoice::graffiti, &SettingOrigins::graffiti);
     visit(&ProposerChoice::builder, &SettingOrigins::builder);
     visit(&ProposerChoice::builder_boost_factor, &SettingOrigins::builder_boost_factor);
+    visit(&ProposerChoice::builder_config, &SettingOrigins::builder_config);
 }
 
 // Fills in the settings that `entry` still lacks.

@@ -53,6 +53,7 @@ struct SettingOrigins {
     SettingOrigin graffiti{SettingOrigin::kNone};
     SettingOrigin builder{SettingOrigin::kNone};
     SettingOrigin builder_boost_factor{SettingOrigin::kNone};
+    SettingOrigin builder_config{SettingOrigin::kNone};
 };
 
 struct RegistryEntry {

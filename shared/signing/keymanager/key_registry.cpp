@@ -7,6 +7,7 @@
 
 #include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
+#include "shared/signing/builder_settings_json.hpp"
 #include "shared/signing/safety_rule.hpp"
 
 namespace holdfast::keymanager {
@@ -41,6 +42,17 @@ void copy_setting(Setting setting, const signing::KeySettings& from, signing::Ke
     if (setting == Setting::kFeeRecipient) to.fee_recipient = from.fee_recipient;
     if (setting == Setting::kGasLimit) to.gas_limit = from.gas_limit;
     if (setting == Setting::kGraffiti) to.graffiti = from.graffiti;
+    if (setting == Setting::kBuilderConfig) to.builder_config = from.builder_config;
+}
+
+// Roughly what the builder configuration adds to a row's JSON.
+std::size_t builder_bytes(const signing::KeySettings& choice) {
+    if (!choice.builder_config || !choice.builder_config->builders) return 0;
+    std::size_t bytes = 0;
+    for (const signing::ExternalBuilder& builder : *choice.builder_config->builders) {
+        bytes += 200 + builder.url.size() + 2 * builder.auth_data.size() + 104 * builder.keys.size();
+    }
+    return bytes;
 }
 
 bool is_of_older_version(const ChoiceRow& row) { return row.changed == ChoiceRow{}.changed; }
@@ -109,7 +121,7 @@ bool KeyRegistry::merge(const PublicKey& key, const KeyRow& row, const std::stri
 
 bool KeyRegistry::merge(const PublicKey& key, const ChoiceRow& row, const std::string& from) {
     ChoiceRow received = row;
-    if (is_of_older_version(row)) received.changed.fill(row.stamp.number);
+    if (is_of_older_version(row)) received.changed = {row.stamp.number, row.stamp.number, row.stamp.number, 0};
     ChoiceRow merged = received;
     if (const auto known = choices_.find(key); known != choices_.end()) {
         const ChoiceRow& ours = known->second.row;
@@ -170,6 +182,13 @@ std::vector<PublicKey> KeyRegistry::chosen() const {
     return keys;
 }
 
+bool KeyRegistry::has_room_for(const PublicKey& key, const signing::KeySettings& choice) const {
+    constexpr std::size_t kBuilderBytesMax = std::size_t{48} << 20U;
+    std::size_t bytes = builder_bytes(choice);
+    for (const auto& [other, entry] : choices_) bytes += other == key ? 0 : builder_bytes(entry.row.choice);
+    return bytes <= kBuilderBytesMax;
+}
+
 KeyRegistry::ChangeSet KeyRegistry::since(std::uint64_t after, const std::string& except, std::size_t max) const {
     ChangeSet change_set;
     change_set.upto = changes_;
@@ -189,8 +208,13 @@ KeyRegistry::ChangeSet KeyRegistry::since(std::uint64_t after, const std::string
     look(keys_, false);
     look(choices_, true);
     std::ranges::sort(found, {}, &Found::number);
-    if (found.size() > max) {
-        found.resize(max);
+    constexpr std::size_t kRowBytes = 2048;
+    std::size_t count = 0;
+    for (std::size_t rows = 0; count < found.size() && rows < max; ++count) {
+        rows += 1 + (found[count].is_choice ? builder_bytes(choices_.at(found[count].key).row.choice) / kRowBytes : 0);
+    }
+    if (found.size() > count) {
+        found.resize(count);
         change_set.more = true;
         change_set.upto = found.back().number;
     }
@@ -217,6 +241,8 @@ void write_row(JsonWriter& text, const PublicKey& key, const ChoiceRow& row) {
     if (row.choice.fee_recipient) text.member("fee_recipient", *row.choice.fee_recipient);
     if (row.choice.gas_limit) text.decimal("gas_limit", *row.choice.gas_limit);
     if (row.choice.graffiti) text.member("graffiti", *row.choice.graffiti);
+    // As one string, so that the limit on JSON values holds for any number of builders.
+    if (row.choice.builder_config) text.member("builder_config", signing::render_builder_settings(*row.choice.builder_config));
     text.list("changed", row.changed, [&](std::uint64_t number) { text.decimal(number); });
 }
 
@@ -240,6 +266,9 @@ Result<std::pair<PublicKey, ChoiceRow>> read_choice_row(const Json::Value& objec
     }
     if (object.isMember("graffiti")) {
         HOLDFAST_TRY(row.choice.graffiti, parse_hex<Root>(text_in(object, "graffiti")));
+    }
+    if (object.isMember("builder_config")) {
+        HOLDFAST_TRY(row.choice.builder_config, signing::parse_builder_settings(text_in(object, "builder_config")));
     }
     const Json::Value& changed = items(part(object, "changed"));
     for (Json::ArrayIndex i = 0; i < changed.size() && i < row.changed.size(); ++i) {

@@ -47,15 +47,15 @@ struct KeyRow {
     friend bool operator==(const KeyRow&, const KeyRow&) = default;
 };
 
-enum class Setting : std::uint8_t { kFeeRecipient, kGasLimit, kGraffiti };
-inline constexpr std::array kSettings{Setting::kFeeRecipient, Setting::kGasLimit, Setting::kGraffiti};
+enum class Setting : std::uint8_t { kFeeRecipient, kGasLimit, kGraffiti, kBuilderConfig };
+inline constexpr std::array kSettings{Setting::kFeeRecipient, Setting::kGasLimit, Setting::kGraffiti, Setting::kBuilderConfig};
 
-// Fee recipient, gas limit and graffiti, where set.
+// Fee recipient, gas limit, graffiti and builder configuration, where set.
 struct ChoiceRow {
     signing::KeySettings choice{};
     Stamp stamp{};  // of the last change
     // The stamp number of each Setting, so that a change of one does not undo a change of another. All are 0 in a row of an
-    // older version, which replaces all three settings.
+    // older version, which replaces the first three settings.
     std::array<std::uint64_t, kSettings.size()> changed{};
     friend bool operator==(const ChoiceRow&, const ChoiceRow&) = default;
 };
@@ -96,6 +96,8 @@ public:
     [[nodiscard]] bool allows(const PublicKey& key) const;
     [[nodiscard]] std::vector<PublicKey> in_state(KeyState state) const;
     [[nodiscard]] std::vector<PublicKey> chosen() const;
+    // Whether the builder configurations of all keys would still fit into the file, if `key` had that of `choice`.
+    [[nodiscard]] bool has_room_for(const PublicKey& key, const signing::KeySettings& choice) const;
     [[nodiscard]] const std::set<std::string>& partners() const { return partners_; }
     [[nodiscard]] const PairingRecord& pairing() const { return pairing_; }
 
@@ -107,7 +109,8 @@ public:
         std::uint64_t upto{0};  // includes all changes up to this number
         bool more{false};
     };
-    // The changes after number `after`, oldest first and at most `max` rows, excluding those received from `except`.
+    // The changes after number `after`, oldest first and at most `max` rows, excluding those received from `except`. A large
+    // builder configuration counts as several rows.
     [[nodiscard]] ChangeSet since(std::uint64_t after, const std::string& except, std::size_t max) const;
 
     // The file format. parse() returns kMalformed for invalid input.

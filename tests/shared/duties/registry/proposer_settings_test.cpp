@@ -2,6 +2,8 @@
 
 #include <gmock/gmock.h>
 
+#include "shared/signing/key_storage.hpp"
+
 namespace holdfast::duties {
 namespace {
 
@@ -124,6 +126,35 @@ TEST(ProposerSettings, FileWithBuilders) {
     EXPECT_EQ(builders[1].max_execution_payment, 7U);
     EXPECT_EQ(builders[1].min_bid, 0U);
     EXPECT_EQ(builders[1].boost_factor, 100U);
+}
+
+TEST(ProposerSettings, AKeysBuilderConfigOverridesTheGeneralTermsFieldByField) {
+    ProposerSettings settings;
+    settings.builders = {builder_at("https://general.example").value()};
+    settings.builder_min_bid = 5;
+    settings.by_key[key()].builder_config = signing::BuilderSettings{.boost_factor = 120, .max_execution_payment = 7};
+    EXPECT_FALSE(settings.bid_terms(key()).enabled);
+    EXPECT_EQ(settings.bid_terms(key()).boost_factor, 0U);
+    EXPECT_THAT(settings.bid_terms(key()).builders, IsEmpty());
+    settings.by_key[key()].builder_config->enabled = true;
+    ExternalBuilder resolved = settings.builders[0];
+    resolved.max_execution_payment = 7;
+    resolved.min_bid = 5;
+    resolved.boost_factor = 120;
+    EXPECT_THAT(settings.bid_terms(key()).builders, ElementsAre(resolved));
+    EXPECT_FALSE(settings.uses_builder(key())) << "MEV-Boost is not affected";
+    EXPECT_EQ(settings.boost_factor(key()), 90U);
+    EXPECT_FALSE(settings.bid_terms({}).enabled);
+}
+
+TEST(ProposerSettings, ABuilderConfigSurvivesTheKeyFoldersFile) {
+    ExternalBuilder builder = builder_at("https://user:pw@one.example/a?b=%22").value();
+    builder.keys = {key()};
+    builder.max_execution_payment = ~std::uint64_t{0};
+    const ProposerChoice choice{.builder_config = signing::BuilderSettings{true, 1, 2, 3, std::vector{builder}}};
+    Problems problems;
+    EXPECT_EQ(parse_proposer_file(signing::render_key_settings(key(), choice), "", problems).by_key.at(key()), choice);
+    EXPECT_THAT(problems, IsEmpty());
 }
 
 TEST(ProposerSettings, FileWithWrongBuilders) {

@@ -145,11 +145,21 @@ TEST_F(SettingsSourceTest, AllSettingsOf100000KeysAreWithinTheLimits) {
 }
 
 TEST_F(SettingsSourceTest, PrysmVersion2) {
-    const std::string defaults = "{gas_limit: 50, builder: {builder_boost_factor: 70, min_bid: 1, builders: [{url: x}]}}";
-    EXPECT_EQ(resolved("{fee_recipient: $POOL}", defaults), (ProposerChoice{kPool, 50, {}, true, 70}));
-    EXPECT_EQ(resolved("{gas_limit: 45, builder: {builders: []}}", defaults), (ProposerChoice{{}, 45, {}, false, 70}));
-    EXPECT_THAT(parsed("default_config: " + defaults).warnings,
-                ::testing::ElementsAre(::testing::HasSubstr("builder.builders, builder.min_bid")));
+    const std::string defaults =
+        "{gas_limit: 50, builder: {builder_boost_factor: 70, min_bid: 1, builders: [{url: 'https://b.example', min_bid: "
+        "'2'}]}}";
+    signing::BuilderSettings config{.min_bid = 1, .builders = std::vector{builder_at("https://b.example").value()}};
+    config.builders->front().min_bid = 2;
+    EXPECT_EQ(resolved("{fee_recipient: $POOL}", defaults), (ProposerChoice{kPool, 50, {}, true, 70, config}));
+    config.builders->clear();
+    EXPECT_EQ(resolved("{gas_limit: 45, builder: {builders: []}}", defaults), (ProposerChoice{{}, 45, {}, false, 70, config}));
+    EXPECT_THAT(parsed("default_config: " + defaults).warnings, ::testing::IsEmpty());
+}
+
+TEST_F(SettingsSourceTest, AnInvalidBuilderListIsIgnoredWithAWarning) {
+    const ProposerFile file = parsed("default_config: {builder: {min_bid: 1, builders: [{url: x}]}}");
+    EXPECT_EQ(file.defaults.builder_config, signing::BuilderSettings{.min_bid = 1});
+    EXPECT_THAT(file.warnings, ::testing::ElementsAre(::testing::HasSubstr("ignored builder.builders 1: url: ")));
 }
 
 TEST_F(SettingsSourceTest, AGasLimitOfZeroMeansTheDefault) {

@@ -1,11 +1,11 @@
 // The default auth data of a builder. The examples are from builder-specs.
-#include "shared/duties/registry/builder_settings.hpp"
+#include "shared/signing/builder_settings.hpp"
 
 #include <gtest/gtest.h>
 
 #include <utility>
 
-namespace holdfast::duties {
+namespace holdfast::signing {
 namespace {
 
 TEST(BuilderSettings, HostNameIsSigned) {
@@ -33,4 +33,4 @@ TEST(BuilderSettings, NoUrl_Refused) {
 }
 
 }  // namespace
-}  // namespace holdfast::duties
+}  // namespace holdfast::signing

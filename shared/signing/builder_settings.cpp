@@ -1,4 +1,4 @@
-#include "shared/duties/registry/builder_settings.hpp"
+#include "shared/signing/builder_settings.hpp"
 
 #include <algorithm>
 #include <array>
@@ -7,7 +7,7 @@
 
 #include "shared/net/url.hpp"
 
-namespace holdfast::duties {
+namespace holdfast::signing {
 
 namespace {
 
@@ -74,6 +74,14 @@ std::string default_auth_data(std::string_view url) {
 
 }  // namespace
 
+void BuilderSettings::fill_up(const BuilderSettings& weaker) {
+    if (!enabled) enabled = weaker.enabled;
+    if (!min_bid) min_bid = weaker.min_bid;
+    if (!boost_factor) boost_factor = weaker.boost_factor;
+    if (!max_execution_payment) max_execution_payment = weaker.max_execution_payment;
+    if (!builders) builders = weaker.builders;
+}
+
 Result<ExternalBuilder> builder_at(std::string_view url) {
     HOLDFAST_TRY(net::check_url(url));
     const std::string auth_data = default_auth_data(url);
@@ -83,4 +91,4 @@ Result<ExternalBuilder> builder_at(std::string_view url) {
     return ExternalBuilder{std::string{url}, {auth_data.begin(), auth_data.end()}};
 }
 
-}  // namespace holdfast::duties
+}  // namespace holdfast::signing
