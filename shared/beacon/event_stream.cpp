@@ -24,7 +24,7 @@ void EventStream::take(std::string_view name, std::string_view data) {
         return;
     }
     if (const auto* head = std::get_if<HeadEvent>(&event.value())) {
-        // If a node announces each head in both versions, keep only head_v2, which has more information.
+        // If a node announces each head in both versions, keep only head_v2.
         if (name == "head" && head->block == last_head_v2_) return;
         if (name == "head_v2") last_head_v2_ = head->block;
     }

@@ -26,16 +26,8 @@ Result<NodeEvent> decode_head(const Json::Value& value) {
     return event_of(event);
 }
 
-HeadEvent::Payload payload_of(std::string_view status) {
-    if (status == "pending") return HeadEvent::Payload::kPending;
-    if (status == "empty") return HeadEvent::Payload::kEmpty;
-    if (status == "full") return HeadEvent::Payload::kFull;
-    return HeadEvent::Payload::kUnknown;
-}
-
 // The roots have other names, and mean the same.
 Result<NodeEvent> decode_head_v2(const Json::Value& root) {
-    constexpr std::size_t kStatusMax = 32;
     HOLDFAST_TRY(const Json::Value* value, object_field(root, "data"));
     HeadEvent event;
     HOLDFAST_TRY(event.slot, slot_field(*value, "slot"));
@@ -43,10 +35,6 @@ Result<NodeEvent> decode_head_v2(const Json::Value& root) {
     HOLDFAST_TRY(event.previous_duty_dependent_root, bytes_field<Root>(*value, "current_epoch_dependent_root"));
     HOLDFAST_TRY(event.current_duty_dependent_root, bytes_field<Root>(*value, "next_epoch_dependent_root"));
     HOLDFAST_TRY(event.execution_optimistic, bool_field_or(*value, "execution_optimistic", false));
-    if (value->isMember("payload_status")) {
-        HOLDFAST_TRY(const std::string_view status, string_field(*value, "payload_status", kStatusMax));
-        event.payload = payload_of(status);
-    }
     return event_of(event);
 }
 

@@ -9,15 +9,13 @@
 
 namespace holdfast::beacon {
 
-// Event "head" of /eth/v1/events
+// Events "head" and "head_v2". The latter is repeated when the block's payload arrives.
 struct HeadEvent {
     Slot slot;
     Root block;
     Root previous_duty_dependent_root;  // for duties of the event's epoch
     Root current_duty_dependent_root;   // for duties of the next epoch
     bool execution_optimistic{false};
-    // The payload status from "head_v2" (Gloas and later). The event may be repeated when the status changes.
-    enum class Payload { kUnknown, kPending, kEmpty, kFull } payload{Payload::kUnknown};
 };
 // Event "chain_reorg"
 struct ReorgEvent {

@@ -32,8 +32,7 @@ Task<bool> BlockAgreement::agree(std::shared_ptr<Proposal> proposal, Task<void> 
         const Result<SharedBlock> block = decode_shared(value, fork, table->of(fork));
         if (!block) return Validation::kBad;
         // Also set if we refused our own block for its fee recipient.
-        const Root& parent = proposal->header.parent_root;
-        const std::optional<Root> our_parent = parent.is_zero() ? std::nullopt : std::optional{parent};
+        const std::optional<duties::BlockParent>& our_parent = proposal->parent;
         const Octets* sent =
             fork >= ethereum::ForkName::kGloas ? consensus_.proposed_contents(block_at(proposal->duty.slot), round) : nullptr;
         if (sent == nullptr) return validate_shared(block.value(), expected, round, our_parent);

@@ -165,14 +165,21 @@ std::string why_refused(const SharedBlock& block, BlockExpectation expected) {
 }
 
 Validation validate_shared(const SharedBlock& block, const BlockExpectation& expected, std::uint64_t round,
-                           const std::optional<Root>& our_parent, const ProducedBlock* contents) {
+                           const std::optional<duties::BlockParent>& our_parent, const ProducedBlock* contents) {
     if (!why_refused(block, expected).empty()) return Validation::kBad;
     if (contents != nullptr && !why_refused({*contents, block.by_builder}, expected).empty()) return Validation::kBad;
-    const Root parent = header_of(block.block.block()).parent_root;
-    const std::optional<Slot> theirs = expected.known_head ? expected.known_head(parent) : std::nullopt;
+    // From Gloas on an unwanted bid is signed only for lack of a better block, which the next leader may have.
+    if (round == 1 && block.block.fork >= ForkName::kGloas && is_from_builder(block.block) && !expected.use_builder) {
+        return Validation::kBad;
+    }
+    const duties::BlockParent parent = duties::parent_of(block.block);
+    const bool other_status = our_parent && our_parent->root == parent.root && *our_parent != parent;
+    const int support = expected.parents->committee_support(parent);
+    if (other_status && support < expected.parents->committee_support(*our_parent)) return Validation::kBad;
+    const std::optional<Slot> theirs = expected.known_head ? expected.known_head(parent.root) : std::nullopt;
     if (our_parent && theirs) {
         // Later rounds accept a leader that lacks a late block. Fork choice would drop a block on a still older parent.
-        const std::optional<Slot> ours = expected.known_head(*our_parent);
+        const std::optional<Slot> ours = expected.known_head(our_parent->root);
         if (ours && *theirs + (round == 1 ? 0 : 1) < *ours) return Validation::kBad;
     }
     // Later rounds do not wait for the payload: it is checked before it is signed, and a block without it beats no block.
@@ -180,8 +187,8 @@ Validation validate_shared(const SharedBlock& block, const BlockExpectation& exp
     const bool recipient_unknown = self_built && contents == nullptr && !recipient_in_light_form(block);
     if (round == 1 && recipient_unknown && expected.fee_recipient) return Validation::kPending;
     if (expected.known_head && !theirs) return Validation::kIfPeersAccept;
-    // Our own block may have a newer parent, and is about to arrive.
-    return round == 1 && !our_parent ? Validation::kIfPeersAccept : Validation::kGood;
+    // Our own block may have a newer parent, and is about to arrive. Without the committee, the peers decide the status.
+    return round == 1 && (!our_parent || (other_status && support <= 0)) ? Validation::kIfPeersAccept : Validation::kGood;
 }
 
 }  // namespace holdfast::distributed

@@ -26,9 +26,10 @@ struct SharedBlock {
 // payment is not visible in the block.
 [[nodiscard]] std::string why_refused(const SharedBlock& block, duties::BlockExpectation expected);
 // Validates the light form of a peer's block. The first round refuses a parent older than `our_parent`, that of our own block.
+// Every round refuses a payload status that the payload timeliness committee contradicts, if our block has the other one.
 // `contents`: the full block from the leader, if it has arrived; from Gloas on it shows the fee recipient.
 [[nodiscard]] Validation validate_shared(const SharedBlock& block, const duties::BlockExpectation& expected,
-                                         std::uint64_t round, const std::optional<Root>& our_parent,
+                                         std::uint64_t round, const std::optional<duties::BlockParent>& our_parent,
                                          const beacon::ProducedBlock* contents = nullptr);
 
 }  // namespace holdfast::distributed

@@ -28,6 +28,7 @@ struct Proposal {
     std::optional<BlockChoice::Best> best;
     ethereum::BeaconBlockHeader header;  // of `best`
     Root root;
+    std::optional<BlockParent> parent;  // of the block from our own beacon nodes
 };
 
 // The steps of a slot's aggregates or sync contributions. A `position` is an index into `committees`. The tasks that find() and

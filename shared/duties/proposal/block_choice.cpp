@@ -74,13 +74,30 @@ std::optional<Address> payee(const ProducedBlock& block) {
     return field(block.block(), {"body", "execution_payload", "fee_recipient"}).as_bytes<Address>();
 }
 
-Root parent_of(const ProducedBlock& block) { return field(block.block(), {"parent_root"}).as_bytes<Root>(); }
+std::string_view without_trailing_slash(std::string_view url) { return url.substr(0, url.find_last_not_of('/') + 1); }
 
-// -1: only if there is nothing else; 1: always.
-int builder_preference(const ProducedBlock& block, const BlockExpectation& expected) {
-    if (!is_from_builder(block)) return 0;
-    if (!expected.use_builder || expected.builder_boost_factor == 0) return -1;
-    return expected.builder_boost_factor == kBuilderAlways ? 1 : 0;
+struct WeighedPayment {
+    int preference{0};  // -1: only if there is nothing else; 1: always
+    Wei value{0};
+};
+
+WeighedPayment weigh(Wei payment, std::uint64_t boost_factor) {
+    return {boost_factor == 0 ? -1 : boost_factor == kBuilderAlways ? 1 : 0, percent(payment, boost_factor)};
+}
+
+// Each node applies the terms only among its own bids, and returns a bid that fails them if it has no payload of its own.
+WeighedPayment weigh_payment(const ProducedBlock& block, const BlockExpectation& expected) {
+    if (!is_from_builder(block)) return {};
+    if (!is_gloas(block)) return weigh(block.payload_value, expected.builder_boost_factor);
+    const auto by_terms = [bid = bid_of(block)](std::uint64_t trusted, std::uint64_t min_bid, std::uint64_t boost_factor) {
+        const Wei gwei = Wei{field(bid, {"value"}).as_uint()} + std::min(field(bid, {"execution_payment"}).as_uint(), trusted);
+        return weigh(gwei * kWeiPerGwei, gwei < min_bid ? 0 : boost_factor);
+    };
+    const auto listed = std::ranges::find_if(expected.builders, [&block](const beacon::BuilderEntry& entry) {
+        return without_trailing_slash(entry.url) == without_trailing_slash(block.builder_url);
+    });
+    if (listed == expected.builders.end()) return by_terms(0, expected.min_bid, expected.builder_boost_factor);
+    return by_terms(listed->max_execution_payment, listed->min_bid, listed->builder_boost_factor);
 }
 
 }  // namespace
@@ -105,6 +122,9 @@ std::string wrong_in_envelope(const ProducedBlock& block) {
         return "its payload has a different parent block";
     }
     if (root(envelope, {"payload", "block_hash"}) != root(bid, {"block_hash"})) return "its payload does not match its bid";
+    if (root(envelope, {"payload", "parent_hash"}) != root(bid, {"parent_block_hash"})) {
+        return "its payload extends another execution block than its bid";
+    }
     const Part requests = field(envelope, {"execution_requests"});
     if (hash_tree_root(*requests.type, requests.bytes) != root(bid, {"execution_requests_root"})) {
         return "its execution requests do not match its bid";
@@ -122,13 +142,16 @@ BlockVerdict judge_block(const ProducedBlock& block, const BlockExpectation& exp
     if (paid && !expected.may_pay(*paid)) {
         return {BlockFault::kForeignPayee, "it pays " + to_hex(*paid) + " instead of " + to_hex(*expected.fee_recipient)};
     }
-    const Root parent = parent_of(block);
+    const Root parent = parent_of(block).root;
     if (expected.known_head && !expected.known_head(parent)) {
         return {BlockFault::kUnknownParent,
                 "no other beacon node has announced its parent " + to_short_hex(parent) + " as head"};
     }
     if (is_gloas(block) && !is_from_builder(block) && !block.with_contents) {
         return {BlockFault::kNoPayload, "the beacon node did not return the payload"};
+    }
+    if (is_from_builder(block) && !expected.use_builder) {
+        return {BlockFault::kUnwantedBuilder, "it has a builder's bid, but builders are disabled"};
     }
     return {};
 }
@@ -138,6 +161,7 @@ BlockVerdict BlockChoice::on_block(std::size_t node, ProducedBlock block) {
     if (verdict.fault == BlockFault::kWrong) {
         note(node, verdict.detail);
     } else {
+        expected_.parents->add_attestations(block);
         usable_.push_back({node, std::move(block), verdict});
     }
     return verdict;
@@ -165,13 +189,22 @@ bool BlockChoice::any_from_builder() const {
 
 std::optional<BlockChoice::Best> BlockChoice::take_best() {
     const auto rank = [this](const Best& one) {
-        const Slot parent = expected_.known_head ? expected_.known_head(parent_of(one.block)).value_or(Slot{}) : Slot{};
-        const Wei weighed =
-            add(without_builder(one.block), percent(builder_payment(one.block), expected_.builder_boost_factor));
+        const BlockParent parent = parent_of(one.block);
+        const Slot parent_slot = expected_.known_head ? expected_.known_head(parent.root).value_or(Slot{}) : Slot{};
+        const auto same_parent = [&parent](const Best& other) { return parent_of(other.block) == parent; };
+        const int fault = static_cast<int>(one.verdict.fault);
+        const WeighedPayment payment = weigh_payment(one.block, expected_);
         const bool payload_here = !is_gloas(one.block) || one.block.with_contents;
-        return std::tuple{
-            -static_cast<int>(one.verdict.fault), parent, builder_preference(one.block, expected_), weighed, payload_here,
-            -static_cast<std::int64_t>(one.node)};
+        return std::tuple{one.verdict.fault >= BlockFault::kUnknownParent ? -fault : 0,
+                          parent_slot,
+                          expected_.parents->committee_support(parent),
+                          std::ranges::count_if(usable_, same_parent),
+                          expected_.parents->is_full(parent).value_or(false),
+                          -fault,
+                          payment.preference,
+                          add(without_builder(one.block), payment.value),
+                          payload_here,
+                          -static_cast<std::int64_t>(one.node)};
     };
     const auto best = std::ranges::max_element(usable_, {}, rank);
     if (best == usable_.end()) return std::nullopt;

@@ -1,17 +1,21 @@
 // Which block: the rules of one proposal as a plain state machine. Blocks come in as nodes give them; those that must not be
 // signed are refused with a sentence; the rest are weighed. Pure.
-// In this order: nothing wrong with it; the newest parent; the builder wanted always or never; the most valuable (the builder's
-// payment weighed with the boost factor); the payload came with it; the node's place in the configuration.
+// In this order: the right fee recipient and a known parent; the newest parent; the parent's payload status that the payload
+// timeliness committee attested to, else that of most blocks, else full; nothing else wrong with it; the builder wanted always
+// or never; the most valuable (the builder's payment weighed with the boost factor); the payload came with it; the node's place
+// in the configuration.
 #pragma once
 
 #include <cstddef>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "shared/beacon/blocks_types.hpp"
+#include "shared/duties/proposal/block_parent.hpp"
 #include "shared/signing/key_settings.hpp"
 
 namespace holdfast::duties {
@@ -29,6 +33,10 @@ struct BlockExpectation {
     std::function<std::optional<Slot>(const Root& block)> known_head{};  // its slot, if a node has announced it as its head
     // From Gloas on: of the slot's proposer preferences, which builders and beacon nodes follow even after a change.
     std::optional<Address> published_fee_recipient{};
+    // From Gloas on. A listed builder has its own terms; other bids have `min_bid` (Gwei) and `builder_boost_factor`.
+    std::uint64_t min_bid{0};
+    std::vector<beacon::BuilderEntry> builders{};
+    std::shared_ptr<ParentEvidence> parents{std::make_shared<ParentEvidence>()};  // grows during the proposal
 
     [[nodiscard]] bool may_pay(const Address& address) const {
         return !fee_recipient || address == fee_recipient || address == published_fee_recipient;
@@ -36,7 +44,7 @@ struct BlockExpectation {
 };
 
 // From best to worst: kWrong is never signed, the others if there is nothing better.
-enum class BlockFault { kNone, kNoPayload, kUnknownParent, kForeignPayee, kWrong };
+enum class BlockFault { kNone, kUnwantedBuilder, kNoPayload, kUnknownParent, kForeignPayee, kWrong };
 struct BlockVerdict {
     BlockFault fault{BlockFault::kNone};
     std::string detail{};  // one sentence

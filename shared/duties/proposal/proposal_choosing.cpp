@@ -33,7 +33,8 @@ Cutoffs cutoffs_of(const ethereum::ChainSpec& spec, const BlockExpectation& expe
     const Duration latest = spec.attestation_due(expected.slot);
     if (configured > Duration::zero()) return {std::min(configured, latest), std::min(configured, latest)};
     const Duration usual = spec.slot_duration() * kDefaultCutoffBps / kBasisPoints;
-    const bool always = expected.use_builder && expected.builder_boost_factor == kBuilderAlways;
+    const bool always = (expected.use_builder && expected.builder_boost_factor == kBuilderAlways) ||
+                        std::ranges::count(expected.builders, kBuilderAlways, &beacon::BuilderEntry::builder_boost_factor) > 0;
     return {usual, always ? std::max(usual, latest * 3 / 4) : usual};
 }
 
@@ -81,7 +82,14 @@ BlockExpectation ProposalDuty::expectation(const Work& work) const {
     if (options_.published_fee_recipient) expected.published_fee_recipient = options_.published_fee_recipient(work.duty);
     expected.builder_boost_factor = settings_.boost_factor(work.duty.key);
     expected.use_builder = settings_.uses_builder(work.duty.key);
+    if (expected.fork >= ethereum::ForkName::kGloas) {
+        expected.use_builder = settings_.bid_terms(work.duty.key).enabled;
+        expected.builder_boost_factor = work.builders.builder_boost_factor;
+        expected.min_bid = work.builders.min_bid;
+        expected.builders = work.builders.builders;
+    }
     expected.known_head = known_head_;
+    expected.parents = work.parents;
     if (settings_.behind_middleware) {
         expected.randao_reveal.reset();
         expected.fee_recipient.reset();
@@ -206,6 +214,7 @@ Task<void> ProposalDuty::choose(Work& work) {
     // Other tasks take `work.best` to mean that the header is known.
     auto hash = [&best] { return header_of(best->block.block()); };
     work.header = co_await offload(options_.workers, hash, kChosenBlockUrgency);
+    work.parent = parent_of(best->block);
     work.best = std::move(best);
     work.root = ethereum::ssz::hash_tree_root(work.header);
     work.report.what = describe_block(*work.best, work.root);
@@ -229,6 +238,7 @@ void ProposalDuty::take(Work& work, Choosing& choosing, NodeAnswer<ProducedBlock
         return;
     }
     ProducedBlock block = std::move(answer.result).value();
+    work.blobs.push_back(block.blobs);
     const auto values = std::pair{static_cast<double>(block.consensus_value), static_cast<double>(block.payload_value)};
     work.report.of_nodes.emplace_back(node, values);
     const BlockVerdict verdict = choosing.choice.on_block(node, std::move(block));

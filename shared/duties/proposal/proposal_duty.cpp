@@ -5,6 +5,7 @@
 
 #include "shared/base/channel.hpp"
 #include "shared/base/log.hpp"
+#include "shared/base/offload.hpp"
 #include "shared/duties/performing.hpp"
 #include "shared/ethereum/signing_root.hpp"
 #include "shared/ethereum/ssz.hpp"
@@ -125,6 +126,7 @@ Task<void> ProposalDuty::perform(Slot slot) {
     if (work->report.done + work->report.missed_count() == 0) leave_to_others(work->report, 1);
     finish_report(work->report, observer_);
     co_await work->payload.join();
+    discard(options_.workers, std::move(work->blobs));
 }
 
 // The builders' request authentications are normally signed ahead. If they are not, a slow signer must not cost the block.
@@ -139,6 +141,14 @@ Task<beacon::BuilderConfig> ProposalDuty::builders_in_time(WorkPtr work) {
     co_return builders_.config_without_list(work->duty.key);
 }
 
+// Only the parent's bid tells which of two payload statuses is full. Nothing waits for it: it is quicker than a new block.
+Task<void> ProposalDuty::fetch_head(WorkPtr work, std::size_t node) {
+    const SteadyTime until = parts_.clock.steady() + parts_.nodes.spec().slot_duration() / 6;
+    std::string id = "head";
+    const Result<beacon::ChainBlock> head = co_await parts_.nodes.node(node).block(std::move(id), until);
+    if (head) work->parents->add_head(head.value());
+}
+
 Task<void> ProposalDuty::propose(WorkPtr work) {
     const Counted performing{performing_};
     const Result<Signature> randao = co_await reveal(work->duty);
@@ -147,7 +157,12 @@ Task<void> ProposalDuty::propose(WorkPtr work) {
         co_return;
     }
     work->randao = randao.value();
-    if (parts_.fork_of(work->duty.slot) >= ethereum::ForkName::kGloas) work->builders = co_await builders_in_time(work);
+    if (parts_.fork_of(work->duty.slot) >= ethereum::ForkName::kGloas) {
+        for (std::size_t node = 0; node < parts_.nodes.size(); ++node) {
+            if (parts_.nodes.fit(node)) work->payload.add("head block", fetch_head(work, node));
+        }
+        work->builders = co_await builders_in_time(work);
+    }
     Task<void> choosing = choose(*work);
     const std::shared_ptr<Proposal> proposal = work;
     const bool chosen = co_await parts_.agreement->block(proposal, std::move(choosing));

@@ -86,7 +86,9 @@ private:
         explicit Work(TaskGroup& tasks) : payload{tasks} {}
         Signature randao;
         beacon::BuilderConfig builders;
-        std::set<std::size_t> blamed{};  // nodes, for their blocks
+        std::shared_ptr<ParentEvidence> parents{std::make_shared<ParentEvidence>()};
+        std::vector<beacon::BlobData> blobs{};  // of all responses: freeing megabytes must not delay the signature
+        std::set<std::size_t> blamed{};         // nodes, for their blocks
         // The signing root of another block that the protectors have approved for this slot.
         std::optional<Root> recorded{};
         bool payload_begun{false};
@@ -125,6 +127,7 @@ private:
     Task<Result<beacon::ProducedBlock>> remind_and_ask(std::size_t node, beacon::BlockRequest request,
                                                        beacon::ProposerPreparation payee, SteadyTime deadline);
     Task<Result<beacon::ProducedBlock>> request_block(std::size_t node, beacon::BlockRequest request, SteadyTime deadline);
+    Task<void> fetch_head(WorkPtr work, std::size_t node);
     struct Choosing;
     Task<void> choose(Work& work);
     void warn_of_cutoff(const Work& work, const Choosing& choosing) const;

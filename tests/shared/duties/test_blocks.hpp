@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "shared/beacon/blocks_types.hpp"
+#include "shared/beacon/ssz_json.hpp"
 #include "shared/ethereum/block_types.hpp"
 #include "tests/shared/ethereum/default_object.hpp"
 #include "tests/shared/numbered.hpp"
@@ -30,7 +31,25 @@ struct BlockPlan {
     std::uint64_t builder_index{kSelfBuilt};  // from Gloas on
     std::uint64_t bid_gwei{0};
     Root block_hash{root_of(0xBB)};
+    Root parent_hash{};
+    std::uint64_t promised_gwei{0};
+    std::string builder_url{};
+    std::optional<bool> parent_timely{};  // as the whole payload timeliness committee attests
 };
+
+inline ethereum::schema::Object with_payload_attestation(const ethereum::schema::Object& block, const BlockPlan& plan,
+                                                         const ethereum::BlockTypes& types) {
+    using namespace ethereum::schema;
+    Object attestation = default_object(types.payload_attestation);
+    put_bytes(attestation, {"aggregation_bits"},
+              std::vector<std::uint8_t>(attestation.find({"aggregation_bits"}).bytes.size(), 0xFF));
+    put_bytes(attestation, {"data", "beacon_block_root"}, plan.parent.bytes);
+    for (const char* name : {"payload_present", "blob_data_available"})
+        put_uint(attestation, {"data", name}, plan.parent_timely == true ? 1 : 0);
+    Json::Value json = beacon::decode_to_json(*block.type, block.bytes);
+    json["body"]["payload_attestations"].append(beacon::decode_to_json(*attestation.type, attestation.bytes));
+    return {block.type, beacon::encode_json(*block.type, json).value()};
+}
 
 inline ethereum::schema::Object bare_block(const BlockPlan& plan, const ethereum::BlockTypes& types) {
     using namespace ethereum::schema;
@@ -46,6 +65,9 @@ inline ethereum::schema::Object bare_block(const BlockPlan& plan, const ethereum
         put_uint(block, {"body", "signed_execution_payload_bid", "message", "value"}, plan.bid_gwei);
         put_bytes(block, {"body", "signed_execution_payload_bid", "message", "block_hash"}, plan.block_hash.bytes);
         put_bytes(block, {"body", "signed_execution_payload_bid", "message", "execution_requests_root"}, requests.root().bytes);
+        put_bytes(block, {"body", "signed_execution_payload_bid", "message", "parent_block_hash"}, plan.parent_hash.bytes);
+        put_uint(block, {"body", "signed_execution_payload_bid", "message", "execution_payment"}, plan.promised_gwei);
+        if (plan.parent_timely) block = with_payload_attestation(block, plan, types);
     } else {
         const char* payload = plan.blinded ? "execution_payload_header" : "execution_payload";
         put_bytes(block, {"body", payload, "fee_recipient"}, plan.payee.bytes);
@@ -59,10 +81,23 @@ inline ethereum::schema::Object envelope_for(const BlockPlan& plan, const ethere
     Object envelope = default_object(types.execution_payload_envelope);
     put_bytes(envelope, {"payload", "fee_recipient"}, plan.payee.bytes);
     put_bytes(envelope, {"payload", "block_hash"}, plan.block_hash.bytes);
+    put_bytes(envelope, {"payload", "parent_hash"}, plan.parent_hash.bytes);
     put_uint(envelope, {"builder_index"}, kSelfBuilt);
     put_bytes(envelope, {"beacon_block_root"}, block.root().bytes);
     put_bytes(envelope, {"parent_beacon_block_root"}, plan.parent.bytes);
     return envelope;
+}
+
+// A Gloas block whose payload has the hash BlockPlan::block_hash.
+inline beacon::ChainBlock gloas_head() {
+    const ethereum::BlockTypes types = ethereum::make_block_types(ethereum::ForkName::kGloas, ethereum::kMinimalPreset);
+    const auto block = bare_block({.fork = ethereum::ForkName::kGloas}, types);
+    return {ethereum::ForkName::kGloas, ethereum::schema::assemble(types.signed_block, {block.bytes, Signature{}.bytes})};
+}
+inline Root gloas_head_root() {
+    const beacon::ChainBlock head = gloas_head();
+    const ethereum::schema::Part message = head.object.find({"message"});
+    return hash_tree_root(*message.type, message.bytes);
 }
 
 // With one blob and one proof, where there are contents.
@@ -72,6 +107,7 @@ inline beacon::ProducedBlock make_block(const BlockPlan& plan, const ethereum::B
     beacon::ProducedBlock made;
     made.fork = plan.fork;
     made.blinded = plan.blinded;
+    made.builder_url = plan.builder_url;
     made.with_contents = plan.with_contents && !plan.blinded;
     made.consensus_value = plan.consensus_gwei * kGwei;
     made.payload_value = plan.payload_gwei * kGwei;

@@ -11,6 +11,7 @@ namespace {
 
 namespace testing = duties::testing;
 using duties::BlockExpectation;
+using duties::BlockParent;
 using duties::header_of;
 
 struct SharedBlockTest : ::testing::Test {
@@ -44,33 +45,34 @@ TEST_F(SharedBlockTest, LightForm_HasTheBlocksRoot) {
 }
 
 TEST_F(SharedBlockTest, OnAnOlderBlockThanOurs_IsLeftToTheNextLeader) {
-    EXPECT_EQ(validate_shared(on(older), expected, 1, newer), Validation::kBad);
-    EXPECT_EQ(validate_shared(on(older), expected, 2, newer), Validation::kGood);
-    EXPECT_EQ(validate_shared(on(newer), expected, 1, newer), Validation::kGood);
-    EXPECT_EQ(validate_shared(on(newer), expected, 1, older), Validation::kGood);
+    EXPECT_EQ(validate_shared(on(older), expected, 1, BlockParent{newer}), Validation::kBad);
+    EXPECT_EQ(validate_shared(on(older), expected, 2, BlockParent{newer}), Validation::kGood);
+    EXPECT_EQ(validate_shared(on(newer), expected, 1, BlockParent{newer}), Validation::kGood);
+    EXPECT_EQ(validate_shared(on(newer), expected, 1, BlockParent{older}), Validation::kGood);
 }
 
 TEST_F(SharedBlockTest, ParentTwoSlotsOlderThanOurs_IsRefusedInEveryRound) {
     expected.known_head = [this](const Root& root) { return std::optional{Slot{root == newer ? 9U : 7U}}; };
     for (const std::uint64_t round : {1U, 2U, 9U})
-        EXPECT_EQ(validate_shared(on(older), expected, round, newer), Validation::kBad);
-    EXPECT_EQ(validate_shared(on(older), expected, 2, older), Validation::kGood);
+        EXPECT_EQ(validate_shared(on(older), expected, round, BlockParent{newer}), Validation::kBad);
+    EXPECT_EQ(validate_shared(on(older), expected, 2, BlockParent{older}), Validation::kGood);
 }
 
 TEST_F(SharedBlockTest, WithoutAParentToCompare_ThePeersDecide) {
     EXPECT_EQ(validate_shared(on(older), expected, 1, {}), Validation::kIfPeersAccept);
-    EXPECT_EQ(validate_shared(on(testing::root_of(0xA3)), expected, 1, newer), Validation::kIfPeersAccept);
+    EXPECT_EQ(validate_shared(on(testing::root_of(0xA3)), expected, 1, BlockParent{newer}), Validation::kIfPeersAccept);
 }
 
 TEST_F(SharedBlockTest, WrongFeeRecipient_IsRefusedInEveryRound) {
     const SharedBlock block = on(newer);
     expected.fee_recipient = testing::address(0x99);
     for (const std::uint64_t round : {1U, 2U, 9U}) {
-        EXPECT_EQ(validate_shared(block, expected, round, newer), Validation::kBad);
+        EXPECT_EQ(validate_shared(block, expected, round, BlockParent{newer}), Validation::kBad);
         EXPECT_EQ(validate_shared(block, expected, round, {}), Validation::kBad);
     }
     EXPECT_TRUE(why_refused(block, expected).starts_with("it pays 0x"));
-    EXPECT_EQ(validate_shared({block.block, true}, expected, 2, newer), Validation::kBad) << "builders are not used";
+    EXPECT_EQ(validate_shared({block.block, true}, expected, 2, BlockParent{newer}), Validation::kBad)
+        << "builders are not used";
 }
 
 struct GloasSharedBlockTest : SharedBlockTest {
@@ -89,7 +91,7 @@ struct GloasSharedBlockTest : SharedBlockTest {
         return block;
     }
     [[nodiscard]] Validation judge(const beacon::ProducedBlock& block, bool with_contents, std::uint64_t round = 1) const {
-        return validate_shared(light_form(block, gloas), expected, round, newer, with_contents ? &block : nullptr);
+        return validate_shared(light_form(block, gloas), expected, round, BlockParent{newer}, with_contents ? &block : nullptr);
     }
 };
 
@@ -104,6 +106,35 @@ TEST_F(GloasSharedBlockTest, BidWithoutRecipient_TheFirstRoundWaitsForThePayload
     EXPECT_EQ(judge(make({}, right), true), Validation::kGood);
     EXPECT_EQ(judge(make({}, wrong), true), Validation::kBad);
     EXPECT_EQ(judge(make({}, right), false, 2), Validation::kGood);
+}
+
+TEST_F(GloasSharedBlockTest, AnotherPayloadStatus_IsRefusedIfTheCommitteeContradictsIt) {
+    expected.known_head = nullptr;
+    expected.parents->add_head(testing::gloas_head());
+    testing::BlockPlan plan{.fork = ethereum::ForkName::kGloas, .parent = testing::gloas_head_root(), .parent_timely = true};
+    const beacon::ProducedBlock on_empty = testing::make_block(plan);
+    plan.parent_hash = plan.block_hash;
+    const beacon::ProducedBlock on_full = testing::make_block(plan);
+    const auto validate = [this](const auto& theirs, const auto& ours, std::uint64_t round) {
+        return validate_shared(light_form(theirs, gloas), expected, round, duties::parent_of(ours));
+    };
+    EXPECT_EQ(validate(on_empty, on_full, 1), Validation::kIfPeersAccept) << "a peer's attestations are no evidence";
+    EXPECT_EQ(validate(on_empty, on_full, 2), Validation::kGood);
+    expected.parents->add_attestations(on_full);
+    for (const std::uint64_t round : {1U, 2U}) {
+        EXPECT_EQ(validate(on_empty, on_full, round), Validation::kBad);
+        EXPECT_EQ(validate(on_full, on_empty, round), Validation::kGood);
+        EXPECT_EQ(validate(on_empty, on_empty, round), Validation::kGood);
+    }
+}
+
+TEST_F(GloasSharedBlockTest, WithoutBuilders_ABidIsLeftToTheNextLeader) {
+    const auto bid =
+        testing::make_block({.fork = ethereum::ForkName::kGloas, .parent = newer, .with_contents = false, .builder_index = 5});
+    EXPECT_EQ(judge(bid, false), Validation::kBad);
+    EXPECT_EQ(judge(bid, false, 2), Validation::kGood);
+    expected.use_builder = true;
+    EXPECT_EQ(judge(bid, false), Validation::kGood);
 }
 
 TEST_F(GloasSharedBlockTest, PayloadThatIsNotTheBids_IsRefused) {

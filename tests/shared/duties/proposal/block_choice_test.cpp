@@ -115,6 +115,8 @@ TEST_F(BlockChoiceTest, Gloas_BuildersBidMustPayUs) {
     use_gloas();
     plan.builder_index = 5;
     plan.with_contents = false;
+    EXPECT_EQ(fault(), BlockFault::kUnwantedBuilder);
+    expected.use_builder = true;
     EXPECT_EQ(fault(), BlockFault::kNone);
     plan.payee = address(0x99);
     EXPECT_EQ(fault(), BlockFault::kForeignPayee);
@@ -131,6 +133,7 @@ TEST_F(BlockChoiceTest, Gloas_OwnPayloadMustPayUsAndBeTheOneOfTheBlock) {
     EXPECT_EQ(broken({in_envelope, "beacon_block_root"}, root_of(1).bytes), BlockFault::kWrong);
     EXPECT_EQ(broken({in_envelope, "parent_beacon_block_root"}, root_of(1).bytes), BlockFault::kWrong);
     EXPECT_EQ(broken({in_envelope, "payload", "block_hash"}, root_of(1).bytes), BlockFault::kWrong);
+    EXPECT_EQ(broken({in_envelope, "payload", "parent_hash"}, root_of(1).bytes), BlockFault::kWrong);
     EXPECT_EQ(broken({in_envelope, "builder_index"}, std::vector<std::uint8_t>(8, 1)), BlockFault::kWrong);
     EXPECT_EQ(broken({in_envelope, "payload", "fee_recipient"}, address(0x99).bytes), BlockFault::kForeignPayee);
     plan.builder_index = 5;
@@ -229,8 +232,74 @@ TEST_F(BlockChoiceTest, Gloas_OwnPayloadsAreWorthWhatTheNodeSays) {
     bid.bid_gwei = 50;
     EXPECT_EQ(taken({bid, rich}), 1U);
     bid.payload_gwei = 200;
-    EXPECT_EQ(taken({rich, bid}), 1U) << "what is paid beside the bid counts as the node counts it";
+    EXPECT_EQ(taken({rich, bid}), 0U) << "only the bid shows what a builder pays";
     EXPECT_EQ(value_of(make_block(bid)), 210 * testing::kGwei);
+}
+
+TEST_F(BlockChoiceTest, Gloas_AListedBuilderIsWeighedWithItsOwnTerms) {
+    use_gloas();
+    expected.use_builder = true;
+    expected.builder_boost_factor = 0;
+    expected.builders.push_back({.url = "https://trusted.example/", .auth = {}, .builder_boost_factor = 100});
+    plan.payload_gwei = 100;
+    BlockPlan bid = plan;
+    bid.builder_index = 5;
+    bid.with_contents = false;
+    bid.bid_gwei = 101;
+    EXPECT_EQ(taken({plan, bid}), 0U) << "a bid from the network";
+    bid.builder_url = "https://trusted.example";
+    EXPECT_EQ(taken({plan, bid}), 1U);
+    expected.builders[0].min_bid = 102;
+    EXPECT_EQ(taken({plan, bid}), 0U);
+    bid.promised_gwei = 50;
+    EXPECT_EQ(taken({plan, bid}), 0U) << "the promise is not trusted";
+    expected.builders[0].max_execution_payment = 1;
+    EXPECT_EQ(taken({plan, bid}), 1U);
+}
+
+struct ParentStatusTest : BlockChoiceTest {
+    BlockPlan full;
+    BlockPlan empty;
+
+    ParentStatusTest() {
+        use_gloas();
+        expected.known_head = nullptr;
+        expected.parents->add_head(testing::gloas_head());
+        plan.parent = testing::gloas_head_root();
+        full = empty = plan;
+        full.parent_hash = plan.block_hash;
+    }
+};
+
+TEST_F(ParentStatusTest, ATimelyPayloadIsExtended_AgainstMoreNodesAndMoreValue) {
+    empty.payload_gwei = 1000;
+    empty.parent_timely = true;
+    EXPECT_EQ(taken({empty, empty, full}), 2U);
+    full.with_contents = false;
+    EXPECT_EQ(taken({empty, full}), 1U) << "a block without its payload still earns the consensus reward";
+    EXPECT_EQ(taken({empty}), 0U) << "the payload may be invalid";
+}
+
+TEST_F(ParentStatusTest, ALatePayloadIsSkipped_AgainstMoreNodesAndMoreValue) {
+    full.payload_gwei = 1000;
+    empty.parent_timely = false;
+    EXPECT_EQ(taken({full, full, empty}), 2U);
+}
+
+TEST_F(ParentStatusTest, WithoutTheCommittee_MostNodesDecide_ThenFull) {
+    full.payload_gwei = 1000;
+    EXPECT_EQ(taken({full, empty, empty}), 1U);
+    empty.payload_gwei = 2000;
+    EXPECT_EQ(taken({empty, full}), 1U);
+    expected.parents = std::make_shared<ParentEvidence>();
+    EXPECT_EQ(taken({empty, full, full}), 1U) << "also without the parent block";
+}
+
+TEST_F(ParentStatusTest, ContradictoryMajoritiesCancelOut) {
+    full.parent_timely = true;
+    empty.parent_timely = false;
+    EXPECT_EQ(taken({full, full, empty}), 0U);
+    EXPECT_EQ(taken({full, empty, empty}), 1U);
 }
 
 TEST_F(BlockChoiceTest, Gloas_BidsAreWorthWhatTheyPay_OwnPayloadOnATie) {
