@@ -22,6 +22,10 @@ Bytes made_up(const char* what, const BlockDraft& draft) {
     return bytes_of(digest(what, {draft.slot.value, draft.flavour}, draft.parent));
 }
 
+Bytes parent_hash_of(const BlockDraft& draft) {
+    return draft.parent_hash ? bytes_of(*draft.parent_hash) : made_up("parent hash", draft);
+}
+
 constexpr std::size_t kKzgBytes = 48;  // of a commitment or a proof
 
 // Pseudo-random bytes.
@@ -47,7 +51,11 @@ Bytes transactions(const Type& list, const BlockDraft& draft) {
 // The fields `kzg_proofs` and `blobs` of block contents, derived from the commitments of `block`. Electra has one proof for
 // each blob, Fulu one for each cell.
 Fields blobs_of(const Type& contents, const Part& block) {
-    const Part commitments = find(*block.type, block.bytes, {"body", "blob_kzg_commitments"});
+    const Part body = find(*block.type, block.bytes, {"body"});
+    const Part holder = has_field(*body.type, "blob_kzg_commitments")
+                            ? body
+                            : find(*body.type, body.bytes, {"signed_execution_payload_bid", "message"});
+    const Part commitments = find(*holder.type, holder.bytes, {"blob_kzg_commitments"});
     const std::size_t count = commitments.bytes.size() / kKzgBytes;
     const Type& blobs = *type_of(contents, "blobs");
     const std::size_t proofs_each = type_of(contents, "kzg_proofs")->limit > blobs.limit ? 128 : 1;
@@ -78,7 +86,7 @@ std::map<std::uint64_t, std::vector<bool>> bits_of_others(const Committees& comm
 }
 
 Bytes payload(const Type& type, const BlockDraft& draft) {
-    Fields fields{{"parent_hash", made_up("parent hash", draft)},
+    Fields fields{{"parent_hash", parent_hash_of(draft)},
                   {"fee_recipient", bytes_of(draft.payee)},
                   {"state_root", made_up("execution state", draft)},
                   {"prev_randao", made_up("randao", draft)},
@@ -114,7 +122,7 @@ Fields body_head(const Type& body, const BlockDraft& draft) {
 
 Bytes bid(const Type& signed_bid, const BlockDraft& draft, const Root& requests_root) {
     const Type& message = *type_of(signed_bid, "message");
-    const Fields fields{{"parent_block_hash", made_up("parent hash", draft)},
+    const Fields fields{{"parent_block_hash", parent_hash_of(draft)},
                         {"parent_block_root", bytes_of(draft.parent)},
                         {"block_hash", made_up("block hash", draft)},
                         {"prev_randao", made_up("randao", draft)},
@@ -123,8 +131,20 @@ Bytes bid(const Type& signed_bid, const BlockDraft& draft, const Root& requests_
                         {"builder_index", number(draft.by_builder ? kSomeBuilder : kSelfBuild)},
                         {"slot", number(draft.slot.value)},
                         {"value", number(draft.by_builder ? draft.bid_gwei : 0)},
+                        {"blob_kzg_commitments", filler(draft.payload_size.blobs * kKzgBytes, draft.slot.value)},
                         {"execution_requests_root", bytes_of(requests_root)}};
     return container(signed_bid, {{"message", container(message, fields)}, {"signature", bytes_of(no_signature())}});
+}
+
+Bytes payload_attestation(const Type& type, const BlockDraft& draft, bool timely) {
+    const Bytes flag{static_cast<std::uint8_t>(timely ? 1 : 0)};
+    const Fields data{{"beacon_block_root", bytes_of(draft.parent)},
+                      {"slot", number(draft.slot.value - 1)},
+                      {"payload_present", flag},
+                      {"blob_data_available", flag}};
+    return container(type, {{"aggregation_bits", bit_vector(std::vector<bool>(type_of(type, "aggregation_bits")->limit, true))},
+                            {"data", container(*type_of(type, "data"), data)},
+                            {"signature", bytes_of(no_signature())}});
 }
 
 Bytes whole(const Type& block, const BlockDraft& draft, const Bytes& body) {
@@ -155,6 +175,9 @@ Forged forge(const ethereum::BlockTypes& types, const BlockDraft& draft) {
         const Type& requests = *type_of(*types.execution_payload_envelope, "execution_requests");
         const Root root = hash_tree_root(requests, blank(requests));
         fields["signed_execution_payload_bid"] = bid(*type_of(body, "signed_execution_payload_bid"), draft, root);
+        if (draft.parent_timely) {
+            fields["payload_attestations"] = payload_attestation(*types.payload_attestation, draft, *draft.parent_timely);
+        }
     } else {
         fields["execution_payload"] = payload(*types.execution_payload, draft);
         fields["blob_kzg_commitments"] = filler(draft.payload_size.blobs * kKzgBytes, draft.slot.value);
@@ -189,15 +212,14 @@ Object blinded(const ethereum::BlockTypes& types, const Object& block) {
 }
 
 Object contents(const ethereum::BlockTypes& types, const Forged& forged) {
-    const bool gloas = types.execution_payload_envelope != nullptr;
-    Fields fields = gloas ? Fields{} : blobs_of(*types.block_contents, {forged.block.type.get(), forged.block.bytes});
+    Fields fields = blobs_of(*types.block_contents, {forged.block.type.get(), forged.block.bytes});
     fields["block"] = forged.block.bytes;
     if (forged.envelope) fields["execution_payload_envelope"] = forged.envelope->bytes;
     return {types.block_contents, container(*types.block_contents, fields)};
 }
 
-bool has_its_blobs(const Object& signed_contents) {
-    const Fields expected = blobs_of(*signed_contents.type, signed_contents.find({"signed_block", "message"}));
+bool has_its_blobs(const Object& signed_contents, const Part& block) {
+    const Fields expected = blobs_of(*signed_contents.type, block);
     return std::ranges::all_of(expected, [&](const auto& field) {
         const View found = signed_contents.find({field.first}).bytes;
         return std::equal(found.begin(), found.end(), field.second.begin(), field.second.end());

@@ -27,6 +27,10 @@ struct BlockDraft {
     bool by_builder{false};  // from Gloas on: the bid is somebody else's
     std::uint64_t bid_gwei{1'000'000};
     PayloadSize payload_size{};
+    // From Gloas on: the execution block that the payload extends, and what the whole payload timeliness committee says of the
+    // parent's payload.
+    std::optional<Root> parent_hash{};
+    std::optional<bool> parent_timely{};
 
     [[nodiscard]] std::vector<ValidatorIndex> leaving() const {
         std::vector<ValidatorIndex> all;
@@ -42,10 +46,10 @@ struct Forged {
 [[nodiscard]] Forged forge(const ethereum::BlockTypes& types, const BlockDraft& draft);
 // The same block with the header of its payload, up to Fulu; its root is the block's.
 [[nodiscard]] Object blinded(const ethereum::BlockTypes& types, const Object& block);
-// With the blobs and proofs that the block commits to; from Gloas on with the envelope and no blobs.
+// With the blobs and proofs that the block commits to; from Gloas on also with the envelope.
 [[nodiscard]] Object contents(const ethereum::BlockTypes& types, const Forged& forged);
-// Whether signed block contents (up to Fulu) still have the blobs and proofs that contents() gave.
-[[nodiscard]] bool has_its_blobs(const Object& signed_contents);
+// Whether the signed contents of a block or envelope still have the blobs and proofs that contents() gave for `block`.
+[[nodiscard]] bool has_its_blobs(const Object& signed_contents, const Part& block);
 
 // An attestation of these validators, who all attest in data's slot: the committees that they sit in, and their bits.
 [[nodiscard]] Bytes attestation(const Type& type, const Committees& committees, const ethereum::AttestationData& data,

@@ -103,6 +103,8 @@ public:
     [[nodiscard]] Made make_block(const Block& parent, Slot slot, std::size_t branch = 0);
     // A draft of what a block of `slot` on `parent` says; `inclusion` is set to what it includes.
     [[nodiscard]] BlockDraft draft(const Block& parent, Slot slot, Inclusion& inclusion, std::size_t branch = 0);
+    // From Gloas on: the hash of the last execution block, with the payload of `parent` (full) or without it (empty).
+    [[nodiscard]] Root execution_head(const Block& parent, bool full) const;
     [[nodiscard]] const Object* signed_block(const Root& root) const;
 
     [[nodiscard]] ProposalBook& proposals() { return proposals_; }

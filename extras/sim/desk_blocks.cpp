@@ -38,7 +38,18 @@ BlockDraft Desk::draft(const Block& parent, Slot slot, Inclusion& inclusion, std
     draft.payload_size = payload_size(config, slot);
     draft.graffiti.bytes[0] = static_cast<std::uint8_t>(branch);  // the first blocks of two branches must differ
     draft.by_builder = gloas(slot);                               // a block that nobody of ours proposes
+    if (gloas(slot)) draft.parent_hash = execution_head(parent, parent.payload);
+    if (gloas(parent.slot) && parent.slot + 1 == slot && parent.parent != nullptr) draft.parent_timely = parent.payload;
     return draft;
+}
+
+Root Desk::execution_head(const Block& parent, bool full) const {
+    const Object* block = signed_block(parent.root);
+    if (block == nullptr) return parent.root;  // the oldest block has no body
+    if (!gloas(parent.slot)) return block->find({"message", "body", "execution_payload", "block_hash"}).as_bytes<Root>();
+    return block
+        ->find({"message", "body", "signed_execution_payload_bid", "message", full ? "block_hash" : "parent_block_hash"})
+        .as_bytes<Root>();
 }
 
 Desk::Made Desk::make_block(const Block& parent, Slot slot, std::size_t branch) {
@@ -115,6 +126,12 @@ Desk::Posted Desk::take_block(std::size_t node, const Object& signed_block, cons
     if (offer->proposer != proposer(head, slot)) return {400, "block of one who does not propose in its slot"};
     if (proposals_.accepted(slot)) return {400, "a second block of its slot"};
     if (slot < now()) return {202, "block came after the end of its slot"};
+    if (gloas(slot) && offer->forged.block.find({"parent_root"}).as_bytes<Root>() == head.root) {
+        const Part extended =
+            offer->forged.block.find({"body", "signed_execution_payload_bid", "message", "parent_block_hash"});
+        if (extended.as_bytes<Root>() != execution_head(head, head.payload))
+            return {202, head.payload ? "block that skips a timely payload" : "block on a payload that the network lacks"};
+    }
     if (!propose_(node, *offer, root)) return {202, "block whose parent is not the chain's head"};
     keep(root, offer->forged.block, signed_block.find({"signature"}).as_bytes<Signature>());
     const auto preferred = preparation_.preferred_payee(slot, offer->proposer);

@@ -69,6 +69,9 @@ Offer Node::make_offer(const BlockWish& wish, bool blinded, const std::optional<
     draft.payee = offer.payee;
     draft.flavour = number_ + 1;
     draft.parent = shown(draft.parent);
+    if (draft.parent_hash) draft.parent_hash = world_.desk.execution_head(*head_, shows_payload(*head_));
+    // A node that has seen the committee reject a payload does not extend it.
+    if (shows_payload(*head_) && !head_->payload) draft.parent_timely.reset();
     if (faults_.wrong_block) ++draft.proposer;
     draft.by_builder = bid.has_value();
     if (bid) draft.bid_gwei = bid->gwei;
@@ -95,7 +98,8 @@ HttpResponse Node::offer_block(const net::ServerRequest& request, const BlockWis
 
 HttpResponse Node::offer_gloas_block(const net::ServerRequest& request, const BlockWish& wish, const BuilderConfig& wanted) {
     const Slot slot = wish.slot;
-    const std::uint64_t own = value_of("payload value", slot, number_);
+    // A block that skips a payload can include its transactions.
+    const std::uint64_t own = value_of("payload value", slot, number_, head_->payload && !shows_payload(*head_));
     std::optional<Bid> bid;
     if (builders_bid(slot)) bid = best_bid(wanted, own, value_of("payload value", slot, number_, true));
     Offer offer = make_offer(wish, false, bid);
@@ -173,7 +177,8 @@ Result<Object> Node::read_block(const net::ServerRequest& request, const std::st
     if (!type) return failure(ErrorCode::kMalformed, "There are no blinded blocks in " + version);
     HOLDFAST_TRY(Object object, read_object(request, type));
     if (!with_contents) return object;
-    if (!has_its_blobs(object)) return failure(ErrorCode::kMalformed, "The blobs or proofs do not match the commitments");
+    if (!has_its_blobs(object, object.find({"signed_block", "message"})))
+        return failure(ErrorCode::kMalformed, "The blobs or proofs do not match the commitments");
     return Object{types.signed_block, copy(object.find({"signed_block"}))};
 }
 

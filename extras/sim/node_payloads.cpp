@@ -75,8 +75,13 @@ Task<HttpResponse> Node::post_envelope(net::ServerRequest request) {
     if (!read) co_return net::make_error(400, read.error().message);
     if (loses_posts()) co_return empty_reply();
     Object envelope = std::move(read.value());
-    if (with_blobs)
+    if (with_blobs) {
+        const Part root = envelope.find({"signed_execution_payload_envelope", "message", "beacon_block_root"});
+        const Offer* offer = world_.desk.proposals().find(root.as_bytes<Root>());
+        if (offer != nullptr && !has_its_blobs(envelope, offer->forged.block.find({})))
+            co_return net::make_error(400, "The blobs or proofs do not match the commitments");
         envelope = {types.signed_execution_payload_envelope, copy(envelope.find({"signed_execution_payload_envelope"}))};
+    }
     const Root block = envelope.find({"message", "beacon_block_root"}).as_bytes<Root>();
     if (!with_blobs && own_offer(block) == nullptr)
         co_return net::make_error(400, "the blobs of this payload are not cached here: another node has made it");
