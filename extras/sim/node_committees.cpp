@@ -74,6 +74,10 @@ HttpResponse Node::post_aggregates(const net::ServerRequest& request) {
     auto objects = read_list(request.message.body, types_at(epoch).signed_aggregate_and_proof);
     if (!objects) return net::make_error(400, objects.error().message);
     if (objects.value().empty()) return net::make_error(400, "No data submitted");
+    const auto limit = static_cast<std::size_t>(manners_.of(Quirk::kAggregatesMax));
+    if (limit > 0 && objects.value().size() > limit) {
+        return net::make_error(400, fmt::format("invalid JSON body: expected list to have no more than {} elements", limit));
+    }
     if (!loses_posts()) world_.desk.submit_aggregates(std::move(objects.value()));
     return empty_reply();
 }

@@ -43,6 +43,7 @@ constexpr QuirkRule kQuirkRules[] = {
 
     {Client::kNimbus, kAll, Quirk::kLateSubscription, 400, "status-im/nimbus-eth2 f54a036 rpc/rest_validator_api.nim"},
     {Client::kLodestar, kAll, Quirk::kAggregatesSubscribed, 1, "ChainSafe/lodestar 000eac6 api/impl/beacon/pool/index.ts"},
+    {Client::kGrandine, kAll, Quirk::kAggregatesMax, 16, "grandinetech/grandine bc5c0db http_api/src/standard.rs"},
     {Client::kNimbus, kAll, Quirk::kNoAggregate, 400, "status-im/nimbus-eth2 f54a036 rpc/rest_validator_api.nim"},
     {Client::kPrysm, kAll, Quirk::kFrozenData, 1, "OffchainLabs/prysm c40b59a rpc/core/validator.go"},
 

@@ -36,6 +36,8 @@ enum class Quirk : std::size_t {
     kLateSubscription,
     // 1: aggregates are available only for committees with an aggregator subscription at this node.
     kAggregatesSubscribed,
+    // The most aggregates in one request; 0: no limit.
+    kAggregatesMax,
     // Status when there is no aggregate or contribution; 0: 404.
     kNoAggregate,
     // 1: the first attestation data of a slot is cached for the whole slot.

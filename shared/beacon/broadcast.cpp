@@ -52,7 +52,32 @@ Task<void> submit_to_node(std::shared_ptr<NodeSet> set, std::size_t node, Postin
     offer->end();
 }
 
+// A part that fails counts as rejected element by element, unless nothing was accepted.
+Task<Result<Refusals>> post_parts(std::vector<Posting> parts, std::size_t part_size, std::size_t count, BeaconNode& node,
+                                  SteadyTime deadline) {
+    Refusals rejected;
+    std::size_t failed = 0;
+    for (std::size_t i = 0; i < parts.size(); ++i) {
+        Result<Refusals> response = co_await parts[i](node, deadline);
+        const std::size_t first = i * part_size;
+        if (response) {
+            for (Refusal& one : response.value()) rejected.push_back({first + one.index, std::move(one.why)});
+            continue;
+        }
+        if (++failed == parts.size()) co_return response;
+        for (std::size_t at = first; at < std::min(first + part_size, count); ++at)
+            rejected.push_back({at, response.error().message});
+    }
+    co_return rejected;
+}
+
 }  // namespace
+
+Posting in_parts(std::vector<Posting> parts, std::size_t part_size, std::size_t count) {
+    return [parts = std::move(parts), part_size, count](BeaconNode& node, SteadyTime deadline) {
+        return post_parts(parts, part_size, count, node, deadline);
+    };
+}
 
 Task<Result<Refusals>> Broadcast::accepted(SteadyTime until) {
     while (!over() && clock_.steady() < until) co_await changed_.wait_until(clock_, until);

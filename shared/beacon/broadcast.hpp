@@ -12,6 +12,7 @@
 #include <string>
 #include <tuple>
 #include <utility>
+#include <vector>
 
 #include "shared/base/notifier.hpp"
 #include "shared/beacon/node_call.hpp"
@@ -80,6 +81,9 @@ template <class... Parameters, class... Arguments>
     static_assert(sizeof...(Parameters) == sizeof...(Arguments) + 1, "the method's arguments, without the deadline");
     return posting_of(method, std::index_sequence_for<Arguments...>{}, std::forward<Arguments>(arguments)...);
 }
+
+// Submits a list as consecutive requests. Each part but the last has `part_size` of the list's `count` elements.
+[[nodiscard]] Posting in_parts(std::vector<Posting> parts, std::size_t part_size, std::size_t count);
 
 struct NodeSet;
 // Starts background submissions to every node that is not on another chain.

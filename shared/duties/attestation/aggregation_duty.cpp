@@ -279,7 +279,14 @@ Task<void> AggregationDuty::sign(WorkPtr work, std::size_t place, std::size_t wh
 Task<void> AggregationDuty::publish(WorkPtr work) {
     const std::size_t count = work->made.size();
     const ethereum::ForkName fork = parts_.fork_of(work->slot);
-    beacon::Posting post = beacon::posting(&BeaconNode::publish_aggregates, beacon::encode_objects(work->made), fork);
+    constexpr std::size_t kPerRequest = 16;  // Grandine rejects a longer list
+    std::vector<beacon::Posting> requests;
+    for (std::size_t from = 0; from < count; from += kPerRequest) {
+        const auto part = std::span{work->made}.subspan(from, std::min(kPerRequest, count - from));
+        requests.push_back(
+            beacon::posting(&BeaconNode::publish_aggregates, beacon::encode_objects({part.begin(), part.end()}), fork));
+    }
+    beacon::Posting post = beacon::in_parts(std::move(requests), kPerRequest, count);
     co_await publish_list(parts_, work->report, std::move(post), count);
 }
 
