@@ -88,6 +88,9 @@ Error HttpLink::status_error(std::string_view path, const net::HttpResponse& res
     // Before it is cut to a length that people read: half a secret would be left.
     const std::string said = describe_error(net::strike_out(response.body, secrets_));
     std::string text = std::string{kStatusPrefix} + std::to_string(response.status) + (said.empty() ? "" : ": " + said);
+    if (response.status == 403 && said.find("Host not authorized") != std::string::npos) {
+        text += "; add the URL's host to Teku's --rest-api-host-allowlist";
+    }
     const bool not_found = is_about_duties(path) || is_nothing_to_aggregate(path, response.status, said);
     const ErrorCode code = not_found ? ErrorCode::kNotFound : code_of(response.status, said);
     return failed(path, Error{code, std::move(text), response.status});

@@ -92,7 +92,11 @@ Error RemoteSigner::status_error(const net::HttpResponse& response) const {
     ErrorCode code = ErrorCode::kUnavailable;
     if (response.status == kRefusedByRule) code = ErrorCode::kRefused;
     if (response.status == kNotFound) code = ErrorCode::kNotFound;
-    return failure(code, "status " + std::to_string(response.status) + (description.empty() ? "" : ": " + description));
+    std::string text = "status " + std::to_string(response.status) + (description.empty() ? "" : ": " + description);
+    if (response.status == kForbidden && description.find("Host not authorized") != std::string::npos) {
+        text += "; add the URL's host to Web3Signer's --http-host-allowlist";
+    }
+    return Error{code, std::move(text), response.status};
 }
 
 bool RemoteSigner::hangs() const {
