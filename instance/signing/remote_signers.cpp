@@ -101,7 +101,7 @@ bool print_verdict(const RemoteSigners& signers, std::ostream& out) {
             << count_text(coverage.keys, "key") << "\n";
     }
     if (std::ranges::any_of(backends_of(signers), &signing::RemoteSignerPool::has_health_warning)) {
-        out << kCheckWarning << "remote signers: a signer is usable, but its health check fails\n";
+        out << kCheckWarning << "remote signers: a signer is usable, but its health check fails or it rejects a fork\n";
     }
     return coverage.complete();
 }

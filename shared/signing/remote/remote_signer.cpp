@@ -132,6 +132,14 @@ void RemoteSigner::on_probe(std::optional<Result<void>> outcome) {
     }
 }
 
+void RemoteSigner::on_fork_probe(const std::string& problem) {
+    if (problem.empty()) {
+        if (fork_probing_.on_success()) log_info("Remote signer {} accepts the chain's forks again", name());
+    } else if (fork_probing_.on_failure(problem, clock_.steady())) {
+        log_warn("Remote signer {}: {}", name(), problem);
+    }
+}
+
 void RemoteSigner::on_slashable_result(const Result<Signature>& result, SteadyTime until) {
     if (result) {
         slashable_fails_until_ = {};
@@ -249,6 +257,7 @@ RemoteSignerState RemoteSigner::state() const {
     RemoteSignerState state{name(), reachable(), usable(), listed_.keys().size(), version_, trouble_};
     if (state.well && unhealthy()) state.detail = "usable, but its health check fails: " + trouble_;
     if (state.detail.empty()) state.detail = probing_.why();
+    if (state.detail.empty()) state.detail = fork_probing_.why();
     if (state.detail.empty()) state.detail = signing_.why();
     if (state.detail.empty()) state.detail = refusing_.why();
     if (state.detail.empty()) state.detail = listing_.why();

@@ -68,6 +68,9 @@ public:
     Task<Result<Signature>> sign_for_probe(PublicKey key, Body body, SteadyTime deadline);
     // The verified outcome of a probe; nullopt if there was no key to probe with.
     void on_probe(std::optional<Result<void>> outcome);
+    // Why the signer cannot sign the blocks of a fork; empty if it can. It stays usable, because it still signs attestations.
+    void on_fork_probe(const std::string& problem);
+    [[nodiscard]] bool rejects_a_fork() const { return !fork_probing_.why().empty(); }
     // A request failed or the health page changed after the last probe.
     [[nodiscard]] bool suspect() const { return suspect_; }
     [[nodiscard]] bool needs_probe() const { return suspect_ || probe_passed_ != true; }
@@ -107,6 +110,7 @@ private:
     LogThrottle listing_;
     LogThrottle health_checking_;
     LogThrottle probing_;
+    LogThrottle fork_probing_;
     std::optional<bool> probe_passed_;  // whether the last probe succeeded
     bool suspect_{false};
     SteadyTime slashable_fails_until_{};

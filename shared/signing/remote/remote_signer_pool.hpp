@@ -77,7 +77,7 @@ public:
     [[nodiscard]] std::vector<PublicKey> out_of_reach() const;
     // Keys of active validators that left keys() because no signer lists them any more.
     [[nodiscard]] const std::set<PublicKey>& vanished() const { return vanished_; }
-    // A usable signer reports a fault on its health page.
+    // A usable signer reports a fault on its health page, or rejects a fork.
     [[nodiscard]] bool has_health_warning() const;
     // Excluded keys that a signer lists.
     [[nodiscard]] std::vector<PublicKey> listed_and_excluded() const;
@@ -109,6 +109,7 @@ private:
     Task<void> examine_one(std::size_t index);
     Task<void> update_list(std::size_t index, bool out_of_turn);
     Task<void> probe(std::size_t index);
+    Task<void> probe_forks(std::shared_ptr<RemoteSigner> signer, SignedChain chain, PublicKey key);
     [[nodiscard]] std::vector<PublicKey> probe_keys(std::size_t index);
     [[nodiscard]] bool is_active(const PublicKey& key) const { return !options_.is_active || options_.is_active(key); }
     [[nodiscard]] bool misses_keys() const;

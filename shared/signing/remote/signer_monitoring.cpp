@@ -25,6 +25,42 @@ Message probe_message(const SignedChain& chain, WallTime now) {
     return {MessageKind::kSelectionProof, ethereum::ssz::hash_tree_root(slot), domain, ethereum::ssz::serialize(slot), slot};
 }
 
+// An aggregate without attesters. It names its fork as a block does, but is not slashable, and no beacon node accepts it.
+Message fork_probe_message(const SignedChain& chain, Slot slot) {
+    namespace schema = ethereum::schema;
+    const Epoch epoch = chain.spec.epoch_of(slot);
+    const ethereum::BlockTypes& types = chain.types->of(chain.spec.fork_at(epoch).name);
+    ethereum::AttestationData data;
+    data.slot = slot;
+    data.target.epoch = epoch;
+    const Signature infinity{{0xC0}};
+    const ethereum::ssz::Bytes no_bits{1};
+    const ethereum::ssz::Bytes no_committees(schema::type_of(*types.attestation, "committee_bits")->fixed_size);
+    const schema::Object aggregate =
+        schema::assemble(types.attestation, {no_bits, ethereum::ssz::serialize(data), infinity.bytes, no_committees});
+    const schema::Object proof = schema::assemble(
+        types.aggregate_and_proof, {ethereum::ssz::serialize(ValidatorIndex{}), aggregate.bytes, infinity.bytes});
+    const Domain domain =
+        ethereum::domain_at(chain.spec, chain.genesis.validators_root, ethereum::kDomainAggregateAndProof, epoch);
+    return {MessageKind::kAggregateAndProof, proof.root(), domain, proof.bytes, slot};
+}
+
+// The current slot, and the first slots of the forks of the next week that this release knows.
+std::vector<Slot> fork_probe_slots(const SignedChain& chain, WallTime now) {
+    const ethereum::SlotClock clock{chain.spec, chain.genesis.time};
+    const Epoch current = chain.spec.epoch_of(clock.slot_at(now));
+    const Epoch last = chain.spec.epoch_of(clock.slot_at(now + std::chrono::days{7}));
+    std::vector<Slot> slots{clock.slot_at(now)};
+    for (const ethereum::Fork& fork : chain.spec.forks()) {
+        if (fork.epoch > current && fork.epoch <= last) slots.push_back(chain.spec.first_slot(fork.epoch));
+    }
+    std::erase_if(slots, [&chain](Slot slot) {
+        const ethereum::ForkName fork = chain.spec.fork_at(chain.spec.epoch_of(slot)).name;
+        return fork < ethereum::ForkName::kElectra || fork > ethereum::ForkName::kGloas;
+    });
+    return slots;
+}
+
 }  // namespace
 
 Duration RemoteSignerPool::slot() const {
@@ -50,7 +86,8 @@ Task<void> RemoteSignerPool::watch(std::size_t index) {
         co_await signer->check_health(clock_.steady() + options_.health_timeout);
         if (!signer->listed().known()) co_await update_list(index, false);
         const bool doubted = options_.may_probe && (signer->suspect() || !signer->usable());
-        if (signer->needs_probe() || clock_.steady() >= probed + (signer->unhealthy() ? slot() : epoch())) {
+        const bool faulty = signer->unhealthy() || signer->rejects_a_fork();
+        if (signer->needs_probe() || clock_.steady() >= probed + (faulty ? slot() : epoch())) {
             probed = clock_.steady();
             co_await probe(index);
         }
@@ -133,7 +170,30 @@ Task<void> RemoteSignerPool::probe(std::size_t index) {
         }
         outcome.emplace(failure(ErrorCode::kMalformed, "the signature is invalid"));
     }
+    const bool passed = outcome && outcome->has_value();
     signer->on_probe(std::move(outcome));
+    if (passed) co_await probe_forks(signer, *chain, probed_keys_[index].value_or(PublicKey{}));
+}
+
+// An outdated signer passes the probe above, and then rejects every block.
+Task<void> RemoteSignerPool::probe_forks(std::shared_ptr<RemoteSigner> signer, SignedChain chain, PublicKey key) {
+    std::string problem;
+    const std::vector<Slot> slots = fork_probe_slots(chain, clock_.now());
+    for (const Slot slot : slots) {
+        Result<std::string> text = signing_request(chain, fork_probe_message(chain, slot));
+        if (!text || !options_.may_probe(key)) co_return;
+        const auto body = std::make_shared<const std::string>(std::move(text).value());
+        const Result<Signature> signature = co_await signer->sign_for_probe(key, body, clock_.steady() + options_.ahead);
+        if (signature) continue;
+        // Other failures say nothing about the format.
+        if (signature.error().http_status != 400 && signature.error().http_status != 500) co_return;
+        const ethereum::Fork fork = chain.spec.fork_at(chain.spec.epoch_of(slot));
+        problem = "it rejects messages of fork " + std::string{to_string(fork.name)} + ", so from epoch " +
+                  to_string(fork.epoch) +
+                  " on it signs no blocks or aggregates; upgrade it. Its response: " + signature.error().message;
+        break;
+    }
+    signer->on_fork_probe(problem);
 }
 
 bool RemoteSignerPool::misses_keys() const {
@@ -157,7 +217,8 @@ std::vector<PublicKey> RemoteSignerPool::out_of_reach() const {
 }
 
 bool RemoteSignerPool::has_health_warning() const {
-    return std::ranges::any_of(signers_, [](const auto& signer) { return signer->usable() && signer->unhealthy(); });
+    return std::ranges::any_of(
+        signers_, [](const auto& signer) { return signer->usable() && (signer->unhealthy() || signer->rejects_a_fork()); });
 }
 
 }  // namespace holdfast::signing

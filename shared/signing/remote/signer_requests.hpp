@@ -1,4 +1,4 @@
-// Encodes signing requests in the JSON of remote-signing-api 1.4.0. Requires Web3Signer 24.12 or later, or 26.9 or later for
+// Encodes signing requests in the JSON of remote-signing-api 1.4.0. Requires Web3Signer 25.11 or later, or 26.9 or later for
 // Gloas messages. Pure.
 #pragma once
 
