@@ -107,6 +107,10 @@ void InclusionCheck::settle(Slot now) {
             log_warn("Slot {}: our block was published but is not in the chain{}", report.slot.value,
                      report.orphaned_by.suffix("; "));
         }
+        if (report.payloads_skipped > 0) {
+            log_warn("Slot {}: our block is in the chain, but the next block skipped its payload, so its fees are lost{}",
+                     report.slot.value, report.orphaned_by.suffix("; "));
+        }
         if (hooks_.on_slot) hooks_.on_slot(report);
     }
     close_epochs(now);
@@ -142,6 +146,7 @@ std::string describe(const InclusionReport& report) {
     if (report.unknown > 0) text += "; the inclusion of " + std::to_string(report.unknown) + " is unknown";
     const std::size_t blocks = report.blocks_in_chain + report.blocks_orphaned;
     if (blocks > 0) text += "; " + of(report.blocks_in_chain, blocks) + " blocks are in the chain";
+    if (report.payloads_skipped > 0) text += ", " + std::to_string(report.payloads_skipped) + " without their payload";
     text += report.missed_by.suffix("; not included: ");
     return text;
 }

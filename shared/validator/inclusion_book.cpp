@@ -54,6 +54,7 @@ void InclusionReport::add(const InclusionReport& other) {
     target_wrong += other.target_wrong;
     blocks_in_chain += other.blocks_in_chain;
     blocks_orphaned += other.blocks_orphaned;
+    payloads_skipped += other.payloads_skipped;
 }
 
 InclusionBook::InclusionBook(std::uint64_t slots_per_epoch, std::uint64_t settle_slots)
@@ -145,6 +146,12 @@ std::optional<Root> InclusionBook::Branch::at(Slot slot) const {
     return std::nullopt;
 }
 
+std::optional<bool> InclusionBook::Branch::is_full(const Root& block) const {
+    const auto at = static_cast<std::size_t>(std::ranges::find(roots, block) - roots.begin());
+    if (at == 0 || at == roots.size() || blocks[at]->payload.is_zero()) return std::nullopt;
+    return blocks[at - 1]->parent_payload == blocks[at]->payload;
+}
+
 std::optional<Root> InclusionBook::missing_block() const {
     const std::optional<Slot> first = first_needed();
     if (!first) return std::nullopt;
@@ -158,6 +165,14 @@ void InclusionBook::on_block(const Root& root, const beacon::ChainBlock& block) 
     known.slot = Slot{block.object.find({"message", "slot"}).as_uint()};
     known.parent = block.object.find({"message", "parent_root"}).as_bytes<Root>();
     known.proposer = ValidatorIndex{block.object.find({"message", "proposer_index"}).as_uint()};
+    if (block.fork >= ethereum::ForkName::kGloas) {
+        const auto of_bid = [&block](const char* name) {
+            return block.object.find({"message", "body", "signed_execution_payload_bid", "message", name});
+        };
+        known.payload = of_bid("block_hash").as_bytes<Root>();
+        known.parent_payload = of_bid("parent_block_hash").as_bytes<Root>();
+        known.self_built = of_bid("builder_index").as_uint() == ~std::uint64_t{0};
+    }
     for (const schema::Part& attestation : schema::elements(block.object.find({"message", "body", "attestations"}))) {
         const auto field = [&](const char* name) { return schema::find(*attestation.type, attestation.bytes, {name}); };
         const schema::Part data = field("data");
@@ -204,13 +219,19 @@ InclusionReport InclusionBook::report(Slot slot, const Open& open) const {
     const Branch chain = branch(first_slot_of(slot));
     for (const Vote& vote : open.votes) count(report, vote, chain);
     if (open.block && chain.reaches(slot)) ++(chain.at(slot) == open.block ? report.blocks_in_chain : report.blocks_orphaned);
-    if (report.blocks_orphaned > 0) report.orphaned_by = open.proposer;
+    if (open.block && chain.is_full(*open.block) == false && blocks_.at(*open.block).self_built) ++report.payloads_skipped;
+    if (report.blocks_orphaned + report.payloads_skipped > 0) report.orphaned_by = open.proposer;
     return report;
 }
 
 void InclusionBook::count(InclusionReport& report, const Vote& vote, const Branch& branch) const {
     const std::optional<Root> head = branch.at(vote.data.slot);
     const std::optional<Root> target = branch.at(first_slot_of(vote.data.slot));
+    // From Gloas on the index gives the payload status of a head from an earlier slot, and is part of the head vote.
+    const std::optional<bool> full =
+        head && head == branch.at(vote.data.slot - std::min<std::uint64_t>(vote.data.slot.value, 1)) ? branch.is_full(*head)
+                                                                                                     : std::nullopt;
+    const bool right_head = head == vote.data.beacon_block_root && full != (vote.data.index.value == 0);
     // Where it may be, from the newest block back.
     std::vector<std::pair<const Block*, const Carried*>> of_vote;
     for (const Block* block : branch.blocks) {
@@ -235,7 +256,7 @@ void InclusionBook::count(InclusionReport& report, const Vote& vote, const Branc
             continue;
         }
         ++report.included[*distance];
-        if (head) ++(*head == vote.data.beacon_block_root ? report.head_right : report.head_wrong);
+        if (head) ++(right_head ? report.head_right : report.head_wrong);
         if (target) ++(*target == vote.data.target.root ? report.target_right : report.target_wrong);
     }
 }

@@ -36,6 +36,7 @@ struct InclusionReport {
     std::size_t target_wrong{0};
     std::size_t blocks_in_chain{0};  // of ours
     std::size_t blocks_orphaned{0};
+    std::size_t payloads_skipped{0};       // from Gloas on: our block is in the chain, but without its self-built payload
     duties::ValidatorNames missed_by{};    // whose attestations count in `missed`
     duties::ValidatorNames orphaned_by{};  // the proposer of the orphaned block; not in sums
 
@@ -115,6 +116,10 @@ private:
         ValidatorIndex proposer;
         std::vector<Carried> attestations;
         bool examined{false};
+        // From Gloas on, of its bid.
+        Root payload{};
+        Root parent_payload{};
+        bool self_built{false};
     };
     struct Vote {
         ethereum::AttestationData data;
@@ -146,6 +151,8 @@ private:
         std::optional<Root> missing;  // where it ends
         // The root of the last block up to that slot; nothing if that isn't known.
         [[nodiscard]] std::optional<Root> at(Slot slot) const;
+        // Whether the next block extends the payload of that block; nothing before Gloas, or if there is no next block.
+        [[nodiscard]] std::optional<bool> is_full(const Root& block) const;
         [[nodiscard]] bool reaches(Slot slot) const { return !blocks.empty() && blocks.back()->slot <= slot; }
     };
     // A committee member's attestation.

@@ -96,7 +96,9 @@ Task<void> RecentHeads::update() {
     event.slot = head;
     event.block = heads_.front().root;
     for (const beacon::NodeState& node : usable) {
-        if (node.head_slot == head && !announced(node.index, head)) on_requested_(node.index, event);
+        // A poll can lag behind the node's events, and must not undo them.
+        const bool has_event = !events_[node.index].empty() && events_[node.index].front().slot >= head;
+        if (node.head_slot == head && !has_event) on_requested_(node.index, event);
     }
     co_await look_up_block(source.index);
 }
