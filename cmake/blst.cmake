@@ -1,4 +1,4 @@
-# blst, the C library for BLS12-381, is compiled from source: either the copy in HOLDFAST_BLST_DIR, or the pinned archive that
+# blst, the C library for BLS12-381, is compiled from source: either the copy in HOLDFAST_BLST_DIR, or the pinned release that
 # scripts/fetch-blst downloads once into the user's cache and verifies by hash.
 if(NOT HOLDFAST_BLST_DIR)
     execute_process(COMMAND ${CMAKE_SOURCE_DIR}/scripts/fetch-blst RESULT_VARIABLE result

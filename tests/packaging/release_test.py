@@ -60,6 +60,24 @@ class Libraries(unittest.TestCase):
         self.assertIn(f"(v{libraries.BLST_VERSION})", (ROOT / "scripts/fetch-blst").read_text())
 
 
+class BlstArchive(WithDirectory):
+    def fetch(self, source):
+        archive = self.directory / "blst.tar.gz"
+        subprocess.run(["tar", "-C", source.parent, "-czf", archive, source.name], check=True)
+        variables = os.environ | {"HOLDFAST_CACHE": str(self.directory / "cache"), "HOLDFAST_BLST_ARCHIVE": str(archive)}
+        return subprocess.run([ROOT / "scripts/fetch-blst"], env=variables, capture_output=True, text=True, check=False)
+
+    def test_other_sources_are_refused(self):
+        source = self.directory / "blst"
+        for name in ("LICENSE", "bindings/blst.h", "bindings/blst_aux.h", "build/assembly.S", "build/elf/a.s", "src/server.c"):
+            (source / name).parent.mkdir(parents=True, exist_ok=True)
+            (source / name).write_text("altered")
+        done = self.fetch(source)
+        self.assertEqual((1, ""), (done.returncode, done.stdout))
+        self.assertIn("does not have the pinned SHA-256", done.stderr)
+        self.assertEqual([], list((self.directory / "cache").iterdir()))
+
+
 class Units(unittest.TestCase):
     def test_every_unit_may_execute_the_tarballs_program_and_libraries(self):
         for unit in (ROOT / "packaging/systemd").glob("*.service"):
