@@ -76,8 +76,7 @@ void add_scenario_options(CLI::App& app, Texts& texts) {
     app.add_option("--leak-speed", texts.leak_speed, "factor by which an inactivity leak is accelerated")
         ->check(CLI::Range(0, 1'000'000))
         ->capture_default_str();
-    app.add_option("--blobs", texts.blobs, "number of blobs in every block, up to and including Fulu")
-        ->check(CLI::Range(0, 128));
+    app.add_option("--blobs", texts.blobs, "number of blobs in every block")->check(CLI::Range(0, 128));
 }
 
 void add_chain_options(CLI::App& app, Texts& texts) {

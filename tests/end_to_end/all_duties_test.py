@@ -25,6 +25,19 @@ class Builders(AllDutiesTest):
         self.assertEqual(self.chain.score()["registered"], self.validators, "all are registered with builders")
 
 
+class ManyAggregators(AllDutiesTest):
+    """Grandine accepts at most 16 aggregates in a request."""
+
+    nodes = 1
+    makes = ("grandine",)
+    validators = 160  # 20 attesters in a slot, whose committees are so small that all aggregate
+
+    def test_all_aggregates_arrive(self):
+        slot = self.next_slot() + 1
+        self.assert_all_done([slot])
+        self.assertEqual(20, self.chain.kinds([slot])["aggregation"].accepted)
+
+
 class Gnosis(AllDutiesTest):
     """Gnosis Chain: 16 slots an epoch, and sizes of its own."""
 

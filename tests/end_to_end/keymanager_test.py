@@ -118,6 +118,26 @@ class Keymanager(RigTest):
         wait_until(lambda: self.ask("secondary", "GET", path)[1]["data"]["ethaddress"] == "0x" + "11" * 20, TIMEOUT,
                    "the secondary to revert to the default")
 
+    def test_a_builder_config_reaches_the_other_instance_a_restart_and_a_backup(self):
+        key = self.ask("primary", "GET", "/eth/v1/keystores")[1]["data"][0]["validating_pubkey"]
+        path = f"/eth/v1/validator/{key}/builder_config"
+        terms = {"min_bid": "7", "builder_boost_factor": "100"}
+        entry = {"auth_data": "0x" + "ab" * 4096, "builder_pubkeys": [key] * 64, "max_execution_payment": str(2**64 - 1), **terms}
+        config = {**terms, "builders": [{"url": f"https://{number}.example/" + "u" * 2000, **entry} for number in range(64)]}
+        self.assertEqual(202, self.ask("secondary", "POST", path, config)[0])
+        wait_until(lambda: self.ask("primary", "GET", path)[1]["data"] == config, TIMEOUT, "the primary to use the builders")
+        self.secondary.kill()
+        self.primary.kill()
+        self.primary.start().wait_ready()
+        self.assertTrue(self.ask("primary", "GET", path)[1]["data"] == config)
+        backup = self.run_.path("backup")
+        self.holdfast("keys", "backup", "--all", "--without-history", "--keystores", self.keystores, "--data-dir",
+                      self.run_.path("primary-data"), "--to", backup)
+        origins = {one["pubkey"]: one["origins"] for one in self.holdfast_json("keys", "list", "--keystores", backup)["keys"]}
+        self.assertEqual("key_folder", origins[key]["builder_config"])
+        self.assertEqual(204, self.ask("primary", "DELETE", path)[0])
+        self.assertEqual([], self.ask("primary", "GET", path)[1]["data"]["builders"])
+
     def test_the_chain_accepts_a_signed_exit(self):
         self.import_keys()
         self.chain.time.wait_slot(self.chain.time.first_slot(2) + 1)

@@ -194,6 +194,30 @@ TEST_F(ApiTest, GasLimitAndGraffiti) {
     EXPECT_THAT(ask("GET", of(0, "graffiti")).body, HasSubstr("\"graffiti\":\"hello\""));
 }
 
+TEST_F(ApiTest, BuilderConfig_IsReplacedWhole_AndShownWithItsDefaults) {
+    const std::string path = of(0, "builder_config");
+    const auto stored = [this] { return instance.manager->key_registry().choice(key_of(0)); };
+    EXPECT_EQ(ask("GET", path).body, "{\"data\":{\"builder_boost_factor\":\"0\",\"builders\":[],\"min_bid\":\"0\"}}\n");
+    EXPECT_EQ(ask("POST", path, R"({"min_bid":"1000","builders":[{"url":"https://B.example/"}]})").status, 202);
+    settings.by_key[key_of(0)] = stored();
+    const Json::Value shown = parse_object(ask("GET", path).body).value()["data"];
+    EXPECT_EQ(json_line(shown["builders"]),
+              R"([{"auth_data":"0x622e6578616d706c65","builder_boost_factor":"90","builder_pubkeys":[],)"
+              R"("max_execution_payment":"0","min_bid":"1000","url":"https://B.example/"}])");
+    EXPECT_EQ(ask("POST", path, json_line(shown)).status, 202);
+    const signing::KeySettings before = stored();
+    for (const char* body : {"[]", R"({"min_bid":"-1"})", R"({"minbid":"1"})", R"({"builders":{}})", R"({"builders":[{}]})",
+                             R"({"builders":[{"url":"https://a.example","auth_data":"0x"}]})",
+                             R"({"builders":[{"url":"https://a.example"},{"url":"https://a.example"}]})"}) {
+        EXPECT_EQ(ask("POST", path, body).status, 400) << body;
+    }
+    EXPECT_EQ(stored(), before);
+    EXPECT_EQ(ask("POST", path, R"({"min_bid":"5"})").status, 202);
+    EXPECT_EQ(stored().builder_config, signing::BuilderSettings{.min_bid = 5});
+    EXPECT_EQ(ask("DELETE", path).status, 204);
+    EXPECT_TRUE(stored().empty());
+}
+
 TEST_F(ApiTest, VoluntaryExit_IsSignedForAnEpoch) {
     const auto response = ask("POST", of(0, "voluntary_exit?epoch=256"));
     EXPECT_EQ(response.status, 200);

@@ -232,6 +232,27 @@ TEST_F(KeySyncTest, ChangesOfDifferentSettingsBothApply) {
     expect_on_both({kLater, 7});
 }
 
+TEST(KeyRegistryOrder, ARowOfAnOlderVersionKeepsTheBuilderConfig) {
+    KeyRegistry registry{"new"};
+    const signing::BuilderSettings config{.min_bid = 5};
+    registry.choose(key_of(0), Setting::kBuilderConfig, {.builder_config = config}, {});
+    EXPECT_TRUE(registry.merge(key_of(0), ChoiceRow{{.gas_limit = 7}, {100, "old"}}, "old"));
+    EXPECT_EQ(KeyRegistry::parse(registry.render(), "").value().choice(key_of(0)),
+              (signing::KeySettings{.gas_limit = 7, .builder_config = config}));
+}
+
+TEST(KeyRegistryOrder, LargeBuilderConfigsAreSentInSmallMessages_AndBoundedInTotal) {
+    KeyRegistry registry{"new"};
+    const signing::ExternalBuilder builder{std::string(2048, 'u'), std::vector<std::uint8_t>(4096), std::vector<PublicKey>(64)};
+    const signing::KeySettings large{.builder_config = signing::BuilderSettings{.builders = std::vector(64, builder)}};
+    std::uint8_t keys = 0;
+    for (; keys < 100 && registry.has_room_for(PublicKey{{keys}}, large); ++keys) registry.choose(PublicKey{{keys}}, large);
+    EXPECT_EQ(keys, 45);
+    EXPECT_TRUE(registry.has_room_for(PublicKey{{0}}, large)) << "it replaces the key's own";
+    EXPECT_EQ(registry.since(0, "", 500).choices.size(), 1U);
+    EXPECT_TRUE(registry.since(0, "", 500).more);
+}
+
 TEST(KeyRegistryOrder, AWrongClockCannotOutrankAChangeThatKnewIt_OrAffectOtherKeys) {
     const WallTime now{std::chrono::seconds{1'700'000'000}};
     KeyRegistry ahead{"ahead"};

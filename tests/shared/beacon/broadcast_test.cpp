@@ -54,6 +54,19 @@ TEST_F(BroadcastTest, AnElementIsAcceptedIfAnyNodeAcceptsIt) {
     EXPECT_EQ(indices(left.value()), Indices{2});
 }
 
+Task<Result<Refusals>> respond_with(Result<Refusals> response) { co_return response; }
+
+TEST_F(BroadcastTest, AListInParts_ReportsRejectionsByTheirPlaceInTheList) {
+    const auto part = [](const Result<Refusals>& response) -> Posting {
+        return [response](BeaconNode& /*node*/, SteadyTime /*deadline*/) { return respond_with(response); };
+    };
+    const Error error = failure(ErrorCode::kRefused, "status 400");
+    const auto submit = [this](const Posting& post) { return run(post(*fakes[0], clock.steady() + seconds{1})).value(); };
+    EXPECT_EQ(indices(submit(in_parts({part(error), part(Refusals{{1, "bad"}}), part(error)}, 2, 5)).value()),
+              (Indices{0, 1, 3, 4}));
+    EXPECT_EQ(submit(in_parts({part(error), part(error)}, 2, 3)).error().message, "status 400");
+}
+
 TEST_F(BroadcastTest, ABusyNodeIsRetried) {
     for (FakeBeaconNode* fake : fakes) fake->behaviour[kCall].error = failure(ErrorCode::kUnavailable, "status 503");
     const std::shared_ptr<Broadcast> votes = offer();

@@ -296,6 +296,10 @@ TEST_F(HttpBlocksTest, ABlockWithABuildersBidNamesTheBuilderAgain) {
     EXPECT_EQ(last_header("eth-builder-url"), "https://builder.example");
 }
 
+TEST_F(HttpBlocksTest, AHostThatTekuDoesNotAllow_NamesTheFlag) {
+    EXPECT_THAT(refused(net::make_error(403, "Host not authorized")).message, HasSubstr("--rest-api-host-allowlist"));
+}
+
 TEST_F(HttpBlocksTest, TheBoostFactorIsPassedOn) {
     answer_always(ssz(contents()));
     BlockRequest boosted = request();

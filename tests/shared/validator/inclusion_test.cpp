@@ -101,6 +101,31 @@ TEST_P(InclusionBookTest, FirstVoteInTheChain_IsKnownWithItsBlock) {
     EXPECT_EQ(first->block, root_of(88));
 }
 
+TEST_P(InclusionBookTest, FromGloasOn_ASkippedPayloadIsReported_AndDecidesTheHeadVote) {
+    const bool gloas = GetParam() >= ethereum::ForkName::kGloas;
+    // Slot 85 has our block, and slot 86 none.
+    ethereum::AttestationData data = vote_for(kSlot);
+    data.beacon_block_root = root_of(85);
+    data.index = CommitteeIndex{gloas ? 1U : 0U};
+    book.expect(data, {duty(kSlot, 1, 0, 2)});
+    book.expect_block(Slot{85}, root_of(85));
+    fill(80, 84);
+    beacon::ChainBlock ours = make_block(types, GetParam(), Slot{85}, root_of(84), {});
+    if (gloas) {
+        put_bytes(ours.object, {"message", "body", "signed_execution_payload_bid", "message", "block_hash"}, root_of(1).bytes);
+        put_uint(ours.object, {"message", "body", "signed_execution_payload_bid", "message", "builder_index"},
+                 ~std::uint64_t{0});
+    }
+    book.on_block(root_of(85), ours);
+    add_as(root_of(87), 87, root_of(85), {{data, {0, 1}, 8, {2}}});
+    fill(88, 96);
+    const std::vector<InclusionReport> reports = book.settle(kSlot + 11);
+    ASSERT_EQ(reports.size(), 2U);
+    EXPECT_EQ(reports[0].blocks_in_chain, 1U);
+    EXPECT_EQ(reports[0].payloads_skipped, gloas ? 1U : 0U);
+    EXPECT_EQ(reports[1].head_wrong, gloas ? 1U : 0U);
+}
+
 TEST_P(InclusionBookTest, NotSettledBeforeItsTime) {
     book.expect(vote_for(kSlot), {duty(kSlot, 1, 0, 2)});
     EXPECT_TRUE(book.settle(kSlot + 10).empty());

@@ -336,7 +336,8 @@ TEST_F(SignerMonitoringTest, ListsButDoesNotSign_IsNoticedWithoutADuty) {
     const std::size_t asked = one.asked;
     turn_for(100ms);
     EXPECT_EQ(one.asked, asked) << "once per epoch";
-    EXPECT_THAT(one.signer.counts, ElementsAre(::testing::Pair("AGGREGATION_SLOT 200", 1)));
+    EXPECT_THAT(one.signer.counts, ElementsAre(::testing::Pair("AGGREGATE_AND_PROOF_V2 200", ::testing::Gt(0)),
+                                               ::testing::Pair("AGGREGATION_SLOT 200", 1)));
 }
 
 TEST_F(SignerMonitoringTest, InvalidTestSignature_MakesTheSignerUnusable) {
@@ -355,7 +356,30 @@ TEST_F(SignerMonitoringTest, OneBrokenKey_LeavesTheSignerUsable) {
         return std::nullopt;
     };
     EXPECT_EQ(lost_after_examining(), 0U);
-    EXPECT_EQ(one.asked, 2U);
+    EXPECT_EQ(one.signer.counts.at("AGGREGATION_SLOT 200"), 1U);
+}
+
+TEST_F(SignerMonitoringTest, OutdatedSigner_IsAWarningAndStillSignsAttestations) {
+    One& one = add(0, 2);
+    open();
+    one.instead = [](const net::ServerRequest& request) -> std::optional<net::Reply> {
+        if (request.message.body.find("\"version\"") == std::string::npos) return std::nullopt;
+        return net::Reply{net::make_error(400, "Bad Request")};
+    };
+    EXPECT_EQ(lost_after_examining(), 0U);
+    EXPECT_TRUE(pool->has_health_warning());
+    EXPECT_THAT(pool->states().at(0).detail, HasSubstr("it rejects messages of fork"));
+    one.instead = nullptr;
+    EXPECT_EQ(lost_after_examining(), 0U);
+    EXPECT_FALSE(pool->has_health_warning());
+}
+
+TEST_F(SignerMonitoringTest, HostThatIsNotAllowed_NamesTheFlag) {
+    One& one = add(0, 2);
+    open();
+    one.instead = [](const net::ServerRequest&) { return net::Reply{net::make_error(403, "Host not authorized.")}; };
+    EXPECT_EQ(lost_after_examining(), 2U);
+    EXPECT_THAT(pool->states().at(0).detail, HasSubstr("--http-host-allowlist"));
 }
 
 TEST_F(SignerMonitoringTest, DeletedKeys_AreNotUsedForProbes) {
