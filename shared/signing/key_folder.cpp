@@ -275,6 +275,10 @@ private:
         std::ranges::move(all.problems, std::back_inserter(problems_));
         for (const auto& [key, settings] : all.remote) skip(kAtRemoteSigner, to_short_hex(key));
         found_.remote_settings.merge(all.remote);
+        if (listing.has("builder_definitions.yml")) {
+            found_.notes.push_back(shown(folder / "builder_definitions.yml") +
+                                   " is not read; if it lists builders, set them in --proposer-settings");
+        }
         std::unordered_set<PublicKey> named;
         for (const PublicKey& key : all.disabled) named.insert(key);
         for (const FoundKey& key : all.keys) named.insert(*key.named);

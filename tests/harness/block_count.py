@@ -8,8 +8,10 @@ import dataclasses
 
 from . import http_json
 
+SELF_BUILT = 2**64 - 1
 # A canonical block: its root, the attestations in it, who proposed it, and what it says of the proposer and the sync committee.
-Block = collections.namedtuple("Block", "root attestations proposer graffiti fee_recipient sync_bits")
+# From Gloas on also its bid, and the bits of the payload timeliness committee's members who attested to the parent's payload.
+Block = collections.namedtuple("Block", "root attestations proposer graffiti fee_recipient sync_bits bid ptc_bits")
 
 
 @dataclasses.dataclass
@@ -51,11 +53,19 @@ def attesters(attestation, committees):
     return found
 
 
-def read_block(root, message):
+def read_block(root, message, envelope_of):
+    """envelope_of(root) fetches a Gloas block's payload envelope, or returns None."""
     body = message["body"]
+    bid = body.get("signed_execution_payload_bid", {}).get("message")
+    if bid is None:
+        payee = body["execution_payload"]
+    else:
+        envelope = envelope_of(root) if int(bid["builder_index"]) == SELF_BUILT else None
+        payee = envelope["data"]["message"]["payload"] if envelope else bid
+    ptc_bits = [bit for one in body.get("payload_attestations", []) if one["data"]["payload_present"] for bit in bits(one["aggregation_bits"])]
     graffiti = bytes.fromhex(body["graffiti"][2:]).rstrip(b"\0").decode(errors="replace")
     return Block(root, body["attestations"], int(message["proposer_index"]), graffiti,
-                 body["execution_payload"]["fee_recipient"].lower(), bits(body["sync_aggregate"]["sync_committee_bits"]))
+                 payee["fee_recipient"].lower(), bits(body["sync_aggregate"]["sync_committee_bits"]), bid, ptc_bits)
 
 
 class ChainReader:
@@ -68,6 +78,7 @@ class ChainReader:
         genesis = self.get("/eth/v1/beacon/genesis")["data"]
         self.slots_per_epoch = int(spec["SLOTS_PER_EPOCH"])
         self.slot_ms = int(spec.get("SLOT_DURATION_MS") or int(spec["SECONDS_PER_SLOT"]) * 1000)
+        self.ptc_size = int(spec.get("PTC_SIZE", 0))
         self.genesis_time = int(genesis["genesis_time"])
         self.genesis_validators_root = genesis["genesis_validators_root"]
 
@@ -111,8 +122,11 @@ class ChainReader:
         if slot not in self._blocks:
             header = self.get(f"/eth/v1/beacon/headers/{slot}", or_none=True)
             block = header and self.get(f"/eth/v2/beacon/blocks/{slot}", or_none=True)
-            self._blocks[slot] = block and read_block(header["data"]["root"], block["data"]["message"])
+            self._blocks[slot] = block and read_block(header["data"]["root"], block["data"]["message"], self._envelope)
         return self._blocks[slot]
+
+    def _envelope(self, root):
+        return self.get(f"/eth/v1/beacon/execution_payload_envelopes/{root}", or_none=True)
 
     def root_at(self, slot):
         """The root of the last block at or before a slot."""

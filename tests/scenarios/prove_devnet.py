@@ -72,6 +72,7 @@ def add_all_keys(group):
                        "contributions the network has accepted (default: the first of --beacon-nodes)")
     group.add_argument("--observer-metrics", metavar="URL", help="the observer's metrics (Prysm or Lodestar): no message may fail gossip validation")
     group.add_argument("--no-kill", dest="kill_primary", action="store_false", help="do not kill the primary")
+    group.add_argument("--kill-secondary", action="store_true", help="restart the killed primary, and later kill the secondary")
     group.add_argument("--kill-at", type=float, default=0.8, metavar="FRACTION", help="the point in the slot at which to kill (default 0.8)")
     group.add_argument("--epochs-after-kill", type=int, default=4, metavar="N", help="epochs to count after each kill (default 4)")
     group.add_argument("--first-epoch", type=int, default=1, metavar="N", help="count from this epoch on, or later (default 1)")

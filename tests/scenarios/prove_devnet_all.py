@@ -2,6 +2,7 @@
 
 A primary, its secondary and 4 protectors (quorum 3) have every key of the chain. Counted from the blocks, in three parts of the
 run: all well; after the primary was killed with SIGKILL, so that the secondary is on duty; after a beacon node was killed too.
+With --kill-secondary, the primary is restarted, and the secondary killed while on duty, before that last part.
 """
 import collections
 import dataclasses
@@ -70,6 +71,8 @@ class AllKeysProof:
         titles = ["no fault"]
         if self._options.kill_primary:
             titles.append("primary killed")
+        if self._options.kill_primary and self._options.kill_secondary:
+            titles.append("secondary killed")
         if self._options.kill_node:
             titles.append("primary and a beacon node killed" if self._options.kill_primary else "a beacon node killed")
         parts = []
@@ -95,6 +98,9 @@ class AllKeysProof:
         if "killed" not in part.title:
             return
         slot = self._time.first_slot(part.epochs[0])
+        if part.title == "secondary killed":
+            self._kill_secondary(slot + 2)
+            return
         self._time.wait_slot(slot, self._options.kill_at)
         if part.title.startswith("primary killed"):
             self._pair.primary.kill()
@@ -103,12 +109,24 @@ class AllKeysProof:
             self._pair.secondary.wait_state(ON_DUTY, timeout=30)
             self._killed["secondary_on_duty_seconds"] = round(time.monotonic() - begun, 2)
             self.say(f"slot {slot}: primary killed; the secondary was on duty {self._killed['secondary_on_duty_seconds']} s later")
+            if self._options.kill_secondary:
+                self._pair.primary.start()
             return
         done = subprocess.run(["bash", "-c", self._options.kill_node], stdin=subprocess.DEVNULL, capture_output=True, text=True)
         if done.returncode:
             raise ProcessError(f"the command to kill a node failed ({done.returncode}): {done.stderr.strip()}")
         self._killed["beacon_node"] = slot
         self.say(f"slot {slot}: {self._options.kill_node}")
+
+    def _kill_secondary(self, slot):
+        if not self._pair.secondary.active():
+            self._pair.hand_over(self._pair.secondary)
+        self._pair.wait_primary_standby()
+        self._time.wait_slot(max(slot, self._time.slot() + 1), self._options.kill_at)
+        self._pair.secondary.kill()
+        self._killed["secondary"] = self._time.slot()
+        self._pair.primary.wait_state(ON_DUTY, timeout=30)
+        self.say(f"slot {self._killed['secondary']}: secondary killed")
 
     def _look(self, epoch):
         """In the middle of an epoch: what can be asked of the head state only now."""
@@ -161,6 +179,9 @@ class AllKeysProof:
                    "right_head": sum(c.right_head for c in count), "distance_max": max((d for c in count for d in c.distances), default=0),
                    "sync_votes_due": size * len(slots), "sync_votes": sum(sum(block.sync_bits) for block in sync if block),
                    "finalized_at_its_end": part.finalized}
+        gloas = [(block, child) for block, child in zip(blocks.values(), sync, strict=True) if block and block.bid and child]
+        figures.update(payloads_due=len(gloas), payloads=sum(child.bid["parent_block_hash"] == block.bid["block_hash"] for block, child in gloas),
+                       ptc_votes_due=self._reader.ptc_size * len(gloas), ptc_votes=sum(sum(child.ptc_bits) for _, child in gloas))
         figures.update(gossip.figures(slots, part.committees))
         figures["block_seen_ms_max"] = round(max((1000 * (gossip.block_seen[slot] - self._time.start_of(slot))
                                                   for slot in slots if slot in gossip.block_seen), default=0))
@@ -176,13 +197,16 @@ class AllKeysProof:
             yield f"{part['blocks_with_our_graffiti']} blocks of ours in {part['slots']} slots"
         if part["blocks_with_our_fee_recipient"] < part["slots"]:
             yield f"{part['blocks_with_our_fee_recipient']} blocks in {part['slots']} slots pay our fee recipient"
+        if part["payloads"] < part["payloads_due"]:
+            yield f"{part['payloads']} of {part['payloads_due']} payloads are in the chain"
+        yield from share("ptc_votes", "ptc_votes_due", "payload attestations included")
         yield from share("attestations_included", "attestations_due", "attestations included")
         yield from share("sync_votes", "sync_votes_due", "sync committee messages included")
         yield from share("committees_with_aggregate", "committees", "committees with an accepted aggregate")
         yield from share("subcommittees_with_contribution", "subcommittees", "subcommittees with an accepted contribution")
 
     def _instance_problems(self):
-        if not self._pair.secondary.process.running:
+        if "secondary" not in self._killed and not self._pair.secondary.process.running:
             yield "the secondary has exited"
         if not self._options.kill_primary and not self._pair.primary.process.running:
             yield "the primary has exited"
@@ -214,6 +238,7 @@ class AllKeysProof:
                                   ("attestations_included", "attestations_due", "attestations"),
                                   ("right_head", "attestations_due", "of them for the correct head"),
                                   ("sync_votes", "sync_votes_due", "sync committee messages"),
+                                  ("payloads", "payloads_due", "payloads"), ("ptc_votes", "ptc_votes_due", "payload attestations"),
                                   ("committees_with_aggregate", "committees", "committees with an accepted aggregate"),
                                   ("subcommittees_with_contribution", "subcommittees", "subcommittees with an accepted contribution")):
             self.say(f"  {figures[left]:6} of {figures[right]:6} {what}")
