@@ -75,7 +75,7 @@ class GossipCount:
         with self._lock:
             if topic == "block":
                 self.block_seen.setdefault(int(data["slot"]), time.time())
-            elif topic == "attestation":
+            elif topic == "attestation" and "committee_bits" in data:  # Grandine also sends single attestations
                 self._aggregate(data)
             elif topic == "contribution_and_proof":
                 part = data["message"]["contribution"]

@@ -61,7 +61,9 @@ TEST_F(BroadcastTest, AListInParts_ReportsRejectionsByTheirPlaceInTheList) {
         return [response](BeaconNode& /*node*/, SteadyTime /*deadline*/) { return respond_with(response); };
     };
     const Error error = failure(ErrorCode::kRefused, "status 400");
-    const auto submit = [this](const Posting& post) { return run(post(*fakes[0], clock.steady() + seconds{1})).value(); };
+    const auto submit = [this](const Posting& post) {
+        return run(post(*fakes[0], clock.steady() + seconds{1}), seconds{1}).value();
+    };
     EXPECT_EQ(indices(submit(in_parts({part(error), part(Refusals{{1, "bad"}}), part(error)}, 2, 5)).value()),
               (Indices{0, 1, 3, 4}));
     EXPECT_EQ(submit(in_parts({part(error), part(error)}, 2, 3)).error().message, "status 400");
