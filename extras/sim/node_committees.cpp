@@ -114,6 +114,15 @@ Task<HttpResponse> Node::contribution(net::ServerRequest request) {
         co_await world_.desk.claims().flush();
         draft = book.draft(slot, subcommittee.value(), root.value(), faults_.half_aggregates);
     }
+    if (!draft && manners_.of(Quirk::kEmptyContribution) > 0) {
+        const Type& type = *types_at(config().epoch_of(slot)).sync_contribution;
+        const Bytes empty = container(type, {{"slot", number(slot.value)},
+                                             {"beacon_block_root", bytes_of(root.value())},
+                                             {"subcommittee_index", number(subcommittee.value())},
+                                             {"signature", bytes_of(no_signature())}});
+        HttpResponse response = json_reply(R"({"data":)" + one_line(to_json(type, empty)) + "}");
+        co_return response;
+    }
     if (!draft) co_return net::make_error(404, "No subcommittee messages found");
     std::vector<Signature> signatures = draft->signatures;
     const Signature sum = co_await world_.desk.claims().sum(std::move(signatures));

@@ -85,7 +85,13 @@ Task<HttpResponse> Node::post_envelope(net::ServerRequest request) {
     const Root block = envelope.find({"message", "beacon_block_root"}).as_bytes<Root>();
     if (!with_blobs && own_offer(block) == nullptr)
         co_return net::make_error(400, "the blobs of this payload are not cached here: another node has made it");
+    const bool known = head_->root == block && head_->payload;
     const Desk::Posted posted = co_await world_.desk.post_envelope(std::move(envelope));
+    if (posted.status == 200 && known && manners_.of(Quirk::kKnownEnvelope) > 0) {
+        HttpResponse response = net::make_error(
+            400, "Failed broadcast validation: Already received execution payload envelope with block root " + to_hex(block));
+        co_return response;
+    }
     if (posted.status == 200) co_return empty_reply();
     HttpResponse response = net::make_error(posted.status, posted.message);
     co_return response;

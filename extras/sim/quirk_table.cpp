@@ -45,6 +45,8 @@ constexpr QuirkRule kQuirkRules[] = {
     {Client::kLodestar, kAll, Quirk::kAggregatesSubscribed, 1, "ChainSafe/lodestar 000eac6 api/impl/beacon/pool/index.ts"},
     {Client::kGrandine, kAll, Quirk::kAggregatesMax, 16, "grandinetech/grandine bc5c0db http_api/src/standard.rs"},
     {Client::kNimbus, kAll, Quirk::kNoAggregate, 400, "status-im/nimbus-eth2 f54a036 rpc/rest_validator_api.nim"},
+    {Client::kGrandine, kAll, Quirk::kEmptyContribution, 1, "grandinetech/grandine bc5c0db, observed"},
+    {Client::kTeku, kAll, Quirk::kKnownEnvelope, 1, "Consensys/teku 90ed09b ExecutionPayloadGossipValidator.java"},
     {Client::kPrysm, kAll, Quirk::kFrozenData, 1, "OffchainLabs/prysm c40b59a rpc/core/validator.go"},
 
     {Client::kTeku, kAll, Quirk::kZeroSyncDistance, 1, "Consensys/teku 90ed09b GetSyncing.java"},

@@ -40,6 +40,10 @@ enum class Quirk : std::size_t {
     kAggregatesMax,
     // Status when there is no aggregate or contribution; 0: 404.
     kNoAggregate,
+    // 1: a contribution without messages is returned with status 200.
+    kEmptyContribution,
+    // 1: an envelope that the node already has gets status 400.
+    kKnownEnvelope,
     // 1: the first attestation data of a slot is cached for the whole slot.
     kFrozenData,
     // The following five apply to realistic nodes only (ChainConfig::realistic).

@@ -103,7 +103,9 @@ Task<Result<BlockReceipt>> HttpBeaconNode::publish_object(net::HttpRequest reque
         response = co_await post_object(link_, options_.workers, std::move(request), sent, true, deadline);
         if (!response) co_return std::move(response).error();
     }
-    if (!response.value().ok()) co_return link_.status_error(path, response.value());
+    // Teku rejects a valid envelope that it already has, typically from gossip.
+    const bool known = response.value().body.find("Already received execution payload envelope") != std::string::npos;
+    if (!response.value().ok() && !known) co_return link_.status_error(path, response.value());
     co_return response.value().status == 202 ? BlockReceipt::kSentOn : BlockReceipt::kTaken;
 }
 

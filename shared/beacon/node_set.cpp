@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "shared/base/log.hpp"
+#include "shared/beacon/response_decode.hpp"
 
 namespace holdfast::beacon {
 namespace {
@@ -157,6 +158,8 @@ bool NodeSet::outvoted(std::size_t node) const {
 
 void NodeSet::on_use(std::size_t node, const Result<void>& outcome, Duration given) {
     if (!outcome && outcome.error().code == ErrorCode::kTimeout && given < fair_wait()) return;
+    // Grandine is optimistic during every block import. Only polls show whether that lasts.
+    if (!outcome && is_optimistic(outcome.error())) return;
     const Fitness before = judge.fitness(node);
     judge.on_use(node, outcome);
     report_change(node, before);

@@ -12,6 +12,12 @@ namespace holdfast::beacon {
 
 using ethereum::schema::Object;
 
+namespace {
+
+constexpr std::string_view kOptimisticMessage = "the node is optimistic: its execution client has not verified its head";
+
+}  // namespace
+
 std::string printable(std::string_view text) {
     constexpr std::size_t kTextMax = 200;
     std::string result{text.substr(0, kTextMax)};
@@ -26,10 +32,11 @@ Result<void> refuse_optimistic(const Json::Value& root) {
 }
 
 Result<void> refuse_optimistic(bool optimistic) {
-    if (optimistic)
-        return failure(ErrorCode::kUnavailable, "the node is optimistic: its execution client has not verified its head");
+    if (optimistic) return failure(ErrorCode::kUnavailable, std::string{kOptimisticMessage});
     return success();
 }
+
+bool is_optimistic(const Error& error) { return error.message.ends_with(kOptimisticMessage); }
 
 Error at_element(std::size_t i, Error error) { return with_context("element " + std::to_string(i), std::move(error)); }
 

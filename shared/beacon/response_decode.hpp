@@ -22,6 +22,7 @@ namespace holdfast::beacon {
 // kUnavailable if the response is based on a head that the execution client has not verified.
 [[nodiscard]] Result<void> refuse_optimistic(const Json::Value& root);
 [[nodiscard]] Result<void> refuse_optimistic(bool optimistic);
+[[nodiscard]] bool is_optimistic(const Error& error);
 [[nodiscard]] Error at_element(std::size_t i, Error error);
 [[nodiscard]] Error malformed(std::string what);
 // The list elements that a 400 response rejects; empty if it does not identify any.

@@ -59,7 +59,9 @@ Task<Fullest<T>> ask_for_fullest(const DutyParts& parts, typename RetryingReques
         const std::size_t node = answer->node;
         const std::string wrong = answer->result ? fault(answer->result.value()) : answer->result.error().message;
         if (!wrong.empty()) {
-            if (answer->result) log_warn("Invalid response from beacon node {}: {}", node + 1, wrong);
+            // Grandine returns an empty contribution where other clients return 404.
+            if (answer->result && answer->result.value().votes > 0)
+                log_warn("Invalid response from beacon node {}: {}", node + 1, wrong);
             result.why_not = wrong;
             alone_until = SteadyTime::min();
             continue;

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "shared/beacon/response_decode.hpp"
 #include "tests/shared/beacon/beacon_nodes_fixture.hpp"
 
 namespace holdfast::beacon {
@@ -67,6 +68,13 @@ TEST_F(BroadcastTest, AListInParts_ReportsRejectionsByTheirPlaceInTheList) {
     EXPECT_EQ(indices(submit(in_parts({part(error), part(Refusals{{1, "bad"}}), part(error)}, 2, 5)).value()),
               (Indices{0, 1, 3, 4}));
     EXPECT_EQ(submit(in_parts({part(error), part(error)}, 2, 3)).error().message, "status 400");
+}
+
+TEST_F(BroadcastTest, OptimisticResponsesDoNotExcludeANode) {
+    for (int i = 0; i < 10; ++i) nodes->report(0, refuse_optimistic(true));
+    EXPECT_TRUE(nodes->fit(0));
+    for (int i = 0; i < 3; ++i) nodes->report(0, failure(ErrorCode::kUnavailable, "status 503"));
+    EXPECT_FALSE(nodes->fit(0));
 }
 
 TEST_F(BroadcastTest, ABusyNodeIsRetried) {

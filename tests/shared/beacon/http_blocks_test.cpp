@@ -565,6 +565,16 @@ TEST_F(HttpBlocksTest, ABlockThatWasOnlySentOnIsNoFailure_AnEnvelopeIs) {
     EXPECT_THAT(sent.error().message, HasSubstr("202"));
 }
 
+TEST_F(HttpBlocksTest, AnEnvelopeThatTekuAlreadyHasIsAccepted) {
+    answer_always(
+        net::make_error(400, "Failed broadcast validation: Already received execution payload envelope with block root"));
+    SignedEnvelope envelope;
+    envelope.fork = ForkName::kGloas;
+    envelope.object = default_object(of(ForkName::kGloas).signed_envelope_contents);
+    EXPECT_TRUE(run(node->publish_envelope(std::make_shared<const SignedEnvelope>(envelope), soon())).has_value());
+    EXPECT_EQ(requests.size(), 1U);
+}
+
 TEST_F(HttpBlocksTest, AnEnvelopeGoesOutWithItsBlobs) {
     answer_with(200, "", "");
     SignedEnvelope envelope;
