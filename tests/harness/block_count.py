@@ -74,6 +74,7 @@ class ChainReader:
     def __init__(self, nodes):
         self._nodes = list(nodes)
         self._blocks = {}
+        self._envelopes = {}
         spec = self.get("/eth/v1/config/spec")["data"]
         genesis = self.get("/eth/v1/beacon/genesis")["data"]
         self.slots_per_epoch = int(spec["SLOTS_PER_EPOCH"])
@@ -126,7 +127,16 @@ class ChainReader:
         return self._blocks[slot]
 
     def _envelope(self, root):
-        return self.get(f"/eth/v1/beacon/execution_payload_envelopes/{root}", or_none=True)
+        if not self._envelopes.get(root):
+            self._envelopes[root] = self.get(f"/eth/v1/beacon/execution_payload_envelopes/{root}", or_none=True)
+        return self._envelopes[root]
+
+    def keep_envelopes(self, slots):
+        """Fetches the payload envelopes of recent slots, because a node may prune them at finalization. The blocks are not
+        kept: a reorg can still replace them."""
+        for slot in slots:
+            self.block(slot)
+            del self._blocks[slot]
 
     def root_at(self, slot):
         """The root of the last block at or before a slot."""

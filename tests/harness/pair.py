@@ -99,7 +99,8 @@ def times_for(slot_ms):
 
 
 def secondary_argv(nodes, keystores, cluster_file, primary_url, *options):
-    return [program("holdfast-secondary"), "--beacon-nodes", ",".join(nodes), "--keystores", keystores, "--cluster", cluster_file,
+    keys = ["--keystores", keystores] if keystores else []
+    return [program("holdfast-secondary"), "--beacon-nodes", ",".join(nodes), *keys, "--cluster", cluster_file,
             "--primary", primary_url, *options]
 
 

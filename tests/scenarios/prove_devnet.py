@@ -58,8 +58,8 @@ def arguments():
         if not options.programs:
             parser.error("--clients needs --programs or HOLDFAST_DEVNET_PROGRAMS")
         options.all_keys = True
-    elif not options.beacon_nodes or not options.keystores:
-        parser.error("give either --beacon-nodes and --keystores, or --clients")
+    elif not options.beacon_nodes or not (options.keystores or options.all_keys and options.remote_signer):
+        parser.error("give either --beacon-nodes with --keystores or --remote-signer, or --clients")
     options.epochs = options.epochs or (10 if options.all_keys else 5)
     if options.epochs < 1 or not options.all_keys and not 1 <= options.kill_at_epoch <= options.epochs:
         parser.error("--epochs must be at least 1, and --kill-at-epoch must be one of those epochs")
@@ -68,6 +68,7 @@ def arguments():
 
 def add_all_keys(group):
     group.add_argument("--all-keys", action="store_true", help="count all duties, using all keys of the chain")
+    group.add_argument("--remote-signer", metavar="URL", help="a remote signer with all keys, instead of --keystores")
     group.add_argument("--observer", metavar="URL", help="a beacon node that Holdfast does not use: its events show which aggregates and "
                        "contributions the network has accepted (default: the first of --beacon-nodes)")
     group.add_argument("--observer-metrics", metavar="URL", help="the observer's metrics (Prysm or Lodestar): no message may fail gossip validation")

@@ -61,6 +61,8 @@ class AllKeysProof:
     def _start(self):
         cluster = Cluster(self._run, PROTECTORS, QUORUM, self._time, self._reader.genesis_validators_root).start()
         words = ["--fee-recipient", self._options.fee_recipient, "--graffiti", self._options.graffiti, *self._options.option]
+        if self._options.remote_signer:
+            words += ["--remote-signer", self._options.remote_signer]
         pair = Pair(self._run, Chain(self._options.beacon_nodes, self._time), self._options.keystores, cluster,
                     primary_options=words, secondary_options=words)
         return pair.wait_armed(timeout=max(180, self._time.genesis_time - time.time() + 180))
@@ -136,8 +138,13 @@ class AllKeysProof:
                 raise ProcessError(f"epoch {epoch} has no blocks")
             time.sleep(0.2)
         committees = self._reader.committees(epoch)
+        self._keep_envelopes()
         self._ours |= {validator for members in committees.values() for validator in members}
         return epoch, committees, self._reader.checkpoints()[0]
+
+    def _keep_envelopes(self):
+        slot = self._time.slot()
+        self._reader.keep_envelopes(range(max(1, slot - self._time.slots_per_epoch - 1), slot))
 
     def _figures(self, parts, gossip):
         self._time.wait_slot(self._time.first_slot(parts[-1].epochs[-1] + 2), 0.7)

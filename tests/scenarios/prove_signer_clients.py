@@ -13,10 +13,12 @@ Each client runs without Internet access. Prysm must be built for the minimal pr
 the end.
 """
 import argparse
+import json
 import os
 import shlex
 import shutil
 import sys
+from pathlib import Path
 
 from harness import http_json
 from harness.balancer import Balancer, HaProxy
@@ -39,6 +41,11 @@ CLIENTS = {
             "--metrics-port 0 --fee-recipient " + FEE_RECIPIENT,
     "lodestar": "validator --network dev --paramsFile {spec} --beaconNodes {node} --dataDir {data} --suggestedFeeRecipient " + FEE_RECIPIENT +
                 " --externalSigner.urls {signer} --externalSigner.fetch --builder",
+    "teku": "validator-client --network {spec} --beacon-node-api-endpoints {node} --data-path {data} --log-destination CONSOLE "
+            "--validators-external-signer-url {signer} --validators-external-signer-public-keys external-signer "
+            "--validators-proposer-default-fee-recipient " + FEE_RECIPIENT,
+    "lighthouse": "vc --testnet-dir {data}/testnet --datadir {data} --beacon-nodes {node} --init-slashing-protection "
+                  "--suggested-fee-recipient " + FEE_RECIPIENT,
 }
 ENVIRONMENT = {"LODESTAR_PRESET": "minimal"}
 # This client submits only one aggregate per committee, however many aggregators it has (validator/client/aggregate.go).
@@ -88,10 +95,22 @@ class Rig:
         ports = [int(signer.url.rsplit(":", 1)[1]) for signer in self.signers]
         self.balancer = HaProxy(run, shlex.split(options.haproxy), ports) if options.haproxy else Balancer(ports)
 
+    def _write_lighthouse_files(self, data: Path) -> None:
+        """Lighthouse takes its network from a directory, and does not ask a signer for its keys."""
+        for folder in ("testnet", "validators"):
+            (data / folder).mkdir()
+        shutil.copy(self._spec, data / "testnet/config.yaml")
+        (data / "testnet/deposit_contract_block.txt").write_text("0")
+        definitions = [{"enabled": True, "voting_public_key": key, "type": "web3signer", "url": self.balancer.url}
+                       for key in http_json.get(self.signers[0].url + "/api/v1/eth2/publicKeys")]
+        (data / "validators/validator_definitions.yml").write_text(json.dumps(definitions))
+
     def start(self, client: str) -> Process:
         name, _, command = client.partition("=")
         data = self._run.path("data")
         os.mkdir(data)
+        if name == "lighthouse":
+            self._write_lighthouse_files(Path(data))
         places = {"signer": self.balancer.url, "node": self.chain.nodes[0], "spec": self._spec, "data": data}
         words = [word.format(**places) for word in CLIENTS[name].split()]
         return self._run.start(name, [*shlex.split(command), *words], env=os.environ | ENVIRONMENT | {"HOME": data})
