@@ -78,6 +78,23 @@ def missing_of(client: str, kind: str, duties: Duties) -> int:
     return max(0, duties.expected - duties.accepted)
 
 
+def empty_genesis_state(genesis_time: int, validators_root: str) -> bytes:
+    """A Fulu BeaconState of the minimal preset in SSZ, with only the two fields that Lighthouse's validator client reads."""
+    payload_header = bytes(436) + (584).to_bytes(4, "little") + bytes(144)
+    # A number is the size of consecutive fixed fields, and bytes are a field of variable size.
+    fields: list[int | bytes] = [4232, b"", 72, b"", 8, b"", b"", 2560, b"", b"", 121, b"", 3168, payload_header, 16, b"", 48,
+                                 b"", b"", b"", 128]
+    fixed, variable = genesis_time.to_bytes(8, "little") + bytes.fromhex(validators_root[2:]), b""
+    size = len(fixed) + sum(field if isinstance(field, int) else 4 for field in fields)
+    for field in fields:
+        if isinstance(field, int):
+            fixed += bytes(field)
+        else:
+            fixed += (size + len(variable)).to_bytes(4, "little")
+            variable += field
+    return fixed + variable
+
+
 class Rig:
     def __init__(self, run: Run, options: argparse.Namespace) -> None:
         self._run = run
@@ -101,6 +118,8 @@ class Rig:
             (data / folder).mkdir()
         shutil.copy(self._spec, data / "testnet/config.yaml")
         (data / "testnet/deposit_contract_block.txt").write_text("0")
+        state = empty_genesis_state(int(self.chain.time.genesis_time), self.chain.info["genesis_validators_root"])
+        (data / "testnet/genesis.ssz").write_bytes(state)
         definitions = [{"enabled": True, "voting_public_key": key, "type": "web3signer", "url": self.balancer.url}
                        for key in http_json.get(self.signers[0].url + "/api/v1/eth2/publicKeys")]
         (data / "validators/validator_definitions.yml").write_text(json.dumps(definitions))
