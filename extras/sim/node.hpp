@@ -141,6 +141,9 @@ private:
     net::HttpResponse genesis() const;
     net::HttpResponse syncing() const;
     net::HttpResponse state(const net::ServerRequest& request, const std::string& id, const std::string& what);
+    // Empty if the validator has none of the statuses.
+    [[nodiscard]] std::string validator_entry(std::uint64_t index, const std::vector<std::string>& statuses) const;
+    [[nodiscard]] net::HttpResponse validator(const std::string& id) const;
     net::HttpResponse validators(const net::ServerRequest& request) const;
     // What is about voluntary exits.
     Task<net::HttpResponse> post_exit(net::ServerRequest request);

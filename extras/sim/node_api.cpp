@@ -118,6 +118,7 @@ std::optional<HttpResponse> Node::route_config(const std::string& path) {
 std::optional<HttpResponse> Node::route_beacon(const net::ServerRequest& request) {
     const std::vector<std::string> parts = split(request.path, '/');  // "", "eth", "v1", ...
     if (request.path.starts_with("/eth/v1/beacon/states/") && parts.size() == 7) return state(request, parts[5], parts[6]);
+    if (request.path.starts_with("/eth/v1/beacon/states/head/validators/") && parts.size() == 8) return validator(parts[7]);
     if (request.message.method == "GET") return route_get(request, parts);
     if (request.message.method == "POST") return route_post(request, parts);
     return std::nullopt;
@@ -279,6 +280,20 @@ HttpResponse Node::post_attestations(const net::ServerRequest& request) {
     return empty_reply();
 }
 
+std::string Node::validator_entry(std::uint64_t index, const std::vector<std::string>& statuses) const {
+    const bool lies = index - config().first_index < faults_.false_slashings;
+    const ValidatorFacts facts =
+        lies ? facts_of(*head_->state.exits, index, true, head_->state.epoch) : world_.desk.facts(*head_, index);
+    if (!says(statuses, facts.status)) return {};
+    return validator_json(index, world_.keys.key(index), facts, effective_balance_eth(config(), index));
+}
+
+HttpResponse Node::validator(const std::string& id) const {
+    const auto index = world_.keys.index_of(id);
+    if (!index) return net::make_error(404, "Validator not found");
+    return json_reply(wrapped(faults_.optimistic, validator_entry(*index, {})));
+}
+
 HttpResponse Node::validators(const net::ServerRequest& request) const {
     std::vector<std::string> ids;
     std::vector<std::string> statuses;
@@ -294,12 +309,9 @@ HttpResponse Node::validators(const net::ServerRequest& request) const {
     }
     std::string list{"["};
     const auto add = [&](std::uint64_t index) {
-        const bool lies = index - config().first_index < faults_.false_slashings;
-        const ValidatorFacts facts =
-            lies ? facts_of(*head_->state.exits, index, true, head_->state.epoch) : world_.desk.facts(*head_, index);
-        if (!says(statuses, facts.status)) return;
-        if (list.back() == '}') list += ',';
-        list += validator_json(index, world_.keys.key(index), facts, effective_balance_eth(config(), index));
+        const std::string entry = validator_entry(index, statuses);
+        if (!entry.empty() && list.back() == '}') list += ',';
+        list += entry;
     };
     if (ids.empty()) {
         for (std::uint64_t index = config().first_index; index < config().keyed().end(); ++index) add(index);
