@@ -48,8 +48,9 @@ CLIENTS = {
                   "--suggested-fee-recipient " + FEE_RECIPIENT,
 }
 ENVIRONMENT = {"LODESTAR_PRESET": "minimal"}
-# This client submits only one aggregate per committee, however many aggregators it has (validator/client/aggregate.go).
-ONE_AGGREGATE = "prysm"
+# These clients submit only one aggregate per committee, however many aggregators they have (validator/client/aggregate.go,
+# AggregatorsGroupedByCommittee.java).
+ONE_AGGREGATE = ("prysm", "teku")
 
 
 def arguments() -> argparse.Namespace:
@@ -73,7 +74,7 @@ def arguments() -> argparse.Namespace:
 
 
 def missing_of(client: str, kind: str, duties: Duties) -> int:
-    if client == ONE_AGGREGATE and kind == "aggregation" and duties.accepted:
+    if client in ONE_AGGREGATE and kind == "aggregation" and duties.accepted:
         return 0
     return max(0, duties.expected - duties.accepted)
 
