@@ -247,7 +247,7 @@ TEST(KeyRegistryOrder, LargeBuilderConfigsAreSentInSmallMessages_AndBoundedInTot
     const signing::KeySettings large{.builder_config = signing::BuilderSettings{.builders = std::vector(64, builder)}};
     std::uint8_t keys = 0;
     for (; keys < 100 && registry.has_room_for(PublicKey{{keys}}, large); ++keys) registry.choose(PublicKey{{keys}}, large);
-    EXPECT_EQ(keys, 45);
+    EXPECT_EQ(keys, 46) << "48 MiB hold that many configurations of 1.07 MB";
     EXPECT_TRUE(registry.has_room_for(PublicKey{{0}}, large)) << "it replaces the key's own";
     EXPECT_EQ(registry.since(0, "", 500).choices.size(), 1U);
     EXPECT_TRUE(registry.since(0, "", 500).more);
