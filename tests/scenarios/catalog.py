@@ -52,6 +52,12 @@ def duty_speed(figures: Figures) -> str:
                  rows) + missed_goals(figures["goals"], "what")
 
 
+def footprint(figures: Figures) -> str:
+    columns = ("validators", "ready_s", "latency_ms", "cpu_s", "memory_mb", "requests", "sent_mb", "missed")
+    return table("Validators | Ready, s | Latency: p50, ms | CPU, s | Peak memory, MB | Requests | Sent, MB | Missed",
+                 [[f"{size[column]:,g}" for column in columns] for size in figures["sizes"]])
+
+
 def proposal_speed(figures: Figures) -> str:
     rows = [(("Builder's blinded block" if case["block"] == "blinded" else f"{case['blobs']} blobs") + ", " + case["encoding"].upper(),
              f"{case['block_bytes'] / 1000:,.0f}", ms(case["own_ms"]["p50"], case["own_ms"]["max"]), ms(case["limit_ms"]),
@@ -135,6 +141,7 @@ LIMITS = ["holdfast_duty_limits"]
 PROOFS = [
     # The benchmarks come first, before other tests have left work for the disk.
     Proof("duty-speed", duty_speed, "1000 10000 --slots 16", benchmarks=LIMITS),
+    Proof("footprint", footprint, "1000 10000"),
     Proof("proposal-speed", proposal_speed, benchmarks=LIMITS),
     Proof("start-speed", start_speed, "--restarts 2"),
     Proof("takeover-speed", takeover_speed, "--rounds 4"),

@@ -1,0 +1,99 @@
+"""Measures what one instance costs with more and more validators, over one full epoch of the simulator's mainnet profile, with
+three beacon nodes and a 3-of-4 quorum. Slots last 3 s, and 12 s with more than 20,000 validators.
+
+  ready_s      from exec until /readyz, with trivial scrypt parameters and no doppelganger check
+  latency_ms   from a slot's first head event to the arrival of its last attestation; it includes the nodes' simulated delays
+  cpu_s        the instance's processor time in the epoch
+  memory_mb    its peak resident memory
+  requests     its requests to all beacon nodes in the epoch, and sent_mb their bodies
+
+Exits 0 only if every attestation is included, nothing is slashable, and no figure grows faster than the number of validators.
+"""
+import argparse
+import itertools
+import re
+import statistics
+import sys
+import time
+from typing import Any
+
+from harness.cluster import Chain, Cluster, Primary
+from harness.processes import Run
+from harness.proof import conclude
+from harness.rig import FEE_RECIPIENT, MAINNET_EPOCH_START
+
+from .prove_duty_speed import MEMBERS, NODES, QUORUM
+from .prove_signer_speed import peak_bytes
+
+Figures = dict[str, Any]
+COSTS = ("ready_s", "latency_ms", "cpu_s", "memory_mb", "requests", "sent_mb")
+
+
+def arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="scripts/prove footprint", description=__doc__,
+                                     formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("validators", nargs="*", type=int, default=[1000, 10_000, 100_000], help="default: 1000 10000 100000")
+    parser.add_argument("--keep-logs", action="store_true")
+    options = parser.parse_args()
+    if not all(1000 <= count <= 1_000_000 for count in options.validators):
+        parser.error("each number of validators must be from 1000 to 1000000")
+    return options
+
+
+def usage(primary: Primary) -> dict[str, float]:
+    """The instance's totals since its start."""
+    metrics = primary.metrics()
+
+    def total(name: str) -> float:
+        return sum(map(float, re.findall(rf'^{name}\{{.*service_type="beacon_node".*\}} (\S+)$', metrics, re.MULTILINE)))
+
+    return {"cpu_s": primary.process.cpu_seconds(), "requests": total("requests_total"),
+            "sent_mb": total("transmit_bytes_total") / 1e6}
+
+
+def measure(run: Run, validators: int) -> Figures:
+    slot_ms = 12_000 if validators > 20_000 else 3000
+    lead = 2 + validators // slot_ms  # slots for the start; new keys attest from the next epoch on
+    keystores = run.path("keystores")
+    chain = Chain(run, nodes=NODES, validators=validators, preset=None, fork=None, slot_ms=slot_ms, keystores=keystores,
+                  genesis_delay_ms=5000, options=["--profile", "mainnet", "--start-slot", MAINNET_EPOCH_START - lead, "--json"])
+    cluster = Cluster(run, MEMBERS, QUORUM, chain.time, chain.info["genesis_validators_root"]).start()
+    begun = time.monotonic()
+    primary = Primary(run, chain.nodes, keystores, cluster, ["--fee-recipient", FEE_RECIPIENT, "--doppelganger-detection", "off"])
+    primary.wait_ready(timeout=120 + validators / 100)
+    ready = time.monotonic() - begun
+    epoch = chain.time.epoch_of(max(chain.time.slot(), MAINNET_EPOCH_START - 1)) + 1
+    slots = range(chain.time.first_slot(epoch), chain.time.first_slot(epoch + 1))
+    chain.time.wait_slot(slots.start)
+    before = usage(primary)
+    chain.time.wait_slot(slots.stop)
+    used = {name: round(value - before[name], 2) for name, value in usage(primary).items()}
+    chain.time.wait_slot(slots.stop + 2, 0.9)
+    latencies = [arrivals[1] for arrivals in map(chain.acceptance_ms, slots) if arrivals]
+    score = chain.totals([epoch])
+    return {"validators": validators, "slot_ms": slot_ms, "ready_s": round(ready, 1), **used,
+            "latency_ms": round(statistics.median(latencies)), "memory_mb": round(peak_bytes(primary.process) / 1e6),
+            "due": score.due, "missed": score.due - score.included, "slashable": score.slashable}
+
+
+def prove(options: argparse.Namespace) -> Figures:
+    sizes = []
+    for validators in sorted(options.validators):
+        with Run(f"footprint-{validators}", keep=options.keep_logs) as run:
+            sizes.append(measure(run, validators))
+            print(sizes[-1], flush=True)
+    too_fast = [f"{name} from {small['validators']:,} to {large['validators']:,} validators"
+                for small, large in itertools.pairwise(sizes) for name in COSTS
+                if large[name] * small["validators"] > small[name] * large["validators"]]
+    complete = all(size["due"] > 0 and size["missed"] == size["slashable"] == 0 for size in sizes)
+    return {"proof": "footprint", "holds": complete and not too_fast, "sizes": sizes, "grows_too_fast": too_fast}
+
+
+def main() -> int:
+    options = arguments()
+    code: int = conclude("footprint", lambda: prove(options))
+    return code
+
+
+if __name__ == "__main__":
+    sys.exit(main())
