@@ -56,7 +56,7 @@ std::vector<fs::path> node_folders(const fs::path& given) {
     return nodes;
 }
 
-void check_folder(const fs::path& folder, const ClusterLock& lock, Checklist& list) {
+void check_folder(const fs::path& folder, const ClusterLock& lock, bool shares_elsewhere, Checklist& list) {
     const std::string file = (folder / distributed::kLockFile).string();
     const auto own = distributed::read_lock(file);
     const std::string unlike = own ? "differs from the lock of the other nodes" : "";
@@ -65,6 +65,10 @@ void check_folder(const fs::path& folder, const ClusterLock& lock, Checklist& li
     const std::string of = node ? " belongs to node " + std::to_string(node.value()) : "";
     list.add({(folder / distributed::kEnrKeyFile).string() + of, node ? "" : node.error().message});
     if (!node) return;
+    std::error_code error;
+    if (const fs::path shares = folder / distributed::kKeystoreFolder; !shares_elsewhere && !fs::exists(shares, error)) {
+        list.add({shares.string(), "the key shares are missing; if a remote signer holds them, give --shares-elsewhere"});
+    }
     const distributed::Report report = [&list](const Finding& finding) { return list.add(finding); };
     distributed::check_node_files(lock, node.value(), folder, report);
     distributed::check_transport_files(lock, node.value(), folder, report);
@@ -95,7 +99,7 @@ void print_summary(const ClusterLock& lock) {
     std::fputs((screen.text(false) + threshold_warning(definition.threshold, nodes)).c_str(), stdout);
 }
 
-int check_all(const std::string& given) {
+int check_all(const std::string& given, bool shares_elsewhere) {
     std::error_code error;
     const bool is_file = fs::is_regular_file(given, error);
     const std::vector<fs::path> folders = is_file ? std::vector<fs::path>{} : node_folders(given);
@@ -107,11 +111,13 @@ int check_all(const std::string& given) {
     const distributed::Report report = [&list](const Finding& finding) { return list.add(finding); };
     distributed::check_lock(lock.value(), report);
     distributed::check_addresses(lock.value(), report);
-    for (const fs::path& folder : folders) check_folder(folder, lock.value(), list);
+    for (const fs::path& folder : folders) check_folder(folder, lock.value(), shares_elsewhere, list);
     if (list.failed() > 0)
         return fail(kProgram, std::to_string(list.failed()) + " of " + std::to_string(list.passed() + list.failed()) +
                                   " checks failed: do not deposit or use this cluster");
     print_summary(lock.value());
+    if (is_file) std::puts("Only the lock was checked, and no key shares.");
+    if (shares_elsewhere) std::puts("Key shares outside the node folders were not checked.");
     return kExitDone;
 }
 
@@ -123,10 +129,15 @@ int run_distributed_check(const Words& words) {
                   "  holdfast distributed check cluster          # all node folders in it\n"
                   "  holdfast distributed check .charon          # one node\n"
                   "  holdfast distributed check cluster-lock.json\n"};
+    bool shares_elsewhere = false;
+    set.toggle({.name = "shares-elsewhere",
+                .help = "accept node folders without key shares, because a remote signer or another client holds them",
+                .in_file = false},
+               shares_elsewhere);
     Words operands;
     const Form form{.program = kProgram, .operands = "FOLDER", .operands_min = 1, .operands_max = 1};
     if (const auto code = read_words(set, form, words, operands)) return *code;
-    return check_all(operands.front());
+    return check_all(operands.front(), shares_elsewhere);
 }
 
 }  // namespace holdfast::cli

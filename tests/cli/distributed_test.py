@@ -67,6 +67,8 @@ class DistributedTest(unittest.TestCase):
         self.assertIn("cluster_definition.config_hash", holdfast("distributed", "check", file, code=1))
         self.assertIn("found no cluster-lock.json", holdfast("distributed", "check", self.path(), code=1))
         shutil.rmtree(os.path.join(nodes[1], "validator_keys"))
+        self.assertIn("the key shares are missing", holdfast("distributed", "check", nodes[1], code=1))
+        self.assertIn("were not checked", holdfast("distributed", "check", nodes[1], "--shares-elsewhere"))
         shutil.copytree(os.path.join(nodes[0], "validator_keys"), os.path.join(nodes[1], "validator_keys"))
         self.assertIn("is not a share of this node", holdfast("distributed", "check", nodes[1], code=1))
 
