@@ -37,8 +37,23 @@ std::size_t stops_needed(const ClusterLock& old, bool assume_honest) {
     return assume_honest ? old.definition.operators.size() - threshold + 1 : threshold;
 }
 
+Result<void> check_shares_replaced(const ClusterLock& old, const ClusterLock& fresh) {
+    const auto old_shares = share_owners(old);
+    for (const DistributedValidator& validator : fresh.validators) {
+        if (std::ranges::none_of(validator.public_shares, [&](const PublicKey& share) { return old_shares.contains(share); }))
+            continue;
+        return failure(ErrorCode::kRefused,
+                       "both locks have the same shares of " + to_hex(validator.key) +
+                           ", as after adding validators, so there is nothing to hand over: start the new folder with the "
+                           "node's existing protectors. If `holdfast distributed stop` has halted the shares and they were "
+                           "never reshared, delete the stop receipts and run `holdfast protection lift` for each share");
+    }
+    return success();
+}
+
 Result<HistoryTransfer> transfer_history(const ClusterLock& old, const std::vector<StopReceipt>& stopped,
                                          const ClusterLock& fresh, std::size_t node, bool assume_honest) {
+    HOLDFAST_TRY(check_shares_replaced(old, fresh));
     std::set<std::size_t> stopped_nodes;
     for (const StopReceipt& each : stopped) stopped_nodes.insert(each.node);
     const std::size_t needed = stops_needed(old, assume_honest);

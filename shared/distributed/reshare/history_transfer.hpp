@@ -23,6 +23,9 @@ namespace holdfast::distributed {
 // How many of `old`'s nodes must have stopped.
 [[nodiscard]] std::size_t stops_needed(const ClusterLock& old, bool assume_honest);
 
+// kRefused if the locks have a share in common: stopping the old shares has then stopped the new ones too.
+[[nodiscard]] Result<void> check_shares_replaced(const ClusterLock& old, const ClusterLock& fresh);
+
 struct HistoryTransfer {
     // Keyed by one new node's shares: the highest watermarks of all receipts. Every validator that is also in `old` has an
     // entry, even if it never signed.

@@ -4,6 +4,7 @@
 #include <unordered_set>
 
 #include "shared/base/file.hpp"
+#include "shared/distributed/reshare/history_transfer.hpp"
 #include "shared/distributed/reshare/stop_receipt.hpp"
 #include "shared/protection/interchange.hpp"
 
@@ -24,6 +25,7 @@ Result<bool> has_stopped(const NodeFolder& folder) {
 Result<void> keep_old_lock(const NodeFolder& folder, const ClusterLock& old) {
     if (old.lock_hash == folder.lock.lock_hash)
         return failure(ErrorCode::kRefused, "the old lock is the current lock of " + folder.path.string());
+    HOLDFAST_TRY(check_shares_replaced(old, folder.lock));
     const std::string file = (folder.path / kOldLockFile).string();
     const auto existing = read_lock(file);
     if (existing && existing.value().lock_hash == old.lock_hash) return success();

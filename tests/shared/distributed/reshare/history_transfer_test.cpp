@@ -51,6 +51,15 @@ TEST_F(HistoryTransferTest, TooFewHaveStopped_Refused) {
     EXPECT_FALSE(transfer_history(old, {two.front()}, fresh, 0, true));
 }
 
+TEST_F(HistoryTransferTest, UnchangedShares_Refused) {
+    ClusterLock extended = old;
+    extended.validators.push_back(fresh.validators.back());
+    const auto found =
+        transfer_history(old, {stopped(0, 1, 2, 3), stopped(1, 1, 2, 3), stopped(2, 1, 2, 3)}, extended, 0, false);
+    ASSERT_FALSE(found);
+    EXPECT_THAT(found.error().message, HasSubstr("both locks have the same shares of " + to_hex(old.validators[0].key)));
+}
+
 TEST_F(HistoryTransferTest, NoValidatorInCommon_Refused) {
     ClusterLock other = fresh;
     for (DistributedValidator& validator : other.validators) validator.key.bytes[0] ^= 1U;

@@ -60,5 +60,13 @@ TEST_F(PastSharesTest, ReplacementShares_BelongToTheOldLocksValidators) {
     EXPECT_FALSE(replacement_shares(folder));
 }
 
+TEST_F(PastSharesTest, AnOldLockWithTheSameShares_IsNotStored) {
+    ClusterLock before_adding = fresh.lock;
+    before_adding.validators.pop_back();
+    before_adding.lock_hash = Root{};
+    EXPECT_THAT(keep_old_lock(folder, before_adding).error().message, HasSubstr("there is nothing to hand over"));
+    EXPECT_THAT(replacement_shares(folder).value(), testing::IsEmpty());
+}
+
 }  // namespace
 }  // namespace holdfast::distributed
