@@ -3,11 +3,12 @@ Method: the relayer and sidecars in virtual time, with keys in a remote signer, 
 import json
 import os
 import secrets
+import shutil
 import unittest
 
 from harness import http_json
 from harness.cluster import program
-from harness.processes import wait_until
+from harness.processes import run_program, wait_until
 from harness.rig import RunTest
 from harness.ssv import CONTRACT, VALIDATOR_ADDED, VALIDATOR_REMOVED, SsvCluster
 from harness.vault import (
@@ -65,6 +66,29 @@ class RemoteSigner(Case):
         self.assert_registered()
         count = http_json.get(url + "/count")
         self.assertEqual({"DEPOSIT 200", "VOLUNTARY_EXIT 200"}, set(count))
+
+
+class Resharing(Case):
+    def test_partial_signatures_of_the_old_shares_are_requested_again(self):
+        self.start_relayer()
+        old = [self.sidecar(node) for node in (1, 2)]
+        self.operator.asked([ONE])
+        wait_until(lambda: http_json.get(self.relayer.url + "/exits")["exits"][0]["share_indexes_ready"] == [1, 2], 60, "two signatures")
+        for program_ in (*old, self.relayer):
+            program_.process.stop()
+        keys, folder = self.run_.path("combined"), self.run_.path("new/cluster")
+        nodes = [os.path.dirname(self.cluster.keystores(node)) for node in (1, 2, 3)]
+        os.mkdir(self.run_.path("new"))
+        for words in (["combine", *nodes, "--out", keys, "--yes"],
+                      ["create", "--dir", folder, "--split", keys, "--chain", "hoodi", "--fee-recipient", VAULT, "--withdrawal", VAULT]):
+            run_program([program("holdfast"), "distributed", *words], 60, check=True)
+        shutil.rmtree(os.path.dirname(nodes[0]))
+        os.rename(folder, os.path.dirname(nodes[0]))
+        self.start_relayer()
+        for node in (1, 2, 3):
+            self.sidecar(node)
+        self.assert_registered()
+        self.assertIn("stored partial signatures of other key shares", self.relayer.process.log())
 
 
 class Ssv(Case):

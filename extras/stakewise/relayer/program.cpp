@@ -7,10 +7,13 @@
 #include <utility>
 
 #include "extras/stakewise/relayer/account_keystore.hpp"
+#include "extras/stakewise/relayer/shares.hpp"
 #include "extras/stakewise/relayer/status_page.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/log.hpp"
+#include "shared/base/parallel.hpp"
+#include "shared/base/resource_limits.hpp"
 #include "shared/base/systemd.hpp"
 #include "shared/net/listener_limits.hpp"
 
@@ -32,6 +35,22 @@ std::optional<net::TlsFiles> watched(const Options& options) {
 
 net::HttpResponse json(int status, const Json::Value& value) {
     return net::make_response(status, "application/json", json_line(value));
+}
+
+std::vector<StoredShare> valid_shares(const std::vector<StoredShare>& stored, const Registry& registry,
+                                      const stakewise::Network& network) {
+    std::vector<std::uint8_t> valid(stored.size());
+    parallel_for(stored.size(), usable_cpus(), [&](std::size_t i) {
+        const Validator* validator = registry.find(stored[i].key);
+        valid[i] = validator != nullptr && is_still_valid(stored[i], validator->known, network) ? 1 : 0;
+    });
+    std::vector<StoredShare> kept;
+    for (std::size_t i = 0; i < stored.size(); ++i) {
+        if (valid[i] != 0) kept.push_back(stored[i]);
+    }
+    if (kept.size() < stored.size())
+        log_info("Ignoring {} stored partial signatures of other key shares", stored.size() - kept.size());
+    return kept;
 }
 
 }  // namespace
@@ -108,7 +127,8 @@ Result<void> Program::load_state(StoredChain& chain) {
         registry_.restore(one.key, one.requested);
         registry_.set_stored(one.key, one.requested);
     }
-    HOLDFAST_TRY(const auto shares, store_->read_shares(clock_.now() - kShareRetention));
+    HOLDFAST_TRY(const auto stored, store_->read_shares(clock_.now() - kShareRetention));
+    const std::vector<StoredShare> shares = valid_shares(stored, registry_, *options_.network);
     for (const StoredShare& one : shares) {
         if (one.exit) {
             registry_.add_exit(one.key, *one.exit, one.share, one.when);

@@ -71,4 +71,12 @@ ShareVerdict verify_shares(const ShareCheck& check, const stakewise::Network& ne
     return verdict;
 }
 
+bool is_still_valid(const StoredShare& stored, const KnownValidator& validator, const stakewise::Network& network) {
+    if (validator.shares.empty()) return true;
+    const std::optional<PublicKey> key = validator.share(stored.share.index);
+    const Root root = stored.exit ? stakewise::exit_signing_root(network, *stored.exit)
+                                  : stakewise::deposit_signing_root(network, stored.key, stored.deposit);
+    return key && ethereum::bls_verify(*key, root, stored.share.signature);
+}
+
 }  // namespace holdfast::relayer

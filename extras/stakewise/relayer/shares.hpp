@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "extras/stakewise/relayer/registry.hpp"
+#include "extras/stakewise/relayer/store.hpp"
 
 namespace holdfast::relayer {
 
@@ -30,5 +31,10 @@ struct ShareVerdict {
     std::string problem;  // describes the first signature that matches no candidate
 };
 [[nodiscard]] ShareVerdict verify_shares(const ShareCheck& check, const stakewise::Network& network);
+
+// Whether a stored partial signature is valid for the validator's current public shares, which a resharing replaces. True if
+// these are unknown: the signature was then verified by aggregation.
+[[nodiscard]] bool is_still_valid(const StoredShare& stored, const KnownValidator& validator,
+                                  const stakewise::Network& network);
 
 }  // namespace holdfast::relayer
