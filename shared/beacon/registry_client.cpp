@@ -27,6 +27,13 @@ Result<KeyCredentials> decode_key_credentials(const LargeValue& value) {
     return one;
 }
 
+Result<PendingDeposit> decode_pending_deposit(const LargeValue& value) {
+    HOLDFAST_TRY(const KeyCredentials credentials, decode_key_credentials(value));
+    HOLDFAST_TRY(const std::uint64_t amount, number_field(value, "amount"));
+    HOLDFAST_TRY(const Signature signature, bytes_field<Signature>(value, "signature"));
+    return PendingDeposit{credentials, Gwei{amount}, signature};
+}
+
 Result<std::vector<KeyCredentials>> decode_validator_credentials(std::string_view body, const std::vector<PublicKey>& keys) {
     HOLDFAST_TRY(const LargeJson json, LargeJson::parse(body));
     HOLDFAST_TRY(const std::vector<LargeValue> data, verified_list(json, keys.size()));
@@ -49,25 +56,25 @@ Result<std::vector<ValidatorIndex>> decode_existing(std::string_view body, const
 
 }  // namespace
 
-Result<std::vector<KeyCredentials>> decode_pending_deposits(std::string_view body) {
+Result<std::vector<PendingDeposit>> decode_pending_deposits(std::string_view body) {
     HOLDFAST_TRY(const LargeJson json, LargeJson::parse(body));
     HOLDFAST_TRY(const std::vector<LargeValue> data, verified_list(json, kPendingDepositsMax));
-    std::vector<KeyCredentials> deposits;
+    std::vector<PendingDeposit> deposits;
     deposits.reserve(data.size());
     for (const LargeValue& value : data) {
-        const Result<KeyCredentials> one = decode_key_credentials(value);
+        const Result<PendingDeposit> one = decode_pending_deposit(value);
         if (!one) return at_element(deposits.size(), one.error());
         deposits.push_back(one.value());
     }
     return deposits;
 }
 
-Task<Result<std::vector<KeyCredentials>>> RegistryClient::pending_deposits(SteadyTime deadline) {
+Task<Result<std::vector<PendingDeposit>>> RegistryClient::pending_deposits(SteadyTime deadline) {
     net::HttpRequest request = get_request(kPendingDepositsPath);
     Result<net::HttpResponse> response = co_await link_.send_ok(std::move(request), deadline);
     if (!response) co_return response.error();
     auto decode = [body = std::move(response.value().body)] { return decode_pending_deposits(body); };
-    Result<std::vector<KeyCredentials>> deposits = co_await workers_.run(std::move(decode));
+    Result<std::vector<PendingDeposit>> deposits = co_await workers_.run(std::move(decode));
     co_return link_.decoded(kPendingDepositsPath, std::move(deposits));
 }
 

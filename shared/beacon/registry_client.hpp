@@ -21,8 +21,13 @@ struct KeyCredentials {
     Root withdrawal_credentials;
 };
 
+struct PendingDeposit : KeyCredentials {
+    Gwei amount;
+    Signature signature;  // unverified
+};
+
 // GET /eth/v1/beacon/states/head/pending_deposits
-[[nodiscard]] Result<std::vector<KeyCredentials>> decode_pending_deposits(std::string_view body);
+[[nodiscard]] Result<std::vector<PendingDeposit>> decode_pending_deposits(std::string_view body);
 
 class RegistryClient {
 public:
@@ -31,7 +36,7 @@ public:
         : link_{client, std::move(address)}, workers_{workers} {}
 
     // Deposits that wait to be applied, top-ups included (Electra and later).
-    Task<Result<std::vector<KeyCredentials>>> pending_deposits(SteadyTime deadline);
+    Task<Result<std::vector<PendingDeposit>>> pending_deposits(SteadyTime deadline);
     // The withdrawal credentials of those `keys` that are validators.
     Task<Result<std::vector<KeyCredentials>>> credentials(std::vector<PublicKey> keys, SteadyTime deadline);
     // Those of `indices` that exist.

@@ -7,7 +7,10 @@
 #include "shared/base/log_throttle.hpp"
 #include "shared/beacon/http_beacon_node.hpp"
 #include "shared/beacon/registry_client.hpp"
+#include "shared/ethereum/bls.hpp"
+#include "shared/ethereum/hash.hpp"
 #include "shared/ethereum/networks.hpp"
+#include "shared/ethereum/ssz.hpp"
 #include "shared/net/url.hpp"
 #include "shared/stakewise/signing.hpp"
 
@@ -31,6 +34,11 @@ std::vector<std::string> beacon_names(const std::vector<BeaconAddress>& nodes) {
 bool withdraws_to(const Root& credentials, const Address& vault) {
     return credentials == withdrawal_credentials({vault, ValidatorType::kOrdinary, {}}) ||
            credentials == withdrawal_credentials({vault, ValidatorType::kCompounding, {}});
+}
+
+Root digest_of(const beacon::PendingDeposit& deposit) {
+    const ethereum::DepositMessage message{deposit.key, deposit.withdrawal_credentials, deposit.amount};
+    return ethereum::hash_pair(ethereum::ssz::hash_tree_root(message), ethereum::sha256(deposit.signature.bytes));
 }
 
 Task<Result<void>> nothing_to_fetch(std::size_t /*node*/, std::uint64_t /*head*/) { co_return success(); }
@@ -85,6 +93,7 @@ struct DepositLookup::Node {
 DepositLookup::DepositLookup(const std::vector<BeaconAddress>& nodes, Clock& clock, WorkerPool& workers, const Network& network,
                              std::function<void()> on_failure)
     : clock_{clock},
+      workers_{workers},
       network_{network},
       pool_{{clock, "beacon", beacon_names(nodes), network.slot_duration,
              [this](std::size_t node, Duration timeout) { return probe(node, timeout); }, std::move(on_failure)}} {
@@ -125,10 +134,10 @@ Task<Result<DepositLookup::Queue>> DepositLookup::fetch_queue(Node& node) {
     std::string block_id = "head";
     const Result<Root> head = co_await node.api->block_root(std::move(block_id), clock_.steady() + kLookupTimeout);
     if (head && queue_head_ == head.value()) co_return queue_;
-    Result<std::vector<beacon::KeyCredentials>> queue =
+    Result<std::vector<beacon::PendingDeposit>> queue =
         co_await node.registry.pending_deposits(clock_.steady() + kLookupTimeout);
     if (!queue) co_return queue.error();
-    queue_ = std::make_shared<const std::vector<beacon::KeyCredentials>>(std::move(queue).value());
+    queue_ = std::make_shared<const std::vector<beacon::PendingDeposit>>(std::move(queue).value());
     queue_head_.reset();
     if (head) queue_head_ = head.value();
     co_return queue_;
@@ -186,6 +195,26 @@ Task<Result<std::set<PublicKey>>> DepositLookup::owned_by(Address vault, std::se
     co_return owned;
 }
 
+// A deposit creates a validator only if its signature is valid (consensus-specs, apply_pending_deposit).
+Task<std::size_t> DepositLookup::count_new_validators(Queue queue, std::set<PublicKey> candidates) {
+    std::map<Root, bool> current;
+    std::size_t count = 0;
+    for (const beacon::PendingDeposit& deposit : *queue) {
+        if (!candidates.contains(deposit.key)) continue;
+        const Root digest = digest_of(deposit);
+        if (!signatures_.contains(digest)) {
+            const Root root = deposit_signing_root(network_, {deposit.key, deposit.withdrawal_credentials, deposit.amount});
+            auto verify = [deposit, root] { return ethereum::bls_verify(deposit.key, root, deposit.signature); };
+            const bool verified = co_await workers_.run(std::move(verify));
+            signatures_[digest] = verified;
+        }
+        const bool valid = current[digest] = signatures_[digest];
+        if (valid) count += candidates.erase(deposit.key);
+    }
+    signatures_ = std::move(current);
+    co_return count;
+}
+
 Task<Result<void>> DepositLookup::next_index_on(Node& node, ValidatorIndex& next) {
     const Result<Queue> queue = co_await fetch_queue(node);
     if (!queue) co_return queue.error();
@@ -196,7 +225,9 @@ Task<Result<void>> DepositLookup::next_index_on(Node& node, ValidatorIndex& next
     if (!topped_up) co_return topped_up.error();
     const Result<std::uint64_t> count = co_await count_validators(node.registry, clock_.steady() + kLookupTimeout);
     if (!count) co_return count.error();
-    next = ValidatorIndex{count.value() + queued.size() - topped_up.value().size()};
+    for (const beacon::Validator& validator : topped_up.value()) queued.erase(validator.key);
+    const std::size_t added = co_await count_new_validators(queue.value(), std::move(queued));
+    next = ValidatorIndex{count.value() + added};
     co_return success();
 }
 

@@ -22,7 +22,7 @@
 #include "shared/stakewise/node_pool.hpp"
 
 namespace holdfast::beacon {
-struct KeyCredentials;
+struct PendingDeposit;
 }
 
 namespace holdfast::stakewise {
@@ -58,7 +58,7 @@ public:
     // Those of `keys` that withdraw to `vault`. If a key is not yet a validator, all of its pending deposits must name the
     // vault.
     Task<Result<std::set<PublicKey>>> owned_by(Address vault, std::set<PublicKey> keys);
-    // The index that the next new key will get.
+    // The index that the next new key will get. The first call verifies the signature of every queued first deposit.
     Task<Result<ValidatorIndex>> next_index();
 
     // Keeps problem() current, until cancelled: checks the nodes once a slot. At the start and after a failure it looks up
@@ -70,21 +70,24 @@ public:
 
 private:
     struct Node;
-    using Queue = std::shared_ptr<const std::vector<beacon::KeyCredentials>>;
+    using Queue = std::shared_ptr<const std::vector<beacon::PendingDeposit>>;
 
     Clock& clock_;
+    WorkerPool& workers_;
     const Network& network_;
     std::vector<std::unique_ptr<Node>> nodes_;
     NodePool pool_;
     std::string problem_{"the beacon nodes have not been checked yet"};
     Queue queue_;
-    std::optional<Root> queue_head_;  // the head at which `queue_` was fetched
+    std::optional<Root> queue_head_;   // the head at which `queue_` was fetched
+    std::map<Root, bool> signatures_;  // whether a queued deposit's signature is valid, by digest of the deposit
 
     Task<Result<NodeHead>> probe(std::size_t node, Duration timeout);
     Task<Result<void>> run(NodePool::Work work);
     Task<Result<Queue>> fetch_queue(Node& node);
     Task<Result<void>> find_on(Node& node, const std::set<PublicKey>& keys, KeyStates& states);
     Task<Result<void>> owned_on(Node& node, Address vault, const std::set<PublicKey>& keys, std::set<PublicKey>& owned);
+    Task<std::size_t> count_new_validators(Queue queue, std::set<PublicKey> candidates);
     Task<Result<void>> next_index_on(Node& node, ValidatorIndex& next);
 };
 

@@ -51,11 +51,19 @@ signing::Message exit_message(const Network& network, ValidatorIndex index) {
     return {signing::MessageKind::kVoluntaryExit, ethereum::ssz::hash_tree_root(exit), domain, ethereum::ssz::serialize(exit)};
 }
 
+namespace {
+
+// Deposits are valid on every fork and before genesis, so the domain uses a zero genesis validators root.
+Domain deposit_domain(const Network& network) {
+    return ethereum::compute_domain(ethereum::kDomainDeposit, network.genesis_fork_version, Root{});
+}
+
+}  // namespace
+
 signing::Message deposit_message(const Network& network, const PublicKey& key, const Deposit& deposit) {
     const ethereum::DepositMessage message{key, withdrawal_credentials(deposit), deposit.amount};
-    // Deposits are valid on every fork and before genesis, so the domain uses a zero genesis validators root.
-    const Domain domain = ethereum::compute_domain(ethereum::kDomainDeposit, network.genesis_fork_version, Root{});
-    return {signing::MessageKind::kDeposit, ethereum::ssz::hash_tree_root(message), domain, ethereum::ssz::serialize(message)};
+    return {signing::MessageKind::kDeposit, ethereum::ssz::hash_tree_root(message), deposit_domain(network),
+            ethereum::ssz::serialize(message)};
 }
 
 Root exit_signing_root(const Network& network, ValidatorIndex index) {
@@ -71,8 +79,11 @@ Root withdrawal_credentials(const Deposit& deposit) {
 }
 
 Root deposit_signing_root(const Network& network, const PublicKey& key, const Deposit& deposit) {
-    const signing::Message message = deposit_message(network, key, deposit);
-    return ethereum::compute_signing_root(message.object_root, message.domain);
+    return deposit_signing_root(network, {key, withdrawal_credentials(deposit), deposit.amount});
+}
+
+Root deposit_signing_root(const Network& network, const ethereum::DepositMessage& message) {
+    return ethereum::compute_signing_root(ethereum::ssz::hash_tree_root(message), deposit_domain(network));
 }
 
 Root deposit_data_root(const PublicKey& key, const Deposit& deposit, const Signature& signature) {

@@ -9,6 +9,7 @@
 
 #include "shared/base/result.hpp"
 #include "shared/base/types.hpp"
+#include "shared/ethereum/containers.hpp"
 #include "shared/signing/message.hpp"
 #include "shared/stakewise/network.hpp"
 
@@ -40,6 +41,7 @@ struct Deposit {
 [[nodiscard]] Root withdrawal_credentials(const Deposit& deposit);
 // `key` is the validator key, even if a share signs.
 [[nodiscard]] Root deposit_signing_root(const Network& network, const PublicKey& key, const Deposit& deposit);
+[[nodiscard]] Root deposit_signing_root(const Network& network, const ethereum::DepositMessage& message);
 // The deposit_data_root argument of the deposit contract.
 [[nodiscard]] Root deposit_data_root(const PublicKey& key, const Deposit& deposit, const Signature& signature);
 

@@ -13,7 +13,7 @@ import urllib.request
 from harness import browser, clock, http_json
 from harness.cluster import program
 from harness.http_server import Gateway
-from harness.processes import wait_until
+from harness.processes import run_program, wait_until
 from harness.terminal import Terminal
 from harness.vault import ETHER, FIRST_INDEX, VAULT, Operator, Relayer, Sidecar
 from harness.vault_ledger import Ledger
@@ -255,7 +255,12 @@ class FirstGeneration(Case):
 
     def test_exits(self):
         run, cluster, world = self.run_, self.cluster, self.world
-        world.add_unrelated_deposit()
+        run_program([program("holdfast"), "distributed", "create", "--dir", run.path("other"), "--validators", 1, "--chain", "hoodi",
+                     "--compounding", "--fee-recipient", cluster.vault, "--withdrawal", cluster.vault], 60, check=True)
+        with open(run.path("other/node0/deposit-data.json"), encoding="utf-8") as file:
+            valid = json.load(file)[0]
+        world.deposit("0x" + valid["pubkey"], signature="0x" + valid["signature"])
+        world.add_unrelated_deposit()  # its signature is invalid, so it creates no validator
         certificate, key = run.path("server.pem"), run.path("server.key")
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "2",
                         "-subj", "/CN=relayer", "-addext", "subjectAltName=IP:127.0.0.1", "-out", certificate, "-keyout", key],

@@ -130,6 +130,7 @@ class VaultWorld:
     def __init__(self, manager: str, oracles: int = 5, first_index: int = FIRST_INDEX, chain: Chain = HOODI) -> None:
         self.manager, self.nonce, self._first, self.chain = manager, 0, first_index, chain
         self.deposits: list[str] = []
+        self._signatures: dict[str, str] = {}
         self._deposited: list[float] = []  # when
         self._credentials: dict[str, str] = {}
         self.beacon_lag = 0  # slots; a lagging beacon node knows no deposit
@@ -164,8 +165,10 @@ class VaultWorld:
         with self._lock:
             self._events.append((self.head(), self.chain.keeper, _CONFIG_EVENT, _event_data([_ipfs_name(block).encode()])))
 
-    def deposit(self, key: str, vault: str = VAULT, block: int | None = None) -> None:
+    def deposit(self, key: str, vault: str = VAULT, block: int | None = None, signature: str = "0x" + "00" * 96) -> None:
+        """A deposit of 32 ETH with 0x02 credentials."""
         with self._lock:
+            self._signatures.setdefault(key, signature)
             self._credentials.setdefault(key, "0x02" + "00" * 11 + vault[2:])
             self.deposits.append(key)
             self._deposited.append(clock.monotonic())
@@ -221,7 +224,8 @@ class VaultWorld:
             mine = [key for key, when in zip(self.deposits, self._deposited, strict=True)
                     if (when <= known_before) == path.endswith("/validators") and not self.beacon_lag]
         if path.endswith("/pending_deposits"):
-            return {"data": [{"pubkey": key, "withdrawal_credentials": self._credentials[key]} for key in mine]}
+            return {"data": [{"pubkey": key, "withdrawal_credentials": self._credentials[key], "amount": str(32 * ETHER),
+                              "signature": self._signatures[key]} for key in mine]}
         places = {key: self._first + place for place, key in enumerate(mine)}
         known = []
         for name in body["ids"]:

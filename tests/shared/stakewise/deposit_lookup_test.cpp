@@ -4,6 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "shared/ethereum/bls.hpp"
+#include "shared/ethereum/interop_keys.hpp"
 #include "shared/stakewise/signing.hpp"
 #include "tests/shared/stakewise/mock_chain.hpp"
 
@@ -114,10 +116,21 @@ TEST_F(DepositLookupTest, OwnedByAVault) {
     EXPECT_EQ(finish(lookup.owned_by(vault, keys)).value(), (std::set{PublicKey{{10}}, PublicKey{{11}}, PublicKey{{12}}}));
 }
 
-TEST_F(DepositLookupTest, NextIndexCountsEachNewKeyOnce) {
-    mock.deposit(pending, mock.head);
+TEST_F(DepositLookupTest, NextIndexCountsEachNewKeyWithAValidDepositOnce) {
+    const auto add_signed = [this](std::uint64_t number, bool valid) {
+        const auto secret = ethereum::interop_secret(number);
+        const PublicKey key = ethereum::derive_public_key(secret);
+        const Root root = deposit_signing_root(mock.network, {key, Root{}, valid ? kDepositMin : kDepositMax});
+        mock.deposit(key, mock.head);
+        mock.deposits.back().signature = ethereum::bls_sign(secret, ethereum::HashedMessage{root});
+    };
     mock.deposit(active, mock.head);
+    add_signed(0, true);
+    add_signed(0, true);
+    add_signed(1, false);
     EXPECT_EQ(finish(lookup.next_index()).value(), ValidatorIndex{MockChain::kFirstIndex + 2});
+    add_signed(1, true);
+    EXPECT_EQ(finish(lookup.next_index()).value(), ValidatorIndex{MockChain::kFirstIndex + 3});
 }
 
 }  // namespace

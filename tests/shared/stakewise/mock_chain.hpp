@@ -63,6 +63,7 @@ public:
         std::uint64_t block{0};
         PublicKey key;
         Root credentials;
+        Signature signature{};
     };
 
     Network network = *find_network("mainnet").value();
@@ -194,6 +195,8 @@ private:
             Json::Value entry;
             entry["pubkey"] = to_hex(one.key);
             entry["withdrawal_credentials"] = to_hex(one.credentials);
+            entry["amount"] = "32000000000";
+            entry["signature"] = to_hex(one.signature);
             if (one.block + kQueueBlocks > at) {
                 if (queue && one.block <= at) list.append(entry);
             } else if (indices.emplace(to_hex(one.key), kFirstIndex + validators.size()).second) {
