@@ -5,7 +5,8 @@ verified. Of several aggregates with the same votes nodes pass on the first only
 subcommittees for which one came, not messages.
 
 
-Start a Lighthouse observer with --beacon-processor-aggregate-batch-size 1: it emits no event for aggregates verified in a batch."""
+Start a Lighthouse observer with --beacon-processor-aggregate-batch-size 1: it emits no event for aggregates verified in a batch.
+Grandine emits none for any aggregate, so it cannot be the observer."""
 import collections
 import http.client
 import json
