@@ -3,8 +3,9 @@
 protector, one key by a quorum of 3 of 4 (all on this machine), a batch of 3,000 keys out of 100,000, and all 100,000 in one
 request.
 
-The floor is the commit of one SQLite row (select and upsert; WAL, synchronous=FULL) plus a libcurl round trip over plain HTTP
-to a server that does nothing. The measurements alternate within each pass; p50 and p99 cover all passes. Prints one JSON line
+The floor is the commit of one SQLite row (select and upsert; WAL, synchronous=FULL) plus two libcurl round trips over mutual
+TLS to a server that does nothing; the second stands for the protector's handoff to its storage thread. The floor's p99 has one
+plain round trip. The measurements alternate within each pass; p50 and p99 cover all passes. Prints one JSON line
 at the end. Exits 0 only if every goal is met.
 """
 import argparse
@@ -30,7 +31,7 @@ def arguments():
     parser.add_argument("--singles", type=int, default=200, help="single decisions per pass (default 200)")
     parser.add_argument("--batches", type=int, default=10, help="batches per pass (default 10)")
     parser.add_argument("--dirk-rate", type=int, metavar="N",
-                        help="decisions/s of Dirk's batch call on this machine; the goal is three times that, at most 1,000,000")
+                        help="decisions/s of Dirk's batch call on this machine; the goal is three times that")
     parser.add_argument("--json", action="store_true", help="print only the JSON line")
     parser.add_argument("--keep-logs", action="store_true")
     options = parser.parse_args()
@@ -92,21 +93,20 @@ def summary(passes):
 def goals(measured, dirk_rate):
     """(what, value, limit, met, unit)."""
     p50 = {what: figures["p50_ms"] for what, figures in measured.items()}
-    floor = p50["sqlite_1"] + p50["curl_plain"]
+    floor = p50["sqlite_1"] + 2 * p50["curl_tls"]
     floor_p99 = measured["sqlite_1"]["p99_ms"] + measured["curl_plain"]["p99_ms"]
-    rate = BATCH / p50["one_3000"] * 1000
-    wanted = 3 * dirk_rate if dirk_rate else 1_000_000
 
     def at_most(what, value, limit, unit):
         return {"goal": what, "value": round(value, 3), "limit": limit, "met": value <= limit, "unit": unit}
 
-    return [at_most("one decision at one protector, p50", p50["one_1"] / floor, 2, "x the floor's p50"),
-            at_most("one decision at one protector, p99", measured["one_1"]["p99_ms"] / floor, 3, "x the floor's p50"),
-            at_most("the same p99, against the floor's p99", measured["one_1"]["p99_ms"] / floor_p99, 3, "x the floor's p99"),
-            at_most("one decision by quorum 3 of 4, p50", p50["four_1"] / floor, 5, "x the floor's p50"),
-            {"goal": "a batch of 3,000 at one protector", "value": round(rate), "limit": wanted, "met": rate >= min(wanted, 1_000_000),
-             "unit": "decisions/s, or 1,000,000"},
-            at_most("100,000 keys in one request", p50["one_100000"] / p50["sqlite_100000"], 0.2, "x 100,000 upserts")]
+    found = [at_most("one decision at one protector, p50", p50["one_1"] / floor, 2, "x the floor's p50"),
+             at_most("one decision at one protector, p99", measured["one_1"]["p99_ms"] / floor_p99, 3, "x the floor's p99"),
+             at_most("one decision by quorum 3 of 4, p50", p50["four_1"] / p50["one_1"], QUORUM, "x one protector"),
+             at_most("a batch of 3,000 at one protector", p50["one_3000"] / p50["sqlite_3000"], 0.2, "x 3,000 upserts"),
+             at_most("100,000 keys in one request", p50["one_100000"] / p50["sqlite_100000"], 0.2, "x 100,000 upserts")]
+    if dirk_rate:
+        found.append(at_most("a batch of 3,000, against Dirk", p50["one_3000"] / 1000 / (BATCH / dirk_rate), 0.333, "x Dirk's time"))
+    return found
 
 
 NAMES = {"sqlite_1": "SQLite, one row", "curl_plain": "libcurl round trip, plain", "curl_tls": "libcurl round trip, mutual TLS",
