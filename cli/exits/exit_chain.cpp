@@ -54,7 +54,7 @@ Task<void> query_deposits(NodeLoop& loop, std::vector<std::string> urls, Duratio
     WorkerPool in_place{0};
     for (const std::string& url : urls) {
         beacon::RegistryClient client{*loop.http, beacon::NodeAddress{url}, in_place};
-        const Result<std::vector<beacon::KeyCredentials>> deposits =
+        const Result<std::vector<beacon::PendingDeposit>> deposits =
             co_await client.pending_deposits(loop.clock.steady() + limit);
         if (!deposits) continue;
         if (!queued) queued.emplace();

@@ -72,8 +72,12 @@ class Resharing(Case):
     def test_partial_signatures_of_the_old_shares_are_requested_again(self):
         self.start_relayer()
         old = [self.sidecar(node) for node in (1, 2)]
-        self.operator.asked([ONE])
-        wait_until(lambda: http_json.get(self.relayer.url + "/exits")["exits"][0]["share_indexes_ready"] == [1, 2], 60, "two signatures")
+
+        def signers():
+            self.operator.asked([ONE])
+            return [one["share_indexes_ready"] for one in http_json.get(self.relayer.url + "/validators")["validators"]]
+
+        wait_until(lambda: signers() == [[1, 2]], 60, "two partial signatures")
         for program_ in (*old, self.relayer):
             program_.process.stop()
         keys, folder = self.run_.path("combined"), self.run_.path("new/cluster")
@@ -82,8 +86,9 @@ class Resharing(Case):
         for words in (["combine", *nodes, "--out", keys, "--yes"],
                       ["create", "--dir", folder, "--split", keys, "--chain", "hoodi", "--fee-recipient", VAULT, "--withdrawal", VAULT]):
             run_program([program("holdfast"), "distributed", *words], 60, check=True)
-        shutil.rmtree(os.path.dirname(nodes[0]))
-        os.rename(folder, os.path.dirname(nodes[0]))
+        for node in nodes:
+            shutil.rmtree(node)
+            os.rename(os.path.join(folder, os.path.basename(node)), node)
         self.start_relayer()
         for node in (1, 2, 3):
             self.sidecar(node)
