@@ -188,7 +188,7 @@ HttpResponse Node::syncing() const {
     const std::uint64_t distance = hides_distance && !is_syncing() ? 0 : sync_distance();
     return json_reply(fmt::format(
         R"({{"data":{{"head_slot":"{}","sync_distance":"{}","is_syncing":{},"is_optimistic":{},"el_offline":false}}}})",
-        head_->slot.value, distance, is_syncing(), faults_.optimistic));
+        faults_.zero_head_slot ? 0 : head_->slot.value, distance, is_syncing(), faults_.optimistic));
 }
 
 const Block* Node::block_of(const std::string& id) const {

@@ -34,3 +34,21 @@ class OrphanedBlock(RigTest):
         self.assertRegex(self.primary.process.printed(),
                          rf"warning +Slot {slot}: our block was published but is not in the chain; validator \d+")
         self.assertIn(f"{metric} 1", self.primary.metrics())
+
+
+class LaggingSyncStatus(RigTest):
+    """The node's sync status names an older head than its events do."""
+
+    nodes = 1
+    members = 1
+    quorum = 1
+    proposals_of_ours = 1
+
+    def start_instances(self) -> None:
+        self.chain.faults(0, zero_head_slot=True)
+        self.primary = Primary(self.run_, self.chain.nodes, self.keystores, self.cluster, NO_DETECTION).wait_ready()
+
+    def test_canonical_blocks_count_as_included(self) -> None:
+        self.chain.time.wait_slot(self.chain.time.first_slot(4))
+        self.assertNotIn("is not in the chain", self.primary.process.printed())
+        self.assertRegex(self.primary.metrics(), r'vc_included_blocks_total\{result="in_chain"\} [12]\d\n')
