@@ -116,6 +116,19 @@ std::optional<std::string> cut_json_blobs(const schema::Type& type, std::string_
     return rest.append(from, body.data() + body.size());
 }
 
+BlobCounts count_blobs(const schema::Object& contents, const BlobData& data) {
+    const auto count = [&](std::string_view field, std::string_view encoded) {
+        const std::size_t size = schema::type_of(*contents.type, field)->element->fixed_size;
+        if (!data.owner) return contents.find({field}).bytes.size() / size;
+        if (!data.json) return encoded.size() / size;
+        std::size_t strings = 0;
+        for (std::size_t at = encoded.find('"'); at != std::string_view::npos; at = encoded.find('"', at + 2 * size + 4))
+            ++strings;
+        return strings;
+    };
+    return {count(kProofsField, data.proofs), count(kBlobsField, data.blobs)};
+}
+
 Result<RequestBody> encode_with_blobs(const schema::Object& contents, const BlobData& data, bool json) {
     std::string head = json ? json_text(*contents.type, contents.bytes) : std::string{chars_in(contents.bytes)};
     if (!data.owner) return RequestBody{std::move(head), {}};

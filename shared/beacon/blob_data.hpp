@@ -28,6 +28,13 @@ struct BlobData {
 [[nodiscard]] std::optional<std::string> cut_json_blobs(const ethereum::schema::Type& type, std::string_view body,
                                                         BlobData& data);
 
+struct BlobCounts {
+    std::size_t proofs{0};
+    std::size_t blobs{0};
+};
+// The lengths of the two lists, whether `data` or `contents` holds them.
+[[nodiscard]] BlobCounts count_blobs(const ethereum::schema::Object& contents, const BlobData& data);
+
 struct RequestBody {
     std::string head;
     net::BodyTail tail;

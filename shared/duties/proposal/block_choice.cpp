@@ -63,6 +63,21 @@ std::string wrong_in_block(const ProducedBlock& block, const BlockExpectation& e
     return {};
 }
 
+// Empty if the contents have a blob and its proofs for each commitment. From Fulu on, each cell of a blob has a proof.
+std::string wrong_in_blobs(const ProducedBlock& block) {
+    constexpr std::size_t kCommitmentBytes = 48;
+    constexpr std::size_t kCellsPerBlob = 128;  // CELLS_PER_EXT_BLOB
+    const Part holder = is_gloas(block) ? bid_of(block) : field(block.block(), {"body"});
+    const std::size_t commitments = field(holder, {"blob_kzg_commitments"}).bytes.size() / kCommitmentBytes;
+    const beacon::BlobCounts counts = beacon::count_blobs(block.object, block.blobs);
+    const std::size_t proofs = commitments * (block.fork >= ForkName::kFulu ? kCellsPerBlob : 1);
+    if (counts.blobs != commitments)
+        return differs("the number of blobs", std::to_string(counts.blobs), std::to_string(commitments));
+    if (counts.proofs != proofs)
+        return differs("the number of KZG proofs", std::to_string(counts.proofs), std::to_string(proofs));
+    return {};
+}
+
 // Who is paid, where the block says so.
 std::optional<Address> payee(const ProducedBlock& block) {
     if (is_gloas(block)) {
@@ -149,6 +164,9 @@ BlockVerdict judge_block(const ProducedBlock& block, const BlockExpectation& exp
     }
     if (is_gloas(block) && !is_from_builder(block) && !block.with_contents) {
         return {BlockFault::kNoPayload, "the beacon node did not return the payload"};
+    }
+    if (std::string blobs = block.with_contents ? wrong_in_blobs(block) : ""; !blobs.empty()) {
+        return {BlockFault::kNoPayload, std::move(blobs)};
     }
     if (is_from_builder(block) && !expected.use_builder) {
         return {BlockFault::kUnwantedBuilder, "it has a builder's bid, but builders are disabled"};

@@ -123,6 +123,8 @@ TEST_F(HttpBlocksTest, BlobsArePublishedUnchanged_InEveryCombinationOfEncodings)
             const auto block = produce();
             ASSERT_TRUE(block.has_value()) << block.error().message;
             EXPECT_EQ(block.value().object, contents()) << "the blobs stay in the response";
+            EXPECT_EQ(count_blobs(block.value().object, block.value().blobs).blobs, 3U);
+            EXPECT_EQ(count_blobs(block.value().object, block.value().blobs).proofs, 2U);
             const auto body = encode_with_blobs(block.value().object, block.value().blobs, published_as_json);
             net::HttpRequest sent{.body = body.value().head, .tail = body.value().tail};
             EXPECT_EQ(sent.tail.owner == block.value().blobs.owner, produced_as_json == published_as_json);
