@@ -1,5 +1,7 @@
 #include "shared/validator/outcome_checks.hpp"
 
+#include <utility>
+
 namespace holdfast::validator {
 
 namespace {
@@ -69,25 +71,28 @@ HealthCheck OutcomeChecks::check_sync_committee(const Now& now) const {
 
 bool OutcomeChecks::on_duty_report(const duties::DutyReport& report) {
     if (report.kind == duties::DutyKind::kSyncMessage) on_sync_messages(report);
-    if (report.kind != duties::DutyKind::kProposal) return false;
-    if (report.done > 0) failed_proposals_ = 0;
-    auto failure = report.missed.find(duties::MissedReason::kNoBlock);
-    if (failure == report.missed.end()) failure = report.missed.find(duties::MissedReason::kPublishFailed);
-    if (failure == report.missed.end()) return false;
-    ++failed_proposals_;
-    last_failed_proposal_ = {report.slot, failure->second.detail};
-    return true;
+    if (report.kind != duties::DutyKind::kProposal && report.kind != duties::DutyKind::kEnvelope) return false;
+    using enum duties::MissedReason;
+    const bool is_block = report.kind == duties::DutyKind::kProposal;
+    Failures& failures = is_block ? failed_blocks_ : failed_payloads_;
+    if (report.done > 0) failures.count = 0;
+    for (const duties::MissedReason reason : {kNoBlock, kPublishFailed, kNoPayload, kSigningFailed}) {
+        const auto failure = report.missed.find(reason);
+        if (failure == report.missed.end()) continue;
+        failures = {failures.count + 1, {report.slot, failure->second.detail}};
+        return is_block && reason != kSigningFailed;
+    }
+    return false;
 }
 
 HealthCheck OutcomeChecks::check_proposals(const Now& now) const {
-    const Miss& last = last_failed_proposal_;
-    if (failed_proposals_ < kFailedProposalsMin || now.slot > last.slot + kFailedProposalEpochs * slots_per_epoch_) {
-        return {"proposals", true, "no consecutive proposals have failed recently", false};
+    for (const auto& [what, failures] : {std::pair{"proposals", &failed_blocks_}, std::pair{"payloads", &failed_payloads_}}) {
+        const Miss& last = failures->last;
+        if (failures->count < kFailedProposalsMin || now.slot > last.slot + kFailedProposalEpochs * slots_per_epoch_) continue;
+        const std::string text = "the last " + std::to_string(failures->count) + " " + what + " failed";
+        return {"proposals", false, text + "; slot " + to_string(last.slot) + ": " + last.text, false};
     }
-    return {
-        "proposals", false,
-        "the last " + std::to_string(failed_proposals_) + " proposals failed; slot " + to_string(last.slot) + ": " + last.text,
-        false};
+    return {"proposals", true, "no consecutive proposals have failed recently", false};
 }
 
 // A miss concerns some validators only, so it counts until each has had another duty, which is by the end of the next epoch.

@@ -4,7 +4,7 @@
 //   inclusion            no loss continues that another check does not account for (outcome_window.hpp)
 //   missed_attestations  no attestations were lost at signing or publishing in two consecutive epochs; off duty:
 //                        `inclusion` did not fail in this or the previous epoch
-//   proposals            the beacon nodes did not fail the last two proposals of this instance
+//   proposals            the last two blocks or payloads of this instance were not lost at the beacon nodes or the signer
 //   sync_committee       sync committee messages were not lost at signing or publishing in the last three slots
 //   refusals             the protectors approve our attestations: no validator is halted or has a conflicting record
 //   locked_out           no validator has signed a later source checkpoint than this chain has justified
@@ -45,13 +45,18 @@ private:
         std::string text;
     };
 
+    struct Failures {
+        std::size_t count{0};  // in a row
+        Miss last;
+    };
+
     std::uint64_t slots_per_epoch_;
     std::optional<Miss> refused_;
     std::optional<Miss> locked_out_;
     std::optional<Miss> lost_;
     bool lost_repeatedly_{false};
-    std::size_t failed_proposals_{0};  // in a row
-    Miss last_failed_proposal_;
+    Failures failed_blocks_;
+    Failures failed_payloads_;
     std::size_t failed_sync_slots_{0};  // in a row
     Miss last_failed_sync_slot_;
 

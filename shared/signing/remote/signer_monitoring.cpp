@@ -190,7 +190,7 @@ Task<void> RemoteSignerPool::probe_forks(std::shared_ptr<RemoteSigner> signer, S
         const ethereum::Fork fork = chain.spec.fork_at(chain.spec.epoch_of(slot));
         problem = "it rejects messages of fork " + std::string{to_string(fork.name)} + ", so from epoch " +
                   to_string(fork.epoch) +
-                  " on it signs no blocks or aggregates; upgrade it. Its response: " + signature.error().message;
+                  " on blocks or their payloads will be lost; upgrade it. Its response: " + signature.error().message;
         break;
     }
     signer->on_fork_probe(problem);

@@ -66,6 +66,24 @@ TEST_F(OutcomeChecksTest, TwoFailedProposalsInARowCountForFourEpochs_OrUntilOneS
     EXPECT_TRUE(at(102, "proposals").ok);
 }
 
+TEST_F(OutcomeChecksTest, TwoLostPayloadsFailTheCheck_AlthoughTheirBlocksSucceeded) {
+    const auto propose = [this](std::uint64_t slot, duties::DutyKind failing) {
+        for (const auto kind : {duties::DutyKind::kProposal, duties::DutyKind::kEnvelope}) {
+            duties::DutyReport report;
+            report.kind = kind;
+            report.slot = Slot{slot};
+            report.done = kind == failing ? 0 : 1;
+            if (kind == failing) report.miss(duties::MissedReason::kSigningFailed, 1, "status 400");
+            EXPECT_FALSE(checks.on_duty_report(report));
+        }
+        return at(slot, "proposals");
+    };
+    EXPECT_TRUE(propose(10, duties::DutyKind::kEnvelope).ok);
+    EXPECT_EQ(propose(11, duties::DutyKind::kEnvelope).detail, "the last 2 payloads failed; slot 11: status 400");
+    EXPECT_TRUE(propose(12, duties::DutyKind::kProposal).ok);
+    EXPECT_EQ(propose(13, duties::DutyKind::kProposal).detail, "the last 2 proposals failed; slot 13: status 400");
+}
+
 TEST_F(OutcomeChecksTest, SyncCommitteeMessagesCountFromTheThirdFailedSlot_UntilOneSucceeds) {
     const auto send = [this](std::uint64_t slot, std::optional<duties::MissedReason> reason) {
         duties::DutyReport report;
