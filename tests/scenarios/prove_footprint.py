@@ -1,7 +1,7 @@
 """Measures what one instance costs with more and more validators, over one full epoch of the simulator's mainnet profile, with
 three beacon nodes and a 3-of-4 quorum. Slots last 3 s, and 12 s with more than 20,000 validators.
 
-  ready_s      from exec until /readyz, with trivial scrypt parameters and no doppelganger check
+  ready_s      from exec until /readyz, with cheap keystores and no doppelganger check
   latency_ms   from a slot's first head event to the arrival of its last attestation; it includes the nodes' simulated delays
   cpu_s        the instance's processor time in the epoch
   memory_mb    its peak resident memory
@@ -53,7 +53,7 @@ def usage(primary: Primary) -> dict[str, float]:
 
 def measure(run: Run, validators: int) -> Figures:
     slot_ms = 12_000 if validators > 20_000 else 3000
-    lead = 2 + validators // slot_ms  # slots for the start; new keys attest from the next epoch on
+    lead = 2 + 2 * validators // slot_ms  # slots for the start; new keys attest from the next epoch on
     keystores = run.path("keystores")
     chain = Chain(run, nodes=NODES, validators=validators, preset=None, fork=None, slot_ms=slot_ms, keystores=keystores,
                   genesis_delay_ms=5000, options=["--profile", "mainnet", "--start-slot", MAINNET_EPOCH_START - lead, "--json"])
