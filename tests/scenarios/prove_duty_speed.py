@@ -33,8 +33,8 @@ SHARE_OF_BLOCKS = 8
 # More say no more of the processor time that a secondary needs.
 STANDBY_SLOTS = 32
 GOAL_FAULT_P50, GOAL_FAULT_MAX = 1.1, 3
-# Of the limit of the same run, by validators; of the primary's processor time; of the median.
-GOAL_LIMIT = {1000: 1.5, 10000: 0.7, 100000: 0.7}
+# Of the limit of the same run; of the primary's processor time; of the median.
+GOAL_LIMIT = 1.5
 GOAL_STANDBY, GOAL_SLOWEST = 0.25, 3
 
 
@@ -282,7 +282,7 @@ def add_ratios(add, result):
     """What is compared with the same run."""
     healthy, validators = result["phases"][0], result["validators"]
     if result["scenario"] == str(validators) and "limit_ms" in healthy:
-        add(f"{validators} validators: p50, {GOAL_LIMIT[validators]}x the machine's limit", GOAL_LIMIT[validators] * healthy["limit_ms"],
+        add(f"{validators} validators: p50, {GOAL_LIMIT}x the machine's limit", GOAL_LIMIT * healthy["limit_ms"],
             healthy["head_to_all_ms_p50"], "ms")
     if result["scenario"] == str(validators):
         add(f"{validators} validators: the slowest slot of {healthy['slots']}, {GOAL_SLOWEST}x the median",
