@@ -72,7 +72,11 @@ inline ethereum::schema::Object bare_block(const BlockPlan& plan, const ethereum
         const char* payload = plan.blinded ? "execution_payload_header" : "execution_payload";
         put_bytes(block, {"body", payload, "fee_recipient"}, plan.payee.bytes);
     }
-    return block;
+    Json::Value json = beacon::decode_to_json(*block.type, block.bytes);
+    const bool gloas = plan.fork >= ethereum::ForkName::kGloas;
+    Json::Value& holder = gloas ? json["body"]["signed_execution_payload_bid"]["message"] : json["body"];
+    holder["blob_kzg_commitments"].append(to_hex(PublicKey{}));
+    return {block.type, beacon::encode_json(*block.type, json).value()};
 }
 
 inline ethereum::schema::Object envelope_for(const BlockPlan& plan, const ethereum::schema::Object& block,
@@ -100,7 +104,7 @@ inline Root gloas_head_root() {
     return hash_tree_root(*message.type, message.bytes);
 }
 
-// With one blob and one proof, where there are contents.
+// With one blob and its proofs, where there are contents.
 inline beacon::ProducedBlock make_block(const BlockPlan& plan, const ethereum::BlockPreset& preset = ethereum::kMinimalPreset) {
     using namespace ethereum::schema;
     const ethereum::BlockTypes types = ethereum::make_block_types(plan.fork, preset);
@@ -112,7 +116,7 @@ inline beacon::ProducedBlock make_block(const BlockPlan& plan, const ethereum::B
     made.consensus_value = plan.consensus_gwei * kGwei;
     made.payload_value = plan.payload_gwei * kGwei;
     Object block = bare_block(plan, types);
-    const std::vector<std::uint8_t> proof(48, 0x77);
+    const std::vector<std::uint8_t> proof(plan.fork >= ethereum::ForkName::kFulu ? 128 * 48 : 48, 0x77);
     const std::vector<std::uint8_t> blob(131'072, 0x55);
     if (!made.with_contents) {
         made.object = std::move(block);

@@ -161,11 +161,11 @@ TEST_F(BlockChoiceTest, Gloas_PayloadThatTheNodeKept_SecondChoice) {
 TEST_F(BlockChoiceTest, BlobsThatDoNotMatchTheCommitments_SecondChoice) {
     const auto body = std::make_shared<const std::string>(131'072, 'b');
     beacon::ProducedBlock block = make_block(plan);
-    block.blobs = {.owner = body, .blobs = *body};
+    block.blobs = {.owner = body};
     EXPECT_EQ(judge_block(block, expected).fault, BlockFault::kNoPayload);
-    EXPECT_EQ(judge_block(block, expected).detail, "the number of blobs is 1, expected 0");
-    block.blobs = {.owner = body, .proofs = std::string_view{*body}.substr(0, 96)};
-    EXPECT_EQ(judge_block(block, expected).detail, "the number of KZG proofs is 2, expected 0");
+    EXPECT_EQ(judge_block(block, expected).detail, "the number of blobs is 0, expected 1");
+    block.blobs = {.owner = body, .proofs = std::string_view{*body}.substr(0, 48), .blobs = *body};
+    EXPECT_EQ(judge_block(block, expected).detail, "the number of KZG proofs is 1, expected 128");
 }
 
 TEST_F(BlockChoiceTest, MostValuableWins_TheFirstNodeOfEquals) {
