@@ -8,7 +8,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 # Flags of other programs that the manual mentions.
 FOREIGN = {
     "reuse-password", "builder-bid-compare-factor", "builder-endpoint", "builder-proposals", "builder-url", "builder.urls",
-    "http-mev-relay", "ignore-missing", "keystore-dir", "keystore-password-dir", "keystore-password-file",
+    "http-listen-host", "http-mev-relay", "ignore-missing", "keystore-dir", "keystore-password-dir", "keystore-password-file",
     "local-block-value-boost", "payload-builder", "payload-builder-url", "dataDir",
     "data-binary", "entrypoint", "force-recreate", "from-file", "no-deps", "no-hooks", "rawfile",
     "Xobol-dvt-integration-enabled", "data-path", "externalSigner.fetch", "externalSigner.urls", "gtest_filter", "key-config-path",

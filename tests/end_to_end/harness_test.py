@@ -34,7 +34,7 @@ class FakeReader(block_count.ChainReader):
 
     def __init__(self, blocks):  # pylint: disable=super-init-not-called
         self.slots_per_epoch = SPE
-        self._blocks = {slot: block_count.Block(root(slot), blocks[slot], 0, "", "", []) if slot in blocks else None
+        self._blocks = {slot: block_count.Block(root(slot), blocks[slot], 0, "", "", [], None, []) if slot in blocks else None
                         for slot in range(3 * SPE)}
 
 
