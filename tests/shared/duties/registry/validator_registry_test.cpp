@@ -17,7 +17,7 @@ Address address(std::uint8_t number) { return Address{{number}}; }
 signing::FoundKey keystore(std::uint8_t number, signing::KeySettings settings = {}, std::string fee_recipient_file = {}) {
     signing::FoundKey found;
     found.named = key(number);
-    found.settings = settings;
+    found.settings = std::move(settings);
     found.fee_recipient_file = std::move(fee_recipient_file);
     return found;
 }
