@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 
+#include "cli/distributed/checklist.hpp"
 #include "cli/distributed/cluster_terms.hpp"
 #include "cli/distributed/distributed_commands.hpp"
 #include "cli/screen.hpp"
@@ -22,27 +23,6 @@ using distributed::ClusterLock;
 using distributed::Finding;
 
 constexpr const char* kProgram = "holdfast distributed check";
-
-// Prints one line per check and counts the failures.
-class Checklist {
-public:
-    bool add(const Finding& finding) {
-        Screen screen;
-        std::string text = finding.passed() ? "ok     " + finding.what : "WRONG  " + finding.what + ": " + finding.problem;
-        std::ranges::replace(text, '\n', ';');
-        screen.line(text, finding.passed() ? Tone::kPlain : Tone::kBad);
-        std::fputs(screen.text(terminal_.colours).c_str(), stdout);
-        ++(finding.passed() ? passed_ : failed_);
-        return true;
-    }
-    [[nodiscard]] std::size_t passed() const { return passed_; }
-    [[nodiscard]] std::size_t failed() const { return failed_; }
-
-private:
-    Terminal terminal_ = find_terminal();
-    std::size_t passed_{0};
-    std::size_t failed_{0};
-};
 
 // Returns `given` if it is a node folder, otherwise the node folders inside it.
 std::vector<fs::path> node_folders(const fs::path& given) {
@@ -113,9 +93,13 @@ int check_all(const std::string& given, bool shares_elsewhere) {
     distributed::check_addresses(lock.value(), report);
     for (const fs::path& folder : folders) check_folder(folder, lock.value(), shares_elsewhere, list);
     if (list.failed() > 0)
-        return fail(kProgram, std::to_string(list.failed()) + " of " + std::to_string(list.passed() + list.failed()) +
+        return fail(kProgram, std::to_string(list.failed()) + " of " + std::to_string(list.total()) +
                                   " checks failed: do not deposit or use this cluster");
     print_summary(lock.value());
+    list.print_unverified();
+    if (lock.value().definition.version < distributed::kVersionWithRegistrations)
+        std::puts(
+            "This lock has no builder registrations. To use builders, sign them with `holdfast distributed fee-recipient`.");
     if (is_file) std::puts("Only the lock was checked, and no key shares.");
     if (shares_elsewhere) std::puts("Key shares outside the node folders were not checked.");
     return kExitDone;

@@ -6,6 +6,7 @@
 #include "shared/base/log.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
+#include "shared/distributed/lock/operator_signatures.hpp"
 #include "shared/distributed/reshare/past_shares.hpp"
 
 namespace holdfast::instance {
@@ -36,6 +37,13 @@ Result<DistributedRuntime::Files> DistributedRuntime::read(const std::string& fo
                                                 std::to_string(definition.operators.size()) +
                                                 " nodes lets two halves of the DV cluster sign conflicting attestations, "
                                                 "which is slashable; the threshold must be more than half");
+    }
+    HOLDFAST_TRY(const auto unverified, distributed::check_operator_signatures(definition));
+    if (!unverified.empty()) {
+        log_info(
+            "{} of the operators' accounts in the cluster lock cannot be verified offline; `holdfast distributed check` lists "
+            "them",
+            count_text(unverified.size(), "signature"));
     }
     HOLDFAST_TRY(const bool stopped, distributed::has_stopped(opened));
     if (stopped) {

@@ -76,6 +76,11 @@ Result<std::vector<Dealer>> find_dealers(const CeremonyPlan& plan, const Cluster
     }
     if (old == nullptr || old->lock_hash != *plan.old_lock)
         return failure(ErrorCode::kRefused, "this is not the plan's old lock, whose hash is " + to_hex(*plan.old_lock));
+    if (old->definition.version < kVersionWithRegistrations) {
+        return failure(ErrorCode::kRefused,
+                       "the old lock is older than version 1.7, and lacks the builder registrations that a new lock needs. "
+                       "Create one with `holdfast distributed combine`, then `create --split`");
+    }
     const auto& operators = old->definition.operators;
     for (std::size_t i = 0; i < plan.nodes.size(); ++i) {
         const auto key = key_of_record(plan.nodes[i].record);

@@ -95,6 +95,7 @@ std::unordered_map<PublicKey, ShareOwner> share_owners(const ClusterLock& lock) 
 }
 
 std::string render_lock(const ClusterLock& lock) {
+    if (!lock.source.empty()) return lock.source;
     JsonWriter json{JsonWriter::Layout::kLines};
     json.object([&] {
         json.object("cluster_definition", [&] { write_definition(json, lock.definition); });

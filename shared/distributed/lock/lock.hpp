@@ -1,5 +1,5 @@
 // The cluster lock: the validators of a DV cluster, each node's public shares and the operators' signatures. The file is
-// Obol's cluster-lock.json, definition versions 1.8 to 1.11 (ObolNetwork/charon, cluster/). lock_check.hpp validates it.
+// Obol's cluster-lock.json, definition versions 1.0 to 1.11 (ObolNetwork/charon, cluster/). lock_check.hpp validates it.
 #pragma once
 
 #include <cstdint>
@@ -22,6 +22,9 @@ inline constexpr const char* kLockFile = "cluster-lock.json";
 inline constexpr std::size_t kLockBytesMax = 256U << 20U;
 inline constexpr std::size_t kOperatorsMax = 256;
 inline constexpr std::size_t kValidatorsMax = 65536;
+inline constexpr std::uint64_t kDefaultGasLimit = 60'000'000;
+// The first version with builder registrations and node signatures.
+inline constexpr std::uint64_t kVersionWithRegistrations = 7;
 inline constexpr std::uint64_t kGweiPerEther = 1'000'000'000;
 
 // Account signatures, 65 bytes each: one, or from version 1.11 on several by a contract's owners. Empty if a single
@@ -60,13 +63,15 @@ struct ClusterDefinition {
     std::uint64_t threshold{0};
     std::vector<ValidatorAddresses> validators;
     std::string dkg_algorithm;
-    ForkVersion fork_version;  // genesis fork version; identifies the network
-    std::vector<Gwei> deposit_amounts;
+    ForkVersion fork_version;           // genesis fork version; identifies the network
+    std::vector<Gwei> deposit_amounts;  // from 1.8 on
     std::string consensus_protocol;     // from 1.9 on
     std::uint64_t target_gas_limit{0};  // from 1.10 on
     bool compounding{false};            // from 1.10 on
     Root config_hash;
     Root definition_hash;
+    // Up to 1.4: the fee recipient, the withdrawal address and each operator's address as written, which the hashes depend on.
+    std::vector<std::string> address_texts{};
     friend bool operator==(const ClusterDefinition&, const ClusterDefinition&) = default;
 };
 
@@ -85,7 +90,7 @@ struct SignedRegistration {
 struct DistributedValidator {
     PublicKey key;                         // the validator's public key
     std::vector<PublicKey> public_shares;  // operators[i] holds the share with the index i + 1
-    SignedRegistration registration;
+    SignedRegistration registration;       // before 1.7 it has only the fee recipient and a default gas limit, and no signature
     std::vector<SignedDeposit> deposits;
     friend bool operator==(const DistributedValidator&, const DistributedValidator&) = default;
 
@@ -98,7 +103,8 @@ struct ClusterLock {
     std::vector<DistributedValidator> validators;
     Signature signature_aggregate;
     Root lock_hash;
-    std::vector<ethereum::Secp256k1Signature> node_signatures;
+    std::vector<ethereum::Secp256k1Signature> node_signatures;  // from 1.7 on
+    std::string source{};  // before 1.8: the file's text, since only later versions are rendered
     friend bool operator==(const ClusterLock&, const ClusterLock&) = default;
 };
 

@@ -17,8 +17,6 @@ namespace {
 
 std::string item(const std::string& list, std::size_t number) { return list + "[" + std::to_string(number) + "]"; }
 
-std::string problem_of(const Result<void>& result) { return result ? "" : result.error().message; }
-
 // Stops checking once the report returns false.
 class LockChecker {
 public:
@@ -39,11 +37,14 @@ public:
              "config_hash, enr, config_signature, enr_signature");
         hash("lock_hash", lock_.lock_hash, lock_hash(lock_),
              "definition_hash, distributed_public_key, public_shares, builder_registration, partial_deposit_data");
-        check("cluster_definition: signatures of the operators' accounts",
-              [&] { return problem_of(check_operator_signatures(definition)); });
+        accounts();
         for (std::size_t i = 0; i < definition.operators.size(); ++i) node(i);
         for (std::size_t i = 0; i < lock_.validators.size(); ++i) validator(i);
-        check("signature_aggregate", [this] { return aggregate_problem(); });
+        if (definition.version < 2 && lock_.signature_aggregate.is_zero()) {
+            leave_unverified("signature_aggregate", "this lock has none, so nothing proves that the shares exist");
+        } else {
+            check("signature_aggregate", [this] { return aggregate_problem(); });
+        }
     }
 
 private:
@@ -57,6 +58,21 @@ private:
     template <class FindProblem>
     void check(std::string what, FindProblem find_problem) {
         if (wanted_) wanted_ = report_({std::move(what), find_problem()});
+    }
+
+    void leave_unverified(std::string what, std::string reason) {
+        if (wanted_) wanted_ = report_({std::move(what), "", std::move(reason)});
+    }
+
+    [[nodiscard]] bool has_registrations() const { return lock_.definition.version >= kVersionWithRegistrations; }
+
+    void accounts() {
+        const auto unverified = check_operator_signatures(lock_.definition);
+        if (!unverified || unverified.value().empty()) {
+            return check("cluster_definition: signatures of the operators' accounts",
+                         [&] { return unverified ? "" : unverified.error().message; });
+        }
+        for (const auto& [field, reason] : unverified.value()) leave_unverified("cluster_definition." + field, reason);
     }
 
     [[nodiscard]] std::string threshold_problem() const {
@@ -80,6 +96,7 @@ private:
     void node(std::size_t number) {
         const auto key = key_of_record(lock_.definition.operators[number].enr);
         check("cluster_definition." + item("operators", number) + ".enr", [&] { return key ? "" : key.error().message; });
+        if (!has_registrations()) return;
         check(item("node_signatures", number), [&]() -> std::string {
             if (lock_.node_signatures.size() != lock_.definition.operators.size())
                 return "expected one signature per operator, found " + std::to_string(lock_.node_signatures.size());
@@ -98,7 +115,7 @@ private:
         check(name + "distributed_public_key",
               [&] { return keys_.insert(validator.key).second ? "" : to_hex(validator.key) + " appears twice"; });
         check(name + "public_shares", [&] { return shares_problem(validator); });
-        check(name + "builder_registration", [&] { return registration_problem(number); });
+        if (has_registrations()) check(name + "builder_registration", [&] { return registration_problem(number); });
         for (std::size_t i = 0; i < validator.deposits.size(); ++i) {
             check(item(name + "partial_deposit_data", i), [&] { return deposit_problem(number, validator.deposits[i]); });
         }

@@ -11,8 +11,9 @@ namespace holdfast::distributed {
 
 // The result of one check.
 struct Finding {
-    std::string what;     // "cluster_definition.config_hash"
-    std::string problem;  // empty if the check passed
+    std::string what;          // "cluster_definition.config_hash"
+    std::string problem;       // empty if the check passed
+    std::string unverified{};  // why it can be neither confirmed nor refuted offline; it then counts as passed
     [[nodiscard]] bool passed() const { return problem.empty(); }
 };
 // Returns whether to continue with the next check.

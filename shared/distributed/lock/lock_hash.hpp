@@ -1,5 +1,5 @@
 // The three hashes of a cluster lock: SSZ roots over its fields, in the order of ObolNetwork/charon's cluster/ssz.go for
-// definition versions 1.8 to 1.11. Each covers the previous one.
+// definition versions 1.0 to 1.11. Each covers the previous one.
 #pragma once
 
 #include "shared/base/types.hpp"

@@ -20,7 +20,7 @@ struct ClusterPlan {
     std::size_t threshold{0};  // 1 to `nodes`
     ForkVersion fork_version;
     std::vector<ValidatorAddresses> addresses;  // one for each key
-    std::uint64_t gas_limit{60'000'000};
+    std::uint64_t gas_limit{kDefaultGasLimit};
     bool compounding{false};             // withdrawal credentials 0x02
     std::uint64_t registration_time{0};  // timestamp of the builder registrations, in Unix seconds
     WallTime now;

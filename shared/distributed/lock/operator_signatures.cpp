@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "shared/distributed/lock/networks.hpp"
@@ -32,27 +33,32 @@ std::string_view type_text(OperatorStatement statement) {
     switch (statement) {
         case OperatorStatement::kOperatorToConfig: return "OperatorConfigHash(string operator_config_hash)";
         case OperatorStatement::kCreatorToConfig: return "CreatorConfigHash(string creator_config_hash)";
+        case OperatorStatement::kOperatorToConfigOfVersion3: return "ConfigHash(string config_hash)";
         case OperatorStatement::kOperatorToRecord: return "ENR(string enr)";
     }
     return "";
 }
 
 struct Signed {
-    std::string who;  // "operators[2].enr_signature"
-    Address account;
+    std::string field;
+    std::optional<Address> account;
     const AccountSignatures& signatures;
-    Root digest;
+    OperatorStatement statement;
+    std::string value;
 };
 
-Result<void> check(const Signed& given) {
-    if (given.signatures.empty()) return failure(ErrorCode::kRefused, given.who + " is missing");
-    const std::string account = ethereum::checksummed(given.account);
+// Empty if the account's key made the signature.
+std::string why_unverified(const Signed& given, const ForkVersion& fork_version) {
+    const std::string account = ethereum::checksummed(given.account.value_or(Address{}));
+    const auto network = find_network(fork_version);
+    if (!network) return "the signature of " + account + " depends on the chain id, which is unknown for this network";
+    const Root digest = statement_digest(given.statement, given.value, network->chain_id);
     if (given.signatures.size() == 1) {
-        const auto key = ethereum::secp256k1_recover(given.digest, given.signatures.front());
-        if (key && ethereum::address_of(key.value()) == given.account) return success();
+        const auto key = ethereum::secp256k1_recover(digest, given.signatures.front());
+        if (key && ethereum::address_of(key.value()) == given.account) return "";
     }
-    return failure(ErrorCode::kRefused, given.who + " was not signed by the account " + account +
-                                            "; signatures of contracts such as a Safe cannot be verified offline");
+    return "it is valid only if " + account + " is a contract, such as a Safe, whose isValidSignature accepts it for " +
+           to_hex(digest);
 }
 
 bool is_unsigned(const ClusterOperator& value) {
@@ -72,30 +78,37 @@ Root statement_digest(OperatorStatement statement, const std::string& value, std
     return ethereum::keccak256(bytes);
 }
 
-Result<void> check_operator_signatures(const ClusterDefinition& definition) {
+Result<std::vector<UnverifiedSignature>> check_operator_signatures(const ClusterDefinition& definition) {
+    std::vector<UnverifiedSignature> unverified;
+    if (definition.version < 3) return unverified;  // accounts did not sign yet
     const auto unsigned_operators =
         std::ranges::count_if(definition.operators, [](const ClusterOperator& value) { return is_unsigned(value); });
     const bool one_person = unsigned_operators == std::ssize(definition.operators);
-    if (one_person && is_unsigned(definition.creator)) return success();
+    if (one_person && is_unsigned(definition.creator)) return unverified;
     if (unsigned_operators > 0 && !one_person) return failure(ErrorCode::kRefused, "only some of the operators have signed");
-    const auto network = find_network(definition.fork_version);
-    if (!network) {
-        return failure(ErrorCode::kUnavailable, "cannot verify account signatures: the chain id of fork_version " +
-                                                    to_hex(definition.fork_version) + " is unknown");
-    }
     const std::string config = to_hex(definition.config_hash);
-    const std::uint64_t chain = network->chain_id;
+    const OperatorStatement to_config =
+        definition.version == 3 ? OperatorStatement::kOperatorToConfigOfVersion3 : OperatorStatement::kOperatorToConfig;
+    std::vector<Signed> all;
     for (std::size_t i = 0; !one_person && i < definition.operators.size(); ++i) {
         const ClusterOperator& value = definition.operators[i];
         const std::string who = "operators[" + std::to_string(i) + "].";
-        const Address account = value.address.value_or(Address{});
-        HOLDFAST_TRY(check({who + "config_signature", account, value.config_signature,
-                            statement_digest(OperatorStatement::kOperatorToConfig, config, chain)}));
-        HOLDFAST_TRY(check({who + "enr_signature", account, value.enr_signature,
-                            statement_digest(OperatorStatement::kOperatorToRecord, value.enr, chain)}));
+        all.push_back({who + "config_signature", value.address, value.config_signature, to_config, config});
+        all.push_back(
+            {who + "enr_signature", value.address, value.enr_signature, OperatorStatement::kOperatorToRecord, value.enr});
     }
-    return check({"creator.config_signature", definition.creator.address.value_or(Address{}),
-                  definition.creator.config_signature, statement_digest(OperatorStatement::kCreatorToConfig, config, chain)});
+    const ClusterCreator& creator = definition.creator;
+    if (definition.version >= 4) {
+        all.push_back({"creator.config_signature", creator.address, creator.config_signature,
+                       OperatorStatement::kCreatorToConfig, config});
+    }
+    for (const Signed& each : all) {
+        if (each.signatures.empty()) return failure(ErrorCode::kRefused, each.field + " is missing");
+        if (!each.account) return failure(ErrorCode::kRefused, each.field + " belongs to no address");
+        std::string reason = why_unverified(each, definition.fork_version);
+        if (!reason.empty()) unverified.push_back({each.field, std::move(reason)});
+    }
+    return unverified;
 }
 
 }  // namespace holdfast::distributed

@@ -145,6 +145,7 @@ void BuilderRegistrations::post(const std::vector<SignedRegistration>& registrat
 Task<std::optional<SignedRegistration>> BuilderRegistrations::registration(PublicKey key, Address fee_recipient) {
     const auto agreed = settings_.agreed.find(key);
     if (agreed != settings_.agreed.end()) {
+        if (agreed->second.signature.is_zero()) co_return std::nullopt;  // cluster locks before version 1.7 have none
         signed_.insert_or_assign(key, agreed->second);
         co_return agreed->second;
     }

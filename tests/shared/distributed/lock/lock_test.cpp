@@ -108,8 +108,8 @@ TEST(Lock, MalformedLock_ErrorNamesLineAndField) {
     const std::string json = render_lock(small_lock());
     EXPECT_EQ(failure_of("[]"), "line 1: expected '{', found [");
     EXPECT_EQ(failure_of("{}"), "line 1: cluster_definition is missing");
-    EXPECT_EQ(failure_of(replaced(json, "v1.10.0", "v1.7.0")),
-              "line 23, cluster_definition.version: unsupported version: expected v1.8.0 to v1.11.0");
+    EXPECT_EQ(failure_of(replaced(json, "v1.10.0", "v1.12.0")),
+              "line 23, cluster_definition.version: unsupported version: expected v1.0.0 to v1.11.0");
     EXPECT_EQ(failure_of(replaced(json, "\"threshold\": 2", "\"threshold\": -2")),
               "line 26, cluster_definition.threshold: expected a whole number, found -2");
     EXPECT_EQ(failure_of(replaced(json, "\"distributed_public_key\": \"0x06", "\"distributed_public_key\": \"0xg6")),

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "shared/distributed/lock/lock_hash.hpp"
+#include "shared/ethereum/address.hpp"
 #include "tests/shared/distributed/dealt.hpp"
 
 namespace holdfast::distributed {
@@ -37,7 +38,10 @@ struct SignedDefinition : testing::Test {
     }
     [[nodiscard]] std::string refusal() const {
         const auto checked = check_operator_signatures(definition);
-        return checked ? "" : checked.error().message;
+        if (!checked) return checked.error().message;
+        std::string unverified;
+        for (const UnverifiedSignature& each : checked.value()) unverified += each.field + ": " + each.reason + "\n";
+        return unverified;
     }
 };
 
@@ -73,17 +77,22 @@ TEST_F(SignedDefinition, MissingSignature_IsRejected) {
     EXPECT_EQ(refusal(), "creator.config_signature is missing");
 }
 
-TEST_F(SignedDefinition, SignatureOfAnotherMessageOrPerson_Refused) {
-    std::swap(definition.operators[0].config_signature, definition.operators[0].enr_signature);
-    EXPECT_THAT(refusal(), HasSubstr("operators[0].config_signature was not signed by the account 0x"));
-    std::swap(definition.operators[0].config_signature, definition.operators[0].enr_signature);
-    definition.operators[1].address = account_of(people[0]);
-    EXPECT_THAT(refusal(), HasSubstr("operators[1].config_signature was not signed by"));
+TEST_F(SignedDefinition, SignatureThatTheAccountsKeyDidNotMake_IsListedAsUnverified) {
+    definition.operators[1].enr_signature = definition.operators[0].enr_signature;
+    const Root digest = statement_digest(OperatorStatement::kOperatorToRecord, definition.operators[1].enr, kHoodi);
+    EXPECT_EQ(refusal(), "operators[1].enr_signature: it is valid only if " + ethereum::checksummed(account_of(people[1])) +
+                             " is a contract, such as a Safe, whose isValidSignature accepts it for " + to_hex(digest) + "\n");
 }
 
-TEST_F(SignedDefinition, UnknownChainId_CannotBeVerified) {
+TEST_F(SignedDefinition, SeveralSignatures_AreUnverifiedEvenIfTheFirstIsTheAccounts) {
+    definition.creator.config_signature.push_back(definition.operators[1].config_signature.front());
+    EXPECT_THAT(refusal(), testing::StartsWith("creator.config_signature: it is valid only if"));
+}
+
+TEST_F(SignedDefinition, UnknownChainId_LeavesAllUnverified) {
     definition.fork_version = ForkVersion{{9, 9, 9, 9}};
-    EXPECT_EQ(check_operator_signatures(definition).error().code, ErrorCode::kUnavailable);
+    EXPECT_EQ(check_operator_signatures(definition).value().size(), 5U);
+    EXPECT_THAT(refusal(), HasSubstr("the chain id, which is unknown"));
 }
 
 }  // namespace
