@@ -55,11 +55,14 @@ void declare_terms(OptionSet& set, ClusterTerms& terms, bool required) {
     set.text({.name = "chain", .value = "NAME", .help = chain_names() + ", or the URL of a beacon node on the chain"},
              terms.chain);
     set.text({.name = "fork-version", .value = "0x..", .help = "genesis fork version, instead of --chain"}, terms.fork_version);
-    set.text({.name = "fee-recipient", .value = "0x..", .help = "address that receives the block fees", .required = required},
-             terms.fee_recipient);
-    set.text({.name = "withdrawal",
+    set.list({.name = "fee-recipient",
               .value = "0x..",
-              .help = "withdrawal address; cannot be changed after the deposit",
+              .help = "address that receives the block fees, or one for each validator, separated by commas",
+              .required = required},
+             terms.fee_recipient);
+    set.list({.name = "withdrawal",
+              .value = "0x..",
+              .help = "withdrawal address, or one for each validator, separated by commas; cannot be changed after the deposit",
               .required = required},
              terms.withdrawal);
     set.number({.name = "gas-limit",
@@ -118,9 +121,58 @@ distributed::ClusterPlan parse_cluster_terms(const ClusterTerms& terms, bool new
     return plan;
 }
 
-distributed::ValidatorAddresses parse_validator_addresses(const ClusterTerms& terms, Problems& problems) {
-    return {parse_address_option("fee-recipient", terms.fee_recipient, distributed::kZeroFeeRecipient, problems),
-            parse_address_option("withdrawal", terms.withdrawal, distributed::kZeroWithdrawal, problems)};
+distributed::ClusterPlan parse_added_terms(ClusterTerms terms, const distributed::ClusterLock& lock, WallTime now,
+                                           Problems& problems) {
+    const distributed::ClusterDefinition& definition = lock.definition;
+    terms.fork_version = to_hex(definition.fork_version);
+    terms.compounding = definition.compounding;
+    if (terms.gas_limit == 0) terms.gas_limit = distributed::gas_limit_of(lock);
+    if (terms.deposit_amounts.empty()) {
+        for (const Gwei amount : definition.deposit_amounts)
+            terms.deposit_amounts.push_back(std::to_string(amount.value / distributed::kGweiPerEther));
+    }
+    distributed::ClusterPlan plan = parse_cluster_terms(terms, true, now, problems);
+    plan.registration_time = lock.validators.front().registration.message.timestamp;
+    return plan;
+}
+
+std::vector<distributed::ValidatorAddresses> parse_validator_addresses(const ClusterTerms& terms, std::size_t validators,
+                                                                       Problems& problems) {
+    using distributed::ValidatorAddresses;
+    std::vector<ValidatorAddresses> all(validators);
+    const auto parse = [&](const std::string& option, const std::vector<std::string>& texts, const char* if_zero,
+                           Address ValidatorAddresses::*field) {
+        std::vector<Address> given;
+        given.reserve(texts.size());
+        for (const std::string& text : texts) given.push_back(parse_address_option(option, text, if_zero, problems));
+        if (given.size() > 1 && given.size() != validators) {
+            return problems.push_back(option + ": got " + std::to_string(given.size()) +
+                                      " addresses; give one, or as many as --validators");
+        }
+        for (std::size_t i = 0; i < validators && !given.empty(); ++i) all[i].*field = given[i % given.size()];
+    };
+    parse("fee-recipient", terms.fee_recipient, distributed::kZeroFeeRecipient, &ValidatorAddresses::fee_recipient);
+    parse("withdrawal", terms.withdrawal, distributed::kZeroWithdrawal, &ValidatorAddresses::withdrawal);
+    return all;
+}
+
+void show_addresses(std::span<const distributed::ValidatorAddresses> validators, std::size_t first, bool compounding,
+                    Screen& screen) {
+    // One line for each run of validators with the same address.
+    const auto show = [&](const std::string& label, Address distributed::ValidatorAddresses::*field) {
+        for (std::size_t begin = 0, end = 0; begin < validators.size(); begin = end) {
+            while (end < validators.size() && validators[end].*field == validators[begin].*field) ++end;
+            std::string line = label + ethereum::checksummed(validators[begin].*field);
+            if (end - begin < validators.size()) {
+                line += end - begin == 1 ? " (validator " : " (validators " + std::to_string(first + begin) + " to ";
+                line += std::to_string(first + end - 1) + ")";
+            }
+            screen.line(line);
+        }
+    };
+    show("  withdrawal address  ", &distributed::ValidatorAddresses::withdrawal);
+    screen.line(std::string{"  credentials         "} + (compounding ? "0x02 (compounding)" : "0x01"));
+    show("  fee recipient       ", &distributed::ValidatorAddresses::fee_recipient);
 }
 
 std::string threshold_warning(std::uint64_t threshold, std::uint64_t nodes) {

@@ -2,9 +2,11 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <vector>
 
+#include "cli/screen.hpp"
 #include "shared/base/config.hpp"
 #include "shared/distributed/lock/new_lock.hpp"
 
@@ -16,8 +18,8 @@ struct ClusterTerms {
     std::uint64_t threshold{0};
     std::string chain;
     std::string fork_version;
-    std::string fee_recipient;
-    std::string withdrawal;
+    std::vector<std::string> fee_recipient;  // one for all validators, or one for each
+    std::vector<std::string> withdrawal;
     std::uint64_t gas_limit{0};
     bool compounding{false};
     std::vector<std::string> deposit_amounts;
@@ -33,7 +35,16 @@ void declare_terms(OptionSet& set, ClusterTerms& terms, bool required);
 // Fills in everything except nodes, threshold and addresses. `new_keys`: the keys have no earlier builder registration.
 [[nodiscard]] distributed::ClusterPlan parse_cluster_terms(const ClusterTerms& terms, bool new_keys, WallTime now,
                                                            Problems& problems);
-[[nodiscard]] distributed::ValidatorAddresses parse_validator_addresses(const ClusterTerms& terms, Problems& problems);
+// The same for validators that are added to `lock`, whose settings are the defaults.
+[[nodiscard]] distributed::ClusterPlan parse_added_terms(ClusterTerms terms, const distributed::ClusterLock& lock, WallTime now,
+                                                         Problems& problems);
+// Returns `validators` entries.
+[[nodiscard]] std::vector<distributed::ValidatorAddresses> parse_validator_addresses(const ClusterTerms& terms,
+                                                                                     std::size_t validators,
+                                                                                     Problems& problems);
+// Prints the withdrawal addresses, the type of credentials and the fee recipients. Validators count from `first`.
+void show_addresses(std::span<const distributed::ValidatorAddresses> validators, std::size_t first, bool compounding,
+                    Screen& screen);
 
 // Returns a warning line if one faulty node can cause a slashing or the threshold is below two thirds; otherwise "".
 [[nodiscard]] std::string threshold_warning(std::uint64_t threshold, std::uint64_t nodes);

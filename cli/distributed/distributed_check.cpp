@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
-#include <map>
 #include <optional>
 
 #include "cli/distributed/checklist.hpp"
@@ -12,7 +11,6 @@
 #include "shared/base/program.hpp"
 #include "shared/distributed/lock/node_folder.hpp"
 #include "shared/distributed/p2p/http_transport.hpp"
-#include "shared/ethereum/address.hpp"
 
 namespace holdfast::cli {
 
@@ -62,20 +60,12 @@ void print_summary(const ClusterLock& lock) {
         return std::to_string(count) + (count == 1 ? " validator" : " validators");
     };
     Screen screen;
-    const auto addresses = [&](const std::string& label, Address distributed::ValidatorAddresses::*field) {
-        std::map<std::string, std::size_t> counts;
-        for (const auto& each : definition.validators) ++counts[ethereum::checksummed(each.*field)];
-        for (const auto& [address, count] : counts)
-            screen.line(label + address + (counts.size() > 1 ? " (" + validators(count) + ")" : ""));
-    };
     screen.gap();
     screen.line(definition.name + ": " + validators(lock.validators.size()) + ", any " + std::to_string(definition.threshold) +
                 " of " + std::to_string(nodes) + " nodes sign");
     screen.line("  network             " + describe_network(definition.fork_version));
-    addresses("  withdrawal address  ", &distributed::ValidatorAddresses::withdrawal);
-    screen.line(std::string{"  credentials         "} + (definition.compounding ? "0x02 (compounding)" : "0x01"));
-    addresses("  fee recipient       ", &distributed::ValidatorAddresses::fee_recipient);
-    screen.line("  signed deposits     " + describe_deposits(lock.validators.front()));
+    show_addresses(definition.validators, 0, definition.compounding, screen);
+    screen.line("  signed deposits     " + describe_deposits(lock.validators.back()));
     std::fputs((screen.text(false) + threshold_warning(definition.threshold, nodes)).c_str(), stdout);
 }
 

@@ -36,7 +36,6 @@ struct CreateOptions {
     std::string old_lock;
 
     distributed::ClusterPlan plan;
-    distributed::ValidatorAddresses addresses;
     [[nodiscard]] bool splits() const { return !split.keystores.empty(); }
 };
 
@@ -76,8 +75,9 @@ void declare(OptionSet& set, CreateOptions& options) {
 
 void validate_create_options(CreateOptions& options, Problems& problems) {
     if (const auto good = check_fault_model(options.fault_model); !good) problems.push_back(good.error().message);
-    options.addresses = parse_validator_addresses(options.terms, problems);
+    auto addresses = parse_validator_addresses(options.terms, std::max<std::size_t>(1, options.validators), problems);
     options.plan = parse_cluster_terms(options.terms, !options.splits(), wall_now(), problems);
+    options.plan.addresses = std::move(addresses);
     options.plan.nodes = options.nodes;
     options.plan.threshold = resolve_threshold(options.terms, options.nodes, !options.fault_model.empty(), problems);
     if ((options.validators == 0) != options.splits())
@@ -193,7 +193,7 @@ int run_distributed_create(const Words& words) {
     const auto keys = find_keys(options, random);
     if (!keys) return fail(kCreateProgram, keys.error().message);
     distributed::ClusterPlan& plan = options.plan;
-    plan.addresses.assign(keys.value().size(), options.addresses);
+    if (options.splits()) plan.addresses = std::vector(keys.value().size(), plan.addresses.front());
     const distributed::DealtCluster cluster =
         distributed::deal_cluster(plan, keys.value(), random, make_progress_bar("splitting the keys"));
     const auto written =

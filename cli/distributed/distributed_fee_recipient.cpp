@@ -225,9 +225,7 @@ Result<void> install_registrations(const distributed::ClusterLock& lock, const s
 
 Result<int> combine_registration_files(const Words& operands, const std::string& output) {
     HOLDFAST_TRY(const distributed::ClusterLock lock, read_verified_lock(operands.front()));
-    std::error_code error;
-    std::filesystem::path folder = operands.front();
-    if (!std::filesystem::is_directory(folder, error)) folder = folder.parent_path();
+    const std::filesystem::path folder = folder_of_lock(operands.front());
     std::vector<std::string> unreadable;
     const auto files =
         read_partial_files({operands.begin() + 1, operands.end()}, distributed::parse_partial_registrations, unreadable);

@@ -12,21 +12,21 @@
 #include "cli/distributed/cluster_terms.hpp"
 #include "cli/distributed/distributed_commands.hpp"
 #include "cli/distributed/generation.hpp"
+#include "cli/distributed/partial_signing.hpp"
 #include "cli/prompter.hpp"
 #include "cli/screen.hpp"
 #include "shared/base/environment.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/program.hpp"
-#include "shared/base/resource_limits.hpp"
+#include "shared/base/text.hpp"
+#include "shared/distributed/dkg/added_validators.hpp"
 #include "shared/distributed/dkg/node_files.hpp"
 #include "shared/distributed/lock/enr.hpp"
 #include "shared/distributed/lock/lock_check.hpp"
 #include "shared/distributed/lock/node_folder.hpp"
 #include "shared/distributed/operations/registration_store.hpp"
 #include "shared/distributed/reshare/past_shares.hpp"
-#include "shared/ethereum/address.hpp"
 #include "shared/net/certificates.hpp"
-#include "shared/signing/keystore_directory.hpp"
 
 namespace holdfast::cli {
 
@@ -41,6 +41,7 @@ constexpr const char* kGenerateProgram = "holdfast distributed generate";
 struct GenerateOptions {
     std::string plan;
     std::string old;
+    KeyChoice keys;
     bool yes{false};
 };
 
@@ -103,20 +104,15 @@ Result<std::size_t> find_own_index(const CeremonyPlan& plan, const fs::path& fol
 }
 
 // The shares of an old node, in the order of the lock's validators.
-Result<std::vector<ethereum::SecretKey>> read_old_shares(const distributed::NodeFolder& node) {
-    signing::KeystoreSource source;
-    source.keystores = node.path / distributed::kKeystoreFolder;
-    source.threads = usable_cpus();
-    source.beside_others = true;  // the shares sign no duties here
-    HOLDFAST_TRY(const signing::KeystoreLoad load, signing::load_keystores(source, {}));
+Result<std::vector<ethereum::SecretKey>> read_old_shares(const distributed::NodeFolder& node, const KeyChoice& choice) {
+    std::vector<PublicKey> validators;
+    validators.reserve(node.lock.validators.size());
+    for (const auto& validator : node.lock.validators) validators.push_back(validator.key);
+    HOLDFAST_TRY(const signing::LoadedKeys loaded, open_shares(node, choice, validators));
     std::vector<ethereum::SecretKey> shares;
     for (const auto& validator : node.lock.validators) {
-        const PublicKey& share = validator.public_shares[node.node];
-        const auto found = std::ranges::find(load.loaded.keys, share);
-        if (found == load.loaded.keys.end())
-            return failure(ErrorCode::kNotFound, source.keystores.string() + ": no keystore has the share " + to_hex(share));
-        const auto position = static_cast<std::size_t>(found - load.loaded.keys.begin());
-        std::ranges::copy(load.loaded.vault.at(position), shares.emplace_back().writable().begin());
+        const auto position = std::ranges::find(loaded.keys, validator.public_shares[node.node]) - loaded.keys.begin();
+        std::ranges::copy(loaded.vault.at(static_cast<std::size_t>(position)), shares.emplace_back().writable().begin());
     }
     return shares;
 }
@@ -126,37 +122,48 @@ struct OldCluster {
     std::vector<ethereum::SecretKey> shares;
 };
 
-// For a resharing: the old lock, and this node's old shares if it has any.
-Result<OldCluster> read_old_cluster(const CeremonyPlan& plan, std::size_t me, const std::string& path) {
+// The old lock, and this node's old shares if it has any.
+Result<OldCluster> read_old_cluster(const CeremonyPlan& plan, std::size_t me, const GenerateOptions& options) {
+    const std::string& path = options.old;
     OldCluster old;
     if (!plan.old_lock) {
         if (path.empty()) return old;
         return failure(ErrorCode::kInvalidArgument, "old: not allowed, because this plan creates new keys");
     }
+    if (path.empty() && plan.adds_validators())
+        return failure(ErrorCode::kInvalidArgument, "old: this plan adds validators: give this node's current folder");
     if (path.empty())
         return failure(ErrorCode::kInvalidArgument,
                        "old: this plan is a resharing: give this node's old folder or, for a new operator, the old cluster's " +
                            std::string{distributed::kLockFile});
-    std::error_code error;
-    const bool is_folder = fs::is_directory(path, error);
-    HOLDFAST_TRY(old.lock, distributed::read_lock(is_folder ? (fs::path{path} / distributed::kLockFile).string() : path));
-    if (const auto verified = distributed::verify_lock(*old.lock); !verified) return with_context(path, verified.error());
+    HOLDFAST_TRY(old.lock, read_verified_lock(path));
     HOLDFAST_TRY(const auto dealers, distributed::find_dealers(plan, &*old.lock));
-    if (std::ranges::find(dealers, me, &distributed::Dealer::node) == dealers.end()) return old;
-    if (!is_folder)
+    HOLDFAST_TRY(distributed::check_not_superseded(folder_of_lock(path)));
+    const auto dealer = std::ranges::find(dealers, me, &distributed::Dealer::node);
+    if (dealer == dealers.end()) return old;
+    if (std::error_code error; !fs::is_directory(path, error))
         return failure(ErrorCode::kInvalidArgument, "old: this node has old shares: give its old folder instead of the lock");
     HOLDFAST_TRY(const distributed::NodeFolder folder, distributed::open_node_folder(path));
-    HOLDFAST_TRY(old.shares, read_old_shares(folder));
+    if (folder.node + 1 != dealer->index) {
+        return failure(ErrorCode::kInvalidArgument, "old: " + path + " belongs to node " + std::to_string(folder.node) +
+                                                        ", but this identity is that of node " +
+                                                        std::to_string(dealer->index - 1));
+    }
+    if (plan.adds_validators()) {
+        HOLDFAST_TRY(const bool stopped, distributed::has_stopped(folder));
+        if (stopped) return failure(ErrorCode::kRefused, "old: the shares in " + path + " have stopped permanently");
+        HOLDFAST_TRY(distributed::check_links_unchanged(plan, path));
+    }
+    HOLDFAST_TRY(old.shares, read_old_shares(folder, options.keys));
     return old;
 }
 
-// A node that has finished only relays messages, and its old shares may have been destroyed.
+// A node that has finished only relays messages, and its old shares may have been destroyed. `folder` has a copy of the old
+// lock.
 Result<OldCluster> read_stored_old_lock(const CeremonyPlan& plan, const fs::path& folder) {
     OldCluster old;
     if (!plan.old_lock) return old;
-    const std::string file = (folder / distributed::kOldLockFile).string();
-    HOLDFAST_TRY(old.lock, distributed::read_lock(file));
-    if (const auto verified = distributed::verify_lock(*old.lock); !verified) return with_context(file, verified.error());
+    HOLDFAST_TRY(old.lock, read_verified_lock((folder / distributed::kOldLockFile).string()));
     HOLDFAST_TRY(distributed::find_dealers(plan, &*old.lock));
     return old;
 }
@@ -165,23 +172,20 @@ void show_terms(const CeremonyPlan& plan, const std::optional<ClusterLock>& old,
     const distributed::ClusterPlan& cluster = plan.cluster;
     const std::string nodes =
         std::to_string(plan.nodes.size()) + " nodes, of which any " + std::to_string(cluster.threshold) + " will sign";
-    if (old) {
-        screen.line(
-            cluster.name + ": new shares of " + std::to_string(old->validators.size()) + " validators' keys, for " + nodes,
-            Tone::kHead);
+    const std::size_t existing = old ? old->validators.size() : 0;
+    if (plan.reshares()) {
+        screen.line(cluster.name + ": new shares of " + std::to_string(existing) + " validators' keys, for " + nodes,
+                    Tone::kHead);
         return;
     }
-    const distributed::ValidatorAddresses& addresses = cluster.addresses.front();
-    const std::size_t count = cluster.addresses.size();
-    screen.line(cluster.name + ": keys for " + std::to_string(count) + (count == 1 ? " new validator" : " new validators") +
+    const std::string beside = old ? " in addition to the existing " + std::to_string(existing) : "";
+    screen.line(cluster.name + ": keys for " + count_text(cluster.addresses.size(), "new validator") + beside +
                     ", generated by " + nodes,
                 Tone::kHead);
     screen.line("  network             " + describe_network(cluster.fork_version));
-    screen.line("  withdrawal address  " + ethereum::checksummed(addresses.withdrawal));
-    screen.line(std::string{"  credentials         "} + (cluster.compounding ? "0x02 (compounding)" : "0x01"));
-    screen.line("  fee recipient       " + ethereum::checksummed(addresses.fee_recipient));
+    show_addresses(cluster.addresses, existing, cluster.compounding, screen);
     screen.line("  gas limit           " + std::to_string(cluster.gas_limit));
-    screen.line("  deposits            " + describe_deposits(distributed::make_validator(cluster, {}, addresses)));
+    screen.line("  deposits            " + describe_deposits(distributed::make_validator(cluster, {}, {})));
 }
 
 Result<void> agree(const CeremonyPlan& plan, const std::optional<ClusterLock>& old, std::size_t me, bool yes) {
@@ -190,7 +194,8 @@ Result<void> agree(const CeremonyPlan& plan, const std::optional<ClusterLock>& o
     const auto dealers = distributed::find_dealers(plan, old ? &*old : nullptr).value();
     for (const distributed::Participant& node : plan.nodes) {
         const auto dealer = std::ranges::find(dealers, node.link.index, &distributed::Dealer::node);
-        std::string of_old = old && dealer != dealers.end() ? ", old node " + std::to_string(dealer->index - 1) : "";
+        std::string of_old =
+            plan.reshares() && dealer != dealers.end() ? ", old node " + std::to_string(dealer->index - 1) : "";
         if (old && dealer == dealers.end()) of_old = ", new";
         screen.line("  node " + std::to_string(node.link.index) + "  " + node.link.urls.front() + of_old +
                     (node.link.index == me ? " (this one)" : ""));
@@ -215,7 +220,9 @@ Result<bool> has_cluster_lock(const CeremonyPlan& plan, const fs::path& folder) 
     const fs::path file = folder / distributed::kLockFile;
     if (!fs::exists(file, error)) return false;
     HOLDFAST_TRY(const ClusterLock lock, distributed::read_lock(file.string()));
-    if (lock.definition.uuid == plan.uuid) return true;
+    // A lock with added validators has the cluster's id instead of the plan's UUID.
+    const bool same_time = lock.definition.timestamp == distributed::make_definition(plan.cluster, {}, {}).timestamp;
+    if (plan.adds_validators() ? same_time && lock.lock_hash != plan.old_lock : lock.definition.uuid == plan.uuid) return true;
     return failure(ErrorCode::kInvalidArgument,
                    folder.string() + " already holds the shares of another cluster: use a new folder and identity");
 }
@@ -245,19 +252,21 @@ Result<int> generate(const GenerateOptions& options, const fs::path& folder) {
         return failure(ErrorCode::kNotFound, folder.string() + " has no " + distributed::kCeremonyKeyFile +
                                                  ": create a new identity (identity --new) and a new plan");
     const bool finished = has_lock && !secrets.ceremony_key;
-    HOLDFAST_TRY(OldCluster old, finished ? read_stored_old_lock(plan, folder) : read_old_cluster(plan, me, options.old));
+    const fs::path old_lock_copy = plan.adds_validators() ? messages.path() : folder;
+    HOLDFAST_TRY(OldCluster old, finished ? read_stored_old_lock(plan, old_lock_copy) : read_old_cluster(plan, me, options));
     HOLDFAST_TRY(agree(plan, old.lock, me, options.yes || messages.exists()));
     if (std::error_code error; old.lock && !finished) {
-        const fs::path given{options.old};
-        const fs::path old_folder = fs::is_directory(given, error) ? given : given.parent_path();
-        HOLDFAST_TRY(distributed::carry_over_registrations(*old.lock, old_folder, folder));
-        if (fs::exists(folder / distributed::kOverridesFile, error)) {
+        HOLDFAST_TRY(distributed::carry_over_registrations(*old.lock, folder_of_lock(options.old), folder));
+        if (plan.adds_validators()) {
+            HOLDFAST_TRY(distributed::carry_over_node_files(options.old, folder));
+        } else if (fs::exists(folder / distributed::kOverridesFile, error)) {
             std::printf("%s has changed fee recipients: operators who join need this file in their folder too.\n",
                         (folder / distributed::kOverridesFile).c_str());
         }
     }
     secrets.old_shares = std::move(old.shares);
-    return run_generation({plan, old.lock ? &*old.lock : nullptr, me, folder, messages}, std::move(secrets));
+    return run_generation({plan, old.lock ? &*old.lock : nullptr, me, folder, finished ? "" : options.old, messages},
+                          std::move(secrets));
 }
 
 }  // namespace
@@ -265,12 +274,12 @@ Result<int> generate(const GenerateOptions& options, const fs::path& folder) {
 int run_distributed_generate(const Words& words) {
     GenerateOptions options;
     OptionSet set{kGenerateProgram,
-                  "run a distributed key generation (DKG) or a resharing with the other operators; no machine ever holds a "
+                  "generate keys (DKG), add validators or reshare, with the other operators; no machine ever holds a "
                   "validator key. It can be interrupted and restarted at any time, and ends when all nodes have their shares",
                   "Examples:\n"
                   "  holdfast distributed identity mine --url https://10.0.0.1:3610    # identity.toml, for the plan\n"
                   "  holdfast distributed generate mine --plan plan.toml\n"
-                  "  Resharing, while the old node keeps running:\n"
+                  "  Resharing or adding validators, while the old node keeps running:\n"
                   "    holdfast distributed generate new --plan plan.toml --old node2\n"};
     set.text({.name = "plan",
               .value = "FILE",
@@ -280,9 +289,10 @@ int run_distributed_generate(const Words& words) {
              options.plan);
     set.text({.name = "old",
               .value = "FOLDER",
-              .help = "for a resharing: this node's old folder, or the old lock file for a new operator",
+              .help = "for a resharing or added validators: this node's old folder, or the old lock file for a new operator",
               .in_file = false},
              options.old);
+    declare_share_options(set, options.keys, "validator_keys in --old");
     set.toggle({.name = "yes", .help = "accept the plan without a prompt", .in_file = false}, options.yes);
     Words operands;
     const Form form{.program = kGenerateProgram, .operands = "FOLDER", .operands_min = 1, .operands_max = 1};

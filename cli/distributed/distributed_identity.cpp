@@ -145,7 +145,8 @@ int run_distributed_identity(const Words& words) {
              options.fault_model);
     set.text({.name = "old",
               .value = "FOLDER",
-              .help = "for resharing: this operator's node in the old cluster, whose ENR key is kept",
+              .help = "to reshare or add validators: this operator's old node, whose ENR key is kept; without --url, also its "
+                      "URL and certificate",
               .in_file = false},
              options.old);
     set.toggle({.name = "new", .help = "replace the existing identity", .in_file = false}, options.replace);
@@ -156,6 +157,7 @@ int run_distributed_identity(const Words& words) {
             const auto good = distributed::parse_listen_address(options.listen, tls);
             if (!good) problems.push_back(good.error().message);
         }
+        if (options.urls.empty() && !options.fault_model.empty()) problems.emplace_back("fault-model: requires --url");
         if (options.urls.size() > 2) problems.emplace_back("url: expected one URL, or two for a pair");
         for (std::string& url : options.urls) {
             const auto good = check_link_url(url);
@@ -175,7 +177,7 @@ int run_distributed_identity(const Words& words) {
     const bool has_keys = fs::exists(fs::path{operands.front()} / distributed::kLockFile, error);
     if (!has_keys && !options.listen.empty())
         return fail(kIdentityProgram, "listen: " + operands.front() + " has no key shares yet: set it after `generate`");
-    if (options.urls.empty() && options.listen.empty() && operands.size() == 1) {
+    if (options.urls.empty() && options.listen.empty() && options.old.empty() && operands.size() == 1) {
         return fail(kIdentityProgram, std::string{"give this node's URL, for example --url https://10.0.0.1:3610"} +
                                           (has_keys ? ", or the identity files of the other nodes" : ""));
     }

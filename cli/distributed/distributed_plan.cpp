@@ -6,11 +6,13 @@
 #include "cli/ask.hpp"
 #include "cli/distributed/cluster_terms.hpp"
 #include "cli/distributed/distributed_commands.hpp"
+#include "cli/distributed/partial_signing.hpp"
 #include "cli/shell_word.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/program.hpp"
+#include "shared/distributed/dkg/added_validators.hpp"
 #include "shared/distributed/dkg/ceremony.hpp"
-#include "shared/distributed/lock/lock_check.hpp"
+#include "shared/distributed/lock/enr.hpp"
 
 namespace holdfast::cli {
 
@@ -41,43 +43,67 @@ Result<std::vector<distributed::Participant>> read_identities(const Words& files
     return all;
 }
 
-// A resharing keeps the validators' settings, so these options would have no effect.
-void refuse_fixed_terms(const ClusterTerms& terms, const Words& words, Problems& problems) {
+// The old lock decides these settings, so the options would have no effect.
+void refuse_fixed_terms(const PlanOptions& options, const Words& words, Problems& problems) {
+    const ClusterTerms& terms = options.terms;
     const auto refuse = [&problems](bool given, const std::string& option, const std::string& advice) {
         if (given) problems.push_back(option + ": not allowed with --old-lock, which keeps the old lock's value" + advice);
     };
-    const std::string how_to_change = "; docs/integrate/distributed-operations.md explains how to change it";
     const bool compounding_flag = std::ranges::find(words, "--compounding=false") != words.end();
+    const bool adds = options.validators > 0;
     refuse(!terms.chain.empty(), "chain", "");
     refuse(!terms.fork_version.empty(), "fork-version", "");
+    refuse(terms.compounding || compounding_flag, "compounding",
+           adds ? "; `holdfast distributed deposit sign --compounding` signs such deposits afterwards" : "");
+    if (adds) return refuse(terms.threshold != 0, "threshold", "; only a resharing changes it");
+    const std::string how_to_change = "; docs/integrate/distributed-operations.md explains how to change it";
     refuse(!terms.fee_recipient.empty(), "fee-recipient", how_to_change);
     refuse(terms.gas_limit != 0, "gas-limit", how_to_change);
     refuse(!terms.withdrawal.empty(), "withdrawal", "");
-    refuse(terms.compounding || compounding_flag, "compounding", "");
     refuse(!terms.deposit_amounts.empty(), "deposit-amounts", "");
+}
+
+// Nodes keep their index when validators are added. Identities that are not in the lock go last.
+void sort_as_in_lock(std::vector<distributed::Participant>& nodes, const distributed::ClusterLock& lock) {
+    const auto& operators = lock.definition.operators;
+    std::ranges::stable_sort(nodes, {}, [&operators](const distributed::Participant& node) {
+        const auto key = distributed::key_of_record(node.record).value();
+        return std::ranges::find(operators, key, [](const auto& each) { return distributed::key_of_record(each.enr).value(); });
+    });
+    for (std::size_t i = 0; i < nodes.size(); ++i) nodes[i].link.index = i;
 }
 
 Result<CeremonyPlan> make_plan(const PlanOptions& options, const Words& files, WallTime now) {
     CeremonyPlan plan;
     HOLDFAST_TRY(plan.nodes, read_identities(files));
     Problems problems;
+    ClusterTerms terms = options.terms;
     std::optional<distributed::ClusterLock> old;
+    const fs::path old_folder = folder_of_lock(options.old_lock);
     if (options.old_lock.empty()) {
-        plan.cluster = parse_cluster_terms(options.terms, true, now, problems);
-        plan.cluster.addresses.assign(options.validators, parse_validator_addresses(options.terms, problems));
+        plan.cluster = parse_cluster_terms(terms, true, now, problems);
     } else {
-        HOLDFAST_TRY(old, distributed::read_lock(options.old_lock));
-        if (const auto verified = distributed::verify_lock(*old); !verified)
-            return with_context(options.old_lock, verified.error());
+        HOLDFAST_TRY(old, read_verified_lock(options.old_lock));
+        HOLDFAST_TRY(distributed::check_not_superseded(old_folder));
         plan.old_lock = old->lock_hash;
-        plan.cluster.name = options.terms.name.empty() ? old->definition.name : options.terms.name;
+        if (options.validators > 0) {
+            plan.cluster = parse_added_terms(terms, *old, now, problems);
+            terms.threshold = old->definition.threshold;
+            sort_as_in_lock(plan.nodes, *old);
+        }
+        plan.cluster.name = terms.name.empty() ? old->definition.name : terms.name;
         plan.cluster.now = now;
     }
+    plan.cluster.addresses = parse_validator_addresses(terms, options.validators, problems);
     SystemRandom random;
     plan.uuid = distributed::make_uuid(random);
     plan.cluster.nodes = plan.nodes.size();
     const bool crashes_only = plan.nodes.front().link.crashes_only;
-    plan.cluster.threshold = resolve_threshold(options.terms, plan.nodes.size(), crashes_only, problems);
+    plan.cluster.threshold = resolve_threshold(terms, plan.nodes.size(), crashes_only, problems);
+    if (plan.adds_validators()) {
+        HOLDFAST_TRY(distributed::find_dealers(plan, &*old));
+        HOLDFAST_TRY(distributed::check_links_unchanged(plan, old_folder));
+    }
     if (problems.empty()) problems = distributed::check_plan(plan);
     if (!problems.empty()) return failure(ErrorCode::kInvalidArgument, problems.front());
     HOLDFAST_TRY(distributed::find_dealers(plan, old ? &*old : nullptr));
@@ -95,6 +121,9 @@ int run_distributed_plan(const Words& words) {
         "Examples:\n"
         "  holdfast distributed plan anna.toml ben.toml carl.toml mine/identity.toml --validators 2 --chain hoodi \\\n"
         "    --fee-recipient 0x.. --withdrawal 0x.. --out plan.toml\n"
+        "  Add validators to a cluster:\n"
+        "    holdfast distributed plan anna.toml ben.toml carl.toml mine/identity.toml --validators 2 \\\n"
+        "      --old-lock old/cluster-lock.json --fee-recipient 0x..,0x.. --withdrawal 0x..,0x.. --out plan.toml\n"
         "  Reshare existing keys to other nodes, or with another threshold:\n"
         "    holdfast distributed plan anna.toml ben.toml mine/identity.toml eva.toml \\\n"
         "      --old-lock old/cluster-lock.json --out plan.toml\n"};
@@ -105,7 +134,10 @@ int run_distributed_plan(const Words& words) {
     declare_threshold(set, options.terms);
     declare_terms(set, options.terms, false);
     set.text(
-        {.name = "old-lock", .value = "FILE", .help = "reshare the keys of this lock; a threshold of its nodes must take part"},
+        {.name = "old-lock",
+         .value = "FILE",
+         .help =
+             "reshare the keys of this lock, with a threshold of its nodes; with --validators, add to it, with all its nodes"},
         options.old_lock);
     set.text({.name = "out", .value = "FILE", .help = "the plan file to create", .required = true}, options.to);
     set.check_with([&options, &most, &words](Problems& problems) {
@@ -115,14 +147,18 @@ int run_distributed_plan(const Words& words) {
             problems.push_back(
                 "validators: a plan holds at most " + most +
                 " new keys; for more, create several clusters, each with its own identities, ports and protectors");
-        if ((options.validators == 0) == options.old_lock.empty())
-            problems.emplace_back("validators: give either --validators for new keys or --old-lock for a resharing");
         const ClusterTerms& terms = options.terms;
-        if (!options.old_lock.empty()) return refuse_fixed_terms(terms, words, problems);
+        if (options.old_lock.empty()) {
+            if (options.validators == 0)
+                problems.emplace_back("validators: give either --validators for new keys or --old-lock for a resharing");
+            (void)parse_cluster_terms(terms, true, {}, problems);
+        } else {
+            refuse_fixed_terms(options, words, problems);
+            if (options.validators == 0) return;
+        }
         if (terms.fee_recipient.empty()) problems.emplace_back("fee-recipient: is missing");
         if (terms.withdrawal.empty()) problems.emplace_back("withdrawal: is missing");
-        (void)parse_cluster_terms(terms, true, {}, problems);
-        (void)parse_validator_addresses(terms, problems);
+        (void)parse_validator_addresses(terms, options.validators, problems);
     });
     Words files;
     const Form form{

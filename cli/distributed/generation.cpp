@@ -11,8 +11,10 @@
 #include "shared/base/file.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/task_group.hpp"
+#include "shared/distributed/dkg/added_validators.hpp"
 #include "shared/distributed/dkg/dkg_transport.hpp"
 #include "shared/distributed/dkg/node_files.hpp"
+#include "shared/distributed/reshare/past_shares.hpp"
 
 namespace holdfast::cli {
 
@@ -145,7 +147,8 @@ private:
     Result<void> step() {
         if (transport_.storage_error()) return *transport_.storage_error();
         if (ceremony_.lock() != nullptr && has_key_ && !stored_) {
-            HOLDFAST_TRY(distributed::store_node(ceremony_, settings_.me, settings_.old, settings_.folder, {}));
+            const ClusterLock* reshared = settings_.plan.reshares() ? settings_.old : nullptr;
+            HOLDFAST_TRY(distributed::store_node(ceremony_, settings_.me, reshared, settings_.folder, {}));
             stored_ = clock_.steady();
             ceremony_.set_stored();
             transport_.advance();
@@ -207,20 +210,27 @@ private:
 
     Result<void> finish() {
         const ClusterLock& lock = *ceremony_.lock();
-        if (settings_.old == nullptr) {
-            HOLDFAST_TRY(distributed::store_deposits(lock, settings_.folder));
+        const bool adds = settings_.plan.adds_validators();
+        const std::size_t first = adds ? settings_.old->validators.size() : 0;
+        if (!settings_.plan.reshares()) {
+            HOLDFAST_TRY(distributed::store_deposits(lock, settings_.folder, first));
         }
         HOLDFAST_TRY(distributed::delete_ceremony_key(settings_.folder));
+        if (adds && !settings_.old_folder.empty()) {
+            const Result<void> marked = distributed::mark_superseded(settings_.old_folder, lock);
+            if (!marked) print_status_line("Warning: cannot mark the old folder as outdated: " + marked.error().message);
+        }
         finished_ = clock_.steady();
         const std::string folder = shell_word(settings_.folder.string());
         std::string text = "\nAll nodes have their shares. Any " + std::to_string(lock.definition.threshold) + " of " +
                            std::to_string(lock.definition.operators.size()) + " sign for:\n";
-        for (const auto& validator : lock.validators) text += "  " + to_hex(validator.key) + "\n";
+        for (std::size_t i = first; i < lock.validators.size(); ++i) text += "  " + to_hex(lock.validators[i].key) + "\n";
         text += "Verify the result:\n  holdfast distributed check " + folder + "\n";
-        if (settings_.old == nullptr) {
-            text += "Start the node (--dv-node-dir " + folder +
-                    "). When enough nodes run, deposit through the launchpad: " + describe_deposits(lock.validators.front()) +
-                    ".\n";
+        if (!settings_.plan.reshares()) {
+            text += adds ? "The old shares are unchanged: do not run `stop`. Restart one node at a time from its new folder"
+                         : "Start the node";
+            text += " (--dv-node-dir " + folder + "). When `holdfast distributed test " + folder +
+                    "` passes, deposit through the launchpad: " + describe_deposits(lock.validators.back()) + ".\n";
         } else {
             text +=
                 "The new shares cannot sign until the old ones have stopped. On each old node, then on each new one:\n"
@@ -287,6 +297,10 @@ Result<int> run_generation(const GenerationSettings& settings, distributed::Cere
     HOLDFAST_TRY(settings.messages.make());
     const std::string copy = (settings.messages.path() / kPlanCopy).string();
     HOLDFAST_TRY(write_private_file(copy, distributed::render_plan(settings.plan)));
+    if (settings.plan.adds_validators()) {
+        const std::string old_lock = (settings.messages.path() / distributed::kOldLockFile).string();
+        HOLDFAST_TRY(write_private_file(old_lock, distributed::render_lock(*settings.old)));
+    }
     Generation generation{settings, std::move(secrets)};
     return generation.run();
 }

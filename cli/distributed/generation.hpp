@@ -12,9 +12,10 @@ namespace holdfast::cli {
 
 struct GenerationSettings {
     const distributed::CeremonyPlan& plan;
-    const distributed::ClusterLock* old;  // verified; null for new keys
+    const distributed::ClusterLock* old;  // verified; null for a new cluster
     std::size_t me{0};
     std::filesystem::path folder;
+    std::filesystem::path old_folder;  // --old; empty if this node has already finished
     distributed::DkgMessageFolder messages;
 };
 

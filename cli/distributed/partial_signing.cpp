@@ -9,11 +9,11 @@
 
 namespace holdfast::cli {
 
-void declare_share_options(OptionSet& set, KeyChoice& keys) {
+void declare_share_options(OptionSet& set, KeyChoice& keys, const char* default_folder) {
     set.text({.name = "keystores",
               .value = "DIR",
               .help = "folder with the node's key shares, in the layout of any validator client",
-              .standard = "FOLDER/validator_keys"},
+              .standard = default_folder},
              keys.keystores);
     set.text({.name = "passwords",
               .value = "DIR",
@@ -62,11 +62,15 @@ Result<distributed::ClusterLock> read_verified_lock(const std::string& path) {
     const std::string file = is_folder ? (std::filesystem::path{path} / distributed::kLockFile).string() : path;
     Result<distributed::ClusterLock> lock = distributed::read_lock(file);
     if (!lock) {
-        return failure(lock.error().code,
-                       lock.error().message + "; the first argument must be a node's folder or its " + distributed::kLockFile);
+        return failure(lock.error().code, lock.error().message + "; expected a node's folder or its " + distributed::kLockFile);
     }
     if (const auto verified = distributed::verify_lock(lock.value()); !verified) return with_context(file, verified.error());
     return lock;
+}
+
+std::filesystem::path folder_of_lock(const std::string& path) {
+    std::error_code error;
+    return std::filesystem::is_directory(path, error) ? std::filesystem::path{path} : std::filesystem::path{path}.parent_path();
 }
 
 void report_lines(const char* label, const std::vector<std::string>& lines) {

@@ -1,7 +1,8 @@
-// Helpers for `distributed exit` and `distributed fee-recipient`: opening a node's shares, and reading and reporting partial
+// Helpers for the commands that sign with a node's shares: opening the shares, and reading and reporting partial
 // signature files. These functions block on disk I/O.
 #pragma once
 
+#include <filesystem>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -16,7 +17,7 @@
 namespace holdfast::cli {
 
 // Declares --keystores, --passwords and --password-file.
-void declare_share_options(OptionSet& set, KeyChoice& keys);
+void declare_share_options(OptionSet& set, KeyChoice& keys, const char* default_folder = "FOLDER/validator_keys");
 // Decrypts the node's shares of these validators, even while a validator client uses them.
 [[nodiscard]] Result<signing::LoadedKeys> open_shares(const distributed::NodeFolder& folder, KeyChoice choice,
                                                       const std::vector<PublicKey>& validators);
@@ -25,6 +26,8 @@ void declare_share_options(OptionSet& set, KeyChoice& keys);
 
 // `path` is a node's folder or a lock file. The lock is verified.
 [[nodiscard]] Result<distributed::ClusterLock> read_verified_lock(const std::string& path);
+// The folder that holds the lock of such a path.
+[[nodiscard]] std::filesystem::path folder_of_lock(const std::string& path);
 
 // A file that cannot be used is added to `ignored`: the others may still be enough.
 template <class Message>

@@ -1,9 +1,12 @@
 #include "cli/distributed/participant.hpp"
 
+#include <openssl/crypto.h>
+
 #include "shared/base/file.hpp"
 #include "shared/distributed/dkg/node_files.hpp"
 #include "shared/distributed/lock/enr.hpp"
 #include "shared/distributed/lock/node_folder.hpp"
+#include "shared/distributed/p2p/http_transport.hpp"
 #include "shared/ethereum/threshold.hpp"
 
 namespace holdfast::cli {
@@ -33,10 +36,35 @@ Result<SecretKey> find_or_create_enr_key(const std::string& old, const fs::path&
     return key;
 }
 
+// The old node's entry of nodes.toml.
+Result<distributed::ClusterNode> read_old_link(const std::string& old) {
+    HOLDFAST_TRY(const distributed::NodeFolder folder, distributed::open_node_folder(old));
+    if (std::error_code error; !fs::exists(folder.path / distributed::kNodesFile, error))
+        return failure(ErrorCode::kNotFound, old + " has no " + distributed::kNodesFile + ": give this node's --url");
+    HOLDFAST_TRY(const distributed::TransportSettings settings, distributed::read_transport_settings(folder));
+    return settings.nodes[folder.node];
+}
+
+Result<void> copy_certificate(const fs::path& from, const fs::path& to) {
+    HOLDFAST_TRY(std::string pem, read_file((from / distributed::kLinkFile).string(), 64U << 10U));
+    Result<void> written = write_private_file((to / distributed::kLinkFile).string(), pem);
+    OPENSSL_cleanse(pem.data(), pem.size());
+    return written;
+}
+
 }  // namespace
 
 Result<void> make_participant(const NodeLinkOptions& link_options, const std::string& old, WallTime now,
                               const fs::path& folder) {
+    distributed::Participant participant;
+    distributed::ClusterNode& link = participant.link;
+    const bool keeps_link = link_options.urls.empty();
+    if (keeps_link) {
+        HOLDFAST_TRY(link, read_old_link(old));
+    } else {
+        link.urls = link_options.urls;
+        link.crashes_only = !link_options.fault_model.empty();
+    }
     std::error_code error;
     fs::create_directories(folder, error);
     if (!error) fs::permissions(folder, fs::perms::owner_all, error);
@@ -45,13 +73,11 @@ Result<void> make_participant(const NodeLinkOptions& link_options, const std::st
     SystemRandom random;
     const SecretKey ceremony_key = ethereum::make_key(random);
     HOLDFAST_TRY(distributed::write_ceremony_key(ceremony_key, folder));
-    distributed::Participant participant;
     participant.record = distributed::make_record(enr_key.view());
     participant.exchange = ethereum::secp256k1_public_key(distributed::exchange_secret(ceremony_key).view());
-    distributed::ClusterNode& link = participant.link;
-    link.urls = link_options.urls;
-    link.crashes_only = !link_options.fault_model.empty();
-    if (link.tls()) {
+    if (link.tls() && keeps_link) {
+        HOLDFAST_TRY(copy_certificate(old, folder));
+    } else if (link.tls()) {
         const std::string name = distributed::link_name(ethereum::secp256k1_public_key(enr_key.view()));
         HOLDFAST_TRY(link.certificate, make_link_certificate(name, link.urls, now, folder));
     }

@@ -2,6 +2,7 @@
 #include "shared/distributed/dkg/ceremony.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "shared/base/assert.hpp"
@@ -47,7 +48,7 @@ std::vector<ethereum::Secp256k1PublicKey> enr_keys(const CeremonyPlan& plan) {
     return keys;
 }
 
-// From the plan for new keys; a resharing keeps the old lock's validator settings.
+// The validators of an old lock keep their settings.
 ClusterDefinition define_cluster(const CeremonyPlan& plan, const ClusterLock* old) {
     std::vector<std::string> records;
     for (const Participant& node : plan.nodes) records.push_back(node.record);
@@ -55,15 +56,33 @@ ClusterDefinition define_cluster(const CeremonyPlan& plan, const ClusterLock* ol
     const ClusterDefinition& before = old->definition;
     ClusterPlan cluster = plan.cluster;
     cluster.fork_version = before.fork_version;
-    cluster.addresses = before.validators;
-    const std::uint64_t registered = old->validators.front().registration.message.gas_limit;
-    cluster.gas_limit = before.target_gas_limit == 0 ? registered : before.target_gas_limit;
+    cluster.addresses.insert(cluster.addresses.begin(), before.validators.begin(), before.validators.end());
+    cluster.gas_limit = gas_limit_of(*old);
     cluster.compounding = before.compounding;
-    ClusterDefinition definition = make_definition(cluster, plan.uuid, records);
+    const std::string uuid = plan.reshares() ? plan.uuid : to_hex(cluster_id(*old)).substr(2);
+    ClusterDefinition definition = make_definition(cluster, uuid, records);
     definition.deposit_amounts = before.deposit_amounts;
     definition.consensus_protocol = before.consensus_protocol;
     set_hashes(definition);
     return definition;
+}
+
+// The old shares stay in use, so every node keeps its index. `dealers`: the plan's nodes that are in the old lock.
+Result<void> check_addition(const CeremonyPlan& plan, const ClusterLock& old, const std::vector<Dealer>& dealers) {
+    const ClusterDefinition& before = old.definition;
+    const auto is_in_place = [](const Dealer& dealer) { return dealer.index == dealer.node + 1; };
+    if (plan.nodes.size() != before.operators.size() || std::ranges::count_if(dealers, is_in_place) != std::ssize(plan.nodes)) {
+        return failure(ErrorCode::kRefused, "adding validators needs exactly the " + std::to_string(before.operators.size()) +
+                                                " nodes of the old lock, each with an identity from `holdfast distributed "
+                                                "identity NEWFOLDER --old FOLDER`");
+    }
+    const ClusterPlan& added = plan.cluster;
+    if (added.threshold != before.threshold || added.fork_version != before.fork_version ||
+        added.compounding != before.compounding)
+        return failure(ErrorCode::kRefused,
+                       "added validators must have the old lock's threshold, network and type of credentials");
+    if (old.validators.size() + added.addresses.size() <= kValidatorsMax) return success();
+    return failure(ErrorCode::kRefused, "a lock holds at most " + std::to_string(kValidatorsMax) + " validators");
 }
 
 }  // namespace
@@ -89,6 +108,10 @@ Result<std::vector<Dealer>> find_dealers(const CeremonyPlan& plan, const Cluster
             if (key && old_key && key.value() == old_key.value()) dealers.push_back({i, position + 1});
         }
     }
+    if (plan.adds_validators()) {
+        HOLDFAST_TRY(check_addition(plan, *old, dealers));
+        return dealers;
+    }
     const std::size_t size = deal_size(old->validators.size(), plan.cluster.threshold, plan.nodes.size());
     if (size + kMessageOverhead > kDkgMessageBytesMax) {
         return failure(ErrorCode::kRefused, "the old lock has " + std::to_string(old->validators.size()) +
@@ -105,18 +128,19 @@ Result<std::vector<Dealer>> find_dealers(const CeremonyPlan& plan, const Cluster
 Ceremony::Ceremony(const CeremonyPlan& plan, const ClusterLock* old, std::size_t me, CeremonySecrets secrets, Random& random)
     : plan_{plan},
       old_{old},
+      reshared_{plan.reshares() ? old : nullptr},
       me_{me},
       secrets_{std::move(secrets)},
       random_{random},
       plan_hash_{plan_hash(plan)},
       nodes_{plan.nodes.size()},
       threshold_{plan.cluster.threshold},
-      validators_{old != nullptr ? old->validators.size() : plan.cluster.addresses.size()},
+      validators_{reshared_ != nullptr ? old->validators.size() : plan.cluster.addresses.size()},
       messages_{0},
       keys_{enr_keys(plan)},
       dealers_{find_dealers(plan, old).value()},
       store_{plan_hash_, keys_} {
-    if (old == nullptr)
+    if (reshared_ == nullptr)
         messages_ = signing_roots(make_validator(plan.cluster, PublicKey{}, plan.cluster.addresses.front()), {}).size();
 }
 
@@ -236,7 +260,7 @@ void Ceremony::verify_deal(const Dealer& dealer) {
     std::vector<ethereum::DecodedPublicKey> dealt;
     for (std::size_t i = 0; i < validators_; ++i) {
         const PublicKey& key = parsed.commitments[i * threshold_];
-        if (old_ != nullptr && key != old_->validators[i].public_shares[dealer.index - 1])
+        if (reshared_ != nullptr && key != reshared_->validators[i].public_shares[dealer.index - 1])
             return fail(dealer.node, "it dealt a value other than its old share");
         const auto decoded = ethereum::DecodedPublicKey::decode(key);
         if (!decoded) return fail(dealer.node, "it dealt an invalid commitment");
@@ -281,7 +305,7 @@ void Ceremony::verify_complaint(std::size_t accuser) {
 }
 
 void Ceremony::combine_deals() {
-    const bool is_new = old_ == nullptr;
+    const bool is_new = reshared_ == nullptr;
     std::vector<DistributedValidator> validators;
     std::vector<SecretKey> own;
     for (std::size_t i = 0; i < validators_; ++i) {
@@ -298,7 +322,7 @@ void Ceremony::combine_deals() {
             joint.push_back(sum.value());
         }
         DistributedValidator& validator = validators.emplace_back(
-            is_new ? make_validator(plan_.cluster, joint.front(), plan_.cluster.addresses[i]) : old_->validators[i]);
+            is_new ? make_validator(plan_.cluster, joint.front(), plan_.cluster.addresses[i]) : reshared_->validators[i]);
         validator.public_shares.clear();
         for (std::size_t node = 0; node < nodes_; ++node) {
             const auto share = ethereum::public_value_at(joint, node + 1);
@@ -380,6 +404,12 @@ void Ceremony::find_invalid_signature(std::span<const Root> roots) {
 }
 
 void Ceremony::make_lock() {
+    if (plan_.adds_validators()) {
+        lock_.validators.insert(lock_.validators.begin(), old_->validators.begin(), old_->validators.end());
+        std::vector<SecretKey> all = std::move(secrets_.old_shares);
+        std::ranges::move(shares_, std::back_inserter(all));
+        shares_ = std::move(all);
+    }
     lock_.definition = define_cluster(plan_, old_);
     lock_.lock_hash = lock_hash(lock_);
 }

@@ -16,7 +16,8 @@
 //   - A node that received an invalid share reveals the key of that one ciphertext, with a proof that the key is correct.
 //
 // Resharing works the same way. The participating old nodes deal their old shares, which the old lock commits to; validator
-// keys, deposits and registrations do not change.
+// keys, deposits and registrations do not change. Adding validators generates new keys among all nodes of the old lock. The new
+// lock lists them after the old ones, whose shares do not change.
 #pragma once
 
 #include <cstddef>
@@ -43,7 +44,7 @@ struct Dealer {
     std::size_t node{0};     // index into CeremonyPlan::nodes
     std::uint64_t index{0};  // of its old share; for new keys, `node` + 1
 };
-// `old` is null for new keys. kRefused: it is not the plan's old lock, or too few of its nodes take part.
+// `old` is null for a new cluster. kRefused: it is not the plan's old lock, or does not fit the plan.
 [[nodiscard]] Result<std::vector<Dealer>> find_dealers(const CeremonyPlan& plan, const ClusterLock* old);
 
 // The private `exchange` key, derived from the ceremony key: 32 random bytes that the node deletes at the end.
@@ -109,6 +110,7 @@ private:
 
     const CeremonyPlan& plan_;
     const ClusterLock* old_;
+    const ClusterLock* reshared_;  // `old_` in a resharing, otherwise null
     std::size_t me_;
     CeremonySecrets secrets_;
     Random& random_;

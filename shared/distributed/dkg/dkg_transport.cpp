@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "shared/base/log.hpp"
-#include "shared/distributed/lock/enr.hpp"
 #include "shared/net/browser_guard.hpp"
 #include "shared/net/url.hpp"
 
@@ -44,7 +43,7 @@ DkgTransport::DkgTransport(Executor executor, Clock& clock, const CeremonyPlan& 
       plan_hash_{plan_hash(plan)},
       peers_(plan.nodes.size()),
       tasks_{executor} {
-    for (const Participant& node : plan.nodes) names_.push_back(link_name(key_of_record(node.record).value()));
+    for (const Participant& node : plan.nodes) names_.push_back(certificate_name(node.link));
     net::HttpClientOptions to_others;
     to_others.tls = tls;
     to_others.response_bytes_max = kCeremonyPacketBytesMax;

@@ -103,9 +103,9 @@ Result<void> store_node(const Ceremony& ceremony, std::size_t me, const ClusterL
     return write_private_file(lock_file, lock_text);
 }
 
-Result<void> store_deposits(const ClusterLock& lock, const fs::path& folder) {
-    for (std::size_t i = 0; i < lock.validators.front().deposits.size(); ++i) {
-        const DepositFile file = render_deposits(lock, i);
+Result<void> store_deposits(const ClusterLock& lock, const fs::path& folder, std::size_t first) {
+    for (std::size_t i = 0; i < lock.validators.back().deposits.size(); ++i) {
+        const DepositFile file = render_deposits(lock, i, first);
         HOLDFAST_TRY(write_private_file((folder / file.name).string(), file.json));
     }
     return success();

@@ -32,7 +32,8 @@ inline constexpr const char* kCeremonyKeyFile = "ceremony-key";
 // Safe to repeat. kRefused: the folder holds other keys.
 [[nodiscard]] Result<void> store_node(const Ceremony& ceremony, std::size_t me, const ClusterLock* old,
                                       const std::filesystem::path& folder, const Progress& progress);
-// Writes the deposit data files. Call it only after all nodes have stored their shares.
-[[nodiscard]] Result<void> store_deposits(const ClusterLock& lock, const std::filesystem::path& folder);
+// Writes the deposit data files of the validators from position `first` on. Call it only after all nodes have stored their
+// shares.
+[[nodiscard]] Result<void> store_deposits(const ClusterLock& lock, const std::filesystem::path& folder, std::size_t first = 0);
 
 }  // namespace holdfast::distributed

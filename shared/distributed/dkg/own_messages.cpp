@@ -59,7 +59,7 @@ std::string Ceremony::write_deal() const {
     std::string proofs;
     std::vector<std::vector<SecretKey>> shares(nodes_);
     for (std::size_t i = 0; i < validators_; ++i) {
-        SecretKey dealt = old_ == nullptr ? ethereum::make_key(random) : copy_of(secrets_.old_shares[i]);
+        SecretKey dealt = reshared_ == nullptr ? ethereum::make_key(random) : copy_of(secrets_.old_shares[i]);
         append_bytes(proofs, ethereum::bls_sign(dealt.view(), message));
         const std::vector<SecretKey> polynomial = ethereum::make_polynomial(std::move(dealt), threshold_, random);
         for (const PublicKey& commitment : ethereum::commit_to(polynomial)) append_bytes(commitments, commitment);

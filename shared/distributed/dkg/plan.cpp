@@ -47,12 +47,10 @@ public:
         plan.uuid = text("uuid");
         cluster.now = WallTime{std::chrono::seconds{number("time")}};
         cluster.threshold = number("threshold");
-        if (table_.contains("old-lock")) {
-            plan.old_lock = bytes<Root>("old-lock");
-        } else {
+        if (table_.contains("old-lock")) plan.old_lock = bytes<Root>("old-lock");
+        if (!plan.old_lock || table_.contains("validators")) {
             const std::uint64_t validators = number("validators");
             cluster.fork_version = bytes<ForkVersion>("fork-version");
-            const ValidatorAddresses addresses{address("fee-recipient"), address("withdrawal")};
             cluster.gas_limit = number("gas-limit");
             const auto compounding = take("compounding").value_exact<bool>();
             if (!compounding) report("compounding", "expected true or false");
@@ -62,7 +60,9 @@ public:
             if (validators == 0 || validators > kPlannedValidatorsMax)
                 report("validators", "expected a number from 1 to " + std::to_string(kPlannedValidatorsMax));
             else
-                cluster.addresses.assign(validators, addresses);
+                cluster.addresses.resize(validators);
+            read_addresses("fee-recipient", &ValidatorAddresses::fee_recipient, cluster.addresses);
+            read_addresses("withdrawal", &ValidatorAddresses::withdrawal, cluster.addresses);
         }
         for (const auto& [key, value] : table_) {
             if (!known_.contains(std::string{key.str()})) report(key.str(), "unknown setting");
@@ -110,10 +110,18 @@ private:
         if (!value) report(name, "expected 0x and " + std::to_string(2 * Bytes::kSize) + " hexadecimal digits");
         return value ? value.value() : Bytes{};
     }
-    Address address(const char* name) {
-        const auto value = ethereum::parse_address(take(name).value_exact<std::string>().value_or(""));
+    Address address(const char* name, const std::optional<std::string>& text) {
+        const auto value = ethereum::parse_address(text.value_or(""));
         if (!value) report(name, value.error().message);
         return value ? value.value() : Address{};
+    }
+    void read_addresses(const char* name, Address ValidatorAddresses::*field, std::vector<ValidatorAddresses>& validators) {
+        const toml::array* list = take(name).as_array();
+        if (list != nullptr && list->size() != validators.size())
+            return report(name, "expected one address for each validator");
+        const Address common = list == nullptr ? address(name, take(name).value_exact<std::string>()) : Address{};
+        for (std::size_t i = 0; i < validators.size(); ++i)
+            validators[i].*field = list == nullptr ? common : address(name, (*list)[i].value_exact<std::string>());
     }
 };
 
@@ -156,6 +164,17 @@ std::variant<Parsed, Problems> parse_text(std::string_view text, const std::stri
 std::string line(std::string_view name, const std::string& value) { return std::string{name} + " = " + value + "\n"; }
 std::string quoted_line(std::string_view name, const std::string& value) { return line(name, toml_text(value)); }
 
+// A string if all validators have the same address, which earlier releases can read.
+std::string address_line(std::string_view name, const std::vector<ValidatorAddresses>& validators,
+                         Address ValidatorAddresses::*field) {
+    const Address& first = validators.front().*field;
+    if (std::ranges::count(validators, first, field) == std::ssize(validators))
+        return quoted_line(name, ethereum::checksummed(first));
+    std::string list = "[\n";
+    for (const ValidatorAddresses& each : validators) list += "  " + toml_text(ethereum::checksummed(each.*field)) + ",\n";
+    return line(name, list + "]");
+}
+
 }  // namespace
 
 NodeSignature sign_identity(const Participant& participant, std::span<const std::uint8_t, 32> secret) {
@@ -173,8 +192,6 @@ Result<ethereum::Secp256k1PublicKey> check_identity(const Participant& participa
             return identity_error(participant, "its certificate must not contain a single quote");
         if (certificate_info.value().signs_others)
             return identity_error(participant, "its certificate must not be a CA certificate");
-        if (certificate_info.value().common_name != link_name(key.value()))
-            return identity_error(participant, "its certificate is for '" + certificate_info.value().common_name + "'");
     }
     const std::string text = signed_text(participant);
     if (!verify_for_purpose(key.value(), SignaturePurpose::kIdentity, Root{}, bytes_of(text), participant.link.signature))
@@ -204,13 +221,12 @@ std::string render_plan(const CeremonyPlan& plan) {
     text += quoted_line("uuid", plan.uuid);
     text += line("time", std::to_string(seconds));
     text += line("threshold", std::to_string(cluster.threshold));
-    if (plan.old_lock) {
-        text += quoted_line("old-lock", to_hex(*plan.old_lock));
-    } else {
+    if (plan.old_lock) text += quoted_line("old-lock", to_hex(*plan.old_lock));
+    if (!plan.reshares()) {
         text += line("validators", std::to_string(cluster.addresses.size()));
         text += quoted_line("fork-version", to_hex(cluster.fork_version));
-        text += quoted_line("fee-recipient", ethereum::checksummed(cluster.addresses.front().fee_recipient));
-        text += quoted_line("withdrawal", ethereum::checksummed(cluster.addresses.front().withdrawal));
+        text += address_line("fee-recipient", cluster.addresses, &ValidatorAddresses::fee_recipient);
+        text += address_line("withdrawal", cluster.addresses, &ValidatorAddresses::withdrawal);
         text += line("gas-limit", std::to_string(cluster.gas_limit));
         text += line("compounding", cluster.compounding ? "true" : "false");
         std::string amounts;
@@ -256,11 +272,12 @@ Problems check_plan(const CeremonyPlan& plan) {
     if (plan.cluster.name.size() > kNameBytesMax || !is_utf8(plan.cluster.name))
         problems.push_back("name: expected at most " + std::to_string(kNameBytesMax) + " bytes of UTF-8");
     if (plan.uuid.size() > 64) problems.emplace_back("uuid: expected at most 64 bytes");
-    if (!plan.cluster.addresses.empty()) {
-        const ValidatorAddresses& addresses = plan.cluster.addresses.front();
-        if (addresses.withdrawal.is_zero()) problems.push_back(std::string{"withdrawal: "} + kZeroWithdrawal);
-        if (addresses.fee_recipient.is_zero()) problems.push_back(std::string{"fee-recipient: "} + kZeroFeeRecipient);
-    }
+    if (parse_hex<Root>(plan.uuid)) problems.emplace_back("uuid: expected a UUID, not the id of a cluster");
+    const auto has_zero = [&plan](Address ValidatorAddresses::*field) {
+        return std::ranges::count(plan.cluster.addresses, Address{}, field) > 0;
+    };
+    if (has_zero(&ValidatorAddresses::withdrawal)) problems.push_back(std::string{"withdrawal: "} + kZeroWithdrawal);
+    if (has_zero(&ValidatorAddresses::fee_recipient)) problems.push_back(std::string{"fee-recipient: "} + kZeroFeeRecipient);
     if (const auto valid = check_deposit_amounts(plan.cluster.deposit_ether, plan.cluster.compounding); !valid)
         problems.push_back("deposit-amounts: " + valid.error().message);
     std::set<std::string> seen;
@@ -269,6 +286,15 @@ Problems check_plan(const CeremonyPlan& plan) {
         const auto key = check_identity(node);
         if (!key) problems.push_back(name + ": " + key.error().message);
         if (key && !seen.insert(to_hex(key.value())).second) problems.push_back(name + " has the ENR key of another node");
+        if (key && node.link.tls()) {
+            const std::string subject = certificate_name(node.link);
+            if (subject != link_name(key.value()) && subject != link_name(node.link.index)) {
+                problems.push_back(std::string(name)
+                                       .append(": its certificate is for '")
+                                       .append(subject)
+                                       .append("': keep the nodes' order, or create its identity with --url"));
+            }
+        }
         if (!seen.insert(to_hex(node.exchange)).second) problems.push_back(name + " has the exchange key of another node");
         for (const std::string& url : node.link.urls) {
             if (!seen.insert(url).second)

@@ -7,13 +7,14 @@
 //   threshold = 3
 //   validators = 2
 //   fork-version = "0x10000910"        # genesis fork version
-//   fee-recipient = "0x…"
+//   fee-recipient = "0x…"              # both addresses: or a list with one for each validator
 //   withdrawal = "0x…"
 //   gas-limit = 60000000
 //   compounding = false
 //   deposit-amounts = [32, 256]        # in ETH; omitted for the default amounts
 //   registration-time = 1742213400
-//   old-lock = "0x…"                   # for a resharing, instead of validators and the keys after it
+//   old-lock = "0x…"                   # adds the validators to this lock; without `validators` and the keys after it, reshares
+//   it
 //
 //   [[node]]                           # an operator's identity.toml, verbatim; node 0 is the first
 //   url = "https://10.0.0.1:3610"      # fault-model, certificate: as in nodes.toml
@@ -61,11 +62,14 @@ struct Participant {
 [[nodiscard]] Result<std::vector<Participant>> parse_identities(std::string_view text, const std::string& file_name);
 
 struct CeremonyPlan {
-    ClusterPlan cluster;  // with old_lock, only name, nodes, threshold and now are used
+    ClusterPlan cluster;  // in a resharing, only name, nodes, threshold and now are used
     std::string uuid;
     std::optional<Root> old_lock;  // its lock_hash
     std::vector<Participant> nodes;
     friend bool operator==(const CeremonyPlan&, const CeremonyPlan&) = default;
+
+    [[nodiscard]] bool reshares() const { return old_lock && cluster.addresses.empty(); }
+    [[nodiscard]] bool adds_validators() const { return old_lock && !reshares(); }
 };
 
 [[nodiscard]] std::string render_plan(const CeremonyPlan& plan);

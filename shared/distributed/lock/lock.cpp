@@ -85,6 +85,11 @@ std::vector<ethereum::PublicKeyShare> DistributedValidator::indexed_shares() con
     return shares;
 }
 
+Root cluster_id(const ClusterLock& lock) {
+    const auto inherited = parse_hex<Root>(lock.definition.uuid);
+    return inherited ? inherited.value() : lock.lock_hash;
+}
+
 std::unordered_map<PublicKey, ShareOwner> share_owners(const ClusterLock& lock) {
     std::unordered_map<PublicKey, ShareOwner> owners;
     for (std::size_t validator = 0; validator < lock.validators.size(); ++validator) {

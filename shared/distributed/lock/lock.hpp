@@ -108,6 +108,10 @@ struct ClusterLock {
     friend bool operator==(const ClusterLock&, const ClusterLock&) = default;
 };
 
+// What identifies the cluster in peer messages and certificates: the hash of its first lock. Adding validators keeps it, so
+// that nodes can change to the new lock one at a time. Such a lock has the id as its `uuid`, in 64 hexadecimal digits.
+[[nodiscard]] Root cluster_id(const ClusterLock& lock);
+
 // The validator and the node that a share belongs to.
 struct ShareOwner {
     std::size_t validator{0};  // index into ClusterLock::validators

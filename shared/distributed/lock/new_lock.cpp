@@ -41,6 +41,11 @@ Result<void> check_deposit_amounts(std::span<const std::uint64_t> ether, bool co
                    " ETH, but activation needs 32; repeat an amount that you will deposit more than once");
 }
 
+std::uint64_t gas_limit_of(const ClusterLock& lock) {
+    const std::uint64_t target = lock.definition.target_gas_limit;
+    return target == 0 ? lock.validators.front().registration.message.gas_limit : target;
+}
+
 Root withdrawal_credentials(const Address& withdrawal, bool compounding) {
     Root credentials;
     credentials.bytes[0] = compounding ? 2 : 1;

@@ -41,6 +41,9 @@ inline constexpr std::size_t kDepositAmountsMax = 128;
 // their sum is at least 32. An amount may repeat. An empty list is valid. kInvalidArgument otherwise.
 [[nodiscard]] Result<void> check_deposit_amounts(std::span<const std::uint64_t> ether, bool compounding);
 
+// The gas limit for further validators of a cluster.
+[[nodiscard]] std::uint64_t gas_limit_of(const ClusterLock& lock);
+
 // 0x01 (0x02 with `compounding`), eleven zero bytes and the address.
 [[nodiscard]] Root withdrawal_credentials(const Address& withdrawal, bool compounding);
 

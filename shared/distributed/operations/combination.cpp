@@ -69,7 +69,8 @@ private:
         const std::uint64_t node = file.content.node;
         if (file.content.lock_hash != lock_.lock_hash) {
             return ignore(file, "signed for another cluster lock (" + to_short_hex(file.content.lock_hash) + ", not " +
-                                    to_short_hex(lock_.lock_hash) + "); after a resharing, sign again with the new shares");
+                                    to_short_hex(lock_.lock_hash) +
+                                    "); after a resharing or added validators, sign again in the new folder");
         }
         if (node >= lock_.definition.operators.size()) return ignore(file, "the cluster has no node " + std::to_string(node));
         for (const SignedMessage<Message>& one : file.content.parts) add_part(file, one);

@@ -28,7 +28,7 @@ enum class FrameKind : std::uint8_t { kHeartbeat, kPriority, kBulk };
 struct Frame {
     static constexpr std::uint16_t kToAll = 0xffff;
 
-    Root cluster;             // ClusterLock::lock_hash
+    Root cluster;             // cluster_id()
     std::uint16_t author{0};  // index into the lock's operators
     std::uint16_t to{kToAll};
     FrameKind kind{};

@@ -60,7 +60,7 @@ inline constexpr Duration kHandshakeStepTimeout = std::chrono::milliseconds{1500
 inline constexpr Duration kConnectTimeout = 3 * kHandshakeStepTimeout;
 
 struct TransportSettings {
-    Root cluster;  // the lock's hash
+    Root cluster;  // cluster_id()
     std::size_t me{0};
     std::size_t threshold{0};
     std::vector<ethereum::Secp256k1PublicKey> keys;  // of the nodes' ENRs

@@ -184,6 +184,11 @@ std::string render_nodes(std::span<const ClusterNode> nodes, NodesForm form) {
     return text;
 }
 
+std::string certificate_name(const ClusterNode& node) {
+    const auto certificate_info = net::look_at_certificate(node.certificate);
+    return certificate_info ? certificate_info.value().common_name : "";
+}
+
 Result<void> check_node(const ClusterNode& node, const ClusterLock& lock) {
     const auto& operators = lock.definition.operators;
     if (node.index >= operators.size())
@@ -196,7 +201,7 @@ Result<void> check_node(const ClusterNode& node, const ClusterLock& lock) {
         return node_error(node, "its certificate is for '" + certificate_info.value().common_name + "'");
     if (certificate_info.value().signs_others) return node_error(node, "its certificate must not be a CA certificate");
     const auto bytes = signed_bytes(node.index, certificate_info.value().fingerprint);
-    if (!verify_for_purpose(key, SignaturePurpose::kCertificate, lock.lock_hash, bytes, node.signature))
+    if (!verify_for_purpose(key, SignaturePurpose::kCertificate, cluster_id(lock), bytes, node.signature))
         return node_error(node, "its certificate was not signed with the node's ENR key for this lock");
     return success();
 }
@@ -243,7 +248,7 @@ std::size_t quorum_of(std::span<const ClusterNode> nodes) {
 Result<NodeSignature> sign_certificate(const ClusterNode& node, const ClusterLock& lock,
                                        std::span<const std::uint8_t, 32> secret) {
     HOLDFAST_TRY(const auto certificate_info, net::look_at_certificate(node.certificate));
-    return sign_for_purpose(secret, SignaturePurpose::kCertificate, lock.lock_hash,
+    return sign_for_purpose(secret, SignaturePurpose::kCertificate, cluster_id(lock),
                             signed_bytes(node.index, certificate_info.fingerprint));
 }
 

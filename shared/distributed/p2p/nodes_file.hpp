@@ -51,6 +51,9 @@ struct ClusterNode {
 // The same for a certificate made before the lock existed: "node/0x" and the ENR key's address.
 [[nodiscard]] std::string link_name(const ethereum::Secp256k1PublicKey& enr_key);
 
+// The common name of the node's certificate; empty without a valid one.
+[[nodiscard]] std::string certificate_name(const ClusterNode& node);
+
 // kPlanned: the nodes of a DKG plan (dkg/plan.hpp). Their index is their position, all have a signature, and the plan's other
 // tables are allowed.
 enum class NodesForm : std::uint8_t { kOfLock, kPlanned };

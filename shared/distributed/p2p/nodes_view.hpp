@@ -49,7 +49,7 @@ struct NodeView {
 };
 
 struct NodesView {
-    Root cluster;              // the lock's hash
+    Root cluster;              // cluster_id()
     std::size_t me{0};         // always heard and reached
     std::size_t threshold{0};  // partial signatures per group signature
     std::vector<NodeView> nodes;

@@ -50,7 +50,7 @@ Result<TransportSettings> read_transport_settings(const NodeFolder& folder) {
         return failure(ErrorCode::kRefused, all);
     }
     TransportSettings settings;
-    settings.cluster = folder.lock.lock_hash;
+    settings.cluster = cluster_id(folder.lock);
     settings.me = folder.node;
     settings.threshold = folder.lock.definition.threshold;
     settings.nodes = std::move(std::get<0>(loaded));

@@ -90,13 +90,21 @@ TEST_F(WrittenCluster, UnknownEnrKey_IsRejected) {
     EXPECT_THAT(open_node_folder(folder / "node2").error().message, HasSubstr("does not contain an ENR private key"));
 }
 
-TEST_F(WrittenCluster, DepositNotInTheLock_IsReported) {
+TEST_F(WrittenCluster, DepositWithAnInvalidSignature_IsReported) {
+    ClusterLock other = cluster.lock;
+    other.validators[1].deposits[1].message.amount = Gwei{31 * kGweiPerEther};
+    std::ofstream{folder / "node0" / "deposit-data.json"} << render_deposits(other, 1).json;
+    EXPECT_THAT(problems_of(open_node_folder(folder / "node0").value()),
+                testing::ElementsAre(HasSubstr("has an invalid signature")));
+}
+
+TEST_F(WrittenCluster, DepositForAnotherAddress_IsReported) {
     ClusterLock other = cluster.lock;
     other.validators[1].deposits[1].message.withdrawal_credentials.bytes[31] ^= 1U;
     std::ofstream{folder / "node0" / "deposit-data.json"} << render_deposits(other, 1).json;
     const auto problems = problems_of(open_node_folder(folder / "node0").value());
     ASSERT_EQ(problems.size(), 1U);
-    EXPECT_THAT(problems[0], HasSubstr("deposit-data.json: the lock has no deposit of"));
+    EXPECT_THAT(problems[0], HasSubstr("do not have the lock's withdrawal address"));
 }
 
 }  // namespace
