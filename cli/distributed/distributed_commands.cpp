@@ -11,6 +11,7 @@ CommandGroup distributed_group() {
              {"plan", "write the plan to generate keys (DKG), add validators or reshare", run_distributed_plan},
              {"generate", "carry out a plan with the other operators", run_distributed_generate},
              {"status", "show the state of every node", run_distributed_status},
+             {"deposit", "sign further deposits with partial signatures exchanged as files", run_distributed_deposit},
              {"fee-recipient", "show or change the fee recipient and gas limit", run_distributed_fee_recipient},
              {"exit", "exit validators with partial signatures exchanged as files", run_distributed_exit},
              {"combine", "recover the validator keys from a threshold of shares", run_distributed_combine},

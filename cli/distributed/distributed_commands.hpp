@@ -17,6 +17,7 @@ int run_distributed_identity(const Words& words);
 int run_distributed_status(const Words& words);
 int run_distributed_stop(const Words& words);
 int run_distributed_take(const Words& words);
+int run_distributed_deposit(const Words& words);
 int run_distributed_exit(const Words& words);
 int run_distributed_fee_recipient(const Words& words);
 

@@ -60,23 +60,6 @@ std::string change_table(const distributed::Registrations& before, const std::ve
     return table.text() + "\n";
 }
 
-// Returns the validators in the lock's order.
-Result<std::vector<PublicKey>> select_for_change(const distributed::NodeFolder& folder, const std::set<PublicKey>& named) {
-    const distributed::ShareKeys keys{folder.lock, folder.node};
-    std::set<PublicKey> wanted;
-    for (const PublicKey& key : named) {
-        const PublicKey validator = keys.validator_key_of(key);
-        if (!keys.index_of(validator))
-            return failure(ErrorCode::kNotFound, to_hex(key) + " is not a validator of this cluster");
-        wanted.insert(validator);
-    }
-    std::vector<PublicKey> selected;
-    for (const distributed::DistributedValidator& validator : folder.lock.validators) {
-        if (named.empty() || wanted.contains(validator.key)) selected.push_back(validator.key);
-    }
-    return selected;
-}
-
 Result<std::vector<ethereum::ValidatorRegistration>> new_registrations(const FeeSignOptions& options,
                                                                        const distributed::Registrations& current,
                                                                        const std::vector<PublicKey>& validators) {
@@ -99,7 +82,7 @@ Result<void> sign_registration_file(const FeeSignOptions& options, const std::st
     HOLDFAST_TRY(const std::string file, new_partial_path(options.output, "registration", folder.node));
     HOLDFAST_TRY(const auto store, distributed::RegistrationStore::open(folder.lock, folder.path));
     if (!store.problem().empty()) report_lines("warning", {store.problem()});
-    HOLDFAST_TRY(const std::vector<PublicKey> validators, select_for_change(folder, named));
+    HOLDFAST_TRY(const std::vector<PublicKey> validators, select_validators(folder, named));
     HOLDFAST_TRY(const auto messages, new_registrations(options, store.registrations(), validators));
     print_now(change_table(store.registrations(), messages));
     HOLDFAST_TRY(confirm_by_typing("sign", options.yes, "sign this change for " + validator_count(validators.size())));
@@ -181,15 +164,9 @@ int run_fee_sign(const Words& words) {
     const Form form{kFeeSignProgram, {}, "FOLDER [KEY...]", 1, kValidatorNamesMax};
     if (const auto code = read_words(set, form, words, operands)) return *code;
     Problems problems;
-    const NamedValidators named = read_validator_names({operands.begin() + 1, operands.end()}, problems);
-    if (!named.indices.empty()) {
-        problems.emplace_back(
-            "name validators by public key, not by index; `holdfast distributed fee-recipient show` lists them");
-    }
-    if (problems.empty() && options.all != named.empty())
-        problems.emplace_back("give either the validators' public keys or --all");
+    const std::set<PublicKey> named = read_named_keys({operands.begin() + 1, operands.end()}, options.all, problems);
     if (!problems.empty()) return complain(kFeeSignProgram, problems);
-    const Result<void> done = sign_registration_file(options, operands.front(), named.keys);
+    const Result<void> done = sign_registration_file(options, operands.front(), named);
     return done ? kExitDone : fail(kFeeSignProgram, done.error().message);
 }
 

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <set>
 
+#include "cli/exits/exit_output.hpp"
 #include "shared/distributed/lock/lock_check.hpp"
 #include "shared/distributed/partial_signatures/share_keys.hpp"
 
@@ -24,6 +25,32 @@ void declare_share_options(OptionSet& set, KeyChoice& keys, const char* default_
         {.name = "password-file", .value = "FILE", .help = "file with one password for all keystores", .standard = "prompt"},
         keys.password_file);
     set.check_with([&keys](Problems& problems) { keys.check(problems); });
+}
+
+std::set<PublicKey> read_named_keys(const Words& names, bool all, Problems& problems) {
+    const NamedValidators named = read_validator_names(names, problems);
+    if (!named.indices.empty()) {
+        problems.emplace_back(
+            "name validators by public key, not by index; `holdfast distributed fee-recipient show` lists them");
+    }
+    if (problems.empty() && all != named.empty()) problems.emplace_back("give either the validators' public keys or --all");
+    return named.keys;
+}
+
+Result<std::vector<PublicKey>> select_validators(const distributed::NodeFolder& folder, const std::set<PublicKey>& named) {
+    const distributed::ShareKeys keys{folder.lock, folder.node};
+    std::set<PublicKey> wanted;
+    for (const PublicKey& key : named) {
+        const PublicKey validator = keys.validator_key_of(key);
+        if (!keys.index_of(validator))
+            return failure(ErrorCode::kNotFound, to_hex(key) + " is not a validator of this cluster");
+        wanted.insert(validator);
+    }
+    std::vector<PublicKey> selected;
+    for (const distributed::DistributedValidator& validator : folder.lock.validators) {
+        if (named.empty() || wanted.contains(validator.key)) selected.push_back(validator.key);
+    }
+    return selected;
 }
 
 Result<signing::LoadedKeys> open_shares(const distributed::NodeFolder& folder, KeyChoice choice,

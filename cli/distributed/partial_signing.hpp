@@ -3,6 +3,7 @@
 #pragma once
 
 #include <filesystem>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -18,6 +19,11 @@ namespace holdfast::cli {
 
 // Declares --keystores, --passwords and --password-file.
 void declare_share_options(OptionSet& set, KeyChoice& keys, const char* default_folder = "FOLDER/validator_keys");
+// The validators' public keys among a command's operands. Either they or --all must be given.
+[[nodiscard]] std::set<PublicKey> read_named_keys(const Words& names, bool all, Problems& problems);
+// The named validators, or all if none is named, in the lock's order. A share of this node names its validator.
+[[nodiscard]] Result<std::vector<PublicKey>> select_validators(const distributed::NodeFolder& folder,
+                                                               const std::set<PublicKey>& named);
 // Decrypts the node's shares of these validators, even while a validator client uses them.
 [[nodiscard]] Result<signing::LoadedKeys> open_shares(const distributed::NodeFolder& folder, KeyChoice choice,
                                                       const std::vector<PublicKey>& validators);

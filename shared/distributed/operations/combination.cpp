@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "shared/distributed/lock/deposit_file.hpp"
 #include "shared/distributed/operations/registrations.hpp"
 #include "shared/ethereum/bls.hpp"
 #include "shared/ethereum/signing_root.hpp"
@@ -20,6 +21,14 @@ Root root_to_verify(const ClusterLock& /*lock*/, const ExitMessage& message) {
 
 Root root_to_verify(const ClusterLock& lock, const ethereum::ValidatorRegistration& message) {
     return registration_signing_root(lock, message);
+}
+
+Root root_to_verify(const ClusterLock& lock, const ethereum::DepositMessage& message) {
+    return deposit_signing_root(lock, message);
+}
+
+std::string message_text(const ethereum::DepositMessage& message) {
+    return std::to_string(message.amount.value / kGweiPerEther) + " ETH, credentials " + to_hex(message.withdrawal_credentials);
 }
 
 std::string message_text(const ExitMessage& message) {
@@ -131,6 +140,11 @@ private:
 
 Combination<ExitMessage> combine_exits(const ClusterLock& lock, const std::vector<NamedPartialFile<ExitMessage>>& files) {
     return Combiner<ExitMessage>{lock}.run(files);
+}
+
+Combination<ethereum::DepositMessage> combine_deposits(const ClusterLock& lock,
+                                                       const std::vector<NamedPartialFile<ethereum::DepositMessage>>& files) {
+    return Combiner<ethereum::DepositMessage>{lock}.run(files);
 }
 
 Combination<ethereum::ValidatorRegistration> combine_registrations(

@@ -28,6 +28,8 @@ struct Combination {
 
 [[nodiscard]] Combination<ExitMessage> combine_exits(const ClusterLock& lock,
                                                      const std::vector<NamedPartialFile<ExitMessage>>& files);
+[[nodiscard]] Combination<ethereum::DepositMessage> combine_deposits(
+    const ClusterLock& lock, const std::vector<NamedPartialFile<ethereum::DepositMessage>>& files);
 [[nodiscard]] Combination<ethereum::ValidatorRegistration> combine_registrations(
     const ClusterLock& lock, const std::vector<NamedPartialFile<ethereum::ValidatorRegistration>>& files);
 

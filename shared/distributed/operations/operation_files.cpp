@@ -12,6 +12,7 @@ namespace {
 using ethereum::ValidatorRegistration;
 
 constexpr const char* kExitsFormat = "holdfast-partial-exits-1";
+constexpr const char* kDepositsFormat = "holdfast-partial-deposits-1";
 constexpr const char* kRegistrationsFormat = "holdfast-partial-registrations-1";
 
 template <class Bytes>
@@ -42,6 +43,20 @@ Result<ValidatorRegistration> parse_registration_message(const Json::Value& obje
     HOLDFAST_TRY(message.timestamp, required_number(object, "timestamp"));
     HOLDFAST_TRY(message.pubkey, hex_field<PublicKey>(object, "pubkey"));
     return message;
+}
+
+Result<ethereum::DepositMessage> parse_deposit_message(const Json::Value& object) {
+    ethereum::DepositMessage message;
+    HOLDFAST_TRY(message.pubkey, hex_field<PublicKey>(object, "pubkey"));
+    HOLDFAST_TRY(message.withdrawal_credentials, hex_field<Root>(object, "withdrawal_credentials"));
+    HOLDFAST_TRY(message.amount.value, required_number(object, "amount"));
+    return message;
+}
+
+void write_message(JsonWriter& json, const ethereum::DepositMessage& message) {
+    json.member("pubkey", message.pubkey);
+    json.member("withdrawal_credentials", message.withdrawal_credentials);
+    json.member("amount", message.amount);
 }
 
 void write_message(JsonWriter& json, const ExitMessage& message) {
@@ -119,6 +134,12 @@ Result<PartialExits> parse_partial_exits(std::string_view json) {
 }
 
 std::string render_partial_exits(const PartialExits& file) { return render_partial_file(file, kExitsFormat); }
+
+Result<PartialDeposits> parse_partial_deposits(std::string_view json) {
+    return parse_partial_file(json, kDepositsFormat, parse_deposit_message);
+}
+
+std::string render_partial_deposits(const PartialDeposits& file) { return render_partial_file(file, kDepositsFormat); }
 
 Result<PartialRegistrations> parse_partial_registrations(std::string_view json) {
     return parse_partial_file(json, kRegistrationsFormat, parse_registration_message);

@@ -1,4 +1,4 @@
-// The files that the operators of a DV cluster exchange to exit validators or to change their builder registrations. Pure.
+// The files that the operators of a DV cluster exchange to sign exits, builder registrations and deposits. Pure.
 // docs/integrate/distributed-operations.md describes the formats. Parsers check only the form; kMalformed names the field.
 #pragma once
 
@@ -40,10 +40,13 @@ struct PartialFile {
     std::vector<SignedMessage<Message>> parts;
 };
 using PartialExits = PartialFile<ExitMessage>;
+using PartialDeposits = PartialFile<ethereum::DepositMessage>;
 using PartialRegistrations = PartialFile<ethereum::ValidatorRegistration>;
 
 [[nodiscard]] Result<PartialExits> parse_partial_exits(std::string_view json);
 [[nodiscard]] std::string render_partial_exits(const PartialExits& file);
+[[nodiscard]] Result<PartialDeposits> parse_partial_deposits(std::string_view json);
+[[nodiscard]] std::string render_partial_deposits(const PartialDeposits& file);
 [[nodiscard]] Result<PartialRegistrations> parse_partial_registrations(std::string_view json);
 [[nodiscard]] std::string render_partial_registrations(const PartialRegistrations& file);
 
