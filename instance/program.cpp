@@ -451,12 +451,12 @@ Task<Result<void>> Program::Impl::warm_up() {
         const Result<void> known = co_await covalidation_->check_reshared_history(deadline);
         HOLDFAST_CO_TRY(known);
         HOLDFAST_CO_TRY(covalidation_->begin(nodes_->genesis(), nodes_->spec(), signer_->guarded(), *quorum_));
-        background_.spawn("stopped shares", covalidation_->watch_for_stop(nodes_->spec().slot_duration()));
     }
     make_engine();
     begin_step("looking up the validators");
     const Result<void> started = co_await engine_->start(deadline);
     HOLDFAST_CO_TRY(started);
+    if (covalidation_) background_.spawn("key shares", covalidation_->watch_shares(*nodes_, engine_->validators()));
     const ShareHistoryInput with{settings_, clock_, *cluster_http_, *nodes_, covalidation_.get()};
     const Result<void> remembered = co_await check_history(with, engine_->validators().keys(), deadline);
     HOLDFAST_CO_TRY(remembered);

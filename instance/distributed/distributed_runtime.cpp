@@ -107,25 +107,26 @@ Task<Result<void>> DistributedRuntime::check_reshared_history(SteadyTime deadlin
     co_return success();
 }
 
-// The protectors reject stopped shares immediately. Their halts count too, because the stop receipt may be on another machine.
-Task<void> DistributedRuntime::watch_for_stop(Duration slot) {
-    bool reported = false;
+Task<void> DistributedRuntime::watch_shares(beacon::BeaconNodes& nodes, const validator::ValidatorSet& validators) {
+    ShareWatch watch{{deps_.clock, deps_.workers, deps_.http, deps_.cluster, folder_, *quorum_, nodes, validators}};
+    const ethereum::SlotClock slots{nodes.spec(), nodes.genesis().time};
+    distributed::Readiness reported;
     for (;;) {
-        co_await sleep_for(deps_.clock, slot);
-        auto work = [this] {
-            const auto stopped = distributed::has_stopped(folder_);
-            return !stopped || stopped.value();
-        };
-        const bool stopped = co_await deps_.workers.run(std::move(work));
-        const bool halted = std::ranges::all_of(folder_.lock.validators,
-                                                [this](const auto& validator) { return quorum_->is_halted(validator.key); });
-        // A halt can be lifted.
-        node_->set_stopped(stopped || halted);
-        if (std::exchange(reported, stopped || halted) || !reported) continue;
-        log_error(
-            "The shares in {} have stopped permanently or are all halted, and no longer sign. If they were replaced by new "
-            "shares, start this node with the folder of the new DV cluster",
-            folder_.path.string());
+        const ShareWatch::State state = co_await watch.look();
+        node_->set_share_obstacles(state.obstacles);
+        transport_.set_validators_in_use(state.validators_in_use);
+        const bool is_new = std::exchange(reported, state.obstacles) != state.obstacles;
+        if (is_new && reported.has(distributed::Obstacle::kStopped)) {
+            log_error(
+                "The shares in {} have stopped permanently or are all halted, and no longer sign. If they were replaced by new "
+                "shares, start this node with the folder of the new DV cluster",
+                folder_.path.string());
+        } else if (is_new && !reported.can_sign()) {
+            log_warn("The peers do not count this node as able to sign: {}", reported.describe());
+        }
+        const Duration slot = nodes.spec().slot_duration();
+        co_await sleep_for(deps_.clock,
+                           std::min<Duration>(slot, slots.start_of(slots.slot_at(deps_.clock.now()) + 1) - deps_.clock.now()));
     }
 }
 

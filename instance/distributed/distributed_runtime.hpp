@@ -10,6 +10,7 @@
 
 #include "instance/config/settings.hpp"
 #include "instance/distributed/share_history.hpp"
+#include "instance/distributed/share_watch.hpp"
 #include "instance/validator_api/client_api.hpp"
 #include "shared/base/metrics.hpp"
 #include "shared/base/random.hpp"
@@ -64,9 +65,9 @@ public:
     [[nodiscard]] signing::SigningDoor& threshold_signer() { return *threshold_signer_; }
     [[nodiscard]] protection::QuorumClient& quorum() { return *quorum_; }
 
-    // Checks in every slot whether the shares are permanently stopped (`holdfast distributed stop`). Logs that once, and
-    // reports it in the health checks.
-    Task<void> watch_for_stop(Duration slot);
+    // Reports in every slot what keeps this node's shares from signing (share_watch.hpp). `validators`: the engine's. Both must
+    // outlive the task, which runs until it is cancelled.
+    Task<void> watch_shares(beacon::BeaconNodes& nodes, const validator::ValidatorSet& validators);
 
     // If two processes run this node, peers follow the one on duty with the higher generation. It is 0 without fencing.
     void set_on_duty(bool on_duty, std::uint64_t generation) {

@@ -58,13 +58,13 @@ void DistributedNode::on_message(std::size_t author, std::span<const std::uint8_
 }
 
 void DistributedNode::set_readiness(Readiness readiness) {
-    if (stopped_) readiness.add(Obstacle::kStopped);
+    readiness.obstacles |= of_shares_.obstacles;
     if (shares_.signer_fails()) readiness.add(Obstacle::kSigner);
     transport_.set_readiness(readiness);
 }
 
 DistributedNode::Availability DistributedNode::availability() const {
-    return {nodes_, std::max(threshold_, quorum_), transport_.unavailable(), stopped_};
+    return {nodes_, std::max(threshold_, quorum_), transport_.unavailable(), of_shares_.has(Obstacle::kStopped)};
 }
 
 }  // namespace holdfast::distributed

@@ -62,14 +62,15 @@ public:
         [[nodiscard]] std::size_t signers() const { return nodes - unavailable.size(); }
     };
     [[nodiscard]] Availability availability() const;
-    void set_stopped(bool stopped = true) { stopped_ = stopped; }
+    // The obstacles that concern this node's key shares.
+    void set_share_obstacles(const Readiness& readiness) { of_shares_ = readiness; }
 
 private:
     Transport& transport_;
     std::size_t threshold_;
     std::size_t nodes_;
     std::size_t quorum_;
-    bool stopped_{false};
+    Readiness of_shares_;
     bool participates_{true};
     ThresholdAggregator aggregator_;
     ShareKeys keys_;

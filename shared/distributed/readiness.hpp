@@ -17,6 +17,9 @@ enum class Obstacle : std::uint16_t {
     kSigner = 1U << 4U,
     kStopped = 1U << 5U,
     kFork = 1U << 6U,
+    kHalts = 1U << 7U,
+    kMissingShares = 1U << 8U,
+    kRecords = 1U << 9U,
     kOther = 1U << 15U,  // also stands for the bits of later releases
 };
 
@@ -33,6 +36,10 @@ inline constexpr std::array kObstacles{
     ObstacleText{Obstacle::kSigner, "signer", "no working signer"},
     ObstacleText{Obstacle::kStopped, "stopped", "key shares stopped or halted"},
     ObstacleText{Obstacle::kFork, "fork", "unsupported fork"},
+    ObstacleText{Obstacle::kHalts, "halts", "the key shares of some active validators are halted"},
+    ObstacleText{Obstacle::kMissingShares, "missing_shares", "the key shares of some active validators are missing"},
+    ObstacleText{Obstacle::kRecords, "records",
+                 "its protectors block signing for now, to cover missing slashing-protection data"},
     ObstacleText{Obstacle::kOther, "other", "a reason that this release does not know"},
 };
 
@@ -47,7 +54,12 @@ struct Readiness {
     void add(Obstacle obstacle) { obstacles |= static_cast<std::uint16_t>(obstacle); }
     [[nodiscard]] bool has(Obstacle obstacle) const { return (obstacles & static_cast<std::uint16_t>(obstacle)) != 0; }
     [[nodiscard]] bool can_sign() const { return obstacles == 0; }
-    [[nodiscard]] bool can_lead() const { return can_sign() && !joining; }
+    // An obstacle of single validators may be on all nodes at once, and must not cost the other validators their leaders.
+    [[nodiscard]] bool can_lead() const {
+        Readiness of_validators;
+        for (const Obstacle each : {Obstacle::kHalts, Obstacle::kMissingShares, Obstacle::kRecords}) of_validators.add(each);
+        return (obstacles | of_validators.obstacles) == of_validators.obstacles && !joining;
+    }
     // "duties unknown, no quorum of protectors". Empty if the node can sign.
     [[nodiscard]] std::string describe() const {
         std::string text;

@@ -129,6 +129,9 @@ void Engine::turn() {
         if (signers) all.push_back(std::move(*signers));
         distributed::Readiness readiness = readiness_of(all);
         if (!gate_open()) readiness.add(distributed::Obstacle::kOffDuty);
+        const bool lacks_signers = hooks_.unsignable_keys && hooks_.unsignable_keys() > 0;
+        if (lacks_signers && !readiness.has(distributed::Obstacle::kSigner))
+            readiness.add(distributed::Obstacle::kMissingShares);
         const WallTime now = clock_.now();
         readiness.joining =
             gate_open() && !options_.covalidator->participates() && slots_->slot_at(now + kJoinNotice) == slots_->slot_at(now);

@@ -211,6 +211,7 @@ std::string write_node_status(const NodeStatus& status) {
     append_number(bytes, static_cast<std::uint8_t>(flags));
     append_nodes(bytes, status.hears);
     append_nodes(bytes, status.signers);
+    if (status.validators > 0) append_number(bytes, status.validators);
     return bytes;
 }
 
@@ -230,6 +231,7 @@ Result<NodeStatus> read_node_status(std::string_view bytes) {
         const std::vector<std::uint16_t> read = read_nodes(reader);
         nodes->insert(read.begin(), read.end());
     }
+    if (reader.left() >= sizeof status.validators) status.validators = reader.number<std::uint32_t>();
     HOLDFAST_TRY(end_extension(reader));
     return status;
 }

@@ -85,6 +85,7 @@ struct NodeStatus {
     Readiness readiness;
     std::set<std::uint16_t> hears;    // peers whose frames it receives
     std::set<std::uint16_t> signers;  // peers that it counts as able to sign
+    std::uint32_t validators{0};      // in its lock; releases that cannot add validators omit it
     friend bool operator==(const NodeStatus&, const NodeStatus&) = default;
 };
 [[nodiscard]] std::string write_node_status(const NodeStatus& status);

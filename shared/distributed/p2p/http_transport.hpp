@@ -63,6 +63,7 @@ struct TransportSettings {
     Root cluster;  // cluster_id()
     std::size_t me{0};
     std::size_t threshold{0};
+    std::uint32_t validators{0};                     // in the lock
     std::vector<ethereum::Secp256k1PublicKey> keys;  // of the nodes' ENRs
     std::vector<ClusterNode> nodes;
     ethereum::SecretKey enr_key;
@@ -94,6 +95,8 @@ public:
 
     // The fencing generation while this process is on duty, else 0. Initially 1, as for a node without fencing.
     void set_generation(std::uint64_t generation);
+    // The number of the lock's validators up to the last active one. A peer whose lock has fewer lacks shares that are needed.
+    void set_validators_in_use(std::size_t count) { validators_in_use_ = count; }
     // The response to GET /v1/nodes.
     [[nodiscard]] NodesView view() const;
     [[nodiscard]] std::uint16_t port() const { return server_->port(); }
@@ -174,6 +177,7 @@ private:
     std::uint64_t last_number_{0};
     std::uint64_t last_batch_{0};
     Readiness readiness_;
+    std::size_t validators_in_use_{0};
     Handler handler_;
     std::shared_ptr<bool> running_{std::make_shared<bool>(false)};  // shared with waiting polls, which may outlive this object
 

@@ -20,6 +20,10 @@ void add_node_problems(const NodesView& view, std::size_t index, std::vector<Nod
             problems.push_back({name + " has no direct link to this node; other nodes relay our messages"});
     }
     if (std::string mismatch = mismatch_of(view, index); !mismatch.empty()) problems.push_back({std::move(mismatch)});
+    if (const std::size_t ours = view.nodes[view.me].validators; node.heard && node.validators > 0 && node.validators < ours) {
+        problems.push_back({name + " has only " + std::to_string(node.validators) + " of " + std::to_string(ours) +
+                            " validators: restart it from the folder with the added ones"});
+    }
     if (!node.clock_is_off()) return;
     const auto offset = std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::abs(*node.clock_ahead));
     problems.push_back({"the clock of " + name + " is " + std::to_string(offset.count()) + " ms " +
@@ -64,7 +68,7 @@ std::string NodesView::obstacle(std::size_t node) const {
     if (!seen.heard) return "unresponsive";
     if (seen.readiness && !seen.readiness->can_sign()) return seen.readiness->describe();
     if (!receives(node)) return "it does not receive the messages of " + name_of_node(me);
-    return seen.idle ? "it sent no partial signatures for the last attestations" : "";
+    return seen.idle ? "it sent too few partial signatures for the last attestations" : "";
 }
 
 std::size_t NodesView::signers() const {

@@ -40,6 +40,7 @@ struct NodeView {
     std::optional<std::set<std::uint16_t>> hears{};
     bool idle{false};  // see ParticipationLog::is_idle()
     Participation participation{};
+    std::size_t validators{0};  // in its lock; 0 unless it reports them
     friend bool operator==(const NodeView&, const NodeView&) = default;
 
     // The measured offset is uncertain by half the round trip.

@@ -51,6 +51,7 @@ void write_node(JsonWriter& json, const NodesView& view, std::size_t index) {
     if (node.hears) json.list("hears", *node.hears, [&](std::uint16_t other) { json.count(other); });
     json.member("outbound_only", node.outbound_only);
     json.member("idle", node.idle);
+    if (node.validators > 0) json.count("validators", node.validators);
     if (node.readiness) json.object("readiness", [&] { write_readiness(json, *node.readiness); });
     json.object("participation", [&] { write_participation(json, node.participation); });
 }
@@ -138,6 +139,8 @@ NodeView read_node(JsonReader& reader) {
             node.outbound_only = reader.boolean();
         } else if (name == "idle") {
             node.idle = reader.boolean();
+        } else if (name == "validators") {
+            node.validators = reader.count();
         } else if (name == "readiness") {
             node.readiness = read_readiness(reader);
         } else if (name == "participation") {

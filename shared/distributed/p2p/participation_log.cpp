@@ -22,7 +22,7 @@ void ParticipationLog::add(std::span<const Participation> nodes) {
         if (peer.excused_reports > 0) {
             --peer.excused_reports;
         } else if (attestations.expected > 0) {
-            peer.missed_slots = attestations.received > 0 ? 0 : peer.missed_slots + 1;
+            peer.missed_slots = attestations.received == attestations.expected ? 0 : peer.missed_slots + 1;
         }
     }
 }

@@ -13,7 +13,7 @@ namespace holdfast::distributed {
 class ParticipationLog {
 public:
     static constexpr std::size_t kSlotsKept = 128;
-    // A peer is idle after so many consecutive slots with attestations of which it signed none.
+    // A peer is idle after so many consecutive slots with attestations of which it did not sign all.
     static constexpr std::size_t kMissedSlotsMax = 2;
     // Counts become final two slots late, so the reports that follow a known outage still describe that outage.
     static constexpr std::size_t kExcusedReports = 3;

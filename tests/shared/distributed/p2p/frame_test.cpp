@@ -105,14 +105,30 @@ TEST(Extension, NodeStatus_HasAFixedLayoutThatHeartbeatReadersReject) {
     EXPECT_EQ(bytes, (std::string{"\xff\x01\x0a\x00\x03\x02\x00\x00\x00\x02\x00\x01\x00\x02\x00", 15}));
     EXPECT_FALSE(read_heartbeat(bytes));
     EXPECT_FALSE(read_poll_request(bytes));
-    EXPECT_EQ(read_node_status(bytes + "fields of a later release").value(), status);
+    EXPECT_EQ(read_node_status(bytes).value(), status);
+    NodeStatus with_count = status;
+    with_count.validators = 0x0102;
+    EXPECT_EQ(write_node_status(with_count), (bytes + std::string{"\x02\x01\x00\x00", 4}));
+    EXPECT_EQ(read_node_status(write_node_status(with_count) + "fields of a later release").value(), with_count);
     for (std::size_t size = 0; size < bytes.size(); ++size) EXPECT_FALSE(read_node_status(bytes.substr(0, size))) << size;
 }
 
 TEST(Extension, UnknownObstacle_StillMeansNotReady) {
-    const Readiness read = read_node_status(write_node_status({{.obstacles = 0x0100}, {}, {}})).value().readiness;
+    const Readiness read = read_node_status(write_node_status({{.obstacles = 0x4000}, {}, {}})).value().readiness;
     EXPECT_FALSE(read.can_sign());
     EXPECT_FALSE(read.describe().empty());
+}
+
+TEST(Extension, ObstacleOfSingleValidators_LeavesTheNodeALeader) {
+    for (const Obstacle obstacle : {Obstacle::kHalts, Obstacle::kMissingShares, Obstacle::kRecords}) {
+        Readiness sent;
+        sent.add(obstacle);
+        Readiness read = read_node_status(write_node_status({sent, {}, {}})).value().readiness;
+        EXPECT_FALSE(read.can_sign());
+        EXPECT_TRUE(read.can_lead());
+        read.add(Obstacle::kProtectors);
+        EXPECT_FALSE(read.can_lead());
+    }
 }
 
 TEST(Extension, PollRequest_HasAFixedLayout) {

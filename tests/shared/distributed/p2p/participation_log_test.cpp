@@ -20,7 +20,7 @@ TEST(ParticipationLog, OldSlotsLeaveTheSum) {
     EXPECT_EQ(log.recent(0), Participation{});
 }
 
-TEST(ParticipationLog, TwoMissedSlotsMakeAPeerIdleUntilItSigns) {
+TEST(ParticipationLog, TwoMissedSlotsMakeAPeerIdleUntilItSignsAll) {
     ParticipationLog log{2};
     add_slots(log, 1, {2, 0});
     add_slots(log, 30, {0, 0});
@@ -28,6 +28,8 @@ TEST(ParticipationLog, TwoMissedSlotsMakeAPeerIdleUntilItSigns) {
     add_slots(log, 1, {2, 0});
     EXPECT_TRUE(log.is_idle(1));
     add_slots(log, 1, {2, 1});
+    EXPECT_TRUE(log.is_idle(1));
+    add_slots(log, 1, {2, 2});
     EXPECT_FALSE(log.is_idle(1));
 }
 

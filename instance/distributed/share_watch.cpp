@@ -1,0 +1,106 @@
+#include "instance/distributed/share_watch.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "shared/distributed/reshare/past_shares.hpp"
+
+namespace holdfast::instance {
+
+namespace {
+
+// Records that are read per slot. An import or a new database blocks all shares alike; a single one is found in its turn.
+constexpr std::size_t kRecordsPerSlot = 4;
+
+// A slashed validator stays halted, and its attestations no longer count.
+bool needs_signatures(const beacon::Validator& validator) {
+    return validator.status.starts_with("active") && validator.status != "active_slashed";
+}
+
+}  // namespace
+
+bool blocks_epoch(const protection::ValidatorRecord& record, Epoch epoch) {
+    if (record.bound.is_set() && record.bound.target >= epoch) return true;
+    // A floor has no signing root.
+    return record.attestation && record.attestation->target >= epoch && record.attestation->signing_root.is_zero();
+}
+
+Task<ShareWatch::State> ShareWatch::look() {
+    using distributed::Obstacle;
+    auto work = [&folder = deps_.folder] {
+        const auto stopped = distributed::has_stopped(folder);
+        return !stopped || stopped.value();
+    };
+    const bool has_receipt = co_await deps_.workers.run(std::move(work));
+    State state;
+    std::vector<PublicKey> missing;
+    std::vector<PublicKey> active_shares;
+    bool all_halted = true;
+    bool some_halted = false;
+    const std::vector<distributed::DistributedValidator>& all = deps_.folder.lock.validators;
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        const PublicKey& key = all[i].key;
+        const bool halted = deps_.quorum.is_halted(key);
+        all_halted = all_halted && halted;
+        if (!std::ranges::binary_search(deps_.validators.keys(), key)) missing.push_back(key);
+        const std::optional<beacon::Validator> known = deps_.validators.find(key);
+        if (!known || !needs_signatures(*known)) continue;
+        some_halted = some_halted || halted;
+        active_shares.push_back(all[i].public_shares[deps_.folder.node]);
+        state.validators_in_use = i + 1;
+    }
+    // The halts count too, because the stop receipt may be on another machine.
+    if (has_receipt || all_halted) {
+        state.obstacles.add(Obstacle::kStopped);
+        co_return state;
+    }
+    const ethereum::ChainSpec spec = deps_.nodes.spec();
+    const Epoch epoch = spec.epoch_of(ethereum::SlotClock{spec, deps_.nodes.genesis().time}.slot_at(deps_.clock.now()));
+    co_await check_records(std::move(active_shares), epoch);
+    co_await check_missing(std::move(missing), epoch);
+    if (some_halted) state.obstacles.add(Obstacle::kHalts);
+    if (missing_are_active_) state.obstacles.add(Obstacle::kMissingShares);
+    if (is_blocked_) state.obstacles.add(Obstacle::kRecords);
+    co_return state;
+}
+
+// The engine looks up only the validators whose shares it has. Those of exited validators may be deleted.
+Task<void> ShareWatch::check_missing(std::vector<PublicKey> missing, Epoch epoch) {
+    if (missing != missing_) {
+        missing_ = missing;
+        missing_checked_.reset();
+        missing_are_active_ = !missing.empty();  // until a beacon node says otherwise
+    }
+    if (missing.empty() || missing_checked_ == epoch) co_return;
+    const auto found = co_await deps_.nodes.validators(std::move(missing), deps_.nodes.spec().slot_duration() / 2);
+    if (!found) co_return;
+    missing_checked_ = epoch;
+    missing_are_active_ = std::ranges::any_of(found.value(), needs_signatures);
+}
+
+Task<void> ShareWatch::check_records(std::vector<PublicKey> shares, Epoch epoch) {
+    std::vector<PublicKey> sample;
+    for (std::size_t i = 0; i < std::min(kRecordsPerSlot, shares.size()); ++i)
+        sample.push_back(shares[(next_sample_ + i) % shares.size()]);
+    if (sample.empty()) {
+        is_blocked_ = false;
+        co_return;
+    }
+    auto call = protection::records_call(sample);
+    protection::CallOptions options{.timeout = deps_.nodes.spec().slot_duration() / 2};
+    const auto replies = co_await protectors_.send(std::move(call), std::move(options));
+    // Too few protectors are an obstacle of their own.
+    if (protection::count_ok(replies) < deps_.cluster.quorum) co_return;
+    is_blocked_ = std::ranges::any_of(sample, [&](const PublicKey& share) {
+        const auto would_approve = [&](const protection::Reply<protection::RecordList>& reply) {
+            return reply.ok && std::ranges::none_of(reply.value, [&](const auto& entry) {
+                       return entry.key == share && blocks_epoch(entry.record, epoch);
+                   });
+        };
+        return static_cast<std::size_t>(std::ranges::count_if(replies, would_approve)) < deps_.cluster.quorum;
+    });
+    // A blocked sample is read again until the block ends.
+    if (!is_blocked_) next_sample_ += kRecordsPerSlot;
+}
+
+}  // namespace holdfast::instance

@@ -1,0 +1,56 @@
+// Finds, once per slot, what keeps a DV node's key shares from signing, so that its peers know before a duty is missed.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <vector>
+
+#include "shared/base/worker_pool.hpp"
+#include "shared/beacon/beacon_nodes.hpp"
+#include "shared/distributed/lock/node_folder.hpp"
+#include "shared/distributed/readiness.hpp"
+#include "shared/protection/admin_client.hpp"
+#include "shared/protection/quorum_client.hpp"
+#include "shared/validator/validator_set.hpp"
+
+namespace holdfast::instance {
+
+// Whether a protector with this record refuses the duties of `epoch` although the key has not signed them here.
+[[nodiscard]] bool blocks_epoch(const protection::ValidatorRecord& record, Epoch epoch);
+
+class ShareWatch {
+public:
+    // All must outlive the object.
+    struct Dependencies {
+        Clock& clock;
+        WorkerPool& workers;
+        net::HttpClient& http;  // to the protectors
+        const protection::Cluster& cluster;
+        const distributed::NodeFolder& folder;
+        const protection::QuorumClient& quorum;  // takes validator keys
+        beacon::BeaconNodes& nodes;
+        const validator::ValidatorSet& validators;  // those whose share is loaded
+    };
+    struct State {
+        distributed::Readiness obstacles;
+        std::size_t validators_in_use{0};  // of the lock's validators, up to the last active one
+    };
+
+    explicit ShareWatch(Dependencies deps) : deps_{deps}, protectors_{deps.clock, deps.http, deps.cluster} {}
+
+    Task<State> look();
+
+private:
+    Dependencies deps_;
+    protection::AdminClient protectors_;
+    std::vector<PublicKey> missing_;  // validators without a loaded share
+    std::optional<Epoch> missing_checked_;
+    bool missing_are_active_{false};
+    std::size_t next_sample_{0};
+    bool is_blocked_{false};
+
+    Task<void> check_missing(std::vector<PublicKey> missing, Epoch epoch);
+    Task<void> check_records(std::vector<PublicKey> shares, Epoch epoch);
+};
+
+}  // namespace holdfast::instance
