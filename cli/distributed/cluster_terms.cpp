@@ -1,7 +1,10 @@
 #include "cli/distributed/cluster_terms.hpp"
 
+#include <cstdio>
+
 #include "cli/chains.hpp"
 #include "cli/node_chain.hpp"
+#include "shared/base/text.hpp"
 #include "shared/distributed/lock/deposit_file.hpp"
 #include "shared/distributed/lock/lock_check.hpp"
 #include "shared/distributed/lock/networks.hpp"
@@ -203,6 +206,19 @@ std::string describe_deposits(const distributed::DistributedValidator& validator
                 distributed::deposit_file_name(amount) + ")";
     }
     return text.empty() ? "none" : text;
+}
+
+void print_cluster_summary(const distributed::ClusterLock& lock) {
+    const auto& definition = lock.definition;
+    const std::uint64_t nodes = definition.operators.size();
+    Screen screen;
+    screen.gap();
+    screen.line(definition.name + ": " + count_text(lock.validators.size(), "validator") + ", any " +
+                std::to_string(definition.threshold) + " of " + std::to_string(nodes) + " nodes sign");
+    screen.line("  network             " + describe_network(definition.fork_version));
+    show_addresses(definition.validators, 0, definition.compounding, screen);
+    screen.line("  signed deposits     " + describe_deposits(lock.validators.back()));
+    std::fputs((screen.text(false) + threshold_warning(definition.threshold, nodes)).c_str(), stdout);
 }
 
 }  // namespace holdfast::cli

@@ -1,4 +1,4 @@
-// The options and warnings that `create` and `plan` share.
+// A cluster's settings: the options of `create` and `plan`, and how commands show them.
 #pragma once
 
 #include <cstdint>
@@ -52,5 +52,7 @@ void show_addresses(std::span<const distributed::ValidatorAddresses> validators,
 [[nodiscard]] std::string describe_network(const ForkVersion& fork_version);
 // "1 ETH (deposit-data-1eth.json), 32 ETH (deposit-data.json)"
 [[nodiscard]] std::string describe_deposits(const distributed::DistributedValidator& validator);
+// Prints the values that must be confirmed before a deposit.
+void print_cluster_summary(const distributed::ClusterLock& lock);
 
 }  // namespace holdfast::cli

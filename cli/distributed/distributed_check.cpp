@@ -7,7 +7,6 @@
 #include "cli/distributed/checklist.hpp"
 #include "cli/distributed/cluster_terms.hpp"
 #include "cli/distributed/distributed_commands.hpp"
-#include "cli/screen.hpp"
 #include "shared/base/program.hpp"
 #include "shared/distributed/lock/node_folder.hpp"
 #include "shared/distributed/p2p/http_transport.hpp"
@@ -52,23 +51,6 @@ void check_folder(const fs::path& folder, const ClusterLock& lock, bool shares_e
     distributed::check_transport_files(lock, node.value(), folder, report);
 }
 
-// Prints the values that must be confirmed before a deposit.
-void print_summary(const ClusterLock& lock) {
-    const auto& definition = lock.definition;
-    const std::uint64_t nodes = definition.operators.size();
-    const auto validators = [](std::size_t count) {
-        return std::to_string(count) + (count == 1 ? " validator" : " validators");
-    };
-    Screen screen;
-    screen.gap();
-    screen.line(definition.name + ": " + validators(lock.validators.size()) + ", any " + std::to_string(definition.threshold) +
-                " of " + std::to_string(nodes) + " nodes sign");
-    screen.line("  network             " + describe_network(definition.fork_version));
-    show_addresses(definition.validators, 0, definition.compounding, screen);
-    screen.line("  signed deposits     " + describe_deposits(lock.validators.back()));
-    std::fputs((screen.text(false) + threshold_warning(definition.threshold, nodes)).c_str(), stdout);
-}
-
 int check_all(const std::string& given, bool shares_elsewhere) {
     std::error_code error;
     const bool is_file = fs::is_regular_file(given, error);
@@ -85,7 +67,7 @@ int check_all(const std::string& given, bool shares_elsewhere) {
     if (list.failed() > 0)
         return fail(kProgram, std::to_string(list.failed()) + " of " + std::to_string(list.total()) +
                                   " checks failed: do not deposit or use this cluster");
-    print_summary(lock.value());
+    print_cluster_summary(lock.value());
     list.print_unverified();
     if (lock.value().definition.version < distributed::kVersionWithRegistrations)
         std::puts(

@@ -10,6 +10,7 @@ CommandGroup distributed_group() {
              {"identity", "create a node's address and certificate for the other nodes", run_distributed_identity},
              {"plan", "write the plan to generate keys (DKG), add validators or reshare", run_distributed_plan},
              {"generate", "carry out a plan with the other operators", run_distributed_generate},
+             {"test", "test a running cluster before the deposit, ending with a threshold signature", run_distributed_test},
              {"status", "show the state of every node", run_distributed_status},
              {"deposit", "sign further deposits with partial signatures exchanged as files", run_distributed_deposit},
              {"fee-recipient", "show or change the fee recipient and gas limit", run_distributed_fee_recipient},

@@ -15,6 +15,7 @@ int run_distributed_combine(const Words& words);
 int run_distributed_history(const Words& words);
 int run_distributed_identity(const Words& words);
 int run_distributed_status(const Words& words);
+int run_distributed_test(const Words& words);
 int run_distributed_stop(const Words& words);
 int run_distributed_take(const Words& words);
 int run_distributed_deposit(const Words& words);

@@ -1,15 +1,13 @@
 // `holdfast distributed status`.
 #include <algorithm>
 #include <cstdio>
-#include <memory>
 #include <optional>
 #include <utility>
 
 #include "cli/distributed/distributed_commands.hpp"
+#include "cli/distributed/node_requests.hpp"
 #include "cli/screen.hpp"
-#include "shared/base/event_loop.hpp"
 #include "shared/base/program.hpp"
-#include "shared/base/task_group.hpp"
 #include "shared/distributed/p2p/http_transport.hpp"
 
 namespace holdfast::cli {
@@ -21,68 +19,6 @@ using distributed::Participation;
 using distributed::TransportSettings;
 
 constexpr const char* kStatusProgram = "holdfast distributed status";
-constexpr Duration kStatusTimeout = distributed::kConnectTimeout + std::chrono::seconds{1};
-
-// A node's view of the cluster, or the error. For a pair, the first response is used.
-struct NodeResponse {
-    std::optional<NodesView> view{};
-    std::string error{};
-};
-using NodeResponses = std::vector<NodeResponse>;
-
-Result<NodesView> view_in(const Result<net::HttpResponse>& response, const TransportSettings& settings, std::size_t node) {
-    if (!response) return response.error();
-    if (!response.value().ok())
-        return failure(ErrorCode::kUnavailable, "the request returned status " + std::to_string(response.value().status));
-    auto view = distributed::parse_nodes_view(response.value().body);
-    if (!view) return with_context("malformed response", view.error());
-    if (view.value().cluster != settings.cluster || view.value().nodes.size() != settings.nodes.size())
-        return failure(ErrorCode::kRefused, "the node at its URL belongs to another cluster");
-    if (view.value().me != node)
-        return failure(ErrorCode::kRefused, "its URL leads to " + distributed::name_of_node(view.value().me));
-    return view;
-}
-
-Task<void> request_view(std::shared_ptr<net::HttpClient> http, Clock& clock, const TransportSettings& settings,
-                        std::size_t node, std::string url, NodeResponse& into) {
-    net::HttpRequest request;
-    request.url = url + distributed::kNodesPath;
-    const Result<net::HttpResponse> response = co_await http->send(std::move(request), clock.steady() + kStatusTimeout);
-    Result<NodesView> view = view_in(response, settings, node);
-    if (into.view) co_return;
-    if (view) {
-        into.view = std::move(view).value();
-    } else {
-        into.error = view.error().message;
-    }
-}
-
-// Behind NAT a node's own URL may not work from its own machine.
-std::string local_url(const TransportSettings& settings) {
-    net::Endpoint local = settings.listen.front();
-    if (local.address == "0.0.0.0" || local.address == "::") local.address = "127.0.0.1";
-    return (settings.nodes[settings.me].tls() ? "https://" : "http://") + local.text();
-}
-
-NodeResponses request_views(const TransportSettings& settings) {
-    EventLoop loop;
-    Clock& clock{loop.clock()};
-    net::HttpClientOptions options;
-    options.tls = settings.tls;
-    options.connect_timeout = distributed::kHandshakeStepTimeout;
-    const std::shared_ptr<net::HttpClient> http = net::make_http_client(loop.executor(), clock, std::move(options));
-    TaskGroup tasks{loop.executor()};
-    NodeResponses all(settings.nodes.size());
-    for (const distributed::ClusterNode& node : settings.nodes) {
-        for (const std::string& url : node.urls)
-            tasks.spawn("status request", request_view(http, clock, settings, node.index, url, all[node.index]));
-    }
-    NodeResponse local;
-    tasks.spawn("local status request", request_view(http, clock, settings, settings.me, local_url(settings), local));
-    loop.finish(tasks);
-    if (!all[settings.me].view) all[settings.me].view = std::move(local.view);
-    return all;
-}
 
 std::string in_ms(const std::optional<Duration>& duration) {
     if (!duration) return "";
@@ -107,15 +43,6 @@ std::string seen_by(const std::vector<NodesView>& views, std::size_t node) {
     return heard == peers ? "all" : names;
 }
 
-// The node's own report, or else that of a peer that receives its messages.
-distributed::NodeView reported_by_node(const NodeResponses& all, std::size_t node) {
-    if (const auto& own = all[node].view) return own->nodes[node];
-    for (const NodeResponse& peer : all) {
-        if (peer.view && peer.view->nodes[node].heard) return peer.view->nodes[node];
-    }
-    return {};
-}
-
 bool is_outbound_only(const std::vector<NodesView>& views, std::size_t node) {
     return std::ranges::any_of(views, [node](const NodesView& view) { return view.nodes[node].outbound_only; });
 }
@@ -133,7 +60,8 @@ void show_nodes(const TransportSettings& settings, const NodeResponses& all, con
     std::vector<Tone> tones;
     for (const distributed::ClusterNode& node : settings.nodes) {
         const distributed::NodeView seen = own ? own->nodes[node.index] : distributed::NodeView{};
-        const distributed::NodeView reported = reported_by_node(all, node.index);
+        const distributed::NodeView* report = report_of(all, node.index);
+        const distributed::NodeView reported = report != nullptr ? *report : distributed::NodeView{};
         const std::string& obstacle = summary.obstacles[node.index];
         table.add({std::to_string(node.index) + (node.index == settings.me ? " (this one)" : ""),
                    node.urls.front() + (is_outbound_only(views, node.index) ? " (outbound only)" : ""),

@@ -92,12 +92,24 @@ Result<void> DistributedRuntime::begin(const ethereum::Genesis& genesis, const e
     threshold_signer_ = std::make_unique<distributed::ThresholdSigner>(shares, node_->keys(), node_->shares(), deps_.clock,
                                                                        spec.slot_duration());
     quorum_ = std::make_unique<distributed::ShareQuorum>(protectors, node_->keys());
+    const Domain test_domain = ethereum::domain_at(spec, genesis.validators_root, ethereum::kDomainSelectionProof, Epoch{0});
+    tester_ = std::make_unique<SignatureTester>(
+        SignatureTester::Dependencies{deps_.executor, deps_.clock, transport_, shares, lock, folder_.node, test_domain});
+    node_->observe_partial_signatures(
+        [this](std::size_t author, const distributed::PartialSignatures& message) { tester_->on_message(author, message); });
+    transport_.on_test([this] { return collect_test_signatures(); });
     transport_.set_generation(0);  // until this instance is on duty
     HOLDFAST_TRY(transport_.start());
     log_info("Running as node {} of a DV cluster of {}: {}, signing threshold {}, consensus quorum {}", folder_.node,
              lock.definition.operators.size(), count_text(lock.validators.size(), "validator"), lock.definition.threshold,
              consensus_quorum_);
     return success();
+}
+
+Task<Result<std::string>> DistributedRuntime::collect_test_signatures() {
+    const Result<distributed::TestSignatures> collected = co_await tester_->collect();
+    if (!collected) co_return collected.error();
+    co_return distributed::render_test_signatures(collected.value());
 }
 
 Task<Result<void>> DistributedRuntime::check_reshared_history(SteadyTime deadline) {
@@ -133,6 +145,7 @@ Task<void> DistributedRuntime::watch_shares(beacon::BeaconNodes& nodes, const va
 Task<void> DistributedRuntime::stop() {
     if (client_api_) co_await client_api_->stop();
     co_await transport_.stop();
+    if (tester_) co_await tester_->stop();
 }
 
 std::unique_ptr<signing::SigningDoor> DistributedRuntime::make_client_signer(Duration slot) {

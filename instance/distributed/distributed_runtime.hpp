@@ -11,6 +11,7 @@
 #include "instance/config/settings.hpp"
 #include "instance/distributed/share_history.hpp"
 #include "instance/distributed/share_watch.hpp"
+#include "instance/distributed/signature_tester.hpp"
 #include "instance/validator_api/client_api.hpp"
 #include "shared/base/metrics.hpp"
 #include "shared/base/random.hpp"
@@ -97,6 +98,9 @@ private:
     std::unique_ptr<distributed::ShareQuorum> quorum_;
     validator_api::DelegatingSigner* client_signer_{nullptr};  // owned by the signer stack
     std::unique_ptr<validator_api::ClientApi> client_api_;
+    std::unique_ptr<SignatureTester> tester_;
+
+    Task<Result<std::string>> collect_test_signatures();
 };
 
 // Names the sources whose fee recipient or gas limit a DV node ignores; empty if there are none.

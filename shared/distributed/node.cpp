@@ -52,6 +52,7 @@ void DistributedNode::on_message(std::size_t author, std::span<const std::uint8_
     if (!message) return transport_.report_violation(author, Violation::kMalformed, 1, message.error().message);
     if (const auto* shares = std::get_if<PartialSignatures>(&message.value())) {
         shares_.on_message(author, *shares);
+        if (observer_) observer_(author, *shares);
     } else {
         consensus_.on_message(author, std::move(message).value());
     }

@@ -7,10 +7,12 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <memory>
 #include <span>
 #include <string>
+#include <utility>
 
 #include "shared/distributed/lock/lock.hpp"
 #include "shared/distributed/partial_signatures/aggregator.hpp"
@@ -49,6 +51,10 @@ public:
     // Runs until cancelled.
     Task<void> run() { return consensus_.run(); }
 
+    // `observer` sees the peers' partial signatures too.
+    using Observer = std::function<void(std::size_t author, const PartialSignatures& message)>;
+    void observe_partial_signatures(Observer observer) { observer_ = std::move(observer); }
+
     // Whether this node sends QBFT messages in the current slot.
     [[nodiscard]] bool participates() const { return participates_; }
     // Announces the engine's readiness to the peers, adding the obstacles that this object tracks.
@@ -71,6 +77,7 @@ private:
     std::size_t nodes_;
     std::size_t quorum_;
     Readiness of_shares_;
+    Observer observer_;
     bool participates_{true};
     ThresholdAggregator aggregator_;
     ShareKeys keys_;

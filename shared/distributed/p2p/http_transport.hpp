@@ -43,6 +43,7 @@ namespace holdfast::distributed {
 inline constexpr const char* kMessagesPath = "/v1/messages";
 inline constexpr const char* kNodesPath = "/v1/nodes";
 inline constexpr const char* kPollPath = "/v1/poll";
+inline constexpr const char* kTestPath = "/v1/test";
 
 // Headers of POST /v1/messages. In the response: the server's time in nanoseconds since 1970.
 inline constexpr const char* kTimeHeader = "x-holdfast-time";
@@ -97,6 +98,9 @@ public:
     void set_generation(std::uint64_t generation);
     // The number of the lock's validators up to the last active one. A peer whose lock has fewer lacks shares that are needed.
     void set_validators_in_use(std::size_t count) { validators_in_use_ = count; }
+    // Serves POST /v1/test while this process is on duty. The handler returns the response's JSON.
+    using TestHandler = std::function<Task<Result<std::string>>()>;
+    void on_test(TestHandler handler) { test_handler_ = std::move(handler); }
     // The response to GET /v1/nodes.
     [[nodiscard]] NodesView view() const;
     [[nodiscard]] std::uint16_t port() const { return server_->port(); }
@@ -179,6 +183,7 @@ private:
     Readiness readiness_;
     std::size_t validators_in_use_{0};
     Handler handler_;
+    TestHandler test_handler_;
     std::shared_ptr<bool> running_{std::make_shared<bool>(false)};  // shared with waiting polls, which may outlive this object
 
     FrameFilter filter_;

@@ -24,6 +24,11 @@ Task<net::Reply> HttpTransport::respond(net::ServerRequest request) {
         if (request.message.method != "GET") co_return net::make_error(405, request.path + " requires GET");
         co_return net::make_response(200, "application/json", render_nodes_view(view()));
     }
+    if (request.path == kTestPath && request.message.method == "POST" && test_handler_) {
+        if (generation_ == 0) co_return net::make_error(503, "this process is not on duty");
+        const Result<std::string> json = co_await test_handler_();
+        co_return json ? net::make_response(200, "application/json", json.value()) : net::make_error(503, json.error().message);
+    }
     if (request.path != kMessagesPath && request.path != kPollPath)
         co_return net::make_error(
             404, std::string{"this server only serves "} + kMessagesPath + ", " + kPollPath + " and " + kNodesPath);

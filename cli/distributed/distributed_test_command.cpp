@@ -1,0 +1,157 @@
+// `holdfast distributed test`.
+#include <cmath>
+#include <cstdio>
+#include <utility>
+
+#include "cli/distributed/checklist.hpp"
+#include "cli/distributed/cluster_terms.hpp"
+#include "cli/distributed/distributed_commands.hpp"
+#include "cli/distributed/node_requests.hpp"
+#include "shared/base/event_loop.hpp"
+#include "shared/base/program.hpp"
+#include "shared/base/task_group.hpp"
+#include "shared/distributed/dkg/added_validators.hpp"
+#include "shared/net/url.hpp"
+
+namespace holdfast::cli {
+
+namespace {
+
+using distributed::Finding;
+using distributed::NodesView;
+
+constexpr const char* kTestProgram = "holdfast distributed test";
+constexpr Duration kRelayTimeout = std::chrono::seconds{3};
+
+// The lock has been verified, so only its remarks and the problems of the other files are printed.
+void test_files(const distributed::NodeFolder& folder, Checklist& list) {
+    const distributed::Report report = [&list](const Finding& finding) {
+        return (finding.passed() && finding.unverified.empty()) || list.add(finding);
+    };
+    distributed::check_lock(folder.lock, report);
+    distributed::check_addresses(folder.lock, report);
+    distributed::check_node_files(folder.lock, folder.node, folder.path, report);
+    if (const auto newest = distributed::check_not_superseded(folder.path); !newest) list.add({"lock", newest.error().message});
+    if (list.failed() == 0) list.add({"lock, addresses, key shares and deposit data in " + folder.path.string(), ""});
+}
+
+// The first problem that a responding node has with this one.
+template <class Find>
+std::string first_problem(const NodeResponses& all, Find find) {
+    for (const NodeResponse& response : all) {
+        const std::string problem = response.view ? find(*response.view) : "";
+        if (!problem.empty()) return "seen from " + distributed::name_of_node(response.view->me) + ": " + problem;
+    }
+    return "";
+}
+
+std::string clock_problem(const NodeResponses& all, std::size_t node) {
+    bool measured = false;
+    std::string problem = first_problem(all, [&](const NodesView& view) -> std::string {
+        for (std::size_t other = 0; other < view.nodes.size(); ++other)
+            measured = measured || ((view.me == node || other == node) && view.nodes[other].clock_ahead);
+        if (!view.nodes[node].clock_is_off()) return "";
+        return "it differs by " + std::to_string(std::llround(to_ms(std::chrono::abs(*view.nodes[node].clock_ahead)))) +
+               " ms; check time synchronization on both machines";
+    });
+    return measured ? problem : "no node that responded has measured it";
+}
+
+void test_node(const NodeResponses& all, std::size_t node, Checklist& list) {
+    const std::string name = distributed::name_of_node(node);
+    const distributed::NodeView* reported = report_of(all, node);
+    if (reported == nullptr) {
+        list.add({name, "it does not respond: " + all[node].error});
+        return;
+    }
+    std::string obstacles = "its release does not report them";
+    if (reported->readiness) obstacles = reported->readiness->describe();
+    list.add({name + ": beacon nodes, protectors and signer", obstacles});
+    list.add({name + ": links to its peers", first_problem(all, [node](const NodesView& view) -> std::string {
+                  const distributed::NodeView& seen = view.nodes[node];
+                  if (std::string mismatch = distributed::mismatch_of(view, node); !mismatch.empty()) return mismatch;
+                  return seen.doubled || !seen.heard || !view.receives(node) ? view.obstacle(node) : "";
+              })});
+    list.add({name + ": clock", clock_problem(all, node)});
+}
+
+// builder-specs: GET /eth/v1/builder/status. MEV-Boost responds with 200 if one of its relays does.
+Task<void> request_relay_status(net::HttpClient& http, Clock& clock, std::string url, Finding& finding) {
+    net::HttpRequest request;
+    request.url = net::join_url(url, "/eth/v1/builder/status");
+    const SteadyTime began = clock.steady();
+    const Result<net::HttpResponse> response = co_await http.send(std::move(request), began + kRelayTimeout);
+    finding.what = "relay " + net::redact(url);
+    if (!response) {
+        finding.problem = response.error().message;
+    } else if (response.value().status != 200) {
+        finding.problem = "it responded with status " + std::to_string(response.value().status);
+    } else {
+        finding.what += ", " + std::to_string(std::llround(to_ms(clock.steady() - began))) + " ms from this machine";
+    }
+}
+
+void test_relays(const std::vector<std::string>& urls, Checklist& list) {
+    EventLoop loop;
+    const auto http = net::make_http_client(loop.executor(), loop.clock(), {});
+    std::vector<Finding> findings(urls.size());
+    TaskGroup tasks{loop.executor()};
+    for (std::size_t i = 0; i < urls.size(); ++i)
+        tasks.spawn("relay status", request_relay_status(*http, loop.clock(), urls[i], findings[i]));
+    loop.finish(tasks);
+    for (const Finding& finding : findings) list.add(finding);
+}
+
+Result<void> test_cluster(const std::string& path, const std::vector<std::string>& relays) {
+    HOLDFAST_TRY(const distributed::NodeFolder folder, distributed::open_node_folder(path));
+    HOLDFAST_TRY(const distributed::TransportSettings settings, distributed::read_transport_settings(folder));
+    Checklist list;
+    test_files(folder, list);
+    const NodeResponses all = request_views(settings);
+    for (std::size_t node = 0; node < all.size(); ++node) test_node(all, node, list);
+    test_relays(relays, list);
+    if (const auto signatures = request_test_signatures(settings)) {
+        SystemRandom random;
+        distributed::check_test_signatures(folder.lock, signatures.value(), random,
+                                           [&list](const Finding& finding) { return list.add(finding); });
+    } else {
+        list.add({"threshold signature", signatures.error().message});
+    }
+    if (list.failed() > 0) {
+        return failure(ErrorCode::kRefused, std::to_string(list.failed()) + " of " + std::to_string(list.total()) +
+                                                " tests failed: do not deposit yet");
+    }
+    print_cluster_summary(folder.lock);
+    list.print_unverified();
+    if (relays.empty()) std::puts("No relays were tested. If the nodes use MEV-Boost, give --relays.");
+    return success();
+}
+
+}  // namespace
+
+int run_distributed_test(const Words& words) {
+    std::vector<std::string> relays;
+    OptionSet set{
+        kTestProgram,
+        "test a running DV cluster before the deposit: files, peers, clocks, beacon nodes, protectors and relays. All "
+        "nodes then sign a message that cannot be slashed with all their shares",
+        "Examples:\n  holdfast distributed test /etc/holdfast/node --relays http://127.0.0.1:18550\n"
+        "\nExit codes: 0 all nodes passed, 1 a test failed, 2 usage error.\n"};
+    set.list({.name = "relays",
+              .value = "URL,URL",
+              .help = "relays or MEV-Boost, to be reached from this machine",
+              .standard = "none",
+              .in_file = false},
+             relays);
+    set.check_with([&relays](Problems& problems) {
+        for (const std::string& url : relays) {
+            if (const auto valid = net::check_url(url); !valid) problems.push_back("relays: " + valid.error().message);
+        }
+    });
+    Words operands;
+    if (const auto code = read_words(set, {kTestProgram, {}, "FOLDER", 1, 1}, words, operands)) return *code;
+    const Result<void> passed = test_cluster(operands.front(), relays);
+    return passed ? kExitDone : fail(kTestProgram, passed.error().message);
+}
+
+}  // namespace holdfast::cli
