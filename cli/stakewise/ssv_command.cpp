@@ -27,6 +27,7 @@ struct SsvOptions {
     std::string owner;
     std::vector<std::string> nodes;
     std::uint64_t from{0};
+    std::uint64_t nonce{0};
     std::string out;
     const stakewise::Network* network{nullptr};
     Address account;
@@ -59,6 +60,7 @@ Result<std::string> scan_chain(const SsvOptions& options) {
     deps.on_progress = [&bar](std::uint64_t block, std::uint64_t head) {
         if (bar) bar(block, head);
     };
+    deps.first_nonce = options.nonce;
     bool warned = false;
     deps.save = [&options, &warned](const std::string& state) {
         const Result<void> written = write_private_file(progress_path(options), state);
@@ -70,6 +72,10 @@ Result<std::string> scan_chain(const SsvOptions& options) {
     TaskGroup group{loop.executor()};
     group.spawn("scan SSV's events", run_scan(scan, nodes, clock, found));
     loop.finish(group);
+    const std::vector<std::string> rejected = scan.rejected();
+    for (const std::string& line : rejected) log_warn("Left out a validator that SSV's nodes reject: {}", line);
+    if (!rejected.empty() && options.from > 0)
+        log_warn("If the owner registered validators before block {}, give their number with --from-nonce", options.from);
     return found;
 }
 
@@ -109,6 +115,8 @@ int run_ssv_keyshares(const Words& words) {
                 .help = "the first block to scan",
                 .standard = "the block in which the SSV contract was deployed"},
                options.from, {0, ~std::uint64_t{0}});
+    set.number({.name = "from-nonce", .value = "N", .help = "the number of the owner's registrations before --from-block"},
+               options.nonce, {0, ~std::uint64_t{0}});
     set.text({.name = "out",
               .value = "FILE",
               .help = "the keyshares file to write; an unfinished scan is kept in FILE.progress",

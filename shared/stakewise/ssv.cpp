@@ -8,11 +8,15 @@
 #include <openssl/rsa.h>
 
 #include <algorithm>
+#include <set>
 #include <unordered_map>
 
 #include "shared/base/file.hpp"
+#include "shared/base/json_tree.hpp"
 #include "shared/beacon/json_decode.hpp"
+#include "shared/ethereum/address.hpp"
 #include "shared/ethereum/bls.hpp"
+#include "shared/ethereum/keccak.hpp"
 #include "shared/signing/keystore.hpp"
 
 namespace holdfast::stakewise {
@@ -29,6 +33,15 @@ constexpr std::size_t kEncryptedSize = 256;
 // SSV's signing threshold: n - f of n = 3f + 1 operators.
 std::size_t threshold_of(std::size_t operators) { return operators - (operators - 1) / 3; }
 
+std::size_t shares_size(std::size_t operators) { return Signature::size() + operators * (PublicKey::size() + kEncryptedSize); }
+
+Result<void> check_operators(const std::vector<std::uint64_t>& ids) {
+    if (ids.size() < 4 || ids.size() > kOperatorsMax || ids.size() % 3 != 1)
+        return failure(ErrorCode::kRefused, "it has " + std::to_string(ids.size()) + " operators, not 4, 7, 10 or 13");
+    if (std::set(ids.begin(), ids.end()).size() < ids.size()) return failure(ErrorCode::kRefused, "it names an operator twice");
+    return success();
+}
+
 Result<Octets> octets_in(const Json::Value& object, const char* name, std::size_t size) {
     HOLDFAST_TRY(const std::string_view text, beacon::string_field(object, name, 2 + 2 * size));
     Octets bytes(size);
@@ -38,23 +51,35 @@ Result<Octets> octets_in(const Json::Value& object, const char* name, std::size_
     return bytes;
 }
 
-// Parses a contract payload. `sharesData` is a signature, the public shares, and then the encrypted shares.
-Result<SsvValidator> read_one(const Json::Value& payload, const Address& vault) {
+// Without the owner and the nonce, which not every tool writes, the signature cannot be verified.
+Result<void> check_entry(const Json::Value& data, const SsvRegistration& registration) {
+    if (part(data, "ownerAddress").isNull() || part(data, "ownerNonce").isNull())
+        return check_operators(registration.operators);
+    HOLDFAST_TRY(const Address owner, beacon::bytes_field<Address>(data, "ownerAddress"));
+    HOLDFAST_TRY(const std::uint64_t nonce, required_number(data, "ownerNonce"));
+    return check_ssv_registration(registration, owner, nonce);
+}
+
+// Parses an entry of a keyshares file. `sharesData` is a signature, the public shares, and then the encrypted shares.
+Result<SsvValidator> read_one(const Json::Value& entry, const Address& vault) {
+    HOLDFAST_TRY(const Json::Value* payload, beacon::object_field(entry, "payload"));
     SsvValidator validator;
-    HOLDFAST_TRY(validator.known.key, beacon::bytes_field<PublicKey>(payload, "publicKey"));
-    HOLDFAST_TRY(const Json::Value* ids, beacon::array_field(payload, "operatorIds", kOperatorsMax));
+    HOLDFAST_TRY(validator.known.key, beacon::bytes_field<PublicKey>(*payload, "publicKey"));
+    HOLDFAST_TRY(const Json::Value* ids, beacon::array_field(*payload, "operatorIds", kOperatorsMax));
     if (ids->empty()) return failure(ErrorCode::kMalformed, "'operatorIds' is empty");
     const std::size_t count = ids->size();
-    HOLDFAST_TRY(const Octets data,
-                 octets_in(payload, "sharesData", Signature::size() + count * (PublicKey::size() + kEncryptedSize)));
-    auto at = data.begin() + Signature::size();
+    SsvRegistration registration{{validator.known.key.bytes.begin(), validator.known.key.bytes.end()}, {}, {}};
+    HOLDFAST_TRY(registration.shares, octets_in(*payload, "sharesData", shares_size(count)));
+    auto at = registration.shares.cbegin() + Signature::size();
     for (const Json::Value& id : *ids) {
         if (!id.isUInt64()) return failure(ErrorCode::kMalformed, "an operator id is not a number");
-        ethereum::PublicKeyShare share{id.asUInt64(), {}};
+        ethereum::PublicKeyShare share{registration.operators.emplace_back(id.asUInt64()), {}};
         std::copy_n(at, PublicKey::size(), share.key.data());
         at += PublicKey::size();
         validator.known.shares.push_back(share);
     }
+    if (const Result<void> valid = check_entry(part(entry, "data"), registration); !valid)
+        return with_context("SSV's nodes would not run " + to_hex(validator.known.key), valid.error());
     for (std::size_t i = 0; i < count; ++i, at += kEncryptedSize) validator.encrypted.emplace_back(at, at + kEncryptedSize);
     validator.known.vault = vault;
     validator.known.cluster = "SSV";
@@ -71,14 +96,32 @@ Result<std::vector<SsvValidator>> read_keyshares(const std::string& file, const 
     HOLDFAST_TRY(const Json::Value* all, beacon::array_field(root, "shares", kValidatorsMax));
     std::vector<SsvValidator> validators;
     for (const Json::Value& one : *all) {
-        HOLDFAST_TRY(const Json::Value* payload, beacon::object_field(one, "payload"));
-        HOLDFAST_TRY(SsvValidator validator, read_one(*payload, vault));
+        HOLDFAST_TRY(SsvValidator validator, read_one(one, vault));
         validators.push_back(std::move(validator));
     }
     return validators;
 }
 
 }  // namespace
+
+Root ssv_owner_digest(const Address& owner, std::uint64_t nonce) {
+    const std::string text = ethereum::checksummed(owner) + ":" + std::to_string(nonce);
+    return ethereum::keccak256({reinterpret_cast<const std::uint8_t*>(text.data()), text.size()});
+}
+
+Result<void> check_ssv_registration(const SsvRegistration& registration, const Address& owner, std::uint64_t nonce) {
+    HOLDFAST_TRY(check_operators(registration.operators));
+    if (registration.key.size() != PublicKey::size() ||
+        registration.shares.size() != shares_size(registration.operators.size()))
+        return failure(ErrorCode::kRefused, "its key or its shares have the wrong length");
+    PublicKey key;
+    Signature signature;
+    std::ranges::copy(registration.key, key.data());
+    std::copy_n(registration.shares.begin(), Signature::size(), signature.data());
+    if (ethereum::bls_verify(key, ssv_owner_digest(owner, nonce), signature)) return success();
+    return failure(ErrorCode::kRefused, "it is not signed for the owner " + ethereum::checksummed(owner) + " with the nonce " +
+                                            std::to_string(nonce));
+}
 
 Result<std::vector<SsvValidator>> read_ssv_shares(const std::vector<std::string>& files, const Address& vault) {
     std::vector<SsvValidator> all;

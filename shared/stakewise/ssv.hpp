@@ -23,8 +23,22 @@ struct SsvValidator {
     std::vector<std::vector<std::uint8_t>> encrypted;  // the secret shares, in the order of known.shares
 };
 // Reads the validators of these files, whose deposits belong to `vault`. Errors name the file: kMalformed, or kInvalidArgument
-// if the public shares do not combine to the key. If a validator is listed twice, the last entry is used.
+// if the public shares do not combine to the key, or kRefused if SSV's nodes reject an entry. If a validator is listed twice,
+// the last entry is used.
 [[nodiscard]] Result<std::vector<SsvValidator>> read_ssv_shares(const std::vector<std::string>& files, const Address& vault);
+
+// What an account submits to SSV's contract for one validator.
+struct SsvRegistration {
+    std::vector<std::uint8_t> key;
+    std::vector<std::uint64_t> operators;
+    std::vector<std::uint8_t> shares;
+};
+// The rules by which SSV's nodes accept a registration; the contract checks fewer. kRefused: no operator would run the
+// validator. `nonce` is the number of the owner's earlier registrations, including rejected ones.
+[[nodiscard]] Result<void> check_ssv_registration(const SsvRegistration& registration, const Address& owner,
+                                                  std::uint64_t nonce);
+// What the validator's key signs in a registration.
+[[nodiscard]] Root ssv_owner_digest(const Address& owner, std::uint64_t nonce);
 
 // The key of an SSV operator.
 class SsvOperatorKey {

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,6 +29,7 @@ public:
         // Gets the state to pass to resume(): once a second and before each retry, and only of blocks that are safe from
         // reorgs.
         std::function<void(const std::string& state)> save{};
+        std::uint64_t first_nonce{0};  // the number of the owner's registrations before `from`
     };
     explicit SsvScan(Dependencies deps);
 
@@ -35,7 +37,10 @@ public:
     [[nodiscard]] Result<void> resume(std::string_view state);
     [[nodiscard]] std::uint64_t next_block() const { return next_; }
 
-    // The validators that are registered now, oldest first, as a keyshares file (read_ssv_shares). Retries with backoff.
+    // One line for each registration that SSV's nodes reject, unless its validator was removed or registered again.
+    [[nodiscard]] std::vector<std::string> rejected() const;
+
+    // The validators that SSV's nodes run now, oldest first, as a keyshares file (read_ssv_shares). Retries with backoff.
     // kNotFound if there are none; kInvalidArgument if the chain has no SSV; kUnavailable if the nodes keep failing.
     Task<Result<std::string>> run(ExecutionNodes& nodes, Clock& clock);
 
@@ -44,14 +49,20 @@ private:
         std::string key;
         std::vector<std::uint64_t> operators;
         std::string shares;
+        std::uint64_t nonce{0};
+    };
+    struct State {
+        std::vector<Registered> validators{};
+        std::map<std::string, std::string> rejected{};  // the reason, by key
+        std::uint64_t nonce{0};                         // of the next registration
     };
     Dependencies deps_;
     std::uint64_t next_;
-    std::vector<Registered> validators_;
+    State state_;
     bool unsaved_{false};
 
     Task<Result<void>> scan(ExecutionNode& node, std::uint64_t head, Clock& clock);
-    Result<void> apply(const ChainEvent& event);
+    Result<void> apply(const ChainEvent& event, State& state) const;
     [[nodiscard]] std::string identity() const;
     [[nodiscard]] Json::Value keyshares() const;
     void save();

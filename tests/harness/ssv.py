@@ -62,9 +62,11 @@ class SsvCluster:
         public = [self._make_operator(node) for node in range(1, nodes + 1)]
         with open(cluster.lock, encoding="utf-8") as file:
             validators = json.load(file)["distributed_validators"]
-        self.added: list[bytes] = []  # the data of SSV's events
+        with open(cluster.ssv_signatures, encoding="utf-8") as file:
+            signatures = [bytes.fromhex(line[2:]) for line in file.read().split()]
+        self.added: list[bytes] = []  # the data of SSV's events; the vault is the owner, and the position is the nonce
         for number, validator in enumerate(validators):
-            data = bytes(96) + b"".join(bytes.fromhex(share.removeprefix("0x")) for share in validator["public_shares"])
+            data = signatures[number] + b"".join(bytes.fromhex(share.removeprefix("0x")) for share in validator["public_shares"])
             for node in range(1, nodes + 1):
                 text = "0x" + _share_in(cluster.keystores(node), number).hex()
                 data += _openssl("pkeyutl", "-encrypt", "-pubin", "-inkey", public[node - 1], text=text.encode())

@@ -79,6 +79,7 @@ class VaultCluster:
         self._folder, self.chain, self.vault = os.path.join(folder, "cluster"), chain, vault
         run_program([program("mock_vault_cluster"), validators, nodes, threshold, vault, self._folder, chain.name, name], 600, check=True)
         self.lock = os.path.join(self._folder, "node0", "cluster-lock.json")
+        self.ssv_signatures = os.path.join(self._folder, "ssv-signatures.txt")
         with open(self.lock, encoding="utf-8") as file:
             self.keys = [one["distributed_public_key"] for one in json.load(file)["distributed_validators"]]
         manager = secrets.randbelow(curve.SECP256K1.order - 1) + 1

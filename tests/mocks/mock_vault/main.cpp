@@ -1,15 +1,17 @@
 // mock_vault_cluster VALIDATORS NODES THRESHOLD VAULT FOLDER [CHAIN [NAME]]: creates a DV cluster for a vault, with the
 // files of all nodes. The defaults are Hoodi and the name "home". For tests and the demo only, because all keys are generated
-// on one machine.
+// on one machine. ssv-signatures.txt has the signatures with which the vault registers the validators with SSV, in their order.
 #include <cstdio>
 #include <ctime>
 #include <string>
 #include <vector>
 
+#include "shared/base/file.hpp"
 #include "shared/base/random.hpp"
 #include "shared/distributed/lock/node_folder.hpp"
 #include "shared/ethereum/bls.hpp"
 #include "shared/stakewise/network.hpp"
+#include "shared/stakewise/ssv.hpp"
 
 namespace {
 
@@ -42,7 +44,12 @@ Result<void> deal(const std::vector<std::string>& arguments) {
     keys.reserve(validators);
     for (std::uint64_t i = 0; i < validators; ++i) keys.push_back(new_key(random));
     const distributed::DealtCluster cluster = distributed::deal_cluster(plan, keys, random);
-    return distributed::write_cluster(cluster, arguments[4], false, {});
+    HOLDFAST_TRY(distributed::write_cluster(cluster, arguments[4], false, {}));
+    std::string signatures;
+    for (std::size_t i = 0; i < keys.size(); ++i)
+        signatures +=
+            to_hex(ethereum::bls_sign(keys[i].view(), ethereum::HashedMessage{stakewise::ssv_owner_digest(vault, i)})) + "\n";
+    return write_private_file(arguments[4] + "/ssv-signatures.txt", signatures);
 }
 
 }  // namespace
