@@ -25,9 +25,10 @@ int status_of(ErrorCode code) { return code == ErrorCode::kNotFound ? 404 : 400;
 
 }  // namespace
 
-Admin::Admin(Executor executor, Clock& clock, Simulation& simulation)
+Admin::Admin(Executor executor, Clock& clock, Simulation& simulation, SignatureChecker* keys)
     : clock_{clock},
       simulation_{simulation},
+      keys_{keys},
       tasks_{executor},
       server_{executor, clock, {}, [this](net::ServerRequest request) { return answer(std::move(request)); }} {}
 
@@ -106,7 +107,8 @@ Task<Result<Json::Value>> Admin::post(net::ServerRequest request) {
     if (request.path == "/restart") co_return post_restart(command.value());
     if (request.path == "/branch") co_return post_branch(command.value());
     if (request.path == "/stall") co_return post_stall(command.value());
-    const bool of_validator = request.path == "/slash" || request.path == "/live" || request.path == "/withdraw";
+    const bool of_validator =
+        request.path == "/slash" || request.path == "/live" || request.path == "/withdraw" || request.path == "/key";
     if (of_validator) co_return post_validator(request.path, command.value());
     if (request.path != "/chain") co_return failure(ErrorCode::kNotFound, "no such path: " + request.path);
     const Result<void> ordered = simulation_.order(command.value());
@@ -142,6 +144,10 @@ Result<Json::Value> Admin::post_validator(const std::string& path, const Json::V
     const std::uint64_t validator = command["validator"].asUInt64();
     if (path == "/slash") {
         simulation_.slash(validator, command["by"] == "blocks");
+    } else if (path == "/key") {
+        const auto key = parse_hex<PublicKey>(command["pubkey"].isString() ? command["pubkey"].asString() : "");
+        if (keys_ == nullptr || !key || !keys_->replace(validator, key.value()))
+            return failure(ErrorCode::kInvalidArgument, "pubkey must be a valid public key that no validator has");
     } else if (path == "/withdraw") {
         simulation_.desk().exits().withdraw(validator);
     } else {

@@ -13,7 +13,8 @@ namespace holdfast::sim {
 
 class Admin {
 public:
-    Admin(Executor executor, Clock& clock, Simulation& simulation);
+    // `keys`: those of the simulation, or null if they cannot be replaced.
+    Admin(Executor executor, Clock& clock, Simulation& simulation, SignatureChecker* keys = nullptr);
 
     Result<void> open(std::uint16_t port);
     Task<void> close();
@@ -25,6 +26,7 @@ public:
 private:
     Clock& clock_;
     Simulation& simulation_;
+    SignatureChecker* keys_;
     TaskGroup tasks_;
     net::HttpServer server_;
 

@@ -47,6 +47,7 @@ std::vector<ForkEntry> forks_of(const ChainConfig& config) {
         first_byte = static_cast<std::uint8_t>(first_byte + 0x10);
     }
     if (config.mainnet) use_mainnet_forks(forks);
+    if (config.genesis_fork_version) forks[0].version = *config.genesis_fork_version;
     forks[6].epoch = config.fulu_epoch;
     forks[7].epoch = config.gloas_epoch;
     forks[8].epoch = config.heze_epoch;

@@ -54,12 +54,13 @@ struct ChainConfig {
     std::uint64_t others{0};       // active validators without keys; they appear only as bits in aggregates
     // The first slot with scored duties. If not 0, the chain has three epochs of history before it.
     Slot start_slot{};
-    std::uint64_t participation{100};          // percent of the simulated attesters, at the start
-    std::uint64_t epochs_without_finality{0};  // before the history begins
-    std::uint64_t leak_speed{1};               // one epoch of an inactivity leak costs as much as this many
-    IndexRange blobs{};                        // the possible numbers of blobs in a block, up to Fulu
-    bool mainnet{false};                       // forks, sizes, latencies and client behaviour of mainnet_profile.hpp
-    bool mainnet_genesis{false};               // mainnet's genesis time and validators root
+    std::uint64_t participation{100};                   // percent of the simulated attesters, at the start
+    std::uint64_t epochs_without_finality{0};           // before the history begins
+    std::uint64_t leak_speed{1};                        // one epoch of an inactivity leak costs as much as this many
+    IndexRange blobs{};                                 // the possible numbers of blobs in a block, up to Fulu
+    bool mainnet{false};                                // forks, sizes, latencies and client behaviour of mainnet_profile.hpp
+    std::optional<ForkVersion> genesis_fork_version{};  // instead of the simulator's own
+    bool mainnet_genesis{false};                        // mainnet's genesis time and validators root
 
     // The nodes and builders behave as in the mainnet profile, without its sizes and latencies. A node also drops attestations
     // for blocks that it cannot import.

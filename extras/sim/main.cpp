@@ -108,7 +108,7 @@ int run(const Options& options) {
         if (!written) return fail(written.error());
     }
     Simulation simulation{loop.executor(), clock, random, pool, keys, options.simulation};
-    Admin admin{loop.executor(), clock, simulation};
+    Admin admin{loop.executor(), clock, simulation, &keys};
     auto opened = simulation.open(options.base_port);
     if (opened) opened = admin.open(options.admin_port);
     TaskGroup tasks{loop.executor()};

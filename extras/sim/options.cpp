@@ -28,6 +28,7 @@ struct Texts {
     std::string fork{"electra"};
     std::string makes;
     std::string keys;
+    std::string genesis_fork_version;
     std::string score;
     std::string attest_rest;
     std::optional<std::uint64_t> validators;
@@ -97,6 +98,8 @@ void add_chain_options(CLI::App& app, Texts& texts) {
     app.add_option("--heze-epoch", texts.heze_epoch,
                    "Heze epoch reported in config/spec; the chain does not activate the fork");
     app.add_option("--blob-schedule", texts.blob_schedule, "blob schedule reported in config/spec, as EPOCH:BLOBS,...");
+    app.add_option("--genesis-fork-version", texts.genesis_fork_version,
+                   "that of another network, whose deposits and cluster locks are then valid here");
     app.add_option("--gas-limit-schedule", texts.gas_limit_schedule,
                    "gas limit schedule reported in config/spec, as EPOCH:GAS,...");
     app.add_option("--proposals-of-ours", texts.proposals_of_ours,
@@ -167,6 +170,11 @@ Result<std::vector<ScheduleEntry>> parse_schedule(const std::string& name, const
 Result<void> complete_forks(ChainConfig& config, const Texts& texts) {
     if (!config.mainnet) config.fulu_epoch = Epoch{texts.fork == "fulu" ? 0 : texts.fulu_epoch};
     config.gloas_epoch = Epoch{texts.gloas_epoch};
+    if (!texts.genesis_fork_version.empty()) {
+        const auto version = parse_hex<ForkVersion>(texts.genesis_fork_version);
+        if (!version) return with_context("--genesis-fork-version", version.error());
+        config.genesis_fork_version = version.value();
+    }
     if (config.gloas_epoch < config.fulu_epoch)
         return failure(ErrorCode::kInvalidArgument,
                        "--gloas-epoch must not precede the Fulu epoch; add --fork fulu or set an earlier --fulu-epoch");

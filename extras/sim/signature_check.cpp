@@ -193,6 +193,15 @@ void SignatureChecker::derive(std::size_t first, std::size_t end) {
     }
 }
 
+bool SignatureChecker::replace(std::size_t validator, const PublicKey& key) {
+    blst_p1_affine point;
+    if (index_of(key) || blst_p1_uncompress(&point, key.data()) != BLST_SUCCESS || !blst_p1_affine_in_g1(&point)) return false;
+    keys_[validator - first_index_] = key;
+    points_->points[validator - first_index_] = point;
+    by_key_.clear();
+    return true;
+}
+
 std::optional<std::uint64_t> SignatureChecker::index_of(const std::string& id) const {
     if (!id.starts_with("0x")) {
         const auto index = parse_decimal(id);

@@ -46,6 +46,8 @@ public:
     // Derives the keys from `first` to before `end`, counted from 0; ranges that don't overlap may be derived on several
     // threads.
     void derive(std::size_t first, std::size_t end);
+    // Gives a validator another key; false if that is invalid or in use. None of its signatures may be under verification.
+    [[nodiscard]] bool replace(std::size_t validator, const PublicKey& key);
     [[nodiscard]] const PublicKey& key(std::size_t validator) const { return keys_[validator - first_index_]; }
     [[nodiscard]] bool has(std::uint64_t validator) const { return validator - first_index_ < keys_.size(); }
     [[nodiscard]] std::size_t size() const { return keys_.size(); }
