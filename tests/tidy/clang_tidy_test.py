@@ -56,6 +56,11 @@ def own_names(source):
     return {(around and around[0], name) for part in HIDDEN.findall(text) for name in NAMED.findall(part)}
 
 
+def included_sources(sources):
+    """Returns the sources that another one includes. They are checked as part of it, and would be defined twice in its batch."""
+    return {path for source in sources for path in re.findall(r'^#include "(.*\.cpp)"', (ROOT / source).read_text(), re.MULTILINE)}
+
+
 def batches(sources, names_of):
     """Splits sources into few batches of similar size. Neighbours stay together unless they have a name in common."""
     count = -(-len(sources) // BATCH_SIZE)
@@ -123,6 +128,7 @@ class ClangTidy(unittest.TestCase):
     def test_newer_files(self):
         files = newer()
         sources = [file for file in files if file.endswith(".cpp")]
+        sources = sorted(set(sources) - included_sources(sources))
         tests = [source for source in sources if source.endswith("_test.cpp")]
         work = [*batches([source for source in sources if source not in tests], own_names),
                 *batches([test for test in tests if test not in self.alone], lambda _: set()),
