@@ -6,7 +6,7 @@ import secrets
 import shutil
 import unittest
 
-from harness import http_json
+from harness import clock, http_json
 from harness.cluster import program
 from harness.processes import run_program, wait_until
 from harness.rig import RunTest
@@ -136,6 +136,22 @@ class WithoutLock(Case):
             self.sidecar(node)
         self.assert_registered()
         self.assertIn("3 nodes agree on the public key shares", self.relayer.process.log())
+
+    def test_a_resharing_replaces_the_reported_shares(self):
+        self.start_relayer(keys=("--public-keys", self.write("keys.txt", self.cluster.keys[0]), "--vault", VAULT, "--threshold", "3"))
+        old = [self.sidecar(node) for node in (1, 2, 3)]
+        wait_until(lambda: self.operator.asked([ONE])["validators"], 60, "signatures of the old shares")
+        old[2].process.stop()
+        self.operator.asked([2 * ONE], "0x02")
+        clock.sleep(5)
+        for sidecar in old[:2]:
+            sidecar.process.stop()
+        whole, new = self.run_.path("whole"), self.run_.path("new")
+        self.holdfast("distributed", "combine", *(os.path.dirname(self.cluster.keystores(node)) for node in (1, 2, 3)), "--out", whole, "--yes")
+        self.holdfast("distributed", "create", "--dir", new, "--split", whole, "--chain", "hoodi", "--fee-recipient", VAULT, "--withdrawal", VAULT)
+        for node in (1, 2, 3):
+            self.sidecar(node, keys=("--cluster-lock", f"{new}/node0/cluster-lock.json", "--keystores", f"{new}/node{node - 1}/validator_keys"))
+        self.assertEqual(self.cluster.keys, wait_until(lambda: self.operator.register([2 * ONE], "0x02"), 180, "a registration"))
 
 
 class Recorded(RunTest):

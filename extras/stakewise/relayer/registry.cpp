@@ -53,6 +53,12 @@ bool can_aggregate(const PartialSignatureSet* collected, std::size_t threshold) 
     return collected != nullptr && (collected->aggregate || collected->shares.size() >= threshold);
 }
 
+// For the current request.
+bool has_enough_signatures(const Validator& validator) {
+    return can_aggregate(validator.exit(), validator.known.threshold) &&
+           (!validator.requested->deposit || can_aggregate(validator.deposit(), validator.known.threshold));
+}
+
 // Each partial signature was verified, so the result is valid unless the cluster lock is wrong.
 Result<Signature> combine(const PublicKey& key, const std::optional<Signature>& aggregate,
                           const std::vector<ethereum::SignatureShare>& shares, const Root& signing_root) {
@@ -165,7 +171,9 @@ void Registry::set_deposited(const std::set<PublicKey>& keys) {
 
 void Registry::set_public_shares(const PublicKey& key, std::vector<ethereum::PublicKeyShare> shares) {
     Validator* validator = entry(key);
-    if (validator != nullptr) validator->known.shares = std::move(shares);
+    if (validator == nullptr) return;
+    validator->known.shares = std::move(shares);
+    validator->shares_reported = true;
 }
 
 std::vector<PublicKey> Registry::request_registration(const Address& vault, ValidatorIndex start, stakewise::ValidatorType type,
@@ -254,10 +262,9 @@ std::vector<AggregationJob> Registry::jobs(const std::shared_ptr<const Oracles>&
     if (!oracles) return jobs;
     for (const Validator& one : validators_) {
         if (!one.requested || !one.problem.empty() || is_ready(one, oracles.get())) continue;
+        if (!has_enough_signatures(one)) continue;
         const PartialSignatureSet* exit = one.exit();
         const PartialSignatureSet* deposit = one.deposit();
-        if (!can_aggregate(exit, one.known.threshold)) continue;
-        if (one.requested->deposit && !can_aggregate(deposit, one.known.threshold)) continue;
         AggregationJob job{one.known.key,
                            one.requested->index,
                            one.requested->deposit,
@@ -306,6 +313,13 @@ void Registry::expire(WallTime now) {
         if (one.requested && one.requested->last + kRequestExpiry < now) {
             one.requested.reset();
             one.waiting_since.reset();
+        }
+        const bool is_stuck =
+            one.requested && one.waiting_since && *one.waiting_since + kStuckAfter < now && !has_enough_signatures(one);
+        if (is_stuck && std::exchange(one.shares_reported, false)) {
+            one.known.shares.clear();
+            for (auto& [index, signatures] : one.exits) signatures.shares.clear();
+            for (auto& [deposit, signatures] : one.deposits) signatures.shares.clear();
         }
         forget_old(one.exits, now);
         forget_old(one.deposits, now);

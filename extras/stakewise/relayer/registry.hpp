@@ -55,6 +55,7 @@ struct ValidatorRequest {
 
 struct Validator {
     KnownValidator known;
+    bool shares_reported{false};  // the public shares come from the nodes instead of a lock
     bool deposited{false};
     std::optional<ValidatorRequest> requested;
     std::optional<ValidatorRequest> stored_request;  // the request as last written to disk
@@ -146,7 +147,9 @@ public:
     // Whether the validator can be given to an operator: it is signed, and its exit is split for these oracles.
     [[nodiscard]] bool is_ready(const Validator& validator, const Oracles* oracles) const;
 
-    // Drops requests after kRequestExpiry, and unused partial signatures after kShareRetention.
+    // Drops requests after kRequestExpiry, and unused partial signatures after kShareRetention. Reported public shares are
+    // dropped with their signatures once too few nodes have signed for kStuckAfter: after a resharing, the nodes report other
+    // ones.
     void expire(WallTime now);
 
 private:

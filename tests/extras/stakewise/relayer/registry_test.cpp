@@ -62,6 +62,24 @@ protected:
     bool ready(std::size_t position) const { return registry.is_ready(*registry.find(key(position)), oracles.get()); }
 };
 
+TEST_F(RegistryTest, ReportedPublicShares_AreDroppedWhenTooFewNodesSignWithThem) {
+    for (const std::size_t reported : {0U, 1U}) registry.set_public_shares(key(reported), validators[reported].known.shares);
+    request_registration(100, 3);
+    sign(1);
+    sign(2);
+    const ValidatorRequest second = *registry.find(key(1))->requested;
+    registry.add_exit(key(1), second.index, validators[1].sign(3, stakewise::exit_signing_root(hoodi(), second.index)), now);
+    registry.add_deposit(key(1), *second.deposit, validators[1].sign(3, Root{}), now);
+    registry.expire(now + kStuckAfter);
+    EXPECT_TRUE(registry.find(key(0))->has_share(1));
+    registry.expire(now + 2 * kStuckAfter);
+    EXPECT_THAT(registry.find(key(0))->known.shares, IsEmpty());
+    EXPECT_THAT(registry.exits_wanted(key(0), 1), ElementsAre(ValidatorIndex{100}));
+    EXPECT_EQ(registry.deposits_wanted(key(0), 1).size(), 1U);
+    EXPECT_TRUE(registry.find(key(1))->has_share(1));  // it has enough signatures
+    EXPECT_TRUE(registry.find(key(2))->has_share(1));  // its shares come from a lock
+}
+
 TEST_F(RegistryTest, RepeatedRequestIsStoredPeriodically) {
     request_registration(100, 3);
     const auto keep = [this] { registry.set_stored(key(0), *registry.find(key(0))->requested); };
