@@ -67,4 +67,14 @@ void Notifier::notify_all() {
     }
 }
 
+Task<void> WorkSignal::wait_until(Clock& clock, SteadyTime deadline) {
+    if (!raised_) co_await notifier_.wait_until(clock, deadline);
+    raised_ = false;
+}
+
+void WorkSignal::raise() {
+    raised_ = true;
+    notifier_.notify_all();
+}
+
 }  // namespace holdfast

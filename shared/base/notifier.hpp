@@ -32,4 +32,15 @@ private:
     Task<void> park(Waiter& waiter);
 };
 
+// Wakes one worker loop. Unlike a notification, a signal that arrives while the loop is busy ends its next wait.
+class WorkSignal {
+public:
+    Task<void> wait_until(Clock& clock, SteadyTime deadline);
+    void raise();
+
+private:
+    Notifier notifier_;
+    bool raised_{false};
+};
+
 }  // namespace holdfast

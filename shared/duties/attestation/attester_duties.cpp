@@ -97,7 +97,7 @@ bool AttesterDutiesService::on_head(const beacon::HeadEvent& event) {
     const std::optional<SteadyTime> before = again_.next();
     const bool moved = again_.on_head(parts_.epoch_of(event.slot), event);
     // A head shows that a node works again, so missing duties need not wait for the next retry.
-    if (again_.next() != before || !book_.knows(parts_.epoch_of(now()))) wake_.notify_all();
+    if (again_.next() != before || !book_.knows(parts_.epoch_of(now()))) wake_.raise();
     note_named(event.block, parts_.epoch_of(event.slot), event.previous_duty_dependent_root);
     note_named(event.block, parts_.epoch_of(event.slot) + 1, event.current_duty_dependent_root);
     return moved;
@@ -137,7 +137,7 @@ Task<bool> AttesterDutiesService::wait_until_valid(Epoch epoch, Root block, Stea
     while (is_void(epoch, block) && parts_.clock.steady() < until) {
         if (fetching_ != epoch) again_.schedule(epoch, parts_.clock.steady() + pause);
         pause = import_lag_max(parts_) / 4;
-        wake_.notify_all();
+        wake_.raise();
         co_await changed_.wait_until(parts_.clock, until);
     }
     co_return !is_void(epoch, block);
@@ -145,7 +145,7 @@ Task<bool> AttesterDutiesService::wait_until_valid(Epoch epoch, Root block, Stea
 
 void AttesterDutiesService::on_validators_changed() {
     changed();
-    wake_.notify_all();
+    wake_.raise();
 }
 
 // Some may have been held back while their duties were asked for.
@@ -165,7 +165,7 @@ void AttesterDutiesService::changed() {
 
 void AttesterDutiesService::on_aggregators_known(Slot slot) {
     aggregators_known_.insert(slot);
-    if (slot <= now() + kNearSlots) wake_.notify_all();
+    if (slot <= now() + kNearSlots) wake_.raise();
 }
 
 Result<void> AttesterDutiesService::put(AttesterDuties duties, bool confirm) {

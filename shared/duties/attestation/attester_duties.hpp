@@ -48,7 +48,7 @@ public:
     // Others are active than before: drops duties of those who aren't, and fetches those of who has become it.
     void on_validators_changed();
     // Retries failed requests now.
-    void wake() { wake_.notify_all(); }
+    void wake() { wake_.raise(); }
     // It is known now who aggregates in `slot`: the nodes are told.
     void on_aggregators_known(Slot slot);
     // What is known otherwise: kept from an earlier run, or said by most nodes. As DutyBook::put(). `confirm`: it is asked for
@@ -89,7 +89,7 @@ private:
     std::map<Epoch, Validators> left_out_;  // of complete epochs: who has no duty in them
     std::map<Epoch, Slot> asked_all_;       // when all nodes were asked for those
     UnknownDuties unknown_;
-    Notifier wake_;
+    WorkSignal wake_;
     Refetching again_;
     std::deque<Named> named_;
     std::map<Epoch, SteadyTime> fetched_;  // when the last successful request began

@@ -65,7 +65,7 @@ void DutyOutlook::on_head(const beacon::HeadEvent& event) {
     const std::optional<SteadyTime> before = again_.next();
     again_.on_head(parts_.epoch_of(event.slot), event);
     // A head shows that a node works again, so missing duties need not wait for the next retry.
-    if (again_.next() != before || !knows(parts_.epoch_of(now()))) wake_.notify_all();
+    if (again_.next() != before || !knows(parts_.epoch_of(now()))) wake_.raise();
 }
 
 Result<void> DutyOutlook::put(ProposerDuties duties, bool confirm) {

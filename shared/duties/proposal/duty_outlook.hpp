@@ -38,7 +38,7 @@ public:
     // on which (v1 of the call): when a head names another one than the head before it.
     void on_head(const beacon::HeadEvent& event);
     // Retries failed requests now.
-    void wake() { wake_.notify_all(); }
+    void wake() { wake_.raise(); }
     // What is known otherwise: kept from an earlier run, or said by most nodes. Slots that it leaves out keep the proposer that
     // is known, if both stand on the same block. kMalformed, and nothing is changed, if a slot lies outside the epoch or is
     // there twice. `confirm`: it is asked for all the same.
@@ -69,7 +69,7 @@ private:
     DutyParts parts_;
     std::function<const Validators&()> validators_;
     DutyOutlookOptions options_;
-    Notifier wake_;
+    WorkSignal wake_;
     std::map<Epoch, Known> known_;
     Refetching again_;
     std::map<Epoch, Slot> asked_all_;  // when all nodes were asked for what one has left out

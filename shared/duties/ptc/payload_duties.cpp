@@ -75,7 +75,7 @@ void PayloadDutiesService::on_validators_changed() {
             std::erase_if(members, [&ours](const PtcDuty& duty) { return !ours.contains(duty.key); });
         }
     }
-    wake_.notify_all();
+    wake_.raise();
 }
 
 bool PayloadDutiesService::needs(Epoch epoch) const {
@@ -194,7 +194,7 @@ void PayloadDutiesService::on_head(const beacon::HeadEvent& event) {
     if (!fork()) return;
     const std::optional<SteadyTime> before = refetching_.next();
     refetching_.on_head(parts_.epoch_of(event.slot), event);
-    if (refetching_.next() != before) wake_.notify_all();
+    if (refetching_.next() != before) wake_.raise();
 }
 
 }  // namespace holdfast::duties

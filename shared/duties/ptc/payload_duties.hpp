@@ -46,7 +46,7 @@ private:
     DutyParts parts_;
     std::function<const Validators&()> validators_;
     Duration call_timeout_;
-    Notifier wake_;
+    WorkSignal wake_;
     std::map<Epoch, Known> epochs_;
     Refetching refetching_;
     UnknownDuties unknown_;

@@ -70,7 +70,7 @@ void SyncDutiesService::on_validators_changed() {
         refetching_.schedule(members_.first_of_period(now), parts_.clock.steady());
         if (!parts_.before_genesis()) refetching_.schedule(members_.next_period(now), parts_.clock.steady());
     }
-    wake_.notify_all();
+    wake_.raise();
 }
 
 bool SyncDutiesService::needs(Epoch first) const {

@@ -32,7 +32,7 @@ public:
     // Drops removed validators and immediately fetches the duties of new ones.
     void on_validators_changed();
     // Retries failed requests now.
-    void wake() { wake_.notify_all(); }
+    void wake() { wake_.raise(); }
 
     [[nodiscard]] const SyncMembers& members() const { return members_; }
     // The last epoch of our membership: the end of this period, or of the next if we have a member there too. Empty if we have
@@ -48,7 +48,7 @@ private:
     std::function<const Validators&()> validators_;
     SyncDutiesOptions options_;
     SyncMembers members_;
-    Notifier wake_;
+    WorkSignal wake_;
     Refetching refetching_;  // by the first epoch of a period
     UnknownDuties unknown_;
     Duration pause_;               // before a failed request is retried

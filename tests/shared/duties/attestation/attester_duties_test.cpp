@@ -104,6 +104,18 @@ TEST_F(AttesterDutiesTest, RemovedValidator_IsNoLongerRequested) {
     EXPECT_EQ(service.not_known(), "");
 }
 
+TEST_F(AttesterDutiesTest, ValidatorAddedDuringARequest_IsRequestedNext) {
+    validators.erase(test_key(4));
+    for (FakeBeaconNode* fake : fakes) fake->behaviour["attester_duties"].delay = 100ms;
+    group.spawn("attester duties", service.run());
+    time.advance(150ms);
+    ASSERT_EQ(count(0), 3U);
+    validators.emplace(test_key(4), ValidatorIndex{4});
+    service.on_validators_changed();
+    time.advance(200ms);
+    EXPECT_EQ(count(0), 4U);
+}
+
 TEST_F(AttesterDutiesTest, DutiesOfAnotherBranch_AreNotMixedIn) {
     set_duties(fakes[0], {2});
     set_duties(fakes[1], {2});
