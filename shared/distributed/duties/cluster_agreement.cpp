@@ -72,8 +72,11 @@ Task<PayloadStatus> ClusterAgreement::payload_status(Slot slot, SteadyTime end, 
 // Once each peer has its candidates for all committees, those of one leader are decided together.
 Task<void> ClusterAgreement::aggregates(const duties::AggregateSteps& steps, TaskGroup& tasks) {
     const std::size_t count = steps.committees.size();
+    // A committee without an aggregate must leave time to agree on the others.
+    const SteadyTime now = parts_.clock.steady();
+    const SteadyTime until = now + (steps.end - now) / 2;
     duties::SideBySide finding{tasks};
-    for (std::size_t i = 0; i < count; ++i) finding.add("committee aggregate", steps.find(i));
+    for (std::size_t i = 0; i < count; ++i) finding.add("committee aggregate", steps.find(i, until));
     co_await finding.join();
 
     Choice ours;

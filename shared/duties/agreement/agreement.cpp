@@ -36,7 +36,7 @@ Task<PayloadStatus> Agreement::payload_status(Slot /*slot*/, SteadyTime /*end*/,
 Task<void> Agreement::aggregates(const AggregateSteps& steps, TaskGroup& tasks) {
     SideBySide committees{tasks};
     for (std::size_t i = 0; i < steps.committees.size(); ++i) {
-        committees.add("committee aggregate", find_and_sign(steps.find(i), steps.sign(i)));
+        committees.add("committee aggregate", find_and_sign(steps.find(i, steps.end), steps.sign(i)));
     }
     co_await committees.join();
 }

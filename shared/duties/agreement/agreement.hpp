@@ -40,7 +40,7 @@ struct AggregateSteps {
     Slot slot;
     SteadyTime end;
     std::vector<std::uint64_t> committees;
-    std::function<Task<void>(std::size_t position)> find;
+    std::function<Task<void>(std::size_t position, SteadyTime until)> find;
     std::function<const Encoded*(std::size_t position)> candidate;  // after find(); null if there is none
     std::function<bool(std::uint64_t committee, const Encoded&)> is_valid;
     // Replaces the candidate. Null leaves nothing to sign; `why_not` then replaces the reported reason unless it is empty.

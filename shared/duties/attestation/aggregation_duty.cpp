@@ -208,7 +208,7 @@ AggregateSteps AggregationDuty::steps_of(const WorkPtr& work) {
         aggregate.votes = count_set_bits(aggregate.object.find({"aggregation_bits"}).bytes) - 1;
         return aggregate;
     };
-    steps.find = [this, work](std::size_t position) { return find(work, position); };
+    steps.find = [this, work](std::size_t position, SteadyTime until) { return find(work, position, until); };
     steps.candidate = [work](std::size_t position) {
         const std::optional<Aggregate>& best = work->committees[position].found.best;
         return best ? &best->object.bytes : nullptr;
@@ -228,7 +228,7 @@ AggregateSteps AggregationDuty::steps_of(const WorkPtr& work) {
     return steps;
 }
 
-Task<void> AggregationDuty::find(WorkPtr work, std::size_t place) {
+Task<void> AggregationDuty::find(WorkPtr work, std::size_t place, SteadyTime until) {
     Work::Committee& committee = work->committees[place];
     const ethereum::ForkName fork = parts_.fork_of(work->slot);
     const Question question{
@@ -243,7 +243,7 @@ Task<void> AggregationDuty::find(WorkPtr work, std::size_t place) {
     settings.full = static_cast<std::size_t>(committee.length);
     settings.wait = answer_wait(parts_);
     settings.again = ask_again(parts_);
-    settings.end = work->end;
+    settings.end = until;
     if (place >= kAskedOfAll) settings.first = fullest_node_;
     committee.found = co_await ask_for_fullest<Aggregate>(parts_, std::move(ask), std::move(fault), settings);
 }

@@ -46,7 +46,7 @@ private:
     void compare_nodes(const Work& work);
     Task<bool> wait_for_vote(WorkPtr work);
     [[nodiscard]] AggregateSteps steps_of(const WorkPtr& work);
-    Task<void> find(WorkPtr work, std::size_t committee);
+    Task<void> find(WorkPtr work, std::size_t committee, SteadyTime until);
     Task<void> sign_all(WorkPtr work, std::size_t committee);
     Task<void> sign(WorkPtr work, std::size_t committee, std::size_t aggregator);
     Task<void> publish(WorkPtr work);

@@ -193,7 +193,7 @@ AggregateSteps SyncContributions::steps_of(const WorkPtr& work) {
         contribution.votes = count_set_bits(contribution.object.find({"aggregation_bits"}).bytes);
         return contribution;
     };
-    steps.find = [this, work](std::size_t position) { return find(work, position); };
+    steps.find = [this, work](std::size_t position, SteadyTime until) { return find(work, position, until); };
     steps.candidate = [work](std::size_t position) {
         const std::optional<SyncContribution>& best = work->subcommittees[position].found.best;
         return best ? &best->object.bytes : nullptr;
@@ -211,7 +211,7 @@ AggregateSteps SyncContributions::steps_of(const WorkPtr& work) {
     return steps;
 }
 
-Task<void> SyncContributions::find(WorkPtr work, std::size_t place) {
+Task<void> SyncContributions::find(WorkPtr work, std::size_t place, SteadyTime until) {
     Work::Subcommittee& subcommittee = work->subcommittees[place];
     RetryingRequest<SyncContribution>::Send ask = [this, work, place](std::size_t node) {
         return parts_.nodes.node(node).sync_contribution(work->slot, work->subcommittees[place].index, work->block, work->end);
@@ -223,7 +223,7 @@ Task<void> SyncContributions::find(WorkPtr work, std::size_t place) {
     settings.full = static_cast<std::size_t>(members_.subcommittee_size());
     settings.wait = answer_wait(parts_);
     settings.again = ask_again(parts_);
-    settings.end = work->end;
+    settings.end = until;
     subcommittee.found = co_await ask_for_fullest<SyncContribution>(parts_, std::move(ask), std::move(fault), settings);
 }
 

@@ -51,7 +51,7 @@ private:
     Task<void> contribute(WorkPtr work);
     Task<bool> wait_for_block(WorkPtr work);
     [[nodiscard]] AggregateSteps steps_of(const WorkPtr& work);
-    Task<void> find(WorkPtr work, std::size_t subcommittee);
+    Task<void> find(WorkPtr work, std::size_t subcommittee, SteadyTime until);
     Task<void> sign_all(WorkPtr work, std::size_t subcommittee);
     Task<void> sign(WorkPtr work, std::size_t subcommittee, std::size_t aggregator);
     Task<void> publish(WorkPtr work);

@@ -1,7 +1,9 @@
 // Aggregation in virtual time: which aggregate is taken, when, what is refused, what is signed and sent, and by whom.
 #include "shared/duties/attestation/aggregation_duty.hpp"
 
+#include "shared/distributed/duties/cluster_agreement.hpp"
 #include "shared/ethereum/containers.hpp"
+#include "tests/shared/distributed/test_transport.hpp"
 #include "tests/shared/duties/committee_fixture.hpp"
 
 namespace holdfast::duties {
@@ -154,6 +156,29 @@ TEST_F(AggregationDutyTest, SelectionProofAndAggregateAreInTheMessage) {
         const ethereum::schema::TypePtr type = types().aggregate_and_proof;
         EXPECT_EQ(call.message.object_root, ethereum::schema::hash_tree_root(*type, call.message.object));
     }
+}
+
+TEST_F(AggregationDutyTest, InACluster_ACommitteeWithoutAnAggregateDoesNotDelayTheOthersPastTheDeadline) {
+    begin();
+    SeededRandom random{1};
+    distributed::TestNetwork network{1, clock, random};
+    distributed::Consensus consensus{clock, network.transport(0), {.nodes = 1, .me = 0, .slot = 12s}};
+    consensus.begin_slot(Slot{1}, true);
+    distributed::ClusterAgreement cluster{parts(), consensus, {}, {}};
+    DutyParts with = parts();
+    with.agreement = &cluster;
+    AggregationDuty in_cluster{with, *book, *proofs, [](Slot) { return data(1); }, observer()};
+    vote.reset();  // silences the fixture's own duty
+    for (auto* fake : fakes) {
+        fake->on_aggregate = [this](Slot slot, CommitteeIndex committee, const Root&) -> Result<Aggregate> {
+            if (committee.value == 3) return failure(ErrorCode::kNotFound, "No matching attestations found");
+            return aggregate(data(slot.value), committee, kLength);
+        };
+    }
+    spawn(in_cluster.perform(Slot{1}));
+    go_to(1, 10s);
+    EXPECT_EQ(sent().size(), 2U);
+    go_to(2, 0s);
 }
 
 TEST_F(AggregationDutyTest, FullAggregate_TheOthersAreNotWaitedFor) {
