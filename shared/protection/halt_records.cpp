@@ -29,7 +29,7 @@ constexpr std::array kHaltReasons{
     HaltReasonRow{HaltReason::kSlashing, "slashing", "a validator was slashed, and on-slashing is halt-all",
                   "find and remove the cause, then run holdfast protection lift --all", false},
     HaltReasonRow{HaltReason::kReplaced, "replaced", "the key shares were replaced by a resharing",
-                  "use the new shares, and never lift this halt", true},
+                  "only the old shares are halted: use the new ones, and never lift this halt", true},
     HaltReasonRow{HaltReason::kMoved, "moved", "the keys were deleted here for use in another client",
                   "remove them from every instance; to bring one back, stop the other client, import its slashing-protection "
                   "data and run holdfast protection lift KEY",

@@ -185,7 +185,7 @@ std::vector<SingleAttestation> AttestationDuty::take_signed(SlotReport& report, 
         ours.erase(found);
     }
     report.miss(MissedReason::kSigningFailed, names_of_duties(ours),
-                part.why_not.empty() ? "the key is not loaded" : part.why_not);
+                part.why_not.empty() ? "the signer returned no signature for the key" : part.why_not);
     return attestations;
 }
 
