@@ -144,9 +144,8 @@ int run_distributed_plan(const Words& words) {
         std::error_code error;
         if (!options.to.empty() && fs::exists(options.to, error)) problems.push_back("out: " + options.to + " already exists");
         if (options.validators > distributed::kPlannedValidatorsMax)
-            problems.push_back(
-                "validators: a plan holds at most " + most +
-                " new keys; for more, create several clusters, each with its own identities, ports and protectors");
+            problems.push_back("validators: a plan holds at most " + most +
+                               " new keys; add more with further plans and --old-lock");
         const ClusterTerms& terms = options.terms;
         if (options.old_lock.empty()) {
             if (options.validators == 0)

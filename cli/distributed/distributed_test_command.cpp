@@ -1,4 +1,5 @@
 // `holdfast distributed test`.
+#include <algorithm>
 #include <cmath>
 #include <cstdio>
 #include <utility>
@@ -21,6 +22,7 @@ using distributed::Finding;
 using distributed::NodesView;
 
 constexpr const char* kTestProgram = "holdfast distributed test";
+constexpr Duration kSettleTime = std::chrono::seconds{2};
 constexpr Duration kRelayTimeout = std::chrono::seconds{3};
 
 // The lock has been verified, so only its remarks and the problems of the other files are printed.
@@ -33,6 +35,20 @@ void test_files(const distributed::NodeFolder& folder, Checklist& list) {
     distributed::check_node_files(folder.lock, folder.node, folder.path, report);
     if (const auto newest = distributed::check_not_superseded(folder.path); !newest) list.add({"lock", newest.error().message});
     if (list.failed() == 0) list.add({"lock, addresses, key shares and deposit data in " + folder.path.string(), ""});
+}
+
+// What the nodes know of each other travels in heartbeats, so it is incomplete just after a node has started.
+NodeResponses request_settled_views(const distributed::TransportSettings& settings) {
+    NodeResponses all = request_views(settings);
+    const auto is_fine = [](const NodeResponse& response) {
+        return !response.view || distributed::node_problems(*response.view).empty();
+    };
+    if (std::ranges::all_of(all, is_fine)) return all;
+    EventLoop loop;
+    TaskGroup tasks{loop.executor()};
+    tasks.spawn("pause", sleep_for(loop.clock(), kSettleTime));
+    loop.finish(tasks);
+    return request_views(settings);
 }
 
 // The first problem that a responding node has with this one.
@@ -107,7 +123,7 @@ Result<void> test_cluster(const std::string& path, const std::vector<std::string
     HOLDFAST_TRY(const distributed::TransportSettings settings, distributed::read_transport_settings(folder));
     Checklist list;
     test_files(folder, list);
-    const NodeResponses all = request_views(settings);
+    const NodeResponses all = request_settled_views(settings);
     for (std::size_t node = 0; node < all.size(); ++node) test_node(all, node, list);
     test_relays(relays, list);
     if (const auto signatures = request_test_signatures(settings)) {

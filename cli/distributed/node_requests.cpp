@@ -42,7 +42,7 @@ Task<void> request_view(std::shared_ptr<net::HttpClient> http, Clock& clock, con
     request.url = url + distributed::kNodesPath;
     const Result<net::HttpResponse> response = co_await http->send(std::move(request), clock.steady() + kStatusTimeout);
     Result<NodesView> view = view_in(response, settings, node);
-    if (into.view) co_return;
+    if (into.view && (!view || view.value().signers() <= into.view->signers())) co_return;
     if (view) {
         into.view = std::move(view).value();
     } else {

@@ -10,7 +10,8 @@
 
 namespace holdfast::cli {
 
-// A node's view of the cluster, or the error. For a pair, the first response is used.
+// A node's view of the cluster, or the error. For a pair, that of the instance that counts more signers: one may have just
+// started.
 struct NodeResponse {
     std::optional<distributed::NodesView> view{};
     std::string error{};

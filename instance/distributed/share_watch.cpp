@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "shared/distributed/reshare/past_shares.hpp"
+#include "shared/protection/import_check.hpp"
 
 namespace holdfast::instance {
 
@@ -17,13 +18,16 @@ bool needs_signatures(const beacon::Validator& validator) {
     return validator.status.starts_with("active") && validator.status != "active_slashed";
 }
 
-}  // namespace
-
-bool blocks_epoch(const protection::ValidatorRecord& record, Epoch epoch) {
-    if (record.bound.is_set() && record.bound.target >= epoch) return true;
-    // A floor has no signing root.
-    return record.attestation && record.attestation->target >= epoch && record.attestation->signing_root.is_zero();
+// Whether a protector with this record refuses current duties that the share has not signed here. A floor has no signing root.
+bool is_blocked(const protection::ValidatorRecord& record, const protection::ChainTime& now) {
+    const auto& attestation = record.attestation;
+    const auto& block = record.block;
+    return (record.bound.is_set() && record.bound.target >= now.epoch) ||
+           (attestation && attestation->signing_root.is_zero() && attestation->target >= now.epoch) ||
+           (block && block->signing_root.is_zero() && block->slot >= now.slot);
 }
+
+}  // namespace
 
 Task<ShareWatch::State> ShareWatch::look() {
     using distributed::Obstacle;
@@ -54,10 +58,9 @@ Task<ShareWatch::State> ShareWatch::look() {
         state.obstacles.add(Obstacle::kStopped);
         co_return state;
     }
-    const ethereum::ChainSpec spec = deps_.nodes.spec();
-    const Epoch epoch = spec.epoch_of(ethereum::SlotClock{spec, deps_.nodes.genesis().time}.slot_at(deps_.clock.now()));
-    co_await check_records(std::move(active_shares), epoch);
-    co_await check_missing(std::move(missing), epoch);
+    const protection::ChainTime now = protection::chain_time_at(deps_.cluster.chain, deps_.clock.now());
+    co_await check_records(std::move(active_shares), now);
+    co_await check_missing(std::move(missing), now.epoch);
     if (some_halted) state.obstacles.add(Obstacle::kHalts);
     if (missing_are_active_) state.obstacles.add(Obstacle::kMissingShares);
     if (is_blocked_) state.obstacles.add(Obstacle::kRecords);
@@ -78,7 +81,7 @@ Task<void> ShareWatch::check_missing(std::vector<PublicKey> missing, Epoch epoch
     missing_are_active_ = std::ranges::any_of(found.value(), needs_signatures);
 }
 
-Task<void> ShareWatch::check_records(std::vector<PublicKey> shares, Epoch epoch) {
+Task<void> ShareWatch::check_records(std::vector<PublicKey> shares, protection::ChainTime now) {
     std::vector<PublicKey> sample;
     for (std::size_t i = 0; i < std::min(kRecordsPerSlot, shares.size()); ++i)
         sample.push_back(shares[(next_sample_ + i) % shares.size()]);
@@ -94,7 +97,7 @@ Task<void> ShareWatch::check_records(std::vector<PublicKey> shares, Epoch epoch)
     is_blocked_ = std::ranges::any_of(sample, [&](const PublicKey& share) {
         const auto would_approve = [&](const protection::Reply<protection::RecordList>& reply) {
             return reply.ok && std::ranges::none_of(reply.value, [&](const auto& entry) {
-                       return entry.key == share && blocks_epoch(entry.record, epoch);
+                       return entry.key == share && is_blocked(entry.record, now);
                    });
         };
         return static_cast<std::size_t>(std::ranges::count_if(replies, would_approve)) < deps_.cluster.quorum;

@@ -15,9 +15,6 @@
 
 namespace holdfast::instance {
 
-// Whether a protector with this record refuses the duties of `epoch` although the key has not signed them here.
-[[nodiscard]] bool blocks_epoch(const protection::ValidatorRecord& record, Epoch epoch);
-
 class ShareWatch {
 public:
     // All must outlive the object.
@@ -50,7 +47,7 @@ private:
     bool is_blocked_{false};
 
     Task<void> check_missing(std::vector<PublicKey> missing, Epoch epoch);
-    Task<void> check_records(std::vector<PublicKey> shares, Epoch epoch);
+    Task<void> check_records(std::vector<PublicKey> shares, protection::ChainTime now);
 };
 
 }  // namespace holdfast::instance
