@@ -55,6 +55,35 @@ class DistributedTest(unittest.TestCase):
         self.assertEqual(sorted(self.keys(split[0])), sorted(self.keys(nodes[0])))
         holdfast("distributed", "check", split[3])
 
+    def test_further_deposits_have_each_validators_address(self):
+        owners = ["0x" + "11" * 20, "0x" + "22" * 20]
+        terms = ["--dir", self.path("own"), "--chain", "hoodi", "--fee-recipient", FEE_RECIPIENT, "--withdrawal", ",".join(owners)]
+        self.assertIn("got 2 addresses", holdfast("distributed", "create", *terms, "--validators", 3, code=2))
+        holdfast("distributed", "create", *terms, "--validators", 2)
+        nodes = [self.path("own", f"node{i}") for i in range(3)]
+        self.assertIn(f"{owners[1]} (validator 1)", holdfast("distributed", "check", nodes[0]))
+
+        def sign(amount, *options):
+            files = [self.path(f"partial-{amount}-{i}.json") for i in range(3)]
+            for node, file in zip(nodes, files, strict=True):
+                holdfast("distributed", "deposit", "sign", node, "--all", "--amount", amount, *options, "--output", file, "--yes")
+            return files
+
+        self.assertIn("need --compounding", holdfast("distributed", "deposit", "sign", nodes[0], "--all", "--amount", 33, "--yes", code=1))
+        usual, large = sign(32), sign(100, "--compounding")
+        combine = ["distributed", "deposit", "combine", nodes[0], "--output", self.path("own", "node0", "deposit-data-later.json")]
+        self.assertIn("2 of 3 required", holdfast(*combine, *usual[:2], large[2], code=1))
+        self.assertIn("several deposits", holdfast(*combine, *usual, *large, code=1))
+        holdfast(*combine, *large)
+        holdfast("distributed", "check", nodes[0])
+        with open(combine[-1], encoding="utf-8") as file:
+            self.assertEqual([(one["amount"], one["withdrawal_credentials"]) for one in json.load(file)],
+                             [(100 * 10**9, "02" + "00" * 11 + owner[2:]) for owner in owners])
+        # BLS signatures are deterministic, so a repeated deposit equals the one that the whole key signed.
+        holdfast(*combine[:-1], self.path("again.json"), *usual)
+        with open(self.path("again.json"), encoding="utf-8") as again, open(os.path.join(nodes[0], "deposit-data.json"), encoding="utf-8") as first:
+            self.assertEqual(json.load(again), json.load(first))
+
     def test_check_reports_inconsistent_folders(self):
         nodes = self.create("cluster", "--validators", 1)
         lock = self.lock(nodes[2])

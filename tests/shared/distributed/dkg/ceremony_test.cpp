@@ -184,6 +184,7 @@ struct Resharing : testing::Test {
     std::deque<TestNode> nodes;
 
     Resharing() {
+        all.plan.cluster.addresses.clear();
         all.plan.old_lock = before.lock.lock_hash;
         for (const std::size_t stays : {0U, 1U, 2U}) all.set_enr_key(stays + 1, before.nodes[stays + 1].enr_key);
     }
@@ -239,6 +240,65 @@ TEST_F(Resharing, DealLargerThanAMessage_IsRejected) {
     ClusterLock many = before.lock;
     many.validators.resize(50'000, many.validators.front());
     EXPECT_THAT(find_dealers(all.plan, &many).error().message, HasSubstr("do not fit into a DKG message"));
+}
+
+struct Addition : testing::Test {
+    DealtCluster before = deal(4, 3, 2);
+    Participants all{4, 3, 2};
+
+    Addition() {
+        all.plan.old_lock = before.lock.lock_hash;
+        all.plan.cluster.fork_version = before.lock.definition.fork_version;
+        all.plan.cluster.addresses[1] = {Address{{7}}, Address{{8}}};
+        for (std::size_t i = 0; i < 4; ++i) all.set_enr_key(i, before.nodes[i].enr_key);
+    }
+    // Every node restarts in every round. Replaces `before` with the result.
+    void add() {
+        std::deque<TestNode> nodes;
+        for (std::size_t i = 0; i < 4; ++i) nodes.emplace_back(all, i, &before.lock, &before, i);
+        for (std::size_t round = 0; round < 6; ++round) {
+            for (TestNode& node : nodes) {
+                node.restart();
+                node.write();
+                for (TestNode& to : nodes) deliver_all(node, to);
+            }
+        }
+        for (TestNode& node : nodes) ASSERT_TRUE(node.ceremony().is_done());
+        expect_shares_fit(nodes);
+        for (std::size_t i = 0; i < 4; ++i) {
+            before.nodes[i].shares.clear();
+            for (const auto& share : nodes[i].ceremony().shares()) before.nodes[i].shares.push_back(copy_of_key(share));
+        }
+        before.lock = *nodes.front().ceremony().lock();
+    }
+};
+
+TEST_F(Addition, KeepsTheOldValidatorsAndTheClusterId) {
+    const ClusterLock first = before.lock;
+    EXPECT_EQ(std::get<CeremonyPlan>(parse_plan(render_plan(all.plan), "plan.toml")), all.plan);
+    add();
+    all.plan.old_lock = before.lock.lock_hash;
+    add();
+    const ClusterLock& after = before.lock;
+    ASSERT_EQ(after.validators.size(), 6U);
+    EXPECT_EQ(std::vector(after.validators.begin(), after.validators.begin() + 2), first.validators);
+    EXPECT_EQ(after.definition.validators[5], all.plan.cluster.addresses[1]);
+    EXPECT_EQ(after.validators[5].deposits.front().message.withdrawal_credentials, withdrawal_credentials(Address{{8}}, false));
+    EXPECT_EQ(cluster_id(after), first.lock_hash);
+}
+
+TEST_F(Addition, OtherNodesOrTerms_AreRefused) {
+    all.plan.cluster.threshold = 4;
+    EXPECT_THAT(find_dealers(all.plan, &before.lock).error().message, HasSubstr("the old lock's threshold"));
+    all.plan.cluster.threshold = 3;
+    std::swap(all.plan.nodes[0], all.plan.nodes[1]);
+    EXPECT_THAT(find_dealers(all.plan, &before.lock).error().message, HasSubstr("exactly the 4 nodes of the old lock"));
+}
+
+// The new shares would exchange messages with the old ones.
+TEST_F(Addition, AnotherPlanCannotClaimTheClusterId) {
+    all.plan.uuid = to_hex(before.lock.lock_hash).substr(2);
+    EXPECT_THAT(check_plan(all.plan), testing::ElementsAre(HasSubstr("not the id of a cluster")));
 }
 
 }  // namespace

@@ -78,6 +78,7 @@ TEST_F(ReleasedFormats, PlanTextAndHash) {
     EXPECT_EQ(to_hex(plan_hash(all.plan)), "0x742e250040cd2f7d29efd5c4689ee46863fe538b64a5e34cfda825af1904820b");
     CeremonyPlan reshare = all.plan;
     reshare.old_lock = cluster;
+    reshare.cluster.addresses.clear();
     EXPECT_EQ(to_hex(plan_hash(reshare)), "0x957b0de09eefd3b230e4ce42d35d1a24c30d32f132aa9a4004ef263cb2c2b9d9");
 }
 
