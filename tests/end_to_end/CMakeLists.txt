@@ -1,7 +1,7 @@
 # The programs on the simulated chain, mostly in virtual time. Each file is one test; none depends on another.
 foreach(name
-        adoption all_duties bad_input client_mix clients cluster_nodes containers disabled_keys dispute distributed distributed_manual
-        distributed_operations distributed_pair duties exits failover faulty_duties faulty_signer followed_settings forgotten_history
+        adoption all_duties bad_input client_mix clients cluster_nodes containers disabled_keys dispute distributed distributed_life distributed_manual
+        distributed_operations distributed_pair distributed_readiness duties exits failover faulty_duties faulty_signer followed_settings forgotten_history
         forks gloas_parents halts harness incidents keymanager kills nodes notifications orphaned_block outcome page quorum read_only_data_dir
         real_processes recovery remote_signer replacing safety secondary shared_mode signer signer_isolation signer_rivals stakewise
         stakewise_byzantine stakewise_infrastructure stakewise_keys stakewise_node tls validators)

@@ -163,7 +163,11 @@ PROOFS = [
                                   "attestations were checked."), "--kills 60"),
     Proof("fuzz", fuzz, "--minutes 0.5"),
     Proof("upgrade", sentence("{handovers} handovers; {included} of {due} attestations were included."), older_release=True),
-    Proof("distributed-upgrade", sentence("{missed} duties were missed in {slots} slots with {attestations[0]} attestations."), older_release=True),
+    Proof("distributed-life", sentence("{slots} slots had {done[attestation]} attestations and {done[proposal]} blocks. The handover took "
+                                       "{handover_slots} slots and cost {lost_in_handover} duties of all kinds."), namespaces=True, older_release=True),
+    Proof("charon", sentence("Behind Charon: {behind_charon[attestations][0]} attestations in {behind_charon[slots]} slots. After the move: "
+                             "{moved[attestations][0]} in {moved[slots]}. The move took {move_slots} slots."),
+          namespaces=True, third_party="Charon (--charon COMMAND)"),
     Proof("package", steps, namespaces=True),
     Proof("witness", steps, "--archives", namespaces=True),
     Proof("units", sentence("{missed} of {due} attestations were missed."), namespaces=True),
