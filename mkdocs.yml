@@ -43,6 +43,7 @@ nav:
       - integrate/dkg.md
       - integrate/distributed-network.md
       - integrate/distributed-operations.md
+      - integrate/charon.md
   - Concepts:
       - concepts/slashing-protection.md
       - concepts/failover.md

@@ -17,7 +17,7 @@ FOREIGN = {
     "tls-keystore-password-file", "tls-known-clients-file", "validator-keys", "validators-external-signer-keystore",
     "validators-external-signer-public-keys", "validators-external-signer-truststore", "validators-external-signer-url",
     "wallet-dir", "web3-signer-url", "accept-terms-of-use", "data-validator-path", "enable-minimal-slashing-protection",
-    "slashing-protection-db-password", "slashing-protection-db-username", "validators-dir",
+    "slashing-protection-db-password", "slashing-protection-db-username", "validators-dir", "overrides-file", "builder-api",
 }
 
 
