@@ -114,8 +114,10 @@ duties::ProposalOptions EngineDuties::proposal_options(duties::ProposalOptions o
     return options;
 }
 
-duties::DutyOutlookOptions EngineDuties::outlook_options(const duties::DutyParts& parts, const EngineDutiesOptions& options) {
+duties::DutyOutlookOptions EngineDuties::outlook_options(const duties::DutyParts& parts, const EngineDutiesOptions& options,
+                                                         const duties::ProposerSettings& settings) {
     auto result = duty_options<duties::DutyOutlookOptions>(parts, options);
+    result.only_ours = settings.behind_middleware;
     result.on_change = [this] { proposal_.wake(); };
     return result;
 }
@@ -127,7 +129,7 @@ EngineDuties::EngineDuties(const duties::DutyParts& parts, const ValidatorSet& v
       parts_{with_cluster(parts, cluster_.get())},
       validators_{validators},
       attester_duties_{parts_, active(validators), duty_options<duties::AttesterDutiesOptions>(parts, options)},
-      outlook_{parts_, active(validators), outlook_options(parts, options)},
+      outlook_{parts_, active(validators), outlook_options(parts, options, settings)},
       cross_check_{parts_, attester_duties_, outlook_, active(validators), options.call_timeout},
       builders_{parts_, settings},
       proposal_{parts_,

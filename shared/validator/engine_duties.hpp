@@ -133,8 +133,8 @@ private:
                                                                               const EngineDutiesOptions& options);
     [[nodiscard]] duties::SyncOptions sync_options();
     [[nodiscard]] duties::AttestationOptions attestation_options(duties::AttestationOptions options);
-    [[nodiscard]] duties::DutyOutlookOptions outlook_options(const duties::DutyParts& parts,
-                                                             const EngineDutiesOptions& options);
+    [[nodiscard]] duties::DutyOutlookOptions outlook_options(const duties::DutyParts& parts, const EngineDutiesOptions& options,
+                                                             const duties::ProposerSettings& settings);
     void post_subscriptions();
     static Task<Result<void>> subscribe(beacon::BeaconNode& node, std::vector<beacon::CommitteeSubscription> committees,
                                         std::vector<beacon::SyncSubscription> sync, SteadyTime deadline);

@@ -14,6 +14,7 @@ class Distributed(AllDutiesTest):
     quorum = 1
     mode = "shared"
     makes = ()
+    proposals_of_ours = 2
 
     def start_instances(self):
         folder = self.run_.path("shares")
@@ -35,3 +36,4 @@ class Distributed(AllDutiesTest):
         # Selection proofs need partial signatures from three nodes, which start at different times.
         first = self.next_slot() + 2
         self.assert_all_done(range(first, first + self.chain.time.slots_per_epoch))
+        self.assertEqual([], [check for check in self.primary.health()["checks"] if not check["ok"]])

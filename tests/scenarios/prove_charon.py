@@ -22,7 +22,7 @@ from harness.slot_book import SlotBook
 from harness.slot_range import describe, judge
 
 NODES = 4
-OURS, VALIDATORS = 32, 512
+OURS, VALIDATORS = 8, 512  # with more, four Charon nodes overload two cores
 BLOCK_EVERY = 4
 CHANGED_FEE = "0x" + "77" * 20
 KINDS = ("proposal", "aggregation", "sync_message", "sync_contribution")
@@ -91,6 +91,9 @@ class Move:
             holdfast("distributed", "identity", folder, *(os.path.join(other, "identity.toml") for other in folders if other != folder))
         # Charon tells its beacon nodes the fee recipients at the start of an epoch.
         before = self._judge_epoch("behind Charon", time.slots_per_epoch)
+
+        self._problems += [f"{client.name}: {check['detail']}" for client in clients for check in client.health()["checks"]
+                           if check["name"] == "all_duties" and not check["ok"]]
 
         began = time.slot()
         for process in (*(client.process for client in clients), *self._charon.nodes):

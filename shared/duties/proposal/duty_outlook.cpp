@@ -160,7 +160,7 @@ Task<bool> DutyOutlook::ask_all() {
 // How many slots of `epoch` have no proposer, if it is known. Nobody makes the block of slot 0, so it needs none.
 std::size_t DutyOutlook::left_out(Epoch epoch) const {
     const auto known = known_.find(epoch);
-    if (known == known_.end()) return 0;
+    if (known == known_.end() || options_.only_ours) return 0;
     const std::size_t slots = parts_.nodes.spec().slots_per_epoch() - (epoch == Epoch{0} ? 1 : 0);
     return slots - std::min(slots, known->second.duties.duties.size());
 }

@@ -23,6 +23,7 @@ struct DutyOutlookOptions {
     Duration call_timeout{std::chrono::seconds{10}};
     Duration refetch_min{};             // between two fetches because of head events; the engine gives a quarter of a slot
     std::function<void()> on_change{};  // proposers of an epoch are known, or others than before
+    bool only_ours{false};              // Charon omits the proposers outside its cluster
 };
 
 class DutyOutlook {

@@ -115,7 +115,20 @@ Task<HttpResponse> Middleware::forward(HttpRequest request) {
 Task<HttpResponse> Middleware::proxy(std::size_t node, HttpRequest request) {
     request.url = rename_keys(std::move(request.url), validator_keys_);
     request.body = rename_keys(std::move(request.body), validator_keys_);
+    const bool proposers = request.url.find("/duties/proposer/") != std::string::npos;
+    const bool block = request.url.find("/beacon/blocks/") != std::string::npos;
     HttpResponse response = co_await forward(std::move(request));
+    // As Charon 1.11 responded: its proxy hides the status of errors, and its duties cache holds only the cluster's proposers.
+    if (block && !response.ok()) co_return net::make_error(500, "Internal server error");
+    if (proposers && response.ok()) {
+        Json::Value body = parse(response.body);
+        Json::Value ours{Json::arrayValue};
+        for (const Json::Value& duty : body["data"]) {
+            if (shares_of_[node].contains(duty["pubkey"].asString())) ours.append(duty);
+        }
+        body["data"] = ours;
+        response.body = write(body);
+    }
     response.body = rename_keys(std::move(response.body), shares_of_[node]);
     co_return response;
 }
