@@ -12,4 +12,4 @@ holdfast_module(instance
             service_manager.cpp config/settings.cpp config/settings_proposals.cpp distributed/share_history.cpp distributed/share_watch.cpp distributed/signature_tester.cpp signing/signer_client.cpp distributed/vault_signing.cpp
             monitoring/client_diversity.cpp failover/machine_identity.cpp failover/peer_exclusions.cpp failover/registry_comparison.cpp config/settings_follower.cpp signing/signer_stack.cpp monitoring/stake_sources.cpp
             signing/history_check.cpp signing/history_rules.cpp config/options_times.cpp
-    LINKS validator_pages earnings keymanager notify status_page validator_api healthcheck validator duties distributed_operations distributed_reshare distributed_p2p distributed stakewise protection signing_remote signing beacon ethereum net base PkgConfig::JSONCPP)
+    LINKS validator_pages earnings keymanager notify status_page validator_api healthcheck validator duties distributed_operations distributed_dkg distributed_reshare distributed_p2p distributed stakewise protection signing_remote signing beacon ethereum net base PkgConfig::JSONCPP)

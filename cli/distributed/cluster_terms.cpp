@@ -8,6 +8,7 @@
 #include "shared/distributed/lock/deposit_file.hpp"
 #include "shared/distributed/lock/lock_check.hpp"
 #include "shared/distributed/lock/networks.hpp"
+#include "shared/distributed/operations/registration_store.hpp"
 #include "shared/ethereum/address.hpp"
 
 namespace holdfast::cli {
@@ -53,21 +54,20 @@ void declare_threshold(OptionSet& set, ClusterTerms& terms) {
                terms.threshold, {0, distributed::kOperatorsMax});
 }
 
-void declare_terms(OptionSet& set, ClusterTerms& terms, bool required) {
+void declare_terms(OptionSet& set, ClusterTerms& terms) {
     set.text({.name = "name", .help = "name of the DV cluster", .standard = kDefaultClusterName}, terms.name);
     set.text({.name = "chain", .value = "NAME", .help = chain_names() + ", or the URL of a beacon node on the chain"},
              terms.chain);
     set.text({.name = "fork-version", .value = "0x..", .help = "genesis fork version, instead of --chain"}, terms.fork_version);
     set.list({.name = "fee-recipient",
               .value = "0x..",
-              .help = "address that receives the block fees, or one for each validator, separated by commas",
-              .required = required},
+              .help = "address that receives the block fees, or one for each validator, separated by commas"},
              terms.fee_recipient);
-    set.list({.name = "withdrawal",
-              .value = "0x..",
-              .help = "withdrawal address, or one for each validator, separated by commas; cannot be changed after the deposit",
-              .required = required},
-             terms.withdrawal);
+    set.list(
+        {.name = "withdrawal",
+         .value = "0x..",
+         .help = "withdrawal address, or one for each validator, separated by commas; cannot be changed after the deposit"},
+        terms.withdrawal);
     set.number({.name = "gas-limit",
                 .help = "gas limit in the builder registrations",
                 .standard = std::to_string(distributed::ClusterPlan{}.gas_limit)},
@@ -208,7 +208,19 @@ std::string describe_deposits(const distributed::DistributedValidator& validator
     return text.empty() ? "none" : text;
 }
 
-void print_cluster_summary(const distributed::ClusterLock& lock) {
+Result<std::vector<distributed::ValidatorAddresses>> read_addresses(const distributed::ClusterLock& lock,
+                                                                    const std::filesystem::path& folder) {
+    HOLDFAST_TRY(const auto store, distributed::RegistrationStore::open(lock, folder));
+    std::vector<distributed::ValidatorAddresses> addresses = lock.definition.validators;
+    for (std::size_t i = 0; i < addresses.size(); ++i) {
+        const PublicKey& key = lock.validators[i].key;
+        if (store.registrations().is_overridden(key))
+            addresses[i].fee_recipient = store.registrations().find(key)->message.fee_recipient;
+    }
+    return addresses;
+}
+
+void print_cluster_summary(const distributed::ClusterLock& lock, const std::filesystem::path& folder) {
     const auto& definition = lock.definition;
     const std::uint64_t nodes = definition.operators.size();
     Screen screen;
@@ -216,7 +228,9 @@ void print_cluster_summary(const distributed::ClusterLock& lock) {
     screen.line(definition.name + ": " + count_text(lock.validators.size(), "validator") + ", any " +
                 std::to_string(definition.threshold) + " of " + std::to_string(nodes) + " nodes sign");
     screen.line("  network             " + describe_network(definition.fork_version));
-    show_addresses(definition.validators, 0, definition.compounding, screen);
+    const auto addresses = read_addresses(lock, folder);
+    show_addresses(addresses ? addresses.value() : definition.validators, 0, definition.compounding, screen);
+    if (!addresses) screen.line("  Cannot read the changed fee recipients: " + addresses.error().message);
     screen.line("  signed deposits     " + describe_deposits(lock.validators.back()));
     std::fputs((screen.text(false) + threshold_warning(definition.threshold, nodes)).c_str(), stdout);
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <filesystem>
 #include <span>
 #include <string>
 #include <vector>
@@ -26,8 +27,8 @@ struct ClusterTerms {
 };
 
 void declare_threshold(OptionSet& set, ClusterTerms& terms);
-// Declares all options except --threshold. `required`: whether the addresses are mandatory.
-void declare_terms(OptionSet& set, ClusterTerms& terms, bool required);
+// Declares all options except --threshold.
+void declare_terms(OptionSet& set, ClusterTerms& terms);
 
 // Returns the given threshold, or the default for this number of nodes.
 [[nodiscard]] std::uint64_t resolve_threshold(const ClusterTerms& terms, std::uint64_t nodes, bool crashes_only,
@@ -53,6 +54,9 @@ void show_addresses(std::span<const distributed::ValidatorAddresses> validators,
 // "1 ETH (deposit-data-1eth.json), 32 ETH (deposit-data.json)"
 [[nodiscard]] std::string describe_deposits(const distributed::DistributedValidator& validator);
 // Prints the values that must be confirmed before a deposit.
-void print_cluster_summary(const distributed::ClusterLock& lock);
+void print_cluster_summary(const distributed::ClusterLock& lock, const std::filesystem::path& folder);
+// The lock's addresses, with the fee recipients that the overrides in `folder` set.
+[[nodiscard]] Result<std::vector<distributed::ValidatorAddresses>> read_addresses(const distributed::ClusterLock& lock,
+                                                                                  const std::filesystem::path& folder);
 
 }  // namespace holdfast::cli

@@ -8,6 +8,8 @@
 #include "cli/distributed/cluster_terms.hpp"
 #include "cli/distributed/distributed_commands.hpp"
 #include "shared/base/program.hpp"
+#include "shared/distributed/dkg/added_validators.hpp"
+#include "shared/distributed/dkg/node_files.hpp"
 #include "shared/distributed/lock/node_folder.hpp"
 #include "shared/distributed/p2p/http_transport.hpp"
 
@@ -42,7 +44,10 @@ void check_folder(const fs::path& folder, const ClusterLock& lock, bool shares_e
     const std::string of = node ? " belongs to node " + std::to_string(node.value()) : "";
     list.add({(folder / distributed::kEnrKeyFile).string() + of, node ? "" : node.error().message});
     if (!node) return;
+    if (const auto newest = distributed::check_not_superseded(folder); !newest) list.add({file, newest.error().message});
     std::error_code error;
+    if (fs::exists(folder / distributed::kCeremonyKeyFile, error))
+        list.add({folder.string(), "`generate` has not finished, so other nodes may lack their shares: run it again"});
     if (const fs::path shares = folder / distributed::kKeystoreFolder; !shares_elsewhere && !fs::exists(shares, error)) {
         list.add({shares.string(), "the key shares are missing; if a remote signer holds them, give --shares-elsewhere"});
     }
@@ -67,7 +72,7 @@ int check_all(const std::string& given, bool shares_elsewhere) {
     if (list.failed() > 0)
         return fail(kProgram, std::to_string(list.failed()) + " of " + std::to_string(list.total()) +
                                   " checks failed: do not deposit or use this cluster");
-    print_cluster_summary(lock.value());
+    print_cluster_summary(lock.value(), is_file ? fs::path{given}.parent_path() : folders.front());
     list.print_unverified();
     if (lock.value().definition.version < distributed::kVersionWithRegistrations)
         std::puts(

@@ -8,6 +8,7 @@
 #include "cli/distributed/distributed_commands.hpp"
 #include "cli/keys/key_choice.hpp"
 #include "shared/base/program.hpp"
+#include "shared/distributed/dkg/added_validators.hpp"
 #include "shared/distributed/lock/node_folder.hpp"
 #include "shared/ethereum/bls.hpp"
 
@@ -57,6 +58,7 @@ Result<ClusterLock> common_lock(const Words& folders) {
     for (const std::string& folder : folders) {
         const std::string file = (fs::path{folder} / distributed::kLockFile).string();
         HOLDFAST_TRY(ClusterLock lock, distributed::read_lock(file));
+        HOLDFAST_TRY(distributed::check_not_superseded(folder));
         if (!locks.empty() && lock != locks.front())
             return failure(ErrorCode::kInvalidArgument, file + " belongs to a different cluster than " + folders.front());
         locks.push_back(std::move(lock));

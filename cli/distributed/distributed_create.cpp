@@ -7,11 +7,14 @@
 #include "cli/distributed/cluster_terms.hpp"
 #include "cli/distributed/distributed_commands.hpp"
 #include "cli/distributed/node_link.hpp"
+#include "cli/distributed/partial_signing.hpp"
 #include "cli/keys/key_choice.hpp"
 #include "cli/shell_word.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/program.hpp"
+#include "shared/distributed/dkg/added_validators.hpp"
 #include "shared/distributed/lock/node_folder.hpp"
+#include "shared/distributed/partial_signatures/share_keys.hpp"
 #include "shared/distributed/reshare/past_shares.hpp"
 
 namespace holdfast::cli {
@@ -58,7 +61,7 @@ void declare(OptionSet& set, CreateOptions& options) {
               .help = "with --split: file with one password for all keystores",
               .standard = "prompt"},
              options.split.password_file);
-    declare_terms(set, options.terms, true);
+    declare_terms(set, options.terms);
     set.list({.name = "urls",
               .value = "URL,URL",
               .help = "peer URL of each node: https://10.0.0.1:3610,https://10.0.0.2:3610,..",
@@ -69,7 +72,9 @@ void declare(OptionSet& set, CreateOptions& options) {
               .help = "assume that nodes can fail but are never malicious; a majority is then enough",
               .standard = "fewer than a third may be malicious"},
              options.fault_model);
-    set.text({.name = "old-lock", .value = "FILE", .help = "with --split: lock of the DV cluster that the new one replaces"},
+    set.text({.name = "old-lock",
+              .value = "FILE",
+              .help = "with --split: lock of the DV cluster that the new one replaces, whose addresses are the default"},
              options.old_lock);
 }
 
@@ -83,6 +88,8 @@ void validate_create_options(CreateOptions& options, Problems& problems) {
     if ((options.validators == 0) != options.splits())
         problems.emplace_back("validators: give either --validators for new keys or --split for existing ones");
     options.split.check(problems);
+    if (options.old_lock.empty() && options.terms.fee_recipient.empty()) problems.emplace_back("fee-recipient: is required");
+    if (options.old_lock.empty() && options.terms.withdrawal.empty()) problems.emplace_back("withdrawal: is required");
     if (!options.old_lock.empty() && !options.splits())
         problems.emplace_back("old-lock: requires --split, because new keys have no old shares");
     if (!options.terms.deposit_amounts.empty() && options.splits())
@@ -114,11 +121,34 @@ Result<std::vector<SecretKey>> find_keys(const CreateOptions& options, Random& r
     return keys;
 }
 
+// Gives each split key the addresses that it has in the old lock, unless an option names one.
+Result<void> keep_old_addresses(CreateOptions& options, const std::vector<SecretKey>& keys) {
+    HOLDFAST_TRY(const distributed::ClusterLock old, read_verified_lock(options.old_lock));
+    const fs::path folder = folder_of_lock(options.old_lock);
+    HOLDFAST_TRY(distributed::check_not_superseded(folder));
+    HOLDFAST_TRY(const auto addresses, read_addresses(old, folder));
+    const ClusterTerms& terms = options.terms;
+    const auto differs = [&addresses](const auto& one) { return one.withdrawal != addresses.front().withdrawal; };
+    if (!terms.withdrawal.empty() && std::ranges::any_of(addresses, differs))
+        return failure(ErrorCode::kRefused, "withdrawal: the old lock has several addresses; omit this option to keep them");
+    options.plan.compounding = options.plan.compounding || old.definition.compounding;
+    const distributed::ShareKeys old_keys{old, 0};
+    for (std::size_t i = 0; i < keys.size() && (terms.withdrawal.empty() || terms.fee_recipient.empty()); ++i) {
+        const PublicKey key = ethereum::derive_public_key(keys[i].view());
+        const std::optional<std::size_t> position = old_keys.index_of(key);
+        if (!position)
+            return failure(ErrorCode::kNotFound,
+                           to_hex(key) + " is not in the old lock: give --fee-recipient and --withdrawal");
+        if (terms.withdrawal.empty()) options.plan.addresses[i].withdrawal = addresses[*position].withdrawal;
+        if (terms.fee_recipient.empty()) options.plan.addresses[i].fee_recipient = addresses[*position].fee_recipient;
+    }
+    return success();
+}
+
 // The old lock keeps each node from starting until it has imported the old shares' slashing-protection data.
 Result<void> store_old_locks(const distributed::DealtCluster& cluster, const CreateOptions& options) {
     if (options.old_lock.empty()) return success();
-    HOLDFAST_TRY(const distributed::ClusterLock old, distributed::read_lock(options.old_lock));
-    if (const auto verified = distributed::verify_lock(old); !verified) return with_context(options.old_lock, verified.error());
+    HOLDFAST_TRY(const distributed::ClusterLock old, read_verified_lock(options.old_lock));
     for (std::size_t i = 0; i < cluster.nodes.size(); ++i) {
         const distributed::NodeFolder folder{fs::path{options.folder} / ("node" + std::to_string(i)), cluster.lock, i};
         HOLDFAST_TRY(distributed::keep_old_lock(folder, old));
@@ -194,6 +224,8 @@ int run_distributed_create(const Words& words) {
     if (!keys) return fail(kCreateProgram, keys.error().message);
     distributed::ClusterPlan& plan = options.plan;
     if (options.splits()) plan.addresses = std::vector(keys.value().size(), plan.addresses.front());
+    if (const auto kept = options.old_lock.empty() ? success() : keep_old_addresses(options, keys.value()); !kept)
+        return fail(kCreateProgram, kept.error().message);
     const distributed::DealtCluster cluster =
         distributed::deal_cluster(plan, keys.value(), random, make_progress_bar("splitting the keys"));
     const auto written =

@@ -53,7 +53,8 @@ Result<std::vector<DepositMessage>> new_deposits(const DepositSignOptions& optio
                                                  const std::vector<PublicKey>& validators) {
     const bool compounding = options.compounding || folder.lock.definition.compounding;
     if (options.ether > distributed::kActivationEther && !compounding)
-        return failure(ErrorCode::kInvalidArgument, "amount: more than 32 ETH need --compounding");
+        return failure(ErrorCode::kInvalidArgument,
+                       "amount: more than 32 ETH need --compounding, which only a first deposit can set");
     const distributed::ShareKeys keys{folder.lock, folder.node};
     std::vector<DepositMessage> messages;
     for (const PublicKey& key : validators) {
@@ -71,6 +72,10 @@ Result<void> sign_deposit_file(const DepositSignOptions& options, const std::str
     HOLDFAST_TRY(const std::vector<PublicKey> validators, select_validators(folder, named));
     HOLDFAST_TRY(const std::vector<DepositMessage> messages, new_deposits(options, folder, validators));
     print_deposits(messages);
+    if (options.compounding && !folder.lock.definition.compounding) {
+        report_lines("warning", {"a validator that was deposited with 0x01 credentials keeps them. Its balance above 32 ETH "
+                                 "then earns nothing, and is paid out to the withdrawal address"});
+    }
     HOLDFAST_TRY(confirm_by_typing("sign", options.yes, "sign a deposit for " + validator_count(validators.size())));
 
     const distributed::ShareKeys keys{folder.lock, folder.node};

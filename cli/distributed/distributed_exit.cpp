@@ -11,6 +11,7 @@
 #include "cli/exits/exit_signing.hpp"
 #include "cli/text_table.hpp"
 #include "shared/base/program.hpp"
+#include "shared/distributed/dkg/added_validators.hpp"
 #include "shared/distributed/partial_signatures/share_keys.hpp"
 #include "shared/ethereum/voluntary_exit.hpp"
 
@@ -108,6 +109,9 @@ Result<distributed::PartialExits> sign_partial_exits(const ExitSignOptions& opti
 Result<int> sign_exit_file(const ExitSignOptions& options, const std::string& path, const NamedValidators& named) {
     const ExitOutput& output = options.output;
     HOLDFAST_TRY(const distributed::NodeFolder folder, distributed::open_node_folder(path));
+    if (named.empty()) {
+        HOLDFAST_TRY(distributed::check_not_superseded(path));
+    }
     HOLDFAST_TRY(const ExitChain chain, read_cluster_chain(folder.lock, output));
     OmittedKeys omitted;
     if (named.empty()) omitted = find_omitted_keys(output.beacon_nodes, validator_keys_in(folder.lock), chain, output.timeout);

@@ -13,6 +13,7 @@
 #include "cli/exits/exit_signing.hpp"
 #include "cli/text_table.hpp"
 #include "shared/base/program.hpp"
+#include "shared/distributed/dkg/added_validators.hpp"
 #include "shared/distributed/operations/registration_store.hpp"
 #include "shared/distributed/partial_signatures/share_keys.hpp"
 #include "shared/duties/proposal/signed_ahead.hpp"
@@ -203,6 +204,7 @@ Result<void> install_registrations(const distributed::ClusterLock& lock, const s
 Result<int> combine_registration_files(const Words& operands, const std::string& output) {
     HOLDFAST_TRY(const distributed::ClusterLock lock, read_verified_lock(operands.front()));
     const std::filesystem::path folder = folder_of_lock(operands.front());
+    HOLDFAST_TRY(distributed::check_not_superseded(folder));
     std::vector<std::string> unreadable;
     const auto files =
         read_partial_files({operands.begin() + 1, operands.end()}, distributed::parse_partial_registrations, unreadable);

@@ -152,6 +152,7 @@ Result<OldCluster> read_old_cluster(const CeremonyPlan& plan, std::size_t me, co
     if (plan.adds_validators()) {
         HOLDFAST_TRY(const bool stopped, distributed::has_stopped(folder));
         if (stopped) return failure(ErrorCode::kRefused, "old: the shares in " + path + " have stopped permanently");
+        HOLDFAST_TRY(distributed::check_not_reshared(path));
         HOLDFAST_TRY(distributed::check_links_unchanged(plan, path));
     }
     HOLDFAST_TRY(old.shares, read_old_shares(folder, options.keys));

@@ -132,7 +132,7 @@ int run_distributed_plan(const Words& words) {
         {.name = "validators", .value = "V", .help = "number of new validator keys, at most " + most, .standard = "none"},
         options.validators, {0, distributed::kValidatorsMax});
     declare_threshold(set, options.terms);
-    declare_terms(set, options.terms, false);
+    declare_terms(set, options.terms);
     set.text(
         {.name = "old-lock",
          .value = "FILE",

@@ -8,6 +8,7 @@
 #include "cli/distributed/node_requests.hpp"
 #include "cli/screen.hpp"
 #include "shared/base/program.hpp"
+#include "shared/distributed/dkg/added_validators.hpp"
 #include "shared/distributed/p2p/http_transport.hpp"
 
 namespace holdfast::cli {
@@ -184,6 +185,8 @@ int run_distributed_status(const Words& words) {
     if (!folder) return fail(kStatusProgram, folder.error().message);
     const auto settings = distributed::read_transport_settings(folder.value());
     if (!settings) return fail(kStatusProgram, settings.error().message);
+    if (const auto newest = distributed::check_not_superseded(operands.front()); !newest)
+        std::fprintf(stderr, "warning: %s\n", newest.error().message.c_str());
     return show_status(settings.value(), request_views(settings.value()), json);
 }
 

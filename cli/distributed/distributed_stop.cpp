@@ -7,6 +7,7 @@
 #include "cli/shell_word.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/program.hpp"
+#include "shared/distributed/dkg/added_validators.hpp"
 
 namespace holdfast::cli {
 
@@ -61,6 +62,8 @@ int run_distributed_stop(const Words& words) {
     if (const auto code = read_words(set, form, words, operands)) return *code;
     const auto folder = distributed::open_node_folder(operands.front());
     if (!folder) return fail(kStopProgram, folder.error().message);
+    if (const auto newest = distributed::check_not_superseded(operands.front()); !newest)
+        return fail(kStopProgram, newest.error().message);
     if (const auto agreed = agree_to_stop(operands.front(), yes); !agreed) return fail(kStopProgram, agreed.error().message);
     const auto stop = stop_node(connection, folder.value(), options);
     if (!stop) return fail(kStopProgram, stop.error().message);

@@ -88,6 +88,9 @@ void test_node(const NodeResponses& all, std::size_t node, Checklist& list) {
                   if (std::string mismatch = distributed::mismatch_of(view, node); !mismatch.empty()) return mismatch;
                   return seen.doubled || !seen.heard || !view.receives(node) ? view.obstacle(node) : "";
               })});
+    const std::string difference = first_problem(all, [node](const NodesView& view) { return view.difference(node); });
+    list.add({name + ": lock and fee recipients",
+              all[node].locks_differ ? "the two machines of its pair have different locks" : difference});
     list.add({name + ": clock", clock_problem(all, node)});
 }
 
@@ -137,7 +140,7 @@ Result<void> test_cluster(const std::string& path, const std::vector<std::string
         return failure(ErrorCode::kRefused, std::to_string(list.failed()) + " of " + std::to_string(list.total()) +
                                                 " tests failed: do not deposit yet");
     }
-    print_cluster_summary(folder.lock);
+    print_cluster_summary(folder.lock, folder.path);
     list.print_unverified();
     if (relays.empty()) std::puts("No relays were tested. If the nodes use MEV-Boost, give --relays.");
     return success();

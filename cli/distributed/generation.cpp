@@ -216,8 +216,10 @@ private:
             HOLDFAST_TRY(distributed::store_deposits(lock, settings_.folder, first));
         }
         HOLDFAST_TRY(distributed::delete_ceremony_key(settings_.folder));
-        if (adds && !settings_.old_folder.empty()) {
-            const Result<void> marked = distributed::mark_superseded(settings_.old_folder, lock);
+        // A new operator has only the old lock file.
+        if (std::error_code error; std::filesystem::is_directory(settings_.old_folder, error)) {
+            const Result<void> marked = adds ? distributed::mark_superseded(settings_.old_folder, lock, first)
+                                             : distributed::mark_reshared(settings_.old_folder);
             if (!marked) print_status_line("Warning: cannot mark the old folder as outdated: " + marked.error().message);
         }
         finished_ = clock_.steady();

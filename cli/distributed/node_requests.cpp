@@ -42,6 +42,7 @@ Task<void> request_view(std::shared_ptr<net::HttpClient> http, Clock& clock, con
     request.url = url + distributed::kNodesPath;
     const Result<net::HttpResponse> response = co_await http->send(std::move(request), clock.steady() + kStatusTimeout);
     Result<NodesView> view = view_in(response, settings, node);
+    if (into.view && view && view.value().nodes[node].validators != into.view->nodes[node].validators) into.locks_differ = true;
     if (into.view && (!view || view.value().signers() <= into.view->signers())) co_return;
     if (view) {
         into.view = std::move(view).value();
@@ -66,7 +67,8 @@ Task<void> request_test(net::HttpClient& http, Clock& clock, const TransportSett
         net::HttpRequest request;
         request.method = "POST";
         request.url = url + distributed::kTestPath;
-        const SteadyTime deadline = clock.steady() + kStatusTimeout + distributed::test_timeout(settings.validators);
+        const SteadyTime deadline =
+            clock.steady() + kStatusTimeout + distributed::test_timeout(settings.configuration.validators);
         const Result<net::HttpResponse> response = co_await http.send(std::move(request), deadline);
         if (response && response.value().ok()) {
             result = distributed::parse_test_signatures(response.value().body);

@@ -15,6 +15,7 @@ namespace holdfast::cli {
 struct NodeResponse {
     std::optional<distributed::NodesView> view{};
     std::string error{};
+    bool locks_differ{false};  // between the instances of a pair
 };
 using NodeResponses = std::vector<NodeResponse>;
 

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "cli/exits/exit_output.hpp"
+#include "shared/distributed/dkg/added_validators.hpp"
 #include "shared/distributed/lock/lock_check.hpp"
 #include "shared/distributed/partial_signatures/share_keys.hpp"
 
@@ -38,6 +39,7 @@ std::set<PublicKey> read_named_keys(const Words& names, bool all, Problems& prob
 }
 
 Result<std::vector<PublicKey>> select_validators(const distributed::NodeFolder& folder, const std::set<PublicKey>& named) {
+    HOLDFAST_TRY(distributed::check_not_superseded(folder.path));
     const distributed::ShareKeys keys{folder.lock, folder.node};
     std::set<PublicKey> wanted;
     for (const PublicKey& key : named) {

@@ -8,6 +8,7 @@
 #include "shared/base/text.hpp"
 #include "shared/distributed/lock/operator_signatures.hpp"
 #include "shared/distributed/reshare/past_shares.hpp"
+#include "shared/ethereum/hash.hpp"
 
 namespace holdfast::instance {
 
@@ -24,6 +25,15 @@ const char* source_name(duties::SettingOrigin origin) {
         case duties::SettingOrigin::kProposerDefaults: return "default_config in --proposer-settings";
         default: return "--fee-recipient or --gas-limit";
     }
+}
+
+Root hash_fee_recipients(const distributed::ClusterLock& lock, const duties::ProposerSettings& proposers) {
+    std::vector<std::uint8_t> all;
+    for (const distributed::DistributedValidator& validator : lock.validators) {
+        const Address address = proposers.fee_recipient(validator.key).value_or(Address{});
+        all.insert(all.end(), address.bytes.begin(), address.bytes.end());
+    }
+    return ethereum::sha256(all);
 }
 
 }  // namespace
@@ -93,8 +103,8 @@ Result<void> DistributedRuntime::begin(const ethereum::Genesis& genesis, const e
                                                                        spec.slot_duration());
     quorum_ = std::make_unique<distributed::ShareQuorum>(protectors, node_->keys());
     const Domain test_domain = ethereum::domain_at(spec, genesis.validators_root, ethereum::kDomainSelectionProof, Epoch{0});
-    tester_ = std::make_unique<SignatureTester>(
-        SignatureTester::Dependencies{deps_.executor, deps_.clock, transport_, shares, lock, folder_.node, test_domain});
+    tester_ = std::make_unique<SignatureTester>(SignatureTester::Dependencies{deps_.executor, deps_.clock, transport_, shares,
+                                                                              lock, folder_.node, test_domain, *quorum_});
     node_->observe_partial_signatures(
         [this](std::size_t author, const distributed::PartialSignatures& message) { tester_->on_message(author, message); });
     transport_.on_test([this] { return collect_test_signatures(); });
@@ -119,7 +129,8 @@ Task<Result<void>> DistributedRuntime::check_reshared_history(SteadyTime deadlin
     co_return success();
 }
 
-Task<void> DistributedRuntime::watch_shares(beacon::BeaconNodes& nodes, const validator::ValidatorSet& validators) {
+Task<void> DistributedRuntime::watch_shares(beacon::BeaconNodes& nodes, const validator::ValidatorSet& validators,
+                                            const duties::ProposerSettings& proposers) {
     ShareWatch watch{{deps_.clock, deps_.workers, deps_.http, deps_.cluster, folder_, *quorum_, nodes, validators}};
     const ethereum::SlotClock slots{nodes.spec(), nodes.genesis().time};
     distributed::Readiness reported;
@@ -127,6 +138,7 @@ Task<void> DistributedRuntime::watch_shares(beacon::BeaconNodes& nodes, const va
         const ShareWatch::State state = co_await watch.look();
         node_->set_share_obstacles(state.obstacles);
         transport_.set_validators_in_use(state.validators_in_use);
+        transport_.set_fee_recipients(hash_fee_recipients(folder_.lock, proposers));
         const bool is_new = std::exchange(reported, state.obstacles) != state.obstacles;
         if (is_new && reported.has(distributed::Obstacle::kStopped)) {
             log_error(

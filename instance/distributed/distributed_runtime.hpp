@@ -68,7 +68,8 @@ public:
 
     // Reports in every slot what keeps this node's shares from signing (share_watch.hpp). `validators`: the engine's. Both must
     // outlive the task, which runs until it is cancelled.
-    Task<void> watch_shares(beacon::BeaconNodes& nodes, const validator::ValidatorSet& validators);
+    Task<void> watch_shares(beacon::BeaconNodes& nodes, const validator::ValidatorSet& validators,
+                            const duties::ProposerSettings& proposers);
 
     // If two processes run this node, peers follow the one on duty with the higher generation. It is 0 without fencing.
     void set_on_duty(bool on_duty, std::uint64_t generation) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "shared/distributed/dkg/added_validators.hpp"
 #include "shared/distributed/reshare/past_shares.hpp"
 #include "shared/protection/import_check.hpp"
 
@@ -33,11 +34,12 @@ Task<ShareWatch::State> ShareWatch::look() {
     using distributed::Obstacle;
     auto work = [&folder = deps_.folder] {
         const auto stopped = distributed::has_stopped(folder);
-        return !stopped || stopped.value();
+        return std::pair{!stopped || stopped.value(), distributed::read_added_validators(folder.path)};
     };
-    const bool has_receipt = co_await deps_.workers.run(std::move(work));
+    auto on_disk = co_await deps_.workers.run(std::move(work));
+    const bool has_receipt = on_disk.first;
     State state;
-    std::vector<PublicKey> missing;
+    std::vector<PublicKey> missing = std::move(on_disk.second);
     std::vector<PublicKey> active_shares;
     bool all_halted = true;
     bool some_halted = false;

@@ -63,7 +63,10 @@ void SignatureTester::request_own(std::size_t requester) {
 Task<void> SignatureTester::sign_for_requesters() {
     while (!requesters_.empty()) {
         std::vector<PublicKey> ours = deps_.signer.keys();
-        std::erase_if(ours, [this](const PublicKey& share) { return keys_.validator_key_of(share) == share; });
+        std::erase_if(ours, [this](const PublicKey& share) {
+            const PublicKey validator = keys_.validator_key_of(share);
+            return validator == share || deps_.quorum.is_halted(validator);
+        });
         const auto made = co_await deps_.signer.sign(message_, std::move(ours), signing::Urgency::kAhead);
         Shares shares;
         if (made) {

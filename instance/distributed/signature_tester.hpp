@@ -13,6 +13,7 @@
 #include "shared/distributed/partial_signatures/share_keys.hpp"
 #include "shared/distributed/peer_messages.hpp"
 #include "shared/distributed/transport.hpp"
+#include "shared/protection/quorum_client.hpp"
 #include "shared/signing/door.hpp"
 
 namespace holdfast::instance {
@@ -27,7 +28,8 @@ public:
         signing::SigningDoor& signer;  // signs with this node's shares
         const distributed::ClusterLock& lock;
         std::size_t me{0};
-        Domain domain;  // for test_message()
+        Domain domain;                           // for test_message()
+        const protection::QuorumClient& quorum;  // takes validator keys
     };
     explicit SignatureTester(Dependencies deps);
 

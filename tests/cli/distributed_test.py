@@ -55,6 +55,32 @@ class DistributedTest(unittest.TestCase):
         self.assertEqual(sorted(self.keys(split[0])), sorted(self.keys(nodes[0])))
         holdfast("distributed", "check", split[3])
 
+    def test_splitting_again_keeps_each_validators_addresses(self):
+        addresses = ",".join("0x" + digit * 40 for digit in "123")
+        holdfast("distributed", "create", "--dir", self.path("old"), "--chain", "hoodi", "--validators", 3, "--fee-recipient", addresses,
+                 "--withdrawal", addresses)
+        nodes = [self.path("old", f"node{i}") for i in range(3)]
+        files = [self.path(f"fee{i}.json") for i in range(3)]
+        for node, file in zip(nodes, files, strict=True):
+            holdfast("distributed", "fee-recipient", "sign", node, self.keys(node)[1], "--fee-recipient", "0x" + "7" * 40,
+                     "--timestamp", int(os.path.getmtime(self.path("old"))), "--output", file, "--yes")
+        holdfast("distributed", "fee-recipient", "combine", nodes[0], *files)
+        holdfast("distributed", "combine", *nodes, "--out", self.path("whole"), "--yes")
+        split = ["distributed", "create", "--dir", self.path("new"), "--chain", "hoodi", "--split", self.path("whole")]
+        self.assertIn("withdrawal: is required", holdfast(*split, code=2))
+        split += ["--old-lock", os.path.join(nodes[0], "cluster-lock.json")]
+        self.assertIn("the old lock has several addresses", holdfast(*split, "--withdrawal", FEE_RECIPIENT, code=1))
+        holdfast(*split)
+        new = self.path("new", "node0")
+        found = {key: (one["withdrawal_address"][-1], one["fee_recipient_address"][-1])
+                 for key, one in zip(self.keys(new), self.lock(new)["cluster_definition"]["validators"], strict=True)}
+        self.assertEqual(found, dict(zip(self.keys(nodes[0]), [("1", "1"), ("2", "7"), ("3", "3")], strict=True)))
+
+    def test_check_fails_until_the_ceremony_has_finished(self):
+        node = self.create("new", "--validators", 1)[0]
+        write_json(os.path.join(node, "ceremony-key"), "")
+        self.assertIn("`generate` has not finished", holdfast("distributed", "check", node, code=1))
+
     def test_further_deposits_have_each_validators_address(self):
         owners = ["0x" + "11" * 20, "0x" + "22" * 20]
         terms = ["--dir", self.path("own"), "--chain", "hoodi", "--fee-recipient", FEE_RECIPIENT, "--withdrawal", ",".join(owners)]

@@ -2,6 +2,7 @@
 import json
 import pathlib
 import re
+import shutil
 
 from harness import http_json
 from harness.cluster import program
@@ -11,6 +12,7 @@ from harness.rig import TIMEOUT, RigTest
 from harness.shares import FEE_RECIPIENT, start_nodes
 
 OURS = 8
+ADD_ONE = ("--validators", 1, "--fee-recipient", FEE_RECIPIENT, "--withdrawal", FEE_RECIPIENT)
 
 
 class Relay(Handler):
@@ -54,6 +56,73 @@ class ReadinessTest(RigTest):
         self.wait_status("node 1 cannot sign: the key shares of some active validators are halted.*0 can sign")
         self.assertEqual(OURS - 1, len(self.attested(self.next_epoch()) & set(range(OURS))))
 
+    def test_a_halted_share_fails_the_test_signature(self) -> None:
+        self.holdfast("protection", "halt", self.share(3, 1), "--cluster", self.peers[1].protectors.file)
+        self.wait_status("3 can sign")
+        self.assertIn("partial signatures of node 1: none for 1 of 8", self.holdfast("distributed", "test", self.peers[0].folder, code=1))
+
+    def test_a_fee_recipient_on_only_some_nodes(self) -> None:
+        other, files = "0x" + "77" * 20, [self.run_.path(f"fee{number}.json") for number in range(3)]
+        self.chain.time.wait_slot(1)  # a change must be later than the lock's registrations
+        timestamp = int(self.chain.time.start_of(1))
+        for node, file in zip(self.peers, files, strict=False):
+            self.holdfast("distributed", "fee-recipient", "sign", node.folder, "--all", "--fee-recipient", other, "--timestamp", timestamp,
+                          "--output", file, "--yes")
+        for node in self.peers[:2]:
+            self.holdfast("distributed", "fee-recipient", "combine", node.folder, *files)
+        self.wait_status("node 2 has other fee recipients than node 0")
+        self.assertIn("WRONG  node 3: lock and fee recipients", self.holdfast("distributed", "test", self.peers[0].folder, code=1))
+        for node in self.peers[2:]:
+            self.holdfast("distributed", "fee-recipient", "combine", node.folder, *files)
+        self.wait_status("^(?!.*other fee recipients).*4 can sign")
+        self.assertIn("fee recipient       " + other, self.holdfast("distributed", "test", self.peers[0].folder))
+
+    def generate(self, name: str, old: list[str], *plan_options: object, code: int = 0) -> list[str]:
+        """Runs a ceremony from the `old` folders, and returns the new ones."""
+        new, plan = [self.run_.path(f"{name}{number}") for number in range(len(old))], self.run_.path(name + ".toml")
+        for source, folder in zip(old, new, strict=True):
+            self.holdfast("distributed", "identity", folder, "--old", source)
+        self.holdfast("distributed", "plan", *(folder + "/identity.toml" for folder in new), "--old-lock", old[0] + "/cluster-lock.json",
+                      *plan_options, "--out", plan)
+        for process in [self.run_.start("generate", [program("holdfast"), "distributed", "generate", folder, "--plan", plan, "--old", source, "--yes"])
+                        for source, folder in zip(old, new, strict=True)]:
+            self.assertEqual(code, process.wait(TIMEOUT), process.printed())
+        return new
+
+    def restart_from(self, number: int, folder: str) -> None:
+        node = self.peers[number]
+        node.instance.process.stop()
+        node.instance.argv = [str(word).replace(node.folder, folder) for word in node.instance.argv]
+        node.instance.start()
+
+    def activate_last(self, folder: str) -> None:
+        added = json.loads(pathlib.Path(folder, "cluster-lock.json").read_text())["distributed_validators"][-1]["distributed_public_key"]
+        http_json.post(self.chain.admin + "/key", {"validator": OURS, "pubkey": added})
+
+    def test_no_node_is_restarted_after_an_addition(self) -> None:
+        old = [node.folder for node in self.peers]
+        new = self.generate("added", old, *ADD_ONE)
+        for words in (["check", old[0]], ["stop", old[0], "--cluster", self.peers[0].protectors.file, "--yes"],
+                      ["combine", *old, "--out", self.run_.path("keys")], ["exit", "sign", old[0], "--all", "--beacon-nodes", self.chain.nodes[0]],
+                      ["deposit", "sign", old[0], "--all", "--amount", 1], ["fee-recipient", "combine", old[0], self.lock]):
+            self.assertIn("lacks validators that were added later", self.holdfast("distributed", *words, code=1))
+        self.next_epoch()
+        self.wait_status("4 can sign")
+        self.activate_last(new[0])
+        self.wait_status("node 0 cannot sign: the key shares of some active validators are missing.*0 can sign")
+
+    def test_two_additions_from_one_lock(self) -> None:
+        copies = [str(shutil.copytree(node.folder, node.folder + "-copy")) for node in self.peers]
+        first, second = self.generate("first", copies, *ADD_ONE), self.generate("second", [node.folder for node in self.peers], *ADD_ONE)
+        for number, folder in enumerate([*first[:3], second[3]]):
+            self.restart_from(number, folder)
+        self.wait_status("node 3 has other added validators than node 0.*3 can sign")
+
+    def test_no_addition_to_reshared_folders(self) -> None:
+        old = [node.folder for node in self.peers]
+        self.generate("reshared", old)
+        self.assertFalse(pathlib.Path(self.generate("added", old, *ADD_ONE, code=1)[0], "cluster-lock.json").exists())
+
     def test_relays_and_beacon_nodes(self) -> None:
         relay = Server(Relay)
         self.addCleanup(relay.close)
@@ -72,7 +141,7 @@ class ReadinessTest(RigTest):
         for node, folder in zip(self.peers, new, strict=True):
             self.holdfast("distributed", "identity", folder, "--old", node.folder)
         identities = [folder + "/identity.toml" for folder in new]
-        terms = ["--old-lock", self.lock, "--validators", 1, "--fee-recipient", FEE_RECIPIENT, "--withdrawal", FEE_RECIPIENT, "--out"]
+        terms = ["--old-lock", self.lock, *ADD_ONE, "--out"]
         plan = self.run_.path("plan.toml")
         self.assertIn("needs exactly the 4 nodes", self.holdfast("distributed", "plan", *identities[:3], *terms, plan, code=1))
         self.holdfast("distributed", "identity", self.run_.path("other"), "--old", self.peers[3].folder, "--url", "https://127.0.0.1:1")
@@ -87,11 +156,9 @@ class ReadinessTest(RigTest):
         self.assertIn("lacks validators that were added later",
                       self.holdfast("distributed", "plan", self.run_.path("other/identity.toml"), "--old-lock", self.lock, "--out", plan + "2", code=1))
         # Node 3 stays on its old folder, and the validator becomes active.
-        for node, folder in zip(self.peers[:3], new, strict=False):
-            node.instance.process.stop()
-            node.instance.argv = [str(word).replace(node.folder, folder) for word in node.instance.argv]
-            node.instance.start()
+        pathlib.Path(self.peers[3].folder, "superseded").unlink()  # as on the second machine of a pair
+        for number, folder in enumerate(new[:3]):
+            self.restart_from(number, folder)
             self.wait_status("4 can sign")
-        added = json.loads(pathlib.Path(new[0], "cluster-lock.json").read_text())["distributed_validators"][-1]["distributed_public_key"]
-        http_json.post(self.chain.admin + "/key", {"validator": OURS, "pubkey": added})
+        self.activate_last(new[0])
         self.wait_status("node 3 cannot sign: the key shares of some active validators are missing.*3 can sign")

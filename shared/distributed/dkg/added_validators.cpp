@@ -1,5 +1,6 @@
 #include "shared/distributed/dkg/added_validators.hpp"
 
+#include <sstream>
 #include <string>
 #include <system_error>
 
@@ -43,9 +44,21 @@ Result<void> carry_over_node_files(const std::filesystem::path& old_folder, cons
     return success();
 }
 
-Result<void> mark_superseded(const std::filesystem::path& old_folder, const ClusterLock& new_lock) {
-    return write_private_file((old_folder / kSupersededFile).string(),
-                              "Validators were added. The newer lock has the hash " + to_hex(new_lock.lock_hash) + ".\n");
+Result<void> mark_superseded(const std::filesystem::path& old_folder, const ClusterLock& new_lock, std::size_t first) {
+    std::string text = "The lock with the hash " + to_hex(new_lock.lock_hash) + " adds these validators:\n";
+    for (std::size_t i = first; i < new_lock.validators.size(); ++i) text += to_hex(new_lock.validators[i].key) + "\n";
+    return write_private_file((old_folder / kSupersededFile).string(), text);
+}
+
+std::vector<PublicKey> read_added_validators(const std::filesystem::path& folder) {
+    std::vector<PublicKey> keys;
+    const Result<std::string> text = read_file((folder / kSupersededFile).string(), kLockBytesMax);
+    if (!text) return keys;
+    std::istringstream lines{text.value()};
+    for (std::string line; std::getline(lines, line);) {
+        if (const auto key = parse_hex<PublicKey>(line)) keys.push_back(key.value());
+    }
+    return keys;
 }
 
 Result<void> check_not_superseded(const std::filesystem::path& folder) {
@@ -55,6 +68,18 @@ Result<void> check_not_superseded(const std::filesystem::path& folder) {
                    "the lock beside " + file.string() +
                        " lacks validators that were added later: use the folder that has them. If they will "
                        "never be deposited, delete that file");
+}
+
+Result<void> mark_reshared(const std::filesystem::path& old_folder) {
+    return write_private_file((old_folder / kResharedFile).string(), "A resharing has created new shares of these keys.\n");
+}
+
+Result<void> check_not_reshared(const std::filesystem::path& folder) {
+    const std::filesystem::path file = folder / kResharedFile;
+    if (std::error_code error; !std::filesystem::exists(file, error)) return success();
+    return failure(ErrorCode::kRefused, "the shares beside " + file.string() +
+                                            " were reshared, and the new cluster would lack the added validators: add them to "
+                                            "the new folders. If all operators have deleted those, delete that file");
 }
 
 }  // namespace holdfast::distributed

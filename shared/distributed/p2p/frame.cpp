@@ -203,6 +203,12 @@ Result<Heartbeat> read_heartbeat(std::string_view bytes) {
     return heartbeat;
 }
 
+std::uint64_t short_hash(const Root& hash) {
+    std::uint64_t number = 0;
+    for (std::size_t i = 0; i < sizeof number; ++i) number = number << 8U | hash.bytes[i];
+    return number;
+}
+
 std::string write_node_status(const NodeStatus& status) {
     std::string bytes = begin_extension(Extension::kNodeStatus);
     const Readiness& readiness = status.readiness;
@@ -211,7 +217,10 @@ std::string write_node_status(const NodeStatus& status) {
     append_number(bytes, static_cast<std::uint8_t>(flags));
     append_nodes(bytes, status.hears);
     append_nodes(bytes, status.signers);
-    if (status.validators > 0) append_number(bytes, status.validators);
+    if (status.configuration.validators == 0) return bytes;
+    append_number(bytes, status.configuration.validators);
+    append_number(bytes, status.configuration.lock);
+    append_number(bytes, status.configuration.fee_recipients);
     return bytes;
 }
 
@@ -231,7 +240,8 @@ Result<NodeStatus> read_node_status(std::string_view bytes) {
         const std::vector<std::uint16_t> read = read_nodes(reader);
         nodes->insert(read.begin(), read.end());
     }
-    if (reader.left() >= sizeof status.validators) status.validators = reader.number<std::uint32_t>();
+    if (reader.left() >= sizeof(std::uint32_t) + 2 * sizeof(std::uint64_t))
+        status.configuration = {reader.number<std::uint32_t>(), reader.number<std::uint64_t>(), reader.number<std::uint64_t>()};
     HOLDFAST_TRY(end_extension(reader));
     return status;
 }

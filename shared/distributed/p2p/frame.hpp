@@ -76,6 +76,16 @@ struct Heartbeat {
 [[nodiscard]] std::string write_heartbeat(const Heartbeat& heartbeat);
 [[nodiscard]] Result<Heartbeat> read_heartbeat(std::string_view bytes);
 
+// What must be the same on all nodes. Releases that cannot add validators omit it; all fields are then 0.
+struct NodeConfiguration {
+    std::uint32_t validators{0};      // in the lock
+    std::uint64_t lock{0};            // short_hash() of the lock hash
+    std::uint64_t fee_recipients{0};  // short_hash() of the hash of those in force; 0 until they are known
+    friend bool operator==(const NodeConfiguration&, const NodeConfiguration&) = default;
+};
+// The first eight bytes, which are enough to notice a mistake.
+[[nodiscard]] std::uint64_t short_hash(const Root& hash);
+
 // Extensions are bodies of kHeartbeat frames that begin with 0xff and a type byte. No heartbeat begins like that, and every
 // release of format 2 relays and silently ignores a body of that kind which it cannot parse. Readers ignore trailing bytes, so
 // later releases can append fields.
@@ -85,7 +95,7 @@ struct NodeStatus {
     Readiness readiness;
     std::set<std::uint16_t> hears;    // peers whose frames it receives
     std::set<std::uint16_t> signers;  // peers that it counts as able to sign
-    std::uint32_t validators{0};      // in its lock; releases that cannot add validators omit it
+    NodeConfiguration configuration{};
     friend bool operator==(const NodeStatus&, const NodeStatus&) = default;
 };
 [[nodiscard]] std::string write_node_status(const NodeStatus& status);

@@ -64,7 +64,7 @@ struct TransportSettings {
     Root cluster;  // cluster_id()
     std::size_t me{0};
     std::size_t threshold{0};
-    std::uint32_t validators{0};                     // in the lock
+    NodeConfiguration configuration;
     std::vector<ethereum::Secp256k1PublicKey> keys;  // of the nodes' ENRs
     std::vector<ClusterNode> nodes;
     ethereum::SecretKey enr_key;
@@ -101,6 +101,7 @@ public:
     // Serves POST /v1/test while this process is on duty. The handler returns the response's JSON.
     using TestHandler = std::function<Task<Result<std::string>>()>;
     void on_test(TestHandler handler) { test_handler_ = std::move(handler); }
+    void set_fee_recipients(const Root& hash) { settings_.configuration.fee_recipients = short_hash(hash); }
     // The response to GET /v1/nodes.
     [[nodiscard]] NodesView view() const;
     [[nodiscard]] std::uint16_t port() const { return server_->port(); }

@@ -52,7 +52,7 @@ Task<void> HttpTransport::run_heartbeats() {
 void HttpTransport::send_heartbeats() {
     if (!*running_) return;
     const NodesView seen = view();
-    NodeStatus status{own_readiness(), {}, {}, settings_.validators};
+    NodeStatus status{own_readiness(), {}, {}, settings_.configuration};
     for (const std::size_t node : others()) {
         if (seen.nodes[node].heard) status.hears.insert(static_cast<std::uint16_t>(node));
         if (seen.obstacle(node).empty()) status.signers.insert(static_cast<std::uint16_t>(node));
@@ -154,7 +154,7 @@ NodeView HttpTransport::view_of_self() const {
     self.heard = self.reached = true;
     self.doubled = !doubled_here_.empty();
     self.version = settings_.version;
-    self.validators = settings_.validators;
+    self.validators = settings_.configuration.validators;
     self.reaches = routes_.reached();
     self.quorum = quorum_of(settings_.nodes);
     self.readiness = own_readiness();
@@ -182,8 +182,14 @@ NodeView HttpTransport::view_of_peer(std::size_t node) const {
     if (peer.status) {
         seen.readiness = peer.status->readiness;
         seen.hears = peer.status->hears;
-        seen.validators = peer.status->validators;
-        if (seen.validators > 0 && seen.validators < validators_in_use_) seen.readiness->add(Obstacle::kMissingShares);
+        const NodeConfiguration& ours = settings_.configuration;
+        const NodeConfiguration& theirs = peer.status->configuration;
+        seen.validators = theirs.validators;
+        seen.other_lock = theirs.validators == ours.validators && theirs.lock != ours.lock;
+        seen.other_fee_recipients = theirs.lock == ours.lock && theirs.fee_recipients != 0 && ours.fee_recipients != 0 &&
+                                    theirs.fee_recipients != ours.fee_recipients;
+        if (seen.other_lock || (seen.validators > 0 && seen.validators < validators_in_use_))
+            seen.readiness->add(Obstacle::kMissingShares);
     }
     seen.idle = participation_.is_idle(node);
     seen.participation = participation_.recent(node);

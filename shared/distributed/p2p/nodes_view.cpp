@@ -20,10 +20,7 @@ void add_node_problems(const NodesView& view, std::size_t index, std::vector<Nod
             problems.push_back({name + " has no direct link to this node; other nodes relay our messages"});
     }
     if (std::string mismatch = mismatch_of(view, index); !mismatch.empty()) problems.push_back({std::move(mismatch)});
-    if (const std::size_t ours = view.nodes[view.me].validators; node.heard && node.validators > 0 && node.validators < ours) {
-        problems.push_back({name + " has only " + std::to_string(node.validators) + " of " + std::to_string(ours) +
-                            " validators: restart it from the folder with the added ones"});
-    }
+    if (std::string difference = view.difference(index); !difference.empty()) problems.push_back({std::move(difference)});
     if (!node.clock_is_off()) return;
     const auto offset = std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::abs(*node.clock_ahead));
     problems.push_back({"the clock of " + name + " is " + std::to_string(offset.count()) + " ms " +
@@ -69,6 +66,22 @@ std::string NodesView::obstacle(std::size_t node) const {
     if (seen.readiness && !seen.readiness->can_sign()) return seen.readiness->describe();
     if (!receives(node)) return "it does not receive the messages of " + name_of_node(me);
     return seen.idle ? "it sent too few partial signatures for the last attestations" : "";
+}
+
+std::string NodesView::difference(std::size_t node) const {
+    const NodeView& seen = nodes[node];
+    const std::string name = name_of_node(node);
+    if (!seen.heard) return "";
+    if (seen.validators > 0 && seen.validators < nodes[me].validators) {
+        return name + " has only " + std::to_string(seen.validators) + " of " + std::to_string(nodes[me].validators) +
+               " validators: restart it from the folder with the added ones";
+    }
+    if (seen.other_lock)
+        return name + " has other added validators than " + name_of_node(me) +
+               ": use the folders of one ceremony, and delete none";
+    if (!seen.other_fee_recipients) return "";
+    return name + " has other fee recipients than " + name_of_node(me) +
+           ", so blocks can be missed: install the same builder_registrations_overrides.json on all nodes";
 }
 
 std::size_t NodesView::signers() const {

@@ -41,6 +41,8 @@ struct NodeView {
     bool idle{false};  // see ParticipationLog::is_idle()
     Participation participation{};
     std::size_t validators{0};  // in its lock; 0 unless it reports them
+    bool other_lock{false};     // with as many validators as ours
+    bool other_fee_recipients{false};
     friend bool operator==(const NodeView&, const NodeView&) = default;
 
     // The measured offset is uncertain by half the round trip.
@@ -61,6 +63,8 @@ struct NodesView {
     // Why the node cannot sign together with this one. Empty if it can.
     [[nodiscard]] std::string obstacle(std::size_t node) const;
     // The number of nodes without an obstacle, this one included.
+    // How the node's lock or fee recipients differ from ours; empty if they do not, or if it has more validators.
+    [[nodiscard]] std::string difference(std::size_t node) const;
     [[nodiscard]] std::size_t signers() const;
     // The larger of threshold and quorum. With fewer nodes nothing is signed.
     [[nodiscard]] std::size_t needed() const;

@@ -52,6 +52,8 @@ void write_node(JsonWriter& json, const NodesView& view, std::size_t index) {
     json.member("outbound_only", node.outbound_only);
     json.member("idle", node.idle);
     if (node.validators > 0) json.count("validators", node.validators);
+    if (node.other_lock) json.member("other_lock", true);
+    if (node.other_fee_recipients) json.member("other_fee_recipients", true);
     if (node.readiness) json.object("readiness", [&] { write_readiness(json, *node.readiness); });
     json.object("participation", [&] { write_participation(json, node.participation); });
 }
@@ -141,6 +143,10 @@ NodeView read_node(JsonReader& reader) {
             node.idle = reader.boolean();
         } else if (name == "validators") {
             node.validators = reader.count();
+        } else if (name == "other_lock") {
+            node.other_lock = reader.boolean();
+        } else if (name == "other_fee_recipients") {
+            node.other_fee_recipients = reader.boolean();
         } else if (name == "readiness") {
             node.readiness = read_readiness(reader);
         } else if (name == "participation") {

@@ -53,7 +53,7 @@ Result<TransportSettings> read_transport_settings(const NodeFolder& folder) {
     settings.cluster = cluster_id(folder.lock);
     settings.me = folder.node;
     settings.threshold = folder.lock.definition.threshold;
-    settings.validators = static_cast<std::uint32_t>(folder.lock.validators.size());
+    settings.configuration = {static_cast<std::uint32_t>(folder.lock.validators.size()), short_hash(folder.lock.lock_hash)};
     settings.nodes = std::move(std::get<0>(loaded));
     for (const ClusterOperator& each : folder.lock.definition.operators) {
         HOLDFAST_TRY(settings.keys.emplace_back(), key_of_record(each.enr));

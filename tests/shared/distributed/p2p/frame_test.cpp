@@ -107,8 +107,8 @@ TEST(Extension, NodeStatus_HasAFixedLayoutThatHeartbeatReadersReject) {
     EXPECT_FALSE(read_poll_request(bytes));
     EXPECT_EQ(read_node_status(bytes).value(), status);
     NodeStatus with_count = status;
-    with_count.validators = 0x0102;
-    EXPECT_EQ(write_node_status(with_count), (bytes + std::string{"\x02\x01\x00\x00", 4}));
+    with_count.configuration = {0x0102, 3, 4};
+    EXPECT_EQ(write_node_status(with_count), (bytes + std::string{"\x02\x01\0\0\x03\0\0\0\0\0\0\0\x04\0\0\0\0\0\0\0", 20}));
     EXPECT_EQ(read_node_status(write_node_status(with_count) + "fields of a later release").value(), with_count);
     for (std::size_t size = 0; size < bytes.size(); ++size) EXPECT_FALSE(read_node_status(bytes.substr(0, size))) << size;
 }
