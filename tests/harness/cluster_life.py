@@ -346,6 +346,10 @@ class ClusterLife:
     def fail_over_and_exit(self) -> None:
         """With node 3 down, duties need the secondary and the remote signer."""
         primary, secondary = self.nodes[PAIR].instances
+        # The secondary takes over if the primary misses duties while the peers restart with the new shares.
+        if secondary.health()["state"] == ON_DUTY:
+            primary.must("failback", timeout=self.timeout)
+            secondary.wait_state(ARMED, timeout=self.timeout)
         secondary.must("failover", timeout=self.timeout)
         primary.wait_state(STANDBY, timeout=self.timeout)
         self._wait_all_can_sign()
