@@ -293,6 +293,7 @@ class BeaconApi(unittest.TestCase):
                     continue
                 code = re.sub(r"^\s*//.*$", "", read(file), flags=re.MULTILINE)
                 found |= {literal.partition("?")[0] for literal in re.findall(r'"(/eth/v[^"]*)"', code)}
+        found.remove("/eth/v1/builder/status")  # the builder API, which `distributed test` requests from relays
         self.assertGreater(len(found), 25)
         for path in found:
             self.assertTrue(any(one.startswith(path) for one in asked), f"{path} was not asked for")
