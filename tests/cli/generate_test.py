@@ -165,7 +165,7 @@ class GenerateTest(unittest.TestCase):
         terms = ("--validators", 1, *TERMS)
         self.assertIn("two parts of the cluster", holdfast("distributed", "plan", *files, "--threshold", 1, *terms, *out, code=1))
         self.assertIn("ENR key of another node", holdfast("distributed", "plan", *files, files[0], *terms, *out, code=1))
-        self.assertIn("for more, create several", holdfast("distributed", "plan", *files, "--validators", 1001, *TERMS, *out, code=2))
+        self.assertIn("add more with further plans", holdfast("distributed", "plan", *files, "--validators", 1001, *TERMS, *out, code=2))
         self.assertIn("fee-recipient: is missing", holdfast("distributed", "plan", *files, "--validators", 1, *out, code=2))
         self.assertFalse(os.path.exists(out[1]))
         plan = self.plan(files, *terms)
