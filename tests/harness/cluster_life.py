@@ -12,7 +12,15 @@ from typing import Any
 from . import clock, http_json
 from .cluster import Chain, Cluster, Instance, primary_argv
 from .pair import ARMED, ON_DUTY, STANDBY, secondary_argv, times_for
-from .processes import Process, ProcessError, Run, free_ports, program, run_program, wait_until
+from .processes import (
+    Process,
+    ProcessError,
+    Run,
+    free_ports,
+    program,
+    run_program,
+    wait_until,
+)
 from .slot_book import SlotBook
 from .vault import ETHER, VAULT, Operator, Relayer, Sidecar, VaultCluster, VaultWorld
 
@@ -187,12 +195,13 @@ class ClusterLife:
                             keys=(*lock, *(node.share_options or ["--keystores", os.path.join(node.folder, "validator_keys")]))).start()
                     for node in self.nodes[1:]]
         wait_until(relayer.healthy, self.timeout, "a healthy relayer", self._pause)
+        processes = [relayer.process, *(sidecar.process for sidecar in sidecars)]
         operator = Operator(self.world, relayer.operator_url)
         registered = wait_until(lambda: operator.register([32 * ETHER] * len(positions)), self.timeout, "a registration", self._pause,
-                                lambda: "".join(f"\n{one.process.last_lines(4)}" for one in (relayer, *sidecars)))
+                                lambda: "".join(f"\n{process.last_lines(4)}" for process in processes))
         require(registered == [self.keys()[position] for position in positions], f"the vault registered {registered}")
-        for stopped in (*sidecars, relayer):
-            stopped.process.stop()
+        for process in reversed(processes):
+            process.stop()
         self._step(f"the vault registered {len(registered)} of the validators")
 
     def generate_keys(self) -> None:
