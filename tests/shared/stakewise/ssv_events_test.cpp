@@ -89,6 +89,17 @@ TEST_F(SsvScanTest, ProgressOfAnotherScanOrDamaged_Refused) {
     EXPECT_EQ(other.next_block(), first);
 }
 
+TEST_F(SsvScanTest, ProgressInFormat1_IsScannedAgain) {
+    const std::string expected = run(make_scan()).value();
+    const std::string current = R"("format":2)";
+    ASSERT_THAT(saved, HasSubstr(current));
+    saved.replace(saved.find(current), current.size(), R"("format":1)");
+    SsvScan second = make_scan();
+    EXPECT_FALSE(second.resume(saved));
+    EXPECT_EQ(second.next_block(), first);
+    EXPECT_EQ(run(second).value(), expected);
+}
+
 TEST(SsvOwnerDigest, CoversTheChecksummedAddressAndTheNonce) {
     const std::string text = "0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed:12";
     EXPECT_EQ(ssv_owner_digest(parse_hex<Address>(text.substr(0, 42)).value(), 12),
