@@ -132,7 +132,8 @@ signing::KeySettings own_settings_in(const signing::KeyFolder& folder, const Pub
             own(&KeySettings::graffiti),
             own(&KeySettings::builder),
             own(&KeySettings::builder_boost_factor),
-            own(&KeySettings::builder_config)};
+            own(&KeySettings::builder_config),
+            own(&KeySettings::strict_fee_recipient)};
 }
 
 // Adds the keystores of the Keymanager API, and removes the keys that may not sign.

@@ -23,6 +23,9 @@ void add_duties(OptionSet& options, Settings& settings) {
              "apply without a restart",
          .standard = "none"},
         settings.fee_recipient_file);
+    options.toggle({.name = "strict-fee-recipient-check",
+                    .help = "miss a proposal rather than sign a block that pays another fee recipient"},
+                   settings.strict_fee_recipient);
     options.text({.name = "graffiti",
                   .value = "TEXT",
                   .help = "graffiti for proposed blocks, at most 32 bytes",

@@ -70,6 +70,7 @@ struct Settings {
     // What blocks are to be like, and who is asked for them.
     std::string fee_recipient;       // empty: none
     std::string fee_recipient_file;  // or URL; empty: none
+    bool strict_fee_recipient{false};
     std::string graffiti;
     std::uint64_t gas_limit{0};  // 0: the chain's, else kGasLimitIfNotTold
     bool builder{false};

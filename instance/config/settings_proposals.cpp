@@ -33,6 +33,7 @@ duties::ProposerOptions read_proposer_options(const Settings& settings, std::vec
     }
     if (!settings.graffiti.empty()) defaults.graffiti = take("graffiti", duties::parse_graffiti(settings.graffiti), problems);
     if (settings.gas_limit > 0) defaults.gas_limit = settings.gas_limit;
+    if (settings.strict_fee_recipient) defaults.strict_fee_recipient = true;
     defaults.builder = settings.builder;
     defaults.builder_boost_factor = settings.builder_boost_factor;
     for (const std::string& url : settings.builder_urls) {

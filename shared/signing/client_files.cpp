@@ -158,6 +158,7 @@ KeySettings lodestar_settings(const fs::path& file, Problems& problems) {
     KeySettings settings;
     settings.fee_recipient = fields.parsed<Address>("feeRecipient", parse_fee_recipient);
     settings.graffiti = fields.parsed<Root>("graffiti", parse_graffiti);
+    settings.strict_fee_recipient = fields.boolean("strictFeeRecipientCheck");
     Fields builder = fields.below("builder");
     settings.gas_limit = builder.gas_limit("gasLimit");
     settings.builder_boost_factor = builder.number("boostFactor");

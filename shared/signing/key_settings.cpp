@@ -14,6 +14,7 @@ void KeySettings::fill_up(const KeySettings& weaker) {
     if (!graffiti) graffiti = weaker.graffiti;
     if (!builder) builder = weaker.builder;
     if (!builder_boost_factor) builder_boost_factor = weaker.builder_boost_factor;
+    if (!strict_fee_recipient) strict_fee_recipient = weaker.strict_fee_recipient;
     if (!builder_config) builder_config = weaker.builder_config;
     if (builder_config && weaker.builder_config) builder_config->fill_up(*weaker.builder_config);
 }

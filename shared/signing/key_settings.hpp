@@ -22,6 +22,7 @@ struct KeySettings {
     std::optional<bool> builder{};   // register with builders and use their blocks
     std::optional<std::uint64_t> builder_boost_factor{};
     std::optional<BuilderSettings> builder_config{};
+    std::optional<bool> strict_fee_recipient{};  // propose no block that pays another address
 
     [[nodiscard]] bool empty() const { return *this == KeySettings{}; }
     // Fills the unset fields from `weaker`.

@@ -211,6 +211,8 @@ std::string render_key_settings(const PublicKey& key, const KeySettings& setting
         const bool always = *factor > static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max());
         text += "builder_boost_factor = " + (always ? "\"always\"" : std::to_string(*factor)) + "\n";
     }
+    if (const auto& strict = settings.strict_fee_recipient)
+        text += std::string{"strict_fee_recipient_check = "} + (*strict ? "true" : "false") + "\n";
     if (settings.builder_config)
         text += "builder_config = " + inline_toml(builder_settings_tree(*settings.builder_config)) + "\n";
     return text;

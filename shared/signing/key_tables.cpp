@@ -43,12 +43,14 @@ public:
                 Problems problems;
                 choice.builder_config = read_builder_settings(json_of_toml(node), "", problems);
                 for (const std::string& problem : problems) blame(word, problem);
+            } else if (word == "strict_fee_recipient_check") {
+                choice.strict_fee_recipient = boolean(word, node);
             } else if (word == "enabled") {
                 enabled_ = boolean(word, node).value_or(false);
             } else {
                 blame(word,
                       "unknown setting; expected fee_recipient, gas_limit, graffiti, builder, builder_boost_factor, "
-                      "builder_config or enabled");
+                      "builder_config, strict_fee_recipient_check or enabled");
             }
         }
         return choice;

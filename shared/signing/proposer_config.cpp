@@ -17,6 +17,7 @@ namespace {
 
 constexpr const char* kByKey = "proposer_config";
 constexpr const char* kDefaults = "default_config";
+constexpr std::size_t kIgnoredBytesMax = 1000;
 
 // Lodestar's boost factors for the selections `default` and `maxprofit`.
 constexpr std::uint64_t kDefaultSelectionFactor = 90;
@@ -32,6 +33,16 @@ std::string letters_of(const std::string& name) {
         if (std::isalpha(byte) != 0) letters.push_back(static_cast<char>(std::tolower(byte)));
     }
     return letters;
+}
+
+// Teku and Prysm read YAML 1.1, which has more words for true and false.
+std::optional<bool> switch_in(Fields& fields, const char* name) {
+    const std::string word = letters_of(fields.text(name));
+    if (word.size() == fields.text(name).size()) {
+        if (word == "yes" || word == "y" || word == "on") return true;
+        if (word == "no" || word == "n" || word == "off") return false;
+    }
+    return fields.boolean(name);
 }
 
 // Reads the entries of one file, the defaults first.
@@ -51,14 +62,18 @@ public:
         settings.fee_recipient = entry.parsed<Address>("fee_recipient", parse_fee_recipient);
         settings.graffiti = entry.parsed<Root>("graffiti", parse_graffiti);
         settings.gas_limit = entry.gas_limit("gas_limit");  // Prysm, version 2
+        settings.strict_fee_recipient = switch_in(entry, "strict_fee_recipient_check");
+        note_unknown(entry, "", {"fee_recipient", "graffiti", "gas_limit", "builder", "strict_fee_recipient_check"});
+        if (entry.has("builder") && !entry.is_object("builder")) ignored_.insert("builder, which must be an object");
         read_builder(entry.below("builder"), settings);
         return settings;
     }
 
     [[nodiscard]] std::vector<std::string> warnings(const std::string& file) const {
         if (ignored_.empty()) return {};
-        return {file + ": ignored builder." + *ignored_.begin() +
-                (ignored_.size() > 1 ? ", and " + std::to_string(ignored_.size() - 1) + " more builder settings" : "")};
+        std::string names;
+        for (const std::string& name : ignored_) names += (names.empty() ? "" : "; ") + name;
+        return {file + ": ignored " + shortened(names, kIgnoredBytesMax)};
     }
 
 private:
@@ -66,20 +81,28 @@ private:
     std::optional<std::uint64_t> default_factor_;
     std::set<std::string> ignored_;
 
+    void note_unknown(const Fields& fields, const std::string& prefix, std::initializer_list<std::string_view> known) {
+        for (const std::string& name : fields.names()) {
+            if (fields.has(name.c_str()) && std::ranges::find(known, name) == known.end()) ignored_.insert(prefix + name);
+        }
+    }
+
     void read_builder(Fields builder, KeySettings& settings) {
-        settings.builder = builder.boolean("enabled");
+        settings.builder = switch_in(builder, "enabled");
         if (!settings.gas_limit) settings.gas_limit = builder.gas_limit("gas_limit");
         settings.builder_boost_factor = builder.number(builder.has("boost_factor") ? "boost_factor" : "builder_boost_factor");
         // Prysm, version 2: a list of builders turns MEV-Boost on, and an empty list turns it off.
         const std::optional<std::size_t> builders = builder.list_size("builders");
         if (builders) settings.builder = *builders > 0 || settings.builder.value_or(false);
-        if (builder.has("registration_overrides")) ignored_.insert("registration_overrides");
+        note_unknown(builder, "builder.",
+                     {"enabled", "gas_limit", "boost_factor", "builder_boost_factor", "selection", "builders", "min_bid",
+                      "max_execution_payment"});
         // Earlier releases did not read these fields, so an invalid one must not invalidate the file.
         for (const char* name : {"builders", "min_bid", "max_execution_payment"}) {
             if (!builder.has(name)) continue;
             std::vector<std::string> problems;
             BuilderSettings config = read_builder_settings(builder.select({name}), "", problems);
-            ignored_.insert(problems.begin(), problems.end());
+            for (const std::string& problem : problems) ignored_.insert("builder." + problem);
             if (problems.empty()) settings.fill_up({.builder_config = std::move(config)});
         }
         read_selection(builder, settings);
@@ -194,7 +217,13 @@ bool is_json(std::string_view text) {
 // A field name is quoted in JSON and starts a line in YAML.
 bool has_member(std::string_view text, const std::string& name) {
     if (is_json(text)) return text.find('"' + name + '"') != std::string_view::npos;
-    return text.starts_with(name + ':') || text.find('\n' + name + ':') != std::string_view::npos;
+    for (std::size_t at = text.find(name); at != std::string_view::npos; at = text.find(name, at + 1)) {
+        const std::size_t before = text.substr(0, at).find_last_not_of(" \"'");
+        const std::size_t after = text.find_first_not_of(" \"'", at + name.size());
+        const bool starts_line = before == std::string_view::npos || text[before] == '\n';
+        if (starts_line && after != std::string_view::npos && text[after] == ':') return true;
+    }
+    return false;
 }
 
 }  // namespace

@@ -3,7 +3,10 @@
 #include <yaml.h>
 
 #include <algorithm>
+#include <array>
+#include <charconv>
 #include <cstdint>
+#include <cstdio>
 #include <deque>
 #include <map>
 #include <new>
@@ -272,11 +275,68 @@ private:
     }
 };
 
+// The value of the escape `\uXXXX` at the start of `text`; 0 if there is none.
+std::uint32_t escaped_unit(std::string_view text) {
+    std::uint32_t unit = 0;
+    if (text.size() < 6 || !text.starts_with("\\u")) return 0;
+    return std::from_chars(text.data() + 2, text.data() + 6, unit, 16).ptr == text.data() + 6 ? unit : 0;
+}
+
+// Copies the character or escape at the start of `rest`, which is inside a JSON string. Returns its length.
+std::size_t copy_string_character(std::string_view rest, std::string& to) {
+    const auto escape = [&to](std::uint32_t code, std::size_t length) {
+        std::array<char, 11> text{};
+        std::snprintf(text.data(), text.size(), "\\U%08X", code);
+        to += text.data();
+        return length;
+    };
+    const auto byte = [rest](std::size_t at) { return at < rest.size() ? static_cast<std::uint8_t>(rest[at]) : 0U; };
+    if (const std::uint32_t high = escaped_unit(rest); high >> 10U == 0x36) {
+        const std::uint32_t low = escaped_unit(rest.substr(6));
+        if (low >> 10U == 0x37) return escape(0x10000 + ((high & 0x3ffU) << 10U) + (low & 0x3ffU), 12);
+    }
+    if (byte(0) == 0x7f) return escape(0x7f, 1);
+    if (byte(0) == 0xc2 && byte(1) >= 0x80 && byte(1) < 0xa0) return escape(byte(1), 2);
+    if (rest.starts_with("\u2028") || rest.starts_with("\u2029")) return escape(0x2000 + (byte(2) & 0x3fU), 3);
+    const std::string_view copied = rest.substr(0, rest.front() == '\\' ? 2 : 1);
+    to += copied;
+    return copied.size();
+}
+
+// libyaml reads YAML 1.1, which lacks these parts of JSON: surrogate pairs, unescaped control characters and line separators in
+// strings, tabs outside a mapping, and a line break before a colon. The result has the same values on the same lines.
+std::string json_as_yaml(std::string_view json) {
+    std::string yaml;
+    yaml.reserve(json.size());
+    bool in_string = false;
+    for (std::size_t at = 0; at < json.size();) {
+        const char c = json[at];
+        if (in_string && c != '"') {
+            at += copy_string_character(json.substr(at), yaml);
+            continue;
+        }
+        yaml += c == '\t' ? ' ' : c;
+        ++at;
+        if (c != '"') continue;
+        in_string = !in_string;
+        const std::size_t next = in_string ? at : json.find_first_not_of(" \t\r\n", at);
+        if (in_string || next == std::string_view::npos || json[next] != ':') continue;
+        yaml.append(":").append(json.substr(at, next - at));
+        at = next + 1;
+    }
+    return yaml;
+}
+
 }  // namespace
 
 Result<std::vector<Json::Value>> parse_yaml(std::string_view text, const char* format) {
     const Error no_memory = failure(ErrorCode::kMalformed, "is too large for the available memory");
     try {
+        std::string converted;
+        if (text.substr(std::min(text.find_first_not_of(" \t\r\n"), text.size())).starts_with('{')) {
+            converted = json_as_yaml(text);
+            text = converted;
+        }
         HOLDFAST_TRY(YamlLimits(text, format).check());
         return YamlBuilder{text, format}.read();
     } catch (const std::bad_alloc&) {

@@ -22,6 +22,7 @@ public:
 
     // A null field counts as absent.
     [[nodiscard]] bool has(const char* name) const { return object_.isObject() && !object_[name].isNull(); }
+    [[nodiscard]] bool is_object(const char* name) const { return has(name) && object_[name].isObject(); }
     [[nodiscard]] std::string text(const char* name) const {
         return has(name) && object_[name].isString() ? object_[name].asString() : "";
     }
@@ -72,7 +73,7 @@ public:
         return std::nullopt;
     }
     [[nodiscard]] Fields below(const char* name) const {
-        return {has(name) && object_[name].isObject() ? object_[name] : Json::Value::nullSingleton(), file_, problems_};
+        return {is_object(name) ? object_[name] : Json::Value::nullSingleton(), file_, problems_};
     }
 
 private:

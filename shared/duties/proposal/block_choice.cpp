@@ -178,6 +178,8 @@ BlockVerdict BlockChoice::on_block(std::size_t node, ProducedBlock block) {
     BlockVerdict verdict = judge_block(block, expected_);
     if (verdict.fault == BlockFault::kWrong) {
         note(node, verdict.detail);
+    } else if (verdict.fault == BlockFault::kForeignPayee && expected_.strict_fee_recipient) {
+        note(node, verdict.detail + ", which strict_fee_recipient_check forbids");
     } else {
         expected_.parents->add_attestations(block);
         usable_.push_back({node, std::move(block), verdict});

@@ -37,6 +37,7 @@ struct BlockExpectation {
     std::uint64_t min_bid{0};
     std::vector<beacon::BuilderEntry> builders{};
     std::shared_ptr<ParentEvidence> parents{std::make_shared<ParentEvidence>()};  // grows during the proposal
+    bool strict_fee_recipient{false};  // a block with the fault kForeignPayee is never signed
 
     [[nodiscard]] bool may_pay(const Address& address) const {
         return !fee_recipient || address == fee_recipient || address == published_fee_recipient;

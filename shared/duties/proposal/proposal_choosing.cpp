@@ -88,6 +88,7 @@ BlockExpectation ProposalDuty::expectation(const Work& work) const {
         expected.min_bid = work.builders.min_bid;
         expected.builders = work.builders.builders;
     }
+    expected.strict_fee_recipient = settings_.is_strict_about_fee_recipient(work.duty.key);
     expected.known_head = known_head_;
     expected.parents = work.parents;
     if (settings_.behind_middleware) {

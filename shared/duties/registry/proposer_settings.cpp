@@ -63,6 +63,10 @@ std::optional<Root> ProposerSettings::graffiti(const PublicKey& key) const {
     return chosen(*this, key, &ProposerChoice::graffiti);
 }
 
+bool ProposerSettings::is_strict_about_fee_recipient(const PublicKey& key) const {
+    return chosen(*this, key, &ProposerChoice::strict_fee_recipient).value_or(false);
+}
+
 bool ProposerSettings::uses_builder(const PublicKey& key) const {
     return chosen(*this, key, &ProposerChoice::builder).value_or(use_builder);
 }

@@ -61,6 +61,7 @@ public:
     // The operator's; else the chain's (ChainSpec::gas_limit_at()); else kGasLimitIfNotTold.
     [[nodiscard]] std::uint64_t gas_limit(const PublicKey& key, std::optional<std::uint64_t> of_chain) const;
     [[nodiscard]] std::optional<Root> graffiti(const PublicKey& key) const;  // nothing: the node's own
+    [[nodiscard]] bool is_strict_about_fee_recipient(const PublicKey& key) const;
     [[nodiscard]] bool uses_builder(const PublicKey& key) const;
     [[nodiscard]] bool anybody_uses_builders() const;
     [[nodiscard]] std::uint64_t boost_factor(const PublicKey& key) const;

@@ -31,6 +31,7 @@ void write_entry(JsonWriter& json, const RegistryEntry& entry) {
     if (settings.graffiti) json.member("graffiti", graffiti_text(settings));
     if (settings.builder) json.member("builder", *settings.builder);
     if (settings.builder_boost_factor) json.decimal("builder_boost_factor", *settings.builder_boost_factor);
+    if (settings.strict_fee_recipient) json.member("strict_fee_recipient_check", *settings.strict_fee_recipient);
     json.object("origins", [&] {
         const auto write = [&json](const char* name, SettingOrigin origin) {
             if (origin != SettingOrigin::kNone) json.member(name, to_string(origin));

@@ -20,6 +20,7 @@ void for_each_setting(const Visit& visit) {
     visit(&ProposerChoice::builder, &SettingOrigins::builder);
     visit(&ProposerChoice::builder_boost_factor, &SettingOrigins::builder_boost_factor);
     visit(&ProposerChoice::builder_config, &SettingOrigins::builder_config);
+    visit(&ProposerChoice::strict_fee_recipient, &SettingOrigins::strict_fee_recipient);
 }
 
 // Fills in the settings that `entry` still lacks.

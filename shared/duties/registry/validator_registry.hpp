@@ -54,6 +54,7 @@ struct SettingOrigins {
     SettingOrigin builder{SettingOrigin::kNone};
     SettingOrigin builder_boost_factor{SettingOrigin::kNone};
     SettingOrigin builder_config{SettingOrigin::kNone};
+    SettingOrigin strict_fee_recipient{SettingOrigin::kNone};
 };
 
 struct RegistryEntry {
