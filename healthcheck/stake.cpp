@@ -45,6 +45,8 @@ void write_stake_members(JsonWriter& json, const StakeSummary& stake) {
         for (const auto& entry : stake.by_status) json.count(entry.first, entry.second);
     });
     json.member("balance_gwei", stake.updated ? std::optional{stake.balance} : std::nullopt);
+    json.member("unit", stake.currency.unit);
+    json.count("unit_scale", static_cast<std::uint64_t>(stake.currency.scale));
     json.member("updated", stake.updated);
     json.member("stale", stake.stale);
     if (!stake.income) return json.null("income");

@@ -12,6 +12,7 @@
 #include "shared/base/json_writer.hpp"
 #include "shared/base/time.hpp"
 #include "shared/base/types.hpp"
+#include "shared/page/number_text.hpp"
 
 namespace holdfast::healthcheck {
 
@@ -28,6 +29,7 @@ struct StakeSummary {
     std::optional<WallTime> updated{};     // when a beacon node last reported the balances; empty until then
     bool stale{false};                     // no beacon node is usable, or the update of this epoch is overdue
     std::optional<RecentIncome> income{};  // empty until income is recorded
+    page::Currency currency{};
 };
 
 // The coarse states by which validators are counted and filtered.

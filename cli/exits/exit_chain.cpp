@@ -25,6 +25,7 @@ Task<Result<ExitChain>> query_node(const Clock& clock, beacon::BeaconNode& node,
     const Result<ethereum::ChainSpec> spec = co_await node.spec(clock.steady() + limit);
     if (!spec) co_return spec.error();
     ExitFacts facts;
+    facts.currency = page::Currency::of_chain(spec.value().values());
     facts.now = spec.value().epoch_of(sync.value().head_slot);
     const Result<std::uint64_t> period = spec.value().number("SHARD_COMMITTEE_PERIOD");
     if (period) facts.committee_period = period.value();

@@ -15,12 +15,6 @@ namespace holdfast::cli {
 
 namespace {
 
-std::string ether(Gwei amount) {
-    constexpr std::uint64_t kGwei = 1'000'000'000;
-    const std::string rest = std::to_string(kGwei + amount.value % kGwei);
-    return std::to_string(amount.value / kGwei) + "." + rest.substr(1, 4) + " ETH";
-}
-
 std::string withdrawal_text(const beacon::Validator& validator) {
     if (const auto address = validator.withdrawal_address()) return to_hex(*address);
     return validator.pays_out ? "unknown" : "not set";
@@ -126,7 +120,8 @@ std::string exit_table(const std::vector<beacon::Validator>& validators, const E
     TextTable table{{"VALIDATOR", "KEY", "BALANCE", "STATUS", "WITHDRAWAL ADDRESS", "MAY EXIT FROM"}};
     for (const beacon::Validator& validator : validators) {
         const ExitVerdict verdict = check_exit_eligibility(validator, facts);
-        table.add({to_string(validator.index), to_hex(validator.key), ether(validator.balance), validator.status,
+        table.add({to_string(validator.index), to_hex(validator.key),
+                   facts.currency.text(static_cast<std::int64_t>(validator.balance.value)), validator.status,
                    withdrawal_text(validator), verdict.earliest ? "epoch " + to_string(*verdict.earliest) : "-"});
     }
     return table.text() + "\nThe current epoch is " + to_string(facts.now) + ".\n";

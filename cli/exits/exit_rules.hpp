@@ -7,6 +7,7 @@
 
 #include "shared/beacon/chain_types.hpp"
 #include "shared/beacon/exits_types.hpp"
+#include "shared/page/number_text.hpp"
 
 namespace holdfast::cli {
 
@@ -14,6 +15,7 @@ struct ExitFacts {
     Epoch now;                            // the epoch of the chain's head
     std::uint64_t committee_period{256};  // SHARD_COMMITTEE_PERIOD: minimum number of active epochs
     beacon::Leaving leaving;
+    page::Currency currency{};
 };
 
 enum class ExitEligibility {

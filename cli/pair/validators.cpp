@@ -66,8 +66,15 @@ std::string listing_json(const ValidatorListing& listing) {
 
 std::string or_dash(const std::string& text) { return text.empty() ? "-" : text; }
 
-std::string gwei_field_as_eth(const Json::Value& object, const char* name) {
-    return part(object, name).isNull() ? "-" : page::eth_text(static_cast<std::int64_t>(number_in(object, name)));
+// An instance of an earlier version names no unit.
+page::Currency currency_in(const Json::Value& stake) {
+    const Json::Value& scale = part(stake, "unit_scale");
+    return scale.isInt64() && scale.asInt64() > 0 ? page::Currency{text_in(stake, "unit"), scale.asInt64()} : page::Currency{};
+}
+
+std::string balance_in(const Json::Value& object, const page::Currency& currency) {
+    if (part(object, "balance_gwei").isNull()) return "-";
+    return currency.number(static_cast<std::int64_t>(number_in(object, "balance_gwei")));
 }
 
 std::string duty_column(const Json::Value& validator, const Result<WallTime>& now) {
@@ -87,7 +94,8 @@ std::string duty_column(const Json::Value& validator, const Result<WallTime>& no
     return text;
 }
 
-std::vector<std::string> validator_columns(const Json::Value& validator, const Result<WallTime>& now) {
+std::vector<std::string> validator_columns(const Json::Value& validator, const Result<WallTime>& now,
+                                           const page::Currency& currency) {
     const Result<PublicKey> key = parse_hex<PublicKey>(text_in(validator, "pubkey"));
     std::string status = text_in(validator, "status");
     if (const std::string why = text_in(validator, "suspended"); !why.empty())
@@ -103,7 +111,7 @@ std::vector<std::string> validator_columns(const Json::Value& validator, const R
     return {or_dash(text_in(validator, "index")),
             key ? to_short_hex(key.value()) : "-",
             status,
-            gwei_field_as_eth(validator, "balance_gwei"),
+            balance_in(validator, currency),
             or_dash(withdrawal),
             fee_recipient,
             by_middleware ? "-" : builder,
@@ -113,16 +121,18 @@ std::vector<std::string> validator_columns(const Json::Value& validator, const R
 std::string listing_table(const ValidatorListing& listing, bool filtered) {
     const Result<WallTime> now = parse_time(text_in(listing.last_page, "now"));
     const Json::Value& stake = part(listing.last_page, "stake");
-    TextTable table{{"INDEX", "KEY", "STATUS", "BALANCE (ETH)", "WITHDRAWAL ADDRESS", "FEE RECIPIENT", "BUILDER", "NEXT DUTY"}};
-    for (const Json::Value& validator : listing.validators) table.add(validator_columns(validator, now));
+    const page::Currency currency = currency_in(stake);
+    TextTable table{{"INDEX", "KEY", "STATUS", "BALANCE (" + currency.unit + ")", "WITHDRAWAL ADDRESS", "FEE RECIPIENT",
+                     "BUILDER", "NEXT DUTY"}};
+    for (const Json::Value& validator : listing.validators) table.add(validator_columns(validator, now, currency));
     std::string text = listing.validators.empty() ? "" : table.text() + "\n";
     if (filtered) text += page::grouped_text(listing.validators.size()) + " matching, of ";
     const std::uint64_t count = number_in(stake, "validators");
     text += page::grouped_text(count) + (count == 1 ? " validator" : " validators");
     const Result<WallTime> updated = parse_time(text_in(stake, "updated"));
     if (updated && now) {
-        text += " with " + gwei_field_as_eth(stake, "balance_gwei") + " ETH as of " + clock_text(updated.value(), now.value()) +
-                " UTC";
+        text += " with " + balance_in(stake, currency) + " " + currency.unit + " as of " +
+                clock_text(updated.value(), now.value()) + " UTC";
     }
     text += "\n";
     if (const std::string warning = text_in(listing.last_page, "warning"); !warning.empty())

@@ -49,7 +49,7 @@ StakeTile balance_tile(const StakeSummary& stake, const StakeView& view) {
     if (!stake.updated) return {"Total balance", "not known", "waiting for a beacon node", false};
     constexpr std::uint64_t kLargeGwei = 1'000'000'000'000;
     const int decimals = stake.balance.value >= kLargeGwei ? 2 : 4;
-    return {"Total balance", page::eth_text(static_cast<std::int64_t>(stake.balance.value), decimals) + " ETH",
+    return {"Total balance", stake.currency.text(static_cast<std::int64_t>(stake.balance.value), decimals),
             (stake.stale ? "stale: as of " : "as of ") + clock_text(*stake.updated, view.now) + " UTC", !stake.stale};
 }
 
@@ -58,7 +58,7 @@ StakeTile income_tile(const StakeSummary& stake, const StakeView& view) {
     StakeTile tile{"Income", "none yet",           "an epoch's rewards are final two epochs later",
                    true,     "earnings?form=page", "Show earnings"};
     if (!stake.income) return tile;
-    tile.number = income_text(stake.income->gwei);
+    tile.number = income_text(stake.income->gwei, stake.currency);
     tile.name += ", last " + page::age_text(static_cast<std::int64_t>(stake.income->epochs) * view.epoch_duration);
     tile.below = "consensus layer only";
     if (stake.income->gaps > 0) tile.below += "; incomplete: no data for " + page::count_text(stake.income->gaps, "epoch");
@@ -70,9 +70,9 @@ StakeTile income_tile(const StakeSummary& stake, const StakeView& view) {
 
 std::string_view group_label(StatusGroup group) { return group == StatusGroup::kUnknown ? "not on chain" : to_string(group); }
 
-std::string income_text(std::int64_t gwei) {
+std::string income_text(std::int64_t gwei, const page::Currency& currency) {
     constexpr std::int64_t kGweiPerEth = 1'000'000'000;
-    return (gwei > 0 ? "+" : "") + page::eth_text(gwei, gwei >= kGweiPerEth || gwei <= -kGweiPerEth ? 4 : 6) + " ETH";
+    return (gwei > 0 ? "+" : "") + currency.text(gwei, gwei >= kGweiPerEth || gwei <= -kGweiPerEth ? 4 : 6);
 }
 
 void write_stake(page::Html& html, const StakeSummary& stake, const StakeView& view) {

@@ -26,6 +26,6 @@ void write_staleness(page::Html& html, const StakeSummary& stake, WallTime now);
 // "active", "not on chain" and so on.
 [[nodiscard]] std::string_view group_label(StatusGroup group);
 // "+0.002413 ETH".
-[[nodiscard]] std::string income_text(std::int64_t gwei);
+[[nodiscard]] std::string income_text(std::int64_t gwei, const page::Currency& currency);
 
 }  // namespace holdfast::healthcheck

@@ -83,6 +83,7 @@ net::HttpResponse render_report(const EarningsFile& file, std::optional<Epoch> l
     Result<std::optional<Period>> period = file.period(last, query.epochs, validators);
     if (!period) return net::make_error(500, period.error().message);
     report.period = std::move(period).value();
+    if (report.period) report.period->currency = report.currency;
     if (query.form == "svg") return net::make_response(200, "image/svg+xml", report_chart(report, query.width));
     if (query.form == "page") return page::static_page(report_page(report));
     if (query.form == "csv") {
@@ -351,6 +352,8 @@ Task<net::HttpResponse> Earnings::answer(net::ServerRequest request) {
     if (!query) co_return net::make_error(400, query.error().message);
     Report report;
     report.start = epoch_start();
+    const ethereum::ChainSpec spec = deps_.nodes.spec();
+    report.currency = page::Currency::of_chain(spec.values());
     for (const LogThrottle& complaint : no_rewards_) {
         if (!complaint.why().empty()) report.error = complaint.why();
     }

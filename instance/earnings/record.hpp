@@ -8,6 +8,7 @@
 #include "instance/earnings/income.hpp"
 #include "shared/base/types.hpp"
 #include "shared/beacon/rewards_types.hpp"
+#include "shared/page/number_text.hpp"
 #include "shared/validator/participation.hpp"
 
 namespace holdfast::instance {
@@ -88,6 +89,7 @@ struct Period {
     // By index, for the epochs from `validators_first` on. That is before `first` if only daily sums are left of that time.
     std::vector<ValidatorTotals> validators{};
     Epoch validators_first{};
+    page::Currency currency{};
 
     [[nodiscard]] std::uint64_t epochs() const { return last.value - first.value + 1; }
 };

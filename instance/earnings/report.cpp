@@ -66,10 +66,12 @@ std::string validators_table(const Period& period, std::size_t count) {
                               const std::string& income, const std::string& missed) {
         text += fmt::format("  {:<10}{:>18}{:>12}{:>16}{:>16}\n", index, attested, blocks, income, missed);
     };
-    add_line("index", "attestations", "blocks", "income (ETH)", "missed (ETH)");
+    add_line("index", "attestations", "blocks", "income (" + period.currency.unit + ")",
+             "missed (" + period.currency.unit + ")");
     for (const ValidatorTotals& one : listed) {
         add_line(to_string(one.validator), part_text(one.included, one.due), part_text(one.proposed, one.proposals_due),
-                 amount_text(one.income.total()), amount_text(one.income.missed));
+                 period.currency.number(one.income.total(), kAmountDecimals),
+                 period.currency.number(one.income.missed, kAmountDecimals));
     }
     if (listed.size() < period.validators.size()) text += "  `holdfast report --validators` lists all.\n";
     return text;
@@ -82,14 +84,12 @@ std::string worst_epochs_table(const Period& period, const EpochStart& start) {
         const std::optional<double> missed = missed_gwei(record);
         text += fmt::format("  {} ({} UTC): {} attestations included, {} with the correct head{}\n", record.epoch.value,
                             minute_text(start(record.epoch)), part_text(counts.included, counts.due), counts.head,
-                            missed ? ", " + amount_text(std::llround(*missed)) + " ETH missed" : "");
+                            missed ? ", " + period.currency.text(std::llround(*missed), kAmountDecimals) + " missed" : "");
     }
     return text.empty() ? text : "\nEpochs with the largest losses\n" + text;
 }
 
 }  // namespace
-
-std::string amount_text(std::int64_t gwei) { return page::eth_text(gwei, 6); }
 
 std::string part_text(std::uint64_t part, std::uint64_t of) { return fmt::format("{} of {}", part, of); }
 
@@ -110,7 +110,7 @@ std::string headline_text(const Period& period) {
     const IncomeSummary summary = summary_of(period);
     if (summary.gaps == period.epochs()) return "Income is unknown for this period";
     const std::int64_t total = summary.income.total();
-    std::string text = amount_text(std::abs(total)) + (total < 0 ? " ETH lost" : " ETH earned");
+    std::string text = period.currency.text(std::abs(total), kAmountDecimals) + (total < 0 ? " lost" : " earned");
     if (summary.gaps > 0) text += ", with " + part_text(summary.gaps, period.epochs()) + " epochs missing";
     return text;
 }
@@ -148,7 +148,9 @@ std::vector<ReportRow> income_rows(const Period& period) {
         attestations = attestations || record.attestations;
         blocks = blocks || record.blocks_complete || record.proposal_reward != 0 || record.sync_reward != 0;
     }
-    const auto amount = [](bool known, std::int64_t gwei) { return known ? amount_text(gwei) : "unknown"; };
+    const auto amount = [&period](bool known, std::int64_t gwei) {
+        return known ? period.currency.number(gwei, kAmountDecimals) : "unknown";
+    };
     return {
         {"attestations", amount(attestations, income.attestations)},
         {due == 0 ? "block proposals" : "block proposals (" + part_text(proposed, due) + ")", amount(blocks, income.proposals)},
@@ -240,7 +242,7 @@ std::string report_text(const Report& report, bool all_validators) {
     const Period& period = *report.period;
     std::string text = headline_text(period) + " (" + span_text(period, report.start) + ")\n";
     for (const std::string& note : headline_notes(report)) text += note + "\n";
-    text += fmt::format("\n{:<38}{:>14}\n", "Income", "ETH");
+    text += fmt::format("\n{:<38}{:>14}\n", "Income", period.currency.unit);
     for (const ReportRow& row : income_rows(period)) text += fmt::format("  {:<36}{:>14}\n", row.name, row.ours);
     const std::vector<ReportRow> rows = attestation_rows(period);
     if (!rows.empty()) text += fmt::format("\n{:<38}{:>14}{:>18}\n", attestations_title(period), "yours", "network average");

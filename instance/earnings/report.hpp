@@ -19,6 +19,7 @@ struct Report {
     std::optional<Period> period;  // nothing before the first epoch is complete
     EpochStart start;
     std::string error{};  // why the latest rewards request failed; empty if it did not
+    page::Currency currency{};
 };
 
 // A header, and a line for each epoch with attestation data. An unknown value is an empty cell; times are UTC.
@@ -50,15 +51,14 @@ struct ReportRow {
     std::string ours;
     std::string average{};
 };
-// In ETH, by source.
+// Without the unit, by source.
 [[nodiscard]] std::vector<ReportRow> income_rows(const Period& period);
 [[nodiscard]] std::vector<ReportRow> attestation_rows(const Period& period);
 // "Attestations", with the number of epochs if some have no data.
 [[nodiscard]] std::string attestations_title(const Period& period);
 // "Validators", with the selection and the first epoch where they differ from the report's.
 [[nodiscard]] std::string validators_title(const Period& period, std::size_t listed);
-// "0.002512"
-[[nodiscard]] std::string amount_text(std::int64_t gwei);
+inline constexpr int kAmountDecimals = 6;
 // "3 of 4"
 [[nodiscard]] std::string part_text(std::uint64_t part, std::uint64_t of);
 // "epoch 7" or "epochs 7 to 9"

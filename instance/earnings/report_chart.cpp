@@ -54,8 +54,11 @@ std::vector<Point> points_of(const Period& period) {
 
 class Drawing {
 public:
-    Drawing(const std::vector<Point>& points, double right)
-        : points_{points}, right_{right}, column_{(right - kLeft) / static_cast<double>(points.size())} {
+    Drawing(const std::vector<Point>& points, double right, page::Currency currency)
+        : points_{points},
+          currency_{std::move(currency)},
+          right_{right},
+          column_{(right - kLeft) / static_cast<double>(points.size())} {
         for (const Point& point : points) {
             lowest_ = std::min({lowest_, point.percent.ours.value_or(100), point.percent.average.value_or(100)});
             most_ = std::max(most_, point.missed);
@@ -114,17 +117,18 @@ public:
 
 private:
     const std::vector<Point>& points_;
+    page::Currency currency_;
     double right_;
     double column_;
     double lowest_{100};
     double most_{0};
 
-    static std::string tooltip(const Point& point) {
+    [[nodiscard]] std::string tooltip(const Point& point) const {
         std::string text = epochs_text(point.first, point.last) + ": ";
         if (!point.percent.ours) return text + (point.gap ? "no data" : "no active validators");
         text += fmt::format("{:.2f} %", *point.percent.ours);
         if (point.percent.average) text += fmt::format(", average {:.2f} %", *point.percent.average);
-        if (point.missed > 0) text += "; " + amount_text(std::llround(point.missed)) + " ETH missed";
+        if (point.missed > 0) text += "; " + currency_.text(std::llround(point.missed), kAmountDecimals) + " missed";
         return point.gap ? text + "; some epochs have no data" : text;
     }
 };
@@ -147,7 +151,7 @@ std::string report_chart(const Report& report, std::uint64_t width) {
         wide, kHeight, kStyle);
     if (!report.period) return text + fmt::format("<text x=\"60\" y=\"60\">{}</text>\n</svg>\n", kNoEpochYet);
     const std::vector<Point> points = points_of(*report.period);
-    const Drawing drawing{points, right};
+    const Drawing drawing{points, right, report.currency};
     text +=
         "<text x=\"10\" y=\"18\">Attestation rewards, share of the maximum</text>\n"
         "<polyline class=\"ours\" points=\"10,35 34,35\"/><text x=\"40\" y=\"39\">yours</text>\n"
@@ -157,8 +161,9 @@ std::string report_chart(const Report& report, std::uint64_t width) {
     }
     text += drawing.grid() + drawing.bars();
     text += drawing.lines(&Effectiveness::average, "average") + drawing.lines(&Effectiveness::ours, "ours");
-    const std::string scale =
-        drawing.most() > 0 ? ": up to " + amount_text(std::llround(drawing.most())) + " ETH" : ": none recorded";
+    const std::string scale = drawing.most() > 0
+                                  ? ": up to " + report.currency.text(std::llround(drawing.most()), kAmountDecimals)
+                                  : ": none recorded";
     text += fmt::format("<text x=\"10\" y=\"{}\">Missed rewards{}</text>\n<path class=\"grid\" d=\"M{} {}H{}\"/>\n",
                         kBarsTop - 10, scale, kLeft, kBarsBottom, right);
     const auto label = [&](Epoch epoch) {

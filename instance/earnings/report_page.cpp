@@ -47,9 +47,9 @@ void write_number(Html& html, std::string_view name, const std::string& text) {
 }
 
 void write_tables(Html& html, const Period& period, const EpochStart& start) {
-    write_table(html, "income", "Income", {"Source", "ETH"}, income_rows(period), [&](const ReportRow& row) {
+    write_table(html, "income", "Income", {"Source", period.currency.unit}, income_rows(period), [&](const ReportRow& row) {
         html.element("th", {{"scope", "row"}}, row.name);
-        write_number(html, "ETH", row.ours);
+        write_number(html, period.currency.unit, row.ours);
     });
     write_table(html, "attestations", attestations_title(period), {"Measure", "Yours", "Network average"},
                 attestation_rows(period), [&](const ReportRow& row) {
@@ -65,8 +65,8 @@ void write_tables(Html& html, const Period& period, const EpochStart& start) {
             html.element("th", {{"scope", "row"}}, [&] { html.element("a", {{"href", "validators/" + index}}, index); });
             write_number(html, "attestations", part_text(one.included, one.due));
             write_number(html, "blocks", part_text(one.proposed, one.proposals_due));
-            write_number(html, "income", amount_text(one.income.total()) + " ETH");
-            write_number(html, "missed", amount_text(one.income.missed) + " ETH");
+            write_number(html, "income", period.currency.text(one.income.total(), kAmountDecimals));
+            write_number(html, "missed", period.currency.text(one.income.missed, kAmountDecimals));
         });
     write_table(html, "worst", "Epochs with the largest losses", {"Epoch", "Start (UTC)", "Included", "Correct head", "Missed"},
                 worst_epochs(period), [&](const EpochRecord& record) {
@@ -76,7 +76,8 @@ void write_tables(Html& html, const Period& period, const EpochStart& start) {
                     write_number(html, "", minute_text(start(record.epoch)));
                     write_number(html, "included", part_text(counts.included, counts.due));
                     write_number(html, "correct head", part_text(counts.head, counts.due));
-                    write_number(html, "missed", missed ? amount_text(std::llround(*missed)) + " ETH" : "unknown");
+                    write_number(html, "missed",
+                                 missed ? period.currency.text(std::llround(*missed), kAmountDecimals) : "unknown");
                 });
 }
 

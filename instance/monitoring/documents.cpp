@@ -73,6 +73,7 @@ std::optional<healthcheck::StakeSummary> make_stake(const Parts& parts) {
     stake.stale =
         !stake.updated || parts.nodes->fit_count() == 0 || parts.clock.now() - due_from > slots_max * spec.slot_duration();
     stake.income = parts.income;
+    stake.currency = page::Currency::of_chain(spec.values());
     return stake;
 }
 

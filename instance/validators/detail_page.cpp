@@ -36,7 +36,7 @@ std::string start_text(std::optional<WallTime> start, const ViewContext& context
 
 HistoryLine attestation_line(const AttestationResult& result, const ViewContext& context) {
     HistoryLine line{to_string(result.epoch), start_text(context.start_of(result.epoch), context), "correct",
-                     income_text(result.reward), "done"};
+                     income_text(result.reward, context.stake.currency), "done"};
     if (!result.source && !result.target) {
         line.result = "missed";
         line.style = "missed";
@@ -50,7 +50,8 @@ HistoryLine attestation_line(const AttestationResult& result, const ViewContext&
 HistoryLine proposal_line(const ProposalResult& result, const ViewContext& context) {
     const std::string unknown_reward = result.proposed ? "not known" : "none";
     return {to_string(result.slot), start_text(context.start_of(result.slot), context), result.proposed ? "proposed" : "missed",
-            result.reward ? income_text(*result.reward) : unknown_reward, result.proposed ? "done" : "missed"};
+            result.reward ? income_text(*result.reward, context.stake.currency) : unknown_reward,
+            result.proposed ? "done" : "missed"};
 }
 
 struct HistoryTable {
@@ -84,15 +85,17 @@ HistoryTable proposal_table(const ValidatorIncome& history, const ViewContext& c
     return table;
 }
 
-std::vector<ValidatorFact> income_facts(const ValidatorIncome& history) {
-    const auto fact = [](const IncomeSummary& summary, const std::string& name) {
+std::vector<ValidatorFact> income_facts(const ValidatorIncome& history, const page::Currency& currency) {
+    const auto fact = [&currency](const IncomeSummary& summary, const std::string& name) {
         const Income& income = summary.income;
-        std::string note = "attestations " + page::eth_text(income.attestations, 6) + ", proposals " +
-                           page::eth_text(income.proposals, 6) + ", sync committees " +
-                           page::eth_text(income.sync_committees, 6);
-        if (income.missed > 0) note += "; " + page::eth_text(income.missed, 6) + " forgone by missed or imperfect attestations";
+        std::string note = "attestations " + currency.number(income.attestations, 6) + ", proposals " +
+                           currency.number(income.proposals, 6) + ", sync committees " +
+                           currency.number(income.sync_committees, 6);
+        if (income.missed > 0)
+            note += "; " + currency.number(income.missed, 6) + " forgone by missed or imperfect attestations";
         if (summary.gaps > 0) note += "; incomplete: no data for " + page::count_text(summary.gaps, "epoch");
-        return ValidatorFact{name + " " + page::age_text(summary.until - summary.from), income_text(income.total()), note};
+        return ValidatorFact{name + " " + page::age_text(summary.until - summary.from), income_text(income.total(), currency),
+                             note};
     };
     std::vector<ValidatorFact> facts;
     if (history.last_day) facts.push_back(fact(*history.last_day, "Income, last"));
@@ -221,7 +224,8 @@ std::string history_table_text(const HistoryTable& table) {
 
 page::Content validator_page(const ValidatorDetail& detail, const ViewContext& context) {
     const ValidatorRow& row = detail.row;
-    const std::vector<ValidatorFact> income = detail.history ? income_facts(*detail.history) : std::vector<ValidatorFact>{};
+    const std::vector<ValidatorFact> income =
+        detail.history ? income_facts(*detail.history, context.stake.currency) : std::vector<ValidatorFact>{};
     Html html;
     write_page_header(html, context, "../");
     html.element("main", {}, [&] {
@@ -270,7 +274,7 @@ std::string validator_text(const ValidatorDetail& detail, const ViewContext& con
     text += "\n";
     std::vector<ValidatorFact> facts = validator_facts(detail.row, detail.settings, context);
     if (detail.history) {
-        for (ValidatorFact& fact : income_facts(*detail.history)) facts.push_back(std::move(fact));
+        for (ValidatorFact& fact : income_facts(*detail.history, context.stake.currency)) facts.push_back(std::move(fact));
     }
     for (const ValidatorFact& fact : facts) {
         text += padded_column(fact.name, kNameWidth) + fact.value + (fact.note.empty() ? "" : " (" + fact.note + ")") + "\n";

@@ -129,7 +129,7 @@ void write_validator_row(Html& html, const ValidatorRow& row, const ViewContext&
         });
         write_status_cell(html, row);
         html.element("td", {{"class", "amount"}},
-                     row.has_balance() ? page::eth_text(static_cast<std::int64_t>(row.chain->balance.value)) + " ETH" : "");
+                     row.has_balance() ? context.stake.currency.text(static_cast<std::int64_t>(row.chain->balance.value)) : "");
         write_withdrawal_cell(html, row);
         write_fee_cells(html, row);
         write_duty_cell(html, row, context);

@@ -49,16 +49,15 @@ std::string location_label(duties::KeyLocation location) {
     return "Not loaded";
 }
 
-std::string balance_with_unit(Gwei amount, int decimals) {
-    return page::eth_text(static_cast<std::int64_t>(amount.value), decimals) + " ETH";
-}
-
-ValidatorFact withdrawal_fact(const ValidatorRow& row, const beacon::Validator& chain) {
+ValidatorFact withdrawal_fact(const ValidatorRow& row, const beacon::Validator& chain, const page::Currency& currency) {
+    const auto whole = [&currency](std::int64_t amount) {
+        return page::grouped_text(static_cast<std::uint64_t>(amount / currency.scale)) + " " + currency.unit;
+    };
     const std::string type = credentials_type(row);
     if (const std::optional<Address> address = chain.withdrawal_address()) {
         return {"Withdrawal address", to_hex(*address),
-                type == "0x02" ? "0x02 credentials: rewards compound up to 2,048 ETH"
-                               : "0x01 credentials: the balance above 32 ETH is withdrawn automatically",
+                type == "0x02" ? "0x02 credentials: rewards compound up to " + whole(2048)
+                               : "0x01 credentials: the balance above " + whole(32) + " is withdrawn automatically",
                 true};
     }
     if (type == "0x00") {
@@ -72,10 +71,11 @@ void add_chain_facts(std::vector<ValidatorFact>& facts, const ValidatorRow& row,
     if (!row.chain) return;
     const beacon::Validator& chain = *row.chain;
     if (row.has_balance()) {
-        facts.push_back({"Balance", balance_with_unit(chain.balance, 6),
-                         "effective balance " + balance_with_unit(chain.effective_balance, 1)});
+        facts.push_back(
+            {"Balance", context.stake.currency.text(static_cast<std::int64_t>(chain.balance.value), 6),
+             "effective balance " + context.stake.currency.text(static_cast<std::int64_t>(chain.effective_balance.value), 1)});
     }
-    facts.push_back(withdrawal_fact(row, chain));
+    facts.push_back(withdrawal_fact(row, chain, context.stake.currency));
     if (chain.activates) facts.push_back({"Activation", epoch_with_time(*chain.activates, context)});
     if (chain.exits) facts.push_back({"Exit", epoch_with_time(*chain.exits, context)});
     if (chain.withdrawable) facts.push_back({"Withdrawable", epoch_with_time(*chain.withdrawable, context)});

@@ -35,6 +35,14 @@ std::string eth_text(std::int64_t gwei, int decimals) {
     return (gwei < 0 && steps > 0 ? "-" : "") + grouped_text(steps / steps_per_eth) + "." + fraction;
 }
 
+Currency Currency::of_chain(const std::map<std::string, std::string>& spec) {
+    const auto is_gnosis = [&spec](const char* name) {
+        const auto found = spec.find(name);
+        return found != spec.end() && (found->second == "gnosis" || found->second == "chiado");
+    };
+    return is_gnosis("PRESET_BASE") || is_gnosis("CONFIG_NAME") ? Currency{"GNO", 32} : Currency{};
+}
+
 std::string grouped_text(std::uint64_t number) {
     std::string text = std::to_string(number);
     for (std::size_t end = text.size(); end > 3; end -= 3) text.insert(end - 3, ",");
