@@ -48,6 +48,7 @@
 #include "shared/validator/checked_clock.hpp"
 #include "shared/validator/cluster_chain.hpp"
 #include "shared/validator/engine_metrics.hpp"
+#include "shared/validator/validator_metrics.hpp"
 
 namespace holdfast::instance {
 
@@ -683,11 +684,14 @@ std::string Program::Impl::render_metrics() {
     if (engine_) engine_metrics_.read(*engine_);
     std::optional<Duration> silence;
     if (peer_) silence = peer_->silence();
-    ha_metrics_.read(make_health(parts()), silence);
+    const healthcheck::StatusDocument status = make_status(parts());
+    ha_metrics_.read(status.health, silence);
+    ha_metrics_.read_restart(status.restart);
     process_metrics_.read();
     signer_metrics_.read(remote_signers());
     vault_.write_metrics(metrics_);
-    return metrics_.render();
+    const bool balances = settings_.validator_metrics && engine_;
+    return metrics_.render() + (balances ? validator::render_balance_metrics(*engine_) : "");
 }
 
 }  // namespace holdfast::instance

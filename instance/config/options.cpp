@@ -242,6 +242,8 @@ void add_process(OptionSet& options, Settings& settings) {
                  "identify the service, put ntfy, telegram, discord or slack before the URL, as in `ntfy URL`",
          .standard = "none"},
         settings.notify);
+    options.toggle({.name = "validator-metrics", .help = "add each validator's balance to /metrics; two series per validator"},
+                   settings.validator_metrics);
     options.toggle({.name = "check",
                     .help = "validate the configuration, test all connections, print the results and exit",
                     .in_file = false},

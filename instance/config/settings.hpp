@@ -66,6 +66,8 @@ struct Settings {
     LogLevel log_level{LogLevel::kInfo};
     std::vector<std::string> notify;  // who is told what an operator should know, as parse_receiver() takes them
     bool check{false};
+    bool test_notifications{false};  // with `check`
+    bool validator_metrics{false};
 
     // What blocks are to be like, and who is asked for them.
     std::string fee_recipient;       // empty: none

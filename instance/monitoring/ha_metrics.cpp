@@ -73,6 +73,12 @@ void HaMetrics::read_outcome(const healthcheck::Performance& performance) {
         .set(outcome.poor ? 1 : 0);
 }
 
+void HaMetrics::read_restart(const healthcheck::RestartAdvice& restart) {
+    metrics_
+        .gauge("holdfast_restart_safe", "1 if this machine, including its protector, can restart now without missing a duty")
+        .set(restart.safe_now ? 1 : 0);
+}
+
 void HaMetrics::read(const healthcheck::HealthDocument& health, const std::optional<Duration>& peer_silence) {
     for (const auto& [name, gauge] : states_) gauge.set(name == health.rules_state ? 1 : 0);
     generation_.set(static_cast<double>(health.generation));

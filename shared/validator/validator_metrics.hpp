@@ -1,6 +1,8 @@
 // Prometheus metrics of our validators. Single-threaded.
 #pragma once
 
+#include <string>
+
 #include "shared/base/metrics.hpp"
 
 namespace holdfast::validator {
@@ -18,5 +20,8 @@ public:
 private:
     Metrics& metrics_;
 };
+
+// The balance of each validator, in Prometheus' text format. Rendered anew each time, so that a deleted key leaves no series.
+[[nodiscard]] std::string render_balance_metrics(const Engine& engine);
 
 }  // namespace holdfast::validator
