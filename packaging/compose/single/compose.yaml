@@ -22,6 +22,7 @@ services:
       HOLDFAST_LOG_FORMAT: ${LOG_FORMAT:-text}
       DEFAULT_GRAFFITI: ${DEFAULT_GRAFFITI:-false}
       DOPPELGANGER: ${DOPPELGANGER:-true}
+      ENABLE_DIST_ATTESTATION_AGGR: ${ENABLE_DIST_ATTESTATION_AGGR:-false}
       MEV_BOOST: ${MEV_BOOST:-false}
       MEV_BUILD_FACTOR: ${MEV_BUILD_FACTOR:-90}
       VC_EXTRAS: "${VC_EXTRAS:- }"
@@ -32,7 +33,12 @@ services:
       - |
         if [ "$$DEFAULT_GRAFFITI" = true ] || [ "$$HOLDFAST_GRAFFITI" = " " ]; then unset HOLDFAST_GRAFFITI; fi
         if [ "$$DOPPELGANGER" = false ]; then export HOLDFAST_DOPPELGANGER_DETECTION=off; fi
-        if [ "$$MEV_BOOST" = true ]; then
+        if [ "$$ENABLE_DIST_ATTESTATION_AGGR" = true ]; then
+          echo "ENABLE_DIST_ATTESTATION_AGGR: this service does not run behind Charon; see docs/integrate/charon.md" >&2
+          exit 2
+        fi
+        # In eth-docker, the factor 0 means "no builder".
+        if [ "$$MEV_BOOST" = true ] && [ "$$MEV_BUILD_FACTOR" != 0 ]; then
           export HOLDFAST_BUILDER=true HOLDFAST_BUILDER_BOOST_FACTOR="$$MEV_BUILD_FACTOR"
           # In eth-docker, 100 means "always use the builder".
           if [ "$$MEV_BUILD_FACTOR" = 100 ]; then HOLDFAST_BUILDER_BOOST_FACTOR=18446744073709551615; fi
