@@ -14,6 +14,8 @@ namespace {
 
 void print(const std::string& text) { std::fputs(text.c_str(), stdout); }
 
+bool asks_for_all(const Words& words) { return std::ranges::find(words, "--all") != words.end(); }
+
 std::string names_of(const CommandGroup& group) {
     std::string all;
     for (const Command& command : group.commands) all += (all.empty() ? "" : ", ") + command.name;
@@ -77,14 +79,20 @@ std::string usage_of_operands(const Form& form) {
 
 }  // namespace
 
-std::string help(const CommandGroup& group) {
+std::string help(const CommandGroup& group, bool everything) {
     std::size_t width = 0;
     for (const Command& command : group.commands) width = std::max(width, command.name.size());
     std::string text = group.program + " " + std::string{version()} + ": " + group.summary + "\n\nUsage: " + group.program +
                        " COMMAND [OPTIONS]\n\nCommands:\n";
+    std::string more;
     for (const Command& command : group.commands) {
-        text += "  " + command.name + std::string(width + 2 - command.name.size(), ' ') + command.summary + "\n";
+        if (everything || group.common.empty() || std::ranges::find(group.common, command.name) != group.common.end()) {
+            text += "  " + command.name + std::string(width + 2 - command.name.size(), ' ') + command.summary + "\n";
+        } else {
+            more += (more.empty() ? "" : ", ") + command.name;
+        }
     }
+    if (!more.empty()) text += "\n" + group.program + " --help --all also shows: " + more + ".";
     return text + "\n" + group.program + " COMMAND --help shows the options of a command.\n\n" + group.examples;
 }
 
@@ -93,7 +101,7 @@ int dispatch(const CommandGroup& group, const Words& words) {
         return complain(group.program, {"missing command; expected one of: " + names_of(group) + "; see --help"});
     const std::string& first = words.front();
     if (first == "--help" || first == "-h" || first == "help") {
-        print(help(group));
+        print(help(group, asks_for_all(words)));
         return kExitDone;
     }
     if (first == "--version") {
@@ -120,7 +128,8 @@ std::optional<int> read_words(const OptionSet& options, const Form& form, const 
     sorter.sort(words);
     const OptionSet::Outcome outcome = options.parse(sorter.flags);
     if (const auto* answer = std::get_if<OptionSet::Answer>(&outcome)) {
-        print(answer->text == options.help() ? options.help(usage_of_operands(form)) : answer->text);
+        const bool everything = asks_for_all(words);
+        print(answer->text == options.help({}, everything) ? options.help(usage_of_operands(form), everything) : answer->text);
         return kExitDone;
     }
     Problems problems;

@@ -26,9 +26,10 @@ struct CommandGroup {
     std::string summary;
     std::vector<Command> commands;
     std::string examples;
+    std::vector<std::string> common{};  // the commands that --help lists without --all; empty: all
 };
 
-[[nodiscard]] std::string help(const CommandGroup& group);
+[[nodiscard]] std::string help(const CommandGroup& group, bool everything = false);
 // Runs the command that the first word names.
 [[nodiscard]] int dispatch(const CommandGroup& group, const Words& words);
 

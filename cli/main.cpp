@@ -22,8 +22,8 @@ CommandGroup all_commands() {
                      "  sudo holdfast setup\n"
                      "  sudo holdfast status --watch\n"
                      "  sudo holdfast failover\n"
-                     "  holdfast cluster create --help\n"
-                     "  holdfast protection status --cluster /etc/holdfast/cluster.toml --operator admin\n"};
+                     "  sudo holdfast keys add --from validator_keys --new-validators\n"};
+    all.common = {"setup", "check", "set", "status", "validators", "failover", "failback", "protection", "keys", "exit"};
     std::vector<Command> groups{{"cluster", "create and change the files and certificates of a protector cluster",
                                  [](const Words& words) { return dispatch(cluster_group(), words); }},
                                 {"protection", "operate the running protectors: status, import, export, halts",

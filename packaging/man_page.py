@@ -15,7 +15,7 @@ def escaped(text):
 
 
 def help_of(words):
-    return subprocess.run([*words, "--help"], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True, check=True).stdout
+    return subprocess.run([*words, "--help", "--all"], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True, check=True).stdout
 
 
 def parts_of(text):

@@ -15,6 +15,7 @@
 #include "cli/shell_word.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
+#include "shared/base/log_format.hpp"
 #include "shared/protection/import_check.hpp"
 
 namespace holdfast::cli {
@@ -72,6 +73,13 @@ Result<RunInstallation> RunInstallation::open(const RunOptions& options) {
     OptionValues state;
     if (is_present(layout.file_of("run"))) {
         HOLDFAST_TRY(state, read_options_file(layout.file_of("run").string()));
+        for (const auto& [name, value] : state) {
+            if (name == "imported-history" || name == "last-signed-epoch") continue;
+            report_error(
+                kRunProgram,
+                "warning: `" + name + "` in " + layout.file_of("run").string() +
+                    " has no effect, because that file holds only state; give it as a flag, a variable or in --config");
+        }
     } else if (is_present(layout.file_of("primary"))) {
         return failure(
             ErrorCode::kRefused,

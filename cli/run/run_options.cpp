@@ -131,6 +131,9 @@ std::optional<int> read_run_options(const Words& words, const std::vector<std::s
                 .standard = "none"},
                settings.last_signed_epoch, {0, instance::Settings::kEpochMax});
     set.adopt(instance::make_options(settings), options_not_for_run());
+    set.set_common({"config", "data-dir", "keystores", "password-file", "slashing-protection-file", "new-validators",
+                    "remote-signer", "fee-recipient", "graffiti", "builder", "attestation-threshold", "listen",
+                    "keymanager-listen", "notify", "log-level"});
     OptionVariables found = find_option_variables(environment, set.options());
     set.use_variables(std::move(found.variables));
     set.record_in(options.primary);

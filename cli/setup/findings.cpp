@@ -4,6 +4,8 @@
 #include <array>
 #include <string_view>
 
+#include "cli/screen.hpp"
+
 namespace holdfast::cli {
 
 namespace {
@@ -18,14 +20,15 @@ std::size_t Findings::failure_count() const {
 }
 
 std::string Findings::text() const {
-    std::string text;
+    Screen screen;
     for (const std::string_view grade : std::array<std::string_view, 4>{"ok", "note", "WRONG", "effect"}) {
         for (const Finding& finding : all_) {
             if (finding.grade != grade) continue;
-            text += std::string{grade} + std::string(kGradeWidth - grade.size(), ' ') + finding.what + "\n";
-            if (!finding.remedy.empty()) text += std::string(kGradeWidth, ' ') + "-> " + finding.remedy + "\n";
+            screen.line(std::string{grade} + std::string(kGradeWidth - grade.size(), ' ') + finding.what);
+            if (!finding.remedy.empty()) screen.line(std::string(kGradeWidth, ' ') + "-> " + finding.remedy);
         }
     }
+    const std::string text = screen.text(false);
     const std::size_t failures = failure_count();
     if (failures == 0) return text + "\nNo problems found.\n";
     return text + "\n" + std::to_string(failures) + (failures == 1 ? " problem found.\n" : " problems found.\n");

@@ -23,6 +23,7 @@ public:
 
     [[nodiscard]] std::size_t failure_count() const;
     // Failures come last, where they are most visible in a terminal.
+    // Control characters are replaced: the findings quote what servers have sent.
     [[nodiscard]] std::string text() const;
 
 private:

@@ -1,5 +1,6 @@
 #include "cli/setup/machine_plan.hpp"
 
+#include <algorithm>
 #include <system_error>
 #include <variant>
 
@@ -29,7 +30,9 @@ Result<void> run_plan_tar(Argv words) {
     words.insert(words.begin(), "tar");
     HOLDFAST_TRY(const ProgramResult finished, run_program(words));
     if (finished.code == 0) return success();
-    return failure(ErrorCode::kIo, "tar: " + finished.output.substr(0, finished.output.find('\n')));
+    const std::string output =
+        finished.output.substr(std::min(finished.output.find_first_not_of('\n'), finished.output.size()));
+    return failure(ErrorCode::kIo, output.empty() ? "tar failed" : output.substr(0, output.find('\n')));
 }
 
 }  // namespace
@@ -74,8 +77,12 @@ Result<void> pack_machine(const fs::path& folder, const fs::path& archive) {
 
 Result<fs::path> unpack_machine(const fs::path& archive, const fs::path& into) {
     HOLDFAST_TRY(make_folder_at(into, Access::kPrivate));
-    HOLDFAST_TRY(run_plan_tar(
-        {"--extract", "--gzip", "--no-same-owner", "--directory", into.string(), "--file", fs::absolute(archive).string()}));
+    const Result<void> extracted = run_plan_tar(
+        {"--extract", "--gzip", "--no-same-owner", "--directory", into.string(), "--file", fs::absolute(archive).string()});
+    if (!extracted) {
+        return failure(ErrorCode::kMalformed, "cannot unpack " + archive.string() + " (" + extracted.error().message +
+                                                  "); copy the complete .tar.gz file again. Nothing was changed");
+    }
     std::error_code error;
     for (const fs::directory_entry& entry : fs::directory_iterator{into, error}) {
         if (fs::exists(entry.path() / "machine.toml", error)) return entry.path();

@@ -47,6 +47,8 @@ struct SetupOptions {
     void declare(OptionSet& set) {
         flags.declare(set);
         target.declare(set);
+        set.set_common({"beacon-nodes", "attestation-threshold", "keystores", "password-file", "slashing-protection-file",
+                        "fee-recipient", "builder", "yes"});
         set.number({.name = "protector-port", .value = "PORT", .help = "loopback port of the protector"}, ports.protector,
                    {1, 65'535});
         set.number({.name = "status-port", .value = "PORT", .help = "loopback port of the status page, health and metrics"},

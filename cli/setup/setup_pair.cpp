@@ -48,6 +48,8 @@ struct SetupPairOptions {
         set.number({.name = "control-port", .value = "PORT", .help = "control port of the instances"}, control_port,
                    {1, 65'535});
         set.toggle({.name = "yes", .help = "do not ask questions; report all missing options at once", .in_file = false}, yes);
+        set.set_common({"dir", "witness", "chain", "primary-beacon-nodes", "secondary-beacon-nodes", "attestation-threshold",
+                        "keystores", "password-file", "slashing-protection-file", "fee-recipient", "builder", "yes"});
         set.check_with([this](Problems& problems) {
             hosts.check(problems);
             std::error_code error;

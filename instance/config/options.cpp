@@ -264,6 +264,9 @@ OptionSet make_options(Settings& settings) {
     add_duties(options, settings);
     add_process(options, settings);
     add_times(options, settings);
+    options.set_common({"config", "keystores", "password-file", "remote-signer", "data-dir", "fee-recipient", "graffiti",
+                        "builder", "attestation-threshold", "listen", "control-listen", "keymanager-listen", "notify",
+                        "log-level", "check"});
     options.check_with([&settings](Problems& problems) {
         while (settings.primary_url.ends_with('/')) settings.primary_url.pop_back();
         std::ranges::move(read_cluster(settings), std::back_inserter(problems));

@@ -5,7 +5,7 @@ _holdfast() {
     local word=$2 place=1 help commands options
     local -a command=("$1")
     while :; do
-        help=$("${command[@]}" --help 2>/dev/null) || return
+        help=$("${command[@]}" --help --all 2>/dev/null) || return
         commands=$(sed -n '/^Commands:$/,/^$/s/^  \(\S*\).*/\1/p' <<<"$help")
         options=$(sed -n '/^Options:$/,/^$/s/^  \(\S*\).*/\1/p' <<<"$help")
         # Descend the command tree along the arguments typed so far, up to the first option.

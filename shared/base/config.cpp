@@ -166,8 +166,11 @@ std::vector<OptionInfo> OptionSet::options() const {
     return all;
 }
 
-std::string OptionSet::help(std::string_view operands) const {
-    const std::vector<OptionInfo> infos = options();
+std::string OptionSet::help(std::string_view operands, bool everything) const {
+    std::vector<OptionInfo> infos = options();
+    const std::size_t hidden = std::erase_if(infos, [&](const OptionInfo& info) {
+        return !everything && !common_.empty() && !info.required && std::ranges::find(common_, info.name) == common_.end();
+    });
     std::string all = program_ + " " + std::string{version()} + ": " + summary_ + "\n\nUsage: " + program_;
     for (const OptionInfo& info : infos) {
         if (info.required) all += " --" + info.name + " " + info.value;
@@ -181,6 +184,7 @@ std::string OptionSet::help(std::string_view operands) const {
         line.resize(width + 2, ' ');
         all += line + info.help + remark(info) + "\n";
     }
+    if (hidden > 0) all += "\n" + program_ + " --help --all shows " + std::to_string(hidden) + " more options.\n";
     if (!examples_.empty()) all += "\n" + examples_ + (examples_.ends_with('\n') ? "" : "\n");
     return all;
 }
@@ -188,7 +192,7 @@ std::string OptionSet::help(std::string_view operands) const {
 OptionSet::Outcome OptionSet::parse(const std::vector<std::string>& arguments) const {
     OptionReader reader{*this};
     reader.read_flags(arguments);
-    if (reader.asked("help")) return Answer{help()};
+    if (reader.asked("help")) return Answer{help({}, std::ranges::find(arguments, "--all") != arguments.end())};
     if (reader.asked("version")) return Answer{program_ + " " + std::string{version()} + "\n"};
     reader.read_variables();
     reader.read_file();

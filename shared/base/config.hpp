@@ -91,10 +91,13 @@ public:
     // whose value could not be taken is left out: that option has its sentence already.
     void check_with(std::function<void(Problems&)> check) { checks_.push_back(std::move(check)); }
 
+    // --help then lists only these and the required options. --help --all lists every option.
+    void set_common(std::vector<std::string> names) { common_ = std::move(names); }
+
     // `arguments` without the program's name.
     [[nodiscard]] Outcome parse(const std::vector<std::string>& arguments) const;
     // `operands`: the positional arguments, for the usage line.
-    [[nodiscard]] std::string help(std::string_view operands = {}) const;
+    [[nodiscard]] std::string help(std::string_view operands = {}, bool everything = false) const;
     // All, in the order of their declaration; --config, --version and --help at the end.
     [[nodiscard]] std::vector<OptionInfo> options() const;
 
@@ -120,6 +123,7 @@ private:
     std::string examples_;
     std::vector<Option> options_;
     std::vector<std::function<void(Problems&)>> checks_;
+    std::vector<std::string> common_;
     Variables variables_;
     OptionValues* given_{nullptr};
 };

@@ -17,7 +17,7 @@ def run(command, *args):
 
 
 def options(*command):
-    return set(re.findall(r"(?m)^  --([a-z-]+)", run(command, "--help").stdout.decode()))
+    return set(re.findall(r"(?m)^  --([a-z-]+)", run(command, "--help", "--all").stdout.decode()))
 
 
 def flags(file):

@@ -42,7 +42,7 @@ class Completion(unittest.TestCase):
                  "holdfast-sidecar", "holdfast-sim"]
         commands = [[name] for name in names]
         for name, *words in commands:
-            text = subprocess.run([program(name), *words, "--help"], capture_output=True, text=True, check=True, timeout=60).stdout
+            text = subprocess.run([program(name), *words, "--help", "--all"], capture_output=True, text=True, check=True, timeout=60).stdout
             self.assertRegex(text, rf"\nUsage: {' '.join([name, *words])} .*\[OPTIONS\]")
             listed = text.partition("\nCommands:\n")[2].partition("\n\n")[0]
             commands += [[name, *words, line.split()[0]] for line in listed.splitlines()]

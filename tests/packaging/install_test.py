@@ -89,7 +89,7 @@ class Examples(unittest.TestCase):
         examples = sorted((ROOT / "packaging" / "examples").glob("*.toml"))
         self.assertEqual(6, len(examples))
         for example in examples:
-            _, known = run(program(f"holdfast-{example.stem}"), "--help")
+            _, known = run(program(f"holdfast-{example.stem}"), "--help", "--all")
             # Optional settings are commented out with #.
             for name in tomllib.loads(re.sub(r"(?m)^#(?=[a-z-]+ = )", "", example.read_text())):
                 with self.subTest(example=example.name, option=name):

@@ -47,13 +47,13 @@ class Units(unittest.TestCase):
     def test_every_option_is_one_of_the_program(self):
         for unit in UNITS:
             words = values(unit, "ExecStart")[0].split()
-            _, known = run(program(pathlib.Path(words[0]).name), "--help")
+            _, known = run(program(pathlib.Path(words[0]).name), "--help", "--all")
             for option in [word for word in words if word.startswith("--")]:
                 with self.subTest(unit=unit.name, option=option):
                     self.assertRegex(known, rf"(?m)^  {option}\b")
 
     def test_what_a_start_is_told_once_is_known_too(self):
-        _, known = run(program("holdfast-protector"), "--help")
+        _, known = run(program("holdfast-protector"), "--help", "--all")
         for unit in PROTECTORS:
             told = re.findall(r"--[a-z-]+", next(line for line in unit.read_text().splitlines() if "HOLDFAST_ONCE:" in line))
             self.assertEqual(["--init", "--rejoin", "--change-cluster"], told)

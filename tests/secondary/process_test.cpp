@@ -8,7 +8,8 @@ struct SecondaryProcessTest : instance::ProcessTest {
 };
 
 TEST_F(SecondaryProcessTest, HelpAndVersion) {
-    expect(run("--help"), 0, {"--beacon-nodes", "--primary", "--failback", "--accept-drift", "--poll-interval", "--check"});
+    expect(run("--help --all"), 0,
+           {"--beacon-nodes", "--primary", "--failback", "--accept-drift", "--poll-interval", "--check"});
     expect(run("--version"), 0, {"holdfast-secondary"});
 }
 
