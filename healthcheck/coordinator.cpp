@@ -170,9 +170,11 @@ void Coordinator::on_peer_disconnected(Moment now) {
 
 void Coordinator::on_sight(const Sight& sight, Moment now) {
     sight_ = sight;
-    if (!sight.other.empty()) other_ = sight.other;
+    const bool temporary = sight.other == kTemporaryStandby;
+    if (!sight.other.empty() && !temporary) other_ = sight.other;
     if (!role_.compares()) {
-        const bool seen = options_.expect_secondary != ExpectSecondary::kNo && (overrides_.secondary_seen || sight.other_lives);
+        const bool seen = options_.expect_secondary != ExpectSecondary::kNo &&
+                          (overrides_.secondary_seen || (sight.other_lives && !temporary));
         if (std::exchange(overrides_.secondary_seen, seen) != seen) order(What::kPersist);
     }
     if (sight_.enough && sight_.under_our_name && !role_.on_duty() && duty_.has_twin()) {

@@ -65,6 +65,7 @@ struct Change {
     std::string from;
     std::string to;
     std::string why;
+    bool planned{false};  // duty was handed over or requested, not taken after a failure
 };
 
 }  // namespace holdfast::healthcheck

@@ -90,7 +90,12 @@ Sight look(const Answers& answers, const protection::Tenure& highest, std::strin
         return sight;
     }
     sight.enough = true;
-    const auto last = youngest(answers, self);
+    auto last = youngest(answers, self);
+    std::erase_if(last, [&](const auto& entry) {
+        const Heard& heard = entry.second;
+        const bool ended = !heard.beat.on_duty && (heard.closed || heard.age > times.vacancy);
+        return entry.first == kTemporaryStandby && entry.first != highest.holder && ended;
+    });
     bool connected = false;
     Duration newest = Duration::max();
     for (const auto& [name, heard] : last) newest = std::min(newest, heard.age);
@@ -107,7 +112,7 @@ Sight look(const Answers& answers, const protection::Tenure& highest, std::strin
         sight.other_ready = sight.other_ready || ready_by(answers, name, times.witness_age, quorum);
         if (sight.other.empty() || on_duty) sight.other = name;
         if (heard.age > std::max(kToldOfFor, newest)) continue;
-        // Omit an instance that stopped off duty while another runs, such as the temporary standby of `setup grow`.
+        // Omit an instance that stopped off duty while another runs.
         if (one_lives && heard.closed && !heard.beat.on_duty) continue;
         sight.sentence += (sight.sentence.empty() ? "" : "; ") + describe(heard);
         const bool too_few = heard.beat.on_duty && heard.beat.well && heard.age <= times.witness_age &&

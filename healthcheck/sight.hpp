@@ -12,6 +12,9 @@
 
 namespace holdfast::healthcheck {
 
+// The instance that `holdfast setup grow` runs beside the primary during its restarts. Nobody expects it to return.
+inline constexpr const char* kTemporaryStandby = "temporary-standby";
+
 struct Sight {
     // Q protectors have answered; all else is false without.
     bool enough{false};

@@ -51,8 +51,9 @@ protected:
         reason_ = std::move(reason);
     }
     // `why` describes a moment and is kept in the list of changes; `reason` holds as long as the state does.
-    void move(State to, std::string why, std::string reason) {
+    void move(State to, std::string why, std::string reason, bool planned = false) {
         move(to, std::move(why));
+        changes_.back().planned = planned;
         reason_ = std::move(reason);
     }
     void ask(Action action) { actions_.push_back(action); }

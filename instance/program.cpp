@@ -426,7 +426,7 @@ Task<Result<void>> Program::Impl::check() {
     const bool signers_ok = co_await print_signers(all_signers, std::cout);
     bool vault_ok = true;
     if (ok) vault_ok = co_await vault_.check(signer_->guarded(), *nodes_, std::cout);
-    co_await news_.send_tests(std::cout);
+    if (settings_.test_notifications) co_await news_.send_tests(std::cout);
     std::cout.flush();
     if (!ok || !signers_ok)
         co_return failure(ErrorCode::kUnavailable, "the check failed: this instance cannot perform duties now");

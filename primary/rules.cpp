@@ -109,7 +109,7 @@ void Rules::remember(const Sight& sight, SteadyTime now) {
 void Rules::on_duty_begun(SteadyTime now) {
     if (!acquiring_) return;
     acquiring_ = fenced_ = held_ = asks_ = follows_sight_ = false;
-    if (state() != State::kOnDuty) move(State::kOnDuty, why_on_duty_, reason_on_duty_);
+    if (state() != State::kOnDuty) move(State::kOnDuty, why_on_duty_, reason_on_duty_, planned_);
     think(now);
 }
 
@@ -121,7 +121,7 @@ void Rules::on_duty_failed(std::string why, SteadyTime now) {
     look_at_ = now + options_.times.look_interval;
     forget_sight();
     // A cluster without generations has nobody to look for.
-    if (options_.shared_mode) go_on_duty(why_on_duty_);
+    if (options_.shared_mode) go_on_duty(why_on_duty_, {}, planned_);
     think(now);
 }
 
@@ -192,7 +192,7 @@ Result<void> Rules::fail_back(bool by_force) {
     }
     held_ = false;
     if (by_force) {
-        go_on_duty("the operator forced a failback");
+        go_on_duty("the operator forced a failback", {}, true);
     } else {
         asks_ = true;
     }
@@ -204,9 +204,10 @@ void Rules::on_stop(SteadyTime now) {
     think(now);
 }
 
-void Rules::go_on_duty(std::string why, std::string reason) {
+void Rules::go_on_duty(std::string why, std::string reason, bool planned) {
     if (acquiring_) return;
     acquiring_ = true;
+    planned_ = planned;
     reason_on_duty_ = reason.empty() ? why : std::move(reason);
     why_on_duty_ = std::move(why);
     ask(Action::kGoOnDuty);
@@ -281,7 +282,8 @@ void Rules::think_standby(SteadyTime now) {
         const bool handed_over = sight_.other_ready || (sight_.other_lives && !sight_.under_our_name);
         const char* cause = handed_over ? "; it has handed over duty, and its log shows why" : "";
         return go_on_duty("no instance is active: " + sight_.sentence + cause,
-                          handed_over ? "the other instance handed over duty" : "took over while no instance was on duty");
+                          handed_over ? "the other instance handed over duty" : "took over while no instance was on duty",
+                          handed_over);
     }
     if (paused_ && in_force(FailoverRule::kPausedDoesNothing)) return;
     if (!in_force(FailoverRule::kUnwellHolderReplaced)) return;

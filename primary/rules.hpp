@@ -63,13 +63,14 @@ private:
     bool acquiring_{false};
     std::string why_on_duty_;
     std::string reason_on_duty_;
+    bool planned_{false};
     bool asks_{false};
     // Leaving duty.
     bool fenced_{false};         // on standby because it was fenced
     bool follows_sight_{false};  // reason() tracks the protectors' view of the other instance
 
     // `reason` is the lasting part of `why`, if the two differ.
-    void go_on_duty(std::string why, std::string reason = {});
+    void go_on_duty(std::string why, std::string reason = {}, bool planned = false);
     void drain(std::string why, SteadyTime now);
     void go_on(std::string why);
     void leave_duty(std::string why);

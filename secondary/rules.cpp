@@ -185,7 +185,7 @@ void Rules::on_duty_begun(SteadyTime now) {
     took_over_in_conflict_ = !comparison_.conflict.empty();
     outcome_.on_taken_over(std::exchange(move_, std::nullopt), now);
     const char* lasting = planned_ ? "took over at the request of the primary or the operator" : "took over from the primary";
-    move(State::kOnDuty, reason_, lasting);
+    move(State::kOnDuty, reason_, lasting, planned_);
     think(now);
 }
 

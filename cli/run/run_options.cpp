@@ -37,6 +37,7 @@ std::vector<std::string> options_not_for_run() {
             "key",
             "control-socket",
             "check",
+            "test-notifications",
             "require-history",
             "distributed",
             "dv-node-dir",

@@ -38,7 +38,8 @@ std::string next_growth_step(const Layout& layout, StartMethod starting) {
     return "it was interrupted: resume it with `" + command + "`, and " + install;
 }
 
-void check_machine(const Layout& layout, const std::vector<std::string>& parts, StartMethod starting, Findings& findings) {
+void check_machine(const Layout& layout, const std::vector<std::string>& parts, StartMethod starting, bool test_notifications,
+                   Findings& findings) {
     const bool has_protector = parts.front() == "protector";
     const std::string own = has_protector ? value_in(layout.file_of("protector"), "node-id") : "";
     Services services{layout, starting};
@@ -59,7 +60,7 @@ void check_machine(const Layout& layout, const std::vector<std::string>& parts, 
     // Check the instance's cluster, because the instance needs the approvals. During a growth its protector uses another file.
     check_members(layout, parts.back(), own.empty() ? parts.front() : own, own, services, findings);
     for (const std::string& part : parts) {
-        if (part != "protector") check_instance(layout, part, services, findings);
+        if (part != "protector") check_instance(layout, part, services, test_notifications, findings);
     }
 }
 
@@ -72,6 +73,10 @@ int run_check(const Words& words) {
                   "\nThis command changes nothing. It decrypts the keystores, which takes a while with many keys.\n"
                   "\nExit codes: 0 no problems, 1 problems were found, 2 usage error.\n"};
     target.declare_for_check(set);
+    bool test_notifications = false;
+    set.toggle(
+        {.name = "test-notifications", .help = "send a test notification to each URL of the option `notify`", .in_file = false},
+        test_notifications);
     Words none;
     if (const auto code = read_words(set, {.program = kCheckProgram}, words, none)) return *code;
     const Layout layout = target.layout();
@@ -81,7 +86,7 @@ int run_check(const Words& words) {
                                        "; run `holdfast setup` first");
     }
     Findings findings;
-    check_machine(layout, parts, target.how(), findings);
+    check_machine(layout, parts, target.how(), test_notifications, findings);
     std::fputs(findings.text().c_str(), stdout);
     return findings.failure_count() == 0 ? kExitDone : kExitFailed;
 }

@@ -217,9 +217,11 @@ void check_duty_during_switch(const Layout& layout, const std::string& next_step
     findings.fail("neither the primary nor the temporary standby is on duty", next_step);
 }
 
-void check_instance(const Layout& layout, const std::string& part, const Services& services, Findings& findings) {
+void check_instance(const Layout& layout, const std::string& part, const Services& services, bool test_notifications,
+                    Findings& findings) {
     Argv argv = services.command(part);
     argv.emplace_back("--check");
+    if (test_notifications) argv.emplace_back("--test-notifications");
     const auto finished = run_program(argv);
     if (!finished) {
         findings.fail(finished.error().message, "install the holdfast package");

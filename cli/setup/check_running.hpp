@@ -17,6 +17,7 @@ void check_members(const Layout& layout, const std::string& part, const std::str
 // that one of them is on duty and healthy.
 void check_duty_during_switch(const Layout& layout, const std::string& next_step, Findings& findings);
 // Runs `holdfast-PART --check`, then checks that the running instance is healthy and uses the configured cluster.
-void check_instance(const Layout& layout, const std::string& part, const Services& services, Findings& findings);
+void check_instance(const Layout& layout, const std::string& part, const Services& services, bool test_notifications,
+                    Findings& findings);
 
 }  // namespace holdfast::cli

@@ -217,7 +217,6 @@ Result<std::string> Growth::begin(const GrowthPlan& plan) {
     // Takes effect at the primary's next start.
     HOLDFAST_TRY(set_value_in(layout_.file_of("primary"), "control-listen",
                               toml_text(listen_text(plan.hosts.primary, plan.control_port))));
-    HOLDFAST_TRY(set_value_in(layout_.file_of("primary"), "expect-secondary", toml_text("yes")));
     HOLDFAST_TRY(write_cluster_file(middle_file(), clusters.middle));
     HOLDFAST_TRY(write_cluster_file(last_file(), clusters.last));
     return describe_fault_tolerance(clusters.last.members.size()) + "\n" + bundle_table(bundles_folder(), bundles) + "\n" +
@@ -278,6 +277,10 @@ Result<void> Growth::follow(const fs::path& cluster_file, Duration limit) {
     HOLDFAST_TRY(const ProtectorClusterView view, ProtectorClusterView::open(layout_, cluster_file, kFirstMember));
     HOLDFAST_TRY(view.wait_until_available(view.cluster().members.size(), limit));
     print_step("All protectors are available; switching the primary to " + quorum_text(view.cluster()));
+    // The secondary starts only after the last switch.
+    if (cluster_file == last_file()) {
+        HOLDFAST_TRY(set_value_in(layout_.file_of("primary"), "expect-secondary", toml_text("yes")));
+    }
     return restart_.run(cluster_file);
 }
 

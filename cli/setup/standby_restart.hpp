@@ -10,10 +10,11 @@
 #include "cli/layout.hpp"
 #include "cli/setup/services.hpp"
 #include "healthcheck/document.hpp"
+#include "healthcheck/sight.hpp"
 
 namespace holdfast::cli {
 
-inline constexpr const char* kStandbyInstance = "standby";
+inline constexpr const char* kStandbyInstance = healthcheck::kTemporaryStandby;
 
 class StandbyRestart {
 public:

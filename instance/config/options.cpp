@@ -248,6 +248,10 @@ void add_process(OptionSet& options, Settings& settings) {
                     .help = "validate the configuration, test all connections, print the results and exit",
                     .in_file = false},
                    settings.check);
+    options.toggle({.name = "test-notifications",
+                    .help = "with --check, send a test notification to each URL of --notify",
+                    .in_file = false},
+                   settings.test_notifications);
 }
 
 }  // namespace

@@ -327,6 +327,7 @@ std::vector<std::string> find_problems(const Settings& settings) {
     }
     check_proposal_nodes(settings, problems);
     check_data_dir(settings, problems);
+    if (settings.test_notifications && !settings.check) problems.emplace_back("test-notifications: needs --check");
     check_history_options(settings, problems);
     check_listeners(settings, problems);
     check_keymanager(settings, problems);

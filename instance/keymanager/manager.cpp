@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "healthcheck/sight.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/task_group.hpp"
 #include "shared/base/text.hpp"
@@ -317,6 +318,8 @@ Task<bool> Manager::confirmed(std::uint64_t change) {
     std::set<std::string> others{key_registry_.partners().begin(), key_registry_.partners().end()};
     for (const auto& [name, age] : heard.value()) others.insert(name);
     others.erase(deps_.instance);
+    const auto temporary = heard.value().find(healthcheck::kTemporaryStandby);
+    if (temporary != heard.value().end() && temporary->second >= kRetiredHeartbeatAge) others.erase(temporary->first);
     for (const std::string& name : deps_.retired) {
         const auto last = heard.value().find(name);
         const bool alive = last != heard.value().end() && last->second < kRetiredHeartbeatAge;

@@ -182,7 +182,7 @@ void NotableEvents::check_certificate(const std::string& which, const std::optio
 
 std::optional<Notification> NotableEvents::on_change(const healthcheck::Change& change) {
     if (change.to != "on_duty" || change.from == "draining" || change.from == "yielding") return std::nullopt;
-    const Severity severity = change.from == "starting" ? Severity::kInfo : Severity::kWarning;
+    const Severity severity = change.from == "starting" || change.planned ? Severity::kInfo : Severity::kWarning;
     return Notification{"takeover", severity, "on duty now: " + change.why};
 }
 
