@@ -184,10 +184,10 @@ std::optional<Performance> read_performance(JsonReader& reader) {
 
 // Older versions send only these.
 constexpr std::size_t kHealthNamesRequired = 17;
-constexpr std::array<std::string_view, 18> kHealthNames{
-    "role",          "instance", "state",      "rules_state",   "reason",  "since",
-    "healthy",       "on_duty",  "ready",      "why_not_ready", "drained", "wants_duty",
-    "asks_for_duty", "paused",   "generation", "configuration", "checks",  "performance"};
+constexpr std::array<std::string_view, 21> kHealthNames{
+    "role",       "instance",      "state",         "rules_state", "reason",     "since",         "healthy",
+    "on_duty",    "ready",         "why_not_ready", "drained",     "wants_duty", "asks_for_duty", "paused",
+    "generation", "configuration", "checks",        "performance", "signing",    "signing_text",  "duties_text"};
 
 void read_member(JsonReader& reader, std::size_t member, HealthDocument& document) {
     switch (member) {
@@ -208,7 +208,10 @@ void read_member(JsonReader& reader, std::size_t member, HealthDocument& documen
         case 14: document.generation = reader.decimal(); break;
         case 15: document.configuration = read_configuration(reader); break;
         case 16: read_checks(reader, document.checks); break;
-        default: document.performance = read_performance(reader); break;
+        case 17: document.performance = read_performance(reader); break;
+        case 18: document.signing = reader.boolean(); break;
+        case 19: document.signing_text = reader.string(); break;
+        default: document.duties_text = reader.string(); break;
     }
 }
 
@@ -248,6 +251,10 @@ void append_members(JsonWriter& text, const HealthDocument& document) {
         for (const CheckState& check : document.checks) append_check(text, check);
     });
     append_performance(text, document.performance);
+    if (document.signing_text.empty()) return;
+    text.member("signing", document.signing);
+    text.member("signing_text", document.signing_text);
+    text.member("duties_text", document.duties_text);
 }
 
 std::string render(const HealthDocument& document) {

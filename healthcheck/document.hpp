@@ -18,6 +18,7 @@
 #include "shared/beacon/beacon_nodes.hpp"
 #include "shared/duties/attestation/slot_report.hpp"
 #include "shared/duties/duty_report.hpp"
+#include "shared/page/components.hpp"
 #include "shared/protection/quorum_client.hpp"
 #include "shared/signing/remote/signer_state.hpp"
 #include "shared/validator/included_attestation.hpp"
@@ -44,6 +45,11 @@ struct HealthDocument {
     Configuration configuration;
     std::vector<CheckState> checks;
     std::optional<Performance> performance{};  // nothing while it starts, and from older versions
+    // Of an instance on duty, for the standby to show (page/verdict.hpp). Empty if unknown.
+    bool signing{false};
+    std::string signing_text{};
+    std::string duties_text{};
+};  // for the standby to show; empty if the outcome is unknown
 };
 
 // What one poll brought.
@@ -85,6 +91,16 @@ struct CertificateState {
     std::string problem;  // why the files as they are now can't be used, if so; the old ones are in use still
 };
 
+// The state of the installation in four lines, as this instance sees it.
+struct Verdict {
+    bool signing{false};  // with all active validators
+    bool failover_ready{false};
+    std::string signing_text{};
+    std::string duties_text{};
+    std::string failover_text{};
+    std::string action{};  // empty: none is needed
+};
+
 // /status: /healthz, and everything else that helps somebody who looks after the pair.
 struct StatusDocument {
     HealthDocument health;
@@ -122,6 +138,9 @@ struct StatusDocument {
     bool has_earnings{false};             // GET /earnings answers
     SteadyTime steady_now{};              // what MemberStatus::last_answer is relative to
     std::optional<StakeSummary> stake{};  // nothing until the validators are known
+    // Derived from the fields above: page/problems.hpp and page/verdict.hpp.
+    std::vector<page::Problem> problems{};
+    Verdict verdict{};
 };
 
 [[nodiscard]] std::string render(const HealthDocument& document);

@@ -371,12 +371,36 @@ void append_changes(JsonWriter& text, const StatusDocument& status) {
     });
 }
 
+void append_diagnosis(JsonWriter& text, const StatusDocument& status) {
+    text.object("verdict", [&] {
+        text.member("signing", status.verdict.signing);
+        text.member("failover_ready", status.verdict.failover_ready);
+        text.member("signing_text", status.verdict.signing_text);
+        text.member("duties_text", status.verdict.duties_text);
+        text.member("failover_text", status.verdict.failover_text);
+        text.member("action", status.verdict.action);
+    });
+    text.list("problems", status.problems, [&](const page::Problem& problem) {
+        text.object([&] {
+            const char* severity = problem.planned ? "info" : "warning";
+            text.member("id", problem.id);
+            text.member("severity", problem.urgent ? "critical" : severity);
+            text.member("failing", problem.failing);
+            text.member("what", problem.what);
+            text.member("detail", problem.detail);
+            text.member("advice", problem.advice);
+            text.member("since", problem.since);
+        });
+    });
+}
+
 }  // namespace
 
 std::string render(const StatusDocument& status) {
     JsonWriter text;
     text.object([&] {
         append_members(text, status.health);
+        append_diagnosis(text, status);
         text.member("alarm", status.alarm);
         text.member("paused_since", status.paused_since);
         text.member("paused_until", status.paused_until);

@@ -198,7 +198,7 @@ int run_switch(const char* program, const char* summary, healthcheck::Command co
 }  // namespace
 
 std::vector<Command> instance_commands() {
-    return {{"status", "show the state of the instances, protectors and beacon nodes", run_status},
+    return {{"status", "show whether duties are done and failover is ready, and what to do", run_status},
             {"validators", "list the validators: status, balance, addresses and next duty", run_validators},
             {"failover", "hand duty over to the secondary", run_failover},
             {"failback", "hand duty back to the primary", run_failback},

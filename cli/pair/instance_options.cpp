@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "cli/pair/local_instance.hpp"
 #include "cli/run_directory.hpp"
 #include "shared/base/program.hpp"
 #include "shared/net/url.hpp"
@@ -12,8 +13,6 @@ namespace holdfast::cli {
 namespace fs = std::filesystem;
 
 namespace {
-
-InstanceAddress at_socket(const std::string& path) { return {path, "http://localhost", path, {}}; }
 
 Result<InstanceAddress> the_only_socket(const std::string& run_data_dir) {
     HOLDFAST_TRY(const std::optional<Layout> run, find_run_installation(run_data_dir, kRunVariable));
@@ -37,7 +36,7 @@ Result<InstanceAddress> the_only_socket(const std::string& run_data_dir) {
         return failure(ErrorCode::kNotFound, "no instance is running here: no socket found in " + folder +
                                                  "; select an instance with --socket or --url");
     }
-    if (found.size() == 1) return at_socket(found.front());
+    if (found.size() == 1) return socket_address(found.front());
     std::ranges::sort(found);
     std::string all;
     for (const std::string& path : found) all += (all.empty() ? "" : ", ") + path;
@@ -78,7 +77,7 @@ Result<std::vector<InstanceAddress>> InstanceOptions::addresses() const {
         all.push_back({net::redact(url), url, {}, tls});
     }
     if (!all.empty()) return all;
-    if (!socket.empty()) return std::vector{at_socket(socket)};
+    if (!socket.empty()) return std::vector{socket_address(socket)};
     HOLDFAST_TRY(InstanceAddress found, the_only_socket(run_data_dir));
     all.push_back(std::move(found));
     return all;

@@ -52,7 +52,7 @@ void look(InstanceClient& client, SeenInstance& seen, Duration limit) {
 
 class Watch {
 public:
-    explicit Watch(const std::vector<InstanceAddress>& addresses) {
+    Watch(const std::vector<InstanceAddress>& addresses, bool verbose) : verbose_{verbose} {
         for (const InstanceAddress& address : addresses) {
             clients_.emplace_back(address);
             seen_.emplace_back().address = address.name;
@@ -71,7 +71,7 @@ public:
     }
     void print(bool redraw) {
         const Terminal terminal = find_terminal();
-        const Screen screen = show(seen_, clock().now());
+        const Screen screen = show(seen_, clock().now(), verbose_);
         const std::string text = redraw && terminal.is_one ? screen.frame(terminal.colours, terminal.columns, terminal.rows)
                                                            : screen.text(terminal.colours);
         std::fputs(text.c_str(), stdout);
@@ -93,6 +93,7 @@ public:
     }
 
 private:
+    bool verbose_;
     std::list<InstanceClient> clients_;
     std::vector<SeenInstance> seen_;
 
@@ -113,12 +114,16 @@ int run_status(const Words& words) {
     InstanceOptions options;
     bool watch = false;
     bool json = false;
-    OptionSet set{kProgram, "show the state of the instances, protectors and beacon nodes",
+    bool verbose = false;
+    OptionSet set{kProgram, "show whether duties are done and failover is ready, and what to do",
                   "Examples:\n  sudo holdfast status --watch\n"
                   "  holdfast status --url https://10.0.1.1:7772,https://10.0.1.2:7772 --cluster cluster.toml --operator anna\n"
                   "\nExit codes: 0 at least one instance responded, 1 none responded, 2 usage error.\n"};
     options.declare(set, true);
     set.toggle({.name = "watch", .help = "refresh every second", .in_file = false}, watch);
+    set.toggle(
+        {.name = "verbose", .help = "also show the protectors, the beacon nodes and the latest duties", .in_file = false},
+        verbose);
     set.toggle({.name = "json", .help = "print the instance's status as JSON", .in_file = false}, json);
     set.check_with([&](Problems& problems) {
         if (json && watch) problems.emplace_back("json: give --json or --watch, not both");
@@ -127,7 +132,7 @@ int run_status(const Words& words) {
     std::vector<InstanceAddress> addresses;
     if (const auto code = read_instance_words(set, kProgram, words, options, addresses)) return *code;
     if (json) return print_json(addresses);
-    Watch view{addresses};
+    Watch view{addresses, verbose};
     if (watch) return view.for_ever();
     view.look_all(kLimit);
     if (!view.any() && addresses.size() == 1) return fail(kProgram, view.seen().front().problem);

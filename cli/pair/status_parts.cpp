@@ -6,7 +6,6 @@
 #include "shared/base/json_tree.hpp"
 #include "shared/base/text.hpp"
 #include "shared/base/time_text.hpp"
-#include "shared/validator/health.hpp"
 
 namespace holdfast::cli {
 
@@ -41,45 +40,22 @@ bool votes(const Json::Value& member) {
     return bool_in(member, "votes") && (text_in(member, "state") != "rejoining" || member.isMember("attests_from"));
 }
 
-std::string why_no_vote(const Json::Value& member, WallTime now) {
-    std::string text = "! " + text_in(member, "name");
-    if (!bool_in(member, "reachable")) {
-        text += " is unreachable";
-    } else if (!text_in(member, "attests_from").empty()) {
-        text += " is not available before " + clock_in(member, "attests_from", now);
-    } else if (!text_in(member, "proposes_from").empty()) {
-        text += " cannot approve blocks before " + clock_in(member, "proposes_from", now);
-    } else {
-        text += " is not available";
-    }
-    const std::string detail = text_in(member, "detail");
-    return text + (detail.empty() ? "" : ": " + detail);
-}
-
-void show_protectors(Screen& screen, const Json::Value& status, WallTime now) {
+void show_protectors(Screen& screen, const Json::Value& status) {
     const Json::Value& protectors = part(status, "protectors");
     TextTable table{{"PROTECTOR", "AVAILABLE", "STATE", "GENERATION", "LATENCY", "REFUSED", "DETAIL"}};
     std::vector<Tone> tones;
     std::size_t voting = 0;
-    std::vector<std::string> problems;
     for (const Json::Value& member : items(part(protectors, "members"))) {
         if (!member.isObject()) continue;
         const bool yes = votes(member);
         voting += yes ? 1 : 0;
         const bool reachable = bool_in(member, "reachable");
         table.add({text_in(member, "name"), yes ? "yes" : "NO", reachable ? text_in(member, "state") : "UNREACHABLE",
-                   tenure_of(member), ms_in(member, "latency_ms"), text_in(member, "refused"),
-                   yes ? text_in(member, "detail") : "see below"});
+                   tenure_of(member), ms_in(member, "latency_ms"), text_in(member, "refused"), text_in(member, "detail")});
         tones.push_back(yes ? Tone::kPlain : Tone::kBad);
-        if (!yes) problems.push_back(why_no_vote(member, now));
-        if (const std::string twin = text_in(member, "twin"); !twin.empty()) {
-            problems.push_back("! " + text_in(member, "name") + ": another machine, " + twin +
-                               ", is running under the same name; permanently stop the one that was replaced");
-        }
     }
     if (tones.empty()) return;
     screen.table(table, tones);
-    for (const std::string& problem : problems) screen.line(problem, Tone::kBad);
     const std::string quorum = text_in(protectors, "quorum");
     const bool enough = voting >= count_in(protectors, "quorum");
     screen.line(std::to_string(voting) + " of " + std::to_string(tones.size()) + " available, " + quorum + " needed",
@@ -165,24 +141,6 @@ std::string note_of(const Json::Value& report, bool adopted) {
     return note;
 }
 
-// Why validators that are active on the chain have no duties here. Only the doppelganger wait ends by itself.
-std::string held_back_text(const Json::Value& status) {
-    std::string reasons;
-    bool only_waiting = true;
-    for (const Json::Value& check : items(part(status, "checks"))) {
-        const std::string name = text_in(check, "name");
-        const std::string detail = text_in(check, "detail");
-        const bool waiting =
-            name == "doppelganger" && detail != validator::kNoKeySuspended && detail != validator::kDetectionOff;
-        const bool slashed = name == "slashing" && detail != validator::kNoValidatorSlashed;
-        if (!waiting && !slashed) continue;
-        only_waiting = only_waiting && waiting && bool_in(check, "ok");
-        reasons += (reasons.empty() ? "" : "; ") + detail;
-    }
-    if (reasons.empty()) return "not signing";
-    return (only_waiting ? "not signing yet (" : "not signing (") + reasons + ")";
-}
-
 void show_halted(Screen& screen, const Json::Value& not_signing) {
     std::size_t named = 0;
     for (const Json::Value& validator : items(part(not_signing, "first_halted"))) {
@@ -205,7 +163,7 @@ void show_duties(Screen& screen, const Json::Value& status, const Json::Value& n
         title += " on the chain, " + std::to_string(halted) + " of them blocked";
         if (suspended > halted) title += " and " + std::to_string(suspended - halted) + " not signing yet";
     } else if (held_back > 0) {
-        title += ", " + std::to_string(held_back) + " of them " + held_back_text(status);
+        title += ", " + std::to_string(held_back) + " of them not signing";
     }
     const Json::Value& epoch = part(status, "last_epoch");
     const bool missed = epoch.isObject() && text_in(epoch, "missed") != "0";
@@ -214,7 +172,6 @@ void show_duties(Screen& screen, const Json::Value& status, const Json::Value& n
                  " attested here";
     }
     screen.line(title, missed ? Tone::kBad : Tone::kPlain);
-    show_halted(screen, not_signing);
     TextTable table{{"SLOT", "DUE", "ATTESTED", "DECIDED", "APPROVED", "POSTED", ""}};
     std::vector<Tone> tones;
     for (const Row& row : rows_of(part(status, "recent"))) {
@@ -252,7 +209,7 @@ void show_other_duties(Screen& screen, const Json::Value& status) {
     screen.gap();
 }
 
-void show_outlook(Screen& screen, const Json::Value& status, WallTime now) {
+void show_outlook(Screen& screen, const Json::Value& status, WallTime now, bool verbose) {
     const Json::Value& restart = part(status, "restart");
     if (restart.isObject()) {
         const bool safe = bool_in(restart, "safe_now");
@@ -263,7 +220,7 @@ void show_outlook(Screen& screen, const Json::Value& status, WallTime now) {
     }
     Json::ArrayIndex shown = 0;
     for (const Json::Value& change : items(part(status, "changes"))) {
-        if (shown++ == kChangesShown) break;
+        if (!verbose || shown++ == kChangesShown) break;
         screen.line(clock_in(change, "when", now) + "  " + code_text(text_in(change, "from")) + " -> " +
                         code_text(text_in(change, "to")) + ": " + text_in(change, "why"),
                     Tone::kFaint);
@@ -273,13 +230,16 @@ void show_outlook(Screen& screen, const Json::Value& status, WallTime now) {
 
 }  // namespace
 
-void show_parts(Screen& screen, const Json::Value& status, const Json::Value& not_signing, WallTime now) {
-    show_protectors(screen, status, now);
-    show_nodes(screen, status);
-    show_signers(screen, status);
-    show_duties(screen, status, not_signing);
-    show_other_duties(screen, status);
-    show_outlook(screen, status, now);
+void show_parts(Screen& screen, const Json::Value& status, const Json::Value& not_signing, WallTime now, bool verbose) {
+    show_halted(screen, not_signing);
+    if (verbose) {
+        show_protectors(screen, status);
+        show_nodes(screen, status);
+        show_signers(screen, status);
+        show_duties(screen, status, not_signing);
+        show_other_duties(screen, status);
+    }
+    show_outlook(screen, status, now, verbose);
 }
 
 }  // namespace holdfast::cli

@@ -11,6 +11,6 @@ namespace holdfast::cli {
 
 using page::ms_text;
 
-void show_parts(Screen& screen, const Json::Value& status, const Json::Value& not_signing, WallTime now);
+void show_parts(Screen& screen, const Json::Value& status, const Json::Value& not_signing, WallTime now, bool verbose);
 
 }  // namespace holdfast::cli

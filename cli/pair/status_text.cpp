@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "cli/pair/status_parts.hpp"
-#include "healthcheck/duty_checks.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/time_text.hpp"
 
@@ -42,26 +41,26 @@ bool has_role(const std::vector<SeenInstance>& instances, std::string_view role)
                                [&](const SeenInstance& each) { return each.status && each.status->health.role == role; });
 }
 
-std::string check_text(const CheckState& check, WallTime now) {
-    return check.name + ", since " + clock_text(check.since, now) + ": " + check.detail;
-}
-
-void show_check(Screen& screen, const std::string& prefix, const CheckState& check, WallTime now) {
-    screen.line("! " + prefix + check_text(check, now), Tone::kBad);
-    if (!check.remedy.empty()) screen.line("  to end this stop: " + check.remedy, Tone::kBad);
-}
-
-// A standby has no outcome, and older versions report none.
-void show_outcome(Screen& screen, const InstanceStatus& status) {
-    if (!status.health.on_duty || !status.all.isMember("outcome")) return;
-    const Json::Value& outcome = part(status.all, "outcome");
-    if (!outcome.isObject()) return screen.line("outcome: unknown");
-    const bool poor = bool_in(outcome, "poor");
-    const bool complete = text_in(outcome, "included") == text_in(outcome, "due");
-    screen.line((poor ? "! attestations are being lost: " : "outcome: ") + text_in(outcome, "sentence"), poor ? Tone::kBad
-                                                                                                         : complete
-                                                                                                             ? Tone::kGood
-                                                                                                             : Tone::kPlain);
+// The instance on duty knows most.
+void show_verdict(Screen& screen, const std::vector<SeenInstance>& instances) {
+    const InstanceStatus* source = nullptr;
+    for (const SeenInstance& each : instances) {
+        const bool current = each.status && each.problem.empty();
+        if (current && (source == nullptr || each.status->health.on_duty)) source = &*each.status;
+    }
+    if (source == nullptr) return screen.line("Signing:   NOT CONFIRMED: no instance responds", Tone::kBad);
+    const Json::Value& verdict = part(source->all, "verdict");
+    if (!verdict.isObject()) return screen.line("No verdict: the instance runs an earlier version; restart it");
+    std::string action = text_in(verdict, "action");
+    for (const SeenInstance& each : instances) {
+        if (action.empty() && each.status && each.problem.empty())
+            action = text_in(part(each.status->all, "verdict"), "action");
+    }
+    screen.line("Signing:   " + text_in(verdict, "signing_text"), bool_in(verdict, "signing") ? Tone::kGood : Tone::kBad);
+    screen.line("On chain:  " + text_in(verdict, "duties_text"));
+    screen.line("Failover:  " + text_in(verdict, "failover_text"),
+                bool_in(verdict, "failover_ready") ? Tone::kGood : Tone::kPlain);
+    screen.line("Action:    " + (action.empty() ? "none" : action), action.empty() ? Tone::kGood : Tone::kBad);
 }
 
 std::string poll_text(const std::string& outcome) {
@@ -103,52 +102,22 @@ void show_pair(Screen& screen, const std::vector<SeenInstance>& instances, WallT
         if (each.status) add_peer(table, tones, *each.status, instances, now);
     }
     screen.table(table, tones);
-    for (const SeenInstance& each : instances) {
-        if (!each.status || !each.problem.empty() || has_role(instances, "primary")) continue;
-        for (const CheckState& check : failing_checks_of_primary(*each.status))
-            show_check(screen, "at the primary: ", check, now);
-    }
     screen.gap();
 }
 
-void show_problems(Screen& screen, const InstanceStatus& status, WallTime now) {
-    const HealthDocument& health = status.health;
-    const auto bad = [&](const std::string& text) { screen.line("! " + text, Tone::kBad); };
-    const Json::Value& peer = part(status.all, "peer");
-    const Json::Value& poll = part(peer, "last_poll");
-    const bool answers = text_in(poll, "outcome") == "answered";
-    const Json::Value& other = answers ? part(peer, "health") : Json::Value::nullSingleton();
-    const std::string since = text_in(status.all, "paused_since");
-    const auto when = parse_time(since);
-    const auto until = parse_time(text_in(status.all, "paused_until"));
-    if (health.paused) {
-        bad("paused" + (when ? " since " + clock_text(when.value(), now) : "") +
-            (until ? " until " + clock_text(until.value(), now) : "") + ": no automatic failover or failback until " +
-            (until ? "then, or " : "") + "holdfast resume");
+void show_problems(Screen& screen, const InstanceStatus& status) {
+    for (const page::Problem& problem : problems_of(status)) {
+        std::string text = (problem.planned ? "- " : "! ") + problem.what;
+        if (!problem.since.empty()) text += ", since " + problem.since;
+        screen.line(text + (problem.detail.empty() ? "" : ": " + problem.detail), problem.planned ? Tone::kPlain : Tone::kBad);
+        if (!problem.advice.empty() && !problem.planned) screen.line("  " + problem.advice);
     }
-    if (other.isObject() && bool_in(other, "paused") != health.paused) {
-        bad(health.paused ? "this instance is paused, but the primary is not"
-                          : "the primary is paused, but this instance is not; `holdfast resume` resumes both");
-    }
-    if (!health.ready && !health.why_not_ready.empty()) bad("not ready for duty: " + health.why_not_ready);
-    for (const CheckState& check : health.checks) {
-        // The differences are listed below.
-        if (!check.ok && (check.name != "configuration" || !check.remedy.empty())) show_check(screen, "", check, now);
-    }
-    for (const Json::Value& difference : items(part(peer, "differences"))) bad("configuration differs: " + text_of(difference));
-    for (const Json::Value& difference : items(part(peer, "accepted_differences"))) {
-        screen.line("configuration differs (accepted): " + text_of(difference));
-    }
-    // On standby as it should be while we are on duty.
-    const bool stands_by = health.on_duty && bool_in(other, "ready");
-    if (poll.isObject() && !bool_in(poll, "performs")) {
-        const std::string sentence = text_in(poll, "sentence");
-        const std::string line = (sentence.starts_with("primary is ") ? "the " : "the primary: ") + sentence;
-        screen.line(stands_by ? line : "! " + line, stands_by ? Tone::kPlain : Tone::kBad);
+    for (const Json::Value& difference : items(part(part(status.all, "peer"), "accepted_differences"))) {
+        screen.line("- configuration differs (accepted): " + text_of(difference));
     }
 }
 
-void show_self(Screen& screen, const SeenInstance& instance, WallTime now) {
+void show_self(Screen& screen, const SeenInstance& instance, WallTime now, bool verbose) {
     const InstanceStatus& status = *instance.status;
     const HealthDocument& health = status.health;
     const bool active = health.on_duty && health.rules_state == "on_duty";
@@ -158,10 +127,10 @@ void show_self(Screen& screen, const SeenInstance& instance, WallTime now) {
         screen.line("! " + instance.problem, Tone::kBad);
         screen.line("! showing its last known status, from " + clock_text(instance.last_answer, now), Tone::kBad);
     }
-    show_problems(screen, status, now);
+    show_problems(screen, status);
     // A secondary asks them before it takes over, and not any more once it is on duty.
     const std::string seen = health.role == "secondary" && health.on_duty ? "" : text_in(status.all, "seen");
-    if (!seen.empty()) screen.line("according to the protectors, " + seen);
+    if (verbose && !seen.empty()) screen.line("according to the protectors, " + seen);
     screen.gap();
 }
 
@@ -176,13 +145,26 @@ Result<InstanceStatus> parse_status(std::string_view json) {
     return status;
 }
 
-std::vector<CheckState> failing_checks_of_primary(const InstanceStatus& status) {
-    const auto primary = polled_health(status);
-    return primary ? healthcheck::failing_duty_checks(primary.value()) : std::vector<CheckState>{};
+std::vector<page::Problem> problems_of(const InstanceStatus& status) {
+    std::vector<page::Problem> problems;
+    for (const Json::Value& one : items(part(status.all, "problems"))) {
+        const std::string severity = text_in(one, "severity");
+        problems.push_back({severity == "critical", text_in(one, "what"), text_in(one, "detail"), text_in(one, "advice"),
+                            text_in(one, "since"), text_in(one, "id"), bool_in(one, "failing"), severity == "info"});
+    }
+    if (status.all.isMember("problems")) return problems;
+    const std::string alarm = text_in(status.all, "alarm");
+    if (!alarm.empty()) problems.push_back({true, alarm, {}, {}, {}, "alarm", true});
+    for (const CheckState& check : status.health.checks) {
+        if (!check.ok) problems.push_back({false, check.name, check.detail, check.remedy, {}, check.name, true});
+    }
+    return problems;
 }
 
-Screen show(const std::vector<SeenInstance>& instances, WallTime now) {
+Screen show(const std::vector<SeenInstance>& instances, WallTime now, bool verbose) {
     Screen screen;
+    show_verdict(screen, instances);
+    screen.gap();
     const auto first = std::ranges::find_if(instances, [](const SeenInstance& each) { return each.status.has_value(); });
     std::string title = clock_text(now, WallTime{}) + " UTC";
     if (first != instances.end()) {
@@ -192,12 +174,6 @@ Screen show(const std::vector<SeenInstance>& instances, WallTime now) {
         }
     }
     screen.line("holdfast, " + title, Tone::kHead);
-    for (const SeenInstance& each : instances) {
-        const std::string alarm = each.status && each.problem.empty() ? text_in(each.status->all, "alarm") : "";
-        if (!alarm.empty()) screen.line("! " + alarm, Tone::kBad);
-        if (each.status && each.problem.empty()) show_outcome(screen, *each.status);
-    }
-    screen.gap();
     show_pair(screen, instances, now);
     for (const SeenInstance& each : instances) {
         if (!each.status) {
@@ -205,9 +181,10 @@ Screen show(const std::vector<SeenInstance>& instances, WallTime now) {
             screen.gap();
             continue;
         }
-        show_self(screen, each, now);
-        show_parts(screen, each.status->all, each.status->not_signing, now);
+        show_self(screen, each, now, verbose);
+        show_parts(screen, each.status->all, each.status->not_signing, now, verbose);
     }
+    if (!verbose) screen.line("--verbose adds the protectors, the beacon nodes and the latest duties.", Tone::kFaint);
     return screen;
 }
 

@@ -24,8 +24,8 @@ struct InstanceStatus {
     Json::Value not_signing{};  // from the validator list; null if that is not available
 };
 [[nodiscard]] Result<InstanceStatus> parse_status(std::string_view json);
-// The failing checks of a primary on duty, as the secondary with this status last polled them. Empty for any other status.
-[[nodiscard]] std::vector<healthcheck::CheckState> failing_checks_of_primary(const InstanceStatus& status);
+// The instance's list of problems. For a version without one: its alarm and its failing checks.
+[[nodiscard]] std::vector<page::Problem> problems_of(const InstanceStatus& status);
 
 // An instance, as it was found when it was asked.
 struct SeenInstance {
@@ -37,6 +37,7 @@ struct SeenInstance {
     WallTime silent_since{};  // of `problem`
 };
 
-[[nodiscard]] Screen show(const std::vector<SeenInstance>& instances, WallTime now);
+// The verdict, the problems and the instances; with `verbose`, also the protectors, beacon nodes and recent duties.
+[[nodiscard]] Screen show(const std::vector<SeenInstance>& instances, WallTime now, bool verbose);
 
 }  // namespace holdfast::cli

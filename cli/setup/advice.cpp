@@ -61,14 +61,4 @@ std::string next_steps(const Layout& layout, const std::string& instance) {
            address + " THIS-MACHINE\n";
 }
 
-std::string failed_check_advice(std::string_view check_name) {
-    std::string manual = "see /usr/share/doc/holdfast/operate/troubleshooting.md";
-    if (check_name == "refusals") manual.insert(0, "if no key is halted, look for another client with the same keys; ");
-    if (check_name != "halts" && check_name != "refusals") return manual;
-    return "list the halted keys with `holdfast protection halts`, and run `holdfast protection lift KEY` for each only after "
-           "the cause is fixed. Never lift the halt of a key that you moved to another client, or of a replaced key share: "
-           "remove it from every instance instead; " +
-           manual;
-}
-
 }  // namespace holdfast::cli

@@ -3,7 +3,6 @@
 
 #include <cstddef>
 #include <string>
-#include <string_view>
 
 #include "cli/layout.hpp"
 
@@ -15,8 +14,5 @@ namespace holdfast::cli {
 // Commands that work as printed on this machine, and the address of the status page. `instance`: "primary" or "secondary";
 // empty on a machine that has only a protector.
 [[nodiscard]] std::string next_steps(const Layout& layout, const std::string& instance);
-
-// What to do about the failing health check with this name.
-[[nodiscard]] std::string failed_check_advice(std::string_view check_name);
 
 }  // namespace holdfast::cli

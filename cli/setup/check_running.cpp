@@ -6,10 +6,9 @@
 #include <string_view>
 #include <variant>
 
-#include "cli/pair/instance_client.hpp"
+#include "cli/pair/local_instance.hpp"
 #include "cli/pair/status_text.hpp"
 #include "cli/protector_probe.hpp"
-#include "cli/setup/advice.hpp"
 #include "cli/setup/config_files.hpp"
 #include "cli/setup/machine_files.hpp"
 #include "cli/setup/machine_lock.hpp"
@@ -122,54 +121,40 @@ void report_check_output(const Layout& layout, const std::string& part, const Pr
     if (silent) findings.fail(part + ": " + finished.output, "change it in " + layout.file_of(part).string());
 }
 
-void report_failing_checks(const std::string& instance, const std::vector<healthcheck::CheckState>& checks,
-                           Findings& findings) {
-    for (const healthcheck::CheckState& check : checks) {
-        // A doppelganger also fails missed_attestations, with the same detail.
-        const auto is_cause = [&check](const healthcheck::CheckState& other) {
-            return !other.ok && other.name != check.name && other.detail == check.detail;
-        };
-        if (check.ok || (check.name == "missed_attestations" && std::ranges::any_of(checks, is_cause))) continue;
-        // After proof of a second signer, doppelganger begins with the reason that halts gives.
-        const auto is_its_halt = [&check](const healthcheck::CheckState& other) {
-            return !other.ok && other.name == "halts" &&
-                   other.detail.find(check.detail.substr(0, check.detail.find("; "))) != std::string::npos;
-        };
-        if (check.name == "doppelganger" && std::ranges::any_of(checks, is_its_halt)) continue;
-        const std::string what = instance + ", " + check.name + ": " + check.detail;
-        const std::string advice = failed_check_advice(check.name);
-        if (check.name == "protectors" || check.name == "missed_attestations") {
-            findings.fail_without_quorum(what, advice);
+// Protectors and certificates are checked directly, which also works without an instance.
+void report_problems(const std::string& part, const InstanceStatus& status, Findings& findings) {
+    constexpr std::string_view kOfPrimary = "primary/";
+    bool healthy = true;
+    for (const page::Problem& problem : problems_of(status)) {
+        if (problem.id == "protector" || problem.id == "certificate") continue;
+        const bool of_primary = problem.id.starts_with(kOfPrimary);
+        const std::string check = problem.id.substr(of_primary ? kOfPrimary.size() : 0);
+        const std::string detail = problem.detail.empty() ? "" : ": " + problem.detail;
+        if (!problem.failing || problem.planned) {
+            findings.note(part + ": " + problem.what + detail, problem.planned ? "" : problem.advice);
+            continue;
+        }
+        healthy = healthy && of_primary;
+        const std::string what = (of_primary ? "the primary on duty" : "the running " + part) + ", " + check + detail;
+        if (check == "protectors" || check == "missed_attestations") {
+            findings.fail_without_quorum(what, problem.advice);
         } else {
-            findings.fail(what, advice);
+            findings.fail(what, problem.advice);
         }
     }
+    if (healthy) findings.pass("the " + part + " is healthy, and " + (status.health.on_duty ? "active" : "on standby"));
 }
 
-void report_health(const std::string& part, const healthcheck::HealthDocument& health, Findings& findings) {
-    report_failing_checks("the running " + part, health.checks, findings);
-    if (std::ranges::all_of(health.checks, &healthcheck::CheckState::ok))
-        findings.pass("the " + part + " is healthy, and " + (health.on_duty ? "active" : "on standby"));
-}
-
-// A healthy secondary does not mean that duties are done: some failures of the primary cause no takeover.
-void report_polled_primary(InstanceClient& secondary, Findings& findings) {
-    const auto body = secondary.get("/status", std::chrono::seconds{5});
-    if (!body) return;
-    if (const auto status = parse_status(body.value()))
-        report_failing_checks("the primary on duty", failing_checks_of_primary(status.value()), findings);
-}
-
-void report_running_instance(const Layout& layout, const std::string& part, const healthcheck::HealthDocument& health,
+void report_running_instance(const Layout& layout, const std::string& part, const InstanceStatus& status,
                              const Services& services, Findings& findings) {
     auto loaded = protection::load_cluster(value_in(layout.file_of(part), "cluster"));
     const auto* cluster = std::get_if<protection::Cluster>(&loaded);
-    const std::string running = health.configuration.cluster;
+    const std::string running = status.health.configuration.cluster;
     if (cluster != nullptr && !running.empty() && running != to_hex(cluster->id())) {
         findings.fail("the " + part + " is running with an older cluster file than the configured one",
                       services.restart_instruction(part) + "; it first hands duty over if another instance is ready");
     }
-    report_health(part, health, findings);
+    report_problems(part, status, findings);
 }
 
 }  // namespace
@@ -208,11 +193,9 @@ void check_members(const Layout& layout, const std::string& part, const std::str
 void check_duty_during_switch(const Layout& layout, const std::string& next_step, Findings& findings) {
     for (const std::string_view name : {"primary", "secondary"}) {
         const std::string part{name};
-        const std::string socket = layout.socket_of(part).string();
-        InstanceClient client{{socket, "http://localhost", socket, {}}};
-        const auto health = client.health(std::chrono::seconds{5});
-        if (!health || !health.value().on_duty) continue;
-        return report_health(part == "primary" ? part : "temporary standby", health.value(), findings);
+        const Result<InstanceStatus> status = local_status(layout, part);
+        if (!status || !status.value().health.on_duty) continue;
+        return report_problems(part == "primary" ? part : "temporary standby", status.value(), findings);
     }
     findings.fail("neither the primary nor the temporary standby is on duty", next_step);
 }
@@ -228,12 +211,9 @@ void check_instance(const Layout& layout, const std::string& part, const Service
     } else {
         report_check_output(layout, part, finished.value(), findings);
     }
-    const std::string socket = layout.socket_of(part).string();
-    InstanceClient client{{socket, "http://localhost", socket, {}}};
-    const auto health = client.health(std::chrono::seconds{5});
-    if (!health) return findings.fail("the " + part + " is not running", stopped_part_advice(layout, part, services));
-    report_running_instance(layout, part, health.value(), services, findings);
-    if (part == "secondary") report_polled_primary(client, findings);
+    const Result<InstanceStatus> status = local_status(layout, part);
+    if (!status) return findings.fail("the " + part + " is not running", stopped_part_advice(layout, part, services));
+    report_running_instance(layout, part, status.value(), services, findings);
 }
 
 }  // namespace holdfast::cli

@@ -9,15 +9,15 @@ namespace {
 
 constexpr std::array kTexts{
     CheckText{"beacon_nodes", "too few beacon nodes are synced",
-              "Start the beacon nodes that are marked below, let them sync, or check the network connection to them."},
+              "Start the beacon nodes, let them sync, or check the network connection to them."},
     CheckText{"protectors", "too few protectors are available",
-              "Nothing is signed without a quorum. Start the protectors that are marked below; holdfast protection status "
+              "Nothing is signed without a quorum. Start the missing protectors; holdfast protection status "
               "shows why each one is unavailable."},
     CheckText{"signer", "no key is loaded", "The key folder is empty or unreadable: the startup log has the cause."},
     CheckText{"remote_signers", "a remote signer is failing",
               "The detail shows each signer's error. Local keys and those of other signers are not affected."},
     CheckText{"cluster_nodes", "the DV cluster cannot sign",
-              "Start the nodes named above, or check the network connection to them: holdfast distributed status shows which "
+              "Start the missing nodes, or check the network connection to them: holdfast distributed status shows which "
               "peers are connected."},
     CheckText{"duties", "the validators' duties are not known",
               "The beacon nodes do not return the duties. If they are synced, check their logs."},
@@ -26,7 +26,7 @@ constexpr std::array kTexts{
     CheckText{"duty_loop", "this process is stalled",
               "The process is blocked or gets no CPU time: check top, memory and swap. systemd restarts it automatically."},
     CheckText{"last_duties", "the last duties failed",
-              "The detail shows the reason; the table of missed duties below says what to check."},
+              "The detail shows the reason; the status page's table of missed duties says what to check."},
     CheckText{"clock", "the clock is wrong",
               "Check chronyc tracking or timedatectl. A clock that is off by half a second costs attestation rewards."},
     CheckText{"head_events", "the beacon nodes announce no blocks",
@@ -36,14 +36,15 @@ constexpr std::array kTexts{
         "Compare their head with a block explorer's. If it is older, check the logs of the consensus and execution clients."},
     CheckText{"inclusion", "attestations are not reaching the chain",
               "If the beacon nodes accept them and no block includes them, check the nodes' peer counts and P2P ports. The "
-              "table of missed duties below has all other reasons."},
+              "status page's table of missed duties has all other reasons."},
     CheckText{"proposals", "block proposals keep failing",
               "The detail shows the reason. Check the execution clients and MEV-Boost."},
     CheckText{"sync_committee", "sync committee messages keep failing",
               "The detail shows the error of the beacon node or the signer; check its log."},
-    CheckText{"missed_attestations", "some validators keep missing attestations",
-              "The table of missed duties below has the reason. Unless it is a doppelganger wait, check the signers of these "
-              "validators."},
+    CheckText{
+        "missed_attestations", "some validators keep missing attestations",
+        "The status page's table of missed duties has the reason. Unless it is a doppelganger wait, check the signers of these "
+        "validators."},
     CheckText{
         "refusals", "the protectors refuse attestations",
         "holdfast protection halts lists halted validators. If none is halted, look for another client with the same keys."},
@@ -67,7 +68,7 @@ constexpr std::array kTexts{
               "The detail says whether to pair the instances or to import a key again."},
     CheckText{"data_dir", "the data directory is not writable",
               "Duties continue, but changes are lost in a restart. Free space, or repair the file system or its permissions."},
-    CheckText{"forks", "an upgrade is due", "Upgrade the software named above before that epoch."},
+    CheckText{"forks", "an upgrade is due", "Upgrade the software before that epoch."},
     CheckText{"doppelganger", "some validators are suspended",
               "Another client may be using their keys: stop it before anything else, then lift the halts that holdfast "
               "protection halts lists."},

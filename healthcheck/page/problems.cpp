@@ -5,7 +5,6 @@
 #include <functional>
 #include <utility>
 
-#include "healthcheck/duty_checks.hpp"
 #include "healthcheck/page/advice.hpp"
 #include "healthcheck/page/missed.hpp"
 #include "healthcheck/page/protectors_section.hpp"
@@ -21,6 +20,21 @@ namespace {
 using page::code_text;
 using page::Problem;
 
+bool fails(const HealthDocument& health, std::string_view name) {
+    return std::ranges::any_of(health.checks, [name](const auto& check) { return check.name == name && !check.ok; });
+}
+
+// Whether another failing check names the cause of this one.
+bool is_effect(const CheckState& check, const HealthDocument& health) {
+    constexpr std::array<std::string_view, 7> kNeedBeaconNodes{"duties",      "all_duties", "head_events",   "chain_head",
+                                                               "preparation", "validators", "sync_committee"};
+    if (std::ranges::find(kNeedBeaconNodes, check.name) != kNeedBeaconNodes.end()) return fails(health, "beacon_nodes");
+    if (check.name != "missed_attestations") return false;
+    return std::ranges::any_of(health.checks, [&check](const CheckState& other) {
+        return !other.ok && other.name != check.name && other.detail == check.detail;
+    });
+}
+
 class ProblemFinder {
 public:
     explicit ProblemFinder(const StatusDocument& status) : status_{status} {}
@@ -34,6 +48,7 @@ public:
         add_missed_duties();
         add_suspensions();
         add_certificate_problems();
+        std::stable_partition(problems_.begin(), problems_.end(), std::not_fn(&Problem::planned));
         std::stable_partition(problems_.begin(), problems_.end(), std::mem_fn(&Problem::urgent));
         return std::move(problems_);
     }
@@ -44,49 +59,34 @@ private:
 
     void add(Problem problem) { problems_.push_back(std::move(problem)); }
     [[nodiscard]] std::string clock(WallTime when) const { return clock_text(when, status_.now); }
-    [[nodiscard]] bool check_is_bad(std::string_view name) const {
-        return std::ranges::any_of(status_.health.checks,
-                                   [name](const auto& check) { return check.name == name && !check.ok; });
-    }
+    [[nodiscard]] bool check_is_bad(std::string_view name) const { return fails(status_.health, name); }
 
     void add_override_problems() {
-        if (!status_.alarm.empty()) add({true, "operator action is needed", status_.alarm, {}, {}});
+        if (!status_.alarm.empty()) add({true, "operator action is needed", status_.alarm, {}, {}, "alarm", true});
         if (!status_.health.paused || !status_.alarm.empty()) return;
         const std::string until =
             status_.paused_until ? "until " + clock(*status_.paused_until) : "until an operator resumes it";
         add({false, "Paused", "No automatic failover or failback " + until + ".", "holdfast resume ends the pause.",
-             status_.paused_since ? clock(*status_.paused_since) : ""});
+             status_.paused_since ? clock(*status_.paused_since) : "", "pause", false, in_maintenance()});
     }
 
-    // These checks also fail without beacon nodes, and then need no separate remedy.
-    [[nodiscard]] static bool depends_on_beacon_nodes(std::string_view check) {
-        constexpr std::array<std::string_view, 7> kChecks{"duties",      "all_duties", "head_events",   "chain_head",
-                                                          "preparation", "validators", "sync_committee"};
-        return std::ranges::find(kChecks, check) != kChecks.end();
-    }
-
-    [[nodiscard]] static std::string failure_text(const CheckState& check) {
-        const CheckText* text = text_for(check.name);
-        return text != nullptr ? std::string{text->what} : code_text(check.name) + " is failing";
-    }
+    // A pause with a time limit announces maintenance: the other instance or a spare protector may be down meanwhile.
+    [[nodiscard]] bool in_maintenance() const { return status_.health.paused && status_.paused_until.has_value(); }
 
     void add_check_problems() {
         const HealthDocument& health = status_.health;
-        bool explained = health.ready || health.state == "starting";
-        for (const CheckState& check : health.checks) {
-            // add_peer_problems() has more detail on a missing standby.
-            if (check.ok || (check.name == "standby" && status_.other)) continue;
-            // These have entries of their own.
-            if (check.name == "alarm" || (check.name == "configuration" && status_.peer)) continue;
-            explained = explained || check.moves_duty;
-            if (depends_on_beacon_nodes(check.name) && check_is_bad("beacon_nodes")) continue;
-            const CheckText* text = text_for(check.name);
-            // A check keeps failing until several consecutive samples have passed.
-            const std::string detail = check.detail + (check.last_sample_good ? ": recovered, awaiting confirmation" : "");
-            add({check.moves_duty || fails_health(check.name) || stop_of(check) != nullptr, failure_text(check), detail,
-                 text != nullptr ? std::string{text->advice} : "", clock(check.since)});
+        for (Problem& problem : find_check_problems(health)) {
+            // These have entries of their own, with more detail.
+            if (problem.id == "alarm" || (problem.id == "configuration" && status_.peer)) continue;
+            if (problem.id == "standby" && status_.other && !status_.other->ready) continue;
+            problem.since = clock(std::ranges::find(health.checks, problem.id, &CheckState::name)->since);
+            problem.planned = problem.id == "standby" && in_maintenance();
+            add(std::move(problem));
         }
-        if (!explained) add({false, "Not ready for duty", health.why_not_ready, {}, {}});
+        const bool explained =
+            std::ranges::any_of(health.checks, [](const auto& check) { return !check.ok && check.moves_duty; });
+        if (explained || health.ready || health.state == "starting") return;
+        add({false, "Not ready for duty", health.why_not_ready, {}, {}, "not_ready"});
     }
 
     // A secondary handles an unresponsive primary itself, but the operator should see why it has not taken over.
@@ -97,14 +97,27 @@ private:
              status_.peer->last_poll.sentence + (status_.seen.empty() ? "" : "; according to the protectors, " + status_.seen),
              "This instance takes over once the protectors lose contact with it too. Check the network between the two "
              "instances.",
-             {}});
+             {},
+             "peer"});
     }
 
     void add_checks_of_primary() {
         if (!status_.peer || !status_.peer->health || status_.peer->last_poll.outcome != Poll::Outcome::kAnswered) return;
-        for (const CheckState& check : failing_duty_checks(*status_.peer->health)) {
-            add({false, "At the primary: " + failure_text(check), check.detail, "See the primary's status page.",
-                 clock(check.since)});
+        const HealthDocument& primary = *status_.peer->health;
+        if (primary.paused != status_.health.paused && primary.state != "starting") {
+            add({false,
+                 primary.paused ? "Only the primary is paused" : "Only this instance is paused",
+                 {},
+                 "holdfast resume resumes both.",
+                 {},
+                 "pause"});
+        }
+        if (!primary.on_duty) return;
+        for (Problem& problem : find_check_problems(primary)) {
+            if (problem.id == "standby") continue;  // it concerns this instance
+            const CheckState& check = *std::ranges::find(primary.checks, problem.id, &CheckState::name);
+            add({!check.remedy.empty(), "At the primary: " + problem.what, problem.detail,
+                 "On the primary's machine: " + problem.advice, clock(check.since), "primary/" + problem.id, true});
         }
     }
 
@@ -113,11 +126,15 @@ private:
         if (status_.peer) {
             for (const Difference& difference : status_.peer->differences) {
                 if (difference.accepted) continue;
-                add({false,
+                const std::string advice = "Configure both the same way, or accept the difference with --accept-drift.";
+                add({difference.blocks(),
                      "The two instances are configured differently",
                      difference.sentence,
-                     "Configure both the same way, or accept the difference with --accept-drift.",
-                     {}});
+                     advice,
+                     {},
+                     "configuration",
+                     !difference.warning && check_is_bad("configuration"),
+                     difference.warning});
             }
         }
         if (!status_.health.on_duty) return add_unresponsive_primary();
@@ -127,12 +144,20 @@ private:
         add({false,
              other.instance + (other.answers ? " is not ready to take over" : " does not respond"),
              detail,
-             "A failure of this instance would not be covered. Start the other instance, or check its status page.",
-             {}});
+             "A failure of this instance would not be covered. On the other machine, run holdfast status, or holdfast check if "
+             "the instance is not running.",
+             {},
+             "standby",
+             check_is_bad("standby"),
+             in_maintenance()});
     }
 
     void add_protector_problems() {
-        for (Problem& problem : find_protector_problems(status_.protectors, status_.now)) add(std::move(problem));
+        for (Problem& problem : find_protector_problems(status_.protectors, status_.now)) {
+            problem.id = "protector";
+            problem.planned = !problem.urgent && !check_is_bad("protectors") && (problem.planned || in_maintenance());
+            add(std::move(problem));
+        }
     }
 
     void add_node_problems() {
@@ -144,12 +169,14 @@ private:
                  "Beacon node " + net::redact(node.url) + " is not in use",
                  std::string{beacon::to_string(node.fitness)} + (node.detail.empty() ? "" : ": " + node.detail),
                  "Start it, let it sync, or check the network connection to it.",
-                 {}});
+                 {},
+                 "beacon_node"});
         }
     }
 
     void add_certificate_problems() {
         const CertificateState& certificate = status_.certificate;
+        const std::size_t first = problems_.size();
         if (!certificate.problem.empty()) {
             add({false,
                  "The certificate files cannot be used",
@@ -161,6 +188,7 @@ private:
                                  "Run holdfast cluster renew to issue new certificates.");
         page::add_expiry_problem(problems_, "The cluster's CA", certificate.ca_expires, status_.now,
                                  "Run holdfast cluster new-ca to create a new CA.");
+        for (std::size_t i = first; i < problems_.size(); ++i) problems_[i].id = "certificate";
     }
 
     [[nodiscard]] Epoch previous_epoch() const {
@@ -204,8 +232,8 @@ private:
         what += " missed in slot" + std::string{first == last ? " " : "s "} + slots_text(first, last) + ", " +
                 (first == last ? "" : "the last ") + ago(last);
         std::string why = why_text(worst.reason, reasons.size() == 1 ? worst.detail : "");
-        if (reasons.size() > 1) why += "; the table of missed duties below lists the other reasons";
-        add({false, std::move(what), std::move(why), std::string{text_of(worst.reason).advice}, {}});
+        if (reasons.size() > 1) why += "; the status page's table of missed duties lists the other reasons";
+        add({false, std::move(what), std::move(why), std::string{text_of(worst.reason).advice}, {}, "missed_duties"});
     }
 
     void add_suspensions() {
@@ -220,12 +248,31 @@ private:
                      ago(last),
                  "Duties in these slots were missed, unless another instance was on duty.",
                  "The process was stopped, the machine slept, or it was overloaded: check its log, memory and swap.",
-                 {}});
+                 {},
+                 "suspended_process"});
         }
     }
 };
 
 }  // namespace
+
+std::vector<Problem> find_check_problems(const HealthDocument& health) {
+    std::vector<Problem> problems;
+    for (const CheckState& check : health.checks) {
+        if (check.ok || is_effect(check, health)) continue;
+        const CheckText* text = text_for(check.name);
+        Problem& problem = problems.emplace_back();
+        problem.urgent = check.moves_duty || fails_health(check.name) || stop_of(check) != nullptr;
+        problem.what = text != nullptr ? std::string{text->what} : code_text(check.name) + " is failing";
+        // A check keeps failing until several consecutive samples have passed.
+        problem.detail = check.detail + (check.last_sample_good ? ": recovered, awaiting confirmation" : "");
+        problem.advice = text != nullptr ? std::string{text->advice} : "";
+        if (!check.remedy.empty()) problem.advice = check.remedy;
+        problem.id = check.name;
+        problem.failing = true;
+    }
+    return problems;
+}
 
 std::vector<Problem> find_problems(const StatusDocument& status) { return ProblemFinder{status}.find(); }
 

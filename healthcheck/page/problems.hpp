@@ -1,4 +1,5 @@
-// The problems of an instance and its dependencies, with a remedy for each. They lead the status page. Pure.
+// The problems of an instance and its dependencies, with a remedy for each. The status page, `holdfast status`,
+// `holdfast check` and the notifications all show this list. Pure.
 #pragma once
 
 #include <vector>
@@ -8,7 +9,9 @@
 
 namespace holdfast::healthcheck {
 
-// Urgent problems come first; otherwise they are in the order in which an operator should check them.
+// The failing health checks, without those that only repeat the cause that another one names. They have no `since`.
+[[nodiscard]] std::vector<page::Problem> find_check_problems(const HealthDocument& health);
+// Urgent problems come first and planned ones last; otherwise they are in the order in which an operator should check them.
 [[nodiscard]] std::vector<page::Problem> find_problems(const StatusDocument& status);
 
 }  // namespace holdfast::healthcheck

@@ -49,7 +49,7 @@ void write_protector(Html& html, const MemberStatus& member, WallTime now) {
 Problem unavailable_problem(const MemberStatus& member, WallTime now) {
     std::string what = "Protector " + member.name + " is unavailable";
     if (!member.reachable) what = "Protector " + member.name + " is unreachable";
-    std::string advice = "Start it, or check the network connection to it.";
+    std::string advice = "Start it, or check the network connection to it. holdfast check on its machine shows the cause.";
     if (member.attests_from) {
         advice = "No action needed: it approves attestations again from " + clock_text(*member.attests_from, now) + ".";
     } else if (member.proposes_from) {
@@ -57,7 +57,8 @@ Problem unavailable_problem(const MemberStatus& member, WallTime now) {
     } else if (member.reachable) {
         advice = "holdfast protection status shows the cause and the fix.";
     }
-    return {false, std::move(what), member.detail, std::move(advice), {}};
+    return {
+        false, std::move(what), member.detail, std::move(advice), {}, {}, false, member.attests_from || member.proposes_from};
 }
 
 }  // namespace

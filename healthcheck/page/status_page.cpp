@@ -24,7 +24,7 @@ using page::Problem;
 constexpr std::size_t kChangesShown = 3;
 
 PageStatus overall_status_of(const StatusDocument& status, const std::vector<Problem>& problems) {
-    if (!problems.empty()) return problems.front().urgent ? PageStatus::kBad : PageStatus::kNotice;
+    if (!problems.empty() && !problems.front().planned) return problems.front().urgent ? PageStatus::kBad : PageStatus::kNotice;
     return status.health.state == "starting" ? PageStatus::kNotice : PageStatus::kGood;
 }
 
@@ -50,7 +50,8 @@ std::string headline(const StatusDocument& status, const std::vector<Problem>& p
     if (status.health.state == "starting") return what;
     if (problems.empty()) return what + ", no problems";
     if (problems.front().urgent) return what + (status.health.ready ? ", but " : ": ") + within_sentence(problems.front().what);
-    return what + ", with " + page::count_text(problems.size(), "warning");
+    const auto warnings = static_cast<std::size_t>(std::ranges::count(problems, false, &Problem::planned));
+    return what + (warnings == 0 ? ", no action needed" : ", with " + page::count_text(warnings, "warning"));
 }
 
 std::string when(const StatusDocument& status) {

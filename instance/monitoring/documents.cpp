@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "healthcheck/page/problems.hpp"
+#include "healthcheck/page/verdict.hpp"
 #include "instance/failover/registry_comparison.hpp"
 #include "shared/base/program.hpp"
 
@@ -102,6 +104,8 @@ HealthDocument make_health(const Parts& parts) {
     if (parts.quorum != nullptr) document.generation = parts.quorum->generation();
     if (parts.driver != nullptr) {
         parts.driver->coordinator().describe(document);
+        const validator::ValidatorSet& validators = parts.engine->validators();
+        healthcheck::describe_signing(document, validators.active().size(), validators.held_back());
         return document;
     }
     healthcheck::describe(parts.role, document);
@@ -138,6 +142,8 @@ StatusDocument make_status(const Parts& parts) {
         document.other = find_other(coordinator.sight(), parts.peer);
     }
     if (const auto at = parts.role.failback_at()) document.failback_at = document.now + (*at - document.steady_now);
+    document.problems = healthcheck::find_problems(document);
+    document.verdict = healthcheck::verdict_of(document);
     return document;
 }
 
@@ -165,6 +171,7 @@ Condition make_condition(const Parts& parts) {
     const HealthDocument health = make_health(parts);
     now.trouble = trouble_of(health, find_other(coordinator.sight(), parts.peer));
     now.warnings = warnings_of(health);
+    now.maintenance = health.paused && coordinator.operator_overrides().paused_until.has_value();
     return now;
 }
 

@@ -1,4 +1,4 @@
 # Notifications to the operator: --notify.
 holdfast_module(notify
     SOURCES events.cpp dispatcher.cpp notifications.cpp receiver.cpp
-    LINKS healthcheck duties net base)
+    LINKS status_page healthcheck duties net base)

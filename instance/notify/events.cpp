@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "healthcheck/page/problems.hpp"
 #include "healthcheck/role.hpp"
 #include "healthcheck/stops.hpp"
 
@@ -65,11 +66,13 @@ std::vector<healthcheck::CheckState> warnings_of(const healthcheck::HealthDocume
     // Without beacon nodes most checks fail, and `outage` names the cause.
     const bool no_nodes =
         std::ranges::any_of(health.checks, [](const auto& check) { return !check.ok && check.name == "beacon_nodes"; });
-    for (const healthcheck::CheckState& check : health.checks) {
-        if (check.ok || check.name == "slashing" || check.name == "protectors" || check.name == "alarm") continue;
+    for (page::Problem& problem : healthcheck::find_check_problems(health)) {
+        healthcheck::CheckState check = *std::ranges::find(health.checks, problem.id, &healthcheck::CheckState::name);
+        check.remedy = std::move(problem.advice);
+        if (check.name == "slashing" || check.name == "protectors" || check.name == "alarm") continue;
         if (no_nodes && check.impact != healthcheck::Impact::kSafetyStop && check.name != "standby") continue;
         const bool of_standby = std::ranges::find(kStandbyReports, check.name) != kStandbyReports.end();
-        if (health.on_duty ? !check.moves_duty : of_standby) warnings.push_back(check);
+        if (health.on_duty ? !check.moves_duty : of_standby) warnings.push_back(std::move(check));
     }
     return warnings;
 }
@@ -86,6 +89,7 @@ void NotableEvents::check_warnings(const Condition& now, SteadyTime steady, std:
     });
     for (const healthcheck::CheckState& check : now.warnings) {
         Warning& warning = warnings_.try_emplace(check.name, Warning{steady}).first->second;
+        if (now.maintenance && check.name == "standby") continue;
         const bool stop = check.impact == healthcheck::Impact::kSafetyStop;
         if (warning.sent || steady - warning.since < (stop ? kSafetyStopDebounce : kTroubleDebounce)) continue;
         warning.sent = true;
@@ -128,6 +132,7 @@ void NotableEvents::check_quorum(const Condition& now, SteadyTime steady, std::v
     const Quorum found = none ? Quorum::kNone : minimum ? Quorum::kMinimum : Quorum::kSpare;
     if (found != seen_ || !seen_since_) seen_since_ = steady;
     seen_ = found;
+    if (found == Quorum::kMinimum && now.maintenance && reported_ == Quorum::kSpare) return;
     if (found == reported_ || steady - *seen_since_ < kQuorumDebounce) return;
     reported_ = found;
     const std::string available =

@@ -29,6 +29,7 @@ struct Condition {
     std::string alarm;                                // a problem that loses duties until the operator acts, or empty
     std::string trouble;                              // trouble_of()
     std::vector<healthcheck::CheckState> warnings{};  // warnings_of()
+    bool maintenance{false};                          // paused with a time limit: the standby and a spare protector may be down
 };
 
 // Why duties are being lost without a takeover (for any cause but the protectors), or why no instance may be on duty. Empty if
@@ -36,7 +37,8 @@ struct Condition {
 [[nodiscard]] std::string trouble_of(const healthcheck::HealthDocument& health,
                                      const std::optional<healthcheck::OtherInstance>& other);
 
-// The failing checks that this instance reports and that no other event covers.
+// The checks among healthcheck::find_check_problems() that this instance reports and that no other event covers. Each has that
+// list's advice as its remedy.
 [[nodiscard]] std::vector<healthcheck::CheckState> warnings_of(const healthcheck::HealthDocument& health);
 
 class NotableEvents {

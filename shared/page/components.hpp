@@ -14,11 +14,14 @@
 namespace holdfast::page {
 
 struct Problem {
-    bool urgent{false};  // duties are being missed, or will be after one more failure
-    std::string what;    // a short title
-    std::string detail;  // one sentence; may be empty
-    std::string advice;  // what to do; may be empty
-    std::string since;   // may be empty
+    bool urgent{false};   // duties are being missed, or will be after one more failure
+    std::string what;     // a short title
+    std::string detail;   // one sentence; may be empty
+    std::string advice;   // what to do; may be empty
+    std::string since;    // may be empty
+    std::string id{};     // for programs: the name of a health check, or a word such as "protector"
+    bool failing{false};  // that health check fails
+    bool planned{false};  // the operator has announced it, or it ends by itself: no action is needed
 };
 
 // Adds a problem if the certificate named `what` has expired or expires within 30 days.

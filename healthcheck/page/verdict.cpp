@@ -1,0 +1,117 @@
+#include "healthcheck/page/verdict.hpp"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "healthcheck/page/advice.hpp"
+#include "shared/base/time_text.hpp"
+
+namespace holdfast::healthcheck {
+
+namespace {
+
+struct VerdictLine {
+    bool good{false};
+    std::string text{};
+};
+
+// The health of the instance on duty; null if that is not this one, and not a primary that this one has just polled.
+const HealthDocument* health_on_duty(const StatusDocument& status) {
+    if (status.health.on_duty) return &status.health;
+    const bool polled = status.peer && status.peer->health && status.peer->last_poll.outcome == Poll::Outcome::kAnswered;
+    return polled && status.peer->health->on_duty ? &*status.peer->health : nullptr;
+}
+
+std::string check_summary(const CheckState& check) {
+    const CheckText* text = text_for(check.name);
+    return text != nullptr ? std::string{text->what} : check.name;
+}
+
+VerdictLine own_signing_line(const HealthDocument& health, std::size_t signers, std::size_t held_back) {
+    const Performance performance = health.performance.value_or(Performance{.able = true});
+    // Only a check that reports a stop has a remedy.
+    const auto stop =
+        std::ranges::find_if(health.checks, [](const CheckState& check) { return !check.ok && !check.remedy.empty(); });
+    if (stop != health.checks.end()) {
+        const bool all_halted = std::ranges::any_of(health.checks, [](const CheckState& check) {
+            return !check.ok && !check.partial && (check.name == "halts" || check.name == "cluster_nodes");
+        });
+        const bool some_sign = performance.able && !performance.disputed && signers > 0 && !all_halted;
+        return {false, (some_sign ? "NOT FOR ALL VALIDATORS: " : "NO: ") + check_summary(*stop)};
+    }
+    if (performance.losing_duties) return {false, "DUTIES ARE BEING LOST at " + health.instance};
+    const std::string all = count_text(signers + held_back, "active validator");
+    if (held_back > 0) {
+        return {false, (signers == 0 ? "NOT YET: " : "NOT YET FOR ALL VALIDATORS: ") + std::to_string(held_back) + " of " +
+                           all + " in the doppelganger check"};
+    }
+    if (signers == 0) return {false, "NOT YET: no validator is active on the chain"};
+    return {true, "yes, by " + health.instance + ", for " + all};
+}
+
+VerdictLine signing_line(const StatusDocument& status) {
+    const HealthDocument* health = health_on_duty(status);
+    if (health != nullptr && !health->signing_text.empty()) return {health->signing, health->signing_text};
+    if (status.other && status.other->on_duty) {
+        if (status.other->ready) return {true, "yes, by " + status.other->instance + ", which reports that it is healthy"};
+        return {false, "NOT CONFIRMED: " + status.other->instance + " is on duty, but not healthy"};
+    }
+    if (status.health.state == "starting") return {false, "NOT YET: this instance is starting: " + status.health.reason};
+    return {false, status.other || status.peer ? "NOT CONFIRMED: no instance is known to be on duty"
+                                               : "NO: this instance is not on duty"};
+}
+
+std::string duties_line(const StatusDocument& status) {
+    const HealthDocument* health = health_on_duty(status);
+    if (health != nullptr) return health->duties_text.empty() ? "not known yet" : health->duties_text;
+    return status.other && status.other->on_duty ? "run holdfast status at " + status.other->instance : "not known";
+}
+
+VerdictLine failover_line(const StatusDocument& status) {
+    const HealthDocument& health = status.health;
+    const bool standby_fails =
+        std::ranges::any_of(health.checks, [](const auto& check) { return check.name == "standby" && !check.ok; });
+    if (!status.other && !status.peer && !standby_fails) {
+        return {false, health.on_duty ? "none: no other instance is known" : "not known"};
+    }
+    if (health.paused)
+        return {false,
+                "PAUSED" + (status.paused_until ? " until " + clock_text(*status.paused_until, status.now) + " UTC" : "")};
+    const std::string other = status.other ? status.other->instance : "the other instance";
+    if (health.on_duty && (standby_fails || !status.other || !status.other->ready))
+        return {false, "NOT READY: " + other + " cannot take over"};
+    if (!health.on_duty && !health.ready) return {false, "NOT READY: this instance cannot take over"};
+    const auto available = static_cast<std::size_t>(std::ranges::count_if(status.protectors, &protection::MemberStatus::votes));
+    if (available <= status.quorum && status.protectors.size() > status.quorum) {
+        return {false, "AT RISK: only " + std::to_string(available) + " of " + std::to_string(status.protectors.size()) +
+                           " protectors are available, so one more failure stops signing"};
+    }
+    return {true, "ready: " + (health.on_duty ? other : "this instance") + " can take over"};
+}
+
+std::string action_line(const StatusDocument& status) {
+    const auto first = std::ranges::find(status.problems, false, &page::Problem::planned);
+    if (first == status.problems.end()) return {};
+    return first->what + ". " + (first->advice.empty() ? first->detail : first->advice);
+}
+
+}  // namespace
+
+void describe_signing(HealthDocument& health, std::size_t signers, std::size_t held_back) {
+    if (!health.on_duty) return;
+    VerdictLine line = own_signing_line(health, signers, held_back);
+    health.signing = line.good;
+    health.signing_text = std::move(line.text);
+    if (health.performance && health.performance->progress.outcome)
+        health.duties_text = health.performance->progress.outcome->text();
+}
+
+Verdict verdict_of(const StatusDocument& status) {
+    VerdictLine signing = signing_line(status);
+    VerdictLine failover = failover_line(status);
+    return {signing.good,       failover.good, std::move(signing.text), duties_line(status), std::move(failover.text),
+            action_line(status)};
+}
+
+}  // namespace holdfast::healthcheck
