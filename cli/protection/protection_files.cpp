@@ -62,6 +62,8 @@ int export_to(const ExportWish& wish, const std::string& file) {
     std::vector<PublicKey> keys;
     Problems problems;
     if (!wish.keys_file.empty()) add_keys_of(wish.keys_file, keys, problems);
+    if (!wish.keys_file.empty() && keys.empty() && problems.empty())
+        problems.push_back("keys: " + wish.keys_file + " lists no key");
     if (!problems.empty()) return complain(kProgram, problems);
     auto [merged, outcomes] = read_recorded_history(wish.connection);
     if (!wish.keys_file.empty()) {
