@@ -123,6 +123,8 @@ int fail(const std::string& program, const std::string& sentence) {
     return kExitFailed;
 }
 
+void print_result(bool changed) { print(changed ? "Result: changed\n" : "Result: unchanged\n"); }
+
 std::optional<int> read_words(const OptionSet& options, const Form& form, const Words& words, Words& operands) {
     Sorter sorter{options, form};
     sorter.sort(words);

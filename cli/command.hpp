@@ -38,6 +38,9 @@ int complain(const std::string& program, const Problems& problems);
 // The same for a failure that is not the caller's mistake: kExitFailed.
 int fail(const std::string& program, const std::string& sentence);
 
+// The last line of a command that makes a machine match its input. Automation tools look for it.
+void print_result(bool changed);
+
 // How the words of one command are read.
 struct Form {
     std::string program{};                  // for complaints: "holdfast protection import"

@@ -6,6 +6,9 @@
 
 namespace holdfast::cli {
 
+// Next to cluster.toml while `holdfast setup grow` is in progress: the cluster that it ends with.
+inline constexpr const char* kLastClusterFile = "cluster-last.toml";
+
 struct Layout {
     std::filesystem::path root{"/"};
 

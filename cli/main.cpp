@@ -28,7 +28,7 @@ CommandGroup all_commands() {
                                  [](const Words& words) { return dispatch(cluster_group(), words); }},
                                 {"protection", "operate the running protectors: status, import, export, halts",
                                  [](const Words& words) { return dispatch(protection_group(), words); }}};
-    groups.push_back({"keys", "list, import, back up and delete validator keys",
+    groups.push_back({"keys", "list, add, back up and delete validator keys",
                       [](const Words& words) { return dispatch(keys_group(), words); }});
     const std::vector<Command> first{{"setup", "install a validator client on one machine, or a pair with failover", run_setup},
                                      {"run", "run a single-machine installation in the foreground", run_single_service},

@@ -129,7 +129,15 @@ Result<void> Listeners::open_keymanager() {
 Result<void> Listeners::open_socket() {
     const std::string path = settings_.control_socket_path();
     if (path.empty()) return success();
-    return add(net::small_body_options(), control(false)).listen_unix(path);
+    net::HttpServerOptions options = net::small_body_options();
+    options.body_bytes_max_of = [small = options.body_bytes_max](std::string_view route) {
+        return keymanager::LocalApi::serves(route) ? kKeystoresBytesMax : small;
+    };
+    auto handler = [commands = control(false), changes = sources_.local_changes](net::ServerRequest request) {
+        return changes && keymanager::LocalApi::serves(request.path) ? changes(std::move(request))
+                                                                     : commands(std::move(request));
+    };
+    return add(std::move(options), std::move(handler)).listen_unix(path);
 }
 
 }  // namespace holdfast::instance

@@ -20,6 +20,8 @@ struct ListenerSources {
     std::function<std::string()> refuse_drill;
     // The Keymanager API.
     net::HttpHandler keymanager{};
+    // The routes of keymanager::LocalApi, on the control socket.
+    net::HttpHandler local_changes{};
     // What the other instance writes about keys and settings, at the control address. May be empty.
     std::function<Task<net::Reply>(net::ServerRequest request, bool mutual_tls)> letters{};
     // A connection that polled /healthz repeatedly has closed, as the secondary's does when its process ends. May be empty.

@@ -182,6 +182,7 @@ private:
     Task<void> drill(std::uint64_t slots, net::StreamWriter& writer);
     [[nodiscard]] std::string refuse_drill() const;
     Task<net::Reply> manage_keys(net::ServerRequest request);
+    Task<net::Reply> change_locally(net::ServerRequest request);
     Task<net::Reply> take_letter(net::ServerRequest request, bool mutual_tls);
     [[nodiscard]] ManagedKeys* managed() const { return signer_ ? signer_->managed() : nullptr; }
     [[nodiscard]] RemoteSigners signers() const { return signer_ ? signer_->remote_signers() : RemoteSigners{}; }
@@ -287,6 +288,7 @@ Result<void> Program::Impl::listen() {
     all.refuse_drill = [this] { return refuse_drill(); };
     if (settings_.part == Part::kPrimary) all.on_poller_gone = [this] { driver_ ? driver_->on_peer_disconnected() : void(); };
     all.keymanager = [this](net::ServerRequest request) { return manage_keys(std::move(request)); };
+    all.local_changes = [this](net::ServerRequest request) { return change_locally(std::move(request)); };
     if (!settings_.data_dir.empty()) {
         all.letters = [this](net::ServerRequest request, bool mutual_tls) {
             return take_letter(std::move(request), mutual_tls);
@@ -642,6 +644,13 @@ Task<void> Program::Impl::drill(std::uint64_t slots, net::StreamWriter& writer) 
 Task<net::Reply> Program::Impl::manage_keys(net::ServerRequest request) {
     if (managed() == nullptr) co_return net::make_error(503, "starting: " + step_);
     net::Reply reply = co_await managed()->answer(std::move(request));
+    co_return reply;
+}
+
+Task<net::Reply> Program::Impl::change_locally(net::ServerRequest request) {
+    if (settings_.data_dir.empty()) co_return net::make_error(409, "the instance needs the option data-dir to store changes");
+    if (managed() == nullptr) co_return net::make_error(503, "starting: " + step_);
+    net::Reply reply = co_await managed()->answer_locally(std::move(request));
     co_return reply;
 }
 

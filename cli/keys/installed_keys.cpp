@@ -145,12 +145,13 @@ void select_keystores(const keymanager::KeyFiles& files, Installation& installat
         keys.push_back(
             {files.keystore_of(key), signing::KeyForm::kKeystore, "Keymanager API", key, {files.password_of(key)}, {}, {}});
         keys.back().own_settings = own_settings_in(installation.folder, key);
+        keys.back().own_settings.fill_up(installation.book->find(key)->imported);
     }
     for (const signing::FoundKey& key : keys) {
         if (!key.named || registry.status(*key.named) != duties::KeyStatus::kDeleted) continue;
-        installation.unknown.push_back(
-            to_hex(*key.named) +
-            ", which was deleted through the Keymanager API and signs only after an import through that API");
+        installation.unknown.push_back(to_hex(*key.named) +
+                                       ", which was deleted through the Keymanager API or `holdfast keys delete`, and signs "
+                                       "only after `holdfast keys add`");
     }
     std::erase_if(keys, [&registry](const signing::FoundKey& key) { return key.named && !registry.may_sign(*key.named); });
 }
@@ -222,6 +223,14 @@ duties::RegistryEntry Installation::entry_of(const signing::FoundKey& key) const
     return key.named ? registry.find(*key.named) : registry.find_unnamed(key.settings);
 }
 
+void Installation::prepare_copy(signing::FoundKey& key) const {
+    const std::optional<Address> in_folder = key.settings.fee_recipient;
+    key.settings = entry_of(key).above_key_folder();
+    key.settings.fill_up(key.own_settings);
+    if (key.settings.fee_recipient) key.fee_recipient_file.clear();
+    if (!key.fee_recipient_file.empty()) key.settings.fee_recipient = in_folder;
+}
+
 std::vector<duties::RegistryEntry> Installation::remote_entries() const {
     std::vector<duties::RegistryEntry> entries;
     for (const PublicKey& key : registry.keys()) {
@@ -255,6 +264,10 @@ void declare_data_dir(OptionSet& set, KeyChoice& choice, std::string& data_dir) 
 }
 
 Result<OptionValues> find_instance_options(const KeyChoice& choice) { return options_of_instance(choice); }
+
+KeyChoice key_choice_of(const OptionValues& options) {
+    return {option_text(options, "keystores"), option_text(options, "passwords"), option_text(options, "password-file")};
+}
 
 Result<duties::ProposerOptions> proposer_options_in(const OptionValues& options) {
     duties::ProposerOptions general;
@@ -302,13 +315,7 @@ void warn_not_included(const std::vector<std::string>& parts) {
 
 Result<signing::KeyFolder> find_installed_keys(const KeyChoice& choice, const std::string& data_dir) {
     HOLDFAST_TRY(Installation installation, locate_installation(choice, data_dir, false, InvalidSettings::kWarn));
-    for (signing::FoundKey& key : installation.folder.keys) {
-        const std::optional<Address> in_folder = key.settings.fee_recipient;
-        key.settings = installation.entry_of(key).above_key_folder();
-        key.settings.fill_up(key.own_settings);
-        if (key.settings.fee_recipient) key.fee_recipient_file.clear();
-        if (!key.fee_recipient_file.empty()) key.settings.fee_recipient = in_folder;
-    }
+    for (signing::FoundKey& key : installation.folder.keys) installation.prepare_copy(key);
     if (!installation.folder.settings_problem.empty()) installation.unknown.push_back(installation.folder.settings_problem);
     const std::vector<duties::RegistryEntry> remote = installation.remote_entries();
     const auto of_api = static_cast<std::size_t>(

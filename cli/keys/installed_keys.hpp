@@ -20,6 +20,8 @@ struct Installation {
     std::vector<std::string> unknown;  // keys and settings that cannot be determined from the files
 
     [[nodiscard]] duties::RegistryEntry entry_of(const signing::FoundKey& key) const;
+    // Gives a keystore the settings that a copy of it must have: those chosen for the key, and no default.
+    void prepare_copy(signing::FoundKey& key) const;
     // The remote-signer keys that may sign.
     [[nodiscard]] std::vector<duties::RegistryEntry> remote_entries() const;
 };
@@ -33,6 +35,9 @@ void declare_data_dir(OptionSet& set, KeyChoice& choice, std::string& data_dir);
 // The options of `holdfast run`'s primary, or of the primary.toml or secondary.toml that is next to the key folder and refers
 // to it; empty if there is none.
 [[nodiscard]] Result<OptionValues> find_instance_options(const KeyChoice& choice);
+
+// The key folder that an instance's options name.
+[[nodiscard]] KeyChoice key_choice_of(const OptionValues& options);
 
 // Extracts the default proposer settings from an instance's options.
 [[nodiscard]] Result<duties::ProposerOptions> proposer_options_in(const OptionValues& options);

@@ -4,15 +4,16 @@ namespace holdfast::cli {
 
 CommandGroup keys_group() {
     return {"holdfast keys",
-            "list, import, back up and delete validator keys",
+            "list, add, back up and delete validator keys",
             {{"list", "list the keys of a folder, with their settings", run_keys_list},
-             {"import", "import keys, settings and slashing-protection data from another client", run_keys_import},
+             {"add", "add keys, with their settings and slashing-protection data, to both running instances", run_keys_add},
+             {"import", "copy keys, settings and slashing-protection data into a key folder", run_keys_import},
              {"backup", "copy keys with their passwords, settings and slashing-protection data into a folder", run_keys_backup},
              {"delete", "stop signing with keys, and export them for another client", run_keys_delete},
              {"pair", "let a replaced machine synchronise Keymanager API keys with the other instance", run_keys_pair}},
             "Examples:\n"
             "  holdfast keys list --keystores /var/lib/lighthouse/validators\n"
-            "  holdfast keys import --from /var/lib/lighthouse/validators --slashing-protection-file export.json --dry-run\n"};
+            "  sudo holdfast keys add --from /var/lib/lighthouse/validators --slashing-protection-file export.json\n"};
 }
 
 std::filesystem::path default_key_folder() {

@@ -10,6 +10,7 @@ namespace holdfast::cli {
 [[nodiscard]] CommandGroup keys_group();
 
 int run_keys_list(const Words& words);
+int run_keys_add(const Words& words);
 int run_keys_import(const Words& words);
 int run_keys_backup(const Words& words);
 int run_keys_delete(const Words& words);

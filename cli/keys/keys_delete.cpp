@@ -3,12 +3,16 @@
 #include <cstdio>
 
 #include "cli/keys.hpp"
+#include "cli/keys/installed_keys.hpp"
 #include "cli/keys/key_choice.hpp"
 #include "cli/keys/key_copies.hpp"
 #include "cli/keys/keys_commands.hpp"
+#include "cli/pair/local_instance.hpp"
 #include "cli/protection/halts.hpp"
 #include "cli/shell_word.hpp"
+#include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
+#include "shared/base/log_format.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
 #include "shared/signing/folder_use.hpp"
@@ -62,16 +66,107 @@ std::uint64_t first_safe_epoch(const RecordUnion& history) {
     return last + 2;
 }
 
-Result<RecordUnion> move_out(const DeleteOptions& options, const signing::KeyFolder& folder, signing::KeyFolder chosen,
-                             const std::vector<PublicKey>& keys) {
+// The keys to delete, and the files that go with them.
+struct Departure {
+    std::vector<PublicKey> keys{};
+    signing::KeyFolder folder{};             // everything in the key folder
+    std::vector<PublicKey> in_folder{};      // those of `keys` that have a file there
+    signing::KeyFolder copied{};             // the keystores for the target folder
+    std::optional<LocalInstance> running{};  // the instance that uses the folder, and can delete keys
+};
+
+std::optional<LocalInstance> instance_using(const DeleteOptions& options) {
+    Result<LocalInstance> instance = LocalInstance::find(std::filesystem::path{options.connection.cluster_file}.parent_path());
+    std::error_code error;
+    const bool usable =
+        instance && !options.while_running &&
+        std::filesystem::equivalent(option_text(instance.value().options, "keystores"), options.from.keystores, error) &&
+        instance.value().call("GET", "/v1/settings");
+    return usable ? std::optional{std::move(instance).value()} : std::nullopt;
+}
+
+const signing::FoundKey* find_keystore(const signing::KeyFolder& folder, const PublicKey& key) {
+    const auto found = std::ranges::find(folder.keys, std::optional{key}, &signing::FoundKey::named);
+    return found == folder.keys.end() ? nullptr : &*found;
+}
+
+// A running instance also has keys outside its folder, and a deleted key's file may be left in it.
+Result<void> choose_of_instance(const DeleteOptions& options, const LocalInstance& instance, Departure& departure,
+                                Problems& problems) {
+    KeyChoice choice = options.from;
+    if (choice.passwords.empty() && choice.password_file.empty()) choice = key_choice_of(instance.options);
+    HOLDFAST_TRY(const Installation installation, read_installation(choice, instance.options, "", true));
+    HOLDFAST_TRY(departure.folder,
+                 signing::read_key_folder({choice.keystores, choice.passwords, choice.password_file, {}, true}));
+    for (const PublicKey& key : departure.keys) {
+        const signing::FoundKey* file = find_keystore(departure.folder, key);
+        const signing::FoundKey* used = find_keystore(installation.folder, key);
+        // A file in another client's list stays; the instance never uses it again.
+        if (file != nullptr && signing::check_removable(*file)) departure.in_folder.push_back(key);
+        const keymanager::KeyRow* row = installation.book->find(key);
+        if (used != nullptr || file != nullptr) {
+            installation.prepare_copy(departure.copied.keys.emplace_back(used != nullptr ? *used : *file));
+        } else if (installation.registry.location(key) == duties::KeyLocation::kKeymanager) {
+            problems.push_back("key " + to_hex(key) + " is disabled; enable it first, so that it can be copied");
+        } else if (row == nullptr && !instance.options.contains("remote-signer")) {
+            problems.push_back("key " + to_hex(key) + " is not installed here, or is disabled");
+        }
+    }
+    return success();
+}
+
+Result<void> choose_of_folder(const DeleteOptions& options, Departure& departure, Problems& problems) {
+    if (!options.while_running && signing::folder_in_use(options.from.keystores)) {
+        return failure(ErrorCode::kRefused,
+                       "an instance or a signer on this machine is using the keys in " + options.from.keystores +
+                           ": stop it first. With --while-running the keys are deleted anyway; it then gets no "
+                           "approvals for them, and misses their duties until it is restarted");
+    }
+    HOLDFAST_TRY(departure.folder, options.from.look());
+    departure.copied = choose_keys(departure.folder, departure.keys, problems);
+    departure.in_folder = departure.keys;
+    for (const signing::FoundKey& key : departure.copied.keys) {
+        const Result<void> removable = signing::check_removable(key);
+        if (!removable) problems.push_back(removable.error().message);
+    }
+    return success();
+}
+
+Result<Json::Value> delete_at_instance(const LocalInstance& instance, const std::vector<PublicKey>& keys) {
+    JsonWriter json;
+    json.object([&] { json.list("pubkeys", keys, [&](const PublicKey& key) { json.value(key); }); });
+    Result<Json::Value> response = instance.call("DELETE", "/v1/keys", json.take_line());
+    std::string problem = response ? "" : response.error().message;
+    for (const Json::Value& key : response ? items(response.value()["keys"]) : Json::Value::nullSingleton()) {
+        if (text_in(key, "status") == "error") problem = text_in(key, "message");
+    }
+    if (problem.empty()) return response;
+    return failure(ErrorCode::kRefused,
+                   "the keys are halted and copied, but the instance has not deleted them: " + problem + ". Run this again");
+}
+
+struct Departed {
+    RecordUnion history{};
+    Json::Value response{};  // of the running instance
+};
+
+Result<Departed> move_out(const DeleteOptions& options, Departure& departure) {
     Prompter prompter{true};
-    HOLDFAST_TRY(const signing::KeystoreLoad load, open_keys(chosen, prompter));
-    HOLDFAST_TRY(halt(options.connection, keys));
-    RecordUnion history;
-    HOLDFAST_TRY(add_history(options.connection, keys, history));
-    HOLDFAST_TRY(write_copies(load, history, options.connection.cluster.chain.genesis_validators_root, options.to));
-    HOLDFAST_TRY(signing::remove_keys(keys, folder, options.from.keystores));
-    return history;
+    signing::KeystoreLoad load;
+    if (!departure.copied.keys.empty()) {
+        HOLDFAST_TRY(load, open_keys(departure.copied, prompter));
+    }
+    HOLDFAST_TRY(halt(options.connection, departure.keys));
+    Departed departed;
+    HOLDFAST_TRY(add_history(options.connection, departure.keys, departed.history));
+    HOLDFAST_TRY(write_copies(load, departed.history, options.connection.cluster.chain.genesis_validators_root, options.to));
+    if (departure.running) {
+        HOLDFAST_TRY(departed.response, delete_at_instance(*departure.running, departure.keys));
+    }
+    if (!departure.in_folder.empty()) {
+        HOLDFAST_TRY(signing::remove_keys(departure.in_folder, departure.folder, options.from.keystores));
+    }
+    return departed;
 }
 
 // One folder may hold the same key in the formats of several clients.
@@ -85,14 +180,21 @@ std::vector<std::string> remaining_files(const DeleteOptions& options, const std
     return files;
 }
 
-void print_delete_advice(const DeleteOptions& options, const std::vector<PublicKey>& keys, const RecordUnion& history) {
+void print_delete_advice(const DeleteOptions& options, const Departure& departure, const Departed& departed) {
     const char* const to = options.to.c_str();
-    std::printf(
-        "Moved %s to %s, with passwords and slashing-protection data.\n"
-        "The protectors now refuse these keys for every instance. Remove them from any other instance too,\n"
-        "and restart each instance that had them.\n"
-        "For a pair, follow \"Change the configuration\" in docs/operate/pair.md.\n\n",
-        count_text(keys.size(), "key").c_str(), to);
+    std::printf("Moved %s to %s, with passwords and slashing-protection data.\n",
+                count_text(departure.copied.keys.size(), "key").c_str(), to);
+    if (departure.running) {
+        std::printf(
+            "Deleted %s at %s. The protectors now refuse these keys for every instance.\n"
+            "If the other machine has a file of one in its key folder, it is never used again; this command removes it "
+            "there.\n\n",
+            count_text(departure.keys.size(), "key").c_str(), LocalInstance::confirmed(departed.response).c_str());
+    } else {
+        std::printf(
+            "The protectors now refuse these keys for every instance. Remove them from any other instance too,\n"
+            "and restart each instance that had them.\n\n");
+    }
     std::printf(
         "To use them with another client:\n"
         "  1. Import %s/%s into it.\n"
@@ -100,42 +202,38 @@ void print_delete_advice(const DeleteOptions& options, const std::vector<PublicK
         "  3. Start it no earlier than epoch %s.\n"
         "To restore them here, first stop every other client that has used them, remove them from it, and import its\n"
         "slashing-protection data with `holdfast protection import`. Otherwise the validators can be slashed. Then run:\n"
-        "  holdfast keys import --from %s\n"
-        "  %s\n",
-        to, kCopiedHistoryFile, std::to_string(first_safe_epoch(history)).c_str(), to,
-        lift_command(options.connection, keys).c_str());
+        "  %s\n"
+        "  holdfast keys %s --from %s\n",
+        to, kCopiedHistoryFile, std::to_string(first_safe_epoch(departed.history)).c_str(),
+        lift_command(options.connection, departure.keys).c_str(), departure.running ? "add" : "import", to);
 }
 
 int delete_keys(const DeleteOptions& options, const std::vector<PublicKey>& keys) {
-    if (!options.while_running && signing::folder_in_use(options.from.keystores)) {
-        return fail(kDeleteProgram, "an instance or a signer on this machine is using the keys in " + options.from.keystores +
-                                        ": stop it first. With --while-running the keys are deleted anyway; it then gets no "
-                                        "approvals for them, and misses their duties until it is restarted");
-    }
-    Result<signing::KeyFolder> folder = options.from.look();
-    if (!folder) return fail(kDeleteProgram, folder.error().message);
+    Departure departure{.keys = keys, .running = instance_using(options)};
     Problems problems;
-    signing::KeyFolder chosen = choose_keys(folder.value(), keys, problems);
-    for (const signing::FoundKey& key : chosen.keys) {
-        const Result<void> removable = signing::check_removable(key);
-        if (!removable) problems.push_back(removable.error().message);
-    }
+    const Result<void> chosen = departure.running ? choose_of_instance(options, *departure.running, departure, problems)
+                                                  : choose_of_folder(options, departure, problems);
+    if (!chosen) return fail(kDeleteProgram, chosen.error().message);
     if (!problems.empty()) return complain(kDeleteProgram, problems);
-    const Result<RecordUnion> history = move_out(options, folder.value(), std::move(chosen), keys);
-    if (!history) return fail(kDeleteProgram, history.error().message);
+    const Result<Departed> departed = move_out(options, departure);
+    if (!departed) return fail(kDeleteProgram, departed.error().message);
     const std::vector<std::string> left = remaining_files(options, keys);
     for (const std::string& file : left) std::fprintf(stderr, "%s also contains one of these keys: remove it\n", file.c_str());
+    const std::string unconfirmed = departure.running ? departure.running->unconfirmed(departed.value().response) : "";
+    if (!unconfirmed.empty())
+        report_error(kDeleteProgram,
+                     "warning: the other instance has not confirmed the deletion; the halt stops the keys there");
     if (options.connection.json) {
         JsonWriter json;
         json.object([&] {
             json.count("deleted", keys.size());
-            json.count("first_safe_epoch", first_safe_epoch(history.value()));
+            json.count("first_safe_epoch", first_safe_epoch(departed.value().history));
         });
         std::fputs(json.take_line().c_str(), stdout);
     } else {
-        print_delete_advice(options, keys, history.value());
+        print_delete_advice(options, departure, departed.value());
     }
-    return left.empty() ? kExitDone : kExitPartly;
+    return left.empty() && unconfirmed.empty() ? kExitDone : kExitPartly;
 }
 
 void declare_delete(OptionSet& set, DeleteOptions& options) {
@@ -150,13 +248,22 @@ void declare_delete(OptionSet& set, DeleteOptions& options) {
         options.from.passwords);
     set.text({.name = "password-file", .value = "FILE", .help = "one password for all keystores", .standard = "prompt"},
              options.from.password_file);
-    set.toggle({.name = "while-running", .help = "delete the keys even if an instance is using the folder", .in_file = false},
+    set.toggle({.name = "while-running",
+                .help = "only move the files, even if a program is using the folder, without telling the instance",
+                .in_file = false},
                options.while_running);
     options.connection.declare(set);
+    set.set_common({"to"});
     set.check_with([&options](Problems& problems) {
+        // The key folder of `holdfast run`, or of an installation below another root.
+        std::error_code error;
+        if (options.from.keystores == default_key_folder() && !std::filesystem::exists(options.from.keystores, error)) {
+            const auto instance = LocalInstance::find(std::filesystem::path{options.connection.cluster_file}.parent_path());
+            if (instance && instance.value().options.contains("keystores"))
+                options.from.keystores = option_text(instance.value().options, "keystores");
+        }
         while (options.from.keystores.size() > 1 && options.from.keystores.ends_with('/')) options.from.keystores.pop_back();
         if (options.to.empty()) options.to = options.from.keystores + "-deleted";
-        std::error_code error;
         if (std::filesystem::equivalent(options.to, options.from.keystores, error)) {
             problems.emplace_back("to: must differ from the key folder");
         }
@@ -170,9 +277,10 @@ int run_keys_delete(const Words& words) {
     DeleteOptions options;
     OptionSet set{
         kDeleteProgram,
-        "halt keys at the protectors, and move them with their slashing-protection data to a folder for another client",
+        "stop keys at both instances, and move them with their slashing-protection data to a folder for another client",
         "Example:\n  holdfast keys delete 0x8f.. --to /mnt/usb/leaving\n"
-        "\nExit codes: 0 done, 3 done but another file in the folder also has one of the keys, 1 failed, 2 usage error.\n"};
+        "\nExit codes: 0 done, 3 done but the other instance has not confirmed it, or another file in the folder also has\none "
+        "of the keys, 1 failed, 2 usage error.\n"};
     declare_delete(set, options);
     Words operands;
     const Form form{

@@ -1,11 +1,10 @@
 // `holdfast keys import`.
 #include <algorithm>
 #include <cstdio>
-#include <set>
 
 #include "cli/keys/installed_keys.hpp"
 #include "cli/keys/key_choice.hpp"
-#include "cli/keys/key_copies.hpp"
+#include "cli/keys/key_source.hpp"
 #include "cli/keys/keys_commands.hpp"
 #include "cli/protection/history.hpp"
 #include "shared/base/program.hpp"
@@ -16,70 +15,12 @@ namespace holdfast::cli {
 
 namespace {
 
-namespace fs = std::filesystem;
-
 constexpr const char* kImportProgram = "holdfast keys import";
-constexpr const char* kNoHistory = "none";
 
-struct KeyImportOptions {
-    Connection connection;
-    KeyChoice from;
+struct KeyImportOptions : KeySource {
     std::string to{default_key_folder().string()};
-    std::string history;
-    bool new_validators{false};
-    bool allow_future{false};
     bool dry_run{false};
 };
-
-// The command with which each client exports its slashing-protection data.
-std::string export_command(const std::string& client) {
-    if (client == "Lighthouse") return "lighthouse account validator slashing-protection export FILE";
-    if (client == "Lodestar") return "lodestar validator slashing-protection export --network NETWORK --file FILE";
-    if (client == "Nimbus") return "nimbus_beacon_node slashingdb export FILE";
-    if (client == "Teku") return "teku slashing-protection export --data-path=DIR --to=FILE";
-    if (client == "Prysm") {
-        return "validator slashing-protection-history export --datadir=DIR --slashing-protection-export-dir=FOLDER";
-    }
-    if (client == "Web3Signer") return "web3signer eth2 --slashing-protection-db-url=URL export --to=FILE";
-    return {};
-}
-
-std::string missing_history_message(const signing::KeyFolder& folder) {
-    std::string message =
-        "slashing-protection-file: give the EIP-3076 file exported by the previous client, or `none` if these keys have never "
-        "signed; without it they could be slashed";
-    std::set<std::string> clients;
-    for (const signing::FoundKey& key : folder.keys) {
-        clients.insert(key.origin);
-        for (const signing::FoundKey::Copy& copy : key.copies) clients.insert(copy.origin);
-    }
-    for (const std::string& client : clients) {
-        const std::string command = export_command(client);
-        if (!command.empty()) message.append(". Stop ").append(client).append(", then export with: ").append(command);
-    }
-    return message;
-}
-
-struct CheckedHistory {
-    History history;
-    std::vector<PublicKey> uncovered;  // keys without an entry in it
-};
-
-// Reads the slashing-protection file, if any, and checks the import. Returns the problems that forbid it.
-Problems check_history(const KeyImportOptions& options, const std::vector<PublicKey>& keys, CheckedHistory& checked) {
-    const bool has_file = !options.history.empty() && options.history != kNoHistory;
-    if (has_file) {
-        Result<History> read = read_history(options.history, options.connection.cluster.chain);
-        if (!read) return {"slashing-protection-file: " + read.error().message};
-        checked.history = std::move(read).value();
-    }
-    const protection::ImportFindings findings = check_import(options.connection, keys, checked.history);
-    checked.uncovered = findings.uncovered;
-    Problems problems = report_findings(findings, options.allow_future);
-    if (!problems.empty() || !has_file || options.new_validators) return problems;
-    const Result<void> covered = check_covers(findings, options.history);
-    return covered ? Problems{} : Problems{"slashing-protection-file: " + covered.error().message};
-}
 
 // New validators have no records, but must be enrolled if the cluster refuses unknown validators.
 std::vector<MemberOutcome> enrol(const Connection& connection, std::vector<PublicKey> keys) {
@@ -110,57 +51,15 @@ std::vector<MemberOutcome> send_to_protectors(const KeyImportOptions& options, c
     return enrolled;
 }
 
-std::string describe_found(const signing::KeyFolder& folder, const signing::KeystoreLoad& load) {
-    std::set<std::string> clients;
-    for (const signing::FoundKey& key : folder.keys) {
-        if (!key.origin.empty()) clients.insert(key.origin);
-    }
-    std::string text = count_text(load.loaded.keys.size(), "key");
-    for (const std::string& client : clients) text += (client == *clients.begin() ? " from " : ", ") + client;
-    if (!load.settings.empty()) text += ", " + count_text(load.settings.size(), "with its", "with their") + " own settings";
-    if (!folder.disabled.empty())
-        text += "; " + count_text(folder.disabled.size(), "more is", "more are") + " disabled and skipped";
-    text += "\n";
-    for (const std::string& warning : load.warnings) text += warning + "\n";
-    return text;
-}
-
-// A copy of Rocket Pool's address in settings.toml would override the file that the instance follows, so it is dropped. Returns
-// a line that reports how many keys this affects.
-std::string drop_followed_addresses(const duties::ValidatorRegistry& target, signing::KeystoreLoad& load) {
-    const std::size_t count = std::erase_if(load.fee_recipient_files, [&](const auto& entry) {
-        signing::KeySettings& settings = load.settings.at(entry.first);
-        const duties::RegistryEntry there = target.find(entry.first);
-        if (there.origins.fee_recipient != duties::SettingOrigin::kFeeRecipientFile ||
-            there.settings.fee_recipient != settings.fee_recipient) {
-            return false;
-        }
-        settings.fee_recipient.reset();
-        if (settings.empty()) load.settings.erase(entry.first);
-        return true;
-    });
-    return count == 0 ? "" : count_text(count, "key follows", "keys follow") + " the instance's fee-recipient-file\n";
-}
-
 void warn_of_target(const duties::ValidatorRegistry& target, const signing::KeystoreLoad& load) {
-    std::size_t own = 0;
     for (const PublicKey& key : load.loaded.keys) {
-        const auto settings = load.settings.find(key);
-        if (settings != load.settings.end() && settings->second.fee_recipient) ++own;
         if (target.status(key) != duties::KeyStatus::kDeleted) continue;
         std::fprintf(stderr,
-                     "warning: %s was deleted through the Keymanager API, and signs only after an import through that API\n",
+                     "warning: %s was deleted through the Keymanager API or `holdfast keys delete`, and signs only after "
+                     "`holdfast keys add`\n",
                      to_hex(key).c_str());
     }
-    if (!load.fee_recipient_files.empty()) {
-        std::fprintf(stderr,
-                     "warning: %s is NOT followed: its address is copied to settings.toml; see \"Rocket Pool\" in "
-                     "docs/operate/keys.md\n",
-                     load.fee_recipient_files.begin()->second.c_str());
-    } else if (own > 0 && !target.fee_recipient_files().empty()) {
-        std::fprintf(
-            stderr, "warning: %zu keys have their own fee recipient, which overrides the instance's fee-recipient-file\n", own);
-    }
+    warn_of_fee_recipient_files(target, load);
 }
 
 // Makes the changes. The slashing-protection data goes first, so that nothing conflicting can be signed once the keys are in
@@ -192,6 +91,7 @@ int apply_import(const KeyImportOptions& options, const signing::KeystoreLoad& l
                                    (known == "0" ? "" : "; " + known + (known == "1" ? " was" : " were") + " already present") +
                                    ".\n"
                                    "Restart the instance to use them, and copy the folder to the other instance of a pair.\n"
+                                   "`holdfast keys add` gives keys to both running instances instead.\n"
                                    "Remove these keys from the previous client: it must never run with them again.\n");
     if (send_code == kExitPartly)
         print_import_text(options,
@@ -228,24 +128,7 @@ int import_keys(const KeyImportOptions& options) {
 }
 
 void declare_import(OptionSet& set, KeyImportOptions& options) {
-    set.text({.name = "from", .value = "DIR", .help = "key folder of the previous client", .required = true},
-             options.from.keystores);
     set.text({.name = "to", .value = "DIR", .help = "key folder to import into (the instance's --keystores)"}, options.to);
-    set.text(
-        {.name = "passwords", .value = "DIR", .help = "folder of password files", .standard = "the client's usual location"},
-        options.from.passwords);
-    set.text({.name = "password-file", .value = "FILE", .help = "one password for all keystores", .standard = "prompt"},
-             options.from.password_file);
-    set.text({.name = "slashing-protection-file",
-              .value = "FILE",
-              .help = "slashing-protection file (EIP-3076) of the previous client; `none` if the keys have never signed",
-              .standard = "slashing_protection.json in the --from folder, if present"},
-             options.history);
-    set.alias("history", "slashing-protection-file");
-    set.toggle({.name = "new-validators",
-                .help = "confirm that keys missing from the slashing-protection file have never signed",
-                .in_file = false},
-               options.new_validators);
     set.toggle({.name = "allow-future",
                 .help = "also import records more than a day ahead; their validators cannot sign until then",
                 .in_file = false},
@@ -254,18 +137,7 @@ void declare_import(OptionSet& set, KeyImportOptions& options) {
                 .help = "check everything and show what would be imported, without changing anything",
                 .in_file = false},
                options.dry_run);
-    options.connection.declare(set, Identity::Need::kIfThere);
-    set.check_with([&options](Problems& problems) {
-        // `holdfast keys backup` and `delete` write the file next to the keys.
-        std::error_code error;
-        const fs::path beside = fs::path{options.from.keystores} / kCopiedHistoryFile;
-        if (options.history.empty() && fs::exists(beside, error)) options.history = beside.string();
-        const bool file = !options.history.empty() && options.history != kNoHistory;
-        if (file && options.connection.cluster.members.empty() && options.connection.cluster_file.empty()) {
-            problems.emplace_back("cluster: is required to send the slashing-protection data to the protectors");
-        }
-        options.from.check(problems);
-    });
+    declare_key_source(set, options, Identity::Need::kIfThere);
 }
 
 }  // namespace
@@ -273,7 +145,7 @@ void declare_import(OptionSet& set, KeyImportOptions& options) {
 int run_keys_import(const Words& words) {
     KeyImportOptions options;
     OptionSet set{kImportProgram,
-                  "import keys, settings and slashing-protection data from another client, without changing its files",
+                  "copy keys, settings and slashing-protection data into a key folder; for running instances, use `keys add`",
                   "Example:\n"
                   "  holdfast keys import --from /var/lib/lighthouse/validators --slashing-protection-file export.json\n\n"
                   "Exit codes: 0 done, 3 done but some protectors lack the slashing-protection data, 1 failed,\n"

@@ -105,11 +105,15 @@ Result<healthcheck::HealthDocument> InstanceClient::health(Duration limit) {
     return failure(ErrorCode::kRefused, response_message(response));
 }
 
-Result<std::string> InstanceClient::command(const healthcheck::CommandText& command, Duration limit) {
-    net::HttpRequest asked = request("POST", "/v1/commands");
+Result<std::string> InstanceClient::call(const std::string& method, const std::string& path, std::string body, Duration limit) {
+    net::HttpRequest asked = request(method, path);
     asked.headers.push_back({"content-type", "application/json"});
-    asked.body = healthcheck::render_command(command);
-    auto answer = body_of(send(std::move(asked), limit));
+    asked.body = std::move(body);
+    return body_of(send(std::move(asked), limit));
+}
+
+Result<std::string> InstanceClient::command(const healthcheck::CommandText& command, Duration limit) {
+    auto answer = call("POST", "/v1/commands", healthcheck::render_command(command), limit);
     if (!answer && answer.error().code == ErrorCode::kNotFound) {
         return failure(ErrorCode::kRefused,
                        name() + " does not accept commands; use the instance's --control-listen address or --socket");

@@ -25,6 +25,8 @@ public:
 
     // The body of an answer; a failure with a sentence if there is none or it isn't 200. kNotFound: 404.
     Result<std::string> get(const std::string& path, Duration limit);
+    // The same for a request with a JSON body.
+    Result<std::string> call(const std::string& method, const std::string& path, std::string body, Duration limit);
     // The instance's sentence about a command.
     Result<std::string> command(const healthcheck::CommandText& command, Duration limit);
     // GET /healthz, whether healthy or not.

@@ -1,8 +1,60 @@
 #include "cli/pair/local_instance.hpp"
 
+#include <algorithm>
+#include <utility>
+
 #include "cli/pair/instance_client.hpp"
+#include "shared/base/json_tree.hpp"
+#include "shared/base/program.hpp"
 
 namespace holdfast::cli {
+
+Result<LocalInstance> LocalInstance::find(const std::filesystem::path& settings) {
+    std::error_code error;
+    if (std::filesystem::exists(settings / kLastClusterFile, error)) {
+        return failure(ErrorCode::kRefused, "`holdfast setup grow` is in progress; finish it first");
+    }
+    for (const char* role : {"primary", "secondary"}) {
+        const std::filesystem::path file = settings / (std::string{role} + ".toml");
+        if (!std::filesystem::exists(file, error)) continue;
+        HOLDFAST_TRY(OptionValues values, read_options_file(file.string()));
+        const std::string name = option_text(values, "instance");
+        std::string socket = option_text(values, "control-socket");
+        if (socket.empty()) socket = run_folder() + "/" + (name.empty() ? role : name) + ".sock";
+        return LocalInstance{role, std::move(values), socket_address(socket)};
+    }
+    return failure(ErrorCode::kNotFound, "there is no primary.toml or secondary.toml in " + settings.string() +
+                                             "; run this on the machine of an instance");
+}
+
+Result<Json::Value> LocalInstance::call(const std::string& method, const std::string& path, std::string body) const {
+    constexpr Duration kChangeLimit = std::chrono::minutes{5};
+    InstanceClient client{address};
+    const Result<std::string> response = client.call(method, path, std::move(body), kChangeLimit);
+    if (response) return parse_object(response.value());
+    if (response.error().code != ErrorCode::kNotFound) return response.error();
+    return failure(ErrorCode::kRefused, "the running " + part + " is of an earlier version; restart it first");
+}
+
+std::string LocalInstance::unconfirmed(const Json::Value& response) const {
+    const Json::Value& partners = holdfast::part(response, "confirmed");
+    const std::string expected = option_text(options, "expect-secondary");
+    const bool none_confirmed =
+        std::none_of(partners.begin(), partners.end(), [](const Json::Value& one) { return one == true; });
+    const bool in_pair = part == "secondary" || expected == "yes" || (expected != "no" && !partners.empty());
+    if (!in_pair || !none_confirmed) return {};
+    return "the other instance has not confirmed the change. It gets it when both are running and in contact; until then, it "
+           "would use its previous keys and settings after a takeover. See `holdfast status` on its machine";
+}
+
+std::string LocalInstance::confirmed(const Json::Value& response) {
+    std::string names = "this instance";
+    const Json::Value& partners = holdfast::part(response, "confirmed");
+    for (auto partner = partners.begin(); partner != partners.end(); ++partner) {
+        if (*partner == true) names += " and " + partner.name();
+    }
+    return names;
+}
 
 InstanceAddress socket_address(const std::string& path) { return {path, "http://localhost", path, {}}; }
 

@@ -1,13 +1,30 @@
 // The instance that runs on this machine, reached through its control socket. All calls block.
 #pragma once
 
+#include <filesystem>
 #include <string>
 
 #include "cli/layout.hpp"
 #include "cli/pair/instance_options.hpp"
 #include "cli/pair/status_text.hpp"
+#include "shared/base/options_file.hpp"
 
 namespace holdfast::cli {
+
+struct LocalInstance {
+    std::string part;  // "primary" or "secondary"
+    OptionValues options;
+    InstanceAddress address;
+
+    // Reads primary.toml or secondary.toml in `settings`. kNotFound if there is neither; kRefused during `holdfast setup grow`.
+    [[nodiscard]] static Result<LocalInstance> find(const std::filesystem::path& settings);
+    // Calls a route of instance/keymanager/local_api.hpp.
+    [[nodiscard]] Result<Json::Value> call(const std::string& method, const std::string& path, std::string body = {}) const;
+    // Why the other instance of a pair lacks the change in that response; empty if it has it, or if there is none.
+    [[nodiscard]] std::string unconfirmed(const Json::Value& response) const;
+    // "this instance" or "this instance and secondary".
+    [[nodiscard]] static std::string confirmed(const Json::Value& response);
+};
 
 [[nodiscard]] InstanceAddress socket_address(const std::string& path);
 // `part`: "primary" or "secondary".

@@ -70,8 +70,7 @@ Result<void> write_cluster_file(const fs::path& file, const Cluster& cluster) {
 // The keys of the primary's folder, except those deleted through the Keymanager API. The secondary gets the API's keys and
 // settings from the primary itself.
 Result<signing::KeystoreLoad> open_folder_keys(const OptionValues& primary) {
-    const KeyChoice choice{option_text(primary, "keystores"), option_text(primary, "passwords"),
-                           option_text(primary, "password-file")};
+    const KeyChoice choice = key_choice_of(primary);
     if (choice.keystores.empty()) return signing::KeystoreLoad{};
     HOLDFAST_TRY(const Installation installation, read_installation(choice, primary, {}, true));
     HOLDFAST_TRY(signing::KeyFolder found,

@@ -60,7 +60,7 @@ private:
 
     // The files of the two clusters, next to cluster.toml.
     [[nodiscard]] std::filesystem::path middle_file() const { return layout_.settings() / "cluster-middle.toml"; }
-    [[nodiscard]] std::filesystem::path last_file() const { return layout_.settings() / "cluster-last.toml"; }
+    [[nodiscard]] std::filesystem::path last_file() const { return layout_.settings() / kLastClusterFile; }
     [[nodiscard]] std::filesystem::path bundles_folder() const { return layout_.cluster_folder() / "archives"; }
 
     Result<void> renew_own(const GrowthPlan& plan) const;

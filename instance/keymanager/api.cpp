@@ -28,7 +28,7 @@ constexpr std::string_view kGasLimit = "gas_limit";
 constexpr std::string_view kGraffiti = "graffiti";
 constexpr std::string_view kBuilderConfig = "builder_config";
 constexpr std::string_view kExit = "voluntary_exit";
-// In the order of kSettings.
+// In the order of kSettings, whose other entries have no route.
 constexpr std::array kSettingRoutes{kFeeRecipient, kGasLimit, kGraffiti, kBuilderConfig};
 constexpr const char* kSetByCluster =
     "one node cannot change the fee recipient or gas limit of a distributed validator: a threshold of operators runs "

@@ -45,6 +45,7 @@ constexpr Duration kRetiredHeartbeatAge = std::chrono::minutes{1};
 struct Manager::Decryption {
     std::vector<EncryptedKey> sealed;
     std::vector<std::unique_ptr<Result<DecryptedKey>>> opened{};  // in the same order
+    ImportedSettings settings{};
     std::atomic<bool> cancelled{false};
 
     explicit Decryption(std::vector<EncryptedKey> keys) : sealed{std::move(keys)}, opened(sealed.size()) {}
@@ -64,6 +65,14 @@ Manager::Manager(ManagerDependencies deps, KeyFiles files, ManagerHooks hooks)
 
 Result<signing::LoadedKeys> Manager::begin(bool read_only) {
     HOLDFAST_TRY(key_registry_, files_.load_registry(deps_.instance));
+    for (const Setting setting : key_registry_.adopt_options(deps_.options, deps_.clock.now()))
+        log_info("The edited option for {} replaces the value from `holdfast set`, at both instances of a pair",
+                 to_string(setting));
+    for (const Setting setting : kSettings) {
+        const signing::KeySettings stored = only(setting, key_registry_.choice(kDefaultsKey));
+        if (!stored.empty() && stored != only(setting, deps_.options))
+            log_info("The default {} comes from `holdfast set`, and differs from this instance's options", to_string(setting));
+    }
     if (!read_only) {
         const Result<void> repaired = files_.repair_registry(key_registry_.render());
         if (!repaired) log_warn("{}", repaired.error().message);
@@ -177,7 +186,8 @@ Task<Result<void>> Manager::use(std::shared_ptr<Decryption> decryption, std::vec
     signing::LoadedKeys loaded;
     for (const std::size_t i : which) {
         const DecryptedKey& opened = decryption->opened[i]->value();
-        key_registry_.put(opened.key, KeyRow{KeyState::kUsed, false, {}, opened.path, {}}, deps_.clock.now());
+        key_registry_.put(opened.key, KeyRow{KeyState::kUsed, false, {}, opened.path, {}, decryption->settings[opened.key]},
+                          deps_.clock.now());
         loaded.vault.add(opened.secret.view());
         loaded.keys.push_back(opened.key);
     }
@@ -188,11 +198,12 @@ Task<Result<void>> Manager::use(std::shared_ptr<Decryption> decryption, std::vec
         for (const PublicKey& key : loaded.keys)
             key_registry_.put(key, KeyRow{KeyState::kGone, false, {}, {}, {}}, deps_.clock.now());
     }
-    notify_changed(true, false);
+    notify_changed(true, true);
     co_return saved;
 }
 
-Task<std::vector<Status>> Manager::import_keystores(std::vector<EncryptedKey> keys, std::string history) {
+Task<std::vector<Status>> Manager::import_keystores(std::vector<EncryptedKey> keys, std::string history,
+                                                    ImportedSettings settings) {
     while (changing_.locked) co_await changing_.released.wait();
     const TaskLock lock{changing_};
     std::vector<Status> statuses(keys.size());
@@ -204,6 +215,7 @@ Task<std::vector<Status>> Manager::import_keystores(std::vector<EncryptedKey> ke
         co_return statuses;
     }
     const auto decryption = std::make_shared<Decryption>(std::move(keys));
+    decryption->settings = std::move(settings);
     const CancelGuard cancel_guard{decryption};
     const Executor executor = co_await boost::asio::this_coro::executor;
     TaskGroup group{executor};
@@ -368,7 +380,8 @@ Task<void> Manager::apply_recorded_deletions() {
 
 Task<Result<std::string>> Manager::stop_signing(std::vector<PublicKey> keys) {
     for (const PublicKey& key : keys) {
-        KeyRow row = *key_registry_.find(key);
+        const KeyRow* known = key_registry_.find(key);
+        KeyRow row = known == nullptr ? KeyRow{} : *known;
         if (row.state == KeyState::kLeaving) continue;
         row.state = KeyState::kLeaving;
         key_registry_.put(key, std::move(row), deps_.clock.now());
@@ -411,6 +424,7 @@ Task<Result<void>> Manager::erase_keys(std::vector<PublicKey> keys) {
     for (const PublicKey& key : keys) {
         KeyRow row = *key_registry_.find(key);
         row.state = KeyState::kGone;
+        row.imported = {};
         key_registry_.put(key, std::move(row), deps_.clock.now());
         if (!key_registry_.choice(key).empty()) key_registry_.choose(key, {}, deps_.clock.now());
     }
@@ -443,7 +457,7 @@ struct Manager::DeleteRequest {
     }
 };
 
-Manager::DeleteRequest Manager::classify_keys(const std::vector<std::string>& keys, bool remote) const {
+Manager::DeleteRequest Manager::classify_keys(const std::vector<std::string>& keys, std::optional<bool> remote) const {
     DeleteRequest request;
     request.deletion.statuses.resize(keys.size());
     for (std::size_t i = 0; i < keys.size(); ++i) {
@@ -453,7 +467,8 @@ Manager::DeleteRequest Manager::classify_keys(const std::vector<std::string>& ke
             continue;
         }
         const KeyRow* row = key_registry_.find(key.value());
-        if (row != nullptr && row->remote == remote && row->state != KeyState::kGone) {
+        const bool stored = row != nullptr && row->state != KeyState::kGone;
+        if (remote ? stored && row->remote == *remote : stored || row == nullptr) {
             request.leaving[key.value()].push_back(i);
         } else if (!uses(key.value())) {
             request.inactive[key.value()].push_back(i);
@@ -538,10 +553,17 @@ Task<void> Manager::erase_requested_keys(std::shared_ptr<DeleteRequest> request)
     log_info("{} deleted through the Keymanager API", count_text(request->leaving.size(), "key was", "keys were"));
 }
 
-Task<Deletion> Manager::remove(std::vector<std::string> keys, bool remote) {
+Task<Deletion> Manager::remove(std::vector<std::string> keys, bool remote) { return delete_keys(std::move(keys), remote); }
+
+Task<Deletion> Manager::remove_from_any_source(std::vector<std::string> keys) {
+    return delete_keys(std::move(keys), std::nullopt);
+}
+
+Task<Deletion> Manager::delete_keys(std::vector<std::string> keys, std::optional<bool> kind) {
+    const bool remote = kind.value_or(false);
     while (changing_.locked) co_await changing_.released.wait();
     const TaskLock lock{changing_};
-    const auto request = std::make_shared<DeleteRequest>(classify_keys(keys, remote));
+    const auto request = std::make_shared<DeleteRequest>(classify_keys(keys, kind));
     co_await stop_requested_keys(request);
     co_await export_requested_keys(request);
     if (!remote) co_await refuse_keys_in_use_elsewhere(request);
@@ -555,11 +577,28 @@ Task<Deletion> Manager::remove(std::vector<std::string> keys, bool remote) {
 }
 
 Task<Result<void>> Manager::set_setting(PublicKey key, Setting setting, signing::KeySettings choice) {
+    std::vector<PublicKey> keys(1, key);
+    std::vector<Setting> settings(1, setting);
+    const Result<bool> stored = co_await set_settings(std::move(keys), std::move(settings), std::move(choice));
+    if (!stored) co_return stored.error();
+    co_return success();
+}
+
+// An unchanged value is written too: the other instance may have changed it meanwhile, and this change is the later one.
+Task<Result<bool>> Manager::set_settings(std::vector<PublicKey> keys, std::vector<Setting> settings,
+                                         signing::KeySettings choice) {
     const Result<void> in_contact = co_await hear_from_older_partners();
     HOLDFAST_CO_TRY(in_contact);
-    key_registry_.choose(key, setting, choice, deps_.clock.now());
+    bool changed = false;
+    for (const PublicKey& key : keys) {
+        const signing::KeySettings before = key_registry_.choice(key);
+        for (const Setting setting : settings) key_registry_.choose(key, setting, choice, deps_.clock.now());
+        changed = changed || key_registry_.choice(key) != before;
+    }
     notify_changed(false, true);
-    co_return co_await save();
+    const Result<void> saved = co_await save();
+    HOLDFAST_CO_TRY(saved);
+    co_return changed;
 }
 
 Task<Result<void>> Manager::set_pairing(PairingRecord pairing) {

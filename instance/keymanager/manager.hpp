@@ -68,6 +68,7 @@ struct ManagerDependencies {
     Duration confirmation_timeout{std::chrono::seconds{10}};
     // Instances that the operator has retired. Their confirmation is not awaited, unless they turn out to be alive.
     std::set<std::string> retired{};
+    signing::KeySettings options{};  // the defaults in this instance's configuration
 };
 
 class Manager {
@@ -81,14 +82,22 @@ public:
     // using it. Blocks.
     [[nodiscard]] Result<signing::LoadedKeys> begin(bool read_only);
 
-    // "imported", "duplicate" or "error" for each. `history`: EIP-3076, or empty.
-    Task<std::vector<Status>> import_keystores(std::vector<EncryptedKey> keys, std::string history);
+    // "imported", "duplicate" or "error" for each. `history`: EIP-3076, or empty. `settings`: from the keys' folder.
+    using ImportedSettings = std::map<PublicKey, signing::KeySettings>;
+    Task<std::vector<Status>> import_keystores(std::vector<EncryptedKey> keys, std::string history,
+                                               ImportedSettings settings = {});
     Task<std::vector<Status>> import_remote(std::vector<RemoteKey> keys);
     // "deleted", "not_active", "not_found" or "error" for each of these public keys.
     Task<Deletion> remove(std::vector<std::string> keys, bool remote);
+    // The same for keys of any source, also those of the key folder and of remote signers.
+    Task<Deletion> remove_from_any_source(std::vector<std::string> keys);
     // Stores one of a key's settings, taken from `choice`. It is on disk when this returns. kUnavailable, and no change, while
     // the other instance is of an older version and out of contact: it could not order its next change after this one.
     Task<Result<void>> set_setting(PublicKey key, Setting setting, signing::KeySettings choice);
+    // The same for several keys and settings at once. Returns whether a stored value has changed.
+    Task<Result<bool>> set_settings(std::vector<PublicKey> keys, std::vector<Setting> settings, signing::KeySettings choice);
+    // Whether each other instance has confirmed all changes made so far. Waits for them, up to `confirmation_timeout`.
+    Task<std::map<std::string, bool>> wait_for_partners();
     Task<Result<void>> set_pairing(PairingRecord pairing);
     // Stops the keys that were deleted after their import, which a restored backup does not know. Returns once a quorum of
     // protectors has responded; the keys are in their doppelganger wait meanwhile.
@@ -179,7 +188,9 @@ private:
     Task<bool> confirmed(std::uint64_t change);
     Task<Result<void>> erase_keys(std::vector<PublicKey> keys);
     // The steps of a deletion. A step that fails sets the status of its keys and excludes them from the later steps.
-    [[nodiscard]] DeleteRequest classify_keys(const std::vector<std::string>& keys, bool remote) const;
+    // `remote`: the kind of imported keys that may be deleted; without it, any key may.
+    [[nodiscard]] DeleteRequest classify_keys(const std::vector<std::string>& keys, std::optional<bool> remote) const;
+    Task<Deletion> delete_keys(std::vector<std::string> keys, std::optional<bool> kind);
     Task<void> stop_requested_keys(std::shared_ptr<DeleteRequest> request);
     Task<void> export_requested_keys(std::shared_ptr<DeleteRequest> request);
     Task<void> refuse_keys_in_use_elsewhere(std::shared_ptr<DeleteRequest> request);

@@ -1,6 +1,7 @@
 // Key sync between the two instances of a pair. The secondary sends a message and the primary responds with one. Each message
 // holds the changes that the recipient has not confirmed, and confirms the recipient's changes. Keystores are sent with their
 // passwords; key_sync.hpp encrypts the messages.
+#include <algorithm>
 #include <utility>
 
 #include "instance/keymanager/manager.hpp"
@@ -129,6 +130,21 @@ Task<Result<void>> Manager::hear_from_older_partners() {
     co_return success();
 }
 
+Task<std::map<std::string, bool>> Manager::wait_for_partners() {
+    const SteadyTime deadline = deps_.clock.steady() + deps_.confirmation_timeout;
+    const std::uint64_t change = key_registry_.changes();
+    std::map<std::string, bool> confirmations;
+    for (bool in_time = true;;) {
+        for (const std::string& name : key_registry_.partners()) {
+            const auto partner = partners_.find(name);
+            if (!deps_.retired.contains(name))
+                confirmations[name] = partner != partners_.end() && partner->second.confirmed >= change;
+        }
+        if (!in_time || std::ranges::all_of(confirmations, [](const auto& one) { return one.second; })) co_return confirmations;
+        in_time = co_await changed_.wait_until(deps_.clock, deadline);
+    }
+}
+
 // Keystores are written before their rows are applied, and removed afterwards.
 Task<Result<bool>> Manager::apply_keys(std::shared_ptr<SyncMessage> update) {
     std::erase_if(update->keys, [this](const auto& row) {
@@ -209,7 +225,7 @@ Task<Result<Manager::SyncResult>> Manager::read_sync_message(std::string text) {
     partner.run = update->run;
     partner.seen = update->upto;
     partner.confirmed = update->known_run == deps_.run && !restarted ? update->known : 0;
-    notify_changed(keys.value(), choices);
+    notify_changed(keys.value(), keys.value() || choices);
     co_return SyncResult{update->from, keys.value() || choices || update->more || restarted};
 }
 

@@ -30,10 +30,7 @@ std::string json_in(const Json::Value& value) {
     return value.isObject() ? json_line(value) : std::string{};
 }
 
-}  // namespace
-
-Result<KeystoresRequest> parse_keystores(std::string_view body) {
-    HOLDFAST_TRY(const Json::Value object, parse_request(body));
+Result<KeystoresRequest> keystores_in(const Json::Value& object) {
     HOLDFAST_TRY(check_list(object, "keystores"));
     HOLDFAST_TRY(check_list(object, "passwords"));
     const Json::Value& keystores = object["keystores"];
@@ -55,6 +52,24 @@ Result<KeystoresRequest> parse_keystores(std::string_view body) {
         return failure(ErrorCode::kMalformed, "slashing_protection: expected a string with EIP-3076 JSON");
     }
     request.history = json_in(history);
+    return request;
+}
+
+}  // namespace
+
+Result<KeystoresRequest> parse_keystores(std::string_view body) {
+    HOLDFAST_TRY(const Json::Value object, parse_request(body));
+    return keystores_in(object);
+}
+
+Result<KeystoresRequest> parse_keystores_with_settings(std::string_view body) {
+    HOLDFAST_TRY(const Json::Value object, parse_request(body));
+    HOLDFAST_TRY(KeystoresRequest request, keystores_in(object));
+    if (!object["settings"].isObject()) return failure(ErrorCode::kMalformed, "settings: expected an object");
+    for (const std::string& name : object["settings"].getMemberNames()) {
+        HOLDFAST_TRY(const PublicKey key, parse_hex<PublicKey>(name));
+        HOLDFAST_TRY(request.settings[key], read_settings(object["settings"][name]));
+    }
     return request;
 }
 

@@ -1,6 +1,7 @@
 // Parses Keymanager API request bodies, as specified and as tools send them. Pure; parse large bodies on a worker thread.
 #pragma once
 
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,11 +16,15 @@ inline constexpr std::size_t kKeysMax = 10'000;
 
 struct KeystoresRequest {
     std::vector<EncryptedKey> keys{};
-    std::string history{};  // empty: none
+    std::string history{};                                 // empty: none
+    std::map<PublicKey, signing::KeySettings> settings{};  // only from `holdfast keys add`
 };
 // {"keystores": [...], "passwords": [...], "slashing_protection": ...}. The keystores and the slashing-protection data
 // may be strings that contain JSON, or objects. Fails with kMalformed.
 [[nodiscard]] Result<KeystoresRequest> parse_keystores(std::string_view body);
+
+// The same, with "settings": {PUBKEY: {...}} in the form of write_settings().
+[[nodiscard]] Result<KeystoresRequest> parse_keystores_with_settings(std::string_view body);
 
 // {"remote_keys": [{"pubkey": ..., "url": ...}]}
 [[nodiscard]] Result<std::vector<RemoteKey>> parse_remote_keys(std::string_view body);

@@ -60,6 +60,7 @@ keymanager::ManagerDependencies ManagedKeys::manager_dependencies() {
     keymanager::ManagerDependencies deps{clock_,   decryption_pool_, protectors_, settings_.cluster->chain, settings_.instance,
                                          new_run()};
     deps.retired = {settings_.keymanager_retired.begin(), settings_.keymanager_retired.end()};
+    deps.options = settings_.registry.options().defaults;
     return deps;
 }
 
@@ -249,6 +250,12 @@ Task<Result<ethereum::SignedVoluntaryExit>> ManagedKeys::sign_exit(PublicKey key
 Task<net::Reply> ManagedKeys::answer(net::ServerRequest request) {
     if (backends_.local == nullptr) co_return net::make_error(503, "starting: the keys are not loaded yet");
     net::Reply reply = co_await api_.answer(std::move(request));
+    co_return reply;
+}
+
+Task<net::Reply> ManagedKeys::answer_locally(net::ServerRequest request) {
+    if (backends_.local == nullptr) co_return net::make_error(503, "starting: the keys are not loaded yet");
+    net::Reply reply = co_await local_api_.answer(std::move(request));
     co_return reply;
 }
 

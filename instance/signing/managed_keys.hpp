@@ -12,6 +12,7 @@
 #include "instance/config/settings.hpp"
 #include "instance/keymanager/api.hpp"
 #include "instance/keymanager/key_sync.hpp"
+#include "instance/keymanager/local_api.hpp"
 #include "instance/keymanager/manager.hpp"
 #include "instance/signing/remote_signers.hpp"
 #include "shared/base/log_throttle.hpp"
@@ -67,6 +68,8 @@ public:
 
     // Handles a Keymanager API request.
     Task<net::Reply> answer(net::ServerRequest request);
+    // Handles a request for keymanager::LocalApi, on the control socket.
+    Task<net::Reply> answer_locally(net::ServerRequest request);
     // Handles a key sync request from the other instance, on the control listener.
     Task<net::Reply> handle_key_sync(net::ServerRequest request, bool mutual_tls);
     // On a secondary: synchronises keys and settings with the primary. Ends by cancellation.
@@ -86,6 +89,7 @@ private:
     keymanager::Manager manager_;
     keymanager::KeySync key_sync_{manager_};
     keymanager::Api api_;
+    keymanager::LocalApi local_api_{manager_, settings_.registry, settings_.in_shares()};
     signing::LoadedKeys loaded_;  // held until attach()
     ManagedBackends backends_;
     LogThrottle sync_problem_;

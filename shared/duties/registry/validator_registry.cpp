@@ -51,9 +51,9 @@ std::string_view to_string(KeyStatus status) {
 }
 
 std::string_view to_string(SettingOrigin origin) {
-    constexpr std::array<std::string_view, 9> kNames{"cluster_overrides", "cluster_lock", "keymanager",
-                                                     "proposer_settings", "key_folder",   "fee_recipient_file",
-                                                     "default_config",    "options",      "none"};
+    constexpr std::array<std::string_view, 10> kNames{
+        "cluster_overrides",  "cluster_lock",   "keymanager",   "proposer_settings", "key_folder",
+        "fee_recipient_file", "default_config", "holdfast_set", "options",           "none"};
     return kNames.at(static_cast<std::size_t>(origin));
 }
 
@@ -284,6 +284,8 @@ void ValidatorRegistry::apply_own_of_both_keys(const PublicKey& key, RegistryEnt
 void ValidatorRegistry::apply_files(const PublicKey& key, RegistryEntry& entry) const {
     apply_source(choice_of(proposer_file_.by_key, key), SettingOrigin::kProposerSettings, entry);
     apply_source(choice_of(folder_settings_, key), SettingOrigin::kKeyFolder, entry);
+    if (const keymanager::KeyRow* row = book_ == nullptr ? nullptr : book_->find(key))
+        apply_source(row->imported, SettingOrigin::kKeyFolder, entry);
     const auto file = file_of_key_.find(key);
     if (file != file_of_key_.end()) apply_source(choice_in_file(file->second), SettingOrigin::kFeeRecipientFile, entry);
 }
@@ -292,6 +294,7 @@ void ValidatorRegistry::apply_defaults(RegistryEntry& entry) const {
     apply_source(folder_defaults_, SettingOrigin::kKeyFolder, entry);
     apply_source(choice_in_file(options_.fee_recipient_file), SettingOrigin::kFeeRecipientFile, entry);
     apply_source(proposer_file_.defaults, SettingOrigin::kProposerDefaults, entry);
+    if (book_ != nullptr) apply_source(book_->choice(keymanager::kDefaultsKey), SettingOrigin::kCommand, entry);
     apply_source(options_.defaults, SettingOrigin::kOptions, entry);
 }
 
@@ -314,9 +317,7 @@ void ValidatorRegistry::update_proposers() {
     for (const auto& [key, choice] : proposer_file_.by_key) add(key);
     for (const auto& [key, choice] : folder_settings_) add(key);
     if (book_ == nullptr) return;
-    for (const PublicKey& key : book_->chosen()) {
-        if (!book_->choice(key).empty()) add(key);
-    }
+    for (const PublicKey& key : book_->chosen()) add(key);
 }
 
 }  // namespace holdfast::duties

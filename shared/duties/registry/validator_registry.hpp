@@ -33,11 +33,12 @@ enum class KeyStatus : std::uint8_t { kEnabled, kDisabled, kDeleted };
 enum class SettingOrigin : std::uint8_t {
     kClusterOverrides,  // of a DV cluster: fee recipient and gas limit, as a threshold of operators has changed them
     kClusterLock,       // of a DV cluster: fee recipient and gas limit
-    kKeymanager,        // set through the Keymanager API
+    kKeymanager,        // set for this key through the Keymanager API or `holdfast set`
     kProposerSettings,  // the key's entry in --proposer-settings
     kKeyFolder,         // settings.toml, then the files of the client that wrote the folder, then its proposer configuration
     kFeeRecipientFile,  // Rocket Pool's file in the key folder, then --fee-recipient-file
     kProposerDefaults,  // default_config in --proposer-settings
+    kCommand,           // the defaults from `holdfast set`
     kOptions,           // --fee-recipient and the like, with their defaults
     kNone,
 };
@@ -95,6 +96,7 @@ struct ExcludedKeys {
 class ValidatorRegistry {
 public:
     void set_options(ProposerOptions options);
+    [[nodiscard]] const ProposerOptions& options() const { return options_; }
     // Replaces the previous version. Keys that an earlier version disabled stay disabled: they may be signing elsewhere.
     void set_proposer_file(ProposerFile file);
     // The current content of one of fee_recipient_files().

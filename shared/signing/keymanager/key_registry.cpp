@@ -43,6 +43,8 @@ void copy_setting(Setting setting, const signing::KeySettings& from, signing::Ke
     if (setting == Setting::kGasLimit) to.gas_limit = from.gas_limit;
     if (setting == Setting::kGraffiti) to.graffiti = from.graffiti;
     if (setting == Setting::kBuilderConfig) to.builder_config = from.builder_config;
+    if (setting == Setting::kBuilder) to.builder = from.builder;
+    if (setting == Setting::kBoostFactor) to.builder_boost_factor = from.builder_boost_factor;
 }
 
 // Roughly what the builder configuration adds to a row's JSON.
@@ -88,6 +90,18 @@ Result<PairingRecord> read_pairing(const Json::Value& object) {
 }
 
 }  // namespace
+
+std::string_view to_string(Setting setting) {
+    constexpr std::array<std::string_view, kSettings.size()> kNames{"fee_recipient",  "gas_limit", "graffiti",
+                                                                    "builder_config", "builder",   "builder_boost_factor"};
+    return kNames.at(static_cast<std::size_t>(setting));
+}
+
+signing::KeySettings only(Setting setting, const signing::KeySettings& settings) {
+    signing::KeySettings one;
+    copy_setting(setting, settings, one);
+    return one;
+}
 
 Stamp KeyRegistry::stamp_after(const Stamp& replaced, WallTime now) const {
     const std::int64_t time = std::chrono::duration_cast<std::chrono::microseconds>(now.time_since_epoch()).count();
@@ -135,6 +149,20 @@ bool KeyRegistry::merge(const PublicKey& key, const ChoiceRow& row, const std::s
     return true;
 }
 
+std::vector<Setting> KeyRegistry::adopt_options(const signing::KeySettings& options, WallTime now) {
+    const std::optional<signing::KeySettings> before = std::exchange(options_, options);
+    std::vector<Setting> edited;
+    for (const Setting setting : kSettings) {
+        const signing::KeySettings wanted = only(setting, options);
+        // A missing option is no instruction.
+        if (!before || wanted.empty() || wanted == only(setting, *before) || only(setting, choice(kDefaultsKey)).empty())
+            continue;
+        choose(kDefaultsKey, setting, options, now);
+        edited.push_back(setting);
+    }
+    return edited;
+}
+
 void KeyRegistry::forget_origin(const std::string& partner) {
     const auto forget = [&partner](auto& rows) {
         for (auto& [key, entry] : rows) {
@@ -149,6 +177,7 @@ void KeyRegistry::merge(const KeyRegistry& copy) {
     for (const auto& [key, entry] : copy.keys_) merge(key, entry.row, {});
     for (const auto& [key, entry] : copy.choices_) merge(key, entry.row, {});
     partners_.insert(copy.partners_.begin(), copy.partners_.end());
+    if (!options_) options_ = copy.options_;
     // An older version drops this record when it rewrites the file.
     if (pairing_ == PairingRecord{}) pairing_ = copy.pairing_;
 }
@@ -178,7 +207,12 @@ std::vector<PublicKey> KeyRegistry::in_state(KeyState state) const {
 
 std::vector<PublicKey> KeyRegistry::chosen() const {
     std::vector<PublicKey> keys;
-    for (const auto& [key, entry] : choices_) keys.push_back(key);
+    for (const auto& [key, entry] : choices_) {
+        if (key != kDefaultsKey && !entry.row.choice.empty()) keys.push_back(key);
+    }
+    for (const auto& [key, entry] : keys_) {
+        if (!entry.row.imported.empty() && choice(key).empty()) keys.push_back(key);
+    }
     return keys;
 }
 
@@ -228,21 +262,53 @@ KeyRegistry::ChangeSet KeyRegistry::since(std::uint64_t after, const std::string
     return change_set;
 }
 
+void write_settings(JsonWriter& text, const signing::KeySettings& settings) {
+    if (settings.fee_recipient) text.member("fee_recipient", *settings.fee_recipient);
+    if (settings.gas_limit) text.decimal("gas_limit", *settings.gas_limit);
+    if (settings.graffiti) text.member("graffiti", *settings.graffiti);
+    // As one string, so that the limit on JSON values holds for any number of builders.
+    if (settings.builder_config) text.member("builder_config", signing::render_builder_settings(*settings.builder_config));
+    if (settings.builder) text.member("builder", *settings.builder);
+    if (settings.builder_boost_factor) text.decimal("builder_boost_factor", *settings.builder_boost_factor);
+    if (settings.strict_fee_recipient) text.member("strict_fee_recipient_check", *settings.strict_fee_recipient);
+}
+
+Result<signing::KeySettings> read_settings(const Json::Value& object) {
+    if (!object.isObject()) return failure(ErrorCode::kMalformed, "expected an object with settings");
+    signing::KeySettings settings;
+    if (object.isMember("fee_recipient")) {
+        HOLDFAST_TRY(settings.fee_recipient, parse_hex<Address>(text_in(object, "fee_recipient")));
+    }
+    if (object.isMember("gas_limit")) {
+        HOLDFAST_TRY(settings.gas_limit, required_number(object, "gas_limit"));
+    }
+    if (object.isMember("graffiti")) {
+        HOLDFAST_TRY(settings.graffiti, parse_hex<Root>(text_in(object, "graffiti")));
+    }
+    if (object.isMember("builder_config")) {
+        HOLDFAST_TRY(settings.builder_config, signing::parse_builder_settings(text_in(object, "builder_config")));
+    }
+    if (object.isMember("builder_boost_factor")) {
+        HOLDFAST_TRY(settings.builder_boost_factor, required_number(object, "builder_boost_factor"));
+    }
+    if (object["builder"].isBool()) settings.builder = object["builder"].asBool();
+    if (object["strict_fee_recipient_check"].isBool())
+        settings.strict_fee_recipient = object["strict_fee_recipient_check"].asBool();
+    return settings;
+}
+
 void write_row(JsonWriter& text, const PublicKey& key, const KeyRow& row) {
     write_stamp(text, key, row.stamp);
     const auto* state = std::ranges::find(kStates, row.state, &StateWord::state);
     text.member("state", state->word);
     if (row.remote) text.member("url", row.url);
     if (!row.path.empty()) text.member("path", row.path);
+    write_settings(text, row.imported);
 }
 
 void write_row(JsonWriter& text, const PublicKey& key, const ChoiceRow& row) {
     write_stamp(text, key, row.stamp);
-    if (row.choice.fee_recipient) text.member("fee_recipient", *row.choice.fee_recipient);
-    if (row.choice.gas_limit) text.decimal("gas_limit", *row.choice.gas_limit);
-    if (row.choice.graffiti) text.member("graffiti", *row.choice.graffiti);
-    // As one string, so that the limit on JSON values holds for any number of builders.
-    if (row.choice.builder_config) text.member("builder_config", signing::render_builder_settings(*row.choice.builder_config));
+    write_settings(text, row.choice);
     text.list("changed", row.changed, [&](std::uint64_t number) { text.decimal(number); });
 }
 
@@ -252,24 +318,14 @@ Result<std::pair<PublicKey, KeyRow>> read_key_row(const Json::Value& object) {
     const auto* state = std::ranges::find(kStates, word, &StateWord::word);
     if (state == kStates.end()) return failure(ErrorCode::kMalformed, "state: expected used, leaving or gone");
     KeyRow row{state->state, object.isMember("url"), text_in(object, "url"), text_in(object, "path"), stamped.second};
+    HOLDFAST_TRY(row.imported, read_settings(object));
     return std::pair{stamped.first, row};
 }
 
 Result<std::pair<PublicKey, ChoiceRow>> read_choice_row(const Json::Value& object) {
     HOLDFAST_TRY(const auto stamped, read_stamp(object));
     ChoiceRow row{{}, stamped.second};
-    if (object.isMember("fee_recipient")) {
-        HOLDFAST_TRY(row.choice.fee_recipient, parse_hex<Address>(text_in(object, "fee_recipient")));
-    }
-    if (object.isMember("gas_limit")) {
-        HOLDFAST_TRY(row.choice.gas_limit, required_number(object, "gas_limit"));
-    }
-    if (object.isMember("graffiti")) {
-        HOLDFAST_TRY(row.choice.graffiti, parse_hex<Root>(text_in(object, "graffiti")));
-    }
-    if (object.isMember("builder_config")) {
-        HOLDFAST_TRY(row.choice.builder_config, signing::parse_builder_settings(text_in(object, "builder_config")));
-    }
+    HOLDFAST_TRY(row.choice, read_settings(object));
     const Json::Value& changed = items(part(object, "changed"));
     for (Json::ArrayIndex i = 0; i < changed.size() && i < row.changed.size(); ++i) {
         HOLDFAST_TRY(row.changed.at(i), parse_decimal(text_of(changed[i])));
@@ -285,6 +341,7 @@ std::string KeyRegistry::render() const {
             for (const std::string& partner : partners_) text.value(partner);
         });
         text.object("pairing", [&] { write_pairing(text, pairing_); });
+        if (options_ && choices_.contains(kDefaultsKey)) text.object("options", [&] { write_settings(text, *options_); });
         text.array("keys", [&] {
             for (const auto& [key, entry] : keys_) text.object([&, &of = key, &row = entry.row] { write_row(text, of, row); });
         });
@@ -309,6 +366,9 @@ Result<KeyRegistry> KeyRegistry::parse(std::string_view text, const std::string&
     }
     if (file.isMember("pairing")) {
         HOLDFAST_TRY(registry.pairing_, read_pairing(file["pairing"]));
+    }
+    if (file.isMember("options")) {
+        HOLDFAST_TRY(registry.options_, read_settings(file["options"]));
     }
     for (const Json::Value& one : file["keys"]) {
         HOLDFAST_TRY(const auto row, read_key_row(one));

@@ -5,6 +5,7 @@
 #include <array>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -44,13 +45,22 @@ struct KeyRow {
     std::string url{};   // of that signer; empty: the signers of --remote-signer
     std::string path{};  // derivation path from the keystore; may be empty
     Stamp stamp{};
+    signing::KeySettings imported{};  // from the folder that `holdfast keys add` read; they rank as the key folder's
     friend bool operator==(const KeyRow&, const KeyRow&) = default;
 };
 
-enum class Setting : std::uint8_t { kFeeRecipient, kGasLimit, kGraffiti, kBuilderConfig };
-inline constexpr std::array kSettings{Setting::kFeeRecipient, Setting::kGasLimit, Setting::kGraffiti, Setting::kBuilderConfig};
+enum class Setting : std::uint8_t { kFeeRecipient, kGasLimit, kGraffiti, kBuilderConfig, kBuilder, kBoostFactor };
+inline constexpr std::array kSettings{Setting::kFeeRecipient,  Setting::kGasLimit, Setting::kGraffiti,
+                                      Setting::kBuilderConfig, Setting::kBuilder,  Setting::kBoostFactor};
+// As in JSON: "fee_recipient".
+[[nodiscard]] std::string_view to_string(Setting setting);
+// `settings` with only this one.
+[[nodiscard]] signing::KeySettings only(Setting setting, const signing::KeySettings& settings);
 
-// Fee recipient, gas limit, graffiti and builder configuration, where set.
+// The row of this key, which is no valid public key, holds the defaults from `holdfast set`.
+inline constexpr PublicKey kDefaultsKey{};
+
+// The settings that were changed at run time.
 struct ChoiceRow {
     signing::KeySettings choice{};
     Stamp stamp{};  // of the last change
@@ -85,6 +95,9 @@ public:
     void forget_origin(const std::string& partner);
     // Merges another copy of this instance's registry.
     void merge(const KeyRegistry& copy);
+    // Records this instance's options at startup. One that has changed since the previous start is the later change, and
+    // replaces the default from `holdfast set` at both instances. Returns those.
+    std::vector<Setting> adopt_options(const signing::KeySettings& options, WallTime now);
     void set_pairing(PairingRecord pairing) { pairing_ = std::move(pairing); }
     // Adds a replication partner. Returns false if it was already known.
     bool add_partner(const std::string& partner) { return partners_.insert(partner).second; }
@@ -95,6 +108,7 @@ public:
     // Whether this registry permits the key to sign.
     [[nodiscard]] bool allows(const PublicKey& key) const;
     [[nodiscard]] std::vector<PublicKey> in_state(KeyState state) const;
+    // The keys that have settings, from either kind of row.
     [[nodiscard]] std::vector<PublicKey> chosen() const;
     // Whether the builder configurations of all keys would still fit into the file, if `key` had that of `choice`.
     [[nodiscard]] bool has_room_for(const PublicKey& key, const signing::KeySettings& choice) const;
@@ -133,12 +147,15 @@ private:
     std::map<PublicKey, Entry<ChoiceRow>> choices_;
     std::set<std::string> partners_;
     PairingRecord pairing_;
+    std::optional<signing::KeySettings> options_;  // stored only while there are defaults
     std::uint64_t changes_{0};
 
     [[nodiscard]] Stamp stamp_after(const Stamp& replaced, WallTime now) const;
 };
 
 // Write a row's fields into an open JSON object, and read them back. kMalformed names the invalid field.
+void write_settings(JsonWriter& text, const signing::KeySettings& settings);
+[[nodiscard]] Result<signing::KeySettings> read_settings(const Json::Value& object);
 void write_row(JsonWriter& text, const PublicKey& key, const KeyRow& row);
 void write_row(JsonWriter& text, const PublicKey& key, const ChoiceRow& row);
 [[nodiscard]] Result<std::pair<PublicKey, KeyRow>> read_key_row(const Json::Value& object);

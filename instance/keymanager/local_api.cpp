@@ -1,0 +1,190 @@
+#include "instance/keymanager/local_api.hpp"
+
+#include <openssl/crypto.h>
+
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <utility>
+
+#include "instance/keymanager/requests.hpp"
+#include "shared/base/json_tree.hpp"
+#include "shared/base/json_writer.hpp"
+#include "shared/base/log.hpp"
+#include "shared/base/text.hpp"
+#include "shared/duties/registry/registry_json.hpp"
+
+namespace holdfast::keymanager {
+
+namespace {
+
+duties::SettingOrigin origin_of(Setting setting, const duties::SettingOrigins& origins) {
+    switch (setting) {
+        case Setting::kFeeRecipient: return origins.fee_recipient;
+        case Setting::kGasLimit: return origins.gas_limit;
+        case Setting::kGraffiti: return origins.graffiti;
+        case Setting::kBuilder: return origins.builder;
+        case Setting::kBoostFactor: return origins.builder_boost_factor;
+        case Setting::kBuilderConfig: break;
+    }
+    return origins.builder_config;
+}
+
+}  // namespace
+
+struct LocalApi::Report {
+    bool changed{false};
+    bool effective{true};  // false: other sources override a new value for every validator
+    std::vector<Status> statuses{};
+    std::vector<std::string> notes{};
+};
+
+struct LocalApi::SettingsChange {
+    std::vector<PublicKey> keys{};  // may include kDefaultsKey
+    std::vector<Setting> settings{};
+    signing::KeySettings values{};  // a setting without a value is removed
+};
+
+// Such a version would take the keys, but not their settings.
+Result<void> LocalApi::check_partner_version() const {
+    for (const std::string& name : manager_.key_registry().pairing().older) {
+        if (manager_.dependencies().retired.contains(name)) continue;
+        return failure(ErrorCode::kRefused, "nothing was changed: " + name + " runs an earlier version; upgrade it first");
+    }
+    return success();
+}
+
+Task<Result<LocalApi::Report>> LocalApi::add_keys(std::string body) {
+    HOLDFAST_CO_TRY(check_partner_version());
+    auto parse = [text = std::move(body)]() mutable {
+        auto parsed = std::make_unique<Result<KeystoresRequest>>(parse_keystores_with_settings(text));
+        OPENSSL_cleanse(text.data(), text.size());
+        return parsed;
+    };
+    const std::unique_ptr<Result<KeystoresRequest>> parsed = co_await manager_.dependencies().workers.run(std::move(parse));
+    if (!*parsed) co_return parsed->error();
+    std::vector<EncryptedKey> keys = std::move(parsed->value().keys);
+    std::string history = std::move(parsed->value().history);
+    Manager::ImportedSettings settings = std::move(parsed->value().settings);
+    Report report;
+    report.statuses = co_await manager_.import_keystores(std::move(keys), std::move(history), std::move(settings));
+    report.changed = std::ranges::find(report.statuses, "imported", &Status::outcome) != report.statuses.end();
+    co_return report;
+}
+
+Task<Result<LocalApi::Report>> LocalApi::delete_keys(std::string body) {
+    Result<std::vector<std::string>> parsed = parse_pubkeys(body);
+    if (!parsed) co_return parsed.error();
+    std::vector<std::string> keys = std::move(parsed).value();
+    Deletion deletion = co_await manager_.remove_from_any_source(std::move(keys));
+    Report report;
+    report.statuses = std::move(deletion.statuses);
+    report.changed = std::ranges::find(report.statuses, "deleted", &Status::outcome) != report.statuses.end();
+    co_return report;
+}
+
+Result<LocalApi::SettingsChange> LocalApi::parse_change(const std::string& body) const {
+    HOLDFAST_TRY(const Json::Value object, parse_object(body));
+    SettingsChange change;
+    HOLDFAST_TRY(change.values, read_settings(object["set"]));
+    for (const Setting setting : kSettings) {
+        const Json::Value& unset = items(object["unset"]);
+        const bool removed = std::any_of(unset.begin(), unset.end(),
+                                         [setting](const Json::Value& name) { return text_of(name) == to_string(setting); });
+        if (!removed && only(setting, change.values).empty()) continue;
+        if (in_shares_ && (setting == Setting::kFeeRecipient || setting == Setting::kGasLimit)) {
+            return failure(
+                ErrorCode::kRefused,
+                "the DV cluster sets the fee recipient and gas limit; see `holdfast distributed fee-recipient --help`");
+        }
+        change.settings.push_back(setting);
+    }
+    if (bool_in(object, "all")) change.keys = registry_.keys();
+    for (const Json::Value& text : items(object["validators"])) {
+        HOLDFAST_TRY(const PublicKey named, parse_hex<PublicKey>(text_of(text)));
+        const PublicKey key = registry_.share_key(named);
+        if (registry_.location(key) == duties::KeyLocation::kUnknown || registry_.status(key) == duties::KeyStatus::kDeleted) {
+            return failure(ErrorCode::kRefused, "nothing was changed: this instance does not have the key " + to_hex(named));
+        }
+        change.keys.push_back(key);
+    }
+    if (items(object["validators"]).empty()) change.keys.push_back(kDefaultsKey);
+    return change;
+}
+
+// Names the validators that keep another value, by its source.
+void LocalApi::check_effect(const SettingsChange& change, Report& report) const {
+    const bool is_default = change.keys.back() == kDefaultsKey;
+    std::vector<PublicKey> keys = is_default ? registry_.keys() : change.keys;
+    std::erase_if(keys, [this](const PublicKey& key) { return !registry_.may_sign(key); });
+    for (const Setting setting : change.settings) {
+        const signing::KeySettings wanted = only(setting, change.values);
+        if (wanted.empty()) continue;
+        std::map<duties::SettingOrigin, std::size_t> others;
+        std::size_t count = 0;
+        for (const PublicKey& key : keys) {
+            const duties::RegistryEntry entry = registry_.find(key);
+            if (only(setting, entry.settings) == wanted) continue;
+            ++others[origin_of(setting, entry.origins)];
+            ++count;
+        }
+        for (const auto& [origin, keeping] : others) {
+            report.notes.push_back(std::to_string(keeping) + " of " + count_text(keys.size(), "validator") +
+                                   (keeping == 1 ? " keeps" : " keep") + " another " + std::string{to_string(setting)} +
+                                   ", from " + std::string{to_string(origin)} + "; --validators all overrides that");
+        }
+        report.effective = report.effective && (keys.empty() || count < keys.size());
+    }
+}
+
+Task<Result<LocalApi::Report>> LocalApi::change_settings(std::string body) {
+    HOLDFAST_CO_TRY(check_partner_version());
+    const Result<SettingsChange> change = parse_change(body);
+    if (!change) co_return change.error();
+    SettingsChange copy = change.value();
+    const Result<bool> changed =
+        co_await manager_.set_settings(std::move(copy.keys), std::move(copy.settings), std::move(copy.values));
+    if (!changed) co_return changed.error();
+    Report report;
+    report.changed = changed.value();
+    if (report.changed) log_info("Changed the proposer settings with `holdfast set`");
+    check_effect(change.value(), report);
+    co_return report;
+}
+
+Task<net::Reply> LocalApi::answer(net::ServerRequest request) {
+    const std::string route = request.message.method + " " + request.path;
+    std::string body = std::move(request.message.body);
+    Result<Report> report = Report{};
+    std::map<std::string, bool> partners;
+    if (route == "POST /v1/keys") {
+        report = co_await add_keys(std::move(body));
+    } else if (route == "DELETE /v1/keys") {
+        report = co_await delete_keys(std::move(body));
+    } else if (route == "POST /v1/settings") {
+        report = co_await change_settings(std::move(body));
+    } else if (route != "GET /v1/settings") {
+        co_return net::make_error(405, "use POST or DELETE for /v1/keys, and GET or POST for /v1/settings");
+    }
+    if (!report) co_return net::make_error(report.error().code == ErrorCode::kMalformed ? 400 : 409, report.error().message);
+    if (request.message.method != "GET") partners = co_await manager_.wait_for_partners();
+    JsonWriter text;
+    text.object([&] {
+        text.member("changed", report.value().changed);
+        text.member("effective", report.value().effective);
+        text.list("keys", report.value().statuses, [&](const Status& status) {
+            text.object([&] {
+                text.member("status", status.outcome);
+                text.member("message", status.message);
+            });
+        });
+        text.list("notes", report.value().notes, [&](const std::string& note) { text.value(note); });
+        text.object("confirmed", [&] {
+            for (const auto& partner : partners) text.member(partner.first, partner.second);
+        });
+        text.object("defaults", [&] { duties::write_entry(text, registry_.find_unnamed({})); });
+    });
+    co_return net::make_response(200, "application/json", text.take_line());
+}
+
+}  // namespace holdfast::keymanager

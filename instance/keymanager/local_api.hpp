@@ -1,0 +1,39 @@
+// The routes behind `holdfast keys add`, `keys delete` and `set`. They are served only on the control socket, whose file
+// permissions replace a token. Each change is stored by the Manager, and the response says whether the other instance has it.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "instance/keymanager/manager.hpp"
+#include "shared/duties/registry/validator_registry.hpp"
+#include "shared/net/http_server.hpp"
+
+namespace holdfast::keymanager {
+
+class LocalApi {
+public:
+    // All references must outlive the object. `in_shares`: the keys are shares of a distributed validator.
+    LocalApi(Manager& manager, const duties::ValidatorRegistry& registry, bool in_shares)
+        : manager_{manager}, registry_{registry}, in_shares_{in_shares} {}
+
+    [[nodiscard]] static bool serves(std::string_view path) { return path == "/v1/keys" || path == "/v1/settings"; }
+    Task<net::Reply> answer(net::ServerRequest request);
+
+private:
+    struct Report;
+    struct SettingsChange;
+
+    Manager& manager_;
+    const duties::ValidatorRegistry& registry_;
+    bool in_shares_;
+
+    [[nodiscard]] Result<void> check_partner_version() const;
+    Task<Result<Report>> add_keys(std::string body);
+    Task<Result<Report>> delete_keys(std::string body);
+    [[nodiscard]] Result<SettingsChange> parse_change(const std::string& body) const;
+    Task<Result<Report>> change_settings(std::string body);
+    void check_effect(const SettingsChange& change, Report& report) const;
+};
+
+}  // namespace holdfast::keymanager
