@@ -49,7 +49,6 @@ struct HealthDocument {
     bool signing{false};
     std::string signing_text{};
     std::string duties_text{};
-};  // for the standby to show; empty if the outcome is unknown
 };
 
 // What one poll brought.

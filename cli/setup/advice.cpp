@@ -14,8 +14,8 @@ constexpr const char* kOneMachineTolerance =
 
 constexpr const char* kWitnessTolerance =
     "Layout: a pair and a witness on three machines; 2 of 3 protectors must approve each signature.\n"
-    "  Survives: any one machine down or cut off, or one lost disk. A protector that lost its disk\n"
-    "    needs both others to rejoin.\n"
+    "  The quorum survives: any one machine down or cut off, or one lost disk. A protector that lost its\n"
+    "    disk needs both others to rejoin.\n"
     "  Does not survive: two machines down. Signing then stops until one is back; nothing is slashed.\n"
     "  Sites: two sites cannot survive the loss of either one: signing stops if the site with two\n"
     "    machines is lost. To survive the loss of any site, put each machine at a site of its own.\n"
@@ -23,7 +23,7 @@ constexpr const char* kWitnessTolerance =
 
 constexpr const char* kFourMachineTolerance =
     "Layout: a pair on four machines; 3 of 4 protectors must approve each signature.\n"
-    "  Survives: any one machine down or cut off, one lost disk, or one protector restored from a backup.\n"
+    "  The quorum survives: any one machine down or cut off, one lost disk, or one protector restored from a backup.\n"
     "  Does not survive: two machines down. Signing then stops until one is back; nothing is slashed.\n"
     "  Sites: two sites cannot survive the loss of either one: signing stops if a site with two or more\n"
     "    machines is lost. To survive the loss of any site, put each machine at a site of its own.\n";

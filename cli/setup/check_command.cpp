@@ -2,6 +2,7 @@
 #include <cstdio>
 
 #include "cli/ask.hpp"
+#include "cli/setup/check_deployment.hpp"
 #include "cli/setup/check_files.hpp"
 #include "cli/setup/check_running.hpp"
 #include "cli/setup/config_files.hpp"
@@ -60,7 +61,9 @@ void check_machine(const Layout& layout, const std::vector<std::string>& parts, 
     // Check the instance's cluster, because the instance needs the approvals. During a growth its protector uses another file.
     check_members(layout, parts.back(), own.empty() ? parts.front() : own, own, services, findings);
     for (const std::string& part : parts) {
-        if (part != "protector") check_instance(layout, part, services, test_notifications, findings);
+        if (part == "protector") continue;
+        check_instance(layout, part, services, test_notifications, findings);
+        check_deployment(layout, part, findings);
     }
 }
 

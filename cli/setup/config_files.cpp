@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <sstream>
 
 #include "cli/setup/derived_options.hpp"
 #include "cli/setup/machine_files.hpp"
@@ -35,12 +36,36 @@ std::size_t find_line(const std::string& text, const std::string& key) {
     for (std::size_t from = 0; from < text.size() && text[from] != '[';) {
         const std::size_t end = from + key.size();
         const std::size_t next = text.find_first_not_of(" \t", end);
-        if (text.compare(from, key.size(), key) == 0 && next != std::string::npos && text[next] == '=') return from;
+        std::string name = text.substr(from, key.size());
+        std::ranges::replace(name, '_', '-');
+        if (name == key && next != std::string::npos && text[next] == '=') return from;
         const std::size_t newline = text.find('\n', from);
         if (newline == std::string::npos) break;
         from = newline + 1;
     }
     return std::string::npos;
+}
+
+// The end of the line on which the value that starts at `from` ends. A list may span several lines.
+std::size_t end_of_value(const std::string& text, std::size_t from) {
+    int depth = 0;
+    char quote = 0;
+    for (; from < text.size(); ++from) {
+        const char c = text[from];
+        if (quote != 0) {
+            if (c == '\\' && quote == '"') ++from;
+            if (c == quote) quote = 0;
+        } else if (c == '"' || c == '\'') {
+            quote = c;
+        } else if (c == '#') {
+            from = std::min(text.find('\n', from), text.size()) - 1;
+        } else if (c == '[' || c == ']') {
+            depth += c == '[' ? 1 : -1;
+        } else if (c == '\n' && depth == 0) {
+            return from;
+        }
+    }
+    return text.size();
 }
 
 }  // namespace
@@ -82,6 +107,18 @@ Result<void> write_instance_file(const Layout& layout, const InstancePlan& plan)
     return secret && layout.is_system() ? change_owner(file, kInstanceUser) : Result<void>{success()};
 }
 
+std::vector<std::string> option_list(const OptionValues& options, const std::string& name) {
+    const auto found = options.find(name);
+    if (found == options.end()) return {};
+    if (found->second.form == OptionValue::Form::kList) return found->second.items;
+    std::vector<std::string> items;
+    std::istringstream text{found->second.items.front()};
+    for (std::string item; std::getline(text >> std::ws, item, ',');)
+        items.push_back(item.erase(item.find_last_not_of(' ') + 1));
+    std::erase(items, "");
+    return items;
+}
+
 std::string value_in(const fs::path& file, const std::string& key) {
     const auto text = read_file(file.string(), kPartBytesMax);
     const std::size_t line = text ? find_line(text.value(), key) : std::string::npos;
@@ -100,15 +137,16 @@ std::string value_in(const fs::path& file, const std::string& key) {
 
 Result<void> set_value_in(const fs::path& file, const std::string& key, const std::string& value) {
     HOLDFAST_TRY(std::string text, read_file(file.string(), kPartBytesMax));
-    const std::string line = key + " = " + value;
+    const std::string line = value.empty() ? "" : key + " = " + value;
     const std::size_t from = find_line(text, key);
     if (from == std::string::npos) {
+        if (value.empty()) return success();
         if (!text.empty() && !text.ends_with('\n')) text += '\n';
         // Insert before the first table; otherwise the key would belong to that table.
         const std::size_t table = text.starts_with('[') ? 0 : text.find("\n[") + 1;
         text.insert(table == 0 && !text.starts_with('[') ? text.size() : table, line + "\n");
     } else {
-        text.replace(from, text.find('\n', from) - from, line);
+        text.replace(from, end_of_value(text, from) - from + (value.empty() ? 1 : 0), line);
     }
     struct stat before {};
     const bool known = ::stat(file.c_str(), &before) == 0;

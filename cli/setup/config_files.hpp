@@ -35,9 +35,13 @@ struct InstancePlan {
 [[nodiscard]] Result<void> write_instance_file(const Layout& layout, const InstancePlan& plan);
 [[nodiscard]] Result<void> write_protector_file(const Layout& layout, const ProtectorPlan& plan);
 
+// The items of a list option, which may also be one string with commas.
+[[nodiscard]] std::vector<std::string> option_list(const OptionValues& options, const std::string& name);
+
 // The string value of a top-level key in a TOML file written by setup; empty if the key is missing.
 [[nodiscard]] std::string value_in(const std::filesystem::path& file, const std::string& key);
-// Replaces or adds the key's line, preserving all other lines, the permissions and the owner. `value` must be TOML syntax.
+// Replaces or adds the key's line, preserving all other lines, the permissions and the owner. `value` must be TOML syntax;
+// an empty one removes the key.
 [[nodiscard]] Result<void> set_value_in(const std::filesystem::path& file, const std::string& key, const std::string& value);
 
 }  // namespace holdfast::cli

@@ -67,8 +67,8 @@ Result<void> write_cluster_file(const fs::path& file, const Cluster& cluster) {
     return success();
 }
 
-// The keys of the primary's folder, except those deleted through the Keymanager API. The secondary gets the API's keys and
-// settings from the primary itself.
+}  // namespace
+
 Result<signing::KeystoreLoad> open_folder_keys(const OptionValues& primary) {
     const KeyChoice choice = key_choice_of(primary);
     if (choice.keystores.empty()) return signing::KeystoreLoad{};
@@ -102,8 +102,6 @@ Result<signing::KeystoreLoad> open_folder_keys(const OptionValues& primary) {
     }
     return keys;
 }
-
-}  // namespace
 
 Result<GrowthClusters> plan_growth(const Cluster& first, const GrowthPlan& plan) {
     if (first.members.size() != 1 || !first.tls()) {
@@ -153,6 +151,11 @@ Growth::Growth(Layout layout, Services& services)
 bool Growth::has_begun() const {
     std::error_code error;
     return fs::exists(last_file(), error);
+}
+
+bool Growth::is_complete() const {
+    const Result<Cluster> cluster = cluster_in(layout_.cluster_file());
+    return !has_begun() && cluster && cluster.value().members.size() > 1;
 }
 
 Result<void> Growth::renew_own(const GrowthPlan& plan) const {
@@ -223,7 +226,7 @@ Result<std::string> Growth::begin(const GrowthPlan& plan) {
 }
 
 Result<void> Growth::check_same_machines(const GrowthPlan& plan) const {
-    HOLDFAST_TRY(const Cluster last, cluster_in(last_file()));
+    HOLDFAST_TRY(const Cluster last, cluster_in(has_begun() ? last_file() : layout_.cluster_file()));
     const std::vector<std::string> hosts = plan.hosts.all();
     const bool names_protectors = hosts.size() > 2;
     bool same = !names_protectors || hosts.size() == last.members.size();
@@ -234,6 +237,11 @@ Result<void> Growth::check_same_machines(const GrowthPlan& plan) const {
         begun += (i == 0 ? "" : ", ") + url;
     }
     if (same) return success();
+    if (!has_begun()) {
+        return failure(ErrorCode::kInvalidArgument,
+                       "the addresses were not applied: this is already a pair on other machines (" + begun +
+                           "); see `holdfast cluster --help` for changing them");
+    }
     return failure(ErrorCode::kInvalidArgument, "a growth to " + quorum_text(last) + " with other machines is in progress (" +
                                                     begun + "); run this without addresses to finish it");
 }

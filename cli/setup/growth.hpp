@@ -39,15 +39,21 @@ struct GrowthClusters {
 // Fails if a secondary that inherits the failover times of `primary_file` would refuse to start.
 [[nodiscard]] Result<void> check_secondary_times(const std::filesystem::path& primary_file, Duration slot_duration);
 
+// The keys of an instance's folder, for the other instance of its pair. That gets the keys and settings of the Keymanager store
+// from the instance itself.
+[[nodiscard]] Result<signing::KeystoreLoad> open_folder_keys(const OptionValues& primary);
+
 class Growth {
 public:
     Growth(Layout layout, Services& services);
 
     // Whether begin() has written its files.
     [[nodiscard]] bool has_begun() const;
+    // Whether this machine's cluster has several protectors, and no growth is in progress.
+    [[nodiscard]] bool is_complete() const;
     // Writes both cluster files, this machine's new certificates, and the other machines' archives. Returns the instructions.
     [[nodiscard]] Result<std::string> begin(const GrowthPlan& plan);
-    // After begin(): fails if `plan` names machines other than those of the growth in progress.
+    // After begin(): fails if `plan` names machines other than those of the growth, in progress or complete.
     [[nodiscard]] Result<void> check_same_machines(const GrowthPlan& plan) const;
     // Runs until the primary is on duty in the last cluster. Waits for the other machines.
     Result<void> run(Duration limit);

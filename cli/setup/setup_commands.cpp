@@ -35,6 +35,21 @@ void declare_target(OptionSet& set, SetupTarget& target, const TargetHelpTexts& 
     });
 }
 
+void declare_run_data_dir(OptionSet& set, std::string& root, std::string& run_data_dir) {
+    set.text(
+        {.name = "data-dir", .value = "DIR", .help = "data directory of `holdfast run`, if it is not detected automatically"},
+        run_data_dir);
+    set.check_with([&root, &run_data_dir](Problems& problems) {
+        if (root != "/") {
+            if (!run_data_dir.empty()) problems.emplace_back("data-dir: give --root or --data-dir, not both");
+        } else if (const auto run = find_run_installation(run_data_dir); !run) {
+            problems.push_back(run.error().message);
+        } else if (const std::optional<Layout>& layout = run.value()) {
+            root = layout->root.string();
+        }
+    });
+}
+
 }  // namespace
 
 void SetupTarget::declare(OptionSet& set) {
@@ -46,18 +61,7 @@ void SetupTarget::declare(OptionSet& set) {
 }
 
 void SetupTarget::declare_for_check(OptionSet& set) {
-    set.text(
-        {.name = "data-dir", .value = "DIR", .help = "data directory of `holdfast run`, if it is not detected automatically"},
-        run_data_dir);
-    set.check_with([this](Problems& problems) {
-        if (root != "/") {
-            if (!run_data_dir.empty()) problems.emplace_back("data-dir: give --root or --data-dir, not both");
-        } else if (const auto run = find_run_installation(run_data_dir); !run) {
-            problems.push_back(run.error().message);
-        } else if (const std::optional<Layout>& layout = run.value()) {
-            root = layout->root.string();
-        }
-    });
+    declare_run_data_dir(set, root, run_data_dir);
     declare_target(
         set, *this,
         {"check the installation created by `holdfast setup --root DIR`",
@@ -66,12 +70,22 @@ void SetupTarget::declare_for_check(OptionSet& set) {
          "reading the keys and certificates in /etc/holdfast needs root: run `sudo holdfast check`, or give --root DIR"});
 }
 
+void SetupTarget::declare_for_change(OptionSet& set) {
+    declare_run_data_dir(set, root, run_data_dir);
+    declare_target(set, *this,
+                   {"change the installation created by `holdfast setup --root DIR`",
+                    "how the services were started: systemd or background", "do not ask questions",
+                    "this needs root: run it with sudo, or give --root DIR"});
+}
+
 int run_setup(const Words& words) {
     const std::string first = words.empty() ? "" : words.front();
     const Words rest{words.begin() + (words.empty() ? 0 : 1), words.end()};
     if (first == "pair") return run_setup_pair(rest);
     if (first == "grow") return run_setup_grow(rest);
     if (first == "install") return run_setup_install(rest);
+    if (first == "rejoin") return run_setup_rejoin(rest);
+    if (first == "replace") return run_setup_replace(rest);
     return run_setup_one(words);
 }
 

@@ -16,6 +16,9 @@ int run_setup_one(const Words& words);
 int run_setup_pair(const Words& words);
 int run_setup_grow(const Words& words);
 int run_setup_install(const Words& words);
+int run_setup_rejoin(const Words& words);
+int run_setup_replace(const Words& words);
+int run_set(const Words& words);
 int run_check(const Words& words);
 
 // The options that these commands share.
@@ -29,6 +32,8 @@ struct SetupTarget {
     void declare(OptionSet& set);
     // The same options for `holdfast check`, which only reads.
     void declare_for_check(OptionSet& set);
+    // For a command that changes an existing installation.
+    void declare_for_change(OptionSet& set);
     [[nodiscard]] Layout layout() const { return {root}; }
     [[nodiscard]] StartMethod how() const { return starting ? *starting : default_start_method(layout()); }
 };

@@ -2,10 +2,13 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <iterator>
 #include <set>
 #include <variant>
 
 #include "cli/keys/installed_keys.hpp"
+#include "cli/setup/config_files.hpp"
+#include "cli/setup/node_threshold.hpp"
 #include "cli/shell_word.hpp"
 #include "shared/base/text.hpp"
 #include "shared/net/url.hpp"
@@ -22,9 +25,10 @@ bool same_fee_recipient(const std::string& wanted, const std::string& configured
     return one && other && one.value() == other.value();
 }
 
-bool same_beacon_nodes(const std::vector<std::string>& wanted, const OptionValues& options) {
-    const auto configured = options.find("beacon-nodes");
-    return configured != options.end() && std::ranges::is_permutation(wanted, configured->second.items);
+// A default from `holdfast set` overrides the option.
+duties::ProposerChoice defaults_from_command(const OptionValues& options) {
+    const Result<Installation> installed = read_installation(key_choice_of(options), options, "", true);
+    return installed ? installed.value().book->choice(keymanager::kDefaultsKey) : duties::ProposerChoice{};
 }
 
 // The settings of all keys that the folder lists, without addresses that come from Rocket Pool's file.
@@ -75,7 +79,7 @@ std::vector<PublicKey> keys_not_installed(const signing::KeyFolder& source, cons
     if (const Result<Installation> installed = find_installation({installed_folder}, "", true)) {
         const duties::ValidatorRegistry& registry = installed.value().registry;
         std::erase_if(missing, [&registry](const PublicKey& key) {
-            return registry.location(key) != duties::KeyLocation::kUnknown || registry.is_disabled(key);
+            return registry.location(key) != duties::KeyLocation::kUnknown || !registry.may_sign(key);
         });
     }
     return {missing.begin(), missing.end()};
@@ -90,6 +94,18 @@ bool has_protector_port(const Layout& layout, std::uint64_t port) {
 
 }  // namespace
 
+Problems find_node_differences(const std::vector<std::string>& nodes, std::uint64_t threshold, const OptionValues& options) {
+    Problems differences;
+    const std::vector<std::string> installed = option_list(options, "beacon-nodes");
+    if (!nodes.empty() && !std::ranges::is_permutation(nodes, installed)) {
+        differences.emplace_back("beacon-nodes: not applied; change them with `holdfast set --beacon-nodes`");
+    }
+    if (threshold > 0 && threshold != (installed.size() == 1 ? 1 : threshold_in(options))) {
+        differences.emplace_back("attestation-threshold: not applied; change it with `holdfast set --attestation-threshold`");
+    }
+    return differences;
+}
+
 Result<Problems> find_differences(const SetupFlags& flags, const Ports& ports, const Layout& layout) {
     const std::string file = layout.file_of("primary").string();
     HOLDFAST_TRY(const OptionValues options, read_options_file(file));
@@ -97,11 +113,16 @@ Result<Problems> find_differences(const SetupFlags& flags, const Ports& ports, c
     const auto differs = [&](const std::string& given, const std::string& option) {
         differences.push_back(given + ": not applied; set `" + option + "` in " + file + " and restart the primary");
     };
-    if (!flags.fee_recipient.empty() && !same_fee_recipient(flags.fee_recipient, option_text(options, "fee-recipient"))) {
-        differs("fee-recipient", "fee-recipient");
+    const duties::ProposerChoice stored = defaults_from_command(options);
+    const std::string recipient =
+        stored.fee_recipient ? to_hex(*stored.fee_recipient) : option_text(options, "fee-recipient");
+    if (!flags.fee_recipient.empty() && !same_fee_recipient(flags.fee_recipient, recipient)) {
+        differences.emplace_back("fee-recipient: not applied; change it with `holdfast set --fee-recipient`");
     }
-    if (!flags.beacon_nodes.empty() && !same_beacon_nodes(flags.beacon_nodes, options)) differs("beacon-nodes", "beacon-nodes");
-    if (flags.builder && option_text(options, "builder") != "true") differs("builder", "builder = true");
+    std::ranges::move(find_node_differences(flags.beacon_nodes, flags.threshold, options), std::back_inserter(differences));
+    if (flags.builder && !stored.builder.value_or(option_text(options, "builder") == "true")) {
+        differences.emplace_back("builder: not applied; change it with `holdfast set --builder on`");
+    }
     for (const std::string& option : flags.signers.differences(options)) differs(option, option);
     if (ports.status != Ports{}.status && !option_text(options, "listen").ends_with(":" + std::to_string(ports.status))) {
         differs("status-port", "listen");
@@ -124,8 +145,7 @@ Result<Problems> find_differences(const SetupFlags& flags, const Ports& ports, c
     if (!missing.empty()) {
         differences.push_back("keystores: not applied; " + std::to_string(missing.size()) +
                               " keys are not installed, including " + to_short_hex(missing.front()) +
-                              ". Add them with holdfast keys import --from " + shell_word(flags.keys.keystores) + " --to " +
-                              shell_word(installed) + ", and restart the primary");
+                              ". Add them with holdfast keys add --from " + shell_word(flags.keys.keystores));
     }
     return differences;
 }

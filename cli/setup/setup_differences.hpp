@@ -10,5 +10,8 @@ namespace holdfast::cli {
 [[nodiscard]] Result<Problems> find_differences(const SetupFlags& flags, const Ports& ports, const Layout& layout);
 // The keys and settings that an interrupted run has installed, and that `answers` does not have. They would not be overwritten.
 [[nodiscard]] Problems find_conflicts_with_earlier_run(const SetupInputs& inputs, const Layout& layout);
+// The same for beacon nodes and their threshold, against an instance's options. Empty `nodes` and 0 were not given.
+[[nodiscard]] Problems find_node_differences(const std::vector<std::string>& nodes, std::uint64_t threshold,
+                                             const OptionValues& options);
 
 }  // namespace holdfast::cli

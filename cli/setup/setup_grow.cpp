@@ -79,7 +79,7 @@ int run_setup_grow(const Words& words) {
         problems.push_back(layout.file_of("primary").string() + " does not exist: run `holdfast setup` first");
     } else if (services.starting() == StartMethod::kPrint) {
         problems.emplace_back("start: growing restarts the services, which needs systemd or --start background");
-    } else if (!growth.has_begun()) {
+    } else if (!growth.has_begun() && !growth.is_complete()) {
         if (options.plan.hosts.primary.empty())
             problems.emplace_back("address: is required: the address at which the other machines reach this one");
         if (options.plan.hosts.secondary.empty()) problems.emplace_back("secondary: is required");
@@ -88,6 +88,11 @@ int run_setup_grow(const Words& words) {
         problems.push_back(same.error().message);
     }
     if (!problems.empty()) return complain(kGrowProgram, problems);
+    if (growth.is_complete()) {
+        std::printf("This machine is already part of that pair.\n");
+        print_result(false);
+        return kExitDone;
+    }
     const auto lock = MachineLock::take(layout);
     if (!lock) return fail(kGrowProgram, lock.error().message);
     if (const auto done = grow(options, growth); !done) return fail(kGrowProgram, done.error().message);
@@ -98,6 +103,7 @@ int run_setup_grow(const Words& words) {
         "Back up %s to a safe place: replacing a machine needs its certificate authority.\n\n%s",
         view.value().cluster().quorum, view.value().cluster().members.size(), layout.cluster_folder().c_str(),
         next_steps(layout, kFirstInstance).c_str());
+    print_result(true);
     return kExitDone;
 }
 

@@ -9,6 +9,7 @@
 #include "cli/keys/installed_keys.hpp"
 #include "cli/protection/history.hpp"
 #include "cli/setup/key_transfer.hpp"
+#include "cli/setup/node_threshold.hpp"
 #include "cli/setup/rocket_pool.hpp"
 #include "cli/setup/setup_differences.hpp"
 #include "cli/typed_path.hpp"
@@ -81,6 +82,7 @@ void SetupFlags::declare(OptionSet& set) {
               .help = "beacon nodes of any consensus client",
               .standard = "those found on this machine"},
              beacon_nodes);
+    declare_threshold(set, threshold);
     set.list({.name = "node-ports",
               .value = "PORT,PORT",
               .help = "ports on this machine that are probed for beacon nodes",
@@ -150,6 +152,7 @@ OptionValues SetupInputs::instance_options() const {
     // A slashing usually means that a second client has all the keys.
     options.emplace("on-slashing", OptionValue::text("halt-all"));
     if (!fee_recipient_file.empty()) options.emplace("fee-recipient-file", OptionValue::text(fee_recipient_file));
+    if (threshold > 0) options.emplace(kThresholdOption, threshold_value(threshold));
     if (builder) options.emplace("builder", OptionValue::enabled());
     return options;
 }
@@ -390,7 +393,7 @@ void InputCollector::print_fee_recipients(const duties::ValidatorRegistry& regis
                          ", from the key folder: " + to_short_hex(keys.front()) + (keys.size() > 1 ? ", ..." : ""));
     }
     if (!own.empty())
-        print_setup_line("Addresses from the key folder are copied once; change them in settings.toml of the new key folder");
+        print_setup_line("Addresses from the key folder are copied once; change them with `holdfast set --validators`");
     if (!inputs_.keys.fee_recipient_files.empty()) {
         print_setup_line(
             "Warning: " + inputs_.keys.fee_recipient_files.begin()->second +

@@ -20,6 +20,7 @@ inline constexpr const char* kNoneValue = "none";
 
 struct SetupFlags {
     std::vector<std::string> beacon_nodes;
+    std::uint64_t threshold{0};           // 0: not given
     std::vector<std::string> node_ports;  // local ports to probe; empty: the default client ports
     KeyChoice keys;
     std::string fee_recipient;  // or "none"
@@ -36,6 +37,7 @@ struct SetupFlags {
 
 struct SetupInputs {
     std::vector<std::string> beacon_nodes;
+    std::uint64_t threshold{0};  // 0: the default
     protection::ChainIdentity chain;
     signing::KeystoreLoad keys;
     std::string fee_recipient;  // empty: none

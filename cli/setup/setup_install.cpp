@@ -6,6 +6,7 @@
 #include "cli/keys/key_choice.hpp"
 #include "cli/pair/instance_client.hpp"
 #include "cli/setup/advice.hpp"
+#include "cli/setup/check_deployment.hpp"
 #include "cli/setup/config_files.hpp"
 #include "cli/setup/first_duty.hpp"
 #include "cli/setup/growth.hpp"
@@ -17,10 +18,12 @@
 #include "cli/setup/member_change.hpp"
 #include "cli/setup/new_protector.hpp"
 #include "cli/setup/node_search.hpp"
+#include "cli/setup/node_threshold.hpp"
 #include "cli/setup/one_machine.hpp"
 #include "cli/setup/protector_cluster_view.hpp"
 #include "cli/setup/setup_bundle.hpp"
 #include "cli/setup/setup_commands.hpp"
+#include "cli/setup/setup_differences.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/program.hpp"
 #include "shared/duties/registry/settings_source.hpp"
@@ -40,6 +43,7 @@ struct InstallOptions {
     SetupTarget target;
     std::string archive;
     std::vector<std::string> beacon_nodes;
+    std::uint64_t threshold{0};
     std::uint64_t status_port{0};
     Duration wait{std::chrono::hours{1}};
     bool rejoin{false};
@@ -51,6 +55,7 @@ struct InstallOptions {
                   .help = "beacon nodes of this machine's instance",
                   .standard = "those in the archive, otherwise those found on this machine"},
                  beacon_nodes);
+        declare_threshold(set, threshold);
         set.number({.name = "status-port",
                     .value = "PORT",
                     .help = "loopback port of the status page, health and metrics",
@@ -75,7 +80,27 @@ public:
           plan_{std::move(plan)},
           services_{layout_, options.target.how()} {}
 
+    // The options that differ from what is installed here.
+    [[nodiscard]] Problems differences() const {
+        const bool gives_options = !options_.beacon_nodes.empty() || options_.threshold > 0 || options_.status_port != 0;
+        if (plan_.instance.empty() && gives_options) {
+            std::printf(
+                "This machine has no instance, so --beacon-nodes, --attestation-threshold and --status-port have no effect\n");
+        }
+        const Result<OptionValues> installed = read_options_file(layout_.file_of(plan_.instance).string());
+        if (plan_.instance.empty() || !installed) return {};
+        Problems problems = find_node_differences(options_.beacon_nodes, options_.threshold, installed.value());
+        std::string listen = option_text(installed.value(), "listen");
+        if (listen.empty()) listen = plan_.instance == kFirstInstance ? ":7770" : ":7771";
+        if (options_.status_port != 0 && !listen.ends_with(":" + std::to_string(options_.status_port))) {
+            problems.push_back("status-port: not applied; set `listen` in " + layout_.file_of(plan_.instance).string() +
+                               " and restart the " + plan_.instance);
+        }
+        return problems;
+    }
+
     Result<void> run() {
+        unchanged_ = is_complete();
         HOLDFAST_TRY(check_machine());
         std::error_code error;
         was_installed_ = fs::exists(started_mark(), error) ||
@@ -88,7 +113,7 @@ public:
         if (!fs::exists(layout_.file_of(plan_.instance), error)) {
             HOLDFAST_TRY(prepare_instance());
         }
-        if (plan_.rejoin) {
+        if (plan_.rejoin && !plan_.primary.empty() && !unchanged_) {
             HOLDFAST_TRY(wait_for_primary());
         }
         HOLDFAST_TRY(services_.start(plan_.instance));
@@ -106,7 +131,18 @@ private:
     MachinePlan plan_;
     Services services_;
     bool was_installed_{false};  // if so, a missing database means data loss
+    bool unchanged_{false};
 
+    // Whether everything is installed and running already.
+    [[nodiscard]] bool is_complete() const {
+        std::error_code error;
+        const auto is_there = [&](const std::string& part) {
+            return part.empty() || (fs::exists(layout_.file_of(part), error) &&
+                                    (services_.starting() == StartMethod::kPrint || services_.runs(part)));
+        };
+        return fs::exists(layout_.database(), error) && !fs::exists(layout_.settings() / kFirstClusterFile, error) &&
+               is_there("protector") && is_there(plan_.instance);
+    }
     [[nodiscard]] fs::path started_mark() const { return layout_.settings() / "protector.initialized"; }
     std::string started(const std::string& part) const {
         return services_.starting() == StartMethod::kPrint
@@ -122,7 +158,10 @@ private:
             std::printf("Keep all machines running until every protector is available. Not yet available: %s\n",
                         view.describe_unavailable(members).c_str());
         }
+        // The primary is installed first, when the secondary's beacon nodes are not known yet.
+        if (plan_.instance == kSecondInstance) std::fputs(describe_deployment(layout_, plan_.instance).c_str(), stdout);
         std::printf("\n%s", next_steps(layout_, plan_.instance).c_str());
+        print_result(!unchanged_);
         return success();
     }
     // Existing files are never overwritten, so another machine's bundle would mix with them, or block the right one later.
@@ -167,9 +206,7 @@ private:
     Result<void> begin_protector() {
         std::error_code error;
         if (options_.rejoin && fs::exists(layout_.database(), error)) {
-            std::printf(
-                "Keeping the existing database. To replace a stale one, stop the protector, move %s away, and run this again\n",
-                layout_.data_of("protector").c_str());
+            std::printf("Keeping the existing database. To replace a stale one, run `holdfast setup rejoin`\n");
         }
         const fs::path first = layout_.settings() / kFirstClusterFile;
         if (fs::exists(bundle_ / "first.toml", error) && !fs::exists(layout_.database(), error)) {
@@ -228,6 +265,12 @@ private:
         HOLDFAST_TRY(instance.beacon_nodes, beacon_nodes());
         std::error_code error;
         HOLDFAST_TRY(instance.more, install_options());
+        const std::uint64_t packed = instance.beacon_nodes.size() > 1 ? threshold_in(instance.more) : 0;
+        HOLDFAST_TRY(const std::uint64_t threshold,
+                     choose_threshold(instance.beacon_nodes.size(), options_.threshold > 0 ? options_.threshold : packed,
+                                      Prompter{!options_.target.yes}));
+        instance.more.erase(kThresholdOption);
+        if (threshold > 0) instance.more.emplace(kThresholdOption, threshold_value(threshold));
         HOLDFAST_TRY(signing::KeyFolder found, signing::read_key_folder({bundle_ / "keystores", {}, {}, {}, true}));
         Prompter no_prompts{false};
         HOLDFAST_TRY(const signing::KeystoreLoad keys, open_for_transfer(found, no_prompts, true));
@@ -274,7 +317,9 @@ private:
         const std::string socket = layout_.socket_of(plan_.instance).string();
         const DutyWait wait{socket, options_.wait, [this] { return services_.runs(plan_.instance); },
                             [this] { return services_.describe_exit(plan_.instance); }};
-        return plan_.instance == kFirstInstance ? wait_for_first_duty(wait) : wait_until_ready(wait);
+        return plan_.instance == kFirstInstance && !was_installed_ && !plan_.rejoin && !options_.rejoin
+                   ? wait_for_first_duty(wait)
+                   : wait_until_ready(wait);
     }
 };
 
@@ -288,13 +333,17 @@ int install(const InstallOptions& options) {
     const fs::path unpacked = layout.settings() / ".unpacked";
     std::error_code ignored;
     fs::remove_all(unpacked, ignored);
+    Problems differences;
     const auto run = [&]() -> Result<void> {
         HOLDFAST_TRY(const fs::path bundle, unpack_machine(options.archive, unpacked));
         HOLDFAST_TRY(MachinePlan plan, MachinePlan::read(bundle / "machine.toml"));
-        return Installer{options, bundle, std::move(plan)}.run();
+        Installer installer{options, bundle, std::move(plan)};
+        differences = installer.differences();
+        return differences.empty() ? installer.run() : Result<void>{success()};
     };
     const Result<void> done = run();
     fs::remove_all(unpacked, ignored);
+    if (!differences.empty()) return complain(kInstallProgram, differences);
     return done ? kExitDone : fail(kInstallProgram, done.error().message);
 }
 
@@ -302,10 +351,10 @@ int install(const InstallOptions& options) {
 
 int run_setup_install(const Words& words) {
     InstallOptions options;
-    OptionSet set{kInstallProgram,
-                  "install an archive created by `holdfast setup grow` or `holdfast setup pair` on this machine",
+    OptionSet set{kInstallProgram, "install an archive created by `holdfast setup pair`, `grow` or `replace` on this machine",
                   "Example:\n  sudo holdfast setup install primary.tar.gz\n"
-                  "\nAfter an interruption, run it again to resume. It overwrites nothing.\n"};
+                  "\nAfter an interruption, run it again to resume. It overwrites nothing: options that differ from an "
+                  "existing\ninstallation are an error.\n"};
     options.declare(set);
     Words operands;
     const Form form{.program = kInstallProgram,

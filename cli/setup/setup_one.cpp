@@ -4,10 +4,12 @@
 
 #include "cli/pair/instance_client.hpp"
 #include "cli/setup/advice.hpp"
+#include "cli/setup/check_deployment.hpp"
 #include "cli/setup/first_duty.hpp"
 #include "cli/setup/machine_files.hpp"
 #include "cli/setup/machine_lock.hpp"
 #include "cli/setup/new_protector.hpp"
+#include "cli/setup/node_threshold.hpp"
 #include "cli/setup/one_machine.hpp"
 #include "cli/setup/protector_cluster_view.hpp"
 #include "cli/setup/setup_commands.hpp"
@@ -26,6 +28,8 @@ constexpr const char* kSetupExamples =
     "  grow     turn one machine into a pair on three or four machines, without missing a duty\n"
     "  pair     create installation archives for a new pair on three or four machines\n"
     "  install  install an archive created by `grow` or `pair` on this machine\n"
+    "  rejoin   rebuild this machine's protector from the others, after its database was lost or restored\n"
+    "  replace  create the archive for a new machine that replaces a lost one\n"
     "\n"
     "Examples:\n"
     "  sudo holdfast setup                                      prompts for the required options\n"
@@ -72,9 +76,13 @@ int configure(const SetupOptions& options, OneMachine& machine) {
         return complain(kSetupProgram, {"there is no terminal for prompts: give --yes and the required options; see --help"});
     }
     InputCollector collector{options.flags, layout, prompter};
-    const Result<SetupInputs> inputs = collector.collect();
+    Result<SetupInputs> inputs = collector.collect();
     if (!collector.problems().empty()) return complain(kSetupProgram, collector.problems());
     if (!inputs) return fail(kSetupProgram, inputs.error().message);
+    const Result<std::uint64_t> threshold =
+        choose_threshold(inputs.value().beacon_nodes.size(), options.flags.threshold, prompter);
+    if (!threshold) return complain(kSetupProgram, {threshold.error().message});
+    inputs.value().threshold = threshold.value();
     if (prompter.possible()) {
         const Result<bool> agreed =
             prompter.agree("Stop every other client that has these keys now: running two gets you slashed. Start validating");
@@ -118,6 +126,7 @@ int go_on_duty(const SetupOptions& options) {
     if (!waited) return fail(kSetupProgram, waited.error().message);
     const auto view = ProtectorClusterView::open(layout, layout.cluster_file(), kFirstMember);
     if (view) std::printf("\n%s", describe_fault_tolerance(view.value().cluster().members.size()).c_str());
+    std::fputs(describe_deployment(layout, kFirstInstance).c_str(), stdout);
     std::printf("\n%s", next_steps(layout, kFirstInstance).c_str());
     return kExitDone;
 }
@@ -134,6 +143,9 @@ int run_setup_one(const Words& words) {
                        words, none))
         return *code;
     OneMachine machine{options.target.layout(), options.ports};
+    const Services services{options.target.layout(), options.target.how()};
+    const bool unchanged = machine.is_configured() && (services.starting() == StartMethod::kPrint ||
+                                                       (services.runs("protector") && services.runs("primary")));
     if (machine.is_configured()) {
         const Result<Problems> differences = find_differences(options.flags, options.ports, options.target.layout());
         if (!differences) return fail(kSetupProgram, differences.error().message);
@@ -149,7 +161,9 @@ int run_setup_one(const Words& words) {
     } else if (const int code = configure(options, machine); code != kExitDone) {
         return code;
     }
-    return go_on_duty(options);
+    const int code = go_on_duty(options);
+    if (code == kExitDone) print_result(!unchanged);
+    return code;
 }
 
 }  // namespace holdfast::cli

@@ -1,15 +1,26 @@
 // `holdfast setup pair`: creates an archive for each machine of a new pair.
 #include <unistd.h>
 
+#include <algorithm>
+#include <array>
 #include <cstdio>
+#include <set>
+#include <span>
 
 #include "cli/cluster/new_cluster.hpp"
 #include "cli/setup/advice.hpp"
+#include "cli/setup/fault_tolerance.hpp"
+#include "cli/setup/machine_files.hpp"
+#include "cli/setup/node_threshold.hpp"
 #include "cli/setup/one_machine.hpp"
 #include "cli/setup/setup_bundle.hpp"
 #include "cli/setup/setup_commands.hpp"
 #include "cli/setup/setup_inputs.hpp"
+#include "shared/base/file.hpp"
 #include "shared/base/program.hpp"
+#include "shared/ethereum/hash.hpp"
+#include "shared/net/url.hpp"
+#include "shared/protection/interchange.hpp"
 
 namespace holdfast::cli {
 
@@ -34,9 +45,16 @@ struct SetupPairOptions {
     std::uint64_t control_port{7772};
     bool yes{false};
     SetupFlags flags;
+    std::array<std::vector<std::string>, 2> own_nodes;  // of the primary and the secondary
+
+    // Empty: those found on that machine.
+    [[nodiscard]] const std::vector<std::string>& nodes_of(std::size_t instance) const {
+        return own_nodes.at(instance).empty() ? flags.beacon_nodes : own_nodes.at(instance);
+    }
+    [[nodiscard]] fs::path record() const { return fs::path{folder} / "inputs.toml"; }
 
     void declare(OptionSet& set) {
-        set.text({.name = "dir", .value = "DIR", .help = "new folder for the archives"}, folder);
+        set.text({.name = "dir", .value = "DIR", .help = "folder for the archives"}, folder);
         set.text({.name = "primary", .value = "HOST", .help = "address or name of the primary's machine", .required = true},
                  hosts.primary);
         set.text({.name = "secondary", .value = "HOST", .help = "address or name of the secondary's machine", .required = true},
@@ -44,6 +62,14 @@ struct SetupPairOptions {
         hosts.declare_protectors(set);
         flags.declare(set);
         flags.declare_chain(set);
+        for (std::size_t i = 0; i < own_nodes.size(); ++i) {
+            const std::string instance = i == 0 ? kFirstInstance : kSecondInstance;
+            set.list({.name = instance + "-beacon-nodes",
+                      .value = "URL,URL",
+                      .help = "beacon nodes of the " + instance + ", as its machine reaches them",
+                      .standard = "--beacon-nodes, otherwise those found on its machine"},
+                     own_nodes.at(i));
+        }
         set.number({.name = "protector-port", .value = "PORT", .help = "port of the protectors"}, protector_port, {1, 65'535});
         set.number({.name = "control-port", .value = "PORT", .help = "control port of the instances"}, control_port,
                    {1, 65'535});
@@ -53,7 +79,13 @@ struct SetupPairOptions {
         set.check_with([this](Problems& problems) {
             hosts.check(problems);
             std::error_code error;
-            if (fs::exists(folder, error) && !fs::is_empty(folder, error)) {
+            for (std::size_t i = 0; i < own_nodes.size(); ++i) {
+                for (const std::string& url : nodes_of(i)) {
+                    if (const auto valid = net::check_url(url); !valid)
+                        problems.push_back("beacon-nodes: " + valid.error().message);
+                }
+            }
+            if (fs::exists(folder, error) && !fs::is_empty(folder, error) && !fs::exists(record(), error)) {
                 problems.push_back("dir: " + folder + " already exists and is not empty; choose another directory");
             }
         });
@@ -88,7 +120,7 @@ std::vector<SetupBundle> bundles_of(const SetupPairOptions& options, const Setup
             bundle.plan.operator_name = kFirstOperator;
             bundle.plan.control_listen = listen_text(hosts[i], options.control_port);
             if (i == 1) bundle.plan.primary = https_url(options.hosts.primary, options.control_port);
-            bundle.plan.beacon_nodes = options.flags.beacon_nodes;
+            bundle.plan.beacon_nodes = options.nodes_of(i);
             bundle.plan.fee_recipient = inputs.fee_recipient;
             bundle.options = inputs.instance_options();
             bundle.keys = &inputs.keys;
@@ -99,18 +131,99 @@ std::vector<SetupBundle> bundles_of(const SetupPairOptions& options, const Setup
     return all;
 }
 
-Result<std::string> make_pair_archives(const SetupPairOptions& options, const SetupInputs& inputs) {
+// The threshold applies to each instance that has several beacon nodes.
+Result<std::uint64_t> threshold_of(const SetupPairOptions& options, const Prompter& prompter) {
+    std::size_t fewest = 0;
+    for (std::size_t i = 0; i < options.own_nodes.size(); ++i) {
+        const std::size_t count = options.nodes_of(i).size();
+        if (count > 1 && (fewest == 0 || count < fewest)) fewest = count;
+    }
+    if (fewest == 0) return options.flags.threshold;
+    return choose_threshold(fewest, options.flags.threshold, prompter);
+}
+
+std::string describe_pair(const SetupPairOptions& options, const SetupInputs& inputs) {
+    Deployment deployment{options.hosts.all(), options.hosts.quorum()};
+    for (std::size_t i = 0; i < options.own_nodes.size(); ++i) {
+        const std::vector<std::string>& nodes = options.nodes_of(i);
+        if (nodes.empty())
+            return "Fault tolerance: depends on the beacon nodes found on each machine; `holdfast check` shows it.\n";
+        deployment.instances.push_back(
+            {deployment.protector_hosts[i], nodes, nodes.size() > 1 ? inputs.threshold : 0, inputs.signers.urls});
+    }
+    return "Fault tolerance: " + describe_single_failures(deployment) + ".\n";
+}
+
+// A digest of each input, by the name of its option. Some of the inputs are secret.
+Result<OptionValues> digests_of(const SetupPairOptions& options, const SetupInputs& inputs) {
+    OptionValues digests;
+    const auto add = [&digests](const char* name, const std::string& text) {
+        const std::span bytes{reinterpret_cast<const std::uint8_t*>(text.data()), text.size()};
+        digests.emplace(name, OptionValue::text(to_hex(ethereum::sha256(bytes))));
+    };
+    add("primary", options.hosts.primary);
+    add("secondary", options.hosts.secondary);
+    add("witness", options.hosts.witness);
+    add("protector", toml_list(options.hosts.protectors));
+    add("protector-port", std::to_string(options.protector_port));
+    add("control-port", std::to_string(options.control_port));
+    add("primary-beacon-nodes", toml_list(options.nodes_of(0)));
+    add("secondary-beacon-nodes", toml_list(options.nodes_of(1)));
+    add(kThresholdOption, std::to_string(inputs.threshold));
+    add("chain", to_hex(inputs.chain.genesis_validators_root));
+    add("fee-recipient", inputs.fee_recipient);
+    add("builder", inputs.builder ? "on" : "off");
+    add("remote-signer", render_options(inputs.signers.options()));
+    std::set<std::string> keys;
+    for (const PublicKey& key : inputs.keys.loaded.keys) keys.insert(to_hex(key));
+    for (const auto& [key, settings] : inputs.keys.settings) keys.insert(signing::render_key_settings(key, settings));
+    add("keystores", toml_list({keys.begin(), keys.end()}));
+    std::string history;
+    if (!inputs.history.empty()) {
+        HOLDFAST_TRY(history, read_file(inputs.history, protection::kInterchangeBytesMax));
+    }
+    add("slashing-protection-file", history);
+    return digests;
+}
+
+// Records the inputs of a new folder. For an existing one, returns those that differ.
+Result<Problems> compare_inputs(const SetupPairOptions& options, const SetupInputs& inputs) {
+    HOLDFAST_TRY(const OptionValues digests, digests_of(options, inputs));
+    HOLDFAST_TRY(make_folder_at(options.folder, Access::kPrivate));
+    HOLDFAST_TRY(write_new_file(
+        options.record(), "# Digests of the inputs of `holdfast setup pair`.\n" + render_options(digests), Access::kPrivate));
+    HOLDFAST_TRY(const OptionValues recorded, read_options_file(options.record().string()));
+    Problems problems;
+    for (const auto& [name, digest] : digests) {
+        if (option_text(recorded, name) == digest.items.front()) continue;
+        problems.push_back(name + ": not applied; " + options.folder +
+                           " was created with another value. Change an installed pair with `holdfast set` and `holdfast keys`; "
+                           "if nothing is installed yet, remove that folder");
+    }
+    return problems;
+}
+
+// Existing archives are kept, and `changed` says whether any was missing.
+Result<std::string> make_pair_archives(const SetupPairOptions& options, const SetupInputs& inputs, bool& changed) {
     const fs::path folder{options.folder};
     const ClusterFolder cluster{folder / "cluster"};
-    HOLDFAST_TRY(make_cluster_folder(cluster.path(), cluster_of(options, inputs)));
-    std::error_code ignored;
-    fs::permissions(folder, fs::perms::owner_all, ignored);
     const std::vector<SetupBundle> bundles = bundles_of(options, inputs);
+    std::error_code ignored;
+    const auto is_packed = [&](const SetupBundle& bundle) { return fs::exists(folder / (bundle.name() + ".tar.gz"), ignored); };
+    if (!fs::exists(cluster.path(), ignored)) {
+        if (std::ranges::any_of(bundles, is_packed)) {
+            return failure(ErrorCode::kRefused,
+                           cluster.path().string() + " is missing; restore it, because the archives belong to it");
+        }
+        HOLDFAST_TRY(make_cluster_folder(cluster.path(), cluster_of(options, inputs)));
+    }
+    fs::permissions(folder, fs::perms::owner_all, ignored);
+    changed = !std::ranges::all_of(bundles, is_packed);
     for (const SetupBundle& bundle : bundles) {
         HOLDFAST_TRY(pack_bundle(cluster, folder, bundle));
     }
-    return "\n" + describe_fault_tolerance(bundles.size()) + "\n" + bundle_table(folder, bundles) + "\n" +
-           copy_commands(folder, bundles, ::geteuid() == 0) +
+    return "\n" + describe_fault_tolerance(bundles.size()) + describe_pair(options, inputs) + "\n" +
+           bundle_table(folder, bundles) + "\n" + copy_commands(folder, bundles, ::geteuid() == 0) +
            "\nIn this order, on machines that have the package holdfast; holdfast-protector is enough where only a\n"
            "protector runs. The primary's command ends with its first attestation, the secondary's when it is ready.\n"
            "Then delete the archives. Keep " +
@@ -125,24 +238,35 @@ int run_setup_pair(const Words& words) {
     options.declare(set);
     Words none;
     const Form form{.program = kPairProgram,
-                    .repeatable = {"protector", "beacon-nodes", "remote-signer", "remote-signer-keys"}};
+                    .repeatable = {"protector", "beacon-nodes", "primary-beacon-nodes", "secondary-beacon-nodes",
+                                   "remote-signer", "remote-signer-keys"}};
     if (const auto code = read_words(set, form, words, none)) return *code;
     Prompter prompter{!options.yes};
     // An installation on this machine is not part of the pair, so use an empty layout.
     const Layout empty_layout{fs::path{options.folder} / "nowhere"};
-    InputCollector collector{options.flags, empty_layout, prompter};
-    const Result<SetupInputs> inputs = collector.collect();
+    SetupFlags flags = options.flags;
+    flags.beacon_nodes = options.nodes_of(0);
+    InputCollector collector{flags, empty_layout, prompter};
+    Result<SetupInputs> inputs = collector.collect();
     if (!collector.problems().empty()) return complain(kPairProgram, collector.problems());
     if (!inputs) return fail(kPairProgram, inputs.error().message);
+    const Result<std::uint64_t> threshold = threshold_of(options, prompter);
+    if (!threshold) return complain(kPairProgram, {threshold.error().message});
+    inputs.value().threshold = threshold.value();
+    const Result<Problems> differences = compare_inputs(options, inputs.value());
+    if (!differences) return fail(kPairProgram, differences.error().message);
+    if (!differences.value().empty()) return complain(kPairProgram, differences.value());
     if (!inputs.value().fee_recipient_file.empty()) {
         std::printf(
             "Warning: each instance follows its own copy of %s in /etc/holdfast/files. Update both after each change, or "
             "set `fee-recipient-file` to one URL\n",
             inputs.value().fee_recipient_file.c_str());
     }
-    const auto made = make_pair_archives(options, inputs.value());
+    bool changed = true;
+    const auto made = make_pair_archives(options, inputs.value(), changed);
     if (!made) return fail(kPairProgram, made.error().message);
     std::fputs(made.value().c_str(), stdout);
+    print_result(changed);
     return kExitDone;
 }
 

@@ -344,6 +344,11 @@ std::vector<std::string> find_risks(const Settings& settings) {
         const std::string quorum = protection::quorum_warning(cluster.quorum, cluster.members.size());
         if (!quorum.empty()) risks.push_back(quorum);
     }
+    if (settings.beacon_nodes.size() == 2 && settings.attestation_threshold == 0) {
+        risks.emplace_back(
+            "Both beacon nodes are required, so the failure of either stops this instance. Add a third node, or set "
+            "--attestation-threshold: 1 makes either node enough, and 2 confirms that both must agree");
+    }
     if (settings.threshold() * 2 <= settings.beacon_nodes.size()) {
         risks.push_back("The attestation threshold " + std::to_string(settings.threshold()) + " is not more than half of the " +
                         std::to_string(settings.beacon_nodes.size()) + " beacon nodes: a minority can decide an attestation");

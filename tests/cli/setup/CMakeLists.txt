@@ -1,4 +1,4 @@
 # The programs on the simulated chain, each machine in a folder.
-foreach(name one pair grow sources witness)
+foreach(name one pair grow sources witness routine)
     holdfast_python_test(setup_${name} MODULE ${name}_test LABELS process cli TIMEOUT 900)
 endforeach()

@@ -89,7 +89,7 @@ private:
             outcome.time = world_.now();
             outcome.instance = instance;
         }
-        co_return cli::show(seen, process_.clock().now()).text(false).find("\n! ") != std::string::npos;
+        co_return cli::show(seen, process_.clock().now(), false).text(false).find("\n! ") != std::string::npos;
     }
 
     // At the end of each epoch, and before a restart resets the counters.

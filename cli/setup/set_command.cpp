@@ -1,0 +1,215 @@
+// `holdfast set`: changes the proposer settings of both running instances, or the beacon nodes of this machine's.
+#include <algorithm>
+#include <array>
+#include <cstdio>
+
+#include "cli/keys.hpp"
+#include "cli/screen.hpp"
+#include "cli/setup/check_deployment.hpp"
+#include "cli/setup/config_files.hpp"
+#include "cli/setup/machine_lock.hpp"
+#include "cli/setup/node_change.hpp"
+#include "cli/setup/node_threshold.hpp"
+#include "cli/setup/setup_commands.hpp"
+#include "shared/base/json_tree.hpp"
+#include "shared/base/json_writer.hpp"
+#include "shared/base/log_format.hpp"
+#include "shared/base/program.hpp"
+#include "shared/signing/keymanager/key_registry.hpp"
+
+namespace holdfast::cli {
+
+namespace {
+
+constexpr const char* kSetProgram = "holdfast set";
+constexpr const char* kSetExamples =
+    "Examples:\n"
+    "  sudo holdfast set                          shows the current defaults\n"
+    "  sudo holdfast set --fee-recipient 0x8943545177806ed17b9f23f0a21ee5948ecaa776 --builder on\n"
+    "  sudo holdfast set --graffiti hello --validators 0x8f..\n"
+    "  sudo holdfast set --beacon-nodes http://127.0.0.1:5052,http://10.0.1.9:5052 --attestation-threshold 1\n"
+    "\n"
+    "Proposer settings reach both instances without a restart. Beacon nodes belong to this machine's instance, which\n"
+    "is restarted while the other one is on duty.\n"
+    "\n"
+    "Exit codes: 0 done, 3 stored but the other instance has not confirmed it or no validator gets the value, 1 failed,\n"
+    "2 usage error.\n";
+// The settings that this command changes, by the names of their options.
+constexpr std::array<std::string_view, 5> kSettable{"fee-recipient", "builder", "builder-boost-factor", "gas-limit",
+                                                    "graffiti"};
+
+std::string field_of(std::string_view option) {
+    std::string name{option};
+    std::ranges::replace(name, '-', '_');
+    return name;
+}
+
+struct SetOptions {
+    SetupTarget target;
+    OptionValues given;
+    std::string fee_recipient;
+    std::string graffiti;
+    std::uint64_t gas_limit{0};
+    bool builder{false};
+    std::uint64_t boost_factor{0};
+    std::vector<std::string> unset;
+    std::vector<std::string> validators;
+    NodeChange nodes{{}, 0, std::chrono::minutes{15}};
+    // Filled in by check().
+    signing::KeySettings values;
+    std::vector<PublicKey> keys;
+
+    [[nodiscard]] bool changes_settings() const { return !values.empty() || !unset.empty(); }
+    [[nodiscard]] bool changes_nodes() const { return !nodes.nodes.empty() || nodes.threshold > 0; }
+    [[nodiscard]] bool for_all() const { return validators == std::vector<std::string>{"all"}; }
+
+    void declare(OptionSet& set) {
+        constexpr const char* kUnchanged = "unchanged";
+        set.text({.name = "fee-recipient", .value = "ADDRESS", .help = "address that receives the block fees"}, fee_recipient);
+        set.choice({.name = "builder", .help = "on or off: whether to use MEV-Boost", .standard = kUnchanged}, builder,
+                   {{"on", true}, {"off", false}, {"true", true}, {"false", false}});
+        set.number({.name = "builder-boost-factor",
+                    .value = "PERCENT",
+                    .help = "weight of a builder's bid when it is compared with a locally built block",
+                    .standard = kUnchanged},
+                   boost_factor, {});
+        set.number({.name = "gas-limit", .value = "GAS", .help = "gas limit", .standard = kUnchanged}, gas_limit,
+                   {1, ~std::uint64_t{0} >> 1U});
+        set.text({.name = "graffiti", .value = "TEXT", .help = "graffiti, at most 32 bytes"}, graffiti);
+        set.list({.name = "unset", .value = "NAME,..", .help = "remove values set earlier, so that the files apply again"},
+                 unset);
+        set.list({.name = "validators",
+                  .value = "KEY,..",
+                  .help = "public keys that get these settings as their own, or `all`",
+                  .standard = "change the defaults"},
+                 validators);
+        set.list({.name = "beacon-nodes", .value = "URL,URL", .help = "all beacon nodes of this machine's instance"},
+                 nodes.nodes);
+        declare_threshold(set, nodes.threshold);
+        set.duration({.name = "wait", .help = "without a standby: how long to wait for a gap between duties"}, nodes.wait,
+                     Duration{}, std::chrono::hours{48});
+        set.toggle(
+            {.name = "force", .help = "accept beacon nodes that do not respond, and restart without waiting", .in_file = false},
+            nodes.force);
+        target.declare_for_change(set);
+        set.record_in(given);
+        set.set_common({"fee-recipient", "builder", "builder-boost-factor", "gas-limit", "graffiti", "unset", "validators",
+                        "beacon-nodes", kThresholdOption});
+        set.check_with([this](Problems& problems) { check(problems); });
+    }
+
+    void check(Problems& problems) {
+        const auto parse = [&problems](const char* name, const auto& parsed, auto& into) {
+            if (parsed) into = parsed.value();
+            if (!parsed) problems.push_back(std::string{name} + ": " + parsed.error().message);
+        };
+        if (!fee_recipient.empty()) parse("fee-recipient", signing::parse_fee_recipient(fee_recipient), values.fee_recipient);
+        if (!graffiti.empty()) parse("graffiti", signing::parse_graffiti(graffiti), values.graffiti);
+        if (gas_limit > 0) values.gas_limit = gas_limit;
+        if (given.contains("builder")) values.builder = builder;
+        if (given.contains("builder-boost-factor")) values.builder_boost_factor = boost_factor;
+        for (const std::string& name : unset) {
+            if (std::ranges::find(kSettable, name) == kSettable.end()) {
+                problems.push_back("unset: '" + name +
+                                   "' is not one of fee-recipient, builder, builder-boost-factor, gas-limit, graffiti");
+            }
+            if (given.contains(name)) problems.push_back("unset: --" + name + " is given too");
+        }
+        for (const std::string& text : for_all() ? std::vector<std::string>{} : validators) add_key(text, keys, problems);
+        if (given.contains("validators") && (validators.empty() || !changes_settings())) {
+            problems.emplace_back("validators: give public keys or `all`, and a setting to change");
+        }
+        if (changes_nodes() && changes_settings()) problems.emplace_back("beacon-nodes: change them in a separate command");
+    }
+};
+
+void print_defaults(const Json::Value& response) {
+    const Json::Value& defaults = part(response, "defaults");
+    TextTable table{{"DEFAULT", "VALUE", "ORIGIN"}};
+    for (const std::string_view option : kSettable) {
+        const std::string field = field_of(option);
+        const Json::Value& value = part(defaults, field.c_str());
+        std::string text = value.isNull() ? "not set" : text_of(value);
+        if (value.isBool()) text = value.asBool() ? "on" : "off";
+        table.add({std::string{option}, text, text_in(part(defaults, "origins"), field.c_str())});
+    }
+    Screen screen;
+    screen.table(table);
+    std::fputs(screen.text(false).c_str(), stdout);
+}
+
+int change_settings(const SetOptions& options, const LocalInstance& instance) {
+    JsonWriter json;
+    json.object([&] {
+        json.object("set", [&] { keymanager::write_settings(json, options.values); });
+        json.list("unset", options.unset, [&](const std::string& name) { json.value(field_of(name)); });
+        json.list("validators", options.keys, [&](const PublicKey& key) { json.value(key); });
+        json.member("all", options.for_all());
+    });
+    const Result<Json::Value> response = instance.call("POST", "/v1/settings", json.take_line());
+    if (!response) return fail(kSetProgram, response.error().message);
+    if (options.keys.empty()) print_defaults(response.value());
+    std::printf("Stored at %s. `holdfast keys list` shows each validator's settings.\n",
+                LocalInstance::confirmed(response.value()).c_str());
+    std::fflush(stdout);
+    for (const Json::Value& note : items(part(response.value(), "notes")))
+        report_error(kSetProgram, "warning: " + text_of(note));
+    const std::string unconfirmed = instance.unconfirmed(response.value());
+    if (!unconfirmed.empty()) report_error(kSetProgram, "warning: " + unconfirmed);
+    print_result(bool_in(response.value(), "changed"));
+    return unconfirmed.empty() && bool_in(response.value(), "effective") ? kExitDone : kExitPartly;
+}
+
+int change_nodes(const SetOptions& options, const LocalInstance& instance) {
+    const Layout layout = options.target.layout();
+    std::error_code error;
+    if (std::filesystem::exists(layout.file_of("run"), error)) {
+        return complain(kSetProgram, {"beacon-nodes: `holdfast run` takes them from its options; change those and restart it"});
+    }
+    NodeChange change = options.nodes;
+    const std::vector<std::string> before = option_list(instance.options, "beacon-nodes");
+    if (change.nodes.empty()) change.nodes = before;
+    // A threshold was chosen for a number of nodes.
+    if (change.threshold == 0 && change.nodes.size() == before.size()) change.threshold = threshold_in(instance.options);
+    const Prompter prompter{!options.target.yes};
+    if (change.nodes.size() == 2 && change.threshold == 0 && !prompter.possible()) {
+        return complain(kSetProgram,
+                        {std::string{"attestation-threshold: is required with two beacon nodes; "} + kTwoNodesChoice});
+    }
+    const Result<std::uint64_t> threshold = choose_threshold(change.nodes.size(), change.threshold, prompter);
+    if (!threshold) return complain(kSetProgram, {threshold.error().message});
+    change.threshold = threshold.value();
+    const auto lock = MachineLock::take(layout);
+    if (!lock) return fail(kSetProgram, lock.error().message);
+    Services services{layout, options.target.how()};
+    const Result<bool> changed = change_beacon_nodes(layout, services, instance, change);
+    if (!changed) return fail(kSetProgram, changed.error().message);
+    std::printf("The %s has %s, and needs %s.\n%s", instance.part.c_str(),
+                count_text(change.nodes.size(), "beacon node").c_str(),
+                std::to_string(change.threshold > 0 ? change.threshold : change.nodes.size() / 2 + 1).c_str(),
+                describe_deployment(layout, instance.part).c_str());
+    print_result(changed.value());
+    return kExitDone;
+}
+
+}  // namespace
+
+int run_set(const Words& words) {
+    SetOptions options;
+    OptionSet set{kSetProgram, "change fee recipient, builder settings, graffiti or beacon nodes of a running installation",
+                  kSetExamples};
+    options.declare(set);
+    Words none;
+    const Form form{.program = kSetProgram, .repeatable = {"unset", "validators", "beacon-nodes"}};
+    if (const auto code = read_words(set, form, words, none)) return *code;
+    const Result<LocalInstance> instance = LocalInstance::find(options.target.layout().settings());
+    if (!instance) return fail(kSetProgram, instance.error().message);
+    if (options.changes_nodes()) return change_nodes(options, instance.value());
+    if (options.changes_settings()) return change_settings(options, instance.value());
+    const Result<Json::Value> current = instance.value().call("GET", "/v1/settings");
+    if (!current) return fail(kSetProgram, current.error().message);
+    print_defaults(current.value());
+    return kExitDone;
+}
+
+}  // namespace holdfast::cli

@@ -1,0 +1,246 @@
+"""Goal: each routine job on an installed pair is one command, which misses no duty and changes nothing when it is repeated. Method:
+the programs in virtual time, judged by the simulated chain. A machine is a folder and a loopback address."""
+import json
+import os
+import shutil
+import signal
+
+from harness import clock, http_json
+from harness.processes import wait_until
+from harness.rig import FINALIZING
+from machine import FEE_RECIPIENT, LONG, Machine, SetupTest
+
+HOSTS = {"witness": "127.0.0.4", "secondary": "127.0.0.3", "primary": "127.0.0.2"}
+POOL, NEW = "0x" + "22" * 20, "0x" + "33" * 20
+
+
+class PairTest(SetupTest):
+    nodes = 3
+    proposals_of_ours = 1
+    sim_options = FINALIZING
+
+    def pair_words(self, *more):
+        return ["setup", "pair", "--yes", "--dir", self.run_.path("pair"), *(f"--{name}={host}" for name, host in HOSTS.items()),
+                "--primary-beacon-nodes", self.chain.nodes[0], "--secondary-beacon-nodes", self.chain.nodes[1], "--keystores", self.keystores,
+                "--slashing-protection-file", "none", *more]
+
+    def install_words(self, name):
+        port = [] if name == "witness" else ["--status-port", self.machines[name].status_port]
+        return ["setup", "install", self.run_.path("pair", name + ".tar.gz"), "--yes", *port]
+
+    def install(self):
+        self.machines = {name: self.make_machine(name) for name in HOSTS}
+        self.made = self.holdfast(*self.pair_words("--fee-recipient", FEE_RECIPIENT))
+        installs = []
+        for name, machine in self.machines.items():
+            installs.append(machine.begin(*self.install_words(name)))
+            installs[-1].wait_line(r"^Protector p\d: started", LONG)
+        for process in installs:
+            self.assertEqual(process.wait(LONG), 0, process.printed())
+            self.assertTrue(process.out().endswith("Result: changed\n"), process.printed())
+
+    def begin_epoch(self):
+        epoch = self.next_epoch()
+        self.chain.time.wait_slot(self.chain.time.first_slot(epoch))
+        return epoch
+
+    def keys(self, name, *words, code=0):
+        return self.holdfast("keys", *words, "--cluster", self.machines[name].settings("cluster.toml"), code=code)
+
+    def instance(self, name, *words):
+        return self.holdfast(*words, "--socket", self.machines[name].socket(name))
+
+    def recipients(self, name):
+        listed = json.loads(self.instance(name, "validators", "--json"))
+        return {one["pubkey"]: one["fee_recipient"] for one in listed["validators"]}
+
+    def verdict(self, name):
+        return dict(map(str.strip, line.split(":", 1)) for line in self.instance(name, "status").splitlines()[:4])
+
+    def wait_verdict(self, name, line, start):
+        wait_until(lambda: self.verdict(name)[line].startswith(start), LONG, f"{line}: {start}", describe=lambda: self.instance(name, "status"))
+        return self.verdict(name)
+
+    def stop(self, name, part, number=signal.SIGTERM):
+        os.kill(self.machines[name].pids()[part], number)
+        wait_until(lambda: part not in self.machines[name].pids(), LONG, f"the {part} to end")
+
+    def start(self, name):
+        self.machines[name].holdfast(*self.install_words(name))
+
+    def assert_blocks_pay(self, address):
+        """Beacon nodes learn a change within a slot."""
+        for slot in range(self.next_slot() + 2, self.chain.time.slot() + 5):
+            self.chain.time.wait_slot(slot, 0.6)
+            self.assertEqual(self.head_fee_recipient(), address)
+
+
+class Keys(PairTest):
+    def test_add_and_delete_from_either_machine(self):
+        source = self.make_directory("new")
+        for name in ("keystore-0000.json", "keystore-0000.txt"):
+            shutil.move(os.path.join(self.keystores, name), source)
+        with open(os.path.join(source, "keystore-0000.json"), encoding="utf-8") as file:
+            key = "0x" + json.load(file)["pubkey"]
+        with open(os.path.join(source, "settings.toml"), "w", encoding="utf-8") as file:
+            file.write(f'[keys."{key}"]\nfee_recipient = "{POOL}"\n')
+        self.install()
+        pids = {name: machine.pids() for name, machine in self.machines.items()}
+
+        self.assertIn("slashing-protection-file: ", self.keys("secondary", "add", "--from", source, code=2))
+        added = self.keys("secondary", "add", "--from", source, "--new-validators")
+        self.assertIn(f"Fee recipient of 1 key: {POOL} (key_folder)\nAdded 1 key at this instance and primary;", added)
+        self.assertEqual(self.wait_verdict("primary", "Signing", "NOT YET FOR ALL")["Failover"], "ready: secondary can take over")
+        self.wait_verdict("secondary", "Signing", "yes, by primary, for 16 active validators")
+        begun = self.begin_epoch()
+        self.assertTrue(self.keys("primary", "add", "--from", source, "--new-validators").endswith("Result: unchanged\n"))
+        self.instance("primary", "failover")
+        self.assert_all_included(begun)
+        for name in ("primary", "secondary"):
+            self.assertEqual(self.recipients(name)[key], POOL)
+
+        of_setup = min(self.recipients("primary").keys() - {key})
+        moved = self.run_.path("moved")
+        self.assertIn("Deleted 2 keys at this instance and secondary", self.keys("primary", "delete", key, of_setup, "--to", moved))
+        self.assertEqual({name: machine.pids() for name, machine in self.machines.items()}, pids)
+        copies = self.holdfast_json("keys", "list", "--keystores", moved)["keys"]
+        self.assertEqual({one["pubkey"]: one.get("fee_recipient") for one in copies}, {key: POOL, of_setup: None})
+        with open(os.path.join(moved, "slashing_protection.json"), encoding="utf-8") as file:
+            self.assertEqual({one["pubkey"] for one in json.load(file)["data"] if one["signed_attestations"]}, {key, of_setup})
+        # The secondary still has the second key's file.
+        self.stop("secondary", "secondary")
+        self.start("secondary")
+        self.instance("primary", "failover")
+        self.assertEqual(len(self.attested(self.next_epoch())), self.validators - 2)
+        for name in ("primary", "secondary"):
+            self.assertIn("No problems found.", self.machines[name].check())
+
+        self.assertIn("holdfast protection lift", self.keys("primary", "add", "--from", moved, code=1))
+        self.holdfast("protection", "lift", key, of_setup, "--yes", "--cluster", self.machines["primary"].settings("cluster.toml"))
+        self.assertIn("Added 2 keys", self.keys("primary", "add", "--from", moved))
+        self.wait_verdict("secondary", "Signing", "yes, by secondary, for 16 active validators")
+        self.assert_all_included(self.begin_epoch())
+
+
+class Settings(PairTest):
+    def test_the_later_change_reaches_the_blocks_of_both_instances(self):
+        self.install()
+        primary, secondary = self.machines["primary"], self.machines["secondary"]
+        begun = self.begin_epoch()
+        self.assertIn("fee-recipient: ", secondary.holdfast("set", "--fee-recipient", "0x" + "00" * 20, code=2))
+        self.assertRegex(secondary.holdfast("set", "--fee-recipient", NEW), r"Stored at this instance and primary.*\nResult: changed\n")
+        self.assertIn("Result: unchanged", primary.holdfast("set", "--fee-recipient", NEW))
+        self.assert_blocks_pay(NEW)
+        self.stop("primary", "primary")
+        self.assert_blocks_pay(NEW)
+
+        # The primary gets what it has missed, and its unchanged file does not undo that.
+        self.assertIn("the other instance has not confirmed", secondary.holdfast("set", "--fee-recipient", POOL, code=3))
+        self.start("primary")
+        self.instance("primary", "failback")
+        self.assert_blocks_pay(POOL)
+
+        self.stop("secondary", "secondary")
+        text = secondary.read("secondary.toml")
+        with open(secondary.settings("secondary.toml"), "w", encoding="utf-8") as file:
+            file.write(text.replace(FEE_RECIPIENT, NEW))
+        self.start("secondary")
+        self.assert_blocks_pay(NEW)
+
+        key = min(self.recipients("primary"))
+        primary.holdfast("set", "--fee-recipient", POOL, "--validators", key)
+        self.assertIn("1 of 16 validators keeps another fee_recipient, from keymanager", primary.holdfast("set", "--fee-recipient", FEE_RECIPIENT))
+        self.assertEqual(sorted(self.recipients("secondary").values()), [POOL, *[FEE_RECIPIENT] * 15])
+        primary.holdfast("set", "--fee-recipient", NEW, "--builder", "on", "--validators", "all")
+        self.assertEqual(set(self.recipients("secondary").values()), {NEW})
+        self.assertIn("16 of 16 validators keep another builder", secondary.holdfast("set", "--builder", "off", code=3))
+        self.assertIn("does not have the key", primary.holdfast("set", "--graffiti", "x", "--validators", "0x" + "ab" * 48, code=1))
+        self.assert_all_included(begun)
+
+    def test_beacon_nodes_and_repeated_setup(self):
+        self.install()
+        primary, secondary = self.machines["primary"], self.machines["secondary"]
+        first, second, third = self.chain.nodes
+        self.assertIn("Fault tolerance: no single failure", self.made)
+        begun = self.begin_epoch()
+        self.assertTrue(self.holdfast(*self.pair_words("--fee-recipient", FEE_RECIPIENT)).endswith("Result: unchanged\n"))
+        self.assertIn("fee-recipient: not applied", self.holdfast(*self.pair_words("--fee-recipient", NEW), code=2))
+        for name, machine in self.machines.items():
+            self.assertTrue(machine.holdfast(*self.install_words(name)).endswith("Result: unchanged\n"))
+        self.assertIn("beacon-nodes: not applied", secondary.holdfast(*self.install_words("secondary"), "--beacon-nodes", third, code=2))
+
+        before = primary.read("primary.toml")
+        self.assertIn("attestation-threshold: is required", primary.holdfast("set", "--beacon-nodes", f"{first},{third}", code=2))
+        self.assertIn("does not respond", primary.holdfast("set", "--beacon-nodes", "http://127.0.0.1:1", code=1))
+        self.assertEqual(primary.read("primary.toml"), before)
+        words = ["set", "--beacon-nodes", f"{first},{third}", "--attestation-threshold", 1]
+        self.assertIn("Result: changed", primary.holdfast(*words))
+        self.assertIn("Result: unchanged", primary.holdfast(*words))
+        self.chain.faults(0, down=True)
+        self.assert_all_included(begun)
+        self.assertEqual(self.verdict("primary")["Signing"], "yes, by primary, for 16 active validators")
+
+        primary.holdfast("set", "--beacon-nodes", second)
+        self.assertNotIn("attestation-threshold", primary.read("primary.toml"))
+        for machine in (primary, secondary):
+            self.assertIn("note   duties stop if one of these fails: the beacon node " + second.removeprefix("http://"), machine.check())
+        self.assert_all_included(begun)
+
+
+class Faults(PairTest):
+    def test_the_first_lines_of_status_name_the_fault(self):
+        self.install()
+        self.wait_verdict("secondary", "On chain", "16 of 16")
+        for name, standby in (("primary", "secondary"), ("secondary", "this instance")):
+            verdict = self.wait_verdict(name, "Action", "none")
+            self.assertEqual((verdict["Signing"], verdict["Failover"]), ("yes, by primary, for 16 active validators", f"ready: {standby} can take over"))
+        metrics = f"http://127.0.0.1:{self.machines['primary'].status_port}/metrics"
+        self.assertIn(b"\nholdfast_restart_safe 1\n", http_json.request("GET", metrics)[1])
+
+        self.stop("secondary", "secondary", signal.SIGKILL)
+        self.assertRegex(self.wait_verdict("primary", "Failover", "NOT READY")["Action"], "^secondary does not respond")
+        self.instance("primary", "pause", "--for", "1h")
+        self.assertEqual(self.wait_verdict("primary", "Failover", "PAUSED until")["Action"], "none")
+        self.instance("primary", "resume")
+        self.start("secondary")
+
+        self.stop("witness", "protector", signal.SIGKILL)
+        self.assertRegex(self.wait_verdict("primary", "Failover", "AT RISK")["Action"], "^Protector p3 is unreachable")
+        self.assertIn(b"\nholdfast_restart_safe 0\n", http_json.request("GET", metrics)[1])
+        self.start("witness")
+
+        for node in range(self.nodes):
+            self.chain.faults(node, down=True)
+        clock.sleep(30)
+        verdict = self.verdict("primary")
+        self.assertEqual(verdict["Signing"], "NO: too few beacon nodes are synced")
+        self.assertIn("Start the beacon nodes", verdict["Action"])
+
+    def test_rejoin_and_replace(self):
+        self.install()
+        witness, secondary = self.machines["witness"], self.machines["secondary"]
+        begun = self.begin_epoch()
+        self.assertIn("Result: unchanged", witness.holdfast("setup", "rejoin"))
+        self.stop("witness", "protector", signal.SIGKILL)
+        self.assertIn("nothing was changed: a rejoin needs 2 other protectors", secondary.holdfast("setup", "rejoin", "--force", code=1))
+        with open(witness.path("var", "lib", "holdfast", "protector", "protection.sqlite"), "wb") as file:
+            file.write(b"damaged" * 1000)
+        self.assertIn("p3 is available again", witness.holdfast("setup", "rejoin"))
+
+        secondary.holdfast("set", "--fee-recipient", NEW)
+        words = ["setup", "replace", "primary", "--dir", self.run_.path("pair", "cluster")]
+        self.assertIn("still responds", secondary.holdfast(*words, code=1))
+        self.machines["primary"].end()
+        self.assertIn("run this on the machine of the other instance", self.machines["primary"].holdfast(*words, code=1))
+        self.assertIn("holdfast keys pair", secondary.holdfast(*words))
+        new = self.machines["primary"] = Machine(self.run_, "new-primary")
+        new.holdfast("setup", "install", self.run_.path("pair", "cluster", "archives", "primary.tar.gz"), "--beacon-nodes", self.chain.nodes[0],
+                     "--status-port", new.status_port)
+        self.assert_blocks_pay(NEW)
+        pairing_key = self.holdfast("keys", "pair", "--data-dir", new.path("var", "lib", "holdfast", "primary")).split()[-1]
+        self.holdfast("keys", "pair", pairing_key, "--data-dir", secondary.path("var", "lib", "holdfast", "secondary"))
+        wait_until(lambda: set(self.recipients("primary").values()) == {NEW}, LONG, "the new primary to get the settings")
+        self.wait_verdict("primary", "Failover", "ready")
+        self.instance("primary", "failback")
+        self.assert_blocks_pay(NEW)
+        self.assert_all_included(begun)
