@@ -29,7 +29,7 @@ std::string check_summary(const CheckState& check) {
 }
 
 VerdictLine own_signing_line(const HealthDocument& health, std::size_t signers, std::size_t held_back) {
-    const Performance performance = health.performance.value_or(Performance{.able = true});
+    const Performance performance = health.performance.value_or(Performance{});
     // Only a check that reports a stop has a remedy.
     const auto stop =
         std::ranges::find_if(health.checks, [](const CheckState& check) { return !check.ok && !check.remedy.empty(); });
@@ -40,7 +40,7 @@ VerdictLine own_signing_line(const HealthDocument& health, std::size_t signers, 
         const bool some_sign = performance.able && !performance.disputed && signers > 0 && !all_halted;
         return {false, (some_sign ? "NOT FOR ALL VALIDATORS: " : "NO: ") + check_summary(*stop)};
     }
-    if (performance.losing_duties) return {false, "DUTIES ARE BEING LOST at " + health.instance};
+    if (!performance.losing_duties.empty()) return {false, "DUTIES ARE BEING LOST at " + health.instance};
     const std::string all = count_text(signers + held_back, "active validator");
     if (held_back > 0) {
         return {false, (signers == 0 ? "NOT YET: " : "NOT YET FOR ALL VALIDATORS: ") + std::to_string(held_back) + " of " +

@@ -38,7 +38,7 @@ HaMetrics::HaMetrics(Metrics& metrics, Part part, const std::vector<std::string_
 }
 
 void HaMetrics::on_change(const healthcheck::ChangeAt& change, SteadyTime now) {
-    const auto& [from, to, why] = change.change;
+    const auto& [from, to, why, planned] = change.change;
     metrics_.counter("ha_transitions_total", "Failover state transitions", {{"from", from}, {"to", to}}).add();
     if (to == "suspecting" || (to == "taking_over" && !suspected_)) suspected_ = now;
     const bool on_duty = to == "on_duty";

@@ -32,6 +32,7 @@ std::string origin_note(duties::SettingOrigin origin) {
         case duties::SettingOrigin::kKeyFolder: return "from the key folder";
         case duties::SettingOrigin::kFeeRecipientFile: return "from the fee recipient file";
         case duties::SettingOrigin::kProposerDefaults: return "from the defaults in proposer-settings";
+        case duties::SettingOrigin::kCommand: return "holdfast set";
         case duties::SettingOrigin::kOptions: return "from the instance's options";
         case duties::SettingOrigin::kNone: break;
     }

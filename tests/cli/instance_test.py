@@ -84,7 +84,7 @@ class Found(InstanceTest):
 class Status(InstanceTest):
     def test_all_is_well(self):
         self.fake()
-        said = self.holdfast("status")
+        said = self.holdfast("status", "--verbose")
         self.assertRegex(said, r"slot 97, epoch 3\n")
         self.assertRegex(said, r"primary +primary +on duty +YES +yes +yes .* 3 +0\.1\.0 +responded in ")
         self.assertRegex(said, r"primary: active since [0-9: -]+: nobody else is on duty\n")
@@ -101,34 +101,22 @@ class Status(InstanceTest):
     def test_secondary_shows_the_primary_it_polls(self):
         self.fake(health("secondary", "standby", rules_state="armed", reason="the primary is on duty and well"), name="secondary",
                   peer=polled(health()), failback_at="2026-11-21T10:20:00.000Z")
-        said = self.holdfast("status")
+        said = self.holdfast("status", "--verbose")
         self.assertRegex(said, r"secondary +secondary +armed +- +yes +yes ")
         self.assertRegex(said, r"primary +primary +on duty +YES .*polled by secondary: responded\n")
         self.assertRegex(said, "failback to the primary at [0-9- ]*10:20:00\n")
 
-    def test_secondary_shows_the_failing_checks_of_the_primary_on_duty(self):
-        checks = [{"name": name, "ok": False, "since": "2026-11-21T10:05:00.000Z", "detail": "missed in the last 11 slots"}
-                  for name in ("sync_committee", "standby")]
-        secondary = self.fake(health("secondary", "standby"), name="secondary", peer=polled(health(checks=checks)))
-        self.assertRegex(self.holdfast("status"),
-                         r"responded\n! at the primary: sync_committee, since [0-9- ]*10:05:00: missed in the last 11 slots\n\n")
-        for peer in (polled(health(state="standby", checks=checks)),
-                     polled(health(checks=checks), last_poll={"outcome": "refused", "performs": False})):
-            secondary.more["peer"] = peer
-            self.assertNotIn("sync_committee", self.holdfast("status"))
-
     def test_a_primary_that_is_gone_is_not_shown_on_duty(self):
         gone = {"outcome": "refused", "performs": False, "sentence": "no connection: connection refused"}
         self.fake(health("secondary", rules_state="on_duty"), name="secondary", peer=polled(health(), last_poll=gone))
-        said = self.holdfast("status")
+        said = self.holdfast("status", "--verbose")
         self.assertRegex(said, r"primary +primary +\? +\? .*polled by secondary: connection failed\n")
-        self.assertIn("! the primary: no connection: connection refused\n", said)
         self.assertNotIn("the protectors:", said)
 
     def test_each_slot_once(self):
         self.fake(recent=[slot(96, adopted=True, decided_ms=None), slot(96, attested=0, only_decided=True), slot(95),
                           slot(94, adopted=True, decided_ms=None), slot(93), slot(93, adopted=True, attested=3)])
-        said = self.holdfast("status")
+        said = self.holdfast("status", "--verbose")
         self.assertRegex(said, r"\n96 +8 +- +904 ms .* decided, off duty; adopted\n95 +8 +8 +904 ms +910 ms +915 ms\n"
                                r"94 +8 +8 +- +910 ms +915 ms +adopted\n93 +8 +8 +904 ms +910 ms +915 ms +adopted\n\n")
 
@@ -136,26 +124,20 @@ class Status(InstanceTest):
         self.fake(other_duties=[{"slot": number, "duty": "block-proposal", "due": 1, "done": 0, "missed": {reason: 1},
                                  "missed_details": {reason: "0 approved"}}
                                 for number, reason in (("96", "already_recorded"), ("95", "refused"))])
-        self.assertRegex(self.holdfast("status"), r"\n96 +block-proposal .* missed 1: 0 approved; already_recorded: .*check that it is in the chain\n"
+        self.assertRegex(self.holdfast("status", "--verbose"), r"\n96 +block-proposal .* missed 1: 0 approved; already_recorded: .*check that it is in the chain\n"
                                                   r"95 +block-proposal .* missed 1: 0 approved\n")
 
     def test_keys_that_are_silent_are_active_all_the_same(self):
         watched = {"name": "doppelganger", "ok": True, "since": "2026-11-21T10:01:00.000Z", "detail": "2 keys are watched"}
         self.fake(health(checks=[watched]), validators={"known": 256, "active": 254, "held_back": 2})
-        self.assertIn("\n256 of 256 validators are active, 2 of them not signing yet (2 keys are watched)", self.holdfast("status"))
-
-    def test_keys_stopped_after_a_slashing_are_not_shown_as_waiting(self):
-        since = "2026-11-21T10:01:00.000Z"
-        checks = [{"name": "doppelganger", "ok": True, "since": since, "detail": "no key is suspended"},
-                  {"name": "slashing", "ok": False, "since": since, "detail": "slashed: 0x01"}]
-        self.fake(health(checks=checks), validators={"known": 256, "active": 255, "held_back": 1})
-        self.assertIn("\n256 of 256 validators are active, 1 of them not signing (slashed: 0x01)", self.holdfast("status"))
+        self.assertIn("\n256 of 256 validators are active, 2 of them not signing;", self.holdfast("status", "--verbose"))
 
     def test_halted_keys_are_counted_and_named(self):
         key = "0x" + "ab" * 48
         self.fake().not_signing = {"count": 3, "halted": 2, "first_halted": [{"pubkey": key, "suspended": "halted"}]}
-        self.assertIn("\n256 of 256 validators are active on the chain, 2 of them blocked and 1 not signing yet; epoch 2: "
-                      f"256 of 256 attested here\n! {key}: halted\n! and 1 more;", self.holdfast("status"))
+        self.assertIn("\n256 of 256 validators are active on the chain, 2 of them blocked and 1 not signing yet; epoch 2: ",
+                      self.holdfast("status", "--verbose"))
+        self.assertIn(f"\n! {key}: halted\n! and 1 more;", self.holdfast("status"))
 
     def test_what_is_wrong_is_said(self):
         bad_check = {"name": "beacon_nodes", "ok": False, "since": "2026-11-21T10:01:00.000Z", "detail": "1 of 3 fit, 2 needed"}
@@ -168,10 +150,9 @@ class Status(InstanceTest):
                   recent=[slot(96, attested=6, missed={"no_quorum": 2}, missed_details={"no_quorum": "3 have said no"}),
                           slot(95, attested=0, only_decided=True)],
                   restart={"safe_now": False, "sentence": "not now: a proposal is due in slot 98"})
-        said = self.holdfast("status")
-        for sentence in ("! paused: no automatic failover or failback", "! not ready for duty: not armed", "! beacon_nodes, since ",
-                         ": 1 of 3 fit, 2 needed", "! configuration differs: validator keys: 100 here, 101 at the primary",
-                         "! the primary: no answer within 400 ms", "connection refused", "1 of 2 available, 3 needed",
+        said = self.holdfast("status", "--verbose")
+        for sentence in ("No verdict: the instance runs an earlier version", "! beacon_nodes: 1 of 3 fit, 2 needed",
+                         "connection refused", "1 of 2 available, 3 needed",
                          "NO: syncing", "80 slots behind", "0 of 1 synced, 2 needed", "missed 2: 3 have said no",
                          "decided, off duty", "restart: not now: a proposal is due in slot 98"):
             self.assertIn(sentence, said)
@@ -181,36 +162,32 @@ class Status(InstanceTest):
         old = protector("p4", state="rejoining", detail="an older instance counts it")
         self.fake(protectors={"quorum": 3, "members": [
             protector("p1"), protector("p2"), {**rejoined, "attests_from": "2026-11-21T10:20:31.000Z", "proposes_from": None}, old]})
-        said = self.holdfast("status")
-        self.assertRegex(said, r"\n! p3 is not available before [0-9- ]*10:20:31: it votes above target epoch 10\n")
-        self.assertIn("\n! p4 is not available: an older instance counts it\n", said)
+        said = self.holdfast("status", "--verbose")
+        self.assertRegex(said, r"\np3 +NO +rejoining .* it votes above target epoch 10\n")
+        self.assertRegex(said, r"\np4 +NO +rejoining .* an older instance counts it\n")
         self.assertIn("2 of 4 available, 3 needed\n", said)
-
-    def test_nobody_on_duty_is_the_first_line(self):
-        self.fake(health("secondary", "standby", paused=True), alarm="NOBODY IS ON DUTY since 10:00",
-                  paused_since="2026-11-21T10:00:03.000Z", peer=polled(None, last_poll={"outcome": "refused", "performs": False}))
-        said = self.holdfast("status")
-        self.assertTrue(said.splitlines()[1].startswith("! NOBODY IS ON DUTY"), said)
-        self.assertRegex(said, r"! paused since [0-9- ]*10:00:03: no automatic failover or failback until holdfast resume\n")
-
-    def test_until_when_it_is_paused(self):
-        self.fake(health("secondary", "standby", paused=True), paused_since="2026-11-21T10:00:03.000Z",
-                  paused_until="2026-11-21T12:00:03.000Z")
-        self.assertRegex(self.holdfast("status"), r"! paused since [0-9- ]*10:00:03 until [0-9- ]*12:00:03: no automatic failover or "
-                                                  r"failback until then, or holdfast resume\n")
-
-    def test_a_pause_at_one_of_them(self):
-        self.fake(health("secondary", "standby"), peer=polled(health(paused=True)))
-        self.assertIn("! the primary is paused, but this instance is not; `holdfast resume` resumes both\n", self.holdfast("status"))
 
     def test_what_is_wanted_is_no_fault(self):
         stands_by = {"outcome": "answered", "performs": False, "sentence": "primary is standby"}
         self.fake(health("secondary"), peer=polled(health(state="standby", on_duty=False), last_poll=stands_by,
                                                    accepted_differences=["version: 2 here, 1 at the primary"]))
-        said = self.holdfast("status")
-        self.assertIn("\nthe primary is standby\n", said)
-        self.assertIn("\nconfiguration differs (accepted): version: 2 here, 1 at the primary\n", said)
+        said = self.holdfast("status", "--verbose")
+        self.assertIn("\n- configuration differs (accepted): version: 2 here, 1 at the primary\n", said)
         self.assertNotIn("!", said)
+
+    def test_the_verdict_and_the_problems_come_from_the_instance(self):
+        verdict = {"signing_text": "NO: why", "duties_text": "0 of 8", "failover_text": "PAUSED", "action": "Repair it."}
+        problems = [{"severity": "critical", "what": "broken", "since": "10:01:00", "detail": "1 of 3", "advice": "Repair it."},
+                    {"severity": "info", "what": "Paused", "detail": "until 12:00:00", "advice": "Resume."}]
+        self.fake(verdict=verdict, problems=problems)
+        said = self.holdfast("status")
+        self.assertEqual(said.splitlines()[:4], ["Signing:   NO: why", "On chain:  0 of 8", "Failover:  PAUSED", "Action:    Repair it."])
+        self.assertIn("\n! broken, since 10:01:00: 1 of 3\n  Repair it.\n- Paused: until 12:00:00\n\nrestart: safe now", said)
+        self.assertNotIn("PROTECTOR", said)
+
+    def test_the_alarm_of_an_earlier_version_is_shown(self):
+        self.fake(health("secondary", "standby", paused=True), alarm="NOBODY IS ON DUTY since 10:00")
+        self.assertIn("\n! NOBODY IS ON DUTY since 10:00\n", self.holdfast("status"))
 
     def test_less_than_expected_is_shown_as_far_as_it_goes(self):
         fake = self.fake()

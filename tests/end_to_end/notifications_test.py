@@ -10,24 +10,8 @@ from harness import browser, http_json
 from harness.http_server import Handler, Server, exposed
 from harness.processes import wait_until
 from harness.rig import NO_DETECTION, TIMEOUT, RigTest
+from harness.webhook import Receiver
 from page_checks import check_page
-
-
-class Receiver(Server):
-    """A webhook that records the notifications posted to it."""
-
-    def __init__(self):
-        self.received = []
-        super().__init__(_Handler)
-
-    def of(self, event):
-        return [one for one in self.received if one["event"] == event]
-
-
-class _Handler(Handler):
-    def do_POST(self):
-        self.server.received.append(json.loads(self.read_body()))
-        self.respond(204)
 
 
 class Services(Server):

@@ -161,5 +161,13 @@ TEST(Sight, SaysWhatWasHeard) {
                 HasSubstr("secondary was last seen 1.2 s ago, on duty but unhealthy"));
 }
 
+TEST(Sight, TheTemporaryStandbyIsForgottenOnceItHasEnded) {
+    Heard temporary = heard(false, true, 100ms);
+    temporary.beat.instance = kTemporaryStandby;
+    EXPECT_TRUE(see(same(temporary, 4), kOurs).other_ready);
+    temporary.closed = true;
+    EXPECT_EQ(see(same(temporary, 4), kOurs).other, "");
+}
+
 }  // namespace
 }  // namespace holdfast::healthcheck

@@ -80,5 +80,15 @@ TEST(RenderInstance, RecordsEarningsUnlessOverridden) {
 
 TEST(TomlText, KeepsEveryCharacter) { EXPECT_EQ(toml_text("a\"b\\c\n"), "\"a\\\"b\\\\c\\u000A\""); }
 
+TEST_F(PartFiles, AListOnSeveralLines_IsReplacedOrRemovedWhole) {
+    write(
+        "beacon_nodes = [  # mine ]\n  \"http://[::1]:1\",\n  'http://b/#]',\n]\nattestation-threshold = 1 # [\ngraffiti = "
+        "\"x\"\n");
+    ASSERT_TRUE(set_value_in(file, "beacon-nodes", "[\"http://c\"]"));
+    ASSERT_TRUE(set_value_in(file, "attestation-threshold", ""));
+    ASSERT_TRUE(set_value_in(file, "missing", ""));
+    EXPECT_EQ(text(), "beacon-nodes = [\"http://c\"]\ngraffiti = \"x\"\n");
+}
+
 }  // namespace
 }  // namespace holdfast::cli

@@ -6,6 +6,7 @@ import re
 
 from harness import clock, http_json
 from harness.processes import free_ports, wait_until
+from harness.webhook import Receiver
 from machine import LONG, SetupTest
 from page import compare
 
@@ -27,7 +28,8 @@ class Grow(SetupTest):
         for path, host, name in re.findall(r"(\S+)\.tar\.gz +(\S+) +sudo holdfast setup install (\w+)\.tar\.gz", output):
             self.assertEqual(host, HOSTS.get(name, HOSTS["p3"]))
             machine = self.others[name]
-            more = ["--status-port", machine.status_port, "--beacon-nodes", ",".join(self.chain.nodes)] if name == "secondary" else []
+            more = ["--status-port", machine.status_port, "--beacon-nodes", ",".join(self.chain.nodes), "--attestation-threshold", 2]
+            more = more if name == "secondary" else []
             installs.append(machine.begin("setup", "install", path + ".tar.gz", *more))
         return installs
 
@@ -40,10 +42,13 @@ class Grow(SetupTest):
         os.remove(os.path.join(keystores, "keystore-0000.json"))
         self.first.holdfast("setup", *self.inputs(), *self.first.ports(), start="print")
         # One key is imported through the Keymanager API, and has its own fee recipient in a settings file.
+        receiver = Receiver()
+        self.addCleanup(receiver.close)
         key, api = "0x" + json.loads(keystore)["pubkey"], free_ports(1)[0]
         with open(self.run_.path("pool.toml"), "w", encoding="utf-8") as file:
             file.write(f'[keys."{key}"]\nfee_recipient = "{POOL}"\n')
         with open(self.first.settings("primary.toml"), "a", encoding="utf-8") as file:
+            file.write(f"notify = ['{receiver.url}']\n")
             file.write(f"keymanager_listen = '127.0.0.1:{api}'\nkeymanager-no-token = true\nhistory = 400\ngraffiti = 'ours'\n"
                        f"proposer-settings = '{self.run_.path('pool.toml')}'\n")
         self.first.holdfast("setup")
@@ -84,7 +89,7 @@ class Grow(SetupTest):
 
         self.assert_all_included(begun)
         secondary = self.others["secondary"]
-        self.assertIn('graffiti = "ours"\nhistory = 400\non-slashing = "halt-all"\n', secondary.read("secondary.toml"))
+        self.assertRegex(secondary.read("secondary.toml"), 'graffiti = "ours"\nhistory = 400\nnotify = .*\non-slashing = "halt-all"\n')
         listed = self.holdfast_json("keys", "list", "--keystores", secondary.settings("keystores"))
         fee_recipients = {one["pubkey"]: one.get("fee_recipient") for one in listed["keys"]}
         self.assertEqual((len(fee_recipients), fee_recipients[key]), (self.validators, POOL))
@@ -95,11 +100,13 @@ class Grow(SetupTest):
         self.assertNotIn("standby.pem", checked)
         self.assertNotIn("is in progress", checked)
         self.assertNotIn("restart them", checked)
+        clock.sleep(120)
+        self.assertEqual({(one["event"], one["severity"]) for one in receiver.received}, {("takeover", "info")}, receiver.received)
 
         with self.subTest("the secondary's machine reports a failure of the primary that causes no takeover"):
             for node in range(2):
                 chain.faults(node, path_latency_ms={"pool/sync_committees": 2 * chain.time.slot_ms})
-            wait_until(lambda: "! at the primary: sync_committee" in self.holdfast("status", "--socket", secondary.socket("secondary")), LONG,
+            wait_until(lambda: "! At the primary: sync committee messages keep failing" in self.holdfast("status", "--socket", secondary.socket("secondary")), LONG,
                        "the primary's check to fail")
             self.assertIn("WRONG  the primary on duty, sync_committee: ", secondary.check(code=1))
 
@@ -121,7 +128,8 @@ class Grow(SetupTest):
         for process in [growing, *installs]:
             self.assertEqual(process.wait(LONG), 0, process.printed() + self.first.logs())
         cluster = self.first.read("cluster.toml")
-        self.assertIn("only a cluster of one protector", self.first.holdfast(*words, code=1))
+        self.assertIn("Result: unchanged", self.first.holdfast(*words))
+        self.assertIn("already a pair on other machines", self.first.holdfast(*words[:-1], HOSTS["p4"], code=2))
         self.assertEqual(self.first.read("cluster.toml"), cluster)
         self.assert_all_included(begun)
         self.assertIn("3 of 3 protectors are available, 2 needed", self.first.check())

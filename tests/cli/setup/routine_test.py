@@ -8,6 +8,7 @@ import signal
 from harness import clock, http_json
 from harness.processes import wait_until
 from harness.rig import FINALIZING
+from harness.webhook import Receiver
 from machine import FEE_RECIPIENT, LONG, Machine, SetupTest
 
 HOSTS = {"witness": "127.0.0.4", "secondary": "127.0.0.3", "primary": "127.0.0.2"}
@@ -26,7 +27,7 @@ class PairTest(SetupTest):
 
     def install_words(self, name):
         port = [] if name == "witness" else ["--status-port", self.machines[name].status_port]
-        return ["setup", "install", self.run_.path("pair", name + ".tar.gz"), "--yes", *port]
+        return ["setup", "install", self.run_.path(f"pair/{name}.tar.gz"), "--yes", *port]
 
     def install(self):
         self.machines = {name: self.make_machine(name) for name in HOSTS}
@@ -51,6 +52,7 @@ class PairTest(SetupTest):
         return self.holdfast(*words, "--socket", self.machines[name].socket(name))
 
     def recipients(self, name):
+        self.next_slot()  # the instance caches the list briefly
         listed = json.loads(self.instance(name, "validators", "--json"))
         return {one["pubkey"]: one["fee_recipient"] for one in listed["validators"]}
 
@@ -85,6 +87,7 @@ class Keys(PairTest):
         with open(os.path.join(source, "settings.toml"), "w", encoding="utf-8") as file:
             file.write(f'[keys."{key}"]\nfee_recipient = "{POOL}"\n')
         self.install()
+        self.chain.time.wait_slot(self.chain.time.first_slot(3))  # the first epochs have no doppelganger wait
         pids = {name: machine.pids() for name, machine in self.machines.items()}
 
         self.assertIn("slashing-protection-file: ", self.keys("secondary", "add", "--from", source, code=2))
@@ -116,7 +119,7 @@ class Keys(PairTest):
             self.assertIn("No problems found.", self.machines[name].check())
 
         self.assertIn("holdfast protection lift", self.keys("primary", "add", "--from", moved, code=1))
-        self.holdfast("protection", "lift", key, of_setup, "--yes", "--cluster", self.machines["primary"].settings("cluster.toml"))
+        self.holdfast("protection", "lift", key, of_setup, "--cluster", self.machines["primary"].settings("cluster.toml"))
         self.assertIn("Added 2 keys", self.keys("primary", "add", "--from", moved))
         self.wait_verdict("secondary", "Signing", "yes, by secondary, for 16 active validators")
         self.assert_all_included(self.begin_epoch())
@@ -188,14 +191,17 @@ class Settings(PairTest):
 
 
 class Faults(PairTest):
+    proposals_of_ours = 0
+    validators = 8
+
     def test_the_first_lines_of_status_name_the_fault(self):
         self.install()
         self.wait_verdict("secondary", "On chain", "16 of 16")
         for name, standby in (("primary", "secondary"), ("secondary", "this instance")):
             verdict = self.wait_verdict(name, "Action", "none")
-            self.assertEqual((verdict["Signing"], verdict["Failover"]), ("yes, by primary, for 16 active validators", f"ready: {standby} can take over"))
+            self.assertEqual((verdict["Signing"], verdict["Failover"]), ("yes, by primary, for 8 active validators", f"ready: {standby} can take over"))
         metrics = f"http://127.0.0.1:{self.machines['primary'].status_port}/metrics"
-        self.assertIn(b"\nholdfast_restart_safe 1\n", http_json.request("GET", metrics)[1])
+        self.assertIn("\nholdfast_restart_safe 1\n", http_json.request("GET", metrics)[1])
 
         self.stop("secondary", "secondary", signal.SIGKILL)
         self.assertRegex(self.wait_verdict("primary", "Failover", "NOT READY")["Action"], "^secondary does not respond")
@@ -206,7 +212,7 @@ class Faults(PairTest):
 
         self.stop("witness", "protector", signal.SIGKILL)
         self.assertRegex(self.wait_verdict("primary", "Failover", "AT RISK")["Action"], "^Protector p3 is unreachable")
-        self.assertIn(b"\nholdfast_restart_safe 0\n", http_json.request("GET", metrics)[1])
+        self.assertIn("\nholdfast_restart_safe 0\n", http_json.request("GET", metrics)[1])
         self.start("witness")
 
         for node in range(self.nodes):
@@ -216,25 +222,54 @@ class Faults(PairTest):
         self.assertEqual(verdict["Signing"], "NO: too few beacon nodes are synced")
         self.assertIn("Start the beacon nodes", verdict["Action"])
 
+
+class OneMachine(SetupTest):
+    nodes = 2
+    sim_options = FINALIZING
+
+    def test_two_beacon_nodes_need_a_choice_and_a_check_sends_nothing(self):
+        machine, receiver = self.make_machine(), Receiver()
+        self.addCleanup(receiver.close)
+        words = ["setup", "--yes", "--beacon-nodes", ",".join(self.chain.nodes), "--keystores", self.keystores, "--fee-recipient", FEE_RECIPIENT,
+                 "--history", "none", *machine.ports()]
+        self.assertIn("`holdfast check` fails until you choose", machine.holdfast(*words, start="print"))
+        with open(machine.settings("primary.toml"), "a", encoding="utf-8") as file:
+            file.write(f"notify = ['{receiver.url}']\nvalidator-metrics = true\n")
+        self.assertIn("duties stop if one of these fails: this machine, the beacon node", machine.holdfast(*words))
+        self.assertIn("WRONG  the primary has two beacon nodes without a chosen threshold", machine.check(code=1))
+        self.assertEqual(receiver.of("test"), [])
+        machine.holdfast("set", "--attestation-threshold", 1, "--force")
+        self.assertIn("duties stop if one of these fails: this machine\n", machine.check())
+        self.assertIn("Result: unchanged", machine.holdfast(*words, "--attestation-threshold", 1))
+        self.chain.faults(1, down=True)
+        begun = self.next_epoch()
+        self.chain.time.wait_slot(self.chain.time.first_slot(begun))
+        self.assert_all_included(begun)
+        metrics = http_json.request("GET", f"http://127.0.0.1:{machine.status_port}/metrics")[1]
+        self.assertEqual(metrics.count("\nvalidator_balance_gwei{index="), self.validators)
+
+
+class LostMachines(PairTest):
     def test_rejoin_and_replace(self):
         self.install()
         witness, secondary = self.machines["witness"], self.machines["secondary"]
         begun = self.begin_epoch()
         self.assertIn("Result: unchanged", witness.holdfast("setup", "rejoin"))
         self.stop("witness", "protector", signal.SIGKILL)
+        self.wait_verdict("primary", "Failover", "AT RISK")
         self.assertIn("nothing was changed: a rejoin needs 2 other protectors", secondary.holdfast("setup", "rejoin", "--force", code=1))
         with open(witness.path("var", "lib", "holdfast", "protector", "protection.sqlite"), "wb") as file:
             file.write(b"damaged" * 1000)
         self.assertIn("p3 is available again", witness.holdfast("setup", "rejoin"))
 
         secondary.holdfast("set", "--fee-recipient", NEW)
-        words = ["setup", "replace", "primary", "--dir", self.run_.path("pair", "cluster")]
+        words = ["setup", "replace", "primary", "--dir", self.run_.path("pair/cluster")]
         self.assertIn("still responds", secondary.holdfast(*words, code=1))
         self.machines["primary"].end()
         self.assertIn("run this on the machine of the other instance", self.machines["primary"].holdfast(*words, code=1))
         self.assertIn("holdfast keys pair", secondary.holdfast(*words))
         new = self.machines["primary"] = Machine(self.run_, "new-primary")
-        new.holdfast("setup", "install", self.run_.path("pair", "cluster", "archives", "primary.tar.gz"), "--beacon-nodes", self.chain.nodes[0],
+        new.holdfast("setup", "install", self.run_.path("pair/cluster/archives/primary.tar.gz"), "--beacon-nodes", self.chain.nodes[0],
                      "--status-port", new.status_port)
         self.assert_blocks_pay(NEW)
         pairing_key = self.holdfast("keys", "pair", "--data-dir", new.path("var", "lib", "holdfast", "primary")).split()[-1]

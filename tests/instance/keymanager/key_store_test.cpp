@@ -57,6 +57,24 @@ TEST_F(KeyStoreTest, RestoredBackup_DoesNotUseAKeyThatWasDeletedSince) {
     EXPECT_TRUE(instance.signs(key_of(0))) << "a later import wins";
 }
 
+TEST(StoredDefaults, OnlyAnOptionThatWasEditedSinceTheLastStartReplacesThem) {
+    constexpr Address kFirst{{1}};
+    constexpr Address kSet{{2}};
+    constexpr Address kEdited{{3}};
+    KeyRegistry registry{"primary"};
+    const auto restart = [&registry](const signing::KeySettings& options) {
+        registry = KeyRegistry::parse(registry.render(), "primary").value();
+        registry.adopt_options(options, {});
+        return registry.choice(kDefaultsKey);
+    };
+    restart({kFirst});
+    registry.choose(kDefaultsKey, Setting::kFeeRecipient, {kSet}, {});
+    EXPECT_EQ(restart({.fee_recipient = kFirst, .builder = true}), signing::KeySettings{kSet});
+    EXPECT_EQ(restart({}), signing::KeySettings{kSet});
+    EXPECT_EQ(restart({kEdited}), signing::KeySettings{kEdited});
+    EXPECT_THAT(registry.chosen(), ::testing::IsEmpty());
+}
+
 TEST_F(KeyStoreTest, EitherFileRestoresTheOther) {
     for (const std::string& file : {book, copy, book}) {
         std::filesystem::remove(file);

@@ -165,6 +165,7 @@ TEST_F(NotableEventsTest, ATakeoverIsReported) {
     ASSERT_TRUE(taken);
     EXPECT_EQ(taken->text, "on duty now: the primary can't be reached");
     EXPECT_EQ(taken->severity, Severity::kWarning);
+    EXPECT_EQ(NotableEvents::on_change({"taking_over", "on_duty", "handed over", true}).value().severity, Severity::kInfo);
     EXPECT_FALSE(NotableEvents::on_change({"yielding", "on_duty", "nobody took it"}));
     EXPECT_FALSE(NotableEvents::on_change({"on_duty", "standby", "fenced"}));
 }
@@ -238,9 +239,11 @@ TEST_F(NotableEventsTest, ACheckWithoutFailoverIsReportedOnce_AndOnRecovery) {
     now.warnings = warnings_of(health);
     const std::vector<Notification> sent = pass(seconds{600});
     ASSERT_EQ(sent.size(), 2U);
-    EXPECT_EQ(sent[0].text, "locked_out: epoch 9");
+    EXPECT_THAT(sent[0].text, testing::StartsWith("locked_out: epoch 9. Wait until the named epoch is justified."));
     EXPECT_EQ(sent[0].severity, Severity::kCritical);
-    EXPECT_EQ(sent[1].text, "all_duties: no proposer duties");
+    EXPECT_EQ(
+        sent[1].text,
+        "all_duties: no proposer duties. Unknown duties are missed. The detail shows the beacon node's error; check its log");
     EXPECT_EQ(sent[1].severity, Severity::kWarning);
     health.checks[0].ok = true;
     now.warnings = warnings_of(health);
@@ -250,6 +253,18 @@ TEST_F(NotableEventsTest, ACheckWithoutFailoverIsReportedOnce_AndOnRecovery) {
     now.on_duty = health.on_duty = false;
     now.warnings = warnings_of(health);
     EXPECT_THAT(pass(seconds{600}), IsEmpty()) << "a handover does not end a safety stop";
+}
+
+TEST_F(NotableEventsTest, DuringMaintenance_OnlyTheLossOfSparesIsNotReported) {
+    now.warnings = {{"standby", false, {}, "secondary is down", false, false, healthcheck::Impact::kWarning}};
+    now.on_duty = now.maintenance = true;
+    now.protectors = 3;
+    now.available = now.quorum = 2;
+    EXPECT_THAT(pass(seconds{600}), IsEmpty());
+    now.available = 1;
+    EXPECT_EQ(pass(seconds{600}).size(), 1U) << "signing has stopped";
+    now.maintenance = false;
+    EXPECT_EQ(pass(seconds{600}).size(), 1U) << "the standby is still down";
 }
 
 }  // namespace

@@ -240,6 +240,13 @@ TEST_F(Config, HelpAndVersion_AnswerBeforeAnyProblem) {
     EXPECT_THAT(answer({"--version"}), testing::MatchesRegex("holdfast-test [0-9.]+\\+([0-9a-f]{7}|unknown)(\\.dirty)?\n"));
 }
 
+TEST_F(Config, Help_ListsTheCommonOptionsUnlessAllAreRequested) {
+    options_.set_common({"config"});
+    EXPECT_THAT(answer({"--help"}), testing::AllOf(HasSubstr("  --nodes URL"), HasSubstr("  --config "),
+                                                   HasSubstr("--help --all shows"), testing::Not(HasSubstr("--quorum"))));
+    EXPECT_THAT(answer({"--help", "--all"}), testing::AllOf(HasSubstr("  --quorum"), testing::Not(HasSubstr("more options"))));
+}
+
 TEST(ConfigHelp, ADefaultInBracketsIsARemark) {
     OptionSet options{"holdfast-test", "does nothing"};
     std::string keys;

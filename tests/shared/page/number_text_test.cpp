@@ -23,5 +23,10 @@ TEST(Words, Amounts) {
     EXPECT_EQ(grouped_text(999), "999");
 }
 
+TEST(Words, TheUnitComesFromTheChain) {
+    EXPECT_EQ(Currency::of_chain({{"PRESET_BASE", "mainnet"}}).text(32'000'000'000), "32.0000 ETH");
+    EXPECT_EQ(Currency::of_chain({{"PRESET_BASE", "gnosis"}, {"CONFIG_NAME", "chiado"}}).text(32'016'000'000), "1.0005 GNO");
+}
+
 }  // namespace
 }  // namespace holdfast::page

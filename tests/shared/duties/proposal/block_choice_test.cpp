@@ -94,6 +94,16 @@ TEST_F(BlockChoiceTest, ForeignPayee_NamesBoth_UnlessNoneIsSet) {
     EXPECT_EQ(fault(), BlockFault::kNone);
 }
 
+TEST_F(BlockChoiceTest, ForeignPayee_IsNoCandidateWithTheStrictCheck) {
+    plan.payee = address(0x99);
+    for (const bool strict : {false, true}) {
+        expected.strict_fee_recipient = strict;
+        BlockChoice choice{expected};
+        EXPECT_EQ(choice.on_block(0, make_block(plan)).fault, BlockFault::kForeignPayee);
+        EXPECT_EQ(choice.any_usable(), !strict);
+    }
+}
+
 TEST_F(BlockChoiceTest, Gloas_TheRecipientOfThePublishedPreferencesIsAcceptedToo) {
     use_gloas();
     expected.published_fee_recipient = address(0x22);

@@ -156,6 +156,30 @@ TEST_F(SettingsSourceTest, PrysmVersion2) {
     EXPECT_THAT(parsed("default_config: " + defaults).warnings, ::testing::IsEmpty());
 }
 
+TEST_F(SettingsSourceTest, EveryFormOfJsonIsAccepted) {
+    const auto graffiti_of = [](const std::string& value) {
+        return parse_followed_settings("\t{\"default_config\"\n:\t{\"graffiti\": \"" + value + "\"}}\t", "file")
+            .value()
+            .defaults.graffiti;
+    };
+    EXPECT_EQ(graffiti_of(R"(\ud83d\ude80 \/ \"\\ud83d)"), parse_graffiti("\U0001F680 / \"\\ud83d").value());
+    EXPECT_EQ(graffiti_of("a\u2028 b\xc2\x85\x7f"), parse_graffiti("a\u2028 b\xc2\x85\x7f").value());
+    expect_rejected("{\"default_config\"\n: {\n\"graffiti\": \"\\ud83d\"}}", "line 3: invalid JSON");
+}
+
+TEST_F(SettingsSourceTest, QuotedNamesAndTheSwitchesOfYaml11AreAccepted) {
+    EXPECT_EQ(parsed("\"default_config\" :\n  builder: {enabled: yes}").defaults.builder, true);
+    EXPECT_EQ(parsed("  'default_config':\n    builder: {enabled: Off}").defaults.builder, false);
+    expect_rejected("default_config: {builder: {enabled: y3s}}", "expected true or false");
+}
+
+TEST_F(SettingsSourceTest, EachSettingIsAppliedOrNamed) {
+    const ProposerFile file = parsed("default_config: {strict_fee_recipient_check: true, grafitti: x, builder: {relays: [a]}}");
+    EXPECT_EQ(file.defaults.strict_fee_recipient, true);
+    EXPECT_THAT(file.warnings, ::testing::ElementsAre(::testing::EndsWith(": ignored builder.relays; grafitti")));
+    EXPECT_EQ(parsed("[keys.$KEY]\nstrict_fee_recipient_check = false").by_key.at(kValidator).strict_fee_recipient, false);
+}
+
 TEST_F(SettingsSourceTest, AnInvalidBuilderListIsIgnoredWithAWarning) {
     const ProposerFile file = parsed("default_config: {builder: {min_bid: 1, builders: [{url: x}]}}");
     EXPECT_EQ(file.defaults.builder_config, signing::BuilderSettings{.min_bid = 1});
