@@ -14,6 +14,8 @@ from concurrent.futures import ThreadPoolExecutor
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 OLDER = pathlib.Path(__file__).with_name("older_sources.txt")
 PROGRAM = "clang-tidy-14"
+# With the lowest priority, and with huge pages for its large syntax trees.
+BACKGROUND = ["env", "GLIBC_TUNABLES=glibc.malloc.hugetlb=1", "nice", "-n", "19"]
 BATCH_SIZE = 250  # sources; takes 2 to 3 GB
 # The first check objects to including .cpp files. The others are aliases of enabled checks.
 DISABLED_CHECKS = "-bugprone-suspicious-include,-cert-dcl51-cpp,-cert-dcl37-c,-cert-dcl16-c,-cert-str34-c"
@@ -109,7 +111,7 @@ class ClangTidy(unittest.TestCase):
     def diagnostics(self, sources):
         """Returns (file, diagnostic) pairs."""
         left_out = [DISABLED_CHECKS, DISABLED_IN_TESTS] if all(source.endswith("_test.cpp") for source in sources) else [DISABLED_CHECKS]
-        done = subprocess.run([PROGRAM, "--quiet", f"--config-file={ROOT / '.clang-tidy'}", "--header-filter=.*",
+        done = subprocess.run([*BACKGROUND, PROGRAM, "--quiet", f"--config-file={ROOT / '.clang-tidy'}", "--header-filter=.*",
                                f"--checks={','.join(left_out)}", str(self.united(sources)), "--", "-std=c++20", *self.flags],
                               cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
         found = [(os.path.relpath(ROOT / match["file"].removeprefix(f"{self.folder}/"), ROOT), match)
