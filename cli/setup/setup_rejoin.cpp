@@ -76,7 +76,7 @@ Result<bool> rejoin(const Layout& layout, Services& services, bool force, Durati
                            "nothing was changed: a rejoin needs " + count_text(needed, "other protector") + ", and " +
                                (others.empty() ? "this cluster has none"
                                                : "these are not available: " + view.describe_unavailable(others)) +
-                               ". See docs/operate/troubleshooting.md");
+                               ". See docs/operate/recovery.md");
         }
         HOLDFAST_TRY(services.stop("protector"));
         HOLDFAST_TRY(set_database_aside(option_text(options, "data-dir")));
