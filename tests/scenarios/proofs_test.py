@@ -21,18 +21,16 @@ class Scripts(unittest.TestCase):
         self.assertEqual({proof.arguments(True)[0] for proof in PROOFS}, set(SCRIPTS) - WITHOUT_A_SECTION)
         page = PAGE.read_text(encoding="utf-8")
         for proof in PROOFS:
-            self.assertIn("\nnew figures\n", updated(page, proof.name, Outcome(True, "new figures"), "`abc`"))
+            self.assertIn("\nnew figures\n", updated(page, proof.name, Outcome(True, "new figures")))
 
 
 class ResultsPage(unittest.TestCase):
     PAGE = "before\n<!-- a -->\n\nold figures\n\n<!-- /a -->\nafter\n"
 
-    def test_earlier_figures_are_marked_once_and_replaced_by_a_run(self) -> None:
-        page = self.PAGE
-        for build in ("`abc`", "`def`"):
-            page = updated(page, "a", Outcome(None, reason="it needs root"), build)
-        self.assertEqual(page, self.PAGE.replace("figures", "figures\n\n**Not repeated** at `def`: it needs root."))
-        self.assertEqual(updated(page, "a", Outcome(True, "new figures"), "`ghi`"), self.PAGE.replace("old", "new"))
+    def test_each_run_replaces_the_earlier_figures(self) -> None:
+        page = updated(self.PAGE, "a", Outcome(None, reason="the test needs root"))
+        self.assertEqual(page, self.PAGE.replace("old figures", "No figures: the test needs root."))
+        self.assertEqual(updated(page, "a", Outcome(True, "new figures")), self.PAGE.replace("old", "new"))
 
     def test_incomplete_output_gives_no_figures(self) -> None:
         proof = next(proof for proof in PROOFS if proof.name == "dashboards")

@@ -1,12 +1,11 @@
 """Runs every long test that this machine can, one after the other and in short form, and writes the figures to the results page.
 
-Each run replaces its own section of the page, and records its command, commit, build and machine there. The section of a test
-that cannot run, or ends without figures, keeps its earlier figures with their commit and gets a note that they were not repeated.
+Each run replaces its own section of the page, and records its command, build and machine there. The section of a test that cannot
+run, or ends without figures, says so instead.
 Use an idle machine. Exits 0 if every test that ran has passed.
 """
 import argparse
 import dataclasses
-import datetime
 import json
 import os
 import pathlib
@@ -22,7 +21,6 @@ from .catalog import PROOFS, Proof
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PAGE = ROOT / "docs" / "develop" / "results.md"
-NOT_REPEATED = "**Not repeated**"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -70,15 +68,13 @@ def missing_for(proof: Proof, has_arguments: bool) -> list[str]:
 
 
 def describe_build() -> str:
-    """The commit and build type of the programs under test."""
+    """The build type of the programs under test."""
     folder = os.environ.get("HOLDFAST_BIN")
     if not folder:
-        changed = output_of("git", "status", "--porcelain", "--untracked-files=no", "--", ".", ":!docs")
-        return f"`{output_of('git', 'rev-parse', '--short=7', 'HEAD') or 'unknown'}`{' with local changes' if changed else ''}, release build"
-    version = output_of(os.path.join(folder, "holdfast"), "--version") or "unknown"
+        return "a release build"
     cache = pathlib.Path(folder).parent / "CMakeCache.txt"
     kind = re.search(r"(?m)^CMAKE_BUILD_TYPE:\w+=(\w+)", cache.read_text()) if cache.is_file() else None
-    return f"`{version.rpartition('+')[2]}`, {kind[1].lower() if kind else 'unknown'} build"
+    return f"a {kind[1].lower()} build" if kind else "an unknown build"
 
 
 def describe_machine() -> str:
@@ -107,20 +103,19 @@ def run(proof: Proof, options: argparse.Namespace, build: str) -> Outcome:
                               check=False).returncode
     figures = rendered(proof, output.read_text(errors="replace"))
     if not figures:
-        return Outcome(False, reason="it failed without figures")
+        return Outcome(False, reason="the run **failed**")
     # The page names no path of one machine.
     command = " ".join([*words, *(re.sub(r"(^|(?<==))/\S*/", ".../", word) for word in extra)])
-    return Outcome(code == 0, f"{figures}\n\n`{command}` {'passed' if code == 0 else '**failed**'} at {build}, on {datetime.date.today()}: "
+    return Outcome(code == 0, f"{figures}\n\n`{command}` {'passed' if code == 0 else '**failed**'} on {build}: "
                               f"{describe_machine()}, load average {load:.1f} at the start.")
 
 
-def updated(page: str, name: str, outcome: Outcome, build: str) -> str:
+def updated(page: str, name: str, outcome: Outcome) -> str:
     """The page with this outcome between the test's two markers."""
     section = re.search(rf"(?s)<!-- {name} -->\n(.*?)<!-- /{name} -->", page)
     if not section:
         raise ValueError(f"the results page has no section between <!-- {name} --> and <!-- /{name} -->")
-    earlier = section[1].partition(NOT_REPEATED)[0].strip()
-    text = outcome.figures or f"{earlier}\n\n{NOT_REPEATED} at {build}: {outcome.reason}.".lstrip()
+    text = outcome.figures or f"No figures: {outcome.reason}."
     return f"{page[:section.start(1)]}\n{text}\n\n{page[section.end(1):]}"
 
 
@@ -138,11 +133,11 @@ def main() -> int:
             continue
         options.logs.mkdir(parents=True, exist_ok=True)
         started = time.monotonic()
-        outcome = Outcome(None, reason=f"it needs {missing}") if missing else run(proof, options, build)
+        outcome = Outcome(None, reason=f"the test needs {missing}") if missing else run(proof, options, build)
         took = f"after {time.monotonic() - started:.0f} s"
         print(f"not run: {outcome.reason}" if missing else f"passed {took}" if outcome.passed
               else f"FAILED {took}: see {options.logs / proof.name}.out and .log", flush=True)
-        options.page.write_text(updated(options.page.read_text(encoding="utf-8"), proof.name, outcome, build), encoding="utf-8")
+        options.page.write_text(updated(options.page.read_text(encoding="utf-8"), proof.name, outcome), encoding="utf-8")
         results[outcome.passed].append(proof.name)
     if not options.list:
         print(json.dumps({"proof": "all", "holds": not results[False], "passed": results[True], "failed": results[False], "not_run": results[None]}))
