@@ -14,28 +14,26 @@ nav:
   - Overview: index.md
   - Get started:
       - start/deployments.md
-      - start/compatibility.md
       - start/install.md
+      - start/migrate.md
       - start/setup.md
       - start/single-service.md
       - start/containers.md
-      - start/migrate.md
   - Operate:
       - operate/pair.md
-      - operate/upgrade.md
-      - operate/protectors.md
       - operate/keys.md
-      - operate/keymanager.md
-      - operate/exits.md
       - operate/fees-builders.md
-      - operate/validators.md
-      - operate/earnings.md
+      - operate/exits.md
+      - operate/upgrade.md
       - operate/monitoring.md
-      - operate/alerts.md
-      - operate/systemd.md
-      - operate/load-balancers.md
       - operate/troubleshooting.md
+      - operate/recovery.md
+      - operate/alerts.md
   - Integrate:
+      - integrate/other-clients.md
+      - integrate/staking-pools.md
+      - integrate/container-pairs.md
+      - integrate/load-balancers.md
       - integrate/remote-signers.md
       - integrate/signer.md
       - integrate/stakewise.md
@@ -53,12 +51,25 @@ nav:
   - Reference:
       - reference/commands.md
       - reference/configuration.md
-      - reference/metrics.md
-      - reference/missed-duties.md
+      - reference/proposer-settings.md
+      - reference/key-folders.md
+      - reference/keymanager-api.md
+      - reference/validators.md
+      - reference/earnings.md
+      - reference/status.md
+      - reference/symptoms.md
       - reference/stops.md
+      - reference/missed-duties.md
+      - reference/metrics.md
       - reference/http-api.md
+      - reference/protector-cluster.md
       - reference/protector-api.md
+      - reference/setup.md
+      - reference/run.md
+      - reference/systemd.md
+      - reference/packages.md
       - reference/ports-files.md
+      - reference/compatibility.md
   - Develop:
       - develop/architecture.md
       - develop/audit.md

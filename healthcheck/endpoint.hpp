@@ -9,9 +9,10 @@
 //   GET /v1/presence  a response without end: its connection closes when the process ends; only where `presence` is set
 //   GET /v1/aggregators?epoch=N  who of ours aggregates, for the other instance; only where `aggregators` is set
 //   GET /v1/validators?after=KEY  a page of the validator registry; only where `validators` is set
-//   GET /validators, /validators/ID  the validators with balances and duties (docs/operate/validators.md); only where `stake`
-//   is set GET /earnings what the validators earned (docs/operate/earnings.md): only where `earnings` is set POST /v1/commands
-//   {"command": "failover"}: only where `command` is set; 200 with a sentence, 409 if it is refused, 503 if
+//   GET /validators, /validators/ID  the validators with balances and duties (docs/reference/validators.md); only where `stake`
+//   is set
+//   GET /earnings  what the validators earned (docs/reference/earnings.md): only where `earnings` is set
+//   POST /v1/commands  {"command": "failover"}: only where `command` is set; 200 with a sentence, 409 if it is refused, 503 if
 //                      whom it needs could not be reached
 //   GET /v1/drill?slots=N  streams one line of JSON for each slot: only where `drill` is set
 // HEAD where there is GET, but for the two that stream. Commands and drills are never taken from a web page

@@ -1,4 +1,4 @@
-// Moves this machine's protector to another cluster during a membership change (docs/operate/protectors.md).
+// Moves this machine's protector to another cluster during a membership change (docs/reference/protector-cluster.md).
 #pragma once
 
 #include <filesystem>

@@ -1,4 +1,4 @@
-// A connection to earnings.sqlite, and its schema (docs/operate/earnings.md). For the sources of EarningsFile.
+// A connection to earnings.sqlite, and its schema (docs/reference/earnings.md). For the sources of EarningsFile.
 #pragma once
 
 #include <concepts>

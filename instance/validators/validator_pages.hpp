@@ -1,5 +1,5 @@
-// Serves GET /validators and GET /validators/ID (docs/operate/validators.md) without delaying duties: requests take turns, wait
-// while attestations are being signed, and share one copy of the list. For the I/O thread.
+// Serves GET /validators and GET /validators/ID (docs/reference/validators.md) without delaying duties: requests take turns,
+// wait while attestations are being signed, and share one copy of the list. For the I/O thread.
 #pragma once
 
 #include <functional>

@@ -1,4 +1,4 @@
-// The responses of GET /validators and GET /validators/ID in each format (docs/operate/validators.md). Pure.
+// The responses of GET /validators and GET /validators/ID in each format (docs/reference/validators.md). Pure.
 #pragma once
 
 #include <optional>

@@ -1,5 +1,5 @@
-"""Goal: a cluster's members change as docs/operate/protectors.md says, step by step, with the files that `holdfast cluster` makes; what was recorded
-is still there afterwards. Method: protectors in virtual time."""
+"""Goal: a cluster's members change as docs/reference/protector-cluster.md says, step by step, with the files that `holdfast cluster` makes;
+what was recorded is still there afterwards. Method: protectors in virtual time."""
 import json
 import os
 import shutil

@@ -1,5 +1,5 @@
 """Shared by the container scenarios: namespaces, a private podman, the image, a chain, and the commands of
-docs/start/containers.md."""
+docs/start/containers.md and docs/integrate/container-pairs.md."""
 import argparse
 import contextlib
 import functools
@@ -60,8 +60,9 @@ def require(condition: object, what: str) -> None:
 
 
 def manual(heading: str, number: int = 0) -> str:
-    """The shell block with this number below a heading of docs/start/containers.md."""
-    section = (ROOT / "docs" / "start/containers.md").read_text().split(f"# {heading}\n")[1].split("\n##")[0]
+    """The shell block with this number below a heading of the pages on containers."""
+    pages = "\n".join((ROOT / "docs" / page).read_text() for page in ("start/containers.md", "integrate/container-pairs.md"))
+    section = pages.split(f"# {heading}\n")[1].split("\n##")[0]
     return str(re.findall(r"(?ms)^```sh\n(.*?)^```", section)[number])
 
 

@@ -152,7 +152,7 @@ class UnitRig:
         machine.offline("systemd-tmpfiles", "--create", "holdfast.conf")
 
     def _configure(self):
-        """What an operator would do, as docs/operate/systemd.md says."""
+        """What an operator would do, as docs/reference/systemd.md says."""
         common = 'cluster = "/etc/holdfast/cluster.toml"\n'
         alpha, beta = self.machines["alpha"], self.machines["beta"]
         for name, (machine, _) in MEMBERS.items():

@@ -1,4 +1,5 @@
-"""The Compose files of packaging/compose under podman, with the commands of docs/start/containers.md.
+"""The Compose files of packaging/compose under podman, with the commands of docs/start/containers.md and
+docs/integrate/container-pairs.md.
 
 single: `podman-compose up`, four standard keystores through the Keymanager API under a limit of 512 MiB, an included attestation,
 and another one after the container is recreated.

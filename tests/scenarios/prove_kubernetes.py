@@ -1,4 +1,5 @@
-"""The Helm chart on a real control plane that enforces the restricted Pod Security Standard, with the commands of docs/start/containers.md.
+"""The Helm chart on a real control plane that enforces the restricted Pod Security Standard, with the commands of
+docs/integrate/container-pairs.md.
 
 A mock kubelet runs the pods with podman. The instances must refuse to start without slashing-protection data, and attest once it is
 imported, with four standard keystores under 512 MiB. Then, without a missed duty: an upgrade replaces every pod; a protector is

@@ -6,7 +6,9 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
-PAGES = "fees-builders", "keymanager", "keys", "pair", "protectors", "troubleshooting"
+PAGES = ("operate/fees-builders", "operate/keys", "operate/pair", "operate/recovery", "operate/troubleshooting",
+         "reference/key-folders", "reference/keymanager-api", "reference/proposer-settings", "reference/protector-cluster",
+         "reference/status", "reference/symptoms")
 RULES = {"quorum": "shared/protection/rules.hpp", "safety": "shared/signing/safety_rule.hpp",
          "failover": "healthcheck/failover_rule.hpp"}
 
@@ -18,8 +20,8 @@ def commands() -> set[str]:
 
 
 def procedures() -> set[str]:
-    return {f"{page}.md: {title}" for page in PAGES
-            for title in re.findall(r"^## (.+)$", (ROOT / f"docs/operate/{page}.md").read_text(), re.MULTILINE)}
+    return {f"{Path(page).name}.md: {title}" for page in PAGES
+            for title in re.findall(r"^## (.+)$", (ROOT / f"docs/{page}.md").read_text(), re.MULTILINE)}
 
 
 class Coverage(unittest.TestCase):

@@ -1,4 +1,5 @@
-# A primary, a secondary and three protectors, of which two must approve. Create ./cluster first: see docs/start/containers.md.
+# A primary, a secondary and three protectors, of which two must approve.
+# Create ./cluster first: see docs/integrate/container-pairs.md.
 x-container: &container
   image: ${HOLDFAST_IMAGE:-holdfast:latest}
   user: "10001:10001"

@@ -1,4 +1,4 @@
-# See docs/start/containers.md. Required: image, beaconNodes, feeRecipient.
+# See docs/integrate/container-pairs.md. Required: image, beaconNodes, feeRecipient.
 
 # The image that scripts/release builds, as REPOSITORY:TAG in a registry of yours.
 image: ""

@@ -95,7 +95,7 @@ Result<KeyRegistry> KeyFiles::load_registry(const std::string& owner) const {
                    registry.error().message +
                        ", and there is no valid copy, so it is unknown which keys were deleted and which fee recipients were "
                        "set through the Keymanager API. Restore the file, or move " +
-                       folder_.string() + " away and keep it: it holds the keystores. See docs/operate/keymanager.md");
+                       folder_.string() + " away and keep it: it holds the keystores. See docs/reference/keymanager-api.md");
 }
 
 Result<void> KeyFiles::save_registry(std::string_view text) const {

@@ -1,4 +1,5 @@
-// The operator's procedures for keys and their settings: docs/operate/keys.md, keymanager.md and fees-builders.md.
+// The operator's procedures for keys and their settings: docs/reference/key-folders.md, keymanager-api.md and
+// proposer-settings.md.
 #pragma once
 
 #include "tests/world/installation/installation.hpp"

@@ -1,4 +1,4 @@
-// The operator's procedures for protectors: docs/operate/protectors.md, and their section in troubleshooting.md.
+// The operator's procedures for protectors: docs/reference/protector-cluster.md.
 #pragma once
 
 #include "tests/world/installation/installation.hpp"
