@@ -43,8 +43,8 @@ TOOLS = ["apt", "sudo", "openssh-client", "openssh-server"]
 WAIT = 600.0
 
 
-def arguments() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(prog="scripts/prove witness", description=__doc__,
+def arguments(name: str, description: str | None) -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="scripts/prove " + name, description=description,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--packages", metavar="DIR", default=os.path.join(ROOT, "build", "packages", own_release()),
                         help="test the packages in DIR (default: build them)")
@@ -84,7 +84,8 @@ class Proof:
         self._problems: list[str] = []
         self._outages: dict[str, range] = {}
 
-    def go(self) -> dict[str, Any]:
+    def _install(self) -> None:
+        """Installs the packages, starts the chain, and gives its keys to the user of the first machine."""
         rig = self._rig
         for machine in self._machines.values():
             rig.apt("update", machine=machine)
@@ -92,7 +93,10 @@ class Proof:
         add_users([self._primary, self._secondary, self._witness])
         rig.start_chain(self._options.slot_ms, self._options.validators)
         self._primary.must("sh", "-c", f"mv {VALIDATOR_KEYS} {HOME} && chown -R {USER}: {HOME}")
-        self._set_up()
+
+    def go(self) -> dict[str, Any]:
+        self._install()
+        self._set_up("--keystores=~/validator_keys --history none")
         self._expect(not os.path.exists(self._witness.path("/usr/bin/holdfast-primary")), "the witness has a validator client")
         self._expect(not os.listdir(self._witness.path("/etc/holdfast/keystores")), "the witness has validator keys")
         for name in self._machines:
@@ -105,9 +109,9 @@ class Proof:
     def _nodes(self) -> str:
         return "--beacon-nodes " + ",".join(self._rig.chain.nodes)
 
-    def _set_up(self) -> None:
+    def _set_up(self, source: str) -> None:
         started = time.time()
-        keys = f"--yes --keystores=~/validator_keys --history none --fee-recipient {FEE_RECIPIENT} {self._nodes}"
+        keys = f"--yes {source} --fee-recipient {FEE_RECIPIENT} {self._nodes}"
         others = f"--secondary {self._secondary.address} --witness {self._witness.address}"
         if self._options.archives:
             self._make_pair(f"holdfast setup pair --primary {self._primary.address} {others} {keys}")
@@ -229,19 +233,19 @@ class Proof:
         print(f"{name}: {json.dumps(figures)} (missed so far: {missed})", file=sys.stderr, flush=True)
 
 
-def prove(options: argparse.Namespace) -> dict[str, Any]:
+def prove(name: str, kind: type[Proof], options: argparse.Namespace) -> dict[str, Any]:
     check_rights()
     packages = packages_in(options.packages)
     base = base_tree([*needs_of(packages), *TOOLS], own_release())
     if options.prepare:
-        return {"proof": "witness", "holds": True, "prepared": True}
-    with Run("witness", keep=options.keep_logs) as run, Machines(run, base) as machines:
-        figures = Proof(options, PackageRig(run, machines, own_release(), packages)).go()
+        return {"proof": name, "holds": True, "prepared": True}
+    with Run(name, keep=options.keep_logs) as run, Machines(run, base) as machines:
+        figures = kind(options, PackageRig(run, machines, own_release(), packages)).go()
         if not figures["holds"]:
             run.keep()
     return figures
 
 
 if __name__ == "__main__":
-    OPTIONS = arguments()
-    sys.exit(conclude("witness", lambda: prove(OPTIONS)))
+    OPTIONS = arguments("witness", __doc__)
+    sys.exit(conclude("witness", lambda: prove("witness", Proof, OPTIONS)))

@@ -17,6 +17,13 @@ def shown(command):
     raise AssertionError(f"docs/start/setup.md does not show '{command}'")
 
 
+def recipe():
+    """Returns the commands under "Without a terminal", one line each."""
+    with open(os.path.join(ROOT, "docs", "start/setup.md"), encoding="utf-8") as file:
+        block = re.search(r"(?s)## Without a terminal.*?```sh\n(.*?)```", file.read())[1]
+    return re.sub(r"\\\n\s*", "", block).splitlines()
+
+
 def shape(line, root=""):
     """Normalizes the parts of a line that vary between runs: numbers, hexadecimal digits, URLs and the root folder."""
     line = line.replace(root, "") if root else line

@@ -2,6 +2,8 @@
 the programs in virtual time, judged by the simulated chain. A machine is a folder and a loopback address."""
 import json
 import os
+import pathlib
+import re
 import shutil
 import signal
 
@@ -9,6 +11,7 @@ from harness import clock, http_json
 from harness.processes import wait_until
 from harness.rig import FINALIZING
 from harness.webhook import Receiver
+import page
 from machine import FEE_RECIPIENT, LONG, Machine, SetupTest
 
 HOSTS = {"witness": "127.0.0.4", "secondary": "127.0.0.3", "primary": "127.0.0.2"}
@@ -75,6 +78,35 @@ class PairTest(SetupTest):
         for slot in range(self.next_slot() + 2, self.chain.time.slot() + 5):
             self.chain.time.wait_slot(slot, 0.6)
             self.assertEqual(self.head_fee_recipient(), address)
+
+
+class Recipe(PairTest):
+    def test_the_manual_installs_a_pair_without_a_terminal(self):
+        keystores = sorted(pathlib.Path(self.keystores).glob("*.json"))
+        folder = pathlib.Path(self.make_directory("validator_keys"))
+        for file in keystores:
+            shutil.copy(file, folder)
+        history = pathlib.Path(self.run_.path("slashing_protection.json"))
+        history.write_text(json.dumps({
+            "metadata": {"interchange_format_version": "5", "genesis_validators_root": self.chain.info["genesis_validators_root"]},
+            "data": [{"pubkey": "0x" + json.loads(file.read_text())["pubkey"], "signed_blocks": [],
+                      "signed_attestations": [{"source_epoch": "0", "target_epoch": "0"}]} for file in keystores]}))
+        names = {"10.0.1.1": "primary", "10.0.1.2": "secondary", "10.0.1.3": "witness"}
+        ours = {**{host: HOSTS[name] for host, name in names.items()}, "http://127.0.0.1:5052": self.chain.nodes[0], "validator_keys": folder,
+                "password.txt": keystores[0].with_suffix(".txt"), "slashing_protection.json": history}
+        self.machines = {name: self.make_machine(name) for name in HOSTS}
+        first, *others = page.recipe()
+        for result in ("changed", "unchanged"):
+            made = self.holdfast(*(ours.get(word, word) for word in first.replace(" --chain hoodi", "").split()[1:]), "--dir", self.run_.path("pair"))
+            self.assertTrue(made.endswith(f"Result: {result}\n"), made)
+            for copy, install in zip(others[::2], others[1::2], strict=True):
+                host, archive = re.fullmatch(r"ssh (\S+) sudo holdfast setup install --yes (\S+)", install).groups()
+                self.assertEqual(copy, f"ssh {host} 'umask 077 && cat > {archive}' < holdfast-pair/{archive}")
+                self.assertEqual(archive, names[host] + ".tar.gz")
+                printed = self.machines[names[host]].holdfast(*self.install_words(names[host]))
+                self.assertTrue(printed.endswith(f"Result: {result}\n"), printed)
+            self.wait_verdict("secondary", "Signing", "yes, by primary, for 16 active validators")
+            self.assert_all_included(self.begin_epoch())
 
 
 class Keys(PairTest):
