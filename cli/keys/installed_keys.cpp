@@ -145,9 +145,10 @@ void select_keystores(const keymanager::KeyFiles& files, Installation& installat
         keys.push_back(
             {files.keystore_of(key), signing::KeyForm::kKeystore, "Keymanager API", key, {files.password_of(key)}, {}, {}});
         keys.back().own_settings = own_settings_in(installation.folder, key);
-        keys.back().own_settings.fill_up(installation.book->find(key)->imported);
     }
-    for (const signing::FoundKey& key : keys) {
+    for (signing::FoundKey& key : keys) {
+        const keymanager::KeyRow* row = key.named ? installation.book->find(*key.named) : nullptr;
+        if (row != nullptr && row->imported) key.own_settings = *row->imported;
         if (!key.named || registry.status(*key.named) != duties::KeyStatus::kDeleted) continue;
         installation.unknown.push_back(to_hex(*key.named) +
                                        ", which was deleted through the Keymanager API or `holdfast keys delete`, and signs "

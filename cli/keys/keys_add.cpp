@@ -50,9 +50,10 @@ std::string render_addition(const signing::KeystoreLoad& load, std::size_t first
         json.list("passwords", keys, [&](const PublicKey&) { json.value(kTransferPassword); });
         if (!records.empty()) json.member("slashing_protection", protection::render_interchange(records, chain));
         json.object("settings", [&] {
-            for (const auto& entry : load.settings) {
-                if (keys.contains(entry.first))
-                    json.object(to_hex(entry.first), [&] { keymanager::write_settings(json, entry.second); });
+            for (const PublicKey& key : keys) {
+                json.object(to_hex(key), [&] {
+                    if (load.settings.contains(key)) keymanager::write_settings(json, load.settings.at(key));
+                });
             }
         });
     });

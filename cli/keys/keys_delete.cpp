@@ -108,8 +108,12 @@ Result<void> choose_of_instance(const DeleteOptions& options, const LocalInstanc
             installation.prepare_copy(departure.copied.keys.emplace_back(used != nullptr ? *used : *file));
         } else if (installation.registry.location(key) == duties::KeyLocation::kKeymanager) {
             problems.push_back("key " + to_hex(key) + " is disabled; enable it first, so that it can be copied");
-        } else if (row == nullptr && !instance.options.contains("remote-signer")) {
-            problems.push_back("key " + to_hex(key) + " is not installed here, or is disabled");
+        } else if (row == nullptr) {
+            problems.push_back(
+                "key " + to_hex(key) + " is not installed here, or is disabled" +
+                (instance.options.contains("remote-signer")
+                     ? ". For a key at --remote-signer, run `holdfast protection halt`, and remove it from that signer"
+                     : ""));
         }
     }
     return success();
@@ -141,8 +145,7 @@ Result<Json::Value> delete_at_instance(const LocalInstance& instance, const std:
         if (text_in(key, "status") == "error") problem = text_in(key, "message");
     }
     if (problem.empty()) return response;
-    return failure(ErrorCode::kRefused,
-                   "the keys are halted and copied, but the instance has not deleted them: " + problem + ". Run this again");
+    return failure(ErrorCode::kRefused, "the instance has not deleted the keys: " + problem);
 }
 
 struct Departed {
@@ -150,13 +153,32 @@ struct Departed {
     Json::Value response{};  // of the running instance
 };
 
-Result<Departed> move_out(const DeleteOptions& options, Departure& departure) {
-    Prompter prompter{true};
-    signing::KeystoreLoad load;
-    if (!departure.copied.keys.empty()) {
-        HOLDFAST_TRY(load, open_keys(departure.copied, prompter));
+// Keys that the target already has are not written again, so their copies must be usable and pay the same address.
+Result<void> check_target(const std::string& to, const signing::KeystoreLoad& load) {
+    std::error_code error;
+    if (!std::filesystem::is_directory(to, error)) return success();
+    HOLDFAST_TRY(signing::check_addable(to));
+    HOLDFAST_TRY(const signing::KeyFolder present, signing::read_key_folder({to, {}, {}, {}, true}));
+    Problems absent;
+    signing::KeyFolder copies = choose_keys(present, load.loaded.keys, absent);
+    if (copies.keys.empty()) return success();
+    const auto refuse = [&to](const std::string& why) {
+        return failure(ErrorCode::kRefused, "nothing was changed: " + to + " already has a copy of a key, " + why +
+                                                ". Choose another folder with --to");
+    };
+    Prompter no_prompts{false};
+    const Result<signing::KeystoreLoad> opened = open_keys(copies, no_prompts, KeyUse::kBesideOthers);
+    if (!opened) return refuse("which cannot be opened: " + opened.error().message);
+    const auto recipient = [](const signing::KeystoreLoad& of, const PublicKey& key) {
+        return of.settings.contains(key) ? of.settings.at(key).fee_recipient : std::nullopt;
+    };
+    for (const PublicKey& key : opened.value().loaded.keys) {
+        if (recipient(opened.value(), key) != recipient(load, key)) return refuse("with another fee recipient: " + to_hex(key));
     }
-    HOLDFAST_TRY(halt(options.connection, departure.keys));
+    return success();
+}
+
+Result<Departed> move_halted_keys(const DeleteOptions& options, const Departure& departure, const signing::KeystoreLoad& load) {
     Departed departed;
     HOLDFAST_TRY(add_history(options.connection, departure.keys, departed.history));
     HOLDFAST_TRY(write_copies(load, departed.history, options.connection.cluster.chain.genesis_validators_root, options.to));
@@ -167,6 +189,23 @@ Result<Departed> move_out(const DeleteOptions& options, Departure& departure) {
         HOLDFAST_TRY(signing::remove_keys(departure.in_folder, departure.folder, options.from.keystores));
     }
     return departed;
+}
+
+Result<Departed> move_out(const DeleteOptions& options, Departure& departure) {
+    Prompter prompter{true};
+    signing::KeystoreLoad load;
+    if (!departure.copied.keys.empty()) {
+        HOLDFAST_TRY(load, open_keys(departure.copied, prompter));
+    }
+    HOLDFAST_TRY(check_target(options.to, load));
+    HOLDFAST_TRY(halt(options.connection, departure.keys));
+    Result<Departed> departed = move_halted_keys(options, departure, load);
+    if (departed) return departed;
+    return failure(
+        departed.error().code,
+        departed.error().message +
+            "\nThe keys are halted, and miss their duties. Fix this and run the command again, or undo the halt with `" +
+            lift_command(options.connection, departure.keys) + "`");
 }
 
 // One folder may hold the same key in the formats of several clients.

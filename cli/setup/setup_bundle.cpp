@@ -37,6 +37,9 @@ Result<void> fill_bundle(const ClusterFolder& cluster, const fs::path& folder, c
     if (bundle.keys != nullptr) {
         HOLDFAST_TRY(write_transferred(*bundle.keys, folder / "keystores"));
     }
+    if (bundle.pairing_key != nullptr) {
+        HOLDFAST_TRY(bundle.pairing_key->save(folder));
+    }
     if (!bundle.history.empty()) {
         HOLDFAST_TRY(const std::string history, read_file(bundle.history, kBundledHistoryBytesMax));
         HOLDFAST_TRY(write_private_file((folder / "history.json").string(), history));

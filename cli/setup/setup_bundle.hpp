@@ -10,6 +10,7 @@
 #include "cli/setup/machine_plan.hpp"
 #include "shared/base/config.hpp"
 #include "shared/base/options_file.hpp"
+#include "shared/signing/keymanager/pairing_key.hpp"
 
 namespace holdfast::cli {
 
@@ -44,6 +45,7 @@ struct SetupBundle {
     std::string first_cluster{};  // content of the cluster file that its protector starts with; empty: the final one
     OptionValues options{};       // of the instance, beyond the plan's
     bool is_witness{false};
+    const keymanager::PairingKey* pairing_key{nullptr};  // of a replacement, which the surviving instance has approved
 
     [[nodiscard]] std::string name() const {
         if (is_witness) return kWitnessArchive;

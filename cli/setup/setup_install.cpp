@@ -28,6 +28,7 @@
 #include "shared/base/program.hpp"
 #include "shared/duties/registry/settings_source.hpp"
 #include "shared/net/url.hpp"
+#include "shared/signing/keymanager/key_files.hpp"
 
 namespace holdfast::cli {
 
@@ -275,6 +276,12 @@ private:
         Prompter no_prompts{false};
         HOLDFAST_TRY(const signing::KeystoreLoad keys, open_for_transfer(found, no_prompts, true));
         HOLDFAST_TRY(install_keys(layout_, keys));
+        if (const Result<keymanager::PairingKey> key = keymanager::PairingKey::load(bundle_)) {
+            const fs::path store = layout_.data_of(plan_.instance) / keymanager::kStoreFolder;
+            HOLDFAST_TRY(make_folder_at(store.parent_path(), Access::kPrivate));
+            HOLDFAST_TRY(make_folder_at(store, Access::kPrivate));
+            HOLDFAST_TRY(key.value().save(store));
+        }
         if (fs::exists(bundle_ / "history.json", error)) {
             HOLDFAST_TRY(const ProtectorClusterView view,
                          ProtectorClusterView::open(layout_, layout_.cluster_file(), plan_.operator_name));

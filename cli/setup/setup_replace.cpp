@@ -14,6 +14,7 @@
 #include "cli/setup/setup_commands.hpp"
 #include "shared/base/program.hpp"
 #include "shared/net/url.hpp"
+#include "shared/signing/keymanager/key_files.hpp"
 
 namespace holdfast::cli {
 
@@ -71,6 +72,7 @@ Result<std::string> make_replacement(const Layout& layout, const ClusterFolder& 
                            " still responds. Shut that machine down for good first, or run `holdfast setup rejoin` on it");
     }
     signing::KeystoreLoad keys;
+    const keymanager::PairingKey pairing_key = keymanager::PairingKey::generate();
     if (!bundle.plan.instance.empty()) {
         HOLDFAST_TRY(plan_instance(survivor, bundle));
         const std::string primary_host = net::host_of(cluster.value().members.front().url);
@@ -78,6 +80,10 @@ Result<std::string> make_replacement(const Layout& layout, const ClusterFolder& 
             bundle.plan.primary = https_url(primary_host, net::port_of("https://" + bundle.plan.control_listen));
         HOLDFAST_TRY(keys, open_folder_keys(survivor.options));
         bundle.keys = &keys;
+        // The new instance gets the added keys and the stored settings through key sync.
+        bundle.pairing_key = &pairing_key;
+        const fs::path store = fs::path{option_text(survivor.options, "data-dir")} / keymanager::kStoreFolder;
+        HOLDFAST_TRY(keymanager::approve_pairing_key(store, pairing_key.public_key()));
         HOLDFAST_TRY(
             folder.equip({bundle.plan.instance, protection::Role::kInstance, bundle.host}, wall_now(), kSetupDays, false));
     }
@@ -86,13 +92,9 @@ Result<std::string> make_replacement(const Layout& layout, const ClusterFolder& 
     std::error_code ignored;
     fs::remove(archives / (bundle.name() + ".tar.gz"), ignored);
     HOLDFAST_TRY(pack_bundle(folder, archives, bundle));
-    std::string text = bundle_table(archives, {bundle}) + "\n" + copy_commands(archives, {bundle}, ::geteuid() == 0) +
-                       "\nThe new machine needs the address " + bundle.host +
-                       ", and the old one must never run again. Delete the archive afterwards.\n";
-    if (bundle.plan.instance.empty()) return text;
-    return text +
-           "Then run `sudo holdfast keys pair` there, and the command that it prints here. Until then, the new instance "
-           "lacks\nthe changes made with `holdfast keys add` and `holdfast set`.\n";
+    return bundle_table(archives, {bundle}) + "\n" + copy_commands(archives, {bundle}, ::geteuid() == 0) +
+           "\nThe new machine needs the address " + bundle.host +
+           ", and the old one must never run again. Delete the archive afterwards.\n";
 }
 
 }  // namespace
@@ -118,6 +120,7 @@ int run_setup_replace(const Words& words) {
         make_replacement(layout, ClusterFolder{folder.empty() ? layout.cluster_folder() : fs::path{folder}}, operands.front());
     if (!made) return fail(kReplaceProgram, made.error().message);
     std::fputs(made.value().c_str(), stdout);
+    print_result(true);
     return kExitDone;
 }
 

@@ -65,7 +65,7 @@ constexpr std::array kTexts{
               "Those validators miss their duties. Restore the primary, or give this instance the keys."},
     CheckText{"alarm", "operator action is needed", "The detail says what to do."},
     CheckText{"keymanager", "some Keymanager API keys are not synchronised or not in use",
-              "The detail says whether to pair the instances or to import a key again."},
+              "After a machine was reinstalled, run holdfast keys pair on it. Otherwise import the key again."},
     CheckText{"data_dir", "the data directory is not writable",
               "Duties continue, but changes are lost in a restart. Free space, or repair the file system or its permissions."},
     CheckText{"forks", "an upgrade is due", "Upgrade the software before that epoch."},

@@ -61,6 +61,7 @@ Result<KeySync::Envelope> KeySync::parse(const PairingKey& own, std::string text
         return envelope;
     }
     HOLDFAST_TRY(envelope.sender.key, parse_pairing_key(text_in(object, "pairing_key")));
+    envelope.has_changes = bool_in(object, "has_changes");
     // A message for the key of a replaced machine counts as a greeting.
     if (text_in(object, "to") == own.public_key()) {
         HOLDFAST_TRY(envelope.message, own.decrypt(envelope.sender.key, text_in(object, "encrypted")));
@@ -130,6 +131,7 @@ std::string KeySync::greeting() const {
         text.member("from", manager_.dependencies().instance);
         text.member("pairing_key", key_->public_key());
         text.member("run", manager_.dependencies().run);
+        text.member("has_changes", manager_.key_registry().changes() > 0);
         text.decimal("upto", 0);
         text.member("known_run", "");
         text.decimal("known", 0);
@@ -160,6 +162,8 @@ Task<Result<std::string>> KeySync::respond(std::string request, bool has_token) 
     Result<Envelope> envelope = co_await open(std::move(request), has_token, false);
     if (!envelope) co_return envelope.error();
     std::optional<std::string> message = std::move(envelope.value().message);
+    const bool is_new = !manager_.key_registry().partners().contains(envelope.value().sender.name);
+    greetings_ = is_new && envelope.value().has_changes ? greetings_ + 1 : 0;
     if (!message) co_return greeting();
     const Result<Manager::SyncResult> read = co_await manager_.read_sync_message(std::move(*message));
     if (!read) co_return read.error();

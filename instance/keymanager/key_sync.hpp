@@ -39,11 +39,14 @@ public:
 
     // Describes the refusal of a sender within the last two minutes; otherwise empty.
     [[nodiscard]] std::string refusal() const;
+    // Whether the secondary has changes, and refuses this instance's responses. It then repeats its greeting.
+    [[nodiscard]] bool is_refused() const { return greetings_ > 1; }
 
 private:
     struct Envelope {
         Contact sender{};
         std::optional<std::string> message{};  // none for a greeting
+        bool has_changes{false};               // in a greeting: the sender has keys or settings to synchronize
     };
 
     Manager& manager_;
@@ -51,6 +54,7 @@ private:
     std::optional<Contact> primary_;  // from its last response
     std::string refusal_;
     SteadyTime refused_at_{};
+    std::size_t greetings_{0};  // in a row, from a new partner that has changes
 
     static Result<Envelope> parse(const PairingKey& own, std::string text);
     // Parses the text, and admits or refuses its sender.

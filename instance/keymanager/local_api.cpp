@@ -40,7 +40,8 @@ struct LocalApi::Report {
 };
 
 struct LocalApi::SettingsChange {
-    std::vector<PublicKey> keys{};  // may include kDefaultsKey
+    std::vector<PublicKey> keys{};  // or only kDefaultsKey
+    bool all{false};                // the defaults, and every validator that would keep another value
     std::vector<Setting> settings{};
     signing::KeySettings values{};  // a setting without a value is removed
 };
@@ -99,7 +100,13 @@ Result<LocalApi::SettingsChange> LocalApi::parse_change(const std::string& body)
         }
         change.settings.push_back(setting);
     }
-    if (bool_in(object, "all")) change.keys = registry_.keys();
+    change.all = bool_in(object, "all");
+    if (change.all && change.values.fee_recipient && !registry_.fee_recipient_files().empty()) {
+        return failure(ErrorCode::kRefused, "nothing was changed: validators follow the fee recipient file " +
+                                                *registry_.fee_recipient_files().begin() +
+                                                ", and Rocket Pool penalizes blocks that pay another address. Name the other "
+                                                "validators' keys instead of `all`");
+    }
     for (const Json::Value& text : items(object["validators"])) {
         HOLDFAST_TRY(const PublicKey named, parse_hex<PublicKey>(text_of(text)));
         const PublicKey key = registry_.share_key(named);
@@ -118,8 +125,10 @@ void LocalApi::check_effect(const SettingsChange& change, Report& report) const 
     std::vector<PublicKey> keys = is_default ? registry_.keys() : change.keys;
     std::erase_if(keys, [this](const PublicKey& key) { return !registry_.may_sign(key); });
     for (const Setting setting : change.settings) {
-        const signing::KeySettings wanted = only(setting, change.values);
-        if (wanted.empty()) continue;
+        // Without a value, the default of the files applies again.
+        const bool removed = only(setting, change.values).empty();
+        if (removed && !is_default) continue;
+        const signing::KeySettings wanted = only(setting, removed ? registry_.find_unnamed({}).settings : change.values);
         std::map<duties::SettingOrigin, std::size_t> others;
         std::size_t count = 0;
         for (const PublicKey& key : keys) {
@@ -131,9 +140,14 @@ void LocalApi::check_effect(const SettingsChange& change, Report& report) const 
         for (const auto& [origin, keeping] : others) {
             report.notes.push_back(std::to_string(keeping) + " of " + count_text(keys.size(), "validator") +
                                    (keeping == 1 ? " keeps" : " keep") + " another " + std::string{to_string(setting)} +
-                                   ", from " + std::string{to_string(origin)} + "; --validators all overrides that");
+                                   ", from " + std::string{to_string(origin)} +
+                                   (origin == duties::SettingOrigin::kFeeRecipientFile ? "" : "; --validators overrides that"));
         }
-        report.effective = report.effective && (keys.empty() || count < keys.size());
+        report.effective = report.effective && (keys.empty() || count < keys.size() || (removed && change.all));
+    }
+    if (!is_default && change.values.fee_recipient && !registry_.fee_recipient_files().empty()) {
+        report.notes.emplace_back(
+            "these validators no longer follow a fee recipient file; Rocket Pool penalizes that for its own");
     }
 }
 
@@ -147,6 +161,19 @@ Task<Result<LocalApi::Report>> LocalApi::change_settings(std::string body) {
     if (!changed) co_return changed.error();
     Report report;
     report.changed = changed.value();
+    // The other validators get no value of their own, so that they follow later changes of the default.
+    for (const Setting setting : change.value().settings) {
+        if (!change.value().all) break;
+        signing::KeySettings wanted = only(setting, change.value().values);
+        std::vector<PublicKey> others = registry_.keys();
+        std::erase_if(others, [&](const PublicKey& key) {
+            return only(setting, wanted.empty() ? manager_.key_registry().choice(key) : registry_.find(key).settings) == wanted;
+        });
+        std::vector<Setting> one(1, setting);
+        const Result<bool> overridden = co_await manager_.set_settings(std::move(others), std::move(one), std::move(wanted));
+        if (!overridden) co_return overridden.error();
+        report.changed = report.changed || overridden.value();
+    }
     if (report.changed) log_info("Changed the proposer settings with `holdfast set`");
     check_effect(change.value(), report);
     co_return report;
@@ -182,6 +209,7 @@ Task<net::Reply> LocalApi::answer(net::ServerRequest request) {
         text.object("confirmed", [&] {
             for (const auto& partner : partners) text.member(partner.first, partner.second);
         });
+        text.object("options", [&] { write_settings(text, manager_.dependencies().options); });
         text.object("defaults", [&] { duties::write_entry(text, registry_.find_unnamed({})); });
     });
     co_return net::make_response(200, "application/json", text.take_line());

@@ -66,7 +66,7 @@ Manager::Manager(ManagerDependencies deps, KeyFiles files, ManagerHooks hooks)
 Result<signing::LoadedKeys> Manager::begin(bool read_only) {
     HOLDFAST_TRY(key_registry_, files_.load_registry(deps_.instance));
     for (const Setting setting : key_registry_.adopt_options(deps_.options, deps_.clock.now()))
-        log_info("The edited option for {} replaces the value from `holdfast set`, at both instances of a pair",
+        log_warn("The edited option for {} replaces the value from `holdfast set`, at both instances of a pair",
                  to_string(setting));
     for (const Setting setting : kSettings) {
         const signing::KeySettings stored = only(setting, key_registry_.choice(kDefaultsKey));
@@ -186,8 +186,9 @@ Task<Result<void>> Manager::use(std::shared_ptr<Decryption> decryption, std::vec
     signing::LoadedKeys loaded;
     for (const std::size_t i : which) {
         const DecryptedKey& opened = decryption->opened[i]->value();
-        key_registry_.put(opened.key, KeyRow{KeyState::kUsed, false, {}, opened.path, {}, decryption->settings[opened.key]},
-                          deps_.clock.now());
+        KeyRow row{KeyState::kUsed, false, {}, opened.path, {}};
+        if (decryption->settings.contains(opened.key)) row.imported = decryption->settings.at(opened.key);
+        key_registry_.put(opened.key, std::move(row), deps_.clock.now());
         loaded.vault.add(opened.secret.view());
         loaded.keys.push_back(opened.key);
     }
@@ -424,7 +425,7 @@ Task<Result<void>> Manager::erase_keys(std::vector<PublicKey> keys) {
     for (const PublicKey& key : keys) {
         KeyRow row = *key_registry_.find(key);
         row.state = KeyState::kGone;
-        row.imported = {};
+        row.imported.reset();
         key_registry_.put(key, std::move(row), deps_.clock.now());
         if (!key_registry_.choice(key).empty()) key_registry_.choose(key, {}, deps_.clock.now());
     }

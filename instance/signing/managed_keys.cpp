@@ -22,6 +22,8 @@ namespace {
 constexpr Duration kKeySyncTimeout = std::chrono::seconds{10};
 constexpr Duration kKeySyncPause = std::chrono::seconds{1};
 constexpr Duration kKeySyncErrorPause = std::chrono::seconds{30};
+// On a refusal: the primary has keys or settings to synchronize.
+constexpr const char* kHasChangesHeader = "holdfast-has-changes";
 constexpr int kOk = 200;
 constexpr int kForbidden = 403;
 constexpr int kNotFound = 404;
@@ -145,6 +147,11 @@ bool ManagedKeys::in_use() const { return !settings_.keymanager_listen.empty() |
 
 void ManagedKeys::add_check(std::vector<validator::HealthCheck>& checks) const {
     std::string problem = manager_.unlisted_keystores();
+    if (key_sync_.is_refused() || lacks_changes_of_primary_) {
+        problem =
+            "this instance lacks the keys and settings of the other one, and may pay an old fee recipient. Run `holdfast keys "
+            "pair` here, and the command that it prints on the other machine";
+    }
     if (problem.empty() && !in_use()) return;
     if (problem.empty()) problem = key_sync_.refusal();
     if (problem.empty() && refused_by_primary_) problem = sync_problem_.why();
@@ -290,7 +297,9 @@ Task<net::Reply> ManagedKeys::handle_key_sync(net::ServerRequest request, bool m
     if (error.code != ErrorCode::kRefused)
         co_return net::make_error(error.code == ErrorCode::kMalformed ? 400 : 500, error.message);
     if (in_use() && sync_problem_.on_failure(error.message, clock_.steady())) log_warn("{}", error.message);
-    co_return net::make_error(kForbidden, error.message);
+    net::HttpResponse refusal = net::make_error(kForbidden, error.message);
+    if (manager_.key_registry().changes() > 0) refusal.headers.push_back({kHasChangesHeader, "true"});
+    co_return refusal;
 }
 
 Task<Result<bool>> ManagedKeys::exchange() {
@@ -309,6 +318,8 @@ Task<Result<bool>> ManagedKeys::exchange() {
     Result<net::HttpResponse> response = co_await http_.send(std::move(request), clock_.steady() + kKeySyncTimeout);
     if (!response) co_return response.error();
     refused_by_primary_ = response.value().status == kForbidden && settings_.cluster->tls();
+    lacks_changes_of_primary_ =
+        manager_.key_registry().partners().empty() && net::find_header(response.value().headers, kHasChangesHeader).has_value();
     if (response.value().status == kNotFound) {
         co_return failure(ErrorCode::kNotFound,
                           "the primary does not serve key sync at " + net::redact(settings_.primary_url) +

@@ -56,6 +56,9 @@ public:
     // Loads the stored keys and settings.
     Task<Result<void>> begin();
     // Whether any key imported through the API may sign.
+    [[nodiscard]] bool has_deleted_keys() const {
+        return !manager_.key_registry().in_state(keymanager::KeyState::kGone).empty();
+    }
     [[nodiscard]] bool has_keys() const { return !manager_.key_registry().in_state(keymanager::KeyState::kUsed).empty(); }
     // Adds the stored keys that are not disabled to the backends. The API serves requests from then on.
     void attach(ManagedBackends backends);
@@ -94,6 +97,7 @@ private:
     ManagedBackends backends_;
     LogThrottle sync_problem_;
     bool refused_by_primary_{false};
+    bool lacks_changes_of_primary_{false};
 
     [[nodiscard]] keymanager::ManagerDependencies manager_dependencies();
     [[nodiscard]] keymanager::ManagerHooks manager_hooks();

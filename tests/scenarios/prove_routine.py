@@ -125,7 +125,6 @@ class Routine(Proof):
         for command in re.findall(r"(?m)^  ((?:sudo -v|sudo cat |scp ).*)$", printed):
             as_user(self._primary, command)
         self._run(machine, f"setup install secondary.tar.gz --beacon-nodes {self._rig.chain.nodes[2]}")
-        self._run(self._primary, "keys pair " + self._run(machine, "keys pair").split()[-1])
         self._wait_until_whole()
         self._run(self._primary, "failover")
         self._expect_payment()

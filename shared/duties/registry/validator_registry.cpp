@@ -283,9 +283,9 @@ void ValidatorRegistry::apply_own_of_both_keys(const PublicKey& key, RegistryEnt
 
 void ValidatorRegistry::apply_files(const PublicKey& key, RegistryEntry& entry) const {
     apply_source(choice_of(proposer_file_.by_key, key), SettingOrigin::kProposerSettings, entry);
-    apply_source(choice_of(folder_settings_, key), SettingOrigin::kKeyFolder, entry);
-    if (const keymanager::KeyRow* row = book_ == nullptr ? nullptr : book_->find(key))
-        apply_source(row->imported, SettingOrigin::kKeyFolder, entry);
+    const keymanager::KeyRow* row = book_ == nullptr ? nullptr : book_->find(key);
+    apply_source(row != nullptr && row->imported ? *row->imported : choice_of(folder_settings_, key), SettingOrigin::kKeyFolder,
+                 entry);
     const auto file = file_of_key_.find(key);
     if (file != file_of_key_.end()) apply_source(choice_in_file(file->second), SettingOrigin::kFeeRecipientFile, entry);
 }

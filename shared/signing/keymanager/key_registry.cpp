@@ -211,7 +211,7 @@ std::vector<PublicKey> KeyRegistry::chosen() const {
         if (key != kDefaultsKey && !entry.row.choice.empty()) keys.push_back(key);
     }
     for (const auto& [key, entry] : keys_) {
-        if (!entry.row.imported.empty() && choice(key).empty()) keys.push_back(key);
+        if (entry.row.imported && choice(key).empty()) keys.push_back(key);
     }
     return keys;
 }
@@ -303,7 +303,7 @@ void write_row(JsonWriter& text, const PublicKey& key, const KeyRow& row) {
     text.member("state", state->word);
     if (row.remote) text.member("url", row.url);
     if (!row.path.empty()) text.member("path", row.path);
-    write_settings(text, row.imported);
+    if (row.imported) text.object("imported", [&] { write_settings(text, *row.imported); });
 }
 
 void write_row(JsonWriter& text, const PublicKey& key, const ChoiceRow& row) {
@@ -318,7 +318,9 @@ Result<std::pair<PublicKey, KeyRow>> read_key_row(const Json::Value& object) {
     const auto* state = std::ranges::find(kStates, word, &StateWord::word);
     if (state == kStates.end()) return failure(ErrorCode::kMalformed, "state: expected used, leaving or gone");
     KeyRow row{state->state, object.isMember("url"), text_in(object, "url"), text_in(object, "path"), stamped.second};
-    HOLDFAST_TRY(row.imported, read_settings(object));
+    if (object.isMember("imported")) {
+        HOLDFAST_TRY(row.imported, read_settings(object["imported"]));
+    }
     return std::pair{stamped.first, row};
 }
 

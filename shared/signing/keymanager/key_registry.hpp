@@ -45,7 +45,8 @@ struct KeyRow {
     std::string url{};   // of that signer; empty: the signers of --remote-signer
     std::string path{};  // derivation path from the keystore; may be empty
     Stamp stamp{};
-    signing::KeySettings imported{};  // from the folder that `holdfast keys add` read; they rank as the key folder's
+    // Only after `holdfast keys add`: the settings of the folder that it read. They replace those of the instance's key folder.
+    std::optional<signing::KeySettings> imported{};
     friend bool operator==(const KeyRow&, const KeyRow&) = default;
 };
 

@@ -7,11 +7,11 @@ import re
 import shutil
 import signal
 
+import page
 from harness import clock, http_json
 from harness.processes import wait_until
 from harness.rig import FINALIZING
 from harness.webhook import Receiver
-import page
 from machine import FEE_RECIPIENT, LONG, Machine, SetupTest
 
 HOSTS = {"witness": "127.0.0.4", "secondary": "127.0.0.3", "primary": "127.0.0.2"}
@@ -83,21 +83,20 @@ class PairTest(SetupTest):
 class Recipe(PairTest):
     def test_the_manual_installs_a_pair_without_a_terminal(self):
         keystores = sorted(pathlib.Path(self.keystores).glob("*.json"))
-        folder = pathlib.Path(self.make_directory("validator_keys"))
-        for file in keystores:
-            shutil.copy(file, folder)
         history = pathlib.Path(self.run_.path("slashing_protection.json"))
         history.write_text(json.dumps({
             "metadata": {"interchange_format_version": "5", "genesis_validators_root": self.chain.info["genesis_validators_root"]},
             "data": [{"pubkey": "0x" + json.loads(file.read_text())["pubkey"], "signed_blocks": [],
                       "signed_attestations": [{"source_epoch": "0", "target_epoch": "0"}]} for file in keystores]}))
         names = {"10.0.1.1": "primary", "10.0.1.2": "secondary", "10.0.1.3": "witness"}
-        ours = {**{host: HOSTS[name] for host, name in names.items()}, "http://127.0.0.1:5052": self.chain.nodes[0], "validator_keys": folder,
-                "password.txt": keystores[0].with_suffix(".txt"), "slashing_protection.json": history}
+        ours = {**{host: HOSTS[name] for host, name in names.items()}, "http://127.0.0.1:5052": self.chain.nodes[0], "validator_keys": self.keystores,
+                "slashing_protection.json": history}
         self.machines = {name: self.make_machine(name) for name in HOSTS}
         first, *others = page.recipe()
+        # The simulated chain has no name, and each of its keystores has its own password file.
+        words = first.replace(" --chain hoodi", "").replace(" --password-file password.txt", "").split()[1:]
         for result in ("changed", "unchanged"):
-            made = self.holdfast(*(ours.get(word, word) for word in first.replace(" --chain hoodi", "").split()[1:]), "--dir", self.run_.path("pair"))
+            made = self.holdfast(*(ours.get(word, word) for word in words), "--dir", self.run_.path("pair"))
             self.assertTrue(made.endswith(f"Result: {result}\n"), made)
             for copy, install in zip(others[::2], others[1::2], strict=True):
                 host, archive = re.fullmatch(r"ssh (\S+) sudo holdfast setup install --yes (\S+)", install).groups()
@@ -157,6 +156,62 @@ class Keys(PairTest):
         self.assert_all_included(self.begin_epoch())
 
 
+class Mistakes(PairTest):
+    validators = 8
+
+    def pubkeys(self):
+        return ["0x" + json.loads(file.read_text())["pubkey"] for file in sorted(pathlib.Path(self.keystores).glob("*.json"))]
+
+    def test_keys_return_with_the_settings_of_their_new_folder(self):
+        keys = self.pubkeys()
+        pathlib.Path(self.keystores, "settings.toml").write_text("".join(f'[keys."{key}"]\nfee_recipient = "{POOL}"\n' for key in keys))
+        self.install()
+        self.chain.time.wait_slot(self.chain.time.first_slot(3))
+        moved = pathlib.Path(self.run_.path("moved"))
+        self.keys("primary", "delete", *keys, "--to", moved)
+        self.stop("primary", "primary")
+        self.machines["primary"].holdfast(*self.install_words("primary"), "--wait", "1s", code=None)
+        self.assertIn("primary", self.machines["primary"].pids())
+        (moved / "settings.toml").write_text(f'[keys."{keys[0]}"]\nfee_recipient = "{NEW}"\n')
+        self.holdfast("protection", "lift", *keys, "--cluster", self.machines["primary"].settings("cluster.toml"))
+        self.next_slot()
+        self.keys("primary", "add", "--from", moved)
+        self.stop("secondary", "secondary")  # it still has the old files
+        self.start("secondary")
+        for name in ("primary", "secondary"):
+            self.assertEqual(self.recipients(name), dict.fromkeys(keys, FEE_RECIPIENT) | {keys[0]: NEW})
+        wait_until(lambda: self.verdict("primary")["Signing"].startswith("yes"), LONG, "the doppelganger check")
+        self.assert_all_included(self.begin_epoch())
+
+    def test_a_deletion_needs_a_usable_target(self):
+        key = self.pubkeys()[0]
+        self.install()
+        begun = self.begin_epoch()
+        without_password = self.make_directory("deposit")
+        shutil.copy(os.path.join(self.keystores, "keystore-0000.json"), without_password)
+        self.assertIn("cannot be opened", self.keys("primary", "delete", key, "--to", without_password, code=1))
+        self.machines["primary"].holdfast("set", "--fee-recipient", NEW, "--validators", key)
+        self.assertIn("another fee recipient", self.keys("primary", "delete", key, "--to", self.keystores, code=1))
+        self.assert_all_included(begun)
+        below_a_file = os.path.join(without_password, "keystore-0000.json", "to")
+        self.assertIn("The keys are halted", self.keys("primary", "delete", key, "--to", below_a_file, code=1))
+
+    def test_an_instance_from_an_old_archive_reports_that_it_lacks_changes(self):
+        self.install()
+        self.machines["primary"].holdfast("set", "--fee-recipient", NEW)
+        for name, other in (("primary", "secondary"), ("secondary", "primary")):
+            self.machines[name].end()
+            new = self.machines[name] = Machine(self.run_, "new-" + name)
+            new.holdfast(*self.install_words(name), "--rejoin", "--wait", "3m", code=None)
+            wait_until(lambda name=name: "lacks the keys and settings" in self.instance(name, "status"), LONG, "the report")
+            self.assertIn("holdfast keys pair", new.check(code=1))
+            pairing_key = self.holdfast("keys", "pair", "--data-dir", new.path("var", "lib", "holdfast", name)).split()[-1]
+            self.holdfast("keys", "pair", pairing_key, "--data-dir", self.machines[other].path("var", "lib", "holdfast", other))
+            self.wait_verdict(name, "Action", "none")
+            self.assertEqual(set(self.recipients(name).values()), {NEW})
+            self.holdfast("protection", "wait", "--cluster", new.settings("cluster.toml"))
+
+
 class Settings(PairTest):
     def test_the_later_change_reaches_the_blocks_of_both_instances(self):
         self.install()
@@ -188,7 +243,12 @@ class Settings(PairTest):
         self.assertEqual(sorted(self.recipients("secondary").values()), [POOL, *[FEE_RECIPIENT] * 15])
         primary.holdfast("set", "--fee-recipient", NEW, "--builder", "on", "--validators", "all")
         self.assertEqual(set(self.recipients("secondary").values()), {NEW})
-        self.assertIn("16 of 16 validators keep another builder", secondary.holdfast("set", "--builder", "off", code=3))
+        # Only the key that had its own address has one now.
+        self.assertIn("1 of 16 validators keeps another fee_recipient", secondary.holdfast("set", "--unset", "fee-recipient"))
+        self.assertNotIn("warning", secondary.holdfast("set", "--builder", "off"))
+        with open(primary.settings("primary.toml"), "a", encoding="utf-8") as file:
+            file.write("graffiti = 'edited'\n")
+        self.assertIn("graffiti in primary.toml was edited", primary.holdfast("set", "--graffiti", "later", code=3))
         self.assertIn("does not have the key", primary.holdfast("set", "--graffiti", "x", "--validators", "0x" + "ab" * 48, code=1))
         self.assert_all_included(begun)
 
@@ -299,13 +359,11 @@ class LostMachines(PairTest):
         self.assertIn("still responds", secondary.holdfast(*words, code=1))
         self.machines["primary"].end()
         self.assertIn("run this on the machine of the other instance", self.machines["primary"].holdfast(*words, code=1))
-        self.assertIn("holdfast keys pair", secondary.holdfast(*words))
+        secondary.holdfast(*words)
         new = self.machines["primary"] = Machine(self.run_, "new-primary")
         new.holdfast("setup", "install", self.run_.path("pair/cluster/archives/primary.tar.gz"), "--beacon-nodes", self.chain.nodes[0],
                      "--status-port", new.status_port)
         self.assert_blocks_pay(NEW)
-        pairing_key = self.holdfast("keys", "pair", "--data-dir", new.path("var", "lib", "holdfast", "primary")).split()[-1]
-        self.holdfast("keys", "pair", pairing_key, "--data-dir", secondary.path("var", "lib", "holdfast", "secondary"))
         wait_until(lambda: set(self.recipients("primary").values()) == {NEW}, LONG, "the new primary to get the settings")
         self.wait_verdict("primary", "Failover", "ready")
         self.instance("primary", "failback")

@@ -77,6 +77,7 @@ class KeySources(SetupTest):
         wait_until(lambda: set(self.fee_recipients().values()) == {A}, TIMEOUT, "the address of the setup")
         file.write_text(B)
         wait_until(lambda: set(self.fee_recipients().values()) == {B}, TIMEOUT, "the new address")
+        self.assertIn("Rocket Pool penalizes", self.machine.holdfast("set", "--fee-recipient", A, "--validators", "all", code=1))
         first = self.listed(self.machine)["keys"][0]
         self.assertEqual((first["fee_recipient"], first["builder"], first["origins"]),
                          (B, False, {"fee_recipient": "fee_recipient_file", "builder": "options"}))
@@ -175,6 +176,9 @@ class KeySources(SetupTest):
         self.assertIn(f"{A}  1 key, from the key folder", output)
         self.start(self.machine)
         self.assertEqual(wait_until(self.fee_recipients, TIMEOUT, "the keys"), {own: A, other: FEE_RECIPIENT})
+        deleted = run_program([program("holdfast"), "keys", "delete", own, "--cluster", self.machine.settings("cluster.toml")])
+        self.assertEqual(deleted.returncode, 2, deleted.stdout)
+        self.assertIn("remove it from that signer", deleted.stderr)
 
     def test_the_archives_of_a_pair_have_the_signer_and_those_settings(self) -> None:
         signer = RemoteSigner(self.run_, "signer", mock_signer_argv(self.chain, 0, 3))
