@@ -29,6 +29,13 @@ bool is_effect(const CheckState& check, const HealthDocument& health) {
     constexpr std::array<std::string_view, 7> kNeedBeaconNodes{"duties",      "all_duties", "head_events",   "chain_head",
                                                                "preparation", "validators", "sync_committee"};
     if (std::ranges::find(kNeedBeaconNodes, check.name) != kNeedBeaconNodes.end()) return fails(health, "beacon_nodes");
+    // After proof of a second signer, `doppelganger` begins with the reason that `halts` gives.
+    if (check.name == "doppelganger") {
+        return std::ranges::any_of(health.checks, [&check](const CheckState& other) {
+            return !other.ok && other.name == "halts" &&
+                   other.detail.find(check.detail.substr(0, check.detail.find("; "))) != std::string::npos;
+        });
+    }
     if (check.name != "missed_attestations") return false;
     return std::ranges::any_of(health.checks, [&check](const CheckState& other) {
         return !other.ok && other.name != check.name && other.detail == check.detail;
