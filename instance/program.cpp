@@ -181,8 +181,7 @@ private:
     Task<net::HttpResponse> report_earnings(net::ServerRequest request);
     Task<void> drill(std::uint64_t slots, net::StreamWriter& writer);
     [[nodiscard]] std::string refuse_drill() const;
-    Task<net::Reply> manage_keys(net::ServerRequest request);
-    Task<net::Reply> change_locally(net::ServerRequest request);
+    Task<net::Reply> manage_keys(net::ServerRequest request, bool local);
     Task<net::Reply> take_letter(net::ServerRequest request, bool mutual_tls);
     [[nodiscard]] ManagedKeys* managed() const { return signer_ ? signer_->managed() : nullptr; }
     [[nodiscard]] RemoteSigners signers() const { return signer_ ? signer_->remote_signers() : RemoteSigners{}; }
@@ -287,8 +286,8 @@ Result<void> Program::Impl::listen() {
     }
     all.refuse_drill = [this] { return refuse_drill(); };
     if (settings_.part == Part::kPrimary) all.on_poller_gone = [this] { driver_ ? driver_->on_peer_disconnected() : void(); };
-    all.keymanager = [this](net::ServerRequest request) { return manage_keys(std::move(request)); };
-    all.local_changes = [this](net::ServerRequest request) { return change_locally(std::move(request)); };
+    all.keymanager = [this](net::ServerRequest request) { return manage_keys(std::move(request), false); };
+    all.local_changes = [this](net::ServerRequest request) { return manage_keys(std::move(request), true); };
     if (!settings_.data_dir.empty()) {
         all.letters = [this](net::ServerRequest request, bool mutual_tls) {
             return take_letter(std::move(request), mutual_tls);
@@ -641,17 +640,11 @@ Task<void> Program::Impl::drill(std::uint64_t slots, net::StreamWriter& writer) 
     co_await run_drill(sources, slots, writer);
 }
 
-Task<net::Reply> Program::Impl::manage_keys(net::ServerRequest request) {
-    if (managed() == nullptr) co_return net::make_error(503, "starting: " + step_);
-    net::Reply reply = co_await managed()->answer(std::move(request));
-    co_return reply;
-}
-
-Task<net::Reply> Program::Impl::change_locally(net::ServerRequest request) {
+Task<net::Reply> Program::Impl::manage_keys(net::ServerRequest request, bool local) {
     if (settings_.data_dir.empty()) co_return net::make_error(409, "the instance needs the option data-dir to store changes");
     if (managed() == nullptr) co_return net::make_error(503, "starting: " + step_);
-    net::Reply reply = co_await managed()->answer_locally(std::move(request));
-    co_return reply;
+    Task<net::Reply> reply = local ? managed()->answer_locally(std::move(request)) : managed()->answer(std::move(request));
+    co_return co_await std::move(reply);
 }
 
 Task<net::Reply> Program::Impl::take_letter(net::ServerRequest request, bool mutual_tls) {

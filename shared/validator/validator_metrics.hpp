@@ -21,7 +21,7 @@ private:
     Metrics& metrics_;
 };
 
-// The balance of each validator, in Prometheus' text format. Rendered anew each time, so that a deleted key leaves no series.
+// The balance of each validator, in Prometheus' text format. Rendered for each request, so that a deleted key leaves no series.
 [[nodiscard]] std::string render_balance_metrics(const Engine& engine);
 
 }  // namespace holdfast::validator
