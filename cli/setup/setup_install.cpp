@@ -280,6 +280,8 @@ private:
             const fs::path store = layout_.data_of(plan_.instance) / keymanager::kStoreFolder;
             HOLDFAST_TRY(make_folder_at(store.parent_path(), Access::kPrivate));
             HOLDFAST_TRY(make_folder_at(store, Access::kPrivate));
+            // A store without a registry counts as damaged.
+            HOLDFAST_TRY(keymanager::KeyFiles{store}.save_registry(keymanager::KeyRegistry{plan_.instance}.render()));
             HOLDFAST_TRY(key.value().save(store));
         }
         if (fs::exists(bundle_ / "history.json", error)) {

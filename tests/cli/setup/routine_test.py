@@ -157,6 +157,7 @@ class Keys(PairTest):
 
 
 class Mistakes(PairTest):
+    proposals_of_ours = 0  # the chain must go on while no key signs
     validators = 8
 
     def pubkeys(self):
@@ -244,7 +245,7 @@ class Settings(PairTest):
         primary.holdfast("set", "--fee-recipient", NEW, "--builder", "on", "--validators", "all")
         self.assertEqual(set(self.recipients("secondary").values()), {NEW})
         # Only the key that had its own address has one now.
-        self.assertIn("1 of 16 validators keeps another fee_recipient", secondary.holdfast("set", "--unset", "fee-recipient"))
+        self.assertIn("1 of 16 validators keeps another fee_recipient", primary.holdfast("set", "--unset", "fee-recipient"))
         self.assertNotIn("warning", secondary.holdfast("set", "--builder", "off"))
         with open(primary.settings("primary.toml"), "a", encoding="utf-8") as file:
             file.write("graffiti = 'edited'\n")
