@@ -131,11 +131,13 @@ void report_problems(const std::string& part, const InstanceStatus& status, Find
         const std::string check = problem.id.substr(of_primary ? kOfPrimary.size() : 0);
         const std::string detail = problem.detail.empty() ? "" : ": " + problem.detail;
         if (!problem.failing || problem.planned) {
-            findings.note(part + ": " + problem.what + detail, problem.planned ? "" : problem.advice);
+            findings.note(std::string{part}.append(": ").append(problem.what).append(detail),
+                          problem.planned ? "" : problem.advice);
             continue;
         }
         healthy = healthy && of_primary;
-        const std::string what = (of_primary ? "the primary on duty" : "the running " + part) + ", " + check + detail;
+        std::string what = of_primary ? "the primary on duty" : "the running " + part;
+        what.append(", ").append(check).append(detail);
         if (check == "protectors" || check == "missed_attestations") {
             findings.fail_without_quorum(what, problem.advice);
         } else {

@@ -151,7 +151,7 @@ class Create(ClusterTest):
                 self.assertEqual(os.listdir(self.run_.folder), [])
 
     def test_unknown_commands(self):
-        self.refused("unknown command 'clutser'; expected one of: setup, run, check, status, validators, failover, failback, "
+        self.refused("unknown command 'clutser'; expected one of: setup, run, check, set, status, validators, failover, failback, "
                      "pause, resume, drill, report, cluster, protection, keys", "clutser")
         self.refused("unknown command 'make'", "cluster", "make")
         self.refused("missing command")

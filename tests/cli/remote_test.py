@@ -39,7 +39,7 @@ class Remote(RemoteTest):
         self.chain.time.wait_slot(2, 0.1)
 
     def test_status_of_both(self):
-        said = self.ask("status", "--url", self.remote(self.primary), "--url", self.remote(self.secondary))
+        said = self.ask("status", "--verbose", "--url", self.remote(self.primary), "--url", self.remote(self.secondary))
         self.assertRegex(said, r"\nprimary +primary +on duty +YES +yes +yes .*\nsecondary +secondary +armed +- +yes +yes ")
         self.assertEqual(said.count("4 of 4 available, 3 needed"), 2)
         self.assertEqual(said.count("2 of 2 synced, 2 needed"), 2)
@@ -59,9 +59,9 @@ class Remote(RemoteTest):
 
     def test_pause_at_the_secondary_is_for_both(self):
         self.assertIn("also applied on the primary", self.ask("pause", "--url", self.remote(self.secondary)))
-        self.assertIn("! paused", self.ask("status", "--url", self.remote(self.primary)))
+        self.assertIn("Failover:  PAUSED", self.ask("status", "--url", self.remote(self.primary)))
         self.ask("resume", "--url", self.remote(self.secondary))
-        self.assertNotIn("paused", self.ask("status", "--url", self.remote(self.primary)))
+        self.assertNotIn("paused", self.ask("status", "--url", self.remote(self.primary)).lower())
 
     def test_the_open_address_takes_no_commands(self):
         self.assertIn("on duty", self.ask("status", "--url", self.primary.url))
@@ -69,7 +69,7 @@ class Remote(RemoteTest):
         self.assertIn(f"{self.primary.url} does not accept commands; use the instance's --control-listen address or --socket", said)
 
     def test_help_names_every_command(self):
-        said = holdfast("--help")
+        said = holdfast("--help", "--all")
         for name in ("status", "failover", "failback", "pause", "resume", "drill", "cluster", "protection"):
             self.assertRegex(said, rf"\n  {name} +\w")
 

@@ -107,11 +107,11 @@ class Service(ServiceTest):
         self.wait_for_attestation(service)
         keys = [entry["pubkey"] for entry in json.loads(self.run_cli("keys", "list", "--json"))["keys"]]
         self.run_cli("protection", "halt", *keys)
-        wait_until(lambda: "16 of them blocked" in self.run_cli("status"), LONG, "the halts to show in the status")
-        status = self.run_cli("status")
+        wait_until(lambda: "16 of them blocked" in self.run_cli("status", "--verbose"), LONG, "the halts to show in the status")
+        status = self.run_cli("status", "--verbose")
         self.assertEqual(len([key for key in keys if f"\n! {key}: halted\n" in status]), 5, status)
-        wait_until(lambda: "\n! halts, since" in self.run_cli("status"), LONG, "the halts check to fail")
-        advice = "-> list the halted keys with `holdfast protection halts`, and run `holdfast protection lift KEY`"
+        wait_until(lambda: "are halted, since" in self.run_cli("status"), LONG, "the halts check to fail")
+        advice = "-> Read the reason with `holdfast protection halts`, remove the cause, and run `holdfast protection lift`."
         self.assertIn(advice, self.check())
         cluster = os.path.join(self.data, "etc", "holdfast", "cluster.toml")
         lifted = run_program([program("holdfast"), "protection", "lift", *keys, "--cluster", cluster], LONG)

@@ -50,7 +50,7 @@ TEST_F(MachinePlanTest, AnUnrelatedArchive_IsRefused) {
     std::ofstream{folder / "p2" / "photo.jpg"} << "x";
     ASSERT_TRUE(pack_machine(folder / "p2", folder / "other.tar.gz"));
     EXPECT_EQ(unpack_machine(folder / "other.tar.gz", folder / "there").error().code, ErrorCode::kMalformed);
-    EXPECT_EQ(unpack_machine(folder / "missing.tar.gz", folder / "there").error().code, ErrorCode::kIo);
+    EXPECT_EQ(unpack_machine(folder / "missing.tar.gz", folder / "there").error().code, ErrorCode::kMalformed);
 }
 
 }  // namespace

@@ -165,7 +165,7 @@ TEST(Problems, MissedDutiesOfAllKindsAreOneProblem) {
     status.slots[2].missed.push_back({duties::DutyKind::kSyncMessage, duties::MissedReason::kNoHead, 9, ""});
     EXPECT_EQ(only(status).what,
               "1 block proposal, 6 attestations and 9 other duties missed in slots 33 to 41, the last 12 s ago");
-    EXPECT_THAT(only(status).detail, testing::StartsWith("no valid block was available to sign; the table"))
+    EXPECT_THAT(only(status).detail, testing::StartsWith("no valid block was available to sign; the status page's table"))
         << "the most valuable duty determines the detail";
     status.slots[0].missed.pop_back();
     EXPECT_EQ(only(status).what, "6 attestations and 9 other duties missed in slots 33 to 41, the last 12 s ago");
