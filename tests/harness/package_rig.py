@@ -96,6 +96,7 @@ class PackageRig:
         machine.write("/etc/apt/sources.list.d/holdfast.list",
                       f"deb [signed-by=/etc/apt/keyrings/holdfast.asc] file:{ARCHIVE} {self._release} main\n")
         self._booted.append(machine.boot())
+        machine.must("systemctl", "start", "basic.target")  # before that, the boot may empty /tmp under apt
         return machine
 
     def _make_key(self):
@@ -120,7 +121,7 @@ class PackageRig:
         """The directory of the validator keys, outside all booted machines."""
         return self._chain_tree.path("/keystores")
 
-    def start_chain(self, slot_ms, validators):
+    def start_chain(self, slot_ms, validators, options=()):
         """Starts the packaged simulator with the libraries of the machines' Debian release."""
         tree = self._chain_tree.tree
         run(["dpkg-deb", "--extract", self.packages["holdfast-sim"], tree])
@@ -131,7 +132,7 @@ class PackageRig:
         os.chmod(file.name, 0o755)
         os.environ["HOLDFAST_BIN"] = folder
         self.chain = Chain(self._run, validators=validators, slot_ms=slot_ms, keystores="/keystores",
-                           genesis_delay_ms=GENESIS_DELAY_MS, options=["--address", OUTSIDE, "--block-ms", slot_ms // 6])
+                           genesis_delay_ms=GENESIS_DELAY_MS, options=["--address", OUTSIDE, "--block-ms", slot_ms // 6, *options])
         self.alpha.copy(self.path_of_keys(), VALIDATOR_KEYS)
 
     def begin_book(self):

@@ -170,7 +170,7 @@ PROOFS = [
           namespaces=True, third_party="Charon (--charon COMMAND)"),
     Proof("package", steps, namespaces=True),
     Proof("witness", steps, "--archives", namespaces=True),
-    Proof("routine", steps, "--archives", namespaces=True),
+    Proof("routine", steps, namespaces=True),
     Proof("units", sentence("{missed} of {due} attestations were missed."), namespaces=True),
     Proof("release", steps, namespaces=True),
     Proof("containers", steps, namespaces=True, tools=["docker-compose"]),

@@ -31,7 +31,7 @@ LATER = "validator 0:"  # how the chain names the key that is added and removed
 class Routine(Proof):
     def go(self) -> dict[str, Any]:
         self._slots: dict[str, range] = {}
-        self._install()
+        self._install("--proposals-of-ours", "2")
         key = self._lay_out_keys()
         self._set_up("--keystores=~/lighthouse/validators --slashing-protection-file none")
         with self._step("add a key"):
