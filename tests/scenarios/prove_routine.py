@@ -1,11 +1,11 @@
 """The routine jobs of the manual on a pair and a witness: three booted Debian machines, and an ordinary user with sudo and ssh.
 
-The keys come from a folder in Lighthouse's layout, and are set up as in `scripts/prove witness`. The user adds a key, changes the fee
-recipient and the beacon nodes, rejoins a protector and replaces the secondary's machine. Then all machines reboot, the first lines
-of `holdfast status` must name three faults, and a key is removed. Duties may be missed only in the reboot and the faults, and by a
-key while it is not in use. The simulated chain runs outside the machines.
+The keys come from a folder in Lighthouse's layout with an export, and are set up as in `scripts/prove witness`. The user adds a key,
+changes the fee recipient and the beacon nodes, rejoins a protector and replaces the secondary's machine. Then all machines reboot, the
+first lines of `holdfast status` must name three faults, and a key is removed. Duties may be missed only in the reboot and the
+faults, and by a key while it is not in use. The simulated chain runs outside the machines.
 
-Needs root. With HOLDFAST_BIN, the packages are made of those programs, and nothing is compiled. It takes about 25 minutes.
+Needs root. With HOLDFAST_BIN, the packages are made of those programs, and nothing is compiled. It takes about 20 minutes.
 """
 import contextlib
 import json
@@ -33,7 +33,7 @@ class Routine(Proof):
         self._slots: dict[str, range] = {}
         self._install("--proposals-of-ours", "2")
         key = self._lay_out_keys()
-        self._set_up("--keystores=~/lighthouse/validators --slashing-protection-file none")
+        self._set_up("--keystores=~/lighthouse/validators --slashing-protection-file slashing_protection.json")
         with self._step("add a key"):
             self._run(self._primary, "keys add --from new_keys --new-validators")
             self._diagnosed(self._secondary, f"Signing: +yes, by primary, for {self._options.validators} active")
@@ -67,7 +67,7 @@ class Routine(Proof):
         first, *others = sorted(home.glob("validator_keys/keystore*.json"))
         for folder in ("new_keys", "lighthouse/secrets"):
             (home / folder).mkdir(parents=True)
-        definitions = "---\n"
+        definitions, records = "---\n", []
         for file in others:
             key = "0x" + json.loads(file.read_text())["pubkey"]
             keystore, password = f"lighthouse/validators/{key}/voting-keystore.json", f"lighthouse/secrets/{key}"
@@ -76,6 +76,9 @@ class Routine(Proof):
             file.with_suffix(".txt").rename(home / password)
             definitions += (f'- enabled: true\n  voting_public_key: "{key}"\n  type: local_keystore\n'
                             f"  voting_keystore_path: {HOME}/{keystore}\n  voting_keystore_password_path: {HOME}/{password}\n")
+            records.append({"pubkey": key, "signed_blocks": [], "signed_attestations": []})
+        metadata = {"interchange_format_version": "5", "genesis_validators_root": self._rig.chain.info["genesis_validators_root"]}
+        (home / "slashing_protection.json").write_text(json.dumps({"metadata": metadata, "data": records}))
         (home / "lighthouse/validators/validator_definitions.yml").write_text(definitions)
         key = "0x" + json.loads(first.read_text())["pubkey"]
         for file in (first, first.with_suffix(".txt")):
