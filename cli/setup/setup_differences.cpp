@@ -114,8 +114,7 @@ Result<Problems> find_differences(const SetupFlags& flags, const Ports& ports, c
         differences.push_back(given + ": not applied; set `" + option + "` in " + file + " and restart the primary");
     };
     const duties::ProposerChoice stored = defaults_from_command(options);
-    const std::string recipient =
-        stored.fee_recipient ? to_hex(*stored.fee_recipient) : option_text(options, "fee-recipient");
+    const std::string recipient = stored.fee_recipient ? to_hex(*stored.fee_recipient) : option_text(options, "fee-recipient");
     if (!flags.fee_recipient.empty() && !same_fee_recipient(flags.fee_recipient, recipient)) {
         differences.emplace_back("fee-recipient: not applied; change it with `holdfast set --fee-recipient`");
     }
