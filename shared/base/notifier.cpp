@@ -1,70 +1,124 @@
 #include "shared/base/notifier.hpp"
 
-#include <boost/asio/as_tuple.hpp>
 #include <boost/asio/error.hpp>
-#include <boost/asio/this_coro.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/use_awaitable.hpp>
+#include <boost/intrusive/list.hpp>
 #include <boost/system/system_error.hpp>
+#include <optional>
 
 namespace holdfast {
 namespace asio = boost::asio;
 
 namespace {
 
-// Runs a function at the end of a scope, also when a coroutine frame is destroyed while it waits.
-template <class F>
-class AtExit {
+using TaskHandler = asio::async_result<asio::use_awaitable_t<>, void()>::handler_type;
+
+// The handler owns the task, whose frame contains this object.
+struct SuspendedTask : boost::intrusive::list_base_hook<boost::intrusive::link_mode<boost::intrusive::auto_unlink>> {
+    std::optional<TaskHandler> handler;
+
+    TaskHandler take() {
+        unlink();
+        TaskHandler taken = std::move(*handler);
+        handler.reset();
+        return taken;
+    }
+};
+
+// Destroys the tasks that still wait when their event loop is destroyed.
+class SuspendedTasks final : public asio::execution_context::service {
 public:
-    explicit AtExit(F action) : action_{std::move(action)} {}
-    AtExit(const AtExit&) = delete;
-    AtExit& operator=(const AtExit&) = delete;
-    ~AtExit() { action_(); }
+    using key_type = SuspendedTasks;
+    static inline asio::execution_context::id id;
+
+    explicit SuspendedTasks(asio::execution_context& context) : service{context} {}
+
+    void add(SuspendedTask& task) { tasks_.push_back(task); }
 
 private:
-    F action_;
+    boost::intrusive::list<SuspendedTask, boost::intrusive::constant_time_size<false>> tasks_;
+
+    void shutdown() override {
+        while (!tasks_.empty()) tasks_.front().take();
+    }
 };
 
 }  // namespace
 
-// Until somebody cancels the waiter's timer: a notification, an alarm, or the cancellation of the task.
-Task<void> Notifier::park(Waiter& waiter) {
-    const auto place = waiters_.insert(waiters_.end(), &waiter);
-    // notify_all() takes those out whom it wakes.
-    const AtExit leave{[this, place, &waiter] {
-        if (!waiter.notified) waiters_.erase(place);
-    }};
-    co_await waiter.timer.async_wait(asio::as_tuple(asio::use_awaitable));
-}
+// Not an Asio timer that never fires: that would cost a system call for each turn of the loop.
+class Notifier::Waiter {
+public:
+    explicit Waiter(Notifier& notifier) : notifier_{notifier}, place_{notifier.waiters_.insert(notifier.waiters_.end(), this)} {}
+    Waiter(const Waiter&) = delete;
+    Waiter& operator=(const Waiter&) = delete;
+    ~Waiter() {
+        if (!notified_) notifier_.waiters_.erase(place_);
+        if (clock_ != nullptr) clock_->cancel(alarm_);
+    }
+
+    void set_deadline(Clock& clock, SteadyTime deadline) {
+        clock_ = &clock;
+        alarm_ = clock.call_at(deadline, [this] {
+            late_ = true;
+            resume();
+        });
+    }
+
+    // Until a notification, the deadline, or the cancellation of the task.
+    Task<void> suspend() {
+        const auto keep = [this](TaskHandler handler) {
+            if (auto slot = handler.get_cancellation_slot(); slot.is_connected())
+                slot.assign([this](asio::cancellation_type) { resume(); });
+            asio::use_service<SuspendedTasks>(asio::query(handler.get_executor(), asio::execution::context)).add(task_);
+            task_.handler.emplace(std::move(handler));
+        };
+        return asio::async_initiate<const asio::use_awaitable_t<>&, void()>(keep, asio::use_awaitable);
+    }
+
+    // The notifier has removed it from its list.
+    void notify() {
+        notified_ = true;
+        resume();
+    }
+
+    // Whether it was notified. Throws if it was cancelled.
+    [[nodiscard]] bool outcome() const {
+        if (!notified_ && !late_) throw boost::system::system_error{asio::error::operation_aborted};
+        return notified_;
+    }
+
+private:
+    Notifier& notifier_;
+    std::list<Waiter*>::iterator place_;
+    SuspendedTask task_;
+    Clock* clock_{nullptr};
+    Clock::AlarmId alarm_{};
+    bool notified_{false};
+    bool late_{false};
+
+    void resume() {
+        if (task_.handler) asio::post(task_.take());
+    }
+};
 
 Task<void> Notifier::wait() {
-    // A timer that never fires is Asio's plain way to park a coroutine: cancel() resumes it.
-    Waiter waiter{asio::steady_timer{co_await asio::this_coro::executor, asio::steady_timer::time_point::max()}};
-    co_await park(waiter);
-    if (!waiter.notified) throw boost::system::system_error{asio::error::operation_aborted};
+    Waiter waiter{*this};
+    co_await waiter.suspend();
+    static_cast<void>(waiter.outcome());
 }
 
 Task<bool> Notifier::wait_until(Clock& clock, SteadyTime deadline) {
     if (clock.steady() >= deadline) co_return false;
-    Waiter waiter{asio::steady_timer{co_await asio::this_coro::executor, asio::steady_timer::time_point::max()}};
-    bool late = false;
-    const auto alarm = clock.call_at(deadline, [&waiter, &late] {
-        late = true;
-        waiter.timer.cancel();
-    });
-    const AtExit disarm{[&clock, alarm] { clock.cancel(alarm); }};
-    co_await park(waiter);
-    if (waiter.notified) co_return true;
-    if (late) co_return false;
-    throw boost::system::system_error{asio::error::operation_aborted};
+    Waiter waiter{*this};
+    waiter.set_deadline(clock, deadline);
+    co_await waiter.suspend();
+    co_return waiter.outcome();
 }
 
 void Notifier::notify_all() {
-    std::list<Waiter*> woken;
-    woken.swap(waiters_);
-    for (Waiter* waiter : woken) {
-        waiter->notified = true;
-        waiter->timer.cancel();
-    }
+    for (Waiter* waiter : waiters_) waiter->notify();
+    waiters_.clear();
 }
 
 Task<void> WorkSignal::wait_until(Clock& clock, SteadyTime deadline) {

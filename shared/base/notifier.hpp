@@ -1,7 +1,6 @@
 // Wakes waiting tasks of the same I/O thread. Nothing is remembered: a notification wakes those who wait now.
 #pragma once
 
-#include <boost/asio/steady_timer.hpp>
 #include <list>
 
 #include "shared/base/task.hpp"
@@ -23,13 +22,8 @@ public:
     void notify_all();
 
 private:
-    struct Waiter {
-        boost::asio::steady_timer timer;
-        bool notified{false};
-    };
+    class Waiter;
     std::list<Waiter*> waiters_;
-
-    Task<void> park(Waiter& waiter);
 };
 
 // Wakes one worker loop. Unlike a notification, a signal that arrives while the loop is busy ends its next wait.

@@ -2,6 +2,8 @@
 #include <gtest/gtest.h>
 
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/post.hpp>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -104,6 +106,42 @@ TEST_F(TaskTest, Channel_ValueOrDeadlineWhicheverComesFirst) {
 Task<void> join_and_note(TaskGroup& group, std::vector<std::string>& seen) {
     co_await group.join();
     seen.emplace_back("joined");
+}
+
+Task<void> wait_holding(Notifier& notifier, std::shared_ptr<int> counter) {
+    co_await notifier.wait();
+    ++*counter;
+}
+
+TEST_F(TaskTest, Notifier_NotifiedTwiceAndCancelledBeforeItRuns_ResumesOnce) {
+    Notifier notifier;
+    const auto resumed = std::make_shared<int>(0);
+    group.spawn("a", wait_holding(notifier, resumed));
+    time.advance(seconds{0});
+    boost::asio::post(io, [&] {
+        notifier.notify_all();
+        notifier.notify_all();
+        group.cancel();
+    });
+    time.advance(seconds{0});
+    EXPECT_EQ(*resumed, 1);
+    EXPECT_EQ(group.size(), 0U);
+}
+
+TEST_F(TaskTest, Notifier_LoopDestroyedDuringTheWait_DestroysTheTask) {
+    Notifier notifier;
+    const auto resumed = std::make_shared<int>(0);
+    {
+        boost::asio::io_context other;
+        TaskGroup tasks{other.get_executor()};
+        tasks.spawn("a", wait_holding(notifier, resumed));
+        other.poll();
+        EXPECT_FALSE(other.stopped());
+        EXPECT_EQ(resumed.use_count(), 2);
+    }
+    notifier.notify_all();
+    EXPECT_EQ(resumed.use_count(), 1);
+    EXPECT_EQ(*resumed, 0);
 }
 
 TEST_F(TaskTest, Join_WaitsForTheLastTask) {

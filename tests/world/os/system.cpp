@@ -15,7 +15,7 @@ namespace holdfast::world {
 System& System::create(WallTime origin, Time start, std::uint64_t seed) {
     // Keeps them reachable for LeakSanitizer.
     static auto* const kAll = new std::vector<System*>;  // NOLINT(cppcoreguidelines-avoid-non-const-global-variables)
-    // Every event loop has three descriptors, which a killed process keeps.
+    // A killed process keeps its descriptors.
     prepare_process();
     track_databases();
     return *kAll->emplace_back(new System{origin, start, seed});
