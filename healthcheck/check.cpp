@@ -21,21 +21,23 @@ std::uint32_t needed(bool verdict, std::uint32_t rise, std::uint32_t fall) {
 void Checks::sample(const std::vector<validator::HealthCheck>& raw, WallTime now) {
     std::vector<CheckState> states;
     std::vector<std::uint32_t> against;
+    states.reserve(raw.size());
+    against.reserve(raw.size());
     for (const validator::HealthCheck& check : raw) {
-        const Impact impact = impact_of(check);
         const auto before = std::ranges::find(states_, check.name, &CheckState::name);
         if (before == states_.end()) {
+            const Impact impact = impact_of(check);
             states.push_back(
                 {check.name, check.ok, now, check.detail, moves_duty(impact), check.ok, impact, !check.moves_duty});
             against.push_back(0);
             continue;
         }
-        CheckState state = *before;
+        CheckState state = std::move(*before);
         // While the verdict is still bad, the detail keeps saying why.
         if (state.ok || !check.ok) state.detail = check.detail;
         state.last_sample_good = check.ok;
         // A good sample doesn't say whether the trouble that may still count was one to move for.
-        if (!check.ok) state.impact = impact;
+        if (!check.ok) state.impact = impact_of(check);
         if (!check.ok) state.partial = !check.moves_duty;
         state.moves_duty = moves_duty(state.impact);
         std::uint32_t count = check.ok == state.ok ? 0 : against_[static_cast<std::size_t>(before - states_.begin())] + 1;

@@ -10,7 +10,7 @@
 namespace {
 
 struct alignas(std::max_align_t) Header {
-    std::atomic<std::size_t>* account{nullptr};
+    std::size_t* account{nullptr};
     std::size_t size{0};
 };
 struct FreeBlock {
@@ -37,7 +37,7 @@ void* operator new(std::size_t size) {
     void* block = reuses ? std::exchange(*list, (*list)->next) : std::malloc(units_for(size) * sizeof(Header));
     if (block == nullptr) throw std::bad_alloc{};
     holdfast::world::Process* process = holdfast::world::System::current();
-    std::atomic<std::size_t>* account = process == nullptr ? nullptr : &process->heap_bytes;
+    std::size_t* account = process == nullptr ? nullptr : &process->heap_bytes;
     if (account != nullptr) *account += size;
     return new (block) Header{account, size} + 1;
 }

@@ -3,7 +3,6 @@
 // scheduler's.
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -66,7 +65,7 @@ public:
     void post(Duration delay, std::function<void()> action);
 
     // What it has allocated with operator new and not freed, if the program links heap.cpp.
-    std::atomic<std::size_t> heap_bytes{0};
+    std::size_t heap_bytes{0};
 
     class Impl;
     [[nodiscard]] Impl& impl() const { return *impl_; }
