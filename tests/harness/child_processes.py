@@ -76,6 +76,14 @@ class ChildProcesses:
         (self._folder / f"holdfast-{part}.output").write_text(done.stdout + done.stderr)
         (self._folder / f"holdfast-{part}.code").write_text(str(done.returncode))
 
+    def send_signal(self, pid: int, number: int) -> None:
+        """Unlike os.kill(), this reaches the simulated program before any time passes."""
+        os.kill(pid, number)
+        if number == signal.SIGKILL:
+            _wait_for_state(pid, "Z")
+        if pid in self.running:
+            self._follow(pid, self.running[pid])
+
     def _pids(self) -> set[int]:
         return {int(pid) for file in pathlib.Path(f"/proc/{self._simulation.pid}/task").glob("*/children") for pid in _read(file).split()}
 

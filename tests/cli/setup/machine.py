@@ -57,9 +57,9 @@ class Machine:
     def interrupt(self, command):
         """Kills a command in virtual time. A temporary protector gets SIGTERM, as it would from the kernel."""
         command.kill()
-        for process, child in self._run.children.running.items():
+        for process, child in list(self._run.children.running.items()):
             if self.settings("protector.toml") in child.program.args and process not in self.pids().values():
-                os.kill(process, signal.SIGTERM)
+                self.send_signal(process, signal.SIGTERM)
 
     def ports(self):
         return ["--protector-port", self.protector_port, "--status-port", self.status_port]
@@ -79,10 +79,18 @@ class Machine:
                 found[os.path.basename(file)[:-4]] = process
         return found
 
+    def send_signal(self, pid, number):
+        children = getattr(self._run, "children", None)
+        (children.send_signal if children else os.kill)(pid, number)
+
+    def stop(self, part, number=signal.SIGTERM):
+        self.send_signal(self.pids()[part], number)
+        wait_until(lambda: part not in self.pids(), LONG, f"the {part} to end")
+
     def end(self, number=signal.SIGTERM):
         """Stops the programs that setup started on this machine."""
         for process in self.pids().values():
-            os.kill(process, number)
+            self.send_signal(process, number)
         wait_until(lambda: not self.pids(), 60, f"the programs in {self.root} to end")
 
     def logs(self, lines=15):

@@ -94,8 +94,7 @@ class OneMachine(OneMachineTest):
             password = os.path.join(folder, min(name for name in os.listdir(folder) if name.endswith(".txt")))
             os.chmod(folder, 0o755)
             os.chmod(password, 0o644)
-            os.kill(self.machine.pids()["primary"], 9)
-            clock.sleep(1)
+            self.machine.stop("primary", 9)
             output = self.machine.check(code=1)
             self.assertIn(f"WRONG  {self.machine.settings('p1.key')} can be read by other users\n"
                           f"       -> chmod 600 {self.machine.settings('p1.key')}", output)

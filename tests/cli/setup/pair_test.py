@@ -43,7 +43,7 @@ class Pair(SetupTest):
 
         secondary = self.machines["secondary"]
         wait_until(lambda: "No problems found." in secondary.check(code=None), LONG, "a check without problems", meanwhile=self.next_slot)
-        os.kill(self.machines["primary"].pids()["primary"], signal.SIGKILL)
+        self.machines["primary"].stop("primary", signal.SIGKILL)
         url = f"http://127.0.0.1:{secondary.status_port}/activez"
         wait_until(lambda: http_json.request("GET", url)[0] == 200, LONG, "the secondary to take over")
         self.next_slot()

@@ -66,10 +66,6 @@ class PairTest(SetupTest):
         wait_until(lambda: self.verdict(name)[line].startswith(start), LONG, f"{line}: {start}", describe=lambda: self.instance(name, "status"))
         return self.verdict(name)
 
-    def stop(self, name, part, number=signal.SIGTERM):
-        os.kill(self.machines[name].pids()[part], number)
-        wait_until(lambda: part not in self.machines[name].pids(), LONG, f"the {part} to end")
-
     def start(self, name):
         self.machines[name].holdfast(*self.install_words(name))
 
@@ -142,7 +138,7 @@ class Keys(PairTest):
         with open(os.path.join(moved, "slashing_protection.json"), encoding="utf-8") as file:
             self.assertEqual({one["pubkey"] for one in json.load(file)["data"] if one["signed_attestations"]}, {key, of_setup})
         # The secondary still has the second key's file.
-        self.stop("secondary", "secondary")
+        self.machines["secondary"].stop("secondary")
         self.start("secondary")
         self.instance("primary", "failover")
         self.assertEqual(len(self.attested(self.next_epoch())), self.validators - 2)
@@ -170,14 +166,15 @@ class Mistakes(PairTest):
         self.chain.time.wait_slot(self.chain.time.first_slot(3))
         moved = pathlib.Path(self.run_.path("moved"))
         self.keys("primary", "delete", *keys, "--to", moved)
-        self.stop("primary", "primary")
+        self.machines["primary"].stop("primary")
         self.machines["primary"].holdfast(*self.install_words("primary"), "--wait", "1s", code=None)
         self.assertIn("primary", self.machines["primary"].pids())
         (moved / "settings.toml").write_text(f'[keys."{keys[0]}"]\nfee_recipient = "{NEW}"\n')
         self.holdfast("protection", "lift", *keys, "--cluster", self.machines["primary"].settings("cluster.toml"))
         self.next_slot()
-        self.keys("primary", "add", "--from", moved)
-        self.stop("secondary", "secondary")  # it still has the old files
+        added = self.keys("primary", "add", "--from", moved)
+        self.assertEqual(re.findall(r"Fee recipient of (\d) keys?: (\w+)", added), [("1", NEW), ("7", FEE_RECIPIENT)])
+        self.machines["secondary"].stop("secondary")  # it still has the old files
         self.start("secondary")
         for name in ("primary", "secondary"):
             self.assertEqual(self.recipients(name), dict.fromkeys(keys, FEE_RECIPIENT) | {keys[0]: NEW})
@@ -222,7 +219,7 @@ class Settings(PairTest):
         self.assertRegex(secondary.holdfast("set", "--fee-recipient", NEW), r"Stored at this instance and primary.*\nResult: changed\n")
         self.assertIn("Result: unchanged", primary.holdfast("set", "--fee-recipient", NEW))
         self.assert_blocks_pay(NEW)
-        self.stop("primary", "primary")
+        self.machines["primary"].stop("primary")
         self.assert_blocks_pay(NEW)
 
         # The primary gets what it has missed, and its unchanged file does not undo that.
@@ -231,7 +228,7 @@ class Settings(PairTest):
         self.instance("primary", "failback")
         self.assert_blocks_pay(POOL)
 
-        self.stop("secondary", "secondary")
+        self.machines["secondary"].stop("secondary")
         text = secondary.read("secondary.toml")
         with open(secondary.settings("secondary.toml"), "w", encoding="utf-8") as file:
             file.write(text.replace(FEE_RECIPIENT, NEW))
@@ -296,14 +293,14 @@ class Faults(PairTest):
         metrics = f"http://127.0.0.1:{self.machines['primary'].status_port}/metrics"
         self.assertIn("\nholdfast_restart_safe 1\n", http_json.request("GET", metrics)[1])
 
-        self.stop("secondary", "secondary", signal.SIGKILL)
+        self.machines["secondary"].stop("secondary", signal.SIGKILL)
         self.assertRegex(self.wait_verdict("primary", "Failover", "NOT READY")["Action"], "^secondary does not respond")
         self.instance("primary", "pause", "--for", "1h")
         self.assertEqual(self.wait_verdict("primary", "Failover", "PAUSED until")["Action"], "none")
         self.instance("primary", "resume")
         self.start("secondary")
 
-        self.stop("witness", "protector", signal.SIGKILL)
+        self.machines["witness"].stop("protector", signal.SIGKILL)
         self.assertRegex(self.wait_verdict("primary", "Failover", "AT RISK")["Action"], "^Protector p3 is unreachable")
         self.assertIn("\nholdfast_restart_safe 0\n", http_json.request("GET", metrics)[1])
         self.start("witness")
@@ -343,12 +340,18 @@ class OneMachine(SetupTest):
 
 
 class LostMachines(PairTest):
+    def test_a_killed_instance_confirms_nothing(self):
+        self.install()
+        self.wait_verdict("primary", "Failover", "ready")
+        self.machines["secondary"].stop("secondary", signal.SIGKILL)
+        self.assertIn("has not confirmed", self.machines["primary"].holdfast("set", "--fee-recipient", NEW, code=3))
+
     def test_rejoin_and_replace(self):
         self.install()
         witness, secondary = self.machines["witness"], self.machines["secondary"]
         begun = self.begin_epoch()
         self.assertIn("Result: unchanged", witness.holdfast("setup", "rejoin"))
-        self.stop("witness", "protector", signal.SIGKILL)
+        self.machines["witness"].stop("protector", signal.SIGKILL)
         self.wait_verdict("primary", "Failover", "AT RISK")
         self.assertIn("nothing was changed: a rejoin needs 2 other protectors", secondary.holdfast("setup", "rejoin", "--force", code=1))
         with open(witness.path("var", "lib", "holdfast", "protector", "protection.sqlite"), "wb") as file:
