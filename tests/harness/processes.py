@@ -189,10 +189,10 @@ class Process:
             fields = file.read().rsplit(")", 1)[1].split()
         return (int(fields[11]) + int(fields[12])) / _TICKS
 
-    def rss_bytes(self):
+    def rss_bytes(self, peak=False):
         with open(f"/proc/{self.pid}/status") as file:
             for line in file:
-                if line.startswith("VmRSS"):
+                if line.startswith("VmHWM" if peak else "VmRSS"):
                     return int(line.split()[1]) * 1024
         return 0
 

@@ -36,9 +36,11 @@ class Rig:
     mainnet_slot: int | None = None  # the first slot on the simulator's mainnet profile, which replaces `preset` and `fork`
     slot_ms = SLOT_MS
     block_at: float | None = 1 / 8  # when a block arrives, as a fraction of its slot; None: the simulator's default
+    genesis_delay_ms = 8000
     nodes = 3
     makes: Sequence[str] = ()  # the consensus clients that the nodes imitate, in rotation
     validators = 64
+    writes_keys = True  # into `keystores`
     proposals_of_ours = 0  # the interval in slots
     sim_options: Sequence[object] = ()
     members = 4  # 0: no protectors
@@ -61,8 +63,9 @@ class Rig:
         options += ["--makes", ",".join(self.makes)] if self.makes else []
         mainnet = self.mainnet_slot is not None
         options += ["--profile", "mainnet", "--start-slot", self.mainnet_slot, "--json"] if mainnet else []
-        self.chain = Chain(run, nodes=self.nodes, validators=self.validators, keystores=self.keystores, slot_ms=self.slot_ms,
-                           preset=None if mainnet else self.preset, fork=None if mainnet else self.fork, genesis_delay_ms=8000, options=options)
+        self.chain = Chain(run, nodes=self.nodes, validators=self.validators, slot_ms=self.slot_ms,
+                           keystores=self.keystores if self.writes_keys else None, genesis_delay_ms=self.genesis_delay_ms,
+                           preset=None if mainnet else self.preset, fork=None if mainnet else self.fork, options=options)
         if self.members:
             self.cluster = self.make_cluster("cluster", self.members, self.quorum, self.mode, "p").start()
             self.protectors = self.cluster.members

@@ -15,9 +15,10 @@ from typing import Any
 
 from harness import http_json
 from harness.charon import CharonCluster
-from harness.cluster import START_TIMEOUT, Chain, Cluster, Primary
+from harness.cluster import START_TIMEOUT, Cluster, Primary
 from harness.processes import Run, free_ports, program, run_program, wait_until
 from harness.proof import conclude
+from harness.rig import start_rig
 from harness.slot_book import SlotBook
 from harness.slot_range import describe, judge
 
@@ -44,16 +45,16 @@ def holdfast(*words: object) -> str:
 class Move:
     def __init__(self, run: Run, options: argparse.Namespace) -> None:
         self._run = run
-        keystores = run.path("keystores")
-        self._chain = Chain(run, nodes=NODES, validators=VALIDATORS, preset="mainnet", slot_ms=options.slot_ms, keystores=keystores,
-                            genesis_delay_ms=20000, options=["--attest-rest", f"{OURS}:{VALIDATORS - OURS}", "--proposals-of-ours", BLOCK_EVERY])
-        self._charon = CharonCluster(run, self._chain, options.charon, keystores, mock_clients=False)
+        self._rig = start_rig(run, nodes=NODES, validators=VALIDATORS, preset="mainnet", slot_ms=options.slot_ms, block_at=None, members=0,
+                              genesis_delay_ms=20000, proposals_of_ours=BLOCK_EVERY, sim_options=["--attest-rest", f"{OURS}:{VALIDATORS - OURS}"])
+        self._chain = self._rig.chain
+        self._charon = CharonCluster(run, self._chain, options.charon, self._rig.keystores, mock_clients=False)
         self._book = SlotBook(self._chain, 1)
         self._protectors = [self._new_protector(f"node{number}") for number in range(NODES)]
         self._problems: list[str] = []
 
     def _new_protector(self, name: str) -> Cluster:
-        cluster: Cluster = Cluster(self._run, 1, 1, self._chain.time, self._chain.info["genesis_validators_root"], name=name, prefix=name + "-p").start()
+        cluster: Cluster = self._rig.make_cluster(name).start()
         return cluster
 
     def _change_fee_recipient(self) -> None:

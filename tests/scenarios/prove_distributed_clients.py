@@ -20,6 +20,7 @@ from harness.clients import WITH_SHARES, Client, write_spec
 from harness.cluster import Chain, Cluster, Primary
 from harness.processes import ProcessError, Run, free_port
 from harness.proof import conclude
+from harness.rig import start_rig
 from harness.shares import deal
 from harness.slot_book import SlotBook
 from harness.slot_range import describe, judge
@@ -62,10 +63,10 @@ class Node:
 class Scenario:
     def __init__(self, run: Run, name: str, options: argparse.Namespace) -> None:
         self._name, self._options = name, options
-        keystores = run.path("keystores")
-        self.chain = Chain(run, nodes=NODES, validators=options.validators, slot_ms=options.slot_ms, keystores=keystores, genesis_delay_ms=30000,
-                           options=["--block-ms", options.slot_ms // 10, "--proposals-of-ours", 1])
-        folder = deal(run, self.chain, keystores, NODES)
+        rig = start_rig(run, nodes=NODES, validators=options.validators, slot_ms=options.slot_ms, block_at=1 / 10, genesis_delay_ms=30000,
+                        proposals_of_ours=1, members=0)
+        self.chain = rig.chain
+        folder = deal(run, self.chain, rig.keystores, NODES)
         self._nodes = [Node(run, self.chain, os.path.join(folder, f"node{number}"), number, number in SCENARIOS[name]) for number in range(NODES)]
         for node in self._nodes:
             node.instance.wait_ready()

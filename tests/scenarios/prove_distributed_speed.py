@@ -23,9 +23,9 @@ from collections.abc import Sequence
 from harness import http_json
 from harness.block_count import ChainReader, attesters
 from harness.charon import CharonCluster
-from harness.cluster import Chain
 from harness.processes import Process, Run
 from harness.proof import conclude
+from harness.rig import start_rig
 from harness.shares import start_nodes
 
 NODES = 4
@@ -76,10 +76,10 @@ class Measurement:
     def __init__(self, run: Run, options: argparse.Namespace) -> None:
         self._options = options
         each = options.validators
-        keystores = run.path("keystores")
-        self._chain = Chain(run, nodes=NODES, validators=2 * each + OTHERS, preset="mainnet", slot_ms=SLOT_MS, keystores=keystores,
-                            keys=f"0:{2 * each}", genesis_delay_ms=60000,
-                            options=["--score", f"0:{2 * each}", "--attest-rest", f"{2 * each}:{OTHERS}"])
+        rig = start_rig(run, nodes=NODES, validators=2 * each + OTHERS, preset="mainnet", slot_ms=SLOT_MS, block_at=None, members=0,
+                        genesis_delay_ms=60000,
+                        sim_options=["--keys", f"0:{2 * each}", "--score", f"0:{2 * each}", "--attest-rest", f"{2 * each}:{OTHERS}"])
+        self._chain, keystores = rig.chain, rig.keystores
         theirs = run.path("their-keystores")
         os.mkdir(theirs)
         for number in range(each):

@@ -18,13 +18,14 @@ import sys
 import time
 
 from harness import http_json
-from harness.cluster import Chain, Cluster, Primary
+from harness.cluster import Primary
+from harness.distribution import percentile
 from harness.duty_limits import QUEUED, commit_times, commits, limit_ms, measure_parts, said_of, slow_decisions
 from harness.pair import ARMED, Secondary
 from harness.processes import ProcessError, Run
 from harness.proof import conclude
+from harness.rig import FEE_RECIPIENT, NO_DETECTION, Rig, start_rig
 
-NODES, MEMBERS, QUORUM = 3, 4, 3
 # What the chain must have judged beside attestations, and how long it may take over it.
 KINDS = frozenset({"aggregation", "proposal", "sync_message", "sync_contribution"})
 VERDICT_TIMEOUT = 60
@@ -93,12 +94,6 @@ def arguments():
     return options
 
 
-def percentile(values, share):
-    """The smallest value that at least this share of the values does not exceed."""
-    ordered = sorted(values)
-    return ordered[max(0, -(-len(ordered) * share // 100) - 1)]
-
-
 class Usage:
     """CPU time of some processes between two moments."""
 
@@ -113,37 +108,22 @@ class Usage:
         return round((self._now() - self._start) / slots, 4)
 
 
-class Rig:
-    """One scenario's processes, on duty."""
-
-    def __init__(self, run, scenario, options):
-        keystores = run.path("keystores")
-        ours = f"0:{scenario.validators}"
-        chain = scenario.chain or scenario.validators
-        self.chain = Chain(run, nodes=NODES, validators=chain, preset="mainnet", slot_ms=scenario.slot_ms, keystores=keystores,
-                           keys=ours, genesis_delay_ms=15000 + scenario.validators * 2,
-                           options=["--block-ms", options.block_ms, "--node-lag-ms", scenario.lag_ms, "--score", ours,
-                                    "--proposals-of-ours", 1 if chain == scenario.validators else SHARE_OF_BLOCKS])
-        self.cluster = Cluster(run, MEMBERS, QUORUM, self.chain.time, self.chain.info["genesis_validators_root"]).start()
-        duties = ["--fee-recipient", "0x" + "f0" * 20, "--doppelganger-detection", "off"]
-        self.primary = Primary(run, self.chain.nodes, keystores, self.cluster, [*duties, *options.primary_option])
-        self.secondary = Secondary(run, self.chain.nodes, keystores, self.cluster, self.primary.url, duties)
-
-    def stop(self):
-        """All but the logs are gone: the machine is measured next."""
-        for process in (self.secondary.process, self.primary.process, *(member.process for member in self.cluster.members),
-                        self.chain.process):
-            if process:
-                process.kill()
-
-    def usages(self):
-        return {"primary": Usage([self.primary.process]), "protectors": Usage([member.process for member in self.cluster.members]),
-                "sim": Usage([self.chain.process])}
+def start(run, scenario, options):
+    """The primary is started, the secondary is not."""
+    ours = f"0:{scenario.validators}"
+    chain = scenario.chain or scenario.validators
+    rig = start_rig(run, validators=chain, preset="mainnet", slot_ms=scenario.slot_ms, block_at=options.block_ms / scenario.slot_ms,
+                    genesis_delay_ms=15000 + scenario.validators * 2, proposals_of_ours=1 if chain == scenario.validators else SHARE_OF_BLOCKS,
+                    sim_options=["--keys", ours, "--node-lag-ms", scenario.lag_ms, "--score", ours])
+    duties = ["--fee-recipient", FEE_RECIPIENT, *NO_DETECTION]
+    rig.primary = Primary(run, rig.chain.nodes, rig.keystores, rig.cluster, [*duties, *options.primary_option])
+    rig.secondary = Secondary(run, rig.chain.nodes, rig.keystores, rig.cluster, rig.primary.url, duties)
+    return rig
 
 
 def measure(scenario, options):
     with Run(f"speed-{scenario.name}", keep=options.keep_logs) as run:
-        rig = Rig(run, scenario, options)
+        rig = start(run, scenario, options)
         rig.primary.wait_ready(timeout=120 + scenario.validators / 100)
         first = max(scenario.warm_up, rig.chain.time.slot() + 2)
         figures = []
@@ -155,7 +135,8 @@ def measure(scenario, options):
         if not scenario.phases[0].faults and len(scenario.phases) == 1 and not scenario.lag_ms:
             result["standing_by"] = measure_standby(rig, min(scenario.phases[0].slots, STANDBY_SLOTS), 120 + scenario.validators / 100)
         result["slashable"] = rig.chain.totals([]).slashable
-        rig.stop()
+        for process in reversed(run.processes):  # the machine is measured next
+            process.kill()
         add_limits(figures, measure_parts(run.folder))
         result["holds"] = result["slashable"] == 0 and all(part["holds"] for part in figures)
         if not result["holds"]:
@@ -193,7 +174,9 @@ def measure_phase(rig, phase, first, judged):
     for node, faults in phase.faults.items():
         rig.chain.faults(node, **faults)
     chain_time.wait_slot(first, 0.01)
-    usages, begun = rig.usages(), chain_time.slot()
+    usages = {"primary": Usage([rig.primary.process]), "protectors": Usage([member.process for member in rig.protectors]),
+              "sim": Usage([rig.chain.process])}
+    begun = chain_time.slot()
     written, queued, slow = commits(rig.cluster), commits(rig.cluster, QUEUED), slow_decisions(rig.cluster)
     scores = [score_later(rig.chain, slot) for slot in range(first, first + phase.slots)]
     slots = chain_time.slot() - begun + 1
@@ -305,7 +288,7 @@ def table(results, found):
             limit = f"limit {phase['limit_ms']:.1f} ms; " if "limit_ms" in phase else ""
             yield (f"        {limit}{disk['count']} commits at the protectors: half within {disk['p50_ms']} ms, 99 % within {disk['p99_ms']} ms, "
                    f"all within {disk['max_ms']} ms; longest wait in a protector's queue {phase['queued']['max_ms']} ms; "
-                   f"{cpu['protectors'] / MEMBERS:.4f} s CPU per slot and protector")
+                   f"{cpu['protectors'] / Rig.members:.4f} s CPU per slot and protector")
             yield from (f"        the slowest slot, and slow decisions: {line}" for line in phase["why_slow"][:5])
             yield "        " + ", ".join(f"{kind} {duties['accepted']}/{duties['expected']}" for kind, duties in phase["duties"].items())
         yield (f"        {result['primary_rss_mb']} MB resident, {result['protector_rss_mb']} MB per protector, "
@@ -330,7 +313,7 @@ def prove(options):
     if not options.json:
         print("\n".join(table([], found)), flush=True)
     return {"proof": "duty-speed", "holds": all(result["holds"] for result in results), "goals_met": all(goal["met"] for goal in found),
-            "goals": found, "nodes": NODES, "protectors": MEMBERS, "quorum": QUORUM, "load_before": round(load, 2),
+            "goals": found, "nodes": Rig.nodes, "protectors": Rig.members, "quorum": Rig.quorum, "load_before": round(load, 2),
             "load_after": round(os.getloadavg()[0], 2), "scenarios": results}
 
 

@@ -17,13 +17,10 @@ import sys
 import time
 from typing import Any
 
-from harness.cluster import Chain, Cluster, Primary
+from harness.cluster import Primary
 from harness.processes import Run
 from harness.proof import conclude
-from harness.rig import FEE_RECIPIENT, MAINNET_EPOCH_START
-
-from .prove_duty_speed import MEMBERS, NODES, QUORUM
-from .prove_signer_speed import peak_bytes
+from harness.rig import FEE_RECIPIENT, MAINNET_EPOCH_START, NO_DETECTION, start_rig
 
 Figures = dict[str, Any]
 COSTS = ("ready_s", "latency_ms", "cpu_s", "memory_mb", "requests", "sent_mb")
@@ -54,12 +51,10 @@ def usage(primary: Primary) -> dict[str, float]:
 def measure(run: Run, validators: int) -> Figures:
     slot_ms = 12_000 if validators > 20_000 else 3000
     lead = 2 + 2 * validators // slot_ms  # slots for the start; new keys attest from the next epoch on
-    keystores = run.path("keystores")
-    chain = Chain(run, nodes=NODES, validators=validators, preset=None, fork=None, slot_ms=slot_ms, keystores=keystores,
-                  genesis_delay_ms=5000, options=["--profile", "mainnet", "--start-slot", MAINNET_EPOCH_START - lead, "--json"])
-    cluster = Cluster(run, MEMBERS, QUORUM, chain.time, chain.info["genesis_validators_root"]).start()
+    rig = start_rig(run, validators=validators, mainnet_slot=MAINNET_EPOCH_START - lead, slot_ms=slot_ms, block_at=None, genesis_delay_ms=5000)
+    chain = rig.chain
     begun = time.monotonic()
-    primary = Primary(run, chain.nodes, keystores, cluster, ["--fee-recipient", FEE_RECIPIENT, "--doppelganger-detection", "off"])
+    primary = Primary(run, chain.nodes, rig.keystores, rig.cluster, ["--fee-recipient", FEE_RECIPIENT, *NO_DETECTION])
     primary.wait_ready(timeout=120 + validators / 100)
     ready = time.monotonic() - begun
     epoch = chain.time.epoch_of(max(chain.time.slot(), MAINNET_EPOCH_START - 1)) + 1
@@ -72,7 +67,7 @@ def measure(run: Run, validators: int) -> Figures:
     latencies = [arrivals[1] for arrivals in map(chain.acceptance_ms, slots) if arrivals]
     score = chain.totals([epoch])
     return {"validators": validators, "slot_ms": slot_ms, "ready_s": round(ready, 1), **used,
-            "latency_ms": round(statistics.median(latencies)), "memory_mb": round(peak_bytes(primary.process) / 1e6),
+            "latency_ms": round(statistics.median(latencies)), "memory_mb": round(primary.process.rss_bytes(peak=True) / 1e6),
             "due": score.due, "missed": score.due - score.included, "slashable": score.slashable}
 
 

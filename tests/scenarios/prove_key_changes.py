@@ -67,7 +67,7 @@ class Key:
     used: bool = False  # by the instance since its last start
 
 
-class Rig:
+class KeyChanges:
     def __init__(self, run: Run, options: argparse.Namespace) -> None:
         self.run = run
         rig = start_rig(run, nodes=1, validators=CONFIGURED + COMING, slot_ms=options.slot_ms, sim_options=FINALIZING, members=MEMBERS, quorum=QUORUM)
@@ -228,7 +228,7 @@ class Rig:
 def prove(options: argparse.Namespace) -> dict[str, object]:
     chance = random.Random(options.seed)
     with Run("key-changes", keep=options.keep_logs) as run:
-        rig = Rig(run, options)
+        rig = KeyChanges(run, options)
         rig.primary.wait_ready()
         rig.chain.time.wait_slot(rig.chain.time.first_slot(2))  # from then on exits are signed
         for key in [*rig.keys[:3], *rig.keys[:3]]:

@@ -19,8 +19,6 @@ from harness.proof import conclude
 from harness.scrypt_keystores import LIGHT, ORDINARY, scrypt_alone, write_keystores
 from harness.signer import Signer, fork_versions
 
-from .prove_signer_speed import peak_bytes
-
 MANY = 10_000
 GOAL_START, GOAL_AGAIN, GOAL_REST = 1.15, 5.0, 0.01
 
@@ -43,7 +41,7 @@ def start(signer: Signer, keys: int) -> tuple[float, int]:
     took = time.monotonic() - begun
     answer = signer.ask("GET", "/api/v1/eth2/publicKeys")[1]
     assert len(json.loads(answer)) == keys, answer[:500]
-    peak = peak_bytes(signer.process)
+    peak = signer.process.rss_bytes(peak=True)
     signer.process.stop()
     return took, peak
 

@@ -17,10 +17,11 @@ import sys
 import tempfile
 import time
 
-from harness.cluster import Chain, Cluster, Primary, program
+from harness.cluster import Chain, Primary, program
 from harness.page_pictures import take_pictures
 from harness.processes import Process, ProcessError, Run, wait_until
 from harness.proof import conclude
+from harness.rig import start_rig
 
 BLOCK_AT = 1 / 5  # of the slot
 DEFAULTS = {"validators": 256, "pages": 1000, "slots": 50, "slot_ms": 1000}  # in epochs of 8 slots
@@ -117,15 +118,13 @@ def prove(options: argparse.Namespace) -> dict[str, object]:
     without, with_pages = Side(), Side()
     asked = failed = 0
     with Run("pages") as run:
-        keystores = run.path("keystores")
-        chain = Chain(run, nodes=1 if options.list else 3, validators=options.validators, slot_ms=options.slot_ms, keystores=keystores,
-                      preset="mainnet" if options.list else "minimal", genesis_delay_ms=8000 + options.validators,
-                      options=["--block-ms", round(options.slot_ms * BLOCK_AT)])
-        cluster = Cluster(run, 4, 3, chain.time, chain.info["genesis_validators_root"]).start()
+        rig = start_rig(run, nodes=1 if options.list else 3, validators=options.validators, slot_ms=options.slot_ms, block_at=BLOCK_AT,
+                        preset="mainnet" if options.list else "minimal", genesis_delay_ms=8000 + options.validators)
+        chain = rig.chain
         data = pathlib.Path(run.path("data"))
         data.mkdir(mode=0o700)
         recording = ["--data-dir", data, "--earnings-days", 1] if options.list else []
-        primary = Primary(run, chain.nodes, keystores, cluster, ["--doppelganger-detection", "off", *recording])
+        primary = Primary(run, chain.nodes, rig.keystores, rig.cluster, ["--doppelganger-detection", "off", *recording])
         primary.wait_ready(60 + options.validators / 50)
         for turn in range(options.turns):
             without.measure(chain, primary.process, options.slots)

@@ -22,15 +22,13 @@ from pathlib import Path
 
 from harness import http_json
 from harness.balancer import Balancer, HaProxy
-from harness.cluster import Chain, Cluster, Duties
+from harness.cluster import Duties
 from harness.processes import Process, Run
 from harness.proof import conclude
-from harness.signer import Signer
+from harness.rig import start_rig
+from harness.signer import Signer, fork_versions
 from harness.slot_book import SlotBook
 
-from .prove_signer_speed import peak_bytes
-
-MEMBERS, QUORUM = 4, 3
 FEE_RECIPIENT = "0x" + "f0" * 20
 # Each client's arguments, with the placeholders {signer}, {node}, {spec} and {data}.
 CLIENTS = {
@@ -96,20 +94,18 @@ def empty_genesis_state(genesis_time: int, validators_root: str) -> bytes:
     return fixed + variable
 
 
-class Rig:
+class BalancedSigners:
     def __init__(self, run: Run, options: argparse.Namespace) -> None:
         self._run = run
-        keystores = run.path("keystores")
-        self.chain = Chain(run, nodes=1, validators=options.validators, slot_ms=options.slot_ms, keystores=keystores, genesis_delay_ms=15000,
-                           options=["--proposals-of-ours", 1])
-        root = self.chain.info["genesis_validators_root"]
+        rig = start_rig(run, nodes=1, validators=options.validators, slot_ms=options.slot_ms, block_at=None, genesis_delay_ms=15000,
+                        proposals_of_ours=1, mode="shared")
+        self.chain, self.cluster = rig.chain, rig.cluster
         spec = http_json.get(self.chain.nodes[0] + "/eth/v1/config/spec")["data"]
         self._spec = run.path("spec.yaml")
         with open(self._spec, "w") as file:
             file.writelines(f"{name}: {value}\n" for name, value in spec.items() if isinstance(value, str))
-        self.cluster = Cluster(run, MEMBERS, QUORUM, self.chain.time, root, "shared").start()
-        versions = ",".join(f"{name}={spec[name.upper() + '_FORK_VERSION']}" for name in ("genesis", "capella", "gloas"))
-        self.signers = [Signer(run, name, keystores, self.cluster.file, "--fork-versions", versions).start() for name in ("first", "second")]
+        self.signers = [Signer(run, name, rig.keystores, self.cluster.file, "--fork-versions", fork_versions(self.chain)).start()
+                        for name in ("first", "second")]
         ports = [int(signer.url.rsplit(":", 1)[1]) for signer in self.signers]
         self.balancer = HaProxy(run, shlex.split(options.haproxy), ports) if options.haproxy else Balancer(ports)
 
@@ -137,7 +133,7 @@ class Rig:
 
 
 def count(run: Run, client: str, options: argparse.Namespace) -> dict[str, object]:
-    rig = Rig(run, options)
+    rig = BalancedSigners(run, options)
     name = client.partition("=")[0]
     process = rig.start(client)
     time = rig.chain.time
@@ -145,14 +141,14 @@ def count(run: Run, client: str, options: argparse.Namespace) -> dict[str, objec
     book = SlotBook(rig.chain, first)
     signer_dies = time.first_slot(2) + 2
     book.sleep_to_slot(signer_dies, 0.5)
-    peaks = [peak_bytes(rig.signers[0].process)]
+    peaks = [rig.signers[0].process.rss_bytes(peak=True)]
     rig.signers[0].process.kill()
     book.sleep_to_slot(time.first_slot(3) + 2, 0.5)
     rig.cluster.members[0].kill()
     last = time.first_slot(1 + options.epochs) - 1
     book.sleep_to_slot(last + 1)
     book.close(last)
-    peaks.append(peak_bytes(rig.signers[1].process))
+    peaks.append(rig.signers[1].process.rss_bytes(peak=True))
     figures: dict[str, object] = {"client": name, "epochs": options.epochs, "validators": options.validators,
                                   "haproxy": bool(options.haproxy), "running": process.running, "slashable": rig.chain.totals([]).slashable}
     examples: list[str] = []

@@ -41,8 +41,9 @@ import time
 from collections.abc import Iterator
 
 from harness.cluster import Chain, program
+from harness.distribution import percentile
 from harness.duty_limits import lone_vote_ms, measure_parts
-from harness.processes import Process, ProcessError, Run, free_ports
+from harness.processes import ProcessError, Run, free_ports
 from harness.proof import conclude, declare_history_complete
 from harness.signer import Signer
 
@@ -97,12 +98,6 @@ def slots_of(keys: int, slots: int) -> int:
     return max(5, slots // (1 if keys == 1 else 4 if keys < 1000 else 40))
 
 
-def percentile(values: list[float], share: int) -> float:
-    """The smallest value that at least this share of the values does not exceed."""
-    ordered = sorted(values)
-    return ordered[max(0, -(-len(ordered) * share // 100) - 1)]
-
-
 def flushes(folder: str, rounds: int) -> list[float]:
     """The duration in ms of each of `rounds` flushes. Like the protectors, it writes a few pages to a preallocated file."""
     path = os.path.join(folder, "flushed")
@@ -120,7 +115,7 @@ def flushes(folder: str, rounds: int) -> list[float]:
     return times
 
 
-class Rig:
+class Signers:
     """Keys, signers, and protectors whose databases are in `folder`."""
 
     def __init__(self, run: Run, folder: str, keys: int) -> None:
@@ -177,18 +172,13 @@ def call(argv: list[str]) -> dict[str, list[float]]:
     return answer
 
 
-def peak_bytes(process: Process) -> int:
-    with open(f"/proc/{process.pid}/status") as file:
-        return next(int(line.split()[1]) * 1024 for line in file if line.startswith("VmHWM"))
-
-
 def summary(keys: int, passes: list[dict[str, list[float]]]) -> Figures:
     slots = [took for one in passes for took in one["slots"]]
     each = [took for one in passes for took in one["ms"]]
     return {"per_second": round(keys * len(slots) / sum(slots) * 1000), "p50_ms": percentile(each, 50), "p99_ms": percentile(each, 99)}
 
 
-def votes(rig: Rig, options: argparse.Namespace) -> tuple[list[dict[str, object]], dict[str, float]]:
+def votes(rig: Signers, options: argparse.Namespace) -> tuple[list[dict[str, object]], dict[str, float]]:
     """Returns the results for each size and request style, with Dirk's if it is given. Also returns the flush time and the
     lower bound for one key, in ms, measured between the passes."""
     signers = {keys: rig.start(keys) for keys in SIZES}
@@ -218,13 +208,13 @@ def votes(rig: Rig, options: argparse.Namespace) -> tuple[list[dict[str, object]
     return found, {"flush_ms": round(statistics.mean(flushed), 2), "lone_vote_limit_ms": round(statistics.median(limits), 3)}
 
 
-def many(rig: Rig) -> dict[str, object]:
+def many(rig: Signers) -> dict[str, object]:
     """Measures one signer under a burst of requests for 10,000 keys."""
     signer = rig.start(MANY)
     rig.ask(signer, "votes", 1)
     registrations = rig.ask(signer, "registrations", MANY)
     proofs = rig.ask(signer, "proofs", MANY)
-    return {"registrations": registrations, "proofs": proofs, "peak_mb": round(peak_bytes(signer.process) / 1e6)}
+    return {"registrations": registrations, "proofs": proofs, "peak_mb": round(signer.process.rss_bytes(peak=True) / 1e6)}
 
 
 def goals_of_votes(part: str, cases: list[dict[str, object]]) -> Iterator[Goal]:
@@ -261,7 +251,7 @@ def prove_part(part: str, options: argparse.Namespace) -> tuple[dict[str, object
     with contextlib.ExitStack() as stack:
         in_memory = stack.enter_context(tempfile.TemporaryDirectory(dir=options.memory)) if part == "memory" else None
         run = stack.enter_context(Run("signer-speed", keep=options.keep_logs))
-        rig = Rig(run, in_memory or run.folder, MANY if part == "crowd" else max(SIZES))
+        rig = Signers(run, in_memory or run.folder, MANY if part == "crowd" else max(SIZES))
         if part == "crowd":
             crowd = many(rig)
             return crowd, list(goals_of_crowd(crowd))

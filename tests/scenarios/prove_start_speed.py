@@ -23,9 +23,10 @@ import sys
 import time
 from typing import Any
 
-from harness.cluster import Chain, Cluster, Instance, primary_argv
+from harness.cluster import Chain, Instance, primary_argv
 from harness.processes import Run, wait_until
 from harness.proof import conclude
+from harness.rig import start_rig
 from harness.scrypt_keystores import (
     LIGHT,
     ORDINARY,
@@ -35,8 +36,6 @@ from harness.scrypt_keystores import (
     secret,
     write_keystores,
 )
-
-from .prove_duty_speed import MEMBERS, NODES, QUORUM
 
 Figures = dict[str, Any]
 
@@ -113,7 +112,7 @@ def key_cache(keystores: str, count: int) -> bytes:
     return CACHE_MAGIC + head + nonce + aes_gcm(derive(salt, ORDINARY), nonce, head, b"".join(map(secret, range(count))))
 
 
-class Rig:
+class Starts:
     """The chain, the protectors and the primary's files."""
 
     def __init__(self, run: Run, options: argparse.Namespace) -> None:
@@ -128,10 +127,10 @@ class Rig:
         os.sync()  # so that the protectors' flushes do not wait for these files
         # Leaves time for the first start before EPOCH begins.
         lead = 1 + (10_000 + self.count) // options.slot_ms
-        self.chain = Chain(run, nodes=NODES, validators=self.count, preset="mainnet", slot_ms=options.slot_ms,
-                           genesis_delay_ms=0, options=["--block-ms", BLOCK_MS, "--others", OTHER_VALIDATORS,
-                                                        "--start-slot", EPOCH * SLOTS_PER_EPOCH - lead])
-        self.cluster = Cluster(run, MEMBERS, QUORUM, self.chain.time, self.chain.info["genesis_validators_root"]).start()
+        rig = start_rig(run, validators=self.count, preset="mainnet", slot_ms=options.slot_ms, block_at=BLOCK_MS / options.slot_ms,
+                        genesis_delay_ms=0, writes_keys=False,
+                        sim_options=["--others", OTHER_VALIDATORS, "--start-slot", EPOCH * SLOTS_PER_EPOCH - lead])
+        self.chain, self.cluster = rig.chain, rig.cluster
 
     def primary(self, keystores: str, *options: str) -> Instance:
         """Not started."""
@@ -198,7 +197,7 @@ def prove(options: argparse.Namespace) -> Figures:
 
     load = os.getloadavg()[0]
     with Run("start-speed", keep=options.keep_logs) as run:
-        rig = Rig(run, options)
+        rig = Starts(run, options)
         clock = rig.chain.time
         primary = rig.primary("light", "--doppelganger-detection", "off")
         report(rig.measure(primary, "first start", rig.reading_seconds("light")))

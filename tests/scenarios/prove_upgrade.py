@@ -15,10 +15,11 @@ import sys
 import time
 
 from harness import http_json
-from harness.cluster import Chain, Primary, TlsCluster, program
+from harness.cluster import Primary, TlsCluster, program
 from harness.pair import ON_DUTY, STANDBY, Pair, Secondary, times_for
 from harness.processes import Run, free_ports, wait_until
 from harness.proof import conclude
+from harness.rig import start_rig
 from harness.slot_book import SlotBook
 
 VALIDATORS = 256  # minimal preset: 32 in every slot
@@ -64,10 +65,9 @@ class TlsPair(Pair):
 class Upgrade:
     def __init__(self, run, options):
         self._say = (lambda text: None) if options.json else (lambda text: print(text, flush=True))
-        keystores = run.path("keystores")
-        self._chain = Chain(run, nodes=3, validators=VALIDATORS, slot_ms=options.slot_ms, keystores=keystores,
-                            genesis_delay_ms=GENESIS_DELAY_MS, options=["--block-ms", options.slot_ms // 6,
-                                                                        "--score", f"0:{HALTED}"])
+        rig = start_rig(run, validators=VALIDATORS, slot_ms=options.slot_ms, block_at=1 / 6, genesis_delay_ms=GENESIS_DELAY_MS, members=0,
+                        sim_options=["--score", f"0:{HALTED}"])
+        self._chain, keystores = rig.chain, rig.keystores
         with older():
             self._cluster = TlsCluster(run, "home", self._chain, free_ports(4)).start()
             found = http_json.post(self._chain.nodes[0] + "/eth/v1/beacon/states/head/validators", {"ids": [str(HALTED)]})
