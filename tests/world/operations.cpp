@@ -316,6 +316,8 @@ private:
         scenario_.shared = 0;
         scenario_.spare_keys = chance(60) ? between(1, scenario_.keys / 2) : 0;
         scenario_.api_keys = chance(50) ? between(1, scenario_.keys - scenario_.spare_keys) : 0;
+        // Keys from `holdfast keys add` have the settings of their source, not those of the instance's key folder.
+        scenario_.commands = chance(50) && static_cast<FeeSource>(scenario_.fee_source) != FeeSource::kFolder ? 1 : 0;
         // The change must reach an instance that is away.
         if (scenario_.instances() > 1 && chance(30)) {
             const FaultKind kind = pick({FaultKind::kKill, FaultKind::kPowerOff, FaultKind::kCutPair, FaultKind::kFreeze});

@@ -147,7 +147,8 @@ std::vector<Setting> settings_of(Scenario& scenario) {
             {"earnings", &scenario.earnings, 0, 1},
             {"fee-source", &scenario.fee_source, 0, 2},
             {"api-keys", &scenario.api_keys, 0, 64},
-            {"spare-keys", &scenario.spare_keys, 0, 64}};
+            {"spare-keys", &scenario.spare_keys, 0, 64},
+            {"commands", &scenario.commands, 0, 1}};
 }
 
 double in_slots(Time time) { return static_cast<double>(time.count()) / static_cast<double>(kSlotTime.count()); }

@@ -231,6 +231,7 @@ struct Scenario {
     std::uint64_t fee_source{0};  // a FeeSource
     std::uint64_t api_keys{0};    // the first keys, which are installed through the Keymanager API
     std::uint64_t spare_keys{0};  // the last keys, which another client uses until they are imported
+    std::uint64_t commands{0};    // 1: `holdfast keys add` and `holdfast set` replace the Keymanager requests
     // If not 0, the size of the DV cluster. Each has `nodes[0]` beacon nodes, and `protectors` at `protector_ms[0]`.
     std::uint64_t peers{0};
     std::uint64_t peer_ms{2};  // the longest round trip between two peers

@@ -64,12 +64,28 @@ std::string import_request(const World& world, const KeySet& keys, const std::st
     return json.take();
 }
 
+// The options of `holdfast keys add` and `keys import` for these keys.
+std::string key_source(Installation& installation, const KeySet& keys, const std::string& history) {
+    const std::string folder = installation.new_path();
+    write_keystores(installation.world, keys, folder);
+    if (history.empty()) return " --from " + folder + " --slashing-protection-file none";
+    const std::string file = installation.new_path();
+    put_file(file, history);
+    return " --from " + folder + " --slashing-protection-file " + file + " --new-validators";
+}
+
 Task<void> post_keystores(Installation& installation, std::size_t at, KeySet keys, std::string history) {
     const OpenAct act{installation.world, Act::Kind::kImport, 0, keys_in(keys)};
     installation.plan.api_keys |= keys;
     installation.plan.api_changed();
-    const std::string body = import_request(installation.world, keys, history);
-    co_await insist_on_request(installation, "POST", installation.keymanager_url(at) + "/eth/v1/keystores", body);
+    if (installation.scenario.commands != 0) {
+        const std::string command = "keys add" + key_source(installation, keys, history) + " --cluster " +
+                                    (installation.directory(at) / "etc/cluster.toml").string();
+        co_await installation.insist(installation.world.instance_machine(at), command);
+    } else {
+        const std::string body = import_request(installation.world, keys, history);
+        co_await insist_on_request(installation, "POST", installation.keymanager_url(at) + "/eth/v1/keystores", body);
+    }
     installation.plan.api_confirmed(at, keys);
     act.finish();
 }
@@ -103,10 +119,9 @@ Task<void> delete_from_folders(Installation& installation, KeySet keys) {
     installation.halted |= keys;
 }
 
-Task<void> import_folder(Installation& installation, std::size_t instance, std::string from, std::string options) {
+Task<void> import_folder(Installation& installation, std::size_t instance, std::string source) {
     const std::string to = installation.directory(instance) / "etc/keystores";
-    const std::string command =
-        fmt::format("keys import --from {} --to {}{}{}", from, to, options, installation.cluster_option());
+    const std::string command = "keys import --to " + to + source + installation.cluster_option();
     co_await installation.insist(installation.world.instance_machine(instance), command);
     for (std::size_t other = 0; other < installation.scenario.instances(); ++other) {
         if (other != instance) copy_tree(to, installation.directory(other) / "etc/keystores");
@@ -126,6 +141,24 @@ Task<bool> has_key(Installation& installation, std::size_t at, std::uint64_t key
         if (response.status != 0 && response.status != 503) co_return response.ok();
         co_await installation.shell.wait(kSlotTime);
     }
+}
+
+Task<void> set_key_fee(Installation& installation, std::size_t at, std::uint64_t key, std::uint64_t fee) {
+    const std::string address = to_hex(address_of(fee));
+    if (installation.scenario.commands == 0) {
+        const std::string method = fee == 0 ? "DELETE" : "POST";
+        const std::string body = fee == 0 ? "" : R"({"ethaddress":")" + address + R"("})";
+        co_return co_await insist_on_request(installation, method, key_setting_url(installation, at, key, "feerecipient"),
+                                             body);
+    }
+    // The command expects the directories of `holdfast setup`.
+    const std::filesystem::path root = installation.new_path();
+    std::filesystem::create_directories(root / "etc");
+    std::filesystem::create_directory_symlink(installation.directory(at) / "etc", root / "etc/holdfast");
+    const std::string command =
+        fmt::format("set --root {} --validators {} {}", root.string(), to_hex(installation.world.chain().public_key(key)),
+                    fee == 0 ? "--unset fee-recipient" : "--fee-recipient " + address);
+    co_await installation.insist(installation.world.instance_machine(at), command);
 }
 
 Task<void> pair_again(Installation& installation, std::size_t instance) {
@@ -175,16 +208,13 @@ Task<void> import_into_folders(Installation& installation, std::size_t at, KeySe
     if (keys.none()) co_return;
     const KeySet returning = keys & installation.deleted;
     const std::string data = take_from_other_client(installation, keys, history);
-    const std::string file = data.empty() ? "none" : installation.new_path().string();
-    if (!data.empty()) put_file(file, data);
     const OpenAct act{installation.world, Act::Kind::kImport, 0, keys_in(keys), data.empty() ? 1U : 0U};
     co_await enrol_keys(installation, keys);
     if (installation.scenario.remote_signer == 0) {
-        const std::filesystem::path from = installation.new_path();
-        write_keystores(installation.world, keys, from);
-        const std::string options = " --slashing-protection-file " + file + (data.empty() ? "" : " --new-validators");
-        co_await import_folder(installation, at, from, options);
+        co_await import_folder(installation, at, key_source(installation, keys, data));
     } else if (!data.empty()) {
+        const std::string file = installation.new_path();
+        put_file(file, data);
         co_await installation.protection("import " + file);
     }
     act.finish();
@@ -232,14 +262,12 @@ Task<void> apply_settings(Installation& installation, bool needs_restart) {
 
 Task<void> set_api_fee(Installation& installation, std::size_t at, KeySet keys, std::uint64_t fee) {
     KeyPlan& plan = installation.plan;
-    const std::string method = fee == 0 ? "DELETE" : "POST";
-    const std::string body = fee == 0 ? "" : R"({"ethaddress":")" + to_hex(address_of(fee)) + R"("})";
     for (const std::uint64_t key : keys_in(keys & plan.installed())) {
         const bool known = co_await has_key(installation, at, key);
         if (!known || (fee == 0 && plan.api_fees.erase(key) == 0)) continue;
         if (fee != 0) plan.api_fees[key] = fee;
         plan.api_changed();
-        co_await insist_on_request(installation, method, key_setting_url(installation, at, key, "feerecipient"), body);
+        co_await set_key_fee(installation, at, key, fee);
         plan.api_confirmed(at, {});
     }
 }
@@ -294,7 +322,7 @@ Task<void> restore_backup(Installation& installation, std::size_t at, std::uint6
     }
     co_await create_protectors(installation);
     const OpenAct act{world, Act::Kind::kImport, 0, keys_in(keys)};
-    co_await import_folder(installation, 0, backup, "");
+    co_await import_folder(installation, 0, " --from " + backup);
     co_await enrol_keys(installation, keys);
     act.finish();
     co_await halt_keys(installation, installation.halted & keys);

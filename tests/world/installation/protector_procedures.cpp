@@ -36,6 +36,8 @@ void copy_to_clients(const Installation& installation) {
     copy_cluster_files(installation, "admin", operator_machine(installation.world));
     for (std::size_t instance = 0; instance < installation.scenario.instances(); ++instance) {
         copy_cluster_files(installation, instance_name(instance), installation.world.instance_machine(instance));
+        if (installation.scenario.commands == 0) continue;
+        copy_cluster_files(installation, "admin", installation.world.instance_machine(instance));  // as after `holdfast setup`
     }
 }
 
