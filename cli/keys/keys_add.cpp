@@ -88,10 +88,8 @@ void print_recipients(const duties::ValidatorRegistry& target, const signing::Ke
         duties::RegistryEntry entry = target.find(key);
         const auto own = load.settings.find(key);
         const bool is_new = entry.location == duties::KeyLocation::kUnknown || entry.status == duties::KeyStatus::kDeleted;
-        if (is_new && own != load.settings.end() && !entry.above_key_folder().fee_recipient && own->second.fee_recipient) {
-            entry.settings.fee_recipient = own->second.fee_recipient;
-            entry.origins.fee_recipient = duties::SettingOrigin::kKeyFolder;
-        }
+        if (is_new && !entry.above_key_folder().fee_recipient)
+            entry = target.find_unnamed(own != load.settings.end() ? own->second : signing::KeySettings{});
         const auto& address = entry.settings.fee_recipient;
         ++counts[address ? to_hex(*address) + " (" + std::string{to_string(entry.origins.fee_recipient)} + ")" : "NONE"];
     }
