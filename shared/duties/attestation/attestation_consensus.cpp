@@ -246,8 +246,10 @@ DataEvidence AttestationConsensus::evidence_for(const AttestationData& data) con
     evidence.possible = why_impossible(Node{}, data).empty();
     evidence.confirmed = cache_.confirms(data) || count_checkpoints(data) >= settings_.threshold;
     evidence.source_confirmed = cache_.confirms_source(data);
-    evidence.head_announced = count_announced(data.beacon_block_root) > 0;
-    evidence.other_head_announced = !evidence.head_announced && announced_by_most() != nullptr;
+    // Not just any announced block: one node on a fork would then make us accept a forked peer's head in every slot.
+    const Root* followed = announced_by_most();
+    evidence.head_announced = followed != nullptr && *followed == data.beacon_block_root;
+    evidence.other_head_announced = followed != nullptr && !evidence.head_announced;
     evidence.waiting_for_head = phase_ == Phase::kWaiting || phase_ == Phase::kEvent;
     evidence.finished = finished();
     return evidence;

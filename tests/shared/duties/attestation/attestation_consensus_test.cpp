@@ -470,6 +470,17 @@ TEST_F(AttestationConsensusTest, SameCheckpointsAndDifferentHeads_NotTheHeadOfAn
     EXPECT_EQ(decided->data, data_for(kOldHead));
 }
 
+TEST_F(AttestationConsensusTest, PeersHead_CountsAsAnnouncedOnlyIfWeWouldFollowIt) {
+    machine->set_isolated(2, true);
+    head(300ms, 2, kOther);
+    EXPECT_FALSE(machine->evidence_for(data_for(kOther)).head_announced);
+    machine->set_isolated(2, false);
+    head(310ms, 0, kBlock);
+    head(320ms, 1, kBlock);
+    EXPECT_TRUE(machine->evidence_for(data_for(kOther)).other_head_announced);
+    EXPECT_TRUE(machine->evidence_for(data_for(kBlock)).head_announced);
+}
+
 TEST_F(AttestationConsensusTest, NoAgreementUntilTheEndOfTheSlot) {
     time(4s);
     for (Duration t = 4001ms; t < 12s; t += 600ms) {
