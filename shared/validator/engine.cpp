@@ -328,11 +328,10 @@ Progress Engine::progress() const {
     progress.verified = heads_->verified();
     const std::size_t keys = validators_.keys().size();
     progress.signable_keys = keys - std::min(keys, hooks_.unsignable_keys ? hooks_.unsignable_keys() : 0);
-    // The other instance's nodes may serve the blocks that ours do not.
-    const DoppelgangerWatch& watch = safety_->doppelganger();
-    const std::size_t unchecked = watch.cannot_check() ? watch.rule().watched().size() - watch.rule().doubted() : 0;
-    progress.signable_keys -= std::min(progress.signable_keys, unchecked);
-    progress.waiting_keys = watch.rule().watched().size() - unchecked;
+    // Waiting keys cannot sign. But evidence of another signer must not move duty away, because a takeover would defeat the wait.
+    const Doppelganger& waits = safety_->doppelganger().rule();
+    progress.waiting_keys = gate_open() ? waits.doubted() : 0;
+    progress.signable_keys -= std::min(progress.signable_keys, waits.watched().size() - progress.waiting_keys);
     if (!gate_open()) return progress;
     const OutcomeWindow& window = safety_->inclusion().window();
     progress.included = window.confirmed();
