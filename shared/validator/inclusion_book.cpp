@@ -187,6 +187,14 @@ void InclusionBook::on_block(const Root& root, const beacon::ChainBlock& block) 
     blocks_.insert_or_assign(root, std::move(known));
 }
 
+// A head that has not passed the slot shows nothing about it: the nodes may be stuck.
+bool InclusionBook::settled(Slot slot, Slot now) const {
+    constexpr std::uint64_t kStuckEpochsMax = 4;
+    const Slot over = slot + slots_per_epoch_ + settle_slots_;
+    if (now <= over) return false;
+    return head() == nullptr || head()->slot > slot || now > over + kStuckEpochsMax * slots_per_epoch_;
+}
+
 std::vector<InclusionReport> InclusionBook::settle(Slot now) {
     std::vector<InclusionReport> reports;
     while (!open_.empty() && settled(open_.begin()->first, now)) {
@@ -218,7 +226,7 @@ InclusionReport InclusionBook::report(Slot slot, const Open& open) const {
     report.epoch = epoch_of(slot);
     const Branch chain = branch(first_slot_of(slot));
     for (const Vote& vote : open.votes) count(report, vote, chain);
-    if (open.block && chain.reaches(slot)) ++(chain.at(slot) == open.block ? report.blocks_in_chain : report.blocks_orphaned);
+    if (open.block && chain.reaches(slot) && chain.blocks.front()->slot >= slot) ++(chain.at(slot) == open.block ? report.blocks_in_chain : report.blocks_orphaned);
     if (open.block && chain.is_full(*open.block) == false && blocks_.at(*open.block).self_built) ++report.payloads_skipped;
     if (report.blocks_orphaned + report.payloads_skipped > 0) report.orphaned_by = open.proposer;
     return report;
@@ -243,7 +251,7 @@ void InclusionBook::count(InclusionReport& report, const Vote& vote, const Branc
     for (const beacon::AttesterDuty& duty : vote.duties) {
         ++report.published;
         std::optional<std::uint64_t> distance;
-        bool uncertain = !branch.reaches(vote.data.slot);
+        bool uncertain = !branch.reaches(vote.data.slot) || branch.blocks.front()->slot <= vote.data.slot;
         for (const auto& [block, carried] : of_vote) {
             const Answer answer = carries(*carried, duty);
             // The last one found is the first one that has it.

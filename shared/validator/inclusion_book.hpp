@@ -96,7 +96,7 @@ public:
 
     // Slots whose time is over, oldest first.
     [[nodiscard]] std::vector<InclusionReport> settle(Slot now);
-    [[nodiscard]] bool settled(Slot slot, Slot now) const { return now.value > slot.value + slots_per_epoch_ + settle_slots_; }
+    [[nodiscard]] bool settled(Slot slot, Slot now) const;
     [[nodiscard]] std::size_t blocks() const { return blocks_.size(); }
 
 private:

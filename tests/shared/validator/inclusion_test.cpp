@@ -133,6 +133,28 @@ TEST_P(InclusionBookTest, NotSettledBeforeItsTime) {
     EXPECT_FALSE(book.expects_anything());
 }
 
+TEST_P(InclusionBookTest, StuckHead_DelaysTheVerdictUntilTheChainIsSeen) {
+    book.expect(vote_for(kSlot), {duty(kSlot, 1, 0, 2)});
+    book.expect_block(kSlot, root_of(86));
+    fill(80, 85);
+    EXPECT_TRUE(book.settle(kSlot + 20).empty());
+    add(86);
+    add(87, {both_committees({2})});
+    fill(88, 106);
+    const InclusionReport report = book.settle(kSlot + 21).at(0);
+    EXPECT_EQ(report.included_count(), 1U);
+    EXPECT_EQ(report.blocks_in_chain, 1U);
+}
+
+TEST_P(InclusionBookTest, HeadStuckForLong_InclusionIsUnknown) {
+    book.expect(vote_for(kSlot), {duty(kSlot, 1, 0, 2)});
+    book.expect_block(kSlot, root_of(86));
+    fill(80, 85);
+    const InclusionReport report = book.settle(kSlot + 43).at(0);
+    EXPECT_EQ(report.unknown, 1U);
+    EXPECT_EQ(report.missed + report.blocks_orphaned, 0U);
+}
+
 TEST_P(InclusionBookTest, OthersVotesOnly_Missed) {
     book.expect(vote_for(kSlot), {duty(kSlot, 1, 0, 2)});
     fill(80, 86);
