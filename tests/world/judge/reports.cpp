@@ -39,8 +39,9 @@ public:
             if (trouble.empty() || !timeline_.any_instance_runs(first, end)) continue;
             const std::string what =
                 trouble + ": slots " + std::to_string(first) + " to " + std::to_string(first + kSlotsPerEpoch - 1);
+            // The monitor polls a second before each slot, and that response is the health at its start.
             const auto shown = [&](const Recording::Health& health) {
-                return !health.problems.empty() && health.time >= start_of(first) && health.time < start_of(end);
+                return !health.problems.empty() && health.time >= start_of(first - 1) && health.time < start_of(end);
             };
             const auto marked = [&](const Recording::Health& health) { return shown(health) && health.status_warns; };
             const auto sent = [&](const Recording::Notification& one) {
