@@ -49,7 +49,8 @@ private:
 // Not an Asio timer that never fires: that would cost a system call for each turn of the loop.
 class Notifier::Waiter {
 public:
-    explicit Waiter(Notifier& notifier) : notifier_{notifier}, place_{notifier.waiters_.insert(notifier.waiters_.end(), this)} {}
+    explicit Waiter(Notifier& notifier)
+        : notifier_{notifier}, place_{notifier.waiters_.insert(notifier.waiters_.end(), this)} {}
     Waiter(const Waiter&) = delete;
     Waiter& operator=(const Waiter&) = delete;
     ~Waiter() {

@@ -328,7 +328,7 @@ Progress Engine::progress() const {
     progress.verified = heads_->verified();
     const std::size_t keys = validators_.keys().size();
     progress.signable_keys = keys - std::min(keys, hooks_.unsignable_keys ? hooks_.unsignable_keys() : 0);
-    // Waiting keys cannot sign. But evidence of another signer must not move duty away, because a takeover would defeat the wait.
+    // Waiting keys cannot sign. But evidence of another signer must not move duty away: a takeover would defeat the wait.
     const Doppelganger& waits = safety_->doppelganger().rule();
     progress.waiting_keys = gate_open() ? waits.doubted() : 0;
     progress.signable_keys -= std::min(progress.signable_keys, waits.watched().size() - progress.waiting_keys);

@@ -226,7 +226,8 @@ InclusionReport InclusionBook::report(Slot slot, const Open& open) const {
     report.epoch = epoch_of(slot);
     const Branch chain = branch(first_slot_of(slot));
     for (const Vote& vote : open.votes) count(report, vote, chain);
-    if (open.block && chain.reaches(slot) && chain.blocks.front()->slot >= slot) ++(chain.at(slot) == open.block ? report.blocks_in_chain : report.blocks_orphaned);
+    if (open.block && chain.reaches(slot) && chain.blocks.front()->slot >= slot)
+        ++(chain.at(slot) == open.block ? report.blocks_in_chain : report.blocks_orphaned);
     if (open.block && chain.is_full(*open.block) == false && blocks_.at(*open.block).self_built) ++report.payloads_skipped;
     if (report.blocks_orphaned + report.payloads_skipped > 0) report.orphaned_by = open.proposer;
     return report;
