@@ -57,13 +57,20 @@ Task<void> ProposerPreparation::run() {
         co_await tell_builders(slot);
         BuilderRegistrations::Proposals proposals = proposals_from(slot);
         co_await registrations_.send_due(slot, std::move(proposals));
-        const Slot next = std::max(slot, parts_.slots.slot_at(parts_.clock.now())) + 1;
-        const auto next_turn = parts_.slots.start_of(next) + parts_.nodes.spec().slot_duration() / 2;
-        if (!withheld) co_await sleep_until(parts_.clock, next_turn);
+        const Duration half = parts_.nodes.spec().slot_duration() / 2;
+        const WallTime next_turn = parts_.slots.start_of(parts_.slots.slot_at(parts_.clock.now() + half)) + half;
+        if (!withheld) co_await repeat_.wait_until(parts_.clock, parts_.clock.steady_at(next_turn));
         while (withheld && parts_.clock.now() < next_turn && !parts_.may_perform(parts_.slots.slot_at(parts_.clock.now()))) {
             co_await sleep_for(parts_.clock, kWithheldCheckInterval);
         }
     }
+}
+
+void ProposerPreparation::on_validators_changed() {
+    const WallTime now = parts_.clock.now();
+    const Slot slot = parts_.slots.slot_at(now);
+    tell_fee_recipients(slot);
+    if (now >= parts_.slots.start_of(slot) + parts_.nodes.spec().slot_duration() / 2) repeat_.raise();
 }
 
 PreparationCounters ProposerPreparation::counters() const {

@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "shared/base/notifier.hpp"
 #include "shared/duties/duty_parts.hpp"
 #include "shared/duties/proposal/builder_registrations.hpp"
 #include "shared/duties/proposal/external_builders.hpp"
@@ -54,8 +55,8 @@ public:
 
     // For ever; ends by cancellation. At once at the start, then slot by slot, in the second half of the slot.
     Task<void> run();
-    // Sends the fee recipients of new validators at once: one of them may propose before run() next looks.
-    void on_validators_changed() { tell_fee_recipients(parts_.slots.slot_at(parts_.clock.now())); }
+    // A new validator may propose in the next slot, so its fee recipient and preferences must be sent in this one.
+    void on_validators_changed();
     // Sends fee recipients that were withheld on standby, while the quorum is still being asked: a block may be due at once.
     void on_gate_opening();
     [[nodiscard]] PreparationCounters counters() const;
@@ -75,6 +76,7 @@ private:
     PreparationOptions options_;
     BuilderRegistrations registrations_;
     PreparationCounters counters_;
+    WorkSignal repeat_;
     std::optional<Epoch> prepared_in_;
     std::uint64_t prepared_mark_{0};  // of whom it was
     std::set<PreferenceKey> preferences_;
