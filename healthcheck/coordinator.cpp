@@ -286,15 +286,15 @@ SteadyTime Coordinator::next_tick(SteadyTime now) const {
 validator::HealthCheck Coordinator::check_standby(SteadyTime now) {
     const bool recorded = options_.expect_secondary == ExpectSecondary::kYes || overrides_.secondary_seen;
     const bool expected = options_.expect_secondary != ExpectSecondary::kNo && (recorded || !other_.empty());
-    // A primary knows of the secondary through a quorum only.
-    const bool known = expected && (role_.compares() || sight_.enough);
+    // A secondary always has a primary. A primary knows of the secondary through a quorum only.
+    const bool known = role_.compares() || (expected && sight_.enough);
     const bool missing = known && role_.on_duty() && !role_.draining() && !role_.other_ready();
     if (!missing) no_standby_since_.reset();
     if (missing && !no_standby_since_) no_standby_since_ = now;
     if (!missing || now - *no_standby_since_ < kStandbyGrace) {
         return {"standby", true, other_.empty() ? "no other instance is known" : "the other instance is " + other_, false};
     }
-    if (other_.empty()) {
+    if (other_.empty() && !role_.compares()) {
         return {"standby", false,
                 "the secondary has not reported to the protectors, so a failure of this instance is not covered; if it was "
                 "removed on purpose, set expect-secondary to no",
@@ -305,7 +305,7 @@ validator::HealthCheck Coordinator::check_standby(SteadyTime now) {
                 other_ + " does not respond: it would take over after a failure, but commands cannot reach it", false};
     }
     return {"standby", false,
-            other_ +
+            (other_.empty() ? "the primary" : other_) +
                 " is down, not ready, behind, short of keys or on another branch, so a failure of this instance is not covered",
             false};
 }
