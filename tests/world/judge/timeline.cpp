@@ -135,8 +135,9 @@ bool Timeline::reaches_protector(std::size_t instance, std::size_t protector, st
 bool Timeline::plainly_unable(std::size_t instance, std::uint64_t slot) const {
     using enum FaultKind;
     const auto serves = [&](std::size_t node) { return !throughout({kNodeDown, kSyncing, kOptimistic}, node, slot); };
+    const bool has_remote_keys = scenario.remote_signer != 0 && scenario.api_keys + scenario.spare_keys < scenario.keys;
     return throughout({kKill, kPowerOff, kFreeze, kIsolate, kCutNodes}, instance, slot) ||
-           (scenario.remote_signer != 0 && throughout({kSignerDown}, instance, slot)) ||
+           (has_remote_keys && throughout({kSignerDown}, instance, slot)) ||
            std::cmp_less(std::ranges::count_if(scenario.nodes_of(instance), serves), scenario.threshold(instance));
 }
 
