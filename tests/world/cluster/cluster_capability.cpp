@@ -21,6 +21,18 @@ bool misled_by_own_node(const Scenario& scenario, const Recording& recording, st
     return slots.contains(slot) && slots.size() <= 2;
 }
 
+// The first block of the invalid branch has a valid parent, so no peer can tell that its leader's beacon node built it wrongly.
+bool begins_invalid_branch(const Scenario& scenario, const Recording& recording, const Recording::Block& block) {
+    const auto forked = [&](std::size_t node) {
+        return scenario.find(FaultKind::kSplit, node, start_of(block.slot), start_of(block.slot + 1)) != nullptr;
+    };
+    const auto found = recording.chain.find(block.root);
+    if (found == recording.chain.end() || std::ranges::none_of(scenario.nodes_of(block.maker), forked)) return false;
+    const auto parent = recording.chain.find(found->second.parent);
+    const auto is_newer = [&](std::uint64_t slot) { return slot > parent->second.slot && slot < block.slot; };
+    return parent != recording.chain.end() && parent->second.canonical && std::ranges::none_of(recording.block_slots, is_newer);
+}
+
 }  // namespace
 
 bool ClusterCapability::runs_honestly(std::size_t peer, std::uint64_t slot) const {
@@ -86,7 +98,9 @@ bool ClusterCapability::connected(const std::vector<std::size_t>& peers, std::ui
 // payload, no peer can publish it.
 bool ClusterCapability::lost_with_its_leader(const Recording::Duty& duty) const {
     return duty.proposal && std::ranges::any_of(recording_.partial_blocks, [&](const Recording::Block& block) {
-               return block.slot == duty.slot && !block.from_builder && !runs_honestly(block.maker, duty.slot);
+               if (block.slot != duty.slot) return false;
+               return (!block.from_builder && !runs_honestly(block.maker, duty.slot)) ||
+                      begins_invalid_branch(scenario_, recording_, block);
            });
 }
 
