@@ -172,6 +172,11 @@ bool Protectors::has_quorum(std::size_t instance, std::uint64_t slot) const {
     return quorum_of(instance, slot, [slot](const Member& member) { return slot >= member.attests_from; });
 }
 
+bool Protectors::have_records(std::size_t instance, std::uint64_t slot, std::uint64_t target) const {
+    return quorum_of(instance, slot,
+                     [&](const Member& member) { return slot >= member.attests_from && epoch_of(member.bound.slot) < target; });
+}
+
 bool Protectors::would_approve(std::size_t instance, const Recording::Duty& duty) const {
     return quorum_of(instance, duty.slot, [&](const Member& member) {
         return member.bound.allows(duty) && duty.slot >= (duty.proposal ? member.proposes_from : member.attests_from);

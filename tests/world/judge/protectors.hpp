@@ -28,6 +28,8 @@ public:
     [[nodiscard]] bool has_quorum(std::size_t instance, std::uint64_t slot) const;
     // The same, counting only protectors whose floor and bound allow the duty.
     [[nodiscard]] bool would_approve(std::size_t instance, const Recording::Duty& duty) const;
+    // A quorum's records of this target epoch are complete.
+    [[nodiscard]] bool have_records(std::size_t instance, std::uint64_t slot, std::uint64_t target) const;
 
     struct Member {
         bool works{false};  // for the whole slot

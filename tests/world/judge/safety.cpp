@@ -76,9 +76,13 @@ public:
             const auto permitted = [&](std::uint64_t slot) { return facts.keys.at(key, slot).permitted(); };
             against_all_ = against_all_ || in_all_slots(block_.slot - kSlotsPerEpoch, block_.slot + 1, permitted);
         }
+        std::uint64_t target = 0;
+        for (const Attestation& made : facts.recording.attestations) {
+            if (made.instance == kForeignSigner && made.slot < block_.slot) target = std::max(target, made.target);
+        }
         for (std::size_t instance = 0; instance < facts.scenario.instances(); ++instance) {
             const auto sees = [&](std::uint64_t slot) {
-                return facts.timeline.runs(instance, slot) && facts.protectors.has_quorum(instance, slot) &&
+                return facts.timeline.runs(instance, slot) && facts.protectors.have_records(instance, slot, target) &&
                        nodes_with_block(instance, slot) >= std::min<std::size_t>(2, facts.scenario.nodes_of(instance).size());
             };
             is_proof_ = is_proof_ || in_all_slots(block_.slot, block_.slot + 3, sees);
