@@ -58,6 +58,13 @@ private:
     std::array<Program, kProtectorsMax> processes_;
 
     [[nodiscard]] std::size_t size() const { return static_cast<std::size_t>(std::popcount(cluster.members)); }
+    // The faulty client keeps using the first cluster file. A protector then still serves that cluster, and needs its peers
+    // too.
+    [[nodiscard]] std::size_t needed_by_first_cluster(std::uint64_t slot) const {
+        const Scenario& scenario = timeline_.scenario;
+        const bool in_use = scenario.find(FaultKind::kConflicts, start_of(slot), start_of(slot)) != nullptr;
+        return in_use ? scenario.protectors - scenario.quorum() + 1 : 0;
+    }
     [[nodiscard]] bool responds(std::size_t index, std::uint64_t slot) const {
         const Program& process = processes_.at(index);
         return process.up && !process.disk_hangs && slot > slot_at(process.changed) + 1;
@@ -123,6 +130,7 @@ private:
         const std::size_t needed = size() - cluster.quorum + 1;
         if (responding >= std::min(needed, cluster.quorum - 1)) process.starting = false;
         if (confirming < needed || (!process.unconfirmed && !process.rejoining)) return;
+        if (!process.rejoining && confirming < needed_by_first_cluster(slot)) return;
         if (process.rejoining) {
             if (slot <= slot_at(process.changed) + kRejoinWaitSlots) return;
             member.attests_from = (epoch_of(slot + kClockMarginSlots) + 2) * kSlotsPerEpoch;
