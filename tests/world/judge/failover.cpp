@@ -264,11 +264,12 @@ private:
                timeline_.any_act({kLoadKeys, kRemoveKeys, kImport, kLift, kFalseReport}, from - start_of(kSlotsPerEpoch), to);
     }
 
-    // A node that reports syncing while its head stands still may be on a chain without blocks. An instance that has just
-    // started uses it until its requests fail.
+    // A node that reports syncing while its head stands still may be on a chain without blocks. An instance uses it until
+    // its requests fail, and has made none just after a start or while its keys are halted.
     [[nodiscard]] bool trusts_syncing_nodes(std::size_t instance, Time time) const {
         return timeline_.node_fault({FaultKind::kSyncing}, instance, slot_at(time)) != nullptr &&
-               has_act({Act::Kind::kStart}, instance, time - 3 * kSlotTime, time);
+               (has_act({Act::Kind::kStart}, instance, time - 3 * kSlotTime, time) ||
+                facts_.keys.at(0, slot_at(time)).incident);
     }
 
     // A request stays pending when its command times out.
