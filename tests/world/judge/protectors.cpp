@@ -38,7 +38,13 @@ public:
             const Fault* slow = timeline_.scenario.find(FaultKind::kProtectorClockBehind, index, start_of(slot) - kSlotTime,
                                                         start_of(slot + 1));
             const bool refuses_as_future = slow != nullptr && std::chrono::milliseconds{slow->amount} > kSlotTime;
-            members.at(index).works = responds(index, slot) && !process.starting && !process.rejoining && !refuses_as_future;
+            // To a protector, a jump of its clock by more than an epoch is a gap in its records.
+            const Fault* fast =
+                timeline_.scenario.find(FaultKind::kProtectorClockAhead, index, start_of(slot), start_of(slot + 1));
+            const bool sees_gap =
+                size() == 1 && fast != nullptr && std::chrono::milliseconds{fast->amount} > start_of(kSlotsPerEpoch);
+            members.at(index).works =
+                responds(index, slot) && !process.starting && !process.rejoining && !refuses_as_future && !sees_gap;
         }
     }
 
