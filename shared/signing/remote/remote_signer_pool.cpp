@@ -319,7 +319,9 @@ Task<Result<void>> RemoteSignerPool::begin(bool needs_keys, SteadyTime deadline)
         }
         co_await group.join();
         merge_lists();
-        const bool awaits_keys = options_.may_be_empty && std::ranges::any_of(signers_, &RemoteSigner::sent_empty_list);
+        const bool has_responded =
+            std::ranges::any_of(signers_, &RemoteSigner::sent_empty_list) || !listed_and_excluded().empty();
+        const bool awaits_keys = options_.may_be_empty && has_responded;
         if (!needs_keys || !keys_.empty() || awaits_keys) co_return success();
         if (clock_.steady() + kListRetryInterval >= deadline) break;
         co_await sleep_for(clock_, kListRetryInterval);
