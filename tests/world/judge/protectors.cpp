@@ -187,8 +187,9 @@ bool Protectors::has_quorum(std::size_t instance, std::uint64_t slot) const {
 }
 
 bool Protectors::have_records(std::size_t instance, std::uint64_t slot, std::uint64_t target) const {
-    return quorum_of(instance, slot,
-                     [&](const Member& member) { return slot >= member.attests_from && epoch_of(member.bound.slot) < target; });
+    return quorum_of(instance, slot, [&](const Member& member) {
+        return slot >= member.attests_from && (member.bound.slot == 0 || epoch_of(member.bound.slot) < target);
+    });
 }
 
 bool Protectors::would_approve(std::size_t instance, const Recording::Duty& duty) const {
