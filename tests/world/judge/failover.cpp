@@ -265,11 +265,11 @@ private:
     }
 
     // A node that reports syncing while its head stands still may be on a chain without blocks. An instance uses it until
-    // its requests fail, and has made none just after a start or while its keys are halted.
+    // its requests fail. It may have made none yet when it has just started, or when the other instance goes down.
     [[nodiscard]] bool trusts_syncing_nodes(std::size_t instance, Time time) const {
         return timeline_.node_fault({FaultKind::kSyncing}, instance, slot_at(time)) != nullptr &&
                (has_act({Act::Kind::kStart}, instance, time - 3 * kSlotTime, time) ||
-                facts_.keys.at(0, slot_at(time)).incident);
+                !timeline_.runs(1 - instance, slot_at(time)));
     }
 
     // A request stays pending when its command times out.
