@@ -37,7 +37,10 @@ public:
             return !is_initial(act) && (act.kind == kMoveDuty || act.kind == kShutdown || act.kind == kLoadKeys ||
                                         act.kind == kRemoveKeys || act.kind == kLift || act.kind == kImport);
         });
-        auto allowed = static_cast<std::size_t>(commands);
+        const auto kills = std::ranges::count_if(scenario_.actions, [](const Action& action) {
+            return action.kind == ActionKind::kRestartAll && action.amount == 1;
+        });
+        auto allowed = static_cast<std::size_t>(commands + kills);
         for (const Fault& fault : scenario_.faults) {
             // These come and go in every slot.
             const bool intermittent =
