@@ -362,7 +362,8 @@ void Coordinator::sync_pause(const PolledAnswer& answer, Moment now) {
     if (primary_started && !answer.health->paused && role_.paused() && primary_may_have_restarted_) order(What::kPause);
     if (primary_started && answer.health->paused && resume_pending_ && primary_may_have_restarted_) order(What::kResume);
     if (primary_started && !answer.health->paused) resume_pending_ = false;
-    overrides_known_ = overrides_known_ || primary_started;
+    // Stored even if there are none. A restart would otherwise look like a lost file, and adopt a pause of the primary alone.
+    if (primary_started && !std::exchange(overrides_known_, true)) order(What::kPersist);
     primary_may_have_restarted_ = !primary_started;
 }
 
