@@ -55,7 +55,7 @@ bool ClusterCapability::locked_out(std::size_t peer, const Recording::Duty& duty
 
 bool ClusterCapability::can_sign(std::size_t peer, const Recording::Duty& duty) const {
     return runs_honestly(peer, duty.slot) && peers_.recent_fault(FaultKind::kCutNodes, peer, duty.slot) == nullptr &&
-           working_nodes(peer, duty).size() >= scenario_.threshold(peer) && peers_.has_quorum(peer, duty.slot) &&
+           working_nodes(peer, duty).size() >= scenario_.threshold(peer) && peers_.has_quorum(peer, duty) &&
            !locked_out(peer, duty) && (duty.proposal || !misled_by_own_node(scenario_, recording_, peer, duty.slot));
 }
 

@@ -57,8 +57,9 @@ bool PeerCapability::node_works(std::size_t node, std::uint64_t slot, bool propo
 
 // A protector may have been restored from a snapshot. Until N - Q + 1 others without such a doubt have confirmed its start, it
 // approves nothing in that epoch (invariant S1). A sole protector is in doubt only after a gap of more than an epoch.
-bool PeerCapability::protector_waits(std::size_t protector, std::uint64_t slot) const {
-    if (scenario_.protectors == 1) return waits_after_gap(protector, slot);
+bool PeerCapability::protector_waits(std::size_t protector, const Recording::Duty& duty) const {
+    if (scenario_.protectors == 1) return waits_after_gap(protector, duty);
+    const std::uint64_t slot = duty.slot;
     const std::size_t first = protector - protector % scenario_.protectors;
     std::vector<std::uint64_t> doubt_ends(scenario_.protectors, 0);  // the first slot after each one's bound
     for (std::uint64_t at = slot - std::min(slot, 3 * kSlotsPerEpoch); at <= slot; ++at) {
@@ -80,7 +81,7 @@ bool PeerCapability::protector_waits(std::size_t protector, std::uint64_t slot) 
     return slot < doubt_ends[protector - first];
 }
 
-bool PeerCapability::waits_after_gap(std::size_t protector, std::uint64_t slot) const {
+bool PeerCapability::waits_after_gap(std::size_t protector, const Recording::Duty& duty) const {
     return std::ranges::any_of(scenario_.faults, [&](const Fault& fault) {
         if (fault.kind != kProtectorDown && fault.kind != kDiskHang) return false;
         const Fault* restart = scenario_.find(kProtectorDown, protector, fault.start, fault.end());
@@ -88,15 +89,18 @@ bool PeerCapability::waits_after_gap(std::size_t protector, std::uint64_t slot) 
         const Time from = std::min(fault.start, restart->start);
         const Time to = std::max(fault.end(), restart->end());
         const bool long_gap = to - from > start_of(kSlotsPerEpoch - 2);
-        return long_gap && start_of(slot) >= from && slot / kSlotsPerEpoch <= epoch_at(to + kSlotTime);
+        const std::uint64_t bound = epoch_at(to + kSlotTime);
+        const bool below_bound = duty.slot / kSlotsPerEpoch <= bound || (!duty.proposal && duty.source + 1 < bound);
+        return long_gap && start_of(duty.slot) >= from && below_bound;
     });
 }
 
-bool PeerCapability::has_quorum(std::size_t peer, std::uint64_t slot) const {
+bool PeerCapability::has_quorum(std::size_t peer, const Recording::Duty& duty) const {
+    const std::uint64_t slot = duty.slot;
     const auto votes = [&](std::size_t member) {
         const std::size_t protector = scenario_.first_protector(peer) + member;
         return recent_fault(kProtectorDown, protector, slot) == nullptr &&
-               recent_fault(kDiskHang, protector, slot) == nullptr && !protector_waits(protector, slot);
+               recent_fault(kDiskHang, protector, slot) == nullptr && !protector_waits(protector, duty);
     };
     return count_below(scenario_.protectors, votes) >= scenario_.quorum();
 }

@@ -15,15 +15,15 @@ public:
     [[nodiscard]] const Fault* recent_fault(FaultKind kind, std::size_t target, std::uint64_t slot) const;
     // The beacon node is on the valid branch and responds in time.
     [[nodiscard]] bool node_works(std::size_t node, std::uint64_t slot, bool proposal) const;
-    [[nodiscard]] bool has_quorum(std::size_t peer, std::uint64_t slot) const;
+    [[nodiscard]] bool has_quorum(std::size_t peer, const Recording::Duty& duty) const;
 
 private:
     const Scenario& scenario_;
     const Recording& recording_;
 
     [[nodiscard]] bool throughout(FaultKind kind, std::size_t target, std::uint64_t slot) const;
-    [[nodiscard]] bool protector_waits(std::size_t protector, std::uint64_t slot) const;
-    [[nodiscard]] bool waits_after_gap(std::size_t protector, std::uint64_t slot) const;
+    [[nodiscard]] bool protector_waits(std::size_t protector, const Recording::Duty& duty) const;
+    [[nodiscard]] bool waits_after_gap(std::size_t protector, const Recording::Duty& duty) const;
 };
 
 }  // namespace holdfast::world
