@@ -58,6 +58,7 @@ struct Recording : Observations {
         std::string problems;      // empty: status 200 and no failing check
         bool status_warns{false};  // `holdfast status` marks a problem
         bool on_duty{false};
+        bool only_inclusion_fails{false};
     };
     struct Notification {
         Time time{};

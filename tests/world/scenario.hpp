@@ -2,6 +2,7 @@
 // exactly.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstddef>
@@ -256,6 +257,8 @@ struct Scenario {
     // The first slot that is not judged.
     [[nodiscard]] std::uint64_t end_slot() const { return kFirstSlot + epochs * kSlotsPerEpoch; }
     // At first. Every third key has a fee recipient of its own, and outside clusters every fourth never uses builders.
+    // The outcome window of invariant A2, in slots: two epochs or 16 attestations.
+    [[nodiscard]] std::uint64_t outcome_window() const { return std::max(2 * kSlotsPerEpoch, 16 * kSlotsPerEpoch / keys); }
     [[nodiscard]] static std::uint64_t fee_recipient(std::uint64_t key) { return key % 3 == 1 ? 2 + key % 200 : 1; }
     [[nodiscard]] bool uses_builder(std::uint64_t key) const { return builder != 0 && (is_cluster() || key % 4 != 3); }
 

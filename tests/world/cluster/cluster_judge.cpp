@@ -117,13 +117,16 @@ public:
         return {};
     }
 
-    // A miss is reported until the end of the next epoch, and failed proposals until one succeeds.
+    // A miss is reported until the end of the next epoch, by `inclusion` for the outcome window, and a failed proposal until
+    // one succeeds.
     [[nodiscard]] std::string stays_unhealthy() const {
         std::uint64_t trouble = slot_at(faults_end());
         for (const Recording::Duty& duty : recording_.duties) trouble = duty.done ? trouble : std::max(trouble, duty.slot);
         for (const Recording::Health& health : recording_.health) {
             const bool recent = slot_at(health.time) / kSlotsPerEpoch <= trouble / kSlotsPerEpoch + 1;
             if (scenario_.faults.empty() || recent || health.problems.empty()) continue;
+            const bool in_window = slot_at(health.time) <= trouble + scenario_.outcome_window() + 2;
+            if (in_window && health.only_inclusion_fails) continue;
             const auto clears = [&](const Recording::Duty& duty) {
                 return duty.proposal && duty.slot > trouble + 1 && duty.slot < slot_at(health.time);
             };

@@ -133,7 +133,10 @@ private:
                 world_.trace("monitor", world_.scenario.name(instance) + ": " + (problems.empty() ? "healthy" : problems));
             const bool routine = health.value().on_duty && !world_.scenario.is_cluster() && slot % kStatusEverySlots == 0;
             if (changed || routine) status_warns = co_await read_status(instance);
-            world_.recording.health.push_back({world_.now(), instance, problems, status_warns, health.value().on_duty});
+            const bool only_inclusion = std::ranges::all_of(
+                health.value().checks, [](const auto& check) { return check.ok != (check.name == "inclusion"); });
+            world_.recording.health.push_back(
+                {world_.now(), instance, problems, status_warns, health.value().on_duty, only_inclusion});
         }
     }
 };

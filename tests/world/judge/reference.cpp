@@ -8,7 +8,6 @@ namespace holdfast::world {
 namespace {
 
 constexpr std::size_t kMissedSlotsPerFault = 3;
-constexpr std::uint64_t kWindowAttestations = 16;
 
 // Why the reference client would not have performed a duty. Of two instances, the one that gets further counts.
 enum class Excuse : std::uint8_t {
@@ -133,7 +132,7 @@ private:
                              timeline_.recent({kLossy, kDelayed}, holder, duty.slot);
         if (!partial) return false;
         // A quarter of a whole window was lost before this duty.
-        const std::uint64_t slots = std::max(2 * kSlotsPerEpoch, kWindowAttestations * kSlotsPerEpoch / scenario_.keys);
+        const std::uint64_t slots = scenario_.outcome_window();
         const auto lost = std::ranges::count_if(facts_.recording.duties, [&](const Recording::Duty& earlier) {
             return !earlier.done && earlier.slot + slots < duty.slot && earlier.slot + 2 * slots >= duty.slot;
         });
