@@ -95,8 +95,8 @@ void Rules::on_readiness(const Readiness& readiness, SteadyTime now) {
 }
 
 void Rules::on_poll(const Poll& poll, SteadyTime now) {
-    // Started again, and on duty before we were: it gets its polls to become well.
-    if (poll.on_duty && last_poll_.outcome == Poll::Outcome::kRefused) bad_polls_ = 0;
+    // A primary that has just gone on duty gets the full number of polls to become healthy.
+    if (poll.on_duty && !last_poll_.on_duty && last_poll_.outcome != Poll::Outcome::kSilent) bad_polls_ = 0;
     last_poll_ = poll;
     count_poll(poll);
     follow_orders(poll);

@@ -178,6 +178,8 @@ TEST_F(SecondaryRulesTest, PrimaryThatIsBackButNotOnDuty_IsReplaced) {
     poll(refused());
     poll(starting());
     EXPECT_EQ(rules().state(), State::kSuspecting);
+    poll(unwell());
+    EXPECT_EQ(rules().state(), State::kArmed) << "until it goes on duty";
 }
 
 TEST_F(SecondaryRulesTest, UnwellAndStartingPrimariesAreReplaced) {
