@@ -438,7 +438,8 @@ struct Manager::DeleteRequest {
     using Indices = std::map<PublicKey, std::vector<std::size_t>>;
 
     Deletion deletion{};
-    Indices leaving{};   // in use, or disabled by an earlier request that failed
+    Indices leaving{};   // in use, disabled by an earlier request that failed, or repeated
+    Indices repeated{};  // already deleted here, but the other instance may have imported them since
     Indices inactive{};  // not in use here
     std::string note{};
     std::vector<Record> history{};
@@ -468,9 +469,9 @@ Manager::DeleteRequest Manager::classify_keys(const std::vector<std::string>& ke
             continue;
         }
         const KeyRow* row = key_registry_.find(key.value());
-        const bool stored = row != nullptr && row->state != KeyState::kGone;
-        if (remote ? stored && row->remote == *remote : stored || row == nullptr) {
+        if (!remote || (row != nullptr && row->remote == *remote)) {
             request.leaving[key.value()].push_back(i);
+            if (row != nullptr && row->state == KeyState::kGone) request.repeated[key.value()].push_back(i);
         } else if (!uses(key.value())) {
             request.inactive[key.value()].push_back(i);
         } else if (row != nullptr) {
@@ -538,7 +539,7 @@ Task<void> Manager::refuse_keys_in_use_elsewhere(std::shared_ptr<DeleteRequest> 
     });
 }
 
-Task<void> Manager::erase_requested_keys(std::shared_ptr<DeleteRequest> request) {
+Task<void> Manager::erase_requested_keys(std::shared_ptr<DeleteRequest> request, bool remote) {
     if (request->leaving.empty()) co_return;
     std::vector<PublicKey> keys = DeleteRequest::keys_of(request->leaving);
     const Result<void> forgotten = co_await erase_keys(std::move(keys));
@@ -547,6 +548,11 @@ Task<void> Manager::erase_requested_keys(std::shared_ptr<DeleteRequest> request)
         std::erase_if(request->history, [&request](const Record& one) { return request->leaving.contains(one.key); });
         co_return;
     }
+    for (const auto& [key, indices] : request->repeated) {
+        request->set_status({{key, indices}}, {!remote && request->recorded(key) ? kNotActive : kNotFound, request->note});
+        request->leaving.erase(key);
+    }
+    if (request->leaving.empty()) co_return;
     request->set_status(request->leaving, {kDeleted, request->note});
     for (const auto& [key, indices] : request->leaving) {
         if (!request->recorded(key)) request->history.push_back({key, {}});
@@ -572,7 +578,7 @@ Task<Deletion> Manager::delete_keys(std::vector<std::string> keys, std::optional
         const bool known = !remote && request->recorded(key);
         request->set_status({{key, indices}}, {known ? kNotActive : kNotFound, {}});
     }
-    co_await erase_requested_keys(request);
+    co_await erase_requested_keys(request, remote);
     request->deletion.history = protection::render_interchange(request->history, deps_.chain.genesis_validators_root);
     co_return std::move(request->deletion);
 }

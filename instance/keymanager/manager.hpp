@@ -194,7 +194,7 @@ private:
     Task<void> stop_requested_keys(std::shared_ptr<DeleteRequest> request);
     Task<void> export_requested_keys(std::shared_ptr<DeleteRequest> request);
     Task<void> refuse_keys_in_use_elsewhere(std::shared_ptr<DeleteRequest> request);
-    Task<void> erase_requested_keys(std::shared_ptr<DeleteRequest> request);
+    Task<void> erase_requested_keys(std::shared_ptr<DeleteRequest> request, bool remote);
 
     // Waits for the next message of each partner of an older version.
     Task<Result<void>> hear_from_older_partners();

@@ -231,6 +231,21 @@ TEST_F(ManagerTest, Pair_KeyThatOnlyTheOtherHas_IsNotReportedInactiveUntilItIsHa
     EXPECT_EQ(secondary.remove(key_of(0)).statuses.front().outcome, "not_active");
 }
 
+TEST_F(ManagerTest, Pair_RepeatedDeletion_StopsAKeyThatTheOtherHasImportedAgain) {
+    primary.import({sealed(0)});
+    exchange();
+    primary.remove(key_of(0));
+    exchange();
+    env.protectors.halts.clear();
+    env.protectors.records.at(key_of(0)).halted = false;
+    ASSERT_EQ(primary.import({sealed(0)}).front().outcome, "imported");
+    EXPECT_EQ(secondary.remove(key_of(0)).statuses.front().outcome, "not_active");
+    EXPECT_TRUE(env.protectors.halts.contains(key_of(0))) << "the primary has not confirmed";
+    exchange();
+    EXPECT_FALSE(primary.signs(key_of(0)));
+    EXPECT_FALSE(secondary.signs(key_of(0)));
+}
+
 TEST_F(ManagerTest, UnknownKeyThatAttestsIsNotReportedInactive) {
     primary.import({sealed(0), sealed(1)}, history_of({attested(key_of(0), 999), attested(key_of(1), 990)}));
     EXPECT_EQ(secondary.remove(key_of(0)).statuses.front().outcome, "error");
