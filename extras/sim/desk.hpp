@@ -70,7 +70,7 @@ public:
         ethereum::ProposerPreferences message;
         Signature signature;
     };
-    void submit_preferences(std::vector<SignedPreferences> preferences);
+    void submit_preferences(std::vector<SignedPreferences> preferences, const Block& node_head);
     // What is left of `config` when builders have turned away what the proposer of `slot` hasn't signed as it should.
     Task<BuilderConfig> ask_builders(BuilderConfig config, Slot slot);
     // For each entry why its builder has turned it away, if it has.

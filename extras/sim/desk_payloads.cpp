@@ -68,17 +68,19 @@ void Desk::submit_payload_attestations(std::vector<PayloadBook::Message> message
     }
 }
 
-void Desk::submit_preferences(std::vector<SignedPreferences> preferences) {
+// A node on another branch accepts the preferences of that branch.
+void Desk::submit_preferences(std::vector<SignedPreferences> preferences, const Block& node_head) {
     for (const SignedPreferences& one : preferences) {
-        const bool first = first_time("preferences", bytes_of(one.signature));
-        if (!first && !judging_) continue;
         const Slot slot = one.message.proposal_slot;
         const Epoch epoch = chain_.config().epoch_of(slot);
-        const Block& head = ledger_.head();
-        const bool near = epoch <= chain_.config().epoch_of(now()) + 1;
-        const std::optional<std::string> fault =
-            near ? preparation_.fault_of(one.message, now(), proposer(head, slot), chain_.dependent_root(head, epoch))
-                 : std::optional<std::string>{"preferences for a slot beyond the next epoch"};
+        const auto fault_at = [&](const Block& head) -> std::optional<std::string> {
+            if (epoch > chain_.config().epoch_of(now()) + 1) return "preferences for a slot beyond the next epoch";
+            return preparation_.fault_of(one.message, now(), proposer(head, slot), chain_.dependent_root(head, epoch));
+        };
+        std::optional<std::string> fault = fault_at(ledger_.head());
+        if (fault && !fault_at(node_head)) fault.reset();
+        const bool first = first_time(fault ? "invalid preferences" : "preferences", bytes_of(one.signature));
+        if (!first && !judging_) continue;
         const Root root = domains_.signing_root(root_of(one.message), Purpose::kPreferences, epoch);
         const Claim claim{root, {static_cast<std::uint32_t>(one.message.validator_index.value), one.signature}};
         judge(fault, {claim});

@@ -189,7 +189,7 @@ HttpResponse Node::post_preferences(const net::ServerRequest& request) {
               one.find({"message", "fee_recipient"}).as_bytes<Address>(), one.find({"message", "target_gas_limit"}).as_uint()},
              one.find({"signature"}).as_bytes<Signature>()});
     }
-    if (!loses_posts()) world_.desk.submit_preferences(std::move(preferences));
+    if (!loses_posts()) world_.desk.submit_preferences(std::move(preferences), head());
     return empty_reply();
 }
 
