@@ -153,6 +153,7 @@ void PreparationSender::note_failure(std::size_t node, const PreparationMessage&
         if (unsupported_by_all(message.kind)) log_warn("No beacon node supports {}", to_string(message.kind));
         return;
     }
+    if (message.may_be_duplicate) return;
     ++failures_;
     ++delivery.failures;
     const SteadyTime now = parts_.clock.steady();

@@ -30,6 +30,7 @@ struct PreparationMessage {
     SteadyTime until;                     // expiry
     bool on_duty{false};                  // sent only while on duty
     bool optional{false};                 // if a node lacks the endpoint (kNotFound), stop sending it this kind
+    bool may_be_duplicate{false};         // a rejection is not reported
     std::size_t attempts_max{0};          // per node; 0: retry until accepted
     std::function<void()> on_accepted{};  // called when the first node accepts it
 };

@@ -151,9 +151,13 @@ std::unordered_map<ValidatorIndex, Slot> ProposerPreparation::proposals_from(Slo
     return proposals;
 }
 
-// For every slot to come of this epoch and the next, as soon as it is known who proposes there.
+// For every slot to come of this epoch and the next, as soon as it is known who proposes there. Preferences cannot be published
+// once their slot has begun, so a standby publishes those of the next slot: its nodes may have missed or forgotten them, or follow
+// another branch. The ones of the instance on duty came earlier, and take precedence.
 std::vector<std::pair<PublicKey, ProposerPreferences>> ProposerPreparation::preferences_due(Slot slot) const {
     std::vector<std::pair<PublicKey, ProposerPreferences>> due;
+    const bool on_duty = parts_.may_perform(slot);
+    if (!on_duty && settings_.prepare_on_duty_only) return due;
     const Epoch now = parts_.epoch_of(slot);
     for (const Epoch epoch : {now, now + 1}) {
         if (parts_.nodes.spec().fork_at(epoch).name < ethereum::ForkName::kGloas) continue;
@@ -164,6 +168,7 @@ std::vector<std::pair<PublicKey, ProposerPreferences>> ProposerPreparation::pref
             const std::optional<Address> payee = settings_.fee_recipient(duty.key);
             const bool told = preferences_.contains({duty.slot, *proposals.dependent_root});
             if (duty.slot <= slot || !payee || told || parts_.unknown_fork_at(duty.slot)) continue;
+            if (!on_duty && duty.slot != slot + 1) continue;
             due.emplace_back(duty.key, ProposerPreferences{*proposals.dependent_root, duty.slot, duty.validator_index, *payee,
                                                            settings_.gas_limit(duty.key, of_chain)});
         }
@@ -175,17 +180,18 @@ Task<void> ProposerPreparation::tell_preferences(Slot slot) {
     preferences_.erase(preferences_.begin(), preferences_.lower_bound({slot, Root{}}));
     published_recipients_.erase(published_recipients_.begin(), published_recipients_.lower_bound({slot, ValidatorIndex{}}));
     const std::vector<std::pair<PublicKey, ProposerPreferences>> due = preferences_due(slot);
+    const bool on_duty = parts_.may_perform(slot);
     std::vector<SignedPreferences> all;
     for (const auto& [key, preferences] : due) {
-        if (!parts_.may_perform(slot)) co_return;
+        if (on_duty && !parts_.may_perform(slot)) co_return;
         const std::optional<SignedPreferences> made = co_await sign_preferences(key, preferences);
         if (made) all.push_back(*made);
     }
-    if (!all.empty()) post(std::move(all));
+    if (!all.empty()) post(std::move(all), on_duty);
 }
 
 // In the order of their slots. A node that comes back late is told those that are still to come.
-void ProposerPreparation::post(std::vector<SignedPreferences> preferences) {
+void ProposerPreparation::post(std::vector<SignedPreferences> preferences, bool on_duty) {
     for (const SignedPreferences& one : preferences) {
         preferences_.emplace(one.message.proposal_slot, one.message.dependent_root);
         published_recipients_[{one.message.proposal_slot, one.message.validator_index}] = one.message.fee_recipient;
@@ -194,7 +200,8 @@ void ProposerPreparation::post(std::vector<SignedPreferences> preferences) {
     PreparationMessage notice;
     notice.kind = PreparationKind::kPreferences;
     notice.until = parts_.start_of(last);
-    notice.on_duty = true;
+    notice.on_duty = on_duty;
+    notice.may_be_duplicate = !on_duty;
     notice.optional = true;
     notice.attempts_max = kPreferenceAttempts;
     notice.on_accepted = [this, count = preferences.size()] { counters_.preferences += count; };

@@ -1,7 +1,7 @@
 // Tells the nodes ahead of time what blocks of ours shall be like: fee recipients (each epoch, and when validators or they
 // change, in parts: who proposes soonest first) and, from one epoch before Gloas on, preferences, signed for each slot that one
 // of ours proposes in, with what the operator's builders may know of it. Nothing of it can be slashed. An instance on standby
-// tells fee recipients and registrations too, so that its nodes are ready for a takeover; the rest only whoever is on duty.
+// sends fee recipients, registrations and the next slot's preferences too, so that its nodes are ready for a takeover.
 // Registrations with builders: builder_registrations.hpp. Specification: Beacon API prepareBeaconProposer (deprecated and
 // optional from Gloas on; but there are nodes that know whom their own payloads pay from nowhere else),
 // submitProposerPreferences; consensus-specs, gloas/validator.md, "Broadcasting SignedProposerPreferences".
@@ -90,7 +90,7 @@ private:
     Task<void> tell_preferences(Slot slot);
     [[nodiscard]] std::vector<std::pair<PublicKey, ethereum::ProposerPreferences>> preferences_due(Slot slot) const;
     Task<std::optional<beacon::SignedPreferences>> sign_preferences(PublicKey key, ethereum::ProposerPreferences preferences);
-    void post(std::vector<beacon::SignedPreferences> preferences);
+    void post(std::vector<beacon::SignedPreferences> preferences, bool on_duty);
     Task<void> tell_builders(Slot slot);
 };
 

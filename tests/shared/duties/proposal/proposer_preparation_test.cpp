@@ -202,6 +202,21 @@ TEST_F(ProposerPreparationTest, OnStandby_OnlyRegistrationsAreSigned) {
     EXPECT_THAT(fakes[0]->preferences, IsEmpty());
 }
 
+TEST_F(ProposerPreparationTest, Preferences_OnStandby_InTheSlotBefore_AndARejectionIsNoProblem) {
+    gate.close();
+    fakes[1]->behaviour["publish_preferences"].error = failure(ErrorCode::kRefused, "already seen");
+    proposals[Epoch{1}] = {{proposal(kFirst, 40), proposal(kSecond, 42)}, root_of(0xD1)};
+    begin(Slot{38});
+    EXPECT_THAT(preferences(), IsEmpty());
+    go_to(Slot{39}, 7s);
+    ASSERT_THAT(preferences(), SizeIs(1));
+    EXPECT_EQ(preferences()[0]["message"]["proposal_slot"].asString(), "40");
+    EXPECT_THAT(notices->problems(), IsEmpty());
+    settings.prepare_on_duty_only = true;
+    go_to(Slot{42}, 1s);
+    EXPECT_THAT(preferences(), SizeIs(1));
+}
+
 TEST_F(ProposerPreparationTest, Preferences_FromOneEpochBeforeGloas_InTheDomainOfTheProposal) {
     proposals[Epoch{0}] = {{proposal(kSecond, 20)}, root_of(0xD0)};
     proposals[Epoch{1}] = {{proposal(kFirst, 40), proposal(kSecond, 50)}, root_of(0xD1)};
