@@ -1,3 +1,5 @@
+holdfast_cold(lock/dealer.cpp lock/deposit_file.cpp lock/enr.cpp lock/lock.cpp lock/lock_check.cpp lock/lock_hash.cpp
+    lock/lock_read.cpp lock/networks.cpp lock/new_lock.cpp lock/node_folder.cpp lock/operator_signatures.cpp)
 holdfast_module(distributed
     SOURCES
         node.cpp peer_messages.cpp

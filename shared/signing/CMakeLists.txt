@@ -1,3 +1,5 @@
+holdfast_cold(builder_settings_json.cpp client_files.cpp fee_recipient_file.cpp folder_use.cpp key_folder.cpp key_locks.cpp
+    key_storage.cpp key_tables.cpp keystore_progress.cpp proposer_config.cpp settings_files.cpp yaml.cpp)
 holdfast_module(signing
     SOURCES approval.cpp builder_settings.cpp builder_settings_json.cpp client_files.cpp folder_use.cpp guarded_signer.cpp key_folder.cpp key_locks.cpp key_settings.cpp key_storage.cpp key_tables.cpp key_vault.cpp keystore.cpp
             keystore_directory.cpp keystore_progress.cpp local_door.cpp message.cpp keystore_cache.cpp prepared_message.cpp yaml.cpp
