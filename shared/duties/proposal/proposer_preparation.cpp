@@ -151,9 +151,9 @@ std::unordered_map<ValidatorIndex, Slot> ProposerPreparation::proposals_from(Slo
     return proposals;
 }
 
-// For every slot to come of this epoch and the next, as soon as it is known who proposes there. Preferences cannot be published
-// once their slot has begun, so a standby publishes those of the next slot: its nodes may have missed or forgotten them, or follow
-// another branch. The ones of the instance on duty came earlier, and take precedence.
+// For every remaining slot of this epoch and the next, as soon as its proposer is known. Preferences cannot be published once
+// their slot has begun, so a standby publishes those of the next slot: its nodes may have missed or forgotten them, or follow
+// another branch. Those of the instance on duty came earlier, and take precedence.
 std::vector<std::pair<PublicKey, ProposerPreferences>> ProposerPreparation::preferences_due(Slot slot) const {
     std::vector<std::pair<PublicKey, ProposerPreferences>> due;
     const bool on_duty = parts_.may_perform(slot);

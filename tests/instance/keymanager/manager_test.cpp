@@ -238,7 +238,7 @@ TEST_F(ManagerTest, Pair_RepeatedDeletion_StopsAKeyThatTheOtherHasImportedAgain)
     exchange();
     env.protectors.halts.clear();
     env.protectors.records.at(key_of(0)).halted = false;
-    ASSERT_EQ(primary.import({sealed(0)}).front().outcome, "imported");
+    ASSERT_EQ(primary.import({sealed(0)}).front(), "imported");
     EXPECT_EQ(secondary.remove(key_of(0)).statuses.front().outcome, "not_active");
     EXPECT_TRUE(env.protectors.halts.contains(key_of(0))) << "the primary has not confirmed";
     exchange();
