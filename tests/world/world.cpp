@@ -48,7 +48,9 @@ void World::run() {
         });
     }
     scheduler().at(now(), [this] { apply_faults(); });
-    scheduler().run_until(start_of(scenario.end_slot() + kTrailingSlots) - kSlotTime / 2);
+    // The judge reports a forbidden approval before anything else, so the rest of the run cannot change the verdict.
+    const auto decided = [this] { return !tracing && !recording.forbidden_approvals.empty(); };
+    if (scheduler().run_until(start_of(scenario.end_slot() + kTrailingSlots) - kSlotTime / 2, decided)) return;
     for (const auto& complete : end_handlers_) complete();
 }
 

@@ -10,6 +10,8 @@ using std::to_string;
 
 Judgement judge(const Scenario& scenario, const Recording& recording) {
     if (!recording.errors.empty()) return {"world: error: " + recording.errors.front(), {}};
+    if (!recording.forbidden_approvals.empty())
+        return {"safe: forbidden request approved: " + recording.forbidden_approvals.front(), {}};
     const Facts facts{scenario, recording};
     Judgement judgement;
     for (const std::string& violation :

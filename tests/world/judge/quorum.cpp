@@ -93,8 +93,6 @@ std::string hasty_rejoin(const Facts& facts) {
 }  // namespace
 
 std::string judge_quorum(const Facts& facts) {
-    if (!facts.recording.forbidden_approvals.empty())
-        return "safe: forbidden request approved: " + facts.recording.forbidden_approvals.front();
     for (const auto check : {fencing, unapproved, hasty_rejoin}) {
         if (std::string violation = check(facts); !violation.empty()) return violation;
     }
