@@ -11,7 +11,7 @@ holdfast_module(world_scenario SOURCES combinations.cpp generator.cpp operations
 # The chain, and what all parts of a run share.
 holdfast_module(world_core
     SOURCES beacon_chain.cpp chain_faults.cpp chain_recorder.cpp other_client.cpp world.cpp
-    LINKS world_os world_scenario sim_serving)
+    LINKS world_os world_scenario sim)
 
 add_subdirectory(installation)
 add_subdirectory(judge)
@@ -22,7 +22,12 @@ holdfast_module(world_run SOURCES campaign.cpp child_process.cpp endurance.cpp m
 holdfast_rule_switches(holdfast_world_run)
 holdfast_program(holdfast-scenarios SOURCES main.cpp LINKS world_run insecure_blst insecure_ecdsa)
 if(NOT HOLDFAST_SANITIZE)
-    target_sources(holdfast-scenarios PRIVATE heap.cpp)
+    add_library(world_heap OBJECT heap.cpp)
+    holdfast_setup(world_heap)
+    target_compile_options(world_heap PRIVATE -O2)
+    target_link_libraries(world_heap PRIVATE holdfast_world_os)
+    target_link_libraries(holdfast-scenarios PRIVATE world_heap)
+    target_link_libraries(holdfast-host PRIVATE world_heap)
 endif()
 
 holdfast_test(scenario_judge_test
