@@ -1,12 +1,12 @@
-holdfast_test(sim_serving_test
+holdfast_test(sim_test
     SOURCES api_test.cpp builder_test.cpp committee_duties_test.cpp exits_test.cpp fork_view_test.cpp client_duties_test.cpp
         consensus_client_test.cpp payload_test.cpp proposal_test.cpp simulation_test.cpp branches_test.cpp mainnet_test.cpp
         rewards_test.cpp chain_test.cpp ledger_test.cpp signature_check_test.cpp
-    LINKS sim_serving sim_chain
+    LINKS sim
     LABELS unit beacon_chain)
 holdfast_test(sim_process_test
     SOURCES process_test.cpp
-    LINKS sim_serving
+    LINKS sim
     LABELS process beacon_chain
     TIMEOUT 60)
 add_dependencies(sim_process_test holdfast-sim)

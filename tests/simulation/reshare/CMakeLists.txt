@@ -1,4 +1,4 @@
 holdfast_test(reshare_test
     SOURCES reshare_test.cpp
-    LINKS distributed_reshare
+    LINKS distributed_operations
     LABELS unit simulation distributed)

@@ -4,5 +4,5 @@ holdfast_module(world_os
 holdfast_module(world_programs
     SOURCES programs.cpp
     LINKS world_os cli_run cli_setup cli_exits cli_distributed cli_stakewise cli primary secondary protector signer relayer sidecar
-          sim_serving)
+          sim)
 holdfast_test(world_os_test SOURCES os_test.cpp LINKS world_os LABELS unit simulation)
