@@ -1,4 +1,5 @@
 """The house rules that a machine can check. Each rule takes a path (relative to the project) and a text, and yields (line, sentence)."""
+import functools
 import re
 
 # A directory may use only those listed before it (docs/develop/architecture.md).
@@ -49,7 +50,7 @@ CONDITION = re.compile(r"\b(?:if|while|for)\s*\(")
 # A lambda can only be a coroutine if it names its type.
 CAPTURING_TASK = re.compile(r"\[[^\[\]]+\]\s*(?:\([^{};]*\))?[^{};()]*->\s*(?:\w+::)*(?:Task|awaitable)<[^{;]*\{")
 LEFT_OVER = re.compile(r"\b(FIXME|TODO|XXX)\b")
-MACHINE_PATH = re.compile(r"(?<![\w.])/(work|root)/")
+MACHINE_PATH = re.compile(r"/(?<![\w.]/)(work|root)/")
 # Written in pieces, so that this file passes its own check.
 REGISTRY = re.compile(r"(pypi\." + r"org|crates\." + r"io/|proxy\.golang\." + r"org|registry\.npmjs\." + r"org|deb\.debian\." + r"org|files\.pythonhosted)")
 PROTECTOR_ROUTE = re.compile(
@@ -103,7 +104,7 @@ def subfolder_includes(path, text):
 
 def banned_calls(path, text):
     whole = code_of(text)
-    banned = [(pattern, instead) for pattern, allowed, instead in BANNED if re.search(pattern, whole) and not re.search(allowed, path)]
+    banned = [(pattern, instead) for pattern, allowed, instead in BANNED if not re.search(allowed, path) and re.search(pattern, whole)]
     for number, code in enumerate(whole.splitlines(), 1):
         for pattern, instead in banned:
             if re.search(pattern, code):
@@ -114,6 +115,7 @@ def banned_calls(path, text):
 NO_CODE = re.compile(r"//[^\n]*|/\*.*?\*/|R\"(\w*)\(.*?\)\1\"|\"(?:\\\\.|[^\"\\\n])*\"|(?<!\w)'(?:\\\\.|[^'\\\n])+'", re.S)
 
 
+@functools.lru_cache(maxsize=1)
 def code_of(text):
     """The text with blanks for everything that is no code; lines stay where they are. #include lines stay whole."""
     def blank(found):
@@ -161,6 +163,8 @@ def form(path, text):
 
 
 def left_overs(path, text):
+    if not any(word in text for word in ("FIXME", "TODO", "XXX")):
+        return
     for number, line in enumerate(text.splitlines(), 1):
         if LEFT_OVER.search(line):
             yield number, "something is left to do here: do it, or open an issue"
