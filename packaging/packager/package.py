@@ -2,7 +2,7 @@
 system, for another Debian release.
 
 Only committed files are used. The version contains the commit time, so later commits sort higher. The build is reproducible.
-The first build takes about half an hour of CPU time; with ccache, later ones take a few minutes.
+The first build takes 20 to 30 minutes of CPU time; with ccache, later ones take a few minutes.
 """
 import argparse
 import contextlib
