@@ -21,14 +21,14 @@ void remove_padding(QbftMessage& message) {
     for (QbftMessage& nested : message.justification) remove_padding(nested);
 }
 
-// Whether to prepare a value that this node cannot validate, because `prepares` are for it. One of them must be honest. An
-// honest node may be on a fork, though, so a head or parent is followed only if the remaining nodes cannot form a quorum. With
-// 3 or 6 nodes that takes one more.
-bool follows_peers(const QbftSettings& settings, const std::vector<QbftMessage>& prepares, std::set<std::size_t> suspects) {
-    if (prepares.size() <= settings.faulty) return false;
+// Whether to follow the authors of `messages`: to prepare a value that this node cannot validate, or to leave a round. One of
+// them must be honest. An honest node may be on a fork, though, so for a head or parent they are followed only if the remaining
+// nodes cannot form a quorum. With 3 or 6 nodes that takes one more.
+bool follows_peers(const QbftSettings& settings, const std::vector<QbftMessage>& messages, std::set<std::size_t> suspects) {
+    if (messages.size() <= settings.faulty) return false;
     if (settings.instance.kind != ConsensusKind::kAttestation && settings.instance.kind != ConsensusKind::kBlock) return true;
     std::set<std::size_t> taken = std::move(suspects);
-    for (const QbftMessage& prepare : prepares) taken.insert(prepare.author);
+    for (const QbftMessage& message : messages) taken.insert(message.author);
     return taken.size() + settings.quorum > settings.nodes;
 }
 
@@ -264,12 +264,15 @@ void QbftInstance::take_change(const QbftMessage& message, SteadyTime now, QbftA
     const auto [known, is_new] = changes_.try_emplace(message.author, message);
     if (!is_new && known->second.round >= message.round) return;
     known->second = message;
-    // The highest round that at least one honest node has reached.
-    std::vector<std::uint64_t> rounds;
-    for (const auto& [author, change] : changes_) rounds.push_back(change.round);
-    std::ranges::sort(rounds, std::greater{});
-    const std::uint64_t reached = rounds.size() > settings_.faulty ? rounds[settings_.faulty] : 0;
-    if (reached > round_ && in_force(Rule::kFollowsHigherRound)) return change_to(reached, now, actions);
+    std::vector<QbftMessage> ahead;
+    for (const auto& [author, change] : changes_) {
+        if (change.round > round_) ahead.push_back({.author = author, .round = change.round});
+    }
+    if (follows_peers(settings_, ahead, suspects_) && in_force(Rule::kFollowsHigherRound)) {
+        // The highest round that at least one honest node has reached.
+        std::ranges::sort(ahead, std::greater{}, &QbftMessage::round);
+        return change_to(ahead[settings_.faulty].round, now, actions);
+    }
     // Restart the timer when a quorum has reached this round, which synchronizes the nodes' timers.
     const auto here = [this](const auto& change) { return change.second.round == round_; };
     if (!quorum_in_round_ && std::ranges::count_if(changes_, here) >= static_cast<std::ptrdiff_t>(settings_.quorum)) {
