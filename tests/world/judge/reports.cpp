@@ -59,9 +59,10 @@ public:
 
     // The recording leaves out slots in which the whole network lost its attestations, so its counts are lower bounds.
     [[nodiscard]] std::string wrong_outcome() const {
+        const std::set<std::uint64_t> reshuffled = reshuffled_epochs();
         for (const ReportedOutcome& outcome : recording_.outcomes) {
             if (!outcome.known || sees_another_chain(outcome) || has_suspended_keys(outcome)) continue;
-            const ChainOutcome chain = chain_outcome(outcome);
+            const ChainOutcome chain = chain_outcome(outcome, reshuffled);
             const std::uint64_t missed = outcome.due - outcome.included;
             const bool invents_loss = missed > chain.not_done && outcome.included < chain.included;
             if (!invents_loss && missed >= chain.missed && missed == outcome.explained) continue;
@@ -86,8 +87,22 @@ private:
         std::uint64_t not_done{0};  // with those that are pending or have a wrong target
     };
 
+    // Epochs in which an instance followed the duties of another branch. It counts each miss in the slot that it had there.
+    [[nodiscard]] std::set<std::uint64_t> reshuffled_epochs() const {
+        std::map<std::pair<std::uint64_t, std::uint64_t>, std::uint64_t> slots;  // by key and epoch
+        for (const Recording::Duty& duty : recording_.duties) {
+            if (!duty.proposal) slots[{duty.key, epoch_of(duty.slot)}] = duty.slot;
+        }
+        std::set<std::uint64_t> epochs;
+        for (const Recording::Attestation& asked : recording_.approval_requests) {
+            const auto duty = slots.find({asked.key, asked.target});
+            if (duty != slots.end() && duty->second != asked.slot) epochs.insert(asked.target);
+        }
+        return epochs;
+    }
+
     // An attestation is pending until a block includes it, or two blocks have left it out.
-    [[nodiscard]] ChainOutcome chain_outcome(const ReportedOutcome& outcome) const {
+    [[nodiscard]] ChainOutcome chain_outcome(const ReportedOutcome& outcome, const std::set<std::uint64_t>& reshuffled) const {
         const std::uint64_t now = slot_at(outcome.time);
         ChainOutcome chain;
         for (const Recording::Duty& duty : recording_.duties) {
@@ -104,12 +119,8 @@ private:
             const bool unknown =
                 stuck != nullptr && (epoch == epoch_of(slot_at(stuck->end())) || epoch == epoch_of(outcome.first_slot) ||
                                      epoch == epoch_of(outcome.last_slot));
-            // On another branch the duty had another slot, and it counts there.
-            const bool moved = std::ranges::any_of(recording_.approval_requests, [&](const Recording::Attestation& asked) {
-                return asked.key == duty.key && asked.target == epoch && asked.slot != duty.slot &&
-                       asked.instance != outcome.instance;
-            });
-            if (duty.included_slot == 0 && timeline_.blocks_in(duty.slot + 1, now) >= 2 && !unknown && !moved) ++chain.missed;
+            if (unknown || reshuffled.contains(epoch)) continue;
+            if (duty.included_slot == 0 && timeline_.blocks_in(duty.slot + 1, now) >= 2) ++chain.missed;
         }
         return chain;
     }
