@@ -96,6 +96,19 @@ Task<void> start_without_records(Installation& installation) {
     co_await installation.shell.wait(std::chrono::seconds{3});
 }
 
+// An instance copies a halt within a slot, if it reaches a protector. The operator repeats those that none has copied.
+KeySet halted_without_copy(const Installation& installation) {
+    KeySet keys = installation.halted;
+    for (std::size_t instance = 0; instance < installation.scenario.instances(); ++instance) {
+        const Result<std::string> copy = read_file(installation.directory(instance) / "data/instance-halts.json", 1U << 20U);
+        for (const std::uint64_t key : keys_in(keys)) {
+            if (copy && copy.value().find(to_hex(installation.world.chain().public_key(key))) != std::string::npos)
+                keys.reset(key);
+        }
+    }
+    return keys;
+}
+
 Task<void> rebuild_cluster(Installation& installation) {
     World& world = installation.world;
     for (Service& instance : installation.hosts.instances) instance.stop();
@@ -111,6 +124,7 @@ Task<void> rebuild_cluster(Installation& installation) {
     if (std::filesystem::exists(file)) co_await installation.protection("import " + file);
     co_await enrol_keys(installation, installation.plan.installed());
     act.finish();
+    co_await halt_keys(installation, halted_without_copy(installation));
     for (Service& instance : installation.hosts.instances) instance.start();
 }
 
