@@ -235,7 +235,9 @@ Task<void> import_through_api(Installation& installation, std::size_t at, KeySet
 }
 
 Task<void> delete_keys(Installation& installation, std::size_t at, KeySet keys, bool to_other_client) {
-    const KeySet in_folders = keys & installation.plan.folder;
+    // `holdfast keys delete` refuses a key that is disabled in the folder.
+    const KeySet disabled = installation.plan.disabled[0] | installation.plan.disabled[1];
+    const KeySet in_folders = keys & installation.plan.folder & ~disabled;
     const KeySet in_api = keys & installation.plan.api_keys;
     if (in_api.any()) co_await delete_through_api(installation, at, in_api);
     if (in_folders.any()) co_await delete_from_folders(installation, in_folders);
