@@ -26,6 +26,7 @@ endif()
 file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/asio.cpp CONTENT "#include <boost/asio/impl/src.hpp>\n")
 add_library(holdfast_boost STATIC ${CMAKE_BINARY_DIR}/asio.cpp)
 target_link_libraries(holdfast_boost PUBLIC Boost::headers Threads::Threads)
-target_compile_definitions(holdfast_boost PUBLIC BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_DISABLE_BOOST_COROUTINE BOOST_ASIO_SEPARATE_COMPILATION)
+target_compile_definitions(holdfast_boost PUBLIC BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_DISABLE_BOOST_COROUTINE BOOST_ASIO_SEPARATE_COMPILATION
+    PRIVATE BOOST_ASIO_DISABLE_BOOST_DATE_TIME BOOST_ASIO_DISABLE_SERIAL_PORT)
 
 include(blst)

@@ -14,5 +14,5 @@ function(holdfast_rule_switches)
     endif()
 endfunction()
 
-holdfast_rule_switches(holdfast_keymanager_store holdfast_protection holdfast_distributed holdfast_duties holdfast_validator
-    holdfast_healthcheck holdfast_instance holdfast_protector holdfast_primary_rules holdfast_secondary_rules)
+holdfast_rule_switches(holdfast_signing holdfast_protection holdfast_distributed holdfast_duties holdfast_validator
+    holdfast_healthcheck holdfast_instance holdfast_protector holdfast_primary holdfast_secondary)

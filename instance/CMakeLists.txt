@@ -9,7 +9,7 @@ holdfast_module(instance_services
         validator_api/client_calls.cpp validator_api/delegating_signer.cpp validator_api/returned_block.cpp
         validators/detail_page.cpp validators/list_builder.cpp validators/list_page.cpp validators/validator_json.cpp
         validators/validator_list.cpp validators/validator_pages.cpp validators/validator_text.cpp
-    LINKS status_page page healthcheck validator distributed_duties distributed duties protection keymanager_store signing
+    LINKS healthcheck page validator distributed_duties distributed duties protection signing
         beacon ethereum net storage base OpenSSL::Crypto PkgConfig::JSONCPP)
 
 holdfast_local_names(config/settings_proposals.cpp without_slash)
@@ -20,4 +20,4 @@ holdfast_module(instance
             service_manager.cpp config/settings.cpp config/settings_proposals.cpp distributed/share_history.cpp distributed/share_watch.cpp distributed/signature_tester.cpp signing/signer_client.cpp distributed/vault_signing.cpp
             monitoring/client_diversity.cpp failover/machine_identity.cpp failover/peer_exclusions.cpp failover/registry_comparison.cpp config/settings_follower.cpp signing/signer_stack.cpp monitoring/stake_sources.cpp
             signing/history_check.cpp signing/history_rules.cpp config/options_times.cpp
-    LINKS instance_services status_page healthcheck validator duties distributed_operations distributed_p2p distributed stakewise protection signing_remote signing beacon ethereum net base PkgConfig::JSONCPP)
+    LINKS instance_services healthcheck validator duties distributed stakewise protection signing_remote signing beacon ethereum net base PkgConfig::JSONCPP)

@@ -1,6 +1,6 @@
 holdfast_test(primary_rules_test
     SOURCES rules_test.cpp
-    LINKS primary_rules
+    LINKS primary
     LABELS unit primary)
 holdfast_test(primary_process_test
     SOURCES process_test.cpp

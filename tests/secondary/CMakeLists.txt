@@ -1,6 +1,6 @@
 holdfast_test(secondary_rules_test
     SOURCES rules_test.cpp
-    LINKS secondary_rules
+    LINKS secondary
     LABELS unit secondary)
 holdfast_test(secondary_process_test
     SOURCES process_test.cpp

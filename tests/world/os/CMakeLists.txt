@@ -3,6 +3,6 @@ holdfast_module(world_os
     LINKS base net SQLite::SQLite3)
 holdfast_module(world_programs
     SOURCES programs.cpp
-    LINKS world_os cli_run cli_setup cli_exits cli_distributed cli_stakewise cli primary secondary protector signer relayer sidecar
+    LINKS world_os cli_commands cli primary secondary protector signer relayer sidecar
           sim)
 holdfast_test(world_os_test SOURCES os_test.cpp LINKS world_os LABELS unit simulation)
