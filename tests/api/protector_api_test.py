@@ -91,6 +91,7 @@ class Verdicts(DaemonTest):
     def test_blocks_in_both_forms(self):
         answer = self.daemon.post("/v1/blocks", proposals(self.daemon, [(20, 100, 1), (20, 100, 1), (20, 100, 2), (20, 99, 3)]))
         self.assertEqual(self.words(answer), ["approved", "repeated", "refused", "refused"])
+        self.assertEqual(self.words(self.daemon.post("/v1/blocks", proposals(self.daemon, [(20, (EPOCH + 2) * SLOTS_PER_EPOCH, 4)]))), ["refused"])
         self.assertEqual(answer["verdicts"][3]["record"], {"slot": "100", "signing_root": to_hex(root(1))})
         asked = [octets.Block(100, root(1)), octets.Block(100, root(2)), octets.Block(99, root(3)), octets.Block(101, root(4))]
         _, verdicts = self.octets("/v1/blocks", octets.blocks(self.octet_head(), [key(20)] * 4, asked))
@@ -446,6 +447,8 @@ class Fenced(DaemonTest):
         head, verdicts = self.octets("/v1/attestations", body)
         self.assertEqual((verdicts, head.generation, head.holder), ([octets.Verdict("refused", 12, None)], 101, "secondary"))
         self.assertEqual(str(head.since), fenced["since"])
+        self.assertIn(b"holdfast_protector_verdicts_fenced_total", self.daemon.call("GET", "/metrics").body)
+        self.assertTrue(self.daemon.post("/v1/generations", self.daemon.head(101, "secondary"))["promised"], "repeated")
         body = octets.attestations_with_votes(self.octet_head(102, instance="third"), [key(1)], [octets.Vote(1, 2, root(3))])
         head, verdicts = self.octets("/v1/attestations", body)
         self.assertEqual((verdicts[0].word, head.generation, head.holder), ("approved", 102, "third"))
@@ -481,6 +484,7 @@ class Fenced(DaemonTest):
         all_of_it = octets.read_everything(self.daemon.call("GET", "/v1/records", headers).body)
         self.assertEqual((all_of_it.node, all_of_it.rejoining, all_of_it.epoch), ("p1", False, EPOCH))
         self.assertEqual((all_of_it.generation, all_of_it.highest_target), (generation, EPOCH))
+        self.assertEqual(self.daemon.post("/v1/generations", self.daemon.head(1))["highest_target_epoch"], str(EPOCH))
         entries = {entry.key: entry[1:] for entry in all_of_it.entries}
         data = octet_data(request["data"])
         vote = octets.Vote(EPOCH - 1, EPOCH, octets.signing_root(data, DOMAIN))

@@ -53,6 +53,7 @@ class Made(unittest.TestCase):
             certificate = self.path(name, f"{name}.pem")
             self.assertTrue(verifies(self.ca, certificate, "-purpose", "sslserver", *host))
             self.assertTrue(verifies(self.ca, certificate, "-purpose", "sslclient"))
+            self.assertIn(f"CN = member/{name}", text(certificate))
             self.assertFalse(verifies(self.ca, certificate, "-purpose", "sslserver", "-verify_ip", "10.0.0.99"))
             self.assertFalse(verifies(self.ca, certificate, "-purpose", "sslserver", "-verify_hostname", "other.example.org"))
 

@@ -64,25 +64,6 @@ class Create(ClusterTest):
         self.holdfast("cluster", "remove-member", "--dir", "home", "--name", "p4", "--quorum", 2)
         self.assertEqual(self.files("home/p4"), ["notes.txt"])
 
-    def test_members_serve_and_call_others_only_call(self):
-        self.create()
-        for name in ("p1", "p4"):
-            self.verify(name, "sslserver")
-            self.verify(name, "sslclient")
-        for name in ("primary", "admin"):
-            self.verify(name, "sslclient")
-            self.verify(name, "sslserver", expect=2)
-        self.assertIn("CN = member/p1", self.text_of("home", "p1", "p1.pem"))
-        self.assertIn("CN = instance/primary", self.text_of("home", "primary", "primary.pem"))
-        self.assertIn("CN = operator/admin", self.text_of("home", "admin", "admin.pem"))
-
-    def test_hosts_are_addresses_or_names(self):
-        self.create(members=("--member", "a=https://10.1.2.3:1", "--member", "b=https://[fd00::7]:1", "--member", "c=https://c.example:1"),
-                    quorum=2)
-        self.assertIn("IP Address:10.1.2.3", self.text_of("home", "a", "a.pem"))
-        self.assertIn("IP Address:FD00:0:0:0:0:0:0:7", self.text_of("home", "b", "b.pem"))
-        self.assertIn("DNS:c.example", self.text_of("home", "c", "c.pem"))
-
     def test_how_long(self):
         self.create(*CHAIN, "--days", 3)
         day = 86400
@@ -90,12 +71,6 @@ class Create(ClusterTest):
         self.openssl(*check, str(3 * day - 600))
         self.openssl(*check, str(3 * day + 600), expect=1)
         self.openssl("x509", "-noout", "-in", self.path("home", "ca", "ca.pem"), "-checkend", str(3649 * day))
-
-    def test_keys_are_on_p256_and_fit(self):
-        self.create()
-        public = self.openssl("pkey", "-in", self.path("home", "p1", "p1.key"), "-pubout")
-        self.assertEqual(public, self.openssl("x509", "-noout", "-pubkey", "-in", self.path("home", "p1", "p1.pem")))
-        self.assertIn("prime256v1", self.text_of("home", "p1", "p1.pem"))
 
     def test_archives(self):
         out = self.create(*CHAIN, "--archive")

@@ -3,7 +3,8 @@ import json
 import os
 import shutil
 
-from harness.cluster import Chain, Cluster, primary_argv
+from harness.cluster import Chain, Cluster, primary_argv, program
+from harness.pair import secondary_argv
 from harness.processes import free_port, run_program
 from harness.rig import TIMEOUT, RigTest
 
@@ -21,11 +22,10 @@ class BadInput(RigTest):
                             f"127.0.0.1:{port or free_port()}", *options)
         return run_program(argv, TIMEOUT)
 
-    def assert_refused(self, done, *words):
-        """It ended with an error, and one line of what it says has all these words."""
+    def assert_refused(self, done, *words, code=1):
+        """It ended with that code, and one line of what it says has all these words. systemd and `holdfast run` retry after 1."""
         said = done.stdout + done.stderr
-        self.assertGreater(done.returncode, 0, said)
-        self.assertLess(done.returncode, 126, said)
+        self.assertEqual(done.returncode, code, said)
         wanted = [word.lower() for word in words]
         found = any(all(word in line.lower() for word in wanted) for line in said.splitlines())
         self.assertTrue(found, f"{words} not in:\n{said}")
@@ -59,7 +59,8 @@ class BadInput(RigTest):
 
     def test_all_beacon_nodes_unreachable(self):
         url = f"http://127.0.0.1:{free_port()}"
-        self.assert_refused(self.run_primary(nodes=[url]), url)
+        for options in (["--check"], ["--start-timeout", 1]):
+            self.assert_refused(self.run_primary(nodes=[url], options=options), url)
 
     def test_one_of_three_beacon_nodes_unreachable_is_named(self):
         url = f"http://127.0.0.1:{free_port()}"
@@ -71,22 +72,15 @@ class BadInput(RigTest):
         self.assert_refused(self.run_primary(nodes=self.chain.nodes[1:]), self.chain.nodes[2], "genesis")
 
     def test_quorum_that_could_be_split(self):
-        self.assert_refused(self.run_primary(cluster=self.make_cluster("split", 4, 2).file), "quorum", "2", "4")
+        self.assert_refused(self.run_primary(cluster=self.make_cluster("split", 4, 2).file), "quorum", "2", "4", code=2)
 
     def test_quorum_larger_than_the_members(self):
-        self.assert_refused(self.run_primary(cluster=self.make_cluster("large", 4, 5).file), "quorum", "5", "4")
+        self.assert_refused(self.run_primary(cluster=self.make_cluster("large", 4, 5).file), "quorum", "5", "4", code=2)
 
     def test_port_in_use(self):
         taken = str(self.protectors[0].port)
         done = self.run_primary(port=taken, options=[])
         self.assert_refused(done, taken, "in use")
-
-    def test_protector_port_in_use(self):
-        taken = self.protectors[0].port
-        second = self.make_cluster("second").members[0]
-        second.launch(init=True, options=["--listen", f"127.0.0.1:{taken}"])
-        self.assertGreater(second.process.wait(TIMEOUT), 0)
-        self.assertRegex(second.process.printed(), rf"{taken}.*in use|in use.*{taken}")
 
     def test_wrong_password(self):
         folder = self.copied_keys("wrong-password")
@@ -95,7 +89,6 @@ class BadInput(RigTest):
             password.write("not the password")
         done = self.run_primary(keystores=folder, options=[])
         self.assert_refused(done, os.path.basename(file), "password")
-        self.assertEqual(done.returncode, 1, "systemd and `holdfast run` retry: the key folder may be in the middle of an update")
 
     def test_broken_keystore(self):
         folder = self.copied_keys("broken")
@@ -118,14 +111,34 @@ class BadInput(RigTest):
         os.makedirs(folder)
         self.assert_refused(self.run_primary(keystores=folder), folder)
 
-    def test_unknown_configuration_key(self):
-        path = self.run_.path("config.toml")
-        with open(path, "w") as file:
-            file.write('clusterr = 3\n')
-        self.assert_refused(self.run_primary(options=["--config", path, "--check"]), "clusterr")
+    def test_usage_errors(self):
+        config = self.run_.path("config.toml")
+        with open(config, "w") as file:
+            file.write("clusterr = 3\n")
+        for options, word in ((["--config", config], "clusterr"), (["--config", config + ".absent"], "config.toml.absent"),
+                              (["--config", self.run_.folder], "config"), (["--no-such-option"], "no-such-option"),
+                              (["--passwords", "/nonexistent/folder"], "/nonexistent/folder")):
+            self.assert_refused(self.run_primary(options=options), word, code=2)
 
-    def test_unknown_option(self):
-        self.assert_refused(self.run_primary(options=["--no-such-option"]), "no-such-option")
+    def test_required_options_help_and_version(self):
+        for name, more in (("holdfast-primary", []), ("holdfast-secondary", ["primary"])):
+            for option in ("beacon-nodes", "keystores", "cluster", *more):
+                self.assert_refused(run_program([program(name)]), f"{name}: {option}", code=2)
+            self.assert_refused(run_program([program(name), "--version", "--nonsense"]), name, code=0)
+            self.assert_refused(run_program([program(name), "--help"]), "--check", code=0)
+
+    def test_invalid_starts_of_a_secondary(self):
+        def secondary(*options, nodes=self.chain.nodes, keystores=self.keystores, cluster=self.cluster):
+            return run_program(secondary_argv(nodes, keystores, cluster.file, "http://127.0.0.1:1", "--control-socket", "none", *options))
+
+        for options, *words in (("--failback sometimes", "failback", "sometimes"), ("--accept-drift colour", "accept-drift", "colour"),
+                                ("--poll-timeout 600ms --vacancy 500ms", "poll-timeout"), ("--vacancy 500ms", "vacancy"),
+                                ("--control-listen 0.0.0.0:7772", "control-listen", "loopback")):
+            self.assert_refused(secondary(*options.split()), *words, code=2)
+        self.assert_refused(secondary(cluster=self.make_cluster("both", mode="shared")), "shared", "holdfast-primary", code=2)
+        self.assert_refused(secondary(keystores=self.make_directory("empty")), self.run_.path("empty"))
+        for options in (["--check"], ["--start-timeout", 1]):
+            self.assert_refused(secondary(*options, nodes=["http://127.0.0.1:2"]), "http://127.0.0.1:2")
 
     def test_cluster_of_another_chain(self):
         cluster = Cluster(self.run_, 4, 3, self.chain.time, "0x" + "77" * 32, name="foreign")
@@ -141,10 +154,4 @@ class BadInput(RigTest):
         self.assert_refused(done, self.protectors[0].url, "leads to protector p1, not to q1")
 
     def test_missing_cluster_file(self):
-        self.assert_refused(self.run_primary(cluster=self.run_.path("none.toml")), "cluster", "none.toml")
-
-    def test_protector_without_a_database(self):
-        stray = self.make_cluster("stray").members[0]
-        stray.launch(init=False)
-        self.assertGreater(stray.process.wait(TIMEOUT), 0)
-        self.assertIn("--init", stray.process.printed())
+        self.assert_refused(self.run_primary(cluster=self.run_.path("none.toml")), "cluster", "none.toml", code=2)

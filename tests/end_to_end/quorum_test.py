@@ -1,8 +1,7 @@
 """No quorum, no signature: with two of four protectors gone nothing is signed, seen from the chain and from the protectors'
-databases; one that comes back brings the duties back, and has kept its records."""
+databases; one that comes back brings the duties back."""
 import collections
 
-from harness import http_json
 from harness.rig import RigTest
 from records import recorded_targets
 
@@ -34,24 +33,3 @@ class Quorum(RigTest):
         self.assertTrue(holders, "the two that were left must have recorded what they said yes to")
         for record, count in holders.items():
             self.assertLess(count, self.quorum, record)
-
-    def test_a_killed_protector_keeps_its_records(self):
-        self.chain.time.wait_slot(1)
-        member = self.protectors[3]
-        first = self.ask(member, signing_root="0x" + "11" * 32)
-        self.assertEqual(first["verdict"], "approved")
-        member.kill()
-        member.restart()
-        self.assertEqual(self.ask(member, signing_root="0x" + "11" * 32)["verdict"], "repeated", "a repeat is a yes")
-        conflict = self.ask(member, signing_root="0x" + "22" * 32)
-        self.assertEqual(conflict["verdict"], "refused")
-        self.assertIn("reason", conflict)
-
-    def ask(self, member, signing_root):
-        """One vote of a validator that nobody else uses."""
-        message = {"pubkey": "0x" + "ab" * 48, "signing_root": signing_root, "source_epoch": "0", "target_epoch": "0"}
-        status = member.status()
-        answer = http_json.post(member.url + "/v1/attestations", {
-            "cluster": status["cluster"], "instance": "test", "generation": status["generation"],
-            "genesis_validators_root": self.chain.info["genesis_validators_root"], "messages": [message]})
-        return answer["verdicts"][0]

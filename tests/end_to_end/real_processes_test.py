@@ -1,9 +1,12 @@
 """What virtual time cannot show: the programs attest as real processes, with real BLS, TLS, threads and signals. The tests wait for
 outcomes, and assert no deadlines."""
+import shutil
+
 from harness.cluster import Primary
 from harness.processes import wait_until
 from harness.remote_signer import RemoteSigner, mock_signer_argv, self_signed
 from harness.rig import FEE_RECIPIENT, FINALIZING, NO_DETECTION, TIMEOUT, RigTest
+from harness.scrypt_keystores import ORDINARY, write_keystores
 from harness.shares import start_nodes
 
 
@@ -54,6 +57,21 @@ class FullLogDisk(RealProcesses):
         self.primary.start()
         self.wait_for_duties("proposal")
         self.assertEqual(self.primary.process.stop(TIMEOUT), 0)
+
+
+class SlowKeystores(RealProcesses):
+    def start_instances(self):
+        folder = self.run_.path("slow")
+        write_keystores(folder, self.keystores, 1, ORDINARY)
+        for number in range(100):
+            shutil.copy(folder + "/keystore-0000.json", f"{folder}/copy{number}.json")
+        self.primary = Primary(self.run_, self.chain.nodes, folder, self.cluster, ["--worker-threads", 1])
+
+    def test_sigterm_ends_the_decryption(self):
+        self.primary.wait_for(lambda health: "decrypting keystores" in str(health), TIMEOUT, "to decrypt")
+        self.assertEqual(self.primary.process.stop(TIMEOUT), 0)
+        self.assertIn("Stopping before startup has completed", self.primary.process.log())
+        self.assertNotIn("appears twice", self.primary.process.log(), "all were decrypted")
 
 
 class SignerBehindMutualTls(RealProcesses):

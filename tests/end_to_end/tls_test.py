@@ -1,8 +1,15 @@
 """The main job over mutual TLS, with the files that `holdfast cluster create` makes; and certificates that protectors don't let in."""
+import contextlib
+import http.client
+import json
+import os
+import pathlib
+import shutil
 import signal
 import socket
 import ssl
 import subprocess
+import time
 
 from harness.cluster import Primary, TlsCluster, primary_argv, program
 from harness.processes import free_port, free_ports, wait_until
@@ -101,3 +108,59 @@ class Tls(RigTest):
         wrong = self.run_.start("wrong-role", argv)
         self.assertEqual(wrong.wait(TIMEOUT), 1, wrong.last_lines())
         self.assertRegex(wrong.printed(), r"not on duty: only 0 of 4 protectors .*p1: HTTP 403: operator/admin may not ")
+
+    def connect(self, name, folder=None):
+        """A connection to the first protector with that machine's certificate, or with none."""
+        context = ssl.create_default_context(cafile=self.cluster.path("admin", "ca.pem"))
+        if name:
+            context.load_cert_chain(*((folder or self.cluster).path(name, name + suffix) for suffix in (".pem", ".key")))
+        return self.enterContext(contextlib.closing(http.client.HTTPSConnection("127.0.0.1", self.cluster.members[0].port, context=context)))
+
+    def get(self, connection, path, status=200):
+        connection.request("GET", path)
+        response = connection.getresponse()
+        self.assertEqual(response.status, status)
+        return response.read().decode()
+
+    def test_a_protector_logs_and_counts_refused_clients(self):
+        protector, path, primary = self.cluster.members[0], self.cluster.path, self.connect("primary")
+        for _ in range(2):
+            self.get(self.connect("admin"), "/v1/records", 403)
+        self.assertIn('refused_requests_total{reason="role"} 2\n', self.get(primary, "/metrics"))
+        self.assertEqual(protector.process.printed().count("Refused operator/admin at 127.0.0.1"), 1)
+        for words in ("-x509toreq -in admin/admin.pem -key admin/admin.key -out request",
+                      "-req -in request -CA ca/ca.pem -CAkey ca/ca.key -days -1 -out admin/admin.pem"):
+            subprocess.run(["openssl", "x509", *words.split()], cwd=path(), check=True, capture_output=True)
+        for connection in (self.connect("admin"), self.connect("primary", self.stranger), self.connect(None),
+                           http.client.HTTPConnection("127.0.0.1", protector.port)):
+            self.assertRaises((OSError, http.client.HTTPException), self.get, connection, "/v1/status")
+        protector.process.wait_line("Refused 127.0.0.1.*expired")
+        wait_until(lambda: 'refused_requests_total{reason="handshake"} 4\n' in self.get(primary, "/metrics"), TIMEOUT, "the count")
+
+    def test_a_protector_reloads_only_valid_files_and_keeps_its_connections(self):
+        protector, path, primary = self.cluster.members[0], self.cluster.path, self.connect("primary")
+        self.get(primary, "/v1/status")
+        kept = primary.sock
+        pem = pathlib.Path(path("p1", "p1.pem"))
+        valid = pem.read_text()
+        pem.write_text("no certificate")
+        protector.process.signal(signal.SIGHUP)
+        protector.process.wait_line("Cannot reload the TLS certificates; keeping the previous ones")
+        self.get(self.connect("secondary"), "/v1/status")
+        pem.write_text(valid)
+        self.holdfast("cluster", "renew", "--dir", path(), "--name", "p1", "--days", 1)
+        protector.process.signal(signal.SIGHUP)
+        protector.process.wait_line("Reloaded the TLS certificates")
+        for connection in (primary, self.connect("secondary")):
+            self.assertAlmostEqual(int(json.loads(self.get(connection, "/v1/status"))["certificate_expires"]), time.time() + 86400, delta=600)
+        self.assertIs(primary.sock, kept)
+        self.assertRegex(self.get(primary, "/metrics"), r'(?s)(?=.*protector_certificate_expiry_seconds).*reason="handshake"} 0\n')
+
+        protector.kill()
+        shutil.rmtree(protector.data)
+        protector.launch(options=["--rejoin"]).process.wait_line("(?s)(?=.*rejoining).*The certificate expires in 0 days", TIMEOUT)
+        protector.kill()
+        for change in (os.remove, lambda key: shutil.copy(path("p2", "p2.key"), key)):
+            change(path("p1", "p1.key"))
+            self.assertEqual(protector.launch().process.wait(TIMEOUT), 2)
+            self.assertIn("p1.key", protector.process.printed())

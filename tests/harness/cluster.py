@@ -179,6 +179,20 @@ class Chain:
         """Sets the faults of a node; none given clears them."""
         return http_json.post(self.admin + "/faults", {"node": node, "faults": faults})
 
+    def fault_all(self, **faults):
+        for node in range(len(self.nodes)):
+            self.faults(node, **faults)
+
+    def requests(self, path):
+        """How often each node was asked for a path."""
+        return [node["requests"].get(path, 0) for node in self.status()["nodes"]]
+
+    def public_keys(self):
+        return [entry["validator"]["pubkey"] for entry in http_json.get(self.nodes[0] + "/eth/v1/beacon/states/head/validators")["data"]]
+
+    def slash(self, validator):
+        http_json.post(self.admin + "/slash", {"validator": validator, "by": "votes"})
+
     def restart(self, node, down_ms):
         """Closes a node's port and connections for that long."""
         return http_json.post(self.admin + "/restart", {"node": node, "down_ms": down_ms})
@@ -204,11 +218,11 @@ class Protector:
         self.data = run.path(name)
         self.process = None
 
-    def launch(self, init=False, options=()):
+    def launch(self, init=False, options=(), env=None):
         """Starts the process and does not wait."""
         argv = [program("holdfast-protector"), "--cluster", self._cluster_file, "--node-id", self.name, "--data-dir", self.data,
                 *(["--init"] if init else []), *options]
-        self.process = self._run.start(self.name, argv)
+        self.process = self._run.start(self.name, argv, env)
         return self
 
     def ready(self):
@@ -339,6 +353,11 @@ class Instance:
     def status(self, timeout=2.0):
         """The parsed body of /status, or None while nothing answers."""
         return self._document("/status", timeout)
+
+    def reports(self, duty=None):
+        """{slot: its newest report in /status} of attestations, or of another duty."""
+        found = [report for report in self.status()["other_duties" if duty else "recent"] if report.get("duty") == duty]
+        return {int(report["slot"]): report for report in reversed(found)}
 
     def metrics(self):
         return http_json.request("GET", self.url + "/metrics")[1]

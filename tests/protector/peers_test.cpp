@@ -99,43 +99,6 @@ TEST_F(PeersTest, WhoeverCalls_IsAskedAtOnce) {
     for (const char* name : {"p1", "p2"}) stop(name);
 }
 
-TEST_F(PeersTest, RestoredBackup_IsStaleAndRejoins) {
-    for (const char* name : {"p1", "p2", "p3"}) join(name, Start::kInit);
-    for (const char* name : {"p1", "p2", "p3"}) ASSERT_TRUE(becomes(name, "voting"));
-    vote_at("p1", vote(97, 98, 1));
-    stop("p1");
-    copy_data("p1", "backup");
-    join("p1", Start::kExisting);
-    ASSERT_TRUE(becomes("p1", "voting"));
-    for (const char* name : {"p1", "p2", "p3"}) EXPECT_EQ(vote_at(name, vote(98, 99, 1)).outcome, Outcome::kApproved);
-    ASSERT_TRUE(seen_everywhere("p1"));
-    stop("p1");
-
-    copy_data("backup", "p1");
-    join("p1", Start::kExisting);
-    ASSERT_TRUE(becomes("p1", "stale"));
-    EXPECT_EQ(vote_at("p1", vote(98, 99, 2)).reason, Reason::kNotVoting);
-    EXPECT_THAT(nodes.at("p1")->membership.detail(), testing::AllOf(HasSubstr("old copy"), HasSubstr("--rejoin")));
-    EXPECT_THAT(nodes.at("p1")->metrics.render(), HasSubstr("holdfast_protector_state{state=\"stale\"} 1\n"));
-    const net::Headers cluster_header{{std::string{kClusterHeader}, to_hex(cluster.id())}};
-    EXPECT_EQ(ask("p1", "operator/admin", "GET", "/v1/interchange", {}, cluster_header).status, 200)
-        << "what it knows is not lost";
-    stop("p1");
-
-    std::filesystem::remove_all(directory / "p1");
-    auto rejoin = plan("p1");
-    ASSERT_TRUE(rejoin) << rejoin.error().message;
-    EXPECT_EQ(rejoin.value().position.incarnation, 2U);
-    EXPECT_GE(rejoin.value().floor.target, Epoch{101});
-    join("p1", Start::kRejoin, rejoin.value());
-    ASSERT_TRUE(becomes("p1", "rejoining"));
-    EXPECT_EQ(vote_at("p1", vote(98, 99, 2)).reason, Reason::kBelowFloor);
-    EXPECT_EQ(vote_at("p1", vote(99, 101, 2)).reason, Reason::kBelowFloor);
-    // What it says to others that rejoin doesn't count while its floor is ahead.
-    const auto answer = ask("p1", "member/p2", "GET", "/v1/records", {}, {{std::string{kClusterHeader}, to_hex(cluster.id())}});
-    EXPECT_TRUE(wire::decode_all_records(answer.body).value().rejoining);
-}
-
 // A machine's clock that can be set.
 class SetClock final : public Clock {
 public:
@@ -208,32 +171,6 @@ TEST_F(PeersTest, SeenPositions_SurviveTheRestartOfAllOthers) {
     EXPECT_EQ(vote_at("p1", vote(97, 98, 2)).reason, Reason::kNotVoting);
 }
 
-TEST_F(PeersTest, WrongInitOnALostDisk_IsCaught) {
-    for (const char* name : {"p1", "p2", "p3"}) join(name, Start::kInit);
-    for (const char* name : {"p1", "p2", "p3"}) ASSERT_TRUE(becomes(name, "voting"));
-    vote_at("p1", vote(97, 98, 1));
-    ASSERT_TRUE(seen_everywhere("p1"));
-    stop("p1");
-    std::filesystem::remove_all(directory / "p1");
-    join("p1", Start::kInit);
-    ASSERT_TRUE(becomes("p1", "stale"));
-    EXPECT_EQ(vote_at("p1", vote(97, 98, 2)).reason, Reason::kNotVoting);
-}
-
-TEST_F(PeersTest, Stranger_IsNoPeer) {
-    start("p1", Start::kInit);
-    RequestHead head = nodes.at("p1")->membership.head();
-    const std::string body = render(PeerRequest{head, Position{1, 5}});
-    EXPECT_EQ(ask("p1", "member/p9", "POST", "/v1/peers", body).status, 403);
-    EXPECT_EQ(ask("p1", "member/p1", "POST", "/v1/peers", body).status, 403);
-    const auto good = ask("p1", "member/p2", "POST", "/v1/peers", body);
-    ASSERT_EQ(good.status, 200) << good.body;
-    const auto answer = parse_peer_answer(good.body).value();
-    EXPECT_EQ(answer.node, "p1");
-    EXPECT_EQ(answer.position, (Position{1, 0}));
-    EXPECT_EQ(answer.seen_of_you, (Position{1, 5}));
-}
-
 TEST_F(PeersTest, AnotherNodeBehindAMembersUrl_DoesNotCount) {
     join("p1", Start::kInit);
     TestNode& second = join("p2", Start::kInit);
@@ -273,6 +210,8 @@ TEST_F(PeersTest, TwoLostDisks_RejoinFromTheTwoThatStayedUp) {
     for (const char* name : {"p3", "p4"}) {
         ASSERT_TRUE(becomes(name, "rejoining"));
         EXPECT_EQ(vote_at(name, vote(98, 99, 2)).reason, Reason::kBelowFloor);
+        const net::Headers headers{{std::string{kClusterHeader}, to_hex(cluster.id())}};
+        EXPECT_TRUE(wire::decode_all_records(ask(name, "member/p2", "GET", "/v1/records", {}, headers).body).value().rejoining);
     }
 
     // Had the two been restarted meanwhile, they would not vote, and nobody could rejoin from them.
@@ -291,14 +230,6 @@ TEST_F(PeersTest, Rejoin_RefusesAWrongClock) {
     ASSERT_FALSE(refused);
     EXPECT_EQ(refused.error().code, ErrorCode::kRefused);
     EXPECT_THAT(refused.error().message, HasSubstr("clock"));
-}
-
-TEST_F(PeersTest, Rejoin_OfOneMember_IsImpossible) {
-    use_cluster(1, 1);
-    const auto refused = plan("p1");
-    ASSERT_FALSE(refused);
-    EXPECT_EQ(refused.error().code, ErrorCode::kRefused);
-    EXPECT_THAT(refused.error().message, HasSubstr("a single protector"));
 }
 
 }  // namespace

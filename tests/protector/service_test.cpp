@@ -70,20 +70,6 @@ struct ServiceTest : NodesTest {
     std::string metrics() { return ask("p1", "", "GET", "/metrics").body; }
 };
 
-TEST_F(ServiceTest, AttestationData_TheProtectorComputesTheSigningRoot) {
-    const auto data = attestation_data(99, 100, 1);
-    const auto response = post("/v1/attestations", render_attestation_request(head, data, attester_domain(), keys(1)));
-    EXPECT_EQ(response.status, 200);
-    EXPECT_THAT(response.body, HasSubstr("\"approved\""));
-    const AttestationMark same{Epoch{99}, Epoch{100}, ethereum::attestation_signing_root(data, attester_domain())};
-    EXPECT_EQ(vote_once(same).outcome, Outcome::kRepeated);
-    const auto other = attestation_data(99, 100, 2);
-    const auto answer = decide(wire::encode_attestation_request(head, other, attester_domain(), keys(1)));
-    ASSERT_THAT(answer.verdicts, SizeIs(1));
-    EXPECT_EQ(answer.verdicts[0].reason, Reason::kOtherVoteForTarget);
-    EXPECT_EQ(std::get<AttestationMark>(answer.verdicts[0].record), same);
-}
-
 TEST_F(ServiceTest, Answers_CarryNodeRequestTenureAndPosition) {
     RequestHead asked = in_generation(5);
     asked.request_id = 77;
@@ -106,34 +92,6 @@ TEST_F(ServiceTest, OneBadKey_DoesNotFailTheOthers) {
     EXPECT_EQ(answer.verdicts[2].reason, Reason::kTargetInFuture);
     const auto response = post("/v1/attestations", render_attestation_request(head, keys(3), marks));
     EXPECT_THAT(response.body, HasSubstr("ahead of the protector's clock"));
-}
-
-TEST_F(ServiceTest, Blocks) {
-    const auto ask_for = [this](std::uint64_t slot, std::uint64_t signing_root) {
-        const auto answer =
-            decide(wire::encode_block_request(head, keys(1), std::vector{block(slot, signing_root)}), "/v1/blocks");
-        return answer.verdicts.at(0).outcome;
-    };
-    EXPECT_EQ(ask_for(3200, 1), Outcome::kApproved);
-    EXPECT_EQ(ask_for(3200, 1), Outcome::kRepeated);
-    EXPECT_EQ(ask_for(3200, 2), Outcome::kRefused);
-    EXPECT_EQ(ask_for(3240, 2), Outcome::kRefused);
-    EXPECT_THAT(post("/v1/blocks", render_block_request(head, keys(1), std::vector{block(3201, 3)})).body,
-                HasSubstr("\"approved\""));
-}
-
-TEST_F(ServiceTest, Generations_LowerOnesAreFenced) {
-    vote_once(vote(98, 99, 1));
-    EXPECT_TRUE(acquire(7, kSecondary).promised);
-    EXPECT_TRUE(acquire(7, kSecondary).promised);
-    const auto late = acquire(7, kPrimary);
-    EXPECT_FALSE(late.promised);
-    EXPECT_EQ(late.head.tenure.holder, "secondary");
-    EXPECT_EQ(late.highest_target, Epoch{99});
-    EXPECT_EQ(vote_once(vote(99, 100, 1), 6).reason, Reason::kFenced);
-    EXPECT_EQ(vote_once(vote(99, 100, 1), 0).reason, Reason::kWrongMode);
-    EXPECT_EQ(vote_once(vote(99, 100, 1), 7).outcome, Outcome::kApproved);
-    EXPECT_THAT(metrics(), HasSubstr("holdfast_protector_verdicts_fenced_total"));
 }
 
 TEST_F(ServiceTest, Generations_APromiseBringsTheRecordsIfAskedFor) {
@@ -162,68 +120,6 @@ TEST_F(ServiceTest, Heartbeats_PassOnAValidHead) {
         EXPECT_EQ(heard_after(to_string(sent)), sent);
     }
     for (const char* text : {"", "3201", "3201-0x12", "-own", "x-y-own"}) EXPECT_FALSE(heard_after(text)) << text;
-}
-
-TEST_F(ServiceTest, Heartbeats_AreHeardByOthers) {
-    HeartbeatRequest beat{in_generation(3), true, true};
-    EXPECT_EQ(post("/v1/heartbeats", render(beat)).status, 200);
-    const auto answer = parse_heartbeat_answer(get("/v1/heartbeats", kSecondary).body).value();
-    ASSERT_THAT(answer.heard, SizeIs(1));
-    EXPECT_EQ(answer.heard[0].beat.instance, "primary");
-    EXPECT_EQ(answer.heard[0].beat.generation, 3U);
-    EXPECT_TRUE(answer.heard[0].beat.on_duty);
-    EXPECT_LT(answer.heard[0].age, std::chrono::seconds{10});
-}
-
-TEST_F(ServiceTest, Halt_RefusesUntilAnOperatorLiftsIt) {
-    const KeysRequest request{head, keys(1)};
-    EXPECT_EQ(parse_keys_answer(post("/v1/halts", render(request)).body).value().changed, 1U);
-    EXPECT_EQ(parse_keys_answer(post("/v1/halts", render(request), kAnna).body).value().changed, 0U);
-    EXPECT_EQ(vote_once(vote(99, 100, 1)).reason, Reason::kHalted);
-    EXPECT_EQ(ask("p1", kPrimary, "DELETE", "/v1/halts", render(request)).status, 403);
-    EXPECT_EQ(vote_once(vote(99, 100, 1)).reason, Reason::kHalted);
-    EXPECT_EQ(parse_keys_answer(ask("p1", kAnna, "DELETE", "/v1/halts", render(request)).body).value().changed, 1U);
-    EXPECT_EQ(vote_once(vote(99, 100, 1)).reason, Reason::kBelowFloor);
-    declare_complete();
-    EXPECT_EQ(vote_once(vote(99, 100, 1)).outcome, Outcome::kApproved);
-}
-
-TEST_F(ServiceTest, Records_OfAnEpochAndOfAKey) {
-    const auto data = attestation_data(99, 100, 1);
-    decide(wire::encode_attestation_request(head, data, attester_domain(), keys(3)));
-    const auto bytes = get("/v1/records?target_epoch=100", kSecondary, {{"accept", std::string{kOctetType}}});
-    const auto answer = wire::decode_records(bytes.body).value();
-    ASSERT_THAT(answer.groups, SizeIs(1));
-    EXPECT_THAT(answer.groups[0].keys, testing::UnorderedElementsAreArray(keys(3)));
-    EXPECT_EQ(*answer.groups[0].data, data);
-    EXPECT_THAT(get("/v1/records?target_epoch=100", kSecondary).body, HasSubstr(to_hex(key(2))));
-    EXPECT_THAT(wire::decode_records(get("/v1/records?target_epoch=99", kSecondary, {{"accept", std::string{kOctetType}}}).body)
-                    .value()
-                    .groups,
-                SizeIs(0));
-    EXPECT_THAT(get("/v1/records?pubkey=" + to_hex(key(1)), kAnna).body, HasSubstr("\"100\""));
-    EXPECT_EQ(get("/v1/records?pubkey=" + to_hex(key(9)), kAnna).status, 404);
-    EXPECT_EQ(get("/v1/records?pubkey=0x12", kAnna).status, 400);
-    EXPECT_EQ(get("/v1/records?target_epoch=x", kSecondary).status, 400);
-}
-
-TEST_F(ServiceTest, Interchange_OutAndIn) {
-    vote_once(vote(98, 99, 1));
-    const std::string file = get("/v1/interchange", kAnna).body;
-    EXPECT_THAT(file, HasSubstr(to_hex(key(0))));
-    const net::Headers headers{{std::string{kClusterHeader}, to_hex(cluster.id())}};
-    MemberRecords::Entry entry{key(5), {}};
-    entry.record.attestation = vote(97, 98, 4);
-    const std::string more = render_interchange(std::vector{entry}, root(99));
-    const auto imported = ask("p1", kAnna, "POST", "/v1/interchange", more, headers);
-    EXPECT_EQ(imported.status, 200) << imported.body;
-    EXPECT_EQ(parse_keys_answer(imported.body).value().changed, 1U);
-    declare_complete();
-    EXPECT_EQ(vote_once(vote(97, 98, 5), 1, 5).outcome, Outcome::kRefused);
-    EXPECT_EQ(ask("p1", kAnna, "POST", "/v1/interchange", render_interchange(std::vector{entry}, root(1)), headers).status,
-              409);
-    EXPECT_EQ(ask("p1", kAnna, "POST", "/v1/interchange", "{", headers).status, 400);
-    EXPECT_EQ(ask("p1", kAnna, "POST", "/v1/interchange", more).status, 400);
 }
 
 // An instance brings what keys signed that it is given, and can't silence one for good with it.
@@ -280,14 +176,6 @@ TEST_F(ServiceTest, UnknownValidators_AreRefusedUntilEnrolled) {
     EXPECT_EQ(vote_once(vote(99, 100, 1)).outcome, Outcome::kApproved);
 }
 
-TEST_F(ServiceTest, Check_SaysThatTheDatabaseIsWhole) {
-    vote_once(vote(99, 100, 1));
-    const net::Headers headers{{std::string{kClusterHeader}, to_hex(cluster.id())}};
-    const auto response = ask("p1", kAnna, "POST", "/v1/check", {}, headers);
-    EXPECT_EQ(response.status, 200);
-    EXPECT_THAT(response.body, HasSubstr("\"whole\":true"));
-}
-
 TEST_F(ServiceTest, StatusHealthMetrics_ForEverybody) {
     vote_once(vote(99, 100, 1));
     const auto status = parse_status_answer(ask("p1", "", "GET", "/v1/status").body).value();
@@ -303,17 +191,6 @@ TEST_F(ServiceTest, StatusHealthMetrics_ForEverybody) {
     EXPECT_EQ(ask("p1", "", "GET", "/healthz").status, 200);
     EXPECT_THAT(metrics(), HasSubstr("holdfast_protector_verdicts_total{outcome=\"approved\"} 1\n"));
     EXPECT_THAT(metrics(), HasSubstr("holdfast_protector_state{state=\"voting\"} 1\n"));
-}
-
-TEST_F(ServiceTest, MetricsListener_HasNothingElse) {
-    Service& service = nodes.at("p1")->service;
-    hosts[cluster.members[0].url] = [&service](net::ServerRequest request) {
-        return service.answer_metrics(std::move(request));
-    };
-    EXPECT_EQ(ask("p1", "", "GET", "/metrics").status, 200);
-    EXPECT_EQ(ask("p1", "", "GET", "/healthz").status, 200);
-    EXPECT_EQ(ask("p1", "", "GET", "/v1/status").status, 404);
-    EXPECT_EQ(post("/v1/halts", render(KeysRequest{head, keys(1)})).status, 404);
 }
 
 TEST_F(ServiceTest, Roles_AreRefusedInOneSentenceAndCounted) {
