@@ -1,10 +1,12 @@
 # The programs on the simulated chain, mostly in virtual time. Each file is one test; none depends on another.
 foreach(name
-        adoption all_duties bad_input client_mix clients cluster_nodes containers disabled_keys dispute distributed distributed_life distributed_manual
-        distributed_operations distributed_pair distributed_readiness duties exits failover faulty_duties faulty_signer followed_settings forgotten_history
-        forks gloas_parents halts harness incidents keymanager kills nodes notifications orphaned_block outcome page protector quorum read_only_data_dir
-        real_processes recovery remote_signer replacing safety secondary shared_mode signer signer_isolation signer_rivals stakewise
-        stakewise_byzantine stakewise_infrastructure stakewise_keys stakewise_node tls validators)
+        adoption all_duties attesting bad_input catch_up checks client_mix clients cluster_nodes containers disabled_keys
+        dispute distributed distributed_attesting distributed_life distributed_manual distributed_operations
+        distributed_pair distributed_readiness duties exits failover faulty_duties faulty_signer followed_settings
+        forgotten_history forks gloas_parents halts harness incidents keymanager kills nodes notifications orphaned_block
+        outcome page protector quorum read_only_data_dir real_processes recovery remote_signer replacing safety secondary
+        shared_mode signer signer_isolation signer_rivals stakewise stakewise_byzantine stakewise_infrastructure
+        stakewise_keys stakewise_node tls validators)
     holdfast_python_test(end_to_end_${name} MODULE ${name}_test LABELS process end_to_end)
 endforeach()
 holdfast_python_test(incident_verdict MODULE incident_verdict_test LABELS unit end_to_end)

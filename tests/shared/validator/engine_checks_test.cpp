@@ -36,51 +36,6 @@ TEST_F(EngineChecksTest, AllIsWell_OnDutyAndOff) {
         "checkpoints halts ");
 }
 
-TEST_F(EngineChecksTest, Halts_IsBadAtAStandbyWhileAnyValidatorIsHalted) {
-    begin_warm();
-    go_to(18, 0s);
-    quorum.merge_halts({{7, protection::HaltReason::kManual, clock.now(), "", {key_of(1)}}});
-    go_to(19, 0s);
-    EXPECT_EQ(bad(), "halts");
-    EXPECT_FALSE(named("halts").moves_duty);
-    EXPECT_THAT(named("halts").detail, ::testing::HasSubstr("run holdfast protection lift KEY"));
-    quorum.merge_halts(quorum.halts.lift({{key_of(1)}}, clock.now()));
-    go_to(20, 0s);
-    EXPECT_TRUE(named("halts").ok);
-}
-
-TEST_F(EngineChecksTest, Nodes) {
-    begin();
-    go_to(18, 0s);
-    controls[0].down = true;
-    go_to(19, 0s);
-    EXPECT_EQ(bad(), "") << "two of three are enough";
-    controls[1].down = true;
-    go_to(19, 3s);
-    EXPECT_EQ(bad(), "beacon_nodes");
-    EXPECT_EQ(named("beacon_nodes").detail, "1 of 3 synced, 2 needed");
-}
-
-TEST_F(EngineChecksTest, NodeThatTakesNoFeeRecipients_IsSaidAndMovesNoDuty) {
-    options.proposers.otherwise.fee_recipient = Address{{1}};
-    controls[1].payees_refused = true;
-    begin();
-    go_to(18, 0s);
-    EXPECT_EQ(bad(), "preparation");
-    EXPECT_FALSE(named("preparation").moves_duty);
-    EXPECT_NE(named("preparation").detail.find("fee recipients not accepted: http://node2"), std::string::npos);
-    controls[1].payees_refused = false;
-    go_to(20, 0s);
-    EXPECT_EQ(bad(), "");
-}
-
-TEST_F(EngineChecksTest, Protectors) {
-    begin_warm();
-    go_to(17, 0s);
-    quorum.available = false;
-    EXPECT_EQ(bad(), "protectors");
-}
-
 TEST_F(EngineChecksTest, ProtectorsThatHaveRejoined_DoNotCount) {
     begin_warm();
     go_to(17, 0s);
@@ -92,16 +47,6 @@ TEST_F(EngineChecksTest, ProtectorsThatHaveRejoined_DoNotCount) {
     EXPECT_EQ(bad(), "protectors");
     EXPECT_EQ(named("protectors").detail, "2 of 4 available, 3 needed: no block can be signed");
     EXPECT_FALSE(named("protectors").moves_duty) << "votes can be signed, here as well as anywhere";
-}
-
-// The protectors' check says it; once they are back all is well at once, without a duty in between.
-TEST_F(EngineChecksTest, DutiesWithoutQuorum_AreNoFailureOfTheirOwn) {
-    begin();
-    quorum.available = false;
-    go_to(20, 0s);
-    EXPECT_EQ(bad(), "protectors");
-    quorum.available = true;
-    EXPECT_EQ(bad(), "");
 }
 
 TEST_F(EngineChecksTest, OneMissedSlotIsNothing_TwoInARowAreBad) {
@@ -125,22 +70,6 @@ TEST_F(EngineChecksTest, TheLoopStandsStill) {
     go_to(18, 0s);
     ASSERT_TRUE(start.ended) << "nothing turns any more";
     EXPECT_FALSE(named("duty_loop").ok);
-}
-
-TEST_F(EngineChecksTest, DutiesOfTheNextEpoch_AreWantedInItsSecondHalf) {
-    begin_warm();
-    go_to(23, 2s);
-    for (FakeNode::Control& control : controls) control.duties_refused = true;
-    go_to(27, 2s);
-    EXPECT_TRUE(named("duties").ok) << "this epoch's are known, and it is its first half";
-    go_to(28, 2s);
-    EXPECT_FALSE(named("duties").ok);
-    EXPECT_EQ(named("duties").detail, "the attester duties of epoch 4 are not known yet");
-    go_to(32, 2s);
-    EXPECT_EQ(named("duties").detail, "the attester duties of epoch 4 are not known");
-    for (FakeNode::Control& control : controls) control.duties_refused = false;
-    go_to(34, 0s);
-    EXPECT_TRUE(named("duties").ok);
 }
 
 // As Lodestar, which tells attester duties from one epoch before genesis on.
@@ -222,35 +151,6 @@ TEST_F(EngineChecksTest, AClockThatIsFarAhead) {
     clock.set_wall_error(7s);
     go_to(30, 0s);
     EXPECT_FALSE(named("clock").ok) << named("clock").detail;
-}
-
-TEST_F(EngineChecksTest, EmptySlotsAreNoSilence) {
-    for (std::uint64_t slot = 18; slot < 24; ++slot) chain.missing_blocks.insert(slot);
-    begin_warm();
-    go_to(24, 0s);
-    EXPECT_TRUE(named("head_events").ok) << named("head_events").detail;
-}
-
-TEST_F(EngineChecksTest, HeadEvents_WithoutASyncedNode) {
-    begin();
-    go_to(18, 0s);
-    for (std::size_t node = 0; node < 3; ++node) controls[node].down = true;
-    go_to(20, 0s);
-    EXPECT_FALSE(named("head_events").ok);
-    EXPECT_EQ(named("head_events").detail, "no head events arrive because no beacon node is synced");
-}
-
-TEST_F(EngineChecksTest, HeadsThatMoveOnWithoutEvents) {
-    begin_warm();
-    go_to(18, 0s);
-    controls[0].events = false;
-    go_to(22, 0s);
-    EXPECT_TRUE(named("head_events").ok) << "one of three";
-    controls[1].events = false;
-    go_to(26, 0s);
-    EXPECT_FALSE(named("head_events").ok);
-    EXPECT_EQ(named("head_events").detail,
-              "head events come from 1 of 3 synced beacon nodes; a proxy may be buffering them (nginx: proxy_buffering off)");
 }
 
 }  // namespace

@@ -14,16 +14,6 @@ using ::testing::SizeIs;
 
 class EngineDutiesTest : public EngineFixture {
 protected:
-    Result<void> on_duty{failure(ErrorCode::kInternal, "not ended")};
-
-    static Task<void> take_over(Engine& engine, Clock& clock, Result<void>& result) {
-        result = co_await engine.take_over(clock.steady() + 10s);
-    }
-    void take_over_now() {
-        group->spawn("take over", take_over(*engine, clock, on_duty));
-        time.advance(100ms);
-        ASSERT_TRUE(on_duty) << on_duty.error().message;
-    }
     // The first slot that begins is so many epochs later.
     void older_by(std::int64_t epochs) {
         chain.genesis.time -= epochs * static_cast<std::int64_t>(FakeChain::kSlotsPerEpoch) * kSlotTime;
@@ -59,54 +49,6 @@ TEST_F(EngineDutiesTest, ABlockIsAskedForAtTheStartOfItsSlot_AndItsRandaoIsReady
     EXPECT_EQ(report_of(18)->attested, 2U) << "a block that nobody gives takes nothing from the attestations";
 }
 
-TEST_F(EngineDutiesTest, NodeThatWasStartedAnew_IsToldEverythingAgain) {
-    options.proposers.otherwise.fee_recipient.emplace().bytes.fill(7);
-    begin();
-    go_to(18, 0s);
-    controls[1].down = true;
-    go_to(18, 4s);
-    controls[1].prepared.clear();
-    controls[1].subscriptions.clear();
-    controls[1].down = false;
-    go_to(18, 8s);
-    EXPECT_THAT(controls[1].prepared, SizeIs(kKeys));
-    EXPECT_THAT(controls[1].subscriptions, ::testing::Not(IsEmpty()));
-}
-
-TEST_F(EngineDutiesTest, Closed_NothingButPreparationIsDone_AndATakeoverWithinTheSlotProposes) {
-    chain.proposers = {{18, 1}};
-    chain.missing_blocks = {18};
-    chain.sync_members = {3};
-    options.proposers.otherwise.fee_recipient.emplace().bytes.fill(7);
-    begin_warm();
-    go_to(18, 1s);
-    EXPECT_EQ(made(signing::MessageKind::kRandaoReveal), 1U);
-    EXPECT_GT(made(signing::MessageKind::kSelectionProof), 0U);
-    EXPECT_EQ(made(signing::MessageKind::kSyncCommitteeMessage), 0U);
-    EXPECT_EQ(made(signing::MessageKind::kAggregateAndProof), 0U);
-    for (const FakeNode::Control& control : controls) {
-        EXPECT_THAT(control.blocks_asked, IsEmpty());
-        EXPECT_THAT(control.sync_messages, IsEmpty());
-        EXPECT_THAT(control.prepared, SizeIs(kKeys)) << "its nodes are to be ready for a takeover";
-    }
-    take_over_now();
-    EXPECT_FALSE(controls[0].blocks_asked.empty());
-    go_to(19, 0s);
-    EXPECT_FALSE(controls[0].sync_messages.empty());
-}
-
-TEST_F(EngineDutiesTest, ABlockThatTheInstanceBeforeHasMadeIsNotMissed) {
-    chain.proposers = {{18, 1}};
-    begin_warm();
-    go_to(18, 1s);
-    EXPECT_THAT(controls[0].blocks_asked, IsEmpty());
-    take_over_now();
-    go_to(19, 0s);
-    EXPECT_THAT(controls[0].blocks_asked, IsEmpty()) << "every node has announced the slot's block";
-    ASSERT_NE(of(duties::DutyKind::kProposal, 18), nullptr);
-    EXPECT_EQ(of(duties::DutyKind::kProposal, 18)->missed_count(), 0U);
-}
-
 TEST_F(EngineDutiesTest, Gloas_NobodyNamesTheRootOfItsProposers_PreferencesNameThatOfTheCommittees) {
     chain.use_gloas();
     chain.proposers = {{30, 1}};
@@ -116,28 +58,6 @@ TEST_F(EngineDutiesTest, Gloas_NobodyNamesTheRootOfItsProposers_PreferencesNameT
     ASSERT_THAT(controls[0].preferences, SizeIs(1));
     EXPECT_THAT(controls[0].preferences[0], ::testing::HasSubstr(to_hex(chain.dependent_root(Epoch{3}))));
     EXPECT_THAT(controls[0].preferences[0], ::testing::HasSubstr("\"30\""));
-}
-
-TEST_F(EngineDutiesTest, NothingOfAnEpochsStartStandsBeforeItsFirstBlock) {
-    chain.use_fulu();
-    chain.proposers = {{24, 1}};
-    begin();
-    go_to(23, 11900ms);
-    std::array<std::size_t, 3> calls{};
-    const auto count = [this](std::size_t i) {
-        return controls[i].duty_calls + controls[i].proposer_calls + controls[i].validator_calls;
-    };
-    for (std::size_t i = 0; i < controls.size(); ++i) calls[i] = count(i);
-    go_to(24, 8900ms);
-    for (std::size_t i = 0; i < controls.size(); ++i) EXPECT_EQ(count(i), calls[i]) << "node " << i + 1;
-    ASSERT_FALSE(controls[0].blocks_asked.empty());
-    EXPECT_LT(controls[0].blocks_asked[0].second, 20ms);
-    go_to(25, 0s);
-    EXPECT_TRUE(engine->attester_duties()->book().knows(Epoch{4}));
-    EXPECT_TRUE(engine->duties()->outlook().knows(Epoch{4}));
-    std::size_t validator_calls = 0;
-    for (const FakeNode::Control& control : controls) validator_calls += control.validator_calls;
-    EXPECT_GE(validator_calls, 2U) << "looked up once more in this epoch";
 }
 
 TEST_F(EngineDutiesTest, NodesAreToldWhereOneOfOursAggregates) {
@@ -155,16 +75,6 @@ TEST_F(EngineDutiesTest, SyncCommitteeMessagesFollowTheSlotsAttestations) {
     // The engine starts late in slot 15, and sends only that slot's sync committee messages.
     const std::vector<std::string> expected{"sync messages", "votes", "sync messages", "votes", "sync messages"};
     EXPECT_EQ(controls[0].told, expected);
-}
-
-TEST_F(EngineDutiesTest, SyncCommitteeMessagesFollowTheHeadEvent) {
-    chain.sync_members = {3, 5};
-    begin();
-    go_to(17, 1s);
-    ASSERT_NE(of(duties::DutyKind::kSyncMessage, 17), nullptr);
-    EXPECT_EQ(of(duties::DutyKind::kSyncMessage, 17)->done, 2U);
-    EXPECT_EQ(engine->recent_duties().front().slot, Slot{17});
-    EXPECT_EQ(engine->upcoming().sync_committee_until, Epoch{3});
 }
 
 TEST_F(EngineDutiesTest, AKeyThatMayBeInUseElsewhereSignsNothing) {
@@ -197,20 +107,6 @@ TEST_F(EngineDutiesTest, KeysThatThisClusterHasSignedWithLatelyDontWait) {
     for (std::uint64_t index = 1; index < kKeys; ++index) EXPECT_TRUE(sent.contains(index)) << index;
 }
 
-TEST_F(EngineDutiesTest, AValidatorThatIsBeingSlashedStopsAtOnce) {
-    chain.statuses[4] = "active_ongoing";
-    begin();
-    go_to(17, 0s);
-    chain.statuses[4] = "active_slashed";
-    go_to(25, 0s);
-    EXPECT_TRUE(quorum.halted.contains(key_of(4)));
-    EXPECT_FALSE(engine->validators().active().contains(key_of(4)));
-    go_to(40, 0s);
-    for (const auto& [validator, slot] : by_validator(controls[0])) {
-        EXPECT_FALSE(validator == 4 && slot >= Slot{25}) << "slot " << slot.value;
-    }
-}
-
 TEST_F(EngineDutiesTest, WhatMostNodesSayOfOurDutiesIsUsed) {
     chain.proposers = {{30, 2}};
     controls[0].strange_duties = true;
@@ -221,19 +117,6 @@ TEST_F(EngineDutiesTest, WhatMostNodesSayOfOurDutiesIsUsed) {
     go_to(32, 0s);
     expect_all_attested(3, 1, controls[1]);
     EXPECT_FALSE(controls[1].blocks_asked.empty()) << "the proposal that one node doesn't know of";
-}
-
-TEST_F(EngineDutiesTest, StoppingWaitsForTheProposal) {
-    chain.proposers = {{18, 1}};
-    begin();
-    go_to(18, 1s);
-    engine->request_stop();
-    go_to(18, 5s);
-    EXPECT_FALSE(start.ended);
-    go_to(19, 0s);
-    time.advance(200ms);
-    EXPECT_TRUE(start.ended);
-    EXPECT_NE(of(duties::DutyKind::kProposal, 18), nullptr);
 }
 
 }  // namespace

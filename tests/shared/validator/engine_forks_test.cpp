@@ -61,22 +61,5 @@ TEST_F(EngineForksTest, AForkThatCameBeforeTheNodesKnewIt_ChangesWhatWasSignedAh
     EXPECT_EQ(domain_at(kForkSlot + 12), domain_of(ForkVersion{{0x70, 0, 0, 0x42}}));
 }
 
-TEST_F(EngineForksTest, AForkThatIsNotKnownHere_StopsDutiesWithThatReason) {
-    schedule("HEZE", "0x80000042");
-    begin();
-    go_to(20, 0s);
-    EXPECT_FALSE(check_of_forks().ok);
-    EXPECT_FALSE(check_of_forks().moves_duty);
-    EXPECT_THAT(check_of_forks().detail, HasSubstr("does not support fork heze at epoch 5"));
-    go_to(kForkSlot, 1s);
-    const std::size_t sent = controls[0].sent.size();
-    go_to(kForkSlot + 4, 0s);
-    EXPECT_EQ(controls[0].sent.size(), sent);
-    EXPECT_TRUE(check_of_forks().moves_duty) << "another instance may know it";
-    ASSERT_NE(report_of(kForkSlot + 1), nullptr);
-    EXPECT_EQ(report_of(kForkSlot + 1)->attested, 0U);
-    EXPECT_TRUE(report_of(kForkSlot + 1)->missed.contains(duties::MissedReason::kUnknownFork));
-}
-
 }  // namespace
 }  // namespace holdfast::validator

@@ -80,36 +80,5 @@ TEST_F(EngineValidatorsTest, AValidatorThatLeaves_HasDutiesUntilItsExitEpochAndI
     EXPECT_THAT(sent, ::testing::Not(::testing::Contains(::testing::Pair(7U, ::testing::Ge(Slot{32})))));
 }
 
-// Its sync committee duties were known before.
-TEST_F(EngineValidatorsTest, AValidatorThatIsBeingSlashed_SignsNothingOfAnyKind) {
-    chain.sync_members = {4};
-    begin();
-    go_to(17, 0s);
-    ASSERT_FALSE(controls[0].sync_messages.empty());
-    for (std::uint64_t index = 0; index < kKeys; ++index) chain.statuses[index] = "active_slashed";
-    go_to(25, 0s);
-    const std::size_t votes = door->made.size();
-    const std::size_t messages = door->signed_messages.size();
-    others.clear();
-    go_to(32, 0s);
-    EXPECT_EQ(door->made.size(), votes);
-    EXPECT_EQ(door->signed_messages.size(), messages);
-    EXPECT_TRUE(others.empty()) << "a stopped validator has no duties";
-}
-
-TEST_F(EngineValidatorsTest, AValidatorThatAnOperatorHasHalted_SignsNoMessageEither) {
-    chain.sync_members = {4};
-    begin();
-    go_to(16, 6s);
-    quorum.halted.insert(key_of(4));
-    go_to(17, 0s);
-    const std::size_t messages = controls[0].sync_messages.size();
-    go_to(24, 0s);
-    EXPECT_EQ(controls[0].sync_messages.size(), messages);
-    quorum.merge_halts(quorum.halts.lift({{key_of(4)}}, clock.now()));
-    go_to(27, 0s);
-    EXPECT_GT(controls[0].sync_messages.size(), messages);
-}
-
 }  // namespace
 }  // namespace holdfast::validator

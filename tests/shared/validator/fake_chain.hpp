@@ -124,15 +124,9 @@ public:
         Duration block_delay{std::chrono::milliseconds{300}};
         Duration latency{std::chrono::milliseconds{4}};
         bool down{false};
-        bool hanging{false};  // data calls never end before their deadline
-        Duration data_delay{};
-        Duration duties_delay{};  // of attester duties
-        bool wrong_head{false};
         std::optional<Slot> own_branch_from;  // its blocks from that slot on are others than the chain's
         std::optional<Slot> last_block;       // it imports no later one
-        bool forked_source{false};            // its attestation data names a source that the chain has not justified
         bool events{true};
-        bool freezes{false};  // the first answer of a slot is the answer for the slot
         std::vector<Sent> sent;
         std::size_t posts{0};
         std::size_t duty_calls{0};
@@ -145,16 +139,11 @@ public:
         bool validators_refused{false};
         bool votes_refused{false};        // it is busy
         bool knows_no_validators{false};  // says 200, and names none
-        std::size_t validator_calls{0};
         std::vector<std::pair<Slot, Duration>> blocks_asked;  // and how far into their slot; none is given
-        std::vector<std::string> sync_messages;               // bodies
         std::vector<std::string> told;                        // "votes", "sync messages", in their order
         std::vector<beacon::ProposerPreparation> prepared;
         std::vector<std::string> preferences;  // bodies
-        bool payees_refused{false};
-        std::size_t early_questions{0};  // for data, before the block and the deadline
         std::vector<beacon::CommitteeSubscription> subscriptions;
-        std::map<Slot, ethereum::AttestationData> frozen;
 
         // These replace what follows from the chain.
         std::optional<Root> head;
@@ -189,7 +178,6 @@ public:
     }
 
     Task<Result<std::vector<beacon::Validator>>> validators(std::vector<PublicKey> keys, SteadyTime deadline) override {
-        ++control_.validator_calls;
         if (control_.validators_refused) return refuse<std::vector<beacon::Validator>>();
         std::vector<beacon::Validator> result;
         for (const PublicKey& key : keys) {
@@ -222,7 +210,7 @@ public:
             duties.duties.push_back({chain_.key(index.value), index, chain_.duty_slot(epoch, other),
                                      CommitteeIndex{index.value % 2}, 4, 2, index.value % 4});
         }
-        return answer(std::move(duties), deadline, control_.duties_delay);
+        return answer(std::move(duties), deadline);
     }
 
     Task<Result<beacon::ProposerDuties>> proposer_duties(Epoch epoch, SteadyTime deadline) override {
@@ -256,19 +244,10 @@ public:
 
     Task<Result<ethereum::AttestationData>> attestation_data(Slot slot, SteadyTime deadline) override {
         if (slot > slots_.slot_at(clock_.now()) + 1) co_return not_there();
-        const Duration into = clock_.now() - slots_.start_of(slot);
-        if (into < chain_.spec.attestation_due(slot) && !sees(slot)) ++control_.early_questions;
-        if (control_.hanging) co_await sleep_until(clock_, deadline);
-        if (control_.data_delay > Duration::zero()) {
-            co_await sleep_until(clock_, std::min(deadline, clock_.steady() + control_.data_delay));
-        }
-        Slot seen = head();
-        if (control_.wrong_head) seen = chain_.head_at(Slot{seen.value > 2 ? seen.value - 2 : 0});
+        const Slot seen = head();
         ethereum::AttestationData data = chain_.data(slot, seen);
         data.beacon_block_root = root_at(seen);
         data.target.root = root_at(std::min(seen, chain_.head_at(chain_.spec.first_slot(data.target.epoch))));
-        if (control_.forked_source) data.source.root = FakeChain::root(0xF0, 0);
-        if (control_.freezes) data = control_.frozen.try_emplace(slot, data).first->second;
         Task<Result<ethereum::AttestationData>> given = answer(data, deadline);
         co_return co_await std::move(given);
     }
@@ -305,15 +284,13 @@ public:
         control_.blocks_asked.emplace_back(request.slot, clock_.now() - slots_.start_of(request.slot));
         co_return failure(ErrorCode::kNotFound, "no block in this test");
     }
-    Task<Result<beacon::Refusals>> publish_sync_messages(std::shared_ptr<const std::string> body,
+    Task<Result<beacon::Refusals>> publish_sync_messages(std::shared_ptr<const std::string> /*body*/,
                                                          SteadyTime /*deadline*/) override {
-        control_.sync_messages.push_back(*body);
         control_.told.emplace_back("sync messages");
         co_return success();
     }
     Task<Result<void>> prepare_proposers(std::vector<beacon::ProposerPreparation> preparations,
                                          SteadyTime /*deadline*/) override {
-        if (control_.payees_refused) co_return failure(ErrorCode::kRefused, url_ + ": fee recipients are not taken here");
         control_.prepared = std::move(preparations);
         co_return success();
     }

@@ -64,96 +64,6 @@ protected:
     }
 };
 
-TEST_F(GateTest, Closed_EveryVoteIsDecidedAndNoneIsSigned) {
-    begin_warm();
-    go_to(32, 0s);
-    EXPECT_THAT(quorum.requests, IsEmpty());
-    EXPECT_THAT(door->made, IsEmpty());
-    EXPECT_EQ(controls[0].posts, 0U);
-    EXPECT_FALSE(controls[0].subscriptions.empty()) << "warm";
-    EXPECT_THAT(reports, IsEmpty());
-    ASSERT_EQ(only_decided.size(), 16U);
-    for (const duties::SlotReport& report : only_decided) {
-        EXPECT_EQ(report.due, 2U);
-        EXPECT_EQ(report.missed_count(), 0U);
-        ASSERT_TRUE(report.vote);
-        EXPECT_EQ(report.vote->data.beacon_block_root, chain.block(report.slot));
-        EXPECT_LT(*report.decided, 1s);
-    }
-    EXPECT_FALSE(engine->gate_open());
-    EXPECT_TRUE(engine->idle());
-    EXPECT_EQ(engine->recent().size(), 16U);
-    EXPECT_EQ(engine->recent().front().slot, Slot{31});
-}
-
-TEST_F(GateTest, OpenedInTheMiddleOfASlot_ThatSlotIsAttested) {
-    begin_warm();
-    go_to(16, 2s);
-    take_over_now();
-    EXPECT_TRUE(engine->gate_open());
-    time.advance(200ms);
-    EXPECT_EQ(by_validator(controls[0]).size(), 2U);
-    ASSERT_EQ(reports.size(), 1U);
-    EXPECT_TRUE(reports[0].caught_up);
-    EXPECT_EQ(reports[0].attested, 2U);
-    EXPECT_LT(*reports[0].posted, 2300ms);
-    go_to(24, 0s);
-    expect_all_attested(2, 1, controls[0]);
-    expect_right_heads(controls[0]);
-}
-
-TEST_F(GateTest, OpenedBeforeTheVoteIsDecided_TheSlotIsPerformedAsAlways) {
-    chain.missing_blocks = {17};
-    begin_warm();
-    go_to(17, 1s);
-    take_over_now();
-    go_to(18, 0s);
-    ASSERT_NE(report_of(17), nullptr);
-    EXPECT_FALSE(report_of(17)->caught_up);
-    EXPECT_EQ(report_of(17)->attested, 2U);
-}
-
-TEST_F(GateTest, MissedSlotsOfTheEpochAreCaughtUpWith_ThisSlotFirstThenTheNewest) {
-    begin_warm();
-    go_to(20, 2s);
-    take_over_now();
-    time.advance(500ms);
-    EXPECT_THAT(requested_slots(), ElementsAre(20, 19, 18, 17, 16));
-    EXPECT_EQ(caught_up().size(), 5U);
-    go_to(24, 0s);
-    expect_all_attested(2, 1, controls[0]);
-    expect_right_heads(controls[0]);
-    EXPECT_EQ(missed(), 0U);
-    EXPECT_EQ(engine->recent().size(), 8U) << "what is caught up with takes the place of what was only decided";
-    EXPECT_NE(describe(reports[0]).find("2 of 2 caught up"), std::string::npos) << describe(reports[0]);
-}
-
-TEST_F(GateTest, WhatTheOneBeforeHadRecorded_IsNotCaughtUpWith) {
-    begin_warm();
-    go_to(20, 2s);
-    quorum.promise = protection::Promise{3, Epoch{2}, Slot{19}};
-    quorum.recorded[Epoch{2}] = recorded({16, 17, 18, 19});
-    take_over_now();
-    time.advance(500ms);
-    EXPECT_THAT(caught_up(), ElementsAre(20));
-    EXPECT_EQ(missed(), 0U);
-    go_to(24, 0s);
-    expect_all_attested(2, 1, controls[0]);
-}
-
-// Slot 23 is the last of epoch 2; the same validators may vote in epoch 3 only after it.
-TEST_F(GateTest, TheLastSlotOfTheEpochBefore_ComesFirstWhereAVoteOfThisEpochWouldShutItOut) {
-    begin_warm();
-    go_to(24 + 7, 2s);
-    take_over_now();
-    time.advance(500ms);
-    ASSERT_FALSE(quorum.requests.empty());
-    EXPECT_EQ(quorum.requests[0].data.slot, Slot{23});
-    EXPECT_EQ(quorum.requests[1].data.slot, Slot{31});
-    EXPECT_EQ(caught_up().size(), 9U);
-    EXPECT_EQ(missed(), 0U);
-}
-
 TEST_F(GateTest, TheLastSlotOfTheEpochBefore_ComesLastWhereNothingShutsItOut) {
     chain.shuffled_from = Epoch{3};
     chain.shuffle = 2;
@@ -191,34 +101,6 @@ TEST_F(GateTest, TheLastSlotOfTheEpochBefore_CostsNoSecondReadOnceThePredecessor
     time.advance(500ms);
     EXPECT_THAT(quorum.adoptions, ElementsAre(Epoch{3}));
     EXPECT_THAT(caught_up(), ElementsAre(26));
-}
-
-TEST_F(GateTest, OlderVotesAreForgotten) {
-    begin_warm();
-    go_to(33, 2s);
-    take_over_now();
-    time.advance(500ms);
-    std::vector<std::uint64_t> slots = caught_up();
-    std::ranges::sort(slots);
-    EXPECT_THAT(slots, ElementsAre(31, 32, 33));
-}
-
-TEST_F(GateTest, AVoteThatWasNotDecided_IsReportedWithTheReason) {
-    begin_warm();
-    go_to(17, 0s);
-    for (FakeNode::Control& control : controls) control.down = true;
-    go_to(18, 0s);
-    for (FakeNode::Control& control : controls) control.down = false;
-    EXPECT_THAT(reports, IsEmpty()) << "off duty nothing is missed";
-    go_to(20, 3s);
-    take_over_now();
-    time.advance(500ms);
-    ASSERT_NE(report_of(17), nullptr);
-    EXPECT_TRUE(report_of(17)->caught_up);
-    EXPECT_EQ(report_of(17)->attested, 0U);
-    EXPECT_EQ(report_of(17)->missed_count(), 2U);
-    ASSERT_NE(report_of(18), nullptr);
-    EXPECT_EQ(report_of(18)->attested, 2U);
 }
 
 TEST_F(GateTest, StoodDownWhileAnApprovalIsUnderWay_NothingIsSigned) {
@@ -353,15 +235,6 @@ TEST_F(GateTest, TheLoopTurnsAtLeastOnceASecond) {
     const std::size_t before = turns;
     time.advance(20s);
     EXPECT_GE(turns - before, 20U);
-}
-
-TEST_F(GateTest, StoppedOffDuty_DoesNotWaitForTheDecision) {
-    chain.missing_blocks = {17};
-    begin_warm();
-    go_to(17, 1s);
-    engine->request_stop();
-    time.advance(100ms);
-    EXPECT_TRUE(start.ended);
 }
 
 }  // namespace

@@ -119,19 +119,6 @@ TEST_F(OutcomeChecksTest, ReplacedInstanceReportsItsLossUntilTheEndOfTheNextEpoc
 
 using OutcomeEngineTest = EngineFixture;
 
-// The fake nodes report a sync distance of 0, as Teku and Lodestar do.
-TEST_F(OutcomeEngineTest, LongGapIsAnOldHead_NotAWrongClock) {
-    for (std::uint64_t slot = 18; slot < 40; ++slot) chain.missing_blocks.insert(slot);
-    begin_warm();
-    go_to(25, 6s);
-    EXPECT_TRUE(find_check(engine->checks(), "chain_head").ok);
-    go_to(35, 6s);
-    EXPECT_THAT(find_check(engine->checks(), "chain_head").detail, HasSubstr("no block since slot 17"));
-    EXPECT_TRUE(find_check(engine->checks(), "clock").ok);
-    go_to(40, 6s);
-    EXPECT_TRUE(find_check(engine->checks(), "chain_head").ok);
-}
-
 TEST_F(OutcomeEngineTest, RefusalsAreSafetyStops_AndNoFailureOfThisInstance) {
     for (std::uint64_t index = 0; index < kKeys; ++index) quorum.refused.insert(key_of(index));
     begin();
@@ -145,38 +132,6 @@ TEST_F(OutcomeEngineTest, RefusalsAreSafetyStops_AndNoFailureOfThisInstance) {
     EXPECT_THAT(find_check(engine->checks(), "locked_out").detail,
                 HasSubstr("epoch 4 or a later one must be justified first, and this chain has justified epoch 3"));
     EXPECT_TRUE(find_check(engine->checks(), "last_duties").ok);
-}
-
-TEST_F(OutcomeEngineTest, FirstBlockAfterAGap_IsNoWrongClockWhileOtherNodesLackIt) {
-    for (std::uint64_t slot = 18; slot < 40; ++slot) chain.missing_blocks.insert(slot);
-    controls[1].block_delay = controls[2].block_delay = 5s;
-    begin_warm();
-    go_to(40, 4s);
-    EXPECT_TRUE(find_check(engine->checks(), "clock").ok) << find_check(engine->checks(), "clock").detail;
-}
-
-TEST_F(OutcomeEngineTest, OutageOfTheProtectorsIsAPoorOutcome_AndNoReasonToMoveDutyAfterwards) {
-    begin();
-    quorum.available = false;
-    go_to(21, 6s);
-    const Outcome outcome = engine->progress().outcome.value_or(Outcome{});
-    EXPECT_TRUE(outcome.poor);
-    EXPECT_THAT(outcome.missed, ::testing::ElementsAre(::testing::Pair("no_quorum", outcome.due)));
-    quorum.available = true;
-    EXPECT_TRUE(find_check(engine->checks(), "inclusion").ok);
-    engine->stand_down();
-    EXPECT_FALSE(engine->progress().outcome) << "a standby has no outcome";
-}
-
-TEST_F(OutcomeEngineTest, HeadsAreReportedWithAndWithoutEvents) {
-    begin_warm();
-    go_to(18, 6s);
-    for (FakeNode::Control& control : controls) control.events = false;
-    go_to(20, 6s);
-    const std::vector<RecentHead> heads = engine->progress().heads;
-    ASSERT_GE(heads.size(), 4U);
-    for (std::uint64_t i = 0; i < 4; ++i) EXPECT_EQ(heads[i], (RecentHead{Slot{20 - i}, chain.block(Slot{20 - i})}));
-    EXPECT_EQ(engine->progress().signable_keys, kKeys);
 }
 
 }  // namespace

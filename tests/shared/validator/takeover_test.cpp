@@ -66,26 +66,6 @@ TEST_F(TakeoverTest, NothingRecorded_DutiesBegin) {
     expect_all_attested(2, 1, controls[0]);
 }
 
-TEST_F(TakeoverTest, RecordedVotes_ArePublishedOnceMoreAndNotVotedAnew) {
-    start_in_slot_16();
-    const std::vector<std::uint64_t> ours = validators_of(Slot{16});
-    ASSERT_EQ(ours.size(), 2U);
-    has_recorded({{voted(Slot{16}, ours)}, {}});
-    begin();
-    EXPECT_THAT(quorum.adoptions, ElementsAre(Epoch{2}));
-    go_to(24, 0s);
-    for (const std::uint64_t index : ours) {
-        for (const Root& head : heads_of(controls[0], index)) EXPECT_EQ(head, other_head()) << "validator " << index;
-        EXPECT_THAT(heads_of(controls[0], index), ::testing::SizeIs(1));
-    }
-    EXPECT_EQ(by_validator(controls[0]).size(), kKeys) << "the others vote as always";
-    ASSERT_FALSE(reports.empty());
-    EXPECT_TRUE(reports[0].adopted);
-    EXPECT_EQ(reports[0].attested, 2U);
-    EXPECT_NE(describe(reports[0]).find("slot 16 (epoch 2): 2 of 2 adopted, block 0xee"), std::string::npos)
-        << describe(reports[0]);
-}
-
 TEST_F(TakeoverTest, RecordedAttestationThatALaterOneHasSuperseded_IsNotMissed) {
     start_in_slot_16();
     const std::vector<std::uint64_t> ours = validators_of(Slot{16});
@@ -108,17 +88,6 @@ TEST_F(TakeoverTest, OnlySomeOfTheSlotRecorded_TheOthersVote) {
     go_to(17, 0s);
     EXPECT_THAT(heads_of(controls[0], ours[0]), ElementsAre(other_head()));
     EXPECT_THAT(heads_of(controls[0], ours[1]), ElementsAre(chain.block(Slot{16})));
-}
-
-TEST_F(TakeoverTest, AVoteOfAnEarlierSlot_IsPublishedToo) {
-    time.advance(2s + 2 * kSlotTime);
-    has_recorded({{voted(Slot{16}, validators_of(Slot{16})), voted(Slot{17}, validators_of(Slot{17}))}, {}});
-    begin();
-    go_to(24, 0s);
-    ASSERT_GE(reports.size(), 2U);
-    EXPECT_EQ(reports[0].slot, Slot{17}) << "the newest first";
-    EXPECT_EQ(reports[1].slot, Slot{16});
-    EXPECT_EQ(by_validator(controls[0]).size(), kKeys);
 }
 
 TEST_F(TakeoverTest, ManyVotesOfOldSlots_AreNotSignedOnceMore) {
@@ -148,16 +117,6 @@ TEST_F(TakeoverTest, HighestTargetOfAnImport_HidesNoVotes) {
     EXPECT_EQ(by_validator(controls[0]).count(0), 2U);
 }
 
-TEST_F(TakeoverTest, VotesOfTheLastEpoch_AreStillWorthPublishing) {
-    quorum.promise = protection::Promise{3, Epoch{1}, Slot{8}};
-    quorum.recorded[Epoch{1}] = {{voted(Slot{8}, {0, 1})}, {}};
-    time.advance(3s);
-    begin();
-    EXPECT_THAT(quorum.adoptions, ElementsAre(Epoch{1}, Epoch{2}));
-    go_to(24, 0s);
-    EXPECT_EQ(by_validator(controls[0]).count(0), 2U) << "the old one, and that of this epoch";
-}
-
 // Those that have promised know of the last epoch only; one more has recorded the first slot of this one.
 TEST_F(TakeoverTest, FirstVotesOfAnEpoch_ThatFewHaveRecorded_ArePublishedToo) {
     quorum.promise = protection::Promise{3, Epoch{1}, Slot{8}};
@@ -167,22 +126,6 @@ TEST_F(TakeoverTest, FirstVotesOfAnEpoch_ThatFewHaveRecorded_ArePublishedToo) {
     begin();
     go_to(24, 0s);
     for (const std::uint64_t index : ours) EXPECT_THAT(heads_of(controls[0], index), ElementsAre(other_head()));
-}
-
-// The protectors refuse a target below the recorded one.
-TEST_F(TakeoverTest, AVoteOfTheLastEpoch_ComesBeforeTheSameValidatorsVoteInThisOne) {
-    quorum.promise = protection::Promise{3, Epoch{1}, Slot{8}};
-    const std::vector<std::uint64_t> now_due = validators_of(Slot{16});
-    quorum.recorded[Epoch{1}] = {{voted(Slot{8}, now_due)}, {}};
-    time.advance(2500ms);
-    begin();
-    go_to(17, 0s);
-    ASSERT_EQ(quorum.requests.size(), 2U);
-    EXPECT_EQ(quorum.requests[0].data.slot, Slot{8});
-    EXPECT_EQ(quorum.requests[1].data.slot, Slot{16});
-    for (const std::uint64_t index : now_due) {
-        EXPECT_THAT(heads_of(controls[0], index), ElementsAre(other_head(), chain.block(Slot{16})));
-    }
 }
 
 TEST_F(TakeoverTest, VotesOfOlderEpochs_AreNotRead) {
@@ -259,27 +202,6 @@ TEST_F(TakeoverTest, FencedByTheAnswerToARequest_IsTheReasonOfTheMisses) {
     quorum.fence_at_next_request = protection::Tenure{7, "secondary", {}};
     go_to(18, 0s);
     EXPECT_EQ(missed(duties::MissedReason::kFenced), 2U);
-}
-
-Task<void> take_over(Engine& engine, Clock& clock, Result<void>& result) {
-    result = co_await engine.take_over(clock.steady() + 10s);
-}
-
-TEST_F(TakeoverTest, TakingOverAtRunTime) {
-    begin();
-    quorum.fence = protection::Tenure{7, "secondary", {}};
-    go_to(18, 2s);
-    quorum.promise = protection::Promise{8, Epoch{2}, Slot{18}};
-    quorum.recorded[Epoch{2}] = {{voted(Slot{17}, validators_of(Slot{17}))}, {}};
-    Result<void> result = failure(ErrorCode::kInternal, "not ended");
-    group->spawn("take over", take_over(*engine, clock, result));
-    go_to(20, 0s);
-    EXPECT_TRUE(result) << result.error().message;
-    EXPECT_TRUE(engine->gate_open());
-    for (const std::uint64_t index : validators_of(Slot{17})) {
-        EXPECT_THAT(heads_of(controls[0], index), ElementsAre(other_head()));
-    }
-    EXPECT_EQ(by_validator(controls[0]).size(), 8U) << "slots 16 and 18 are caught up with";
 }
 
 TEST_F(TakeoverTest, ConnectionsAreWarmedBeforeEachSlot) {

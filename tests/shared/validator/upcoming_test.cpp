@@ -12,22 +12,6 @@ TEST_F(UpcomingTest, NothingKnownBeforeItRuns) {
     EXPECT_FALSE(other.upcoming().known);
 }
 
-TEST_F(UpcomingTest, TheNextProposalOfOurs) {
-    chain.proposers = {{15, 1}, {19, 2}, {22, 3}, {27, 4}};
-    begin_warm();
-    go_to(17, 1s);
-    EXPECT_TRUE(engine->upcoming().known);
-    EXPECT_EQ(engine->upcoming().next_proposal, Slot{19});
-    go_to(19, 100ms);
-    EXPECT_EQ(engine->upcoming().next_proposal, Slot{19}) << "this slot's counts";
-    go_to(19, 1s);
-    EXPECT_EQ(engine->upcoming().next_proposal, Slot{22}) << "not once its block is there";
-    go_to(23, 1s);
-    EXPECT_EQ(engine->upcoming().next_proposal, Slot{27}) << "of the next epoch";
-    go_to(28, 0s);
-    EXPECT_FALSE(engine->upcoming().next_proposal);
-}
-
 TEST_F(UpcomingTest, NodesThatDontKnowTheNextEpochsProposers_AreAskedTwiceAnEpoch) {
     chain.proposers = {{27, 4}};
     for (FakeNode::Control& control : controls) control.knows_no_next_proposers = true;
@@ -52,14 +36,6 @@ TEST_F(UpcomingTest, ProposersAreAskedForAgainWhenTheirBranchChanges) {
     chain.shuffle = 2;
     go_to(19, 1s);
     EXPECT_EQ(engine->upcoming().next_proposal, Slot{21});
-}
-
-TEST_F(UpcomingTest, TheNextAttestationIsOneThatIsNotMadeYet) {
-    begin();
-    go_to(17, 100ms);
-    EXPECT_EQ(engine->upcoming().next_attestation, Slot{17});
-    go_to(17, 2s);
-    EXPECT_EQ(engine->upcoming().next_attestation, Slot{18});
 }
 
 TEST_F(UpcomingTest, SyncCommitteeUntilTheEndOfThePeriod) {
