@@ -1,17 +1,16 @@
 """Protectors as real processes, a client that holds every exchange against the API's file, and a fake member."""
 import hashlib
 import http.client
-import http.server
 import json
 import os
 import ssl
 import subprocess
-import threading
 import time
 import urllib.parse
 from collections import defaultdict, namedtuple
 
 from harness.cluster import program
+from harness.http_server import Handler, Server
 from harness.processes import free_ports, wait_until
 
 from openapi import JSON, Api
@@ -174,23 +173,11 @@ class FakeMember:
         self.name = name
         self.problems = []
         self.asked = 0
-        member = self
-
-        class Handler(http.server.BaseHTTPRequestHandler):
-            protocol_version = "HTTP/1.1"
-
-            def do_POST(self):
-                member.answer(self)
-
-            def log_message(self, *_arguments):
-                pass
-
-        self._server = http.server.ThreadingHTTPServer(("127.0.0.1", port), Handler)
-        self._server.daemon_threads = True
-        threading.Thread(target=self._server.serve_forever, daemon=True).start()
+        self._server = Server(type("Peer", (Handler,), {"do_POST": lambda request: self.answer(request)}), port)
+        self.close = self._server.close
 
     def answer(self, request):
-        body = request.rfile.read(int(request.headers["content-length"]))
+        body = request.read_body()
         headers = {name.lower(): value for name, value in request.headers.items()}
         self.problems += API.request_problems("POST", request.path, {}, headers, body)
         self.asked += 1
@@ -201,15 +188,7 @@ class FakeMember:
         text = json.dumps(value).encode()
         if status == 200:  # one that waits to rejoin answers 503 to every call; the file doesn't repeat that for each
             self.problems += API.answer_problems("POST", request.path, status, {"content-type": JSON}, text)
-        request.send_response(status)
-        request.send_header("content-type", JSON)
-        request.send_header("content-length", str(len(text)))
-        request.end_headers()
-        request.wfile.write(text)
-
-    def close(self):
-        self._server.shutdown()
-        self._server.server_close()
+        request.respond(status, text, {"content-type": JSON})
 
 
 class Certificates:

@@ -3,7 +3,7 @@ import threading
 from collections import Counter
 from dataclasses import dataclass, field
 
-from .wire import APPROVED, FENCED, Vote
+from .wire import APPROVED, FENCED, REPEATED, Vote
 
 _REMEMBERED = 16  # targets of one validator for which a second message would be noticed
 
@@ -76,15 +76,15 @@ class Book:
                 tracks[key].unanswered.add(vote)
                 self.halted.setdefault(key, False)
 
-    def end(self, tracks, keys, votes, answer, must_approve):
+    def end(self, tracks, keys, votes, answer, verdicts, must_approve):
         """must_approve: nobody else votes for these validators, so a message that is newer must be approved."""
         with self.lock:
             self.saw(answer.position, answer.generation)
-            for key, vote, verdict in zip(keys, votes, answer.verdicts):
+            for key, vote, verdict in zip(keys, votes, verdicts):
                 track = tracks[key]
                 track.unanswered.discard(vote)
-                if verdict.yes:
-                    self.counts["approved" if verdict.outcome == APPROVED else "repeated"] += 1
+                if verdict.word in (APPROVED, REPEATED):
+                    self.counts[verdict.word] += 1
                     if not track.note(vote):
                         self.lose(f"two messages approved for one target of {key.hex()}: {vote} and root "
                                   f"{track.roots[vote.target].hex()}")

@@ -4,6 +4,8 @@ import json
 import random
 import threading
 
+from api import octets
+
 from . import wire
 from .connection import Broken, Connection, Refused
 
@@ -57,19 +59,15 @@ class Client(threading.Thread):
     def ask(self, tracks, keys, votes, data=None, must_approve=False):
         self._requests += 1
         head = (self.member.cluster, GENESIS_ROOT, self.generation(), self._requests, self.instance)
-        if tracks is self.book.blocks:
-            path, body = "/v1/blocks", wire.block_request(*head, keys, votes)
-        elif data:
-            path, body = "/v1/attestations", wire.slot_request(*head, data, keys)
-        else:
-            path, body = "/v1/attestations", wire.vote_request(*head, keys, votes)
+        path = "/v1/blocks" if tracks is self.book.blocks else "/v1/attestations"
+        body = wire.request(head, path, keys, votes, data)
         self.book.begin(tracks, keys, votes)
         self.member.request_begins()
-        answer = wire.answer(self.connection.post(path, body, OCTETS, self.book.position))
-        if answer.node != self.member.name or answer.request_id != self._requests or len(answer.verdicts) != len(keys):
-            self.book.lose(f"{self.name} got another's answer: {answer.node}, {answer.request_id}, {len(answer.verdicts)} verdicts")
-        self.book.end(tracks, keys, votes, answer, must_approve)
-        return answer
+        answer, verdicts = wire.answer(self.connection.post(path, body, OCTETS, self.book.position))
+        if answer.node != self.member.name or answer.request_id != self._requests or len(verdicts) != len(keys):
+            self.book.lose(f"{self.name} got another's answer: {answer.node}, {answer.request_id}, {len(verdicts)} verdicts")
+        self.book.end(tracks, keys, votes, answer, verdicts, must_approve)
+        return verdicts
 
     def some(self, most=None):
         return self.random.sample(self.keys, self.random.randint(1, min(most or len(self.keys), len(self.keys))))
@@ -95,9 +93,9 @@ class Attester(Client):
         tracks = [self.book.votes[key] for key in keys]
         target = max(track.target for track in tracks) + self.random.randint(1, 3)
         source = min(target, max(track.source for track in tracks) + self.random.randint(0, 1))
-        data = wire.attestation_data(target * _SLOTS_PER_EPOCH, self.random.randbytes(32), (source, bytes(32)),
-                                     (target, self.random.randbytes(32)))
-        vote = wire.Vote(source, target, wire.signing_root(data))
+        data = octets.Data(target * _SLOTS_PER_EPOCH, 0, self.random.randbytes(32), (source, bytes(32)),
+                           (target, self.random.randbytes(32)))
+        vote = wire.Vote(source, target, octets.signing_root(data, wire.ATTESTER_DOMAIN))
         self.ask(self.book.votes, keys, [vote] * len(keys), data, must_approve=True)
 
     def one_for_each(self, keys):
@@ -111,8 +109,7 @@ class Attester(Client):
         if not keys:
             return
         votes = [self.book.votes[key].approved for key in keys]
-        answer = self.ask(self.book.votes, keys, votes, must_approve=True)
-        if any(verdict.outcome == wire.APPROVED for verdict in answer.verdicts):
+        if any(verdict.word == wire.APPROVED for verdict in self.ask(self.book.votes, keys, votes, must_approve=True)):
             self.book.lose(f"{self.name}: what had been approved was approved anew, not repeated")
 
 
@@ -173,5 +170,5 @@ class Controller(Client):
     def _post(self, method, path, members):
         head = {"cluster": "0x" + self.member.cluster.hex(), "genesis_validators_root": "0x" + GENESIS_ROOT.hex()}
         self.member.request_begins()
-        body = self.connection.request(method, path, json.dumps(head | members).encode(), f"content-type: {JSON}\r\n")
+        body = self.connection.call(method, path, json.dumps(head | members).encode(), {"content-type": JSON})
         return json.loads(body)

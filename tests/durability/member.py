@@ -156,7 +156,7 @@ class Member:
         while True:
             try:
                 with Connection(self.port) as connection:
-                    status = json.loads(connection.request("GET", "/v1/status"))
+                    status = json.loads(connection.call("GET", "/v1/status"))
             except Broken as error:
                 raise Failed(f"{self.name} doesn't serve: {error}") from None
             if status["state"] == "stale":
@@ -178,7 +178,7 @@ class Member:
         body = {"cluster": status["cluster"], "genesis_validators_root": status["genesis_validators_root"],
                 "instance": "operator", "generation": "0", "pubkeys": []}
         with Connection(self.port) as connection:
-            connection.request("POST", "/v1/complete?all=true", json.dumps(body).encode(), "content-type: application/json\r\n")
+            connection.post("/v1/complete?all=true", json.dumps(body).encode(), "application/json")
 
     def _rest(self):
         """Nobody asks anything for up to a second and a bit: the journal is folded then, or has just been, or will soon be."""
@@ -232,10 +232,10 @@ class Member:
         votes = [tracks[key].approved for key in keys]
         others = [wire.Vote(vote.source, vote.target, self._random.randbytes(32)) for vote in votes]
         for key, vote, verdict in zip(keys, votes, self._ask(connection, path, keys, votes)):
-            if verdict.outcome != wire.REPEATED:
+            if verdict.word != wire.REPEATED:
                 self.book.lose(f"{key.hex()}: {vote} is recorded, asked again it said {verdict}")
         for key, vote, verdict in zip(keys, votes, self._ask(connection, path, keys, others)):
-            if verdict.yes or verdict.record != vote:
+            if verdict.word != "refused" or verdict.record != vote:
                 self.book.lose(f"{key.hex()}: {vote} is recorded, asked for another message it said {verdict}")
         self.book.counts["asked_again"] += len(keys)
 
@@ -249,10 +249,9 @@ class Member:
                 self.book.lose(f"{key.hex()} was halted, asked for a vote it said {verdict}")
 
     def _ask(self, connection, path, keys, votes):
-        encode = wire.block_request if path == "/v1/blocks" else wire.vote_request
-        body = encode(self.cluster, clients.GENESIS_ROOT, max(1, self.book.generation), 1, "primary", keys, votes)
+        body = wire.request((self.cluster, clients.GENESIS_ROOT, max(1, self.book.generation), 1, "primary"), path, keys, votes)
         try:
-            return wire.answer(connection.post(path, body, clients.OCTETS, self.book.position)).verdicts
+            return wire.answer(connection.post(path, body, clients.OCTETS, self.book.position))[1]
         except (Broken, Refused) as error:
             raise Failed(f"{self.name} could not be asked after its restart: {error}") from None
 
