@@ -16,7 +16,8 @@ class Terminal:
     def __init__(self, argv: list[str], rows: int = 50, columns: int = 200) -> None:
         self._ours, its = pty.openpty()
         self.resize(rows, columns)
-        self.process = subprocess.Popen(["setsid", "--ctty", *argv], stdin=its, stdout=its, stderr=its, env={**os.environ, "TERM": "xterm"})
+        self.process = subprocess.Popen(["env", "--default-signal=INT", "setsid", "--ctty", *argv],
+                                        stdin=its, stdout=its, stderr=its, env={**os.environ, "TERM": "xterm"})
         os.close(its)
         self.shown = ""
         self._reader = threading.Thread(target=self._read, daemon=True)
