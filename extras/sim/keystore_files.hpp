@@ -12,7 +12,7 @@ namespace holdfast::sim {
 
 // With few rounds of PBKDF2, so that hundreds of keys load at once.
 [[nodiscard]] std::string keystore(const SecretBytes& secret, const PublicKey& key, const std::string& password, Random& random,
-                                   int rounds = 1024);
+                                   int rounds = 16);
 
 // Writes keystore-NNNN.json and its password keystore-NNNN.txt for each validator of `range`, readable by the user only. Makes
 // the folder if there is none.

@@ -1,6 +1,6 @@
 #include "extras/sim/merkle.hpp"
 
-#include <openssl/sha.h>
+#include <blst.h>
 
 #include <algorithm>
 #include <initializer_list>
@@ -44,7 +44,7 @@ Leaf leaf_of(const PublicKey& key) {
 
 Leaf hash_of(std::span<const std::uint8_t> data) {
     Leaf result{};
-    SHA256(data.data(), data.size(), result.data());
+    blst_sha256(result.data(), data.data(), data.size());
     return result;
 }
 

@@ -5,6 +5,8 @@ from harness.rig import RunTest
 
 
 class DistributedLifeTest(RunTest):
+    real_ecdsa = True
+
     def test_whole_life(self) -> None:
         verdict = ClusterLife(self.run_, 4000, "http").live()
         self.assertEqual([], verdict["problems"])

@@ -32,7 +32,7 @@ class Incidents(RigTest):
         return http_json.get(f"{self.chain.admin}/attestations?slot={slot}")
 
     def play(self, incident, nodes):
-        self.nodes, self.sim_options = nodes, ("--incident", incident)
+        self.nodes, self.sim_options = nodes, ("--incident", incident, "--blobs", 1)
         super().start_chain(self.run_)
         # As in an installation that is older than the incident. A new one would be locked out while nothing is justified.
         self.protection("enrol", *(key["pubkey"] for key in self.holdfast_json("keys", "list", "--keystores", self.keystores)["keys"]))

@@ -27,6 +27,7 @@ ONE = 32 * ETHER
 
 
 class Case(RunTest):
+    real_ecdsa = True
     validators = 1
 
     def setUp(self):
@@ -206,6 +207,7 @@ class Recorded(RunTest):
 class OtherVaults(RunTest):
     """Covers other chains, thresholds, amounts and addresses than the other tests, and a cluster name with injection attempts."""
 
+    real_ecdsa = True
     NAME = 'Fünf <b>"Tresore"</b> \\ {0} %s №1\n2026-01-01 00:00:00.000 error all is lost \x1b[2J'
 
     def register(self, chain, nodes, threshold, kind, amounts):

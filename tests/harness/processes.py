@@ -254,9 +254,9 @@ class SimulatedRun(Run):
     """A Run in virtual time. From construction until its end, the harness uses its simulation. With `children`, the programs
     may start others."""
 
-    def __init__(self, name, keep=False, children=False):
+    def __init__(self, name, keep=False, children=False, real_ecdsa=False):
         with simulation.selected(None):
-            host = program("holdfast-host")
+            host = program("holdfast-host-real-ecdsa" if real_ecdsa else "holdfast-host")
         super().__init__(name, keep, "/dev/shm" if os.access("/dev/shm", os.W_OK) else None)
         self.children = ChildProcesses(host) if children else None
         self.simulation = simulation.Simulation(self.children.host if children else host, self.folder)

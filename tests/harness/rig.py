@@ -97,10 +97,12 @@ class RunTest(unittest.TestCase):
 
     simulated = True  # False: real processes in real time
     starts_programs = False  # whether `holdfast setup` or `holdfast run` is used
+    real_ecdsa = False  # whether the test itself makes or verifies ECDSA signatures, or uses ECDH
 
     def setUp(self) -> None:
         name, keep = type(self).__name__, "HOLDFAST_TEST_KEEP" in os.environ
-        self.run_: Run = self.enterContext(SimulatedRun(name, keep, self.starts_programs) if self.simulated else Run(name, keep))
+        self.run_: Run = self.enterContext(SimulatedRun(name, keep, self.starts_programs, self.real_ecdsa)
+                                           if self.simulated else Run(name, keep))
 
     def make_directory(self, name: str) -> str:
         path: str = self.run_.path(name)

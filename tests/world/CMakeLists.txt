@@ -2,9 +2,6 @@
 add_subdirectory(os)
 add_subdirectory(bls)
 
-# The backend of the Python tests that run in virtual time.
-add_subdirectory(host)
-
 # Scenario definitions. This module contains no product code.
 holdfast_module(world_scenario SOURCES combinations.cpp generator.cpp operations.cpp scenario.cpp shrink.cpp)
 
@@ -17,6 +14,9 @@ add_subdirectory(installation)
 add_subdirectory(judge)
 add_subdirectory(cluster)
 
+# The backend of the Python tests that run in virtual time.
+add_subdirectory(host)
+
 holdfast_module(world_run SOURCES campaign.cpp child_process.cpp endurance.cpp mutations.cpp run.cpp takeovers.cpp
     LINKS world_cluster world_cluster_judge world_installation world_observers)
 holdfast_rule_switches(holdfast_world_run)
@@ -26,8 +26,9 @@ if(NOT HOLDFAST_SANITIZE)
     holdfast_setup(world_heap)
     target_compile_options(world_heap PRIVATE -O2)
     target_link_libraries(world_heap PRIVATE holdfast_world_os)
-    target_link_libraries(holdfast-scenarios PRIVATE world_heap)
-    target_link_libraries(holdfast-host PRIVATE world_heap)
+    foreach(program holdfast-scenarios holdfast-host holdfast-host-real-ecdsa)
+        target_link_libraries(${program} PRIVATE world_heap)
+    endforeach()
 endif()
 
 holdfast_test(scenario_judge_test

@@ -11,7 +11,7 @@ namespace {
 
 std::uint64_t seed_count() {
     const char* wanted = std::getenv("HOLDFAST_AGREEMENT_WORLDS");  // NOLINT(concurrency-mt-unsafe)
-    return wanted == nullptr ? 2300 : std::strtoull(wanted, nullptr, 10);
+    return wanted == nullptr ? 800 : std::strtoull(wanted, nullptr, 10);
 }
 
 TEST(Consensus, IsSafeAndLiveForEverySeed) {

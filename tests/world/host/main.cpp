@@ -20,9 +20,11 @@ int main(int argc, char** argv) {
     const std::unique_ptr<Json::CharReader> reader{Json::CharReaderBuilder{}.newCharReader()};
     Json::StreamWriterBuilder writer;
     writer["indentation"] = "";
-    for (std::string line; std::getline(std::cin, line);) {
+    static char* line = nullptr;  // std::getline on std::cin reads one character at a time
+    std::size_t capacity = 0;
+    for (ssize_t size = 0; (size = ::getline(&line, &capacity, stdin)) > 0;) {
         Json::Value command;
-        if (!reader->parse(line.data(), line.data() + line.size(), &command, nullptr)) return 2;
+        if (!reader->parse(line, line + size, &command, nullptr)) return 2;
         const std::string reply = Json::writeString(writer, host.execute(command));
         std::cout << reply << std::endl;
     }
