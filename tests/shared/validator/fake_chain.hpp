@@ -137,8 +137,8 @@ public:
         bool leaves_out_attesters{false};  // all of them
         bool sync_duties_refused{false};
         bool validators_refused{false};
-        bool votes_refused{false};        // it is busy
-        bool knows_no_validators{false};  // says 200, and names none
+        bool votes_refused{false};                            // it is busy
+        bool knows_no_validators{false};                      // says 200, and names none
         std::vector<std::pair<Slot, Duration>> blocks_asked;  // and how far into their slot; none is given
         std::vector<std::string> told;                        // "votes", "sync messages", in their order
         std::vector<beacon::ProposerPreparation> prepared;
