@@ -3,15 +3,17 @@ import hashlib
 import http.client
 import json
 import os
+import pathlib
 import ssl
 import subprocess
 import time
 import urllib.parse
 from collections import defaultdict, namedtuple
 
-from harness.cluster import program
+import harness.cluster
+from harness.cluster import ChainTime, program
 from harness.http_server import Handler, Server
-from harness.processes import free_ports, wait_until
+from harness.processes import wait_until
 
 from openapi import JSON, Api
 
@@ -39,31 +41,17 @@ def root(number):
     return hashlib.sha256(b"root %d" % number).digest()
 
 
-class Cluster:
-    """A cluster file. Members are p1, p2 ... on free ports of 127.0.0.1."""
+class Cluster(harness.cluster.Cluster):
+    """A cluster file in the run's folder. Members are p1, p2 ... on free ports of 127.0.0.1."""
 
-    def __init__(self, folder, *, members=1, quorum=1, mode="shared", tls=False, chain_root=CHAIN_ROOT):
-        os.makedirs(folder)
-        self.folder = folder
-        self.file = os.path.join(folder, "cluster.toml")
-        self.tls = tls
-        self.chain_root = chain_root
-        self.ports = free_ports(members)
-        self.names = [f"p{i + 1}" for i in range(members)]
-        genesis = int(time.time()) - EPOCH * SLOTS_PER_EPOCH * SLOT_SECONDS
-        text = f"""name = "api"
-quorum = {quorum}
-mode = "{mode}"
-[chain]
-genesis-time = {genesis}
-genesis-validators-root = "{to_hex(chain_root)}"
-slot-duration-ms = {SLOT_SECONDS * 1000}
-slots-per-epoch = {SLOTS_PER_EPOCH}
-"""
-        for name, port in zip(self.names, self.ports):
-            text += f'[[member]]\nname = "{name}"\nurl = "{"https" if tls else "http"}://127.0.0.1:{port}"\n'
-        with open(self.file, "w", encoding="utf-8") as file:
-            file.write(text)
+    def __init__(self, run, *, members=1, quorum=1, mode="shared", tls=False, chain_root=CHAIN_ROOT):
+        genesis = time.time() - EPOCH * SLOTS_PER_EPOCH * SLOT_SECONDS
+        super().__init__(run, members, quorum, ChainTime(genesis, SLOT_SECONDS * 1000, SLOTS_PER_EPOCH), to_hex(chain_root), mode)
+        self.folder, self.tls, self.chain_root = run.folder, tls, chain_root
+        self.ports = [member.port for member in self.members]
+        if tls:
+            file = pathlib.Path(self.file)
+            file.write_text(file.read_text().replace("http:", "https:"))
 
 
 class Recorder:

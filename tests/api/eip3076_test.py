@@ -88,7 +88,7 @@ class OfficialTests(unittest.TestCase):
             case = json.load(file)
         with Run("eip3076") as run:
             chain = bytes.fromhex(case["genesis_validators_root"][2:])
-            daemon = Daemon(run, Cluster(run.path("cluster"), chain_root=chain))
+            daemon = Daemon(run, Cluster(run, chain_root=chain))
             runner = Runner(self, daemon)
             runner.run(case["steps"])
         rows = rows_of(case["name"], runner.differences)

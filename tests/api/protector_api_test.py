@@ -29,7 +29,7 @@ class DaemonTest(unittest.TestCase):
     def setUpClass(cls):
         cls.run_ = Run(cls.__name__)
         cls.addClassCleanup(cls.run_.end)
-        cls.daemon = Daemon(cls.run_, Cluster(cls.run_.path("cluster"), **cls.cluster_options))
+        cls.daemon = Daemon(cls.run_, Cluster(cls.run_, **cls.cluster_options))
 
     def words(self, answer):
         return [verdict["verdict"] for verdict in answer["verdicts"]]

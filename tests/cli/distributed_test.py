@@ -221,7 +221,3 @@ class DistributedTest(unittest.TestCase):
         file["data"][0]["pubkey"] = self.keys(node)[0]
         output = holdfast("distributed", "history", write_json(self.path("old.json"), file), "--node", node, "--out", self.path("out.json"))
         self.assertIn("Warning: the data may be outdated. The last attestation is for epoch 20", output)
-
-
-if __name__ == "__main__":
-    unittest.main()

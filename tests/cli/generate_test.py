@@ -184,7 +184,3 @@ class GenerateTest(unittest.TestCase):
         anna.wait_line(r"^waiting for node 1 .*: .*connection refused", TIMEOUT)
         self.generate("ben", theirs)
         anna.wait_line(r"^waiting for node 1 .*: it uses a different plan", TIMEOUT)
-
-
-if __name__ == "__main__":
-    unittest.main()

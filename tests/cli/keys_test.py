@@ -226,7 +226,3 @@ class Delete(KeysTest):
         output = self.delete(cluster, self.keys[0], "--while-running")
         self.assertIn("Moved 1 key to", output)
         self.assertRegex(output, r"(?s)first stop every other client.*holdfast protection import.*holdfast protection lift")
-
-
-if __name__ == "__main__":
-    unittest.main()

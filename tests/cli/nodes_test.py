@@ -134,7 +134,3 @@ class NodesTest(unittest.TestCase):
         holdfast("distributed", "identity", nodes[1], "--url", self.urls[1], "--new")
         shutil.copy(os.path.join(nodes[0], "nodes.toml"), nodes[1])
         self.assertIn("node.pem does not match this node's certificate", holdfast("distributed", "check", nodes[1], code=1))
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -48,7 +48,3 @@ class AuditGuide(unittest.TestCase):
         for invariant, text in sections.items():
             with self.subTest(invariant):
                 self.assertEqual({True, False}, {path.startswith("tests/") for path in paths_in(text)})
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -86,7 +86,3 @@ class Formatting(unittest.TestCase):
                          commands.parse_option("--nodes UINT:INT in [1 - 100]=3", "count"))
         self.assertEqual(commands.Option("--makes", "TEXT", "alias"),
                          commands.parse_option("--makes TEXT Excludes: --clients", "alias"))
-
-
-if __name__ == "__main__":
-    unittest.main()

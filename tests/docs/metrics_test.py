@@ -89,7 +89,3 @@ class Extraction(unittest.TestCase):
         for source in ('\nmetrics.gauge(name_of(x), "Help");', '\nmetrics.gauge("name", "Help", unknown);'):
             with self.subTest(source=source), self.assertRaisesRegex(GenerationError, "^a.cpp:2: "):
                 list(metrics.registrations("a.cpp", source))
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -96,7 +96,3 @@ class Pages(unittest.TestCase):
             self.assertRegex(text, DEVELOPMENT_DETAIL)
         for text in ("36000000", "0x8943545a", "0x12..abcdef1", "a testnet", "defaced"):
             self.assertNotRegex(text, DEVELOPMENT_DETAIL)
-
-
-if __name__ == "__main__":
-    unittest.main()

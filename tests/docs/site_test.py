@@ -38,7 +38,3 @@ class Site(unittest.TestCase):
         external = r"""(?:<(?:script|link|img)\b[^>]*\b(?:src|href)=|url\(|@import )["']?((?:https?:)?//[^"')]+)"""
         texts = [*self.pages.values(), *(sheet.read_text() for sheet in self.site.rglob("*.css"))]
         self.assertEqual(set(), {url for text in texts for url in re.findall(external, text)})
-
-
-if __name__ == "__main__":
-    unittest.main()

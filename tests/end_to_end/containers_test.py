@@ -47,7 +47,3 @@ class Containers(unittest.TestCase):
         named = {name.lower().replace("_", "-") for name in re.findall(r"(?<!{)HOLDFAST_([A-Z_]+)", text)}
         self.assertIn("beacon-nodes", named)
         self.assertEqual(set(), named - options("holdfast", "run"))
-
-
-if __name__ == "__main__":
-    unittest.main()

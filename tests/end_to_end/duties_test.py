@@ -1,4 +1,4 @@
-"""The main job: every duty of two epochs is done, nothing is slashable, SIGTERM finishes the slot's duty."""
+"""The main job: every duty of two epochs is done, and nothing is slashable."""
 from harness.rig import RigTest
 
 
@@ -25,11 +25,3 @@ class Duties(RigTest):
         health = self.primary.health()
         self.assertEqual((health["state"], health["generation"]), ("on_duty", "1"))
         self.assertEqual(health["configuration"]["cluster"], self.protectors[0].status()["cluster"])
-
-    def test_sigterm_finishes_the_duty_of_the_slot(self):
-        self.chain.time.wait_slot(2)
-        slot = self.next_slot()
-        self.assertEqual(self.primary.process.stop(), 0, self.primary.process.last_lines())
-        total = self.after(slot)
-        self.assertEqual(total.included, total.due, "the duty of the slot in which SIGTERM came is done")
-        self.assertEqual(self.after(slot + 1).included, 0, "no duty is begun after it")

@@ -42,7 +42,3 @@ class Verdict(unittest.TestCase):
     def test_slashings_flapping_and_invalid_blocks_fail(self) -> None:
         self.assertEqual([], run_problems(slashable=0, moves=1, invalid_blocks=0))
         self.assertEqual(3, len(run_problems(slashable=1, moves=2, invalid_blocks=1)))
-
-
-if __name__ == "__main__":
-    unittest.main()

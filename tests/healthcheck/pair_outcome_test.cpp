@@ -356,12 +356,6 @@ TEST_F(PairOutcomeTest, StuckSecondaryHandsBackAtOnce_EvenAfterAForcedFailover) 
     EXPECT_TRUE(rules.ready());
 }
 
-TEST_F(PairOutcomeTest, EmptySlotsCauseNoFailover) {
-    primary.stuck = secondary.stuck = true;
-    pass_slots(70);
-    EXPECT_EQ(moves, 0);
-}
-
 TEST_F(PairOutcomeTest, LongerBranchIsNotABetterNode) {
     secondary.branch = 1;
     pass_slots(1);

@@ -12,9 +12,8 @@ class FakeDuty final : public Duty {
 public:
     explicit FakeDuty(Clock& clock) : clock_{clock} {}
 
-    Task<Result<void>> take_over(SteadyTime deadline) override {
+    Task<Result<void>> take_over(SteadyTime /*deadline*/) override {
         calls.emplace_back("take over");
-        time_for_takeover = deadline - clock_.steady();
         co_await sleep_for(clock_, takeover_takes);
         if (!takeover_fails.empty()) co_return failure(ErrorCode::kUnavailable, takeover_fails);
         fence.reset();
@@ -40,7 +39,6 @@ public:
 
     std::vector<std::string> calls;
     Duration takeover_takes{std::chrono::milliseconds{20}};
-    Duration time_for_takeover{};
     std::string takeover_fails;
     bool nodes_ok{true};
     healthcheck::DrainView view{Slot{7}, false, std::nullopt};

@@ -117,7 +117,3 @@ class Dashboards(unittest.TestCase):
                 self.assertFalse(taken & cells, f"{file.name}: {panel['title']}")
                 self.assertLessEqual(position["x"] + position["w"], 24)
                 taken |= cells
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -50,7 +50,3 @@ class Completion(unittest.TestCase):
 
     def test_files_are_left_to_bash(self):
         self.assertEqual(self.offered(program("holdfast"), "protection", "import", "sla"), set())
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -103,7 +103,3 @@ class BuildNeeds(unittest.TestCase):
         wanted = {name for name in listed if not name.startswith("libboost") and name not in {"libbenchmark-dev", "libgmock-dev", "libgtest-dev"}}
         self.assertGreater(len(wanted), 8)
         self.assertEqual(set(), wanted - set(re.findall(r"[a-z0-9+-]+", needs)))
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -146,7 +146,3 @@ class Ubuntu(unittest.TestCase):
         with contextlib.redirect_stderr(io.StringIO()) as printed, self.assertRaises(SystemExit):
             self.options("jammy")
         self.assertIn("portable tarball", printed.getvalue())
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -82,7 +82,3 @@ class Alerts(unittest.TestCase):
 
     def test_an_expected_secondary_is_missed_without_being_a_scrape_target(self) -> None:
         self.assert_fires(series_of("standby"), "HoldfastNoRelief")
-
-
-if __name__ == "__main__":
-    unittest.main()

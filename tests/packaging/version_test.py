@@ -54,7 +54,3 @@ class VersionTest(unittest.TestCase):
     def test_copy_without_history(self) -> None:
         shutil.rmtree(self.checkout / ".git")
         self.assertEqual(self.version(self.checkout), "1.2.3+unknown")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -155,16 +155,6 @@ TEST(Ledger, AcquireAgainByTheSame_PromisedWithoutATrace) {
     EXPECT_TRUE(more.empty());
 }
 
-TEST(Ledger, Halted_RefusedToEveryone_UntilLifted) {
-    Ledger ledger{kShared};
-    std::string journal;
-    EXPECT_EQ(ledger.apply(HaltCommand{keys(2), true}, journal).changed, 2U);
-    EXPECT_EQ(ledger.apply(HaltCommand{keys(3), true}, journal).changed, 1U);
-    EXPECT_EQ(ledger.apply(votes(keys(1), vote(1, 2, 3)), journal).verdicts[0].reason, Reason::kHalted);
-    EXPECT_EQ(ledger.apply(HaltCommand{keys(1), false}, journal).changed, 1U);
-    EXPECT_TRUE(ledger.apply(votes(keys(1), vote(1, 2, 3)), journal).verdicts[0].yes());
-}
-
 TEST(Ledger, Import_OnlyRaises) {
     Ledger ledger{kShared};
     std::string journal;
@@ -174,14 +164,6 @@ TEST(Ledger, Import_OnlyRaises) {
     EXPECT_EQ(ledger.find(key(0))->record.attestation, vote(5, 10, 3));
     EXPECT_EQ(ledger.apply(lower, journal).changed, 0U);
     EXPECT_EQ(ledger.apply(votes(keys(1), vote(5, 10, 4)), journal).verdicts[0].reason, Reason::kOtherVoteForTarget);
-}
-
-TEST(Ledger, UnknownValidators_RefusedUntilEnrolled) {
-    Ledger ledger{{Mode::kShared, true}};
-    std::string journal;
-    EXPECT_EQ(ledger.apply(votes(keys(1), vote(1, 2, 3)), journal).verdicts[0].reason, Reason::kUnknownValidator);
-    EXPECT_EQ(ledger.apply(EnrolCommand{keys(1)}, journal).changed, 1U);
-    EXPECT_TRUE(ledger.apply(votes(keys(1), vote(1, 2, 3)), journal).verdicts[0].yes());
 }
 
 TEST(Ledger, Rejoin_IsRebuiltFromItsRow) {

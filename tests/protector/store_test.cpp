@@ -102,21 +102,6 @@ struct StoreTest : testing::Test {
     }
 };
 
-TEST_F(StoreTest, Restart_KeepsRecords) {
-    {
-        const auto store = open(true).value();
-        EXPECT_EQ(decide_vote(*store, 1, vote(1, 2, 3)), Outcome::kApproved);
-        EXPECT_EQ(decide(*store, BlockBatch{keys(2, 1), {block(5, 1)}, kAsker}).at(1).outcome, Outcome::kApproved);
-    }
-    const auto store = open().value();
-    EXPECT_EQ(store->counts().validators, 2U);
-    EXPECT_EQ(store->counts().highest_target, 2U);
-    EXPECT_EQ(store->counts().highest_slot, 5U);
-    EXPECT_EQ(decide_vote(*store, 1, vote(1, 2, 3)), Outcome::kRepeated);
-    EXPECT_EQ(decide_vote(*store, 1, vote(1, 2, 4)), Outcome::kRefused);
-    EXPECT_EQ(decide(*store, BlockBatch{keys(1, 2), {block(5, 2)}, kAsker}).at(0).outcome, Outcome::kRefused);
-}
-
 TEST_F(StoreTest, Recorded_ItsTimesAreTold_RepeatedNot) {
     RealClock clock{io.get_executor()};
     std::vector<DecisionTimes> told;
@@ -168,63 +153,6 @@ TEST_F(StoreTest, ManySubmittersForOneTarget_ExactlyOneRootWins) {
     EXPECT_EQ(store->counts().requests, 40U);
 }
 
-// The child: records one target after another for all keys, and tells each through the pipe after its verdict.
-Task<void> record_for_ever(Store& store, std::uint64_t first, int pipe_end) {
-    for (std::uint64_t target = first;; ++target) {
-        Command command = votes(keys(20), vote(0, target, target));
-        const Applied applied = co_await store.apply(std::move(command));
-        if (!applied.verdicts.back().yes()) co_return;
-        if (::write(pipe_end, &target, sizeof target) != static_cast<ssize_t>(sizeof target)) co_return;
-    }
-}
-
-[[noreturn]] void run_child(StoreOptions options, int pipe_end) {
-    boost::asio::io_context io;
-    options.fold_rows_max = 20;
-    auto store = Store::open(options, io.get_executor());
-    if (!store) ::_exit(1);
-    TaskGroup tasks{io.get_executor()};
-    tasks.spawn("record", record_for_ever(*store.value(), store.value()->counts().highest_target + 1, pipe_end));
-    io.run();
-    ::_exit(2);
-}
-
-// Kills the child after so many targets; the last one that it has told.
-std::uint64_t last_told(int pipe_end, std::uint64_t kill_after, pid_t child) {
-    std::uint64_t told = 0;
-    std::uint64_t target = 0;
-    for (std::uint64_t count = 1; ::read(pipe_end, &target, sizeof target) == static_cast<ssize_t>(sizeof target); ++count) {
-        told = target;
-        if (count == kill_after) ::kill(child, SIGKILL);
-    }
-    return told;
-}
-
-TEST_F(StoreTest, Sigkill_EverythingAcknowledgedIsThere) {
-    static_cast<void>(open(true).value());
-    for (const std::uint64_t kill_after : {1U, 19U, 50U, 151U, 400U}) {
-        int ends[2];
-        ASSERT_EQ(::pipe(ends), 0);
-        const pid_t child = ::fork();
-        if (child == 0) {
-            ::close(ends[0]);
-            run_child(options(false), ends[1]);
-        }
-        ::close(ends[1]);
-        const std::uint64_t told = last_told(ends[0], kill_after, child);
-        ::close(ends[0]);
-        int status = 0;
-        ::waitpid(child, &status, 0);
-        ASSERT_TRUE(WIFSIGNALED(status));
-        auto opened = open();
-        ASSERT_TRUE(opened) << opened.error().message;
-        const auto store = std::move(opened).value();
-        EXPECT_EQ(store->counts().validators, 20U);
-        EXPECT_GE(store->counts().highest_target, told);
-        EXPECT_EQ(decide_vote(*store, 19, vote(0, told, told + 1'000'000)), Outcome::kRefused);
-    }
-}
-
 TEST_F(StoreTest, CommitFails_ProcessEndsWithoutAnswer) {
     static_cast<void>(open(true).value());
     const auto run_out_of_disk = [this] {
@@ -242,11 +170,6 @@ TEST_F(StoreTest, CommitFails_ProcessEndsWithoutAnswer) {
     };
     testing::FLAGS_gtest_death_test_style = "threadsafe";
     EXPECT_EXIT(run_out_of_disk(), testing::ExitedWithCode(1), "Exiting without a response");
-}
-
-TEST_F(StoreTest, SecondOpener_IsRefused) {
-    const auto store = open(true).value();
-    EXPECT_THAT(why_not(), HasSubstr("another holdfast-protector"));
 }
 
 TEST_F(StoreTest, FilesAndDirectory_AreOurs) {

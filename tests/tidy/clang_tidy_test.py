@@ -165,7 +165,3 @@ class ClangTidy(unittest.TestCase):
         source.write_text("namespace holdfast::a {\nnamespace {\nusing b::C;\nstruct D : C {\n};\nconstexpr int kE = 1;\n"
                           "int f(C c) { return c(1); }\n}  // namespace\nint g() { return kE; }\n}\n")
         self.assertEqual({("namespace holdfast::a", name) for name in ("D", "kE", "f(C c)")}, own_names(source))
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -39,7 +39,3 @@ class Linters(unittest.TestCase):
         files = [path for path in newer_python() if not path.startswith("tests/") or path.startswith(("tests/harness/", "tests/scenarios/"))]
         self.lint("mypy", "--ignore-missing-imports", "--explicit-package-bases", "--follow-imports=silent", "--cache-dir", os.devnull,
                   *files, MYPYPATH="tests:packaging:scripts")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -86,7 +86,3 @@ class Instances(unittest.TestCase):
                     holdfast("distributed", "fee-recipient", "combine", node, *files.glob("partial-*.json"))
                 keys = json.loads(holdfast("keys", "list", "--json", "--keystores", node / "validator_keys"))["keys"]
                 self.assertEqual([key["fee_recipient"] for key in keys], [data.OF_OVERRIDES] * 2)
-
-
-if __name__ == "__main__":
-    unittest.main()

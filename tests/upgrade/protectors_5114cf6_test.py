@@ -65,7 +65,3 @@ class StoredProtectors(unittest.TestCase):
             self.assertEqual(self.verdict(cluster, SIGNING, EPOCH, EPOCH + 1), {"refused"})
             self.assertEqual(self.verdict(cluster, SIGNING, EPOCH + 1, EPOCH + 2), {"approved"})
             self.assertEqual(self.verdict(cluster, HALTED, EPOCH + 1, EPOCH + 2), {"refused"})
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -129,7 +129,3 @@ class Stored(unittest.TestCase):
                                                                       amounts=[32 * vault.ETHER], validator_type="0x01")
         for field in "public_key", "amount", "deposit_signature":
             self.assertEqual([validator[field] for validator in response["validators"]], [stored["validator"][field]])
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -106,7 +106,3 @@ class DutyCache(unittest.TestCase):
         cluster = Cluster(run, 1, 1, chain.time, chain.info["genesis_validators_root"]).start()
         primary = Primary(run, chain.nodes, keystores, cluster, ["--data-dir", kept])
         primary.process.wait_line("duties of epoch 0 from the duty cache: 16 active", START_TIMEOUT)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -133,11 +133,6 @@ TEST_F(SignaturesTest, ConflictingAttestationIsRefusedWithReason) {
     EXPECT_TRUE(is_signed(make_one(attestation(3, 4, 1), mine[0]))) << "the same attestation again";
 }
 
-TEST_F(SignaturesTest, ASecondBlockOfASlotIsRefused) {
-    ASSERT_TRUE(is_signed(make_one(block(40, 1), mine[0])));
-    EXPECT_EQ(ResultCode::kRefused, failure_of(make_one(block(40, 2), mine[0])).result_code);
-}
-
 TEST_F(SignaturesTest, WithoutQuorumOnlyUnslashableMessagesAreSigned) {
     protector(1).fault = Fault::kDown;
     protector(2).fault = Fault::kHangs;

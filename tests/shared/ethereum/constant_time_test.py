@@ -31,7 +31,3 @@ class ConstantTime(unittest.TestCase):
         done = self.sign("leak")
         self.assertEqual(done.returncode, FOUND)
         self.assertIn("depends on uninitialised value", done.stderr)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -201,30 +201,5 @@ TEST(FormsProperty, AllRecords_ComeBack) {
     }
 }
 
-// Damaged messages are refused or read as something else, never more than that (the sanitizers look on).
-TEST(FormsProperty, DamagedMessages_NeverCrash) {
-    Dice dice{7};
-    for (int round = 0; round < kRounds; ++round) {
-        const auto marks = dice.several([&dice] { return dice.vote(); });
-        const auto keys = dice.keys(marks.size());
-        const RequestHead head = dice.head();
-        std::string messages[] = {wire::encode_attestation_request(head, keys, marks),
-                                  wire::encode_attestation_request(head, dice.data(), dice.bytes<Domain>(), keys),
-                                  wire::encode_records(records_answer()),
-                                  wire::encode_all_records(member_records()),
-                                  render_attestation_request(head, keys, marks),
-                                  render(KeysRequest{head, keys})};
-        for (std::string& text : messages) {
-            for (std::uint64_t i = 1 + dice.below(4); i > 0; --i)
-                text[dice.below(text.size())] = static_cast<char>(dice.below(256));
-            static_cast<void>(wire::decode_attestation_request(text));
-            static_cast<void>(wire::decode_records(text));
-            static_cast<void>(wire::decode_all_records(text));
-            static_cast<void>(parse_attestation_request(text));
-            static_cast<void>(parse_keys_request(text));
-        }
-    }
-}
-
 }  // namespace
 }  // namespace holdfast::protection

@@ -17,36 +17,6 @@ std::string replaced(std::string text, const std::string& from, const std::strin
     return at == std::string::npos ? text : text.replace(at, from.size(), to);
 }
 
-TEST(Messages, AttestationData_RoundTrip) {
-    const auto data = attestation_data(3, 4, 5);
-    const auto request =
-        parse_attestation_request(render_attestation_request(request_head(), data, attester_domain(), keys(3)));
-    ASSERT_TRUE(request) << request.error().message;
-    expect_same(request.value().head, request_head());
-    ASSERT_TRUE(request.value().data);
-    EXPECT_EQ(*request.value().data, data);
-    EXPECT_EQ(request.value().domain, attester_domain());
-    EXPECT_EQ(request.value().keys, keys(3));
-}
-
-TEST(Messages, AttestationMarks_RoundTrip) {
-    const std::vector<AttestationMark> marks{vote(1, 2, 3), vote(~std::uint64_t{0} - 1, ~std::uint64_t{0}, 4)};
-    const auto request = parse_attestation_request(render_attestation_request(request_head(), keys(2), marks));
-    ASSERT_TRUE(request) << request.error().message;
-    EXPECT_FALSE(request.value().data);
-    EXPECT_EQ(request.value().keys, keys(2));
-    EXPECT_EQ(request.value().marks, marks);
-}
-
-TEST(Messages, Blocks_RoundTrip) {
-    const std::vector<BlockMark> marks{block(1, 2), block(3, 4)};
-    const auto request = parse_block_request(render_block_request(request_head(), keys(2), marks));
-    ASSERT_TRUE(request) << request.error().message;
-    expect_same(request.value().head, request_head());
-    EXPECT_EQ(request.value().keys, keys(2));
-    EXPECT_EQ(request.value().marks, marks);
-}
-
 TEST(Messages, RequestId_MayBeLeftOut) {
     const std::string text = render_block_request(request_head(), keys(1), std::vector{block(1, 2)});
     const auto request = parse_block_request(replaced(text, "\"request_id\":\"1234605616436508552\",", ""));

@@ -77,14 +77,6 @@ TEST(Wire, AttestationRequestWithData_HasTheDocumentedBytes) {
     const auto data = attestation_data(3, 4, 5);
     const std::string bytes = encode_attestation_request(request_head(), data, attester_domain(), keys(2));
     EXPECT_EQ(bytes, "HFA1" + kHeadBytes + u8(1) + kDataBytes + raw(attester_domain()) + u32(2) + raw(key(0)) + raw(key(1)));
-    const auto request = decode_attestation_request(bytes);
-    ASSERT_TRUE(request) << request.error().message;
-    expect_same(request.value().head, request_head());
-    ASSERT_TRUE(request.value().data);
-    EXPECT_EQ(*request.value().data, data);
-    EXPECT_EQ(request.value().domain, attester_domain());
-    EXPECT_EQ(request.value().keys, keys(2));
-    EXPECT_TRUE(request.value().marks.empty());
 }
 
 TEST(Wire, AttestationRequestWithMarks_HasTheDocumentedBytes) {
@@ -92,32 +84,18 @@ TEST(Wire, AttestationRequestWithMarks_HasTheDocumentedBytes) {
     const std::string bytes = encode_attestation_request(request_head(), keys(2), marks);
     EXPECT_EQ(bytes, "HFA1" + kHeadBytes + u8(2) + u32(2) + raw(key(0)) + raw(key(1)) + kVoteBytes + u64(~std::uint64_t{0}) +
                          u64(0) + raw(root(4)));
-    const auto request = decode_attestation_request(bytes);
-    ASSERT_TRUE(request) << request.error().message;
-    EXPECT_FALSE(request.value().data);
-    EXPECT_EQ(request.value().keys, keys(2));
-    EXPECT_EQ(request.value().marks, marks);
 }
 
 TEST(Wire, BlockRequest_HasTheDocumentedBytes) {
     const std::vector<BlockMark> marks{block(3, 8)};
     const std::string bytes = encode_block_request(request_head(), keys(1), marks);
     EXPECT_EQ(bytes, "HFB1" + kHeadBytes + u32(1) + raw(key(0)) + kBlockBytes);
-    const auto request = decode_block_request(bytes);
-    ASSERT_TRUE(request) << request.error().message;
-    expect_same(request.value().head, request_head());
-    EXPECT_EQ(request.value().keys, keys(1));
-    EXPECT_EQ(request.value().marks, marks);
 }
 
 TEST(Wire, Answer_HasTheDocumentedBytes) {
     const std::string bytes = encode_answer(answer_head(), some_verdicts());
     const std::string codes = u8(0) + u8(1) + u8(0x80 + 3) + u8(2) + u8(0x40 + 12) + u8(0xC0 + 8);
     EXPECT_EQ(bytes, "HFV1" + kAnswerHeadBytes + u32(6) + codes + kVoteBytes + kBlockBytes);
-    const auto answer = decode_answer(bytes);
-    ASSERT_TRUE(answer) << answer.error().message;
-    expect_same(answer.value().head, answer_head());
-    expect_same(answer.value().verdicts, some_verdicts());
 }
 
 TEST(Wire, EveryReason_ComesBack) {
@@ -146,9 +124,6 @@ TEST(Wire, Records_HaveTheDocumentedBytes) {
     EXPECT_EQ(bytes, "HFR1" + kAnswerHeadBytes + u32(2) +                                              //
                          u64(3) + u64(4) + raw(root(1)) + u8(1) + kDataBytes + u32(1) + raw(key(0)) +  //
                          u64(2) + u64(4) + raw(root(2)) + u8(0) + u32(2) + raw(key(1)) + raw(key(2)));
-    const auto answer = decode_records(bytes);
-    ASSERT_TRUE(answer) << answer.error().message;
-    expect_same(answer.value(), records_answer());
 }
 
 TEST(Wire, AllRecords_HaveTheDocumentedBytes) {

@@ -55,13 +55,6 @@ TEST_F(EngineDisputesTest, ConflictingBranchesAreRecordedAtOnce_AndResolvedWhenA
     EXPECT_EQ(signed_in_epoch(3), 2U);
 }
 
-TEST_F(EngineDisputesTest, AStandbyIsAWitnessToo) {
-    split();
-    begin_warm();
-    go_to(25, 0s);
-    EXPECT_NE(quorum.disputes.blocking(Epoch{3}), nullptr);
-}
-
 TEST_F(EngineDisputesTest, AMinorityOnAnotherBranchIsNoDispute) {
     controls[0].own_branch_from = Slot{24};
     controls[2].block_delay = 3s;

@@ -1,5 +1,4 @@
-// All duties at work: which are begun when, what the gate holds back, what is ready ahead of time, and that nothing of an
-// epoch's start stands before its first block.
+// All duties at work: which are begun when, and what is ready ahead of time.
 #include <gmock/gmock.h>
 
 #include <algorithm>

@@ -54,12 +54,6 @@ struct FakeChain {
                 {"ELECTRA_FORK_VERSION", "0x60000042"}};
     }
     // From the beginning.
-    void use_fulu() {
-        std::map<std::string, std::string> values = spec_values();
-        values["FULU_FORK_EPOCH"] = "0";
-        values["FULU_FORK_VERSION"] = "0x70000042";
-        spec = ethereum::ChainSpec::parse(values).value();
-    }
     void use_gloas() {
         std::map<std::string, std::string> values = spec_values();
         for (const auto& [name, version] : {std::pair{"FULU", "0x70000042"}, std::pair{"GLOAS", "0x80000042"}}) {
