@@ -1,1 +1,1 @@
-holdfast_test(stakewise_test SOURCES execution_test.cpp network_test.cpp relayer_task_test.cpp signing_test.cpp ssv_test.cpp deposit_lookup_test.cpp ssv_events_test.cpp LINKS stakewise LABELS unit stakewise)
+holdfast_test(stakewise_test SOURCES execution_test.cpp network_test.cpp relayer_task_test.cpp signing_test.cpp ssv_test.cpp deposit_lookup_test.cpp ssv_events_test.cpp LINKS stakewise_execution LABELS unit stakewise)
