@@ -1,4 +1,4 @@
-"""Four DV nodes, each with its own beacon node and protector, attest together while some are dead, slow or on a fork."""
+"""DV nodes, each with its own beacon node and protector, perform duties together while some are dead, slow or on a fork."""
 import re
 
 from harness.rig import NO_DETECTION, RigTest, check_of
@@ -77,3 +77,20 @@ class FourNodes(RigTest):
         self.chain.fault_all()
         self.assert_all_right([16, 17])
         self.assertEqual(len({root for peer in range(4) for root in self.approved(peer, 1).values()}), 1)
+
+
+class ThreeNodes(RigTest):
+    nodes = 3
+    validators = 8
+    members = 0
+    proposals_of_ours = 1
+
+    def start_instances(self):
+        self.primary = start_nodes(self.run_, self.chain, self.keystores, 3, NO_DETECTION)[0].instance
+
+    def test_the_only_node_with_a_block_gets_to_lead(self):
+        self.chain.time.wait_slot(1, 0.9)
+        for node in (1, 2):
+            self.chain.faults(node, path_latency_ms={"validator/blocks": 20000})
+        self.chain.time.wait_slot(5, 0.6)
+        self.assertEqual(self.chain.kinds([2, 3, 4])["proposal"].accepted, 3)

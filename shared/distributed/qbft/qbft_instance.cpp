@@ -268,7 +268,9 @@ void QbftInstance::take_change(const QbftMessage& message, SteadyTime now, QbftA
     for (const auto& [author, change] : changes_) {
         if (change.round > round_) ahead.push_back({.author = author, .round = change.round});
     }
-    if (follows_peers(settings_, ahead, suspects_) && in_force(Rule::kFollowsHigherRound)) {
+    // Without a candidate, no timer and no suspicion would end this node's round.
+    const bool follows = candidate_ ? follows_peers(settings_, ahead, suspects_) : ahead.size() > settings_.faulty;
+    if (follows && in_force(Rule::kFollowsHigherRound)) {
         // The highest round that at least one honest node has reached.
         std::ranges::sort(ahead, std::greater{}, &QbftMessage::round);
         return change_to(ahead[settings_.faulty].round, now, actions);

@@ -157,6 +157,7 @@ TEST_F(QbftInstanceTest, OfThreeNodes_OneIsFollowedOnlyIfTheThirdIsGone) {
         follower.on_checked({1, kValue}, Validation::kIfPeersAccept, now);
         EXPECT_EQ(sent_messages(follower.on_message(qbft_message(QbftType::kPrepare, 1, 1, kValue), now)).empty(),
                   !third_is_gone);
+        follower.on_candidate(kOther, now);
         const QbftMessage change = qbft_message(QbftType::kRoundChange, 1, 2, Root{});
         EXPECT_EQ(sent_messages(follower.on_message(change, now)).empty(), !third_is_gone);
     }
