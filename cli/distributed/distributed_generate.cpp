@@ -149,9 +149,15 @@ Result<OldCluster> read_old_cluster(const CeremonyPlan& plan, std::size_t me, co
                                                         ", but this identity is that of node " +
                                                         std::to_string(dealer->index - 1));
     }
+    HOLDFAST_TRY(const bool stopped, distributed::has_stopped(folder));
+    if (stopped) {
+        return failure(ErrorCode::kRefused,
+                       "old: the shares in " + path +
+                           " have stopped permanently, and those that replaced them may be signing: give the current folder. "
+                           "To repeat a resharing whose new shares all operators have deleted, move " +
+                           distributed::receipt_file(folder.node) + " out of this folder");
+    }
     if (plan.adds_validators()) {
-        HOLDFAST_TRY(const bool stopped, distributed::has_stopped(folder));
-        if (stopped) return failure(ErrorCode::kRefused, "old: the shares in " + path + " have stopped permanently");
         HOLDFAST_TRY(distributed::check_not_reshared(path));
         HOLDFAST_TRY(distributed::check_links_unchanged(plan, path));
     }

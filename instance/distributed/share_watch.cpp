@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "shared/base/log.hpp"
 #include "shared/distributed/dkg/added_validators.hpp"
 #include "shared/distributed/reshare/past_shares.hpp"
 #include "shared/protection/import_check.hpp"
@@ -33,11 +34,10 @@ bool is_blocked(const protection::ValidatorRecord& record, const protection::Cha
 Task<ShareWatch::State> ShareWatch::look() {
     using distributed::Obstacle;
     auto work = [&folder = deps_.folder] {
-        const auto stopped = distributed::has_stopped(folder);
-        return std::pair{!stopped || stopped.value(), distributed::read_added_validators(folder.path)};
+        return std::pair{distributed::has_stopped(folder), distributed::read_added_validators(folder.path)};
     };
     auto on_disk = co_await deps_.workers.run(std::move(work));
-    const bool has_receipt = on_disk.first;
+    const Result<bool>& has_receipt = on_disk.first;
     State state;
     std::vector<PublicKey> missing = std::move(on_disk.second);
     std::vector<PublicKey> active_shares;
@@ -55,8 +55,9 @@ Task<ShareWatch::State> ShareWatch::look() {
         active_shares.push_back(all[i].public_shares[deps_.folder.node]);
         state.validators_in_use = i + 1;
     }
+    if (has_receipt && has_receipt.value() && !all_halted) co_await halt_shares();
     // The halts count too, because the stop receipt may be on another machine.
-    if (has_receipt || all_halted) {
+    if (!has_receipt || has_receipt.value() || all_halted) {
         state.obstacles.add(Obstacle::kStopped);
         co_return state;
     }
@@ -67,6 +68,15 @@ Task<ShareWatch::State> ShareWatch::look() {
     if (missing_are_active_) state.obstacles.add(Obstacle::kMissingShares);
     if (is_blocked_) state.obstacles.add(Obstacle::kRecords);
     co_return state;
+}
+
+// `stop` may have halted them at other protectors than this instance's, and the receipt lets the new shares sign.
+Task<void> ShareWatch::halt_shares() {
+    std::vector<PublicKey> keys;
+    for (const distributed::DistributedValidator& validator : deps_.folder.lock.validators) keys.push_back(validator.key);
+    const SteadyTime deadline = deps_.clock.steady() + deps_.nodes.spec().slot_duration() / 2;
+    const Result<void> halted = co_await deps_.quorum.halt(protection::HaltReason::kReplaced, std::move(keys), deadline);
+    if (!halted) log_error("Cannot halt the stopped shares; retrying in the next slot: {}", halted.error().message);
 }
 
 // The engine looks up only the validators whose shares it has. Those of exited validators may be deleted.

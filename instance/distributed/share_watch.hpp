@@ -24,7 +24,7 @@ public:
         net::HttpClient& http;  // to the protectors
         const protection::Cluster& cluster;
         const distributed::NodeFolder& folder;
-        const protection::QuorumClient& quorum;  // takes validator keys
+        protection::QuorumClient& quorum;  // takes validator keys
         beacon::BeaconNodes& nodes;
         const validator::ValidatorSet& validators;  // those whose share is loaded
     };
@@ -46,6 +46,7 @@ private:
     std::size_t next_sample_{0};
     bool is_blocked_{false};
 
+    Task<void> halt_shares();
     Task<void> check_missing(std::vector<PublicKey> missing, Epoch epoch);
     Task<void> check_records(std::vector<PublicKey> shares, protection::ChainTime now);
 };

@@ -2,6 +2,7 @@
 the next epoch, nothing slashable is signed, and no step can be skipped."""
 import json
 import os
+import shutil
 
 from harness.cluster import Primary, program
 from harness.processes import free_ports, wait_until
@@ -28,14 +29,18 @@ class ReplacingTest(RigTest):
     def folder(self, node):
         return self.run_.path(f"new-node{node}")
 
+    def plan(self, lock, name):
+        identities = [os.path.join(self.folder(node), "identity.toml") for node in range(NODES)]
+        self.holdfast("distributed", "plan", *identities, "--old-lock", lock, "--out", self.run_.path(name))
+        return self.run_.path(name)
+
     def make_new_shares(self, lock):
         """Reshares among the remaining operators and the newcomer. The validator keys are never reconstructed."""
         past = [lock if node == LEAVING else self.old[node].folder for node in range(NODES)]
         for node, port in enumerate(free_ports(NODES)):
             own = () if node == LEAVING else ("--old", past[node])
             self.holdfast("distributed", "identity", self.folder(node), "--url", f"http://127.0.0.1:{port}", *own)
-        plan = self.run_.path("plan.toml")
-        self.holdfast("distributed", "plan", *(os.path.join(self.folder(node), "identity.toml") for node in range(NODES)), "--old-lock", lock, "--out", plan)
+        plan = self.plan(lock, "plan.toml")
         making = [self.run_.start(f"generate{node}", [program("holdfast"), "distributed", "generate", self.folder(node), "--plan", plan,
                                                       "--yes", "--old", past[node]]) for node in range(NODES)]
         for process in making:
@@ -89,3 +94,16 @@ class ReplacingTest(RigTest):
         self.assertTrue(self.old[LEAVING].instance.process.running)
         self.assertIn("its shares have stopped permanently", self.refused(0, self.old[0].folder))
         self.assertTrue(all(node.instance.process.running for node in new))
+        # A second set of new shares would sign beside the first.
+        for node, port in enumerate(free_ports(NODES)):
+            shutil.rmtree(self.folder(node))
+            self.holdfast("distributed", "identity", self.folder(node), "--url", f"http://127.0.0.1:{port}", "--old", self.old[node].folder)
+        plan = self.plan(self.old[0].folder + "/cluster-lock.json", "second.toml")
+        self.assertIn("may be signing", self.holdfast("distributed", "generate", self.folder(0), "--plan", plan, "--yes", "--old",
+                                                      self.old[0].folder, code=1))
+
+    def test_instances_halt_shares_that_were_stopped_at_other_protectors(self):
+        self.wait_complete(1)
+        for node in STAY:
+            self.holdfast("distributed", "stop", self.old[node].folder, "--yes", "--never-signed", "--cluster", self.protectors[LEAVING].file)
+        self.assertEqual(self.after(self.next_slot() + 1).included, 0)
