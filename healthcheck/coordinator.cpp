@@ -64,7 +64,8 @@ Coordinator::Coordinator(Role& role, const DutyView& duty, CoordinatorOptions op
       options_{std::move(options)},
       checks_{options_.times.rise, options_.times.fall},
       since_{now.wall},
-      moved_at_{now.steady} {
+      moved_at_{now.steady},
+      started_at_{now.steady} {
     if (!options_.orders) return;
     overrides_known_ = true;
     overrides_ = *options_.orders;
@@ -177,6 +178,9 @@ void Coordinator::on_sight(const Sight& sight, Moment now) {
                           (overrides_.secondary_seen || (sight.other_lives && !temporary));
         if (std::exchange(overrides_.secondary_seen, seen) != seen) order(What::kPersist);
     }
+    // A copy would fence the original, and then sign nothing during its doppelganger wait. Heartbeats reveal the original soon.
+    const bool twin_unknown = options_.maybe_cloned && now.steady < started_at_ + 2 * options_.times.witness_age;
+    if (twin_unknown && sight_.under_our_name) sight_.enough = false;
     if (sight_.enough && sight_.under_our_name && !role_.on_duty() && duty_.has_twin()) {
         // The other process is the one on duty. Otherwise the two would take duty from each other indefinitely.
         sight_.vacant = false;

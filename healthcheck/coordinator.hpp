@@ -81,6 +81,7 @@ struct CoordinatorOptions {
     std::vector<std::string> accepted_drift{};  // the settings that may differ (drift_names())
     std::optional<OperatorOverrides> orders{};  // as persisted; empty if unknown
     ExpectSecondary expect_secondary{ExpectSecondary::kAuto};
+    bool maybe_cloned{false};  // the installation last ran on other hardware
 };
 
 class Coordinator {
@@ -162,6 +163,7 @@ private:
     std::optional<SteadyTime> alarmed_at_;
     WallTime since_;
     SteadyTime moved_at_;
+    SteadyTime started_at_;
     std::deque<ChangeAt> changes_;
     std::deque<Order> orders_;
     bool reported_well_{false};

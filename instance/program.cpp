@@ -148,6 +148,7 @@ private:
     std::optional<std::string> primary_fee_recipients_;  // its digest; none before the first poll, empty if unknown
     bool stopping_{false};
     bool start_refused_{false};
+    bool maybe_cloned_{false};
     std::stop_source decrypting_;  // threads at work with keystores can't be cancelled
     Result<void> outcome_{success()};
 
@@ -495,7 +496,7 @@ Task<Result<void>> Program::Impl::check_required_history(SteadyTime deadline) {
 void Program::Impl::make_engine() {
     validator::EngineOptions options = engine_options(settings_, workers_);
     options.safety.doppelganger.records = quorum_.get();
-    options.safety.doppelganger.maybe_cloned = may_be_clone(settings_, clock_.now());
+    options.safety.doppelganger.maybe_cloned = maybe_cloned_ = may_be_clone(settings_, clock_.now());
     validator::EngineHooks hooks;
     hooks.on_report = [this](const duties::SlotReport& report) {
         engine_metrics_.on_report(report);
@@ -558,8 +559,8 @@ void Program::Impl::make_driver() {
         if (!settings_.data_dir.empty()) checks.push_back(data_dir_check(settings_.data_dir));
         return checks;
     });
-    healthcheck::CoordinatorOptions options{times, configuration_, settings_.accept_drift, orders_file_.load(),
-                                            settings_.expect_secondary};
+    healthcheck::CoordinatorOptions options{
+        times, configuration_, settings_.accept_drift, orders_file_.load(), settings_.expect_secondary, maybe_cloned_};
     background_.spawn("operator overrides", orders_file_.run());
     DriverHooks hooks;
     hooks.keep = [this](const healthcheck::OperatorOverrides& orders) { orders_file_.save(orders); };
