@@ -41,8 +41,7 @@ public:
             // To a protector, a jump of its clock by more than an epoch is a gap in its records.
             const Fault* fast =
                 timeline_.scenario.find(FaultKind::kProtectorClockAhead, index, start_of(slot), start_of(slot + 1));
-            const bool sees_gap =
-                size() == 1 && fast != nullptr && std::chrono::milliseconds{fast->amount} > start_of(kSlotsPerEpoch);
+            const bool sees_gap = fast != nullptr && std::chrono::milliseconds{fast->amount} > start_of(kSlotsPerEpoch);
             members.at(index).works =
                 responds(index, slot) && !process.starting && !process.rejoining && !refuses_as_future && !sees_gap;
         }
