@@ -61,6 +61,14 @@ void KeyPlan::files_changed() {
         instance.has_default_fee = instance.has_default_fee && !new_default;
         ever_disabled_ |= disabled.at(index);
     }
+    // An instance that a Keymanager change has not reached yet uses the file's address.
+    for (const auto& [key, fee] : api_fees) {
+        if (std::ranges::all_of(instances_, &Instance::has_api_changes)) break;
+        const std::uint64_t of_file = file_fees.contains(key) ? file_fees.at(key) : default_fee;
+        OpenAct{world_, Act::Kind::kFeeRecipient, 0, {key}, of_file}.finish(false);
+        former_fees_[key].insert({fee, of_file});
+        recorded_fees_[key] = 0;
+    }
     record();
 }
 
