@@ -116,7 +116,11 @@ private:
     // The protectors were asked in good faith for an attestation that the chain has abandoned.
     [[nodiscard]] bool conflicts(const Recording::Duty& duty) const {
         const auto bars = [&](const Recording::Attestation& made) {
-            if (made.key != duty.key || !made.abandoned || made.time >= start_of(duty.slot + 1)) return false;
+            if (made.key != duty.key || made.time >= start_of(duty.slot + 1)) return false;
+            // In shared mode the first request wins, and no failover replaces an instance whose nodes are wrong.
+            const bool misled = scenario_.shared != 0 && scenario_.threshold(made.instance) == 1 &&
+                                timeline_.node_fault({FaultKind::kWrongCheckpoints}, made.instance, made.slot) != nullptr;
+            if (!made.abandoned && !misled) return false;
             return made.source > duty.source || made.target == epoch_of(duty.slot);
         };
         return !duty.proposal && (std::ranges::any_of(facts_.recording.attestations, bars) ||
