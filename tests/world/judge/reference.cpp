@@ -159,8 +159,15 @@ std::string judge_availability(const Facts& facts, std::map<std::string, std::ui
         }
     }
     const auto harms = [](const Fault& fault) { return fault.kind != FaultKind::kConflicts; };
-    const std::size_t allowed =
-        kMissedSlotsPerFault * static_cast<std::size_t>(std::ranges::count_if(facts.scenario.faults, harms));
+    // A standby cannot tell that its nodes gossip nothing, so the fault begins again when the operator gives it duty.
+    const auto renews_fault = [&facts](const Action& action) {
+        const std::size_t receiver = action.kind == ActionKind::kFailover ? 1 : 0;
+        return (action.kind == ActionKind::kFailover || action.kind == ActionKind::kFailback) &&
+               facts.timeline.node_fault({FaultKind::kNoGossip}, receiver, slot_at(action.start)) != nullptr;
+    };
+    const auto faults =
+        std::ranges::count_if(facts.scenario.faults, harms) + std::ranges::count_if(facts.scenario.actions, renews_fault);
+    const std::size_t allowed = kMissedSlotsPerFault * static_cast<std::size_t>(faults);
     if (missed.size() <= allowed) return {};
     std::string text = "available: the reference client did more: in " + std::to_string(missed.size()) + " slots, " +
                        std::to_string(allowed) + " allowed:";
