@@ -1,17 +1,17 @@
 #include "extras/sim/options.hpp"
 
+#include <CLI/CLI.hpp>
 #include <algorithm>
-#include <cstdio>
 #include <limits>
 #include <vector>
 
 #include "extras/sim/replies.hpp"
-#include "shared/base/config.hpp"
 
 namespace holdfast::sim {
 namespace {
 
-constexpr const char* kExamples = R"(Examples:
+constexpr const char* kExamples = R"(
+Examples:
   Run 3 nodes on free ports with 64 validators and 16 s epochs until stopped, and write keystores for a client:
     holdfast-sim --write-keystores /tmp/keys
   Run 2 epochs and print the score; the client has keys 0-15 and the simulator attests for the others:
@@ -22,8 +22,6 @@ constexpr const char* kExamples = R"(Examples:
     holdfast-sim --profile mainnet --incident holesky-2025 --write-keystores /tmp/keys
 The first line on stdout is JSON with the node URLs, the admin URL and genesis. See docs/develop/simulator.md.)";
 
-constexpr std::uint64_t kNotGiven = std::numeric_limits<std::uint64_t>::max();
-
 // What is text on the command line and becomes something else.
 struct Texts {
     std::string preset{"minimal"};
@@ -33,122 +31,115 @@ struct Texts {
     std::string genesis_fork_version;
     std::string score;
     std::string attest_rest;
-    std::uint64_t validators{kNotGiven};
-    std::uint64_t slot_ms{kNotGiven};
+    std::optional<std::uint64_t> validators;
+    std::optional<std::uint64_t> slot_ms;
     std::uint64_t seed{1};
     std::uint64_t proposals_of_ours{0};
-    std::uint64_t builder_every{kNotGiven};
-    std::uint64_t gloas_epoch{kNotGiven};
-    std::uint64_t fulu_epoch{kNotGiven};
-    std::uint64_t heze_epoch{kNotGiven};
+    std::optional<std::uint64_t> builder_every;
+    std::uint64_t gloas_epoch{std::numeric_limits<std::uint64_t>::max()};
+    std::uint64_t fulu_epoch{std::numeric_limits<std::uint64_t>::max()};
+    std::optional<std::uint64_t> heze_epoch;
     std::string blob_schedule;
     std::string gas_limit_schedule;
     std::string not_upgraded;
     std::string profile{"default"};
     std::string incident;
     bool full_length{false};
-    std::uint64_t others{kNotGiven};
-    std::uint64_t start_slot{kNotGiven};
-    std::uint64_t participation{kNotGiven};
-    std::uint64_t blobs{kNotGiven};
+    std::optional<std::uint64_t> others;
+    std::optional<std::uint64_t> start_slot;
+    std::optional<std::uint64_t> participation;
+    std::optional<std::uint64_t> blobs;
     std::uint64_t epochs_without_finality{0};
     std::uint64_t leak_speed{1};
-    std::uint64_t nodes{SimulationOptions{}.nodes};
-    std::uint64_t base_port{0};
-    std::uint64_t admin_port{0};
 };
 
 // Of the mainnet profile with a genesis of its own. The first slot of an epoch in Fulu.
 constexpr std::uint64_t kMainnetStartSlot = 15'000'000;
 constexpr const char* kMainnetClients = "prysm,lighthouse,teku,prysm,lodestar,teku";
 
-std::uint64_t given_or(std::uint64_t value, std::uint64_t otherwise) { return value == kNotGiven ? otherwise : value; }
-
-void add_text(OptionSet& set, const char* name, std::string& target, const char* help) {
-    set.text({.name = name, .help = help, .may_be_empty = true}, target);
+void add_scenario_options(CLI::App& app, Texts& texts) {
+    app.add_option("--profile", texts.profile,
+                   "chain profile; mainnet imitates mainnet's configuration, current slot, sizes, latencies and clients")
+        ->check(CLI::IsMember({"default", "mainnet"}))
+        ->capture_default_str();
+    app.add_option("--incident", texts.incident, "replay a historical incident")->check(CLI::IsMember(incident_names()));
+    app.add_flag("--full-length", texts.full_length, "run the incident for as many epochs as the real one lasted");
+    app.add_option("--others", texts.others, "number of active validators without keys, for which the simulator attests")
+        ->check(CLI::Range(0, 3'000'000));
+    app.add_option("--start-slot", texts.start_slot, "start at this slot, with three epochs of history")
+        ->check(CLI::Range(0, 100'000'000));
+    app.add_option("--participation", texts.participation,
+                   "percentage of the --others and --attest-rest validators that attest")
+        ->check(CLI::Range(0, 100));
+    app.add_option("--epochs-without-finality", texts.epochs_without_finality,
+                   "number of epochs without finality that precede the history of --start-slot")
+        ->check(CLI::Range(0, 1'000'000));
+    app.add_option("--leak-speed", texts.leak_speed, "factor by which an inactivity leak is accelerated")
+        ->check(CLI::Range(0, 1'000'000))
+        ->capture_default_str();
+    app.add_option("--blobs", texts.blobs, "number of blobs in every block")->check(CLI::Range(0, 128));
 }
 
-void add_number(OptionSet& set, const char* name, std::uint64_t& target, OptionSet::Range range, const char* help,
-                const char* otherwise = "") {
-    set.number({.name = name, .help = help, .standard = otherwise}, target, range);
+void add_chain_options(CLI::App& app, Texts& texts) {
+    app.add_option("--validators", texts.validators,
+                   "number of validators with interop keys (default: 64, or 1000 in the mainnet profile)")
+        ->check(CLI::Range(1, 1'000'000));
+    app.add_option("--preset", texts.preset, "consensus preset")
+        ->check(CLI::IsMember({"minimal", "mainnet", "gnosis"}))
+        ->capture_default_str();
+    app.add_option("--slot-ms", texts.slot_ms,
+                   "slot duration in milliseconds (default: 2000; 5000 for gnosis; 12000 in the mainnet profile)")
+        ->check(CLI::Range(50, 600'000));
+    app.add_option("--fork", texts.fork, "fork that is active at genesis")
+        ->check(CLI::IsMember({"electra", "fulu"}))
+        ->capture_default_str();
+    app.add_option("--fulu-epoch", texts.fulu_epoch, "activation epoch of Fulu; earlier epochs use Electra");
+    app.add_option("--gloas-epoch", texts.gloas_epoch, "activation epoch of Gloas; must not precede that of Fulu");
+    app.add_option("--heze-epoch", texts.heze_epoch,
+                   "Heze epoch reported in config/spec; the chain does not activate the fork");
+    app.add_option("--blob-schedule", texts.blob_schedule, "blob schedule reported in config/spec, as EPOCH:BLOBS,...");
+    app.add_option("--genesis-fork-version", texts.genesis_fork_version,
+                   "that of another network, whose deposits and cluster locks are then valid here");
+    app.add_option("--gas-limit-schedule", texts.gas_limit_schedule,
+                   "gas limit schedule reported in config/spec, as EPOCH:GAS,...");
+    app.add_option("--proposals-of-ours", texts.proposals_of_ours,
+                   "interval in slots between proposals by validators with keys; 0 disables them")
+        ->capture_default_str();
+    app.add_option("--builder-every", texts.builder_every,
+                   "interval in slots between builder blocks offered by the nodes; 0 disables them");
+    app.add_option("--seed", texts.seed, "random seed; each seed produces a different chain")->capture_default_str();
 }
 
-void add_choice(OptionSet& set, const char* name, std::string& target, const std::vector<std::string>& words,
-                const std::string& help) {
-    std::vector<std::pair<std::string, std::string>> allowed;
-    std::string list;
-    for (const std::string& word : words) {
-        allowed.emplace_back(word, word);
-        list += (list.empty() ? ": " : ", ") + word;
-    }
-    set.choice({.name = name, .help = help + list}, target, std::move(allowed));
-}
-
-void add_scenario_options(OptionSet& set, Texts& texts) {
-    add_choice(set, "profile", texts.profile, {"default", "mainnet"},
-               "whether to imitate mainnet's configuration, current slot, sizes, latencies and clients");
-    add_choice(set, "incident", texts.incident, incident_names(), "replay a historical incident");
-    set.toggle({.name = "full-length", .help = "run the incident for as many epochs as the real one lasted"},
-               texts.full_length);
-    add_number(set, "others", texts.others, {0, 3'000'000},
-               "number of active validators without keys, for which the simulator attests", "by profile");
-    add_number(set, "start-slot", texts.start_slot, {0, 100'000'000}, "start at this slot, with three epochs of history",
-               "by profile");
-    add_number(set, "participation", texts.participation, {0, 100},
-               "percentage of the --others and --attest-rest validators that attest", "by profile");
-    add_number(set, "epochs-without-finality", texts.epochs_without_finality, {0, 1'000'000},
-               "number of epochs without finality that precede the history of --start-slot");
-    add_number(set, "leak-speed", texts.leak_speed, {0, 1'000'000}, "factor by which an inactivity leak is accelerated");
-    add_number(set, "blobs", texts.blobs, {0, 128}, "number of blobs in every block", "by profile");
-}
-
-void add_chain_options(OptionSet& set, Texts& texts) {
-    add_number(set, "validators", texts.validators, {1, 1'000'000}, "number of validators with interop keys",
-               "64, or 1000 in the mainnet profile");
-    add_choice(set, "preset", texts.preset, {"minimal", "mainnet", "gnosis"}, "consensus preset");
-    add_number(set, "slot-ms", texts.slot_ms, {50, 600'000}, "slot duration in milliseconds",
-               "2000; 5000 for gnosis; 12000 in the mainnet profile");
-    add_choice(set, "fork", texts.fork, {"electra", "fulu"}, "fork that is active at genesis");
-    add_number(set, "fulu-epoch", texts.fulu_epoch, {}, "activation epoch of Fulu; earlier epochs use Electra", "never");
-    add_number(set, "gloas-epoch", texts.gloas_epoch, {}, "activation epoch of Gloas; must not precede that of Fulu", "never");
-    add_number(set, "heze-epoch", texts.heze_epoch, {},
-               "Heze epoch reported in config/spec; the chain does not activate the fork", "none");
-    add_text(set, "blob-schedule", texts.blob_schedule, "blob schedule reported in config/spec, as EPOCH:BLOBS,...");
-    add_text(set, "genesis-fork-version", texts.genesis_fork_version,
-             "that of another network, whose deposits and cluster locks are then valid here");
-    add_text(set, "gas-limit-schedule", texts.gas_limit_schedule,
-             "gas limit schedule reported in config/spec, as EPOCH:GAS,...");
-    add_number(set, "proposals-of-ours", texts.proposals_of_ours, {},
-               "interval in slots between proposals by validators with keys; 0 disables them");
-    add_number(set, "builder-every", texts.builder_every, {},
-               "interval in slots between builder blocks offered by the nodes; 0 disables them", "by profile");
-    add_number(set, "seed", texts.seed, {}, "random seed; each seed produces a different chain");
-}
-
-void add_run_options(OptionSet& set, Options& options, Texts& texts) {
+void add_run_options(CLI::App& app, Options& options, Texts& texts) {
     SimulationOptions& simulation = options.simulation;
-    add_number(set, "nodes", texts.nodes, {1, 100}, "number of beacon nodes");
-    add_text(set, "clients", texts.makes, "consensus clients that the nodes imitate, in rotation: teku,lighthouse,prysm/7.1.2");
-    set.alias("makes", "clients");
-    add_text(set, "address", simulation.address, "listen address of the nodes; 0.0.0.0 means all interfaces");
-    add_text(set, "not-upgraded", texts.not_upgraded,
-             "range (FIRST:COUNT) of nodes that do not support the last fork until they are restarted with it");
-    add_number(set, "base-port", texts.base_port, {0, 65535},
-               "port of node 0; node i listens on this port plus i; 0 selects free ports");
-    add_number(set, "admin-port", texts.admin_port, {0, 65535}, "port of the admin API; 0 selects a free port");
-    add_number(set, "genesis-delay-ms", simulation.genesis_delay_ms, {},
-               "time until genesis in milliseconds, rounded up to a whole second");
-    add_number(set, "block-ms", simulation.block_ms, {}, "arrival time of a block, in milliseconds into its slot");
-    add_number(set, "node-lag-ms", simulation.node_lag_ms, {},
-               "block delay per node in milliseconds; node i sees blocks after i times this delay");
-    add_number(set, "epochs", simulation.epochs, {}, "exit after this many epochs have been scored; 0 runs until stopped");
-    add_text(set, "write-keystores", options.keystores, "write EIP-2335 keystores and their passwords to this directory");
-    add_text(set, "keys", texts.keys,
-             "range (FIRST:COUNT) of validators to write keystores for (default: all before --attest-rest)");
-    add_text(set, "attest-rest", texts.attest_rest,
-             "range (FIRST:COUNT) of validators for which the simulator makes perfect attestations");
-    add_text(set, "score", texts.score, "range (FIRST:COUNT) of validators to score (default: all except --attest-rest)");
-    set.toggle({.name = "json", .help = "print only JSON, without the epoch summaries on stderr"}, options.json);
+    app.add_option("--nodes", simulation.nodes, "number of beacon nodes")->check(CLI::Range(1, 100))->capture_default_str();
+    CLI::Option* clients = app.add_option("--clients", texts.makes,
+                                          "consensus clients that the nodes imitate, in rotation: teku,lighthouse,prysm/7.1.2");
+    app.add_option("--makes", texts.makes, "alias of --clients")->excludes(clients);
+    app.add_option("--address", simulation.address, "listen address of the nodes; 0.0.0.0 means all interfaces")
+        ->capture_default_str();
+    app.add_option("--not-upgraded", texts.not_upgraded,
+                   "range (FIRST:COUNT) of nodes that do not support the last fork until they are restarted with it");
+    app.add_option("--base-port", options.base_port, "port of node 0; node i listens on this port plus i; 0 selects free ports")
+        ->capture_default_str();
+    app.add_option("--admin-port", options.admin_port, "port of the admin API; 0 selects a free port")->capture_default_str();
+    app.add_option("--genesis-delay-ms", simulation.genesis_delay_ms,
+                   "time until genesis in milliseconds, rounded up to a whole second")
+        ->capture_default_str();
+    app.add_option("--block-ms", simulation.block_ms, "arrival time of a block, in milliseconds into its slot")
+        ->capture_default_str();
+    app.add_option("--node-lag-ms", simulation.node_lag_ms,
+                   "block delay per node in milliseconds; node i sees blocks after i times this delay")
+        ->capture_default_str();
+    app.add_option("--epochs", simulation.epochs, "exit after this many epochs have been scored; 0 runs until stopped")
+        ->capture_default_str();
+    app.add_option("--write-keystores", options.keystores, "write EIP-2335 keystores and their passwords to this directory");
+    app.add_option("--keys", texts.keys,
+                   "range (FIRST:COUNT) of validators to write keystores for (default: all before --attest-rest)");
+    app.add_option("--attest-rest", texts.attest_rest,
+                   "range (FIRST:COUNT) of validators for which the simulator makes perfect attestations");
+    app.add_option("--score", texts.score, "range (FIRST:COUNT) of validators to score (default: all except --attest-rest)");
+    app.add_flag("--json", options.json, "print only JSON, without the epoch summaries on stderr");
 }
 
 Result<IndexRange> range_within(const std::string& name, const std::string& text, std::uint64_t count,
@@ -187,8 +178,8 @@ Result<void> complete_forks(ChainConfig& config, const Texts& texts) {
     if (config.gloas_epoch < config.fulu_epoch)
         return failure(ErrorCode::kInvalidArgument,
                        "--gloas-epoch must not precede the Fulu epoch; add --fork fulu or set an earlier --fulu-epoch");
-    if (texts.heze_epoch != kNotGiven) {
-        config.heze_epoch = Epoch{texts.heze_epoch};
+    if (texts.heze_epoch) {
+        config.heze_epoch = Epoch{*texts.heze_epoch};
         config.untold.clear();
     }
     if (!texts.blob_schedule.empty()) {
@@ -199,13 +190,13 @@ Result<void> complete_forks(ChainConfig& config, const Texts& texts) {
 }
 
 Result<void> complete_scenario(ChainConfig& config, const Texts& texts) {
-    config.others = given_or(texts.others, config.others);
-    config.participation = given_or(texts.participation, config.participation);
+    config.others = texts.others.value_or(config.others);
+    config.participation = texts.participation.value_or(config.participation);
     config.epochs_without_finality = texts.epochs_without_finality;
     config.leak_speed = texts.leak_speed;
-    if (texts.blobs != kNotGiven) config.blobs = {texts.blobs, 1};
-    if (texts.start_slot != kNotGiven || config.slot_ms != kMainnetSlotMs) config.mainnet_genesis = false;
-    config.start_slot = Slot{given_or(texts.start_slot, config.mainnet ? kMainnetStartSlot : 0)};
+    if (texts.blobs) config.blobs = {*texts.blobs, 1};
+    if (texts.start_slot || config.slot_ms != kMainnetSlotMs) config.mainnet_genesis = false;
+    config.start_slot = Slot{texts.start_slot.value_or(config.mainnet ? kMainnetStartSlot : 0)};
     constexpr std::uint64_t kFiftyYearsMs = 50ULL * 365 * 24 * 3600 * 1000;
     if (config.start_slot.value * config.slot_ms > kFiftyYearsMs)
         return failure(ErrorCode::kInvalidArgument, "--start-slot and --slot-ms place genesis more than 50 years in the past");
@@ -227,17 +218,14 @@ void shift_ranges(Options& options) {
 Result<void> complete(Options& options, const Texts& texts) {
     HOLDFAST_TRY(ChainConfig config, config_of_preset(texts.preset));
     if (texts.profile == "mainnet") config = mainnet_config();
-    config.validators = given_or(texts.validators, config.validators);
-    config.slot_ms = given_or(texts.slot_ms, config.slot_ms);
+    config.validators = texts.validators.value_or(config.validators);
+    config.slot_ms = texts.slot_ms.value_or(config.slot_ms);
     HOLDFAST_TRY(complete_scenario(config, texts));
     config.seed = texts.seed;
     config.proposals_of_ours = texts.proposals_of_ours;
     HOLDFAST_TRY(complete_forks(config, texts));
     SimulationOptions& simulation = options.simulation;
     simulation.config = config;
-    simulation.nodes = texts.nodes;
-    options.base_port = static_cast<std::uint16_t>(texts.base_port);
-    options.admin_port = static_cast<std::uint16_t>(texts.admin_port);
     if (simulation.block_ms >= config.slot_ms)
         return failure(ErrorCode::kInvalidArgument, "--block-ms must be less than --slot-ms");
     if (!texts.attest_rest.empty()) {
@@ -250,7 +238,7 @@ Result<void> complete(Options& options, const Texts& texts) {
     if (!texts.not_upgraded.empty()) {
         HOLDFAST_TRY(simulation.not_upgraded, range_within("--not-upgraded", texts.not_upgraded, simulation.nodes, "nodes"));
     }
-    simulation.builder_every = given_or(texts.builder_every, config.mainnet ? 1 : 0);
+    simulation.builder_every = texts.builder_every.value_or(config.mainnet ? 1 : 0);
     HOLDFAST_TRY(simulation.makes, parse_builds(texts.makes.empty() && config.mainnet ? kMainnetClients : texts.makes));
     // Keys of validators that the simulation attests for would be slashed if a client used them too.
     const IndexRange& rest = simulation.attest_rest;
@@ -282,33 +270,27 @@ Result<IndexRange> parse_range(const std::string& text) {
 }
 
 ParsedOptions parse_options(int argc, const char* const* argv) {
-    OptionSet set{"holdfast-sim",
-                  "simulate a beacon chain that verifies every message it receives and scores the validators' duties",
-                  kExamples};
+    CLI::App app{"Simulate a beacon chain that verifies every message it receives and scores the validators' duties.",
+                 "holdfast-sim"};
+    app.footer(kExamples);
     Options options;
     Texts texts;
-    OptionValues given;
-    add_run_options(set, options, texts);
-    add_chain_options(set, texts);
-    add_scenario_options(set, texts);
-    set.record_in(given);
-    std::vector<std::string> arguments{argv + 1, argv + argc};
-    std::ranges::replace(arguments, "-h", "--help");
-    const OptionSet::Outcome outcome = set.parse(arguments);
-    if (const auto* answer = std::get_if<OptionSet::Answer>(&outcome)) {
-        std::fputs(answer->text.c_str(), stdout);
-        return {std::nullopt, 0};
+    add_run_options(app, options, texts);
+    add_chain_options(app, texts);
+    add_scenario_options(app, texts);
+    try {
+        app.parse(argc, argv);
+    } catch (const CLI::ParseError& error) {
+        return {std::nullopt, app.exit(error) == 0 ? 0 : 2};
     }
-    Problems problems;
-    if (const auto* invalid = std::get_if<Problems>(&outcome)) {
-        problems = *invalid;
-    } else if (texts.profile == "mainnet" && given.count("preset") + given.count("fork") + given.count("fulu-epoch") > 0) {
-        problems.emplace_back("--profile mainnet cannot be combined with --preset, --fork or --fulu-epoch");
-    } else if (const Result<void> completed = complete(options, texts); !completed) {
-        problems.push_back(completed.error().message);
+    Result<void> completed = complete(options, texts);
+    if (texts.profile == "mainnet" && app.count("--preset") + app.count("--fork") + app.count("--fulu-epoch") > 0)
+        completed =
+            failure(ErrorCode::kInvalidArgument, "--profile mainnet cannot be combined with --preset, --fork or --fulu-epoch");
+    if (!completed) {
+        std::fprintf(stderr, "holdfast-sim: %s\n", completed.error().message.c_str());
+        return {std::nullopt, 2};
     }
-    for (const std::string& problem : problems) std::fprintf(stderr, "holdfast-sim: %s\n", problem.c_str());
-    if (!problems.empty()) return {std::nullopt, 2};
     return {std::move(options), 0};
 }
 

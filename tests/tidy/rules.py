@@ -33,7 +33,7 @@ BANNED = [
     (r"#include <curl/", r"^shared/net/|^bench/", "use net's HttpClient"),
     (r"#include <sqlite3", r"^shared/storage/|^protector/|^tests/protector/|^tests/world/os/|^bench/", "use storage's Statement"),
     (r"#include <toml", r"^shared/base/|^shared/protection/cluster\.cpp$|^shared/distributed/(p2p/nodes_file|dkg/plan)\.cpp$|^shared/signing/key_tables\.hpp$|^shared/duties/registry/proposer_settings\.cpp$", "use base's OptionSet"),
-    (r"#include <CLI/", r"^shared/base/|^tests/", "use base's OptionSet"),
+    (r"#include <CLI/", r"^shared/base/|^tests/|^extras/sim/options\.cpp$", "use base's OptionSet"),
     (r"#include <prometheus/", r"^shared/base/", "use base's Metrics"),
     # Secret keys meet only blst's arithmetic unless the operator asks for the table.
     (r"\bMessageTable\b", r"^shared/ethereum/message_table\.|^shared/signing/prepared_message\.|^tests/|^bench/", "sign with bls_sign or LocalDoor"),

@@ -20,7 +20,7 @@ class Program(RunTest):
         return (done.stdout + done.stderr).splitlines()
 
     def test_it_runs_its_epochs_and_prints_the_score(self):
-        start, score = map(json.loads, self.sim(ONE_EPOCH + " --attest-rest 0:48 --address 127.0.0.2"))
+        start, score = map(json.loads, self.sim(ONE_EPOCH + " --attest-rest 0:48 --address 127.0.0.2 --seed 0x10"))
         self.assertEqual([url.rsplit(":", 1)[0] for url in (*start["nodes"], start["admin"])], 3 * ["http://127.0.0.2"] + ["http://127.0.0.1"])
         self.assertEqual((start["slots_per_epoch"], len(score["epochs"]), score["total"]["duties"], score["total"]["included"]), (8, 1, 16, 0))
 
