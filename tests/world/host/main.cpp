@@ -1,6 +1,7 @@
 // holdfast-host ORIGIN SEED: runs programs in virtual time for a test script. ORIGIN is the initial Unix time in seconds.
 // Each line of standard input is a command in JSON (host.hpp), and each line of standard output is a reply.
 #include <cstdio>
+#include <cstdlib>
 #include <iostream>
 #include <memory>
 #include <string>
@@ -20,7 +21,7 @@ int main(int argc, char** argv) {
     const std::unique_ptr<Json::CharReader> reader{Json::CharReaderBuilder{}.newCharReader()};
     Json::StreamWriterBuilder writer;
     writer["indentation"] = "";
-    static char* line = nullptr;  // std::getline on std::cin reads one character at a time
+    char* line = nullptr;  // std::getline on std::cin reads one character at a time
     std::size_t capacity = 0;
     for (ssize_t size = 0; (size = ::getline(&line, &capacity, stdin)) > 0;) {
         Json::Value command;
@@ -28,5 +29,6 @@ int main(int argc, char** argv) {
         const std::string reply = Json::writeString(writer, host.execute(command));
         std::cout << reply << std::endl;
     }
+    std::free(line);  // NOLINT(cppcoreguidelines-no-malloc): allocated by getline
     return 0;
 }
