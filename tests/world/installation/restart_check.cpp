@@ -53,7 +53,9 @@ Task<Snapshot> describe(Installation& installation) {
 bool is_quiet(const Installation& installation, Time from) {
     const auto recent = [from](const Act& act) {
         using enum Act::Kind;
-        return (act.kind == kSlashed || act.kind == kStart || act.kind == kShutdown) && act.end > from;
+        return (act.kind == kSlashed || act.kind == kHalt || act.kind == kLift || act.kind == kStart ||
+                act.kind == kShutdown) &&
+               act.end > from;
     };
     return installation.quiet_since(from) && installation.hosts.damaged.empty() && installation.plan.is_settled() &&
            std::ranges::none_of(installation.world.recording.acts, recent);
