@@ -61,8 +61,7 @@ public:
                 return "calm: duty moved during a pause: " + when(move);
             const auto unable = [&](std::uint64_t at) { return timeline_.plainly_unable(move.instance, at); };
             const bool starts = has_act({Act::Kind::kStart, Act::Kind::kThaw}, move.instance, move.time - kSlotTime, move.time);
-            if (unable(slot - 1) && unable(slot) && !starts && !trusts_syncing_nodes(move.instance, move.time))
-                return "calm: an unable instance took duty: " + when(move);
+            if (unable(slot - 1) && unable(slot) && !starts) return "calm: an unable instance took duty: " + when(move);
             if (!is_troubled(1 - move.instance, move.time - 3 * start_of(kSlotsPerEpoch), move.time) && !is_failback(move)) {
                 return "calm: duty moved without a reason: " + when(move);
             }
@@ -124,9 +123,7 @@ public:
             const auto unable = [&](std::uint64_t slot) { return timeline_.plainly_unable(1 - change.instance, slot); };
             const std::uint64_t slot = slot_at(change.time);
             if (change.kind != LoggedChange::Kind::kHandover || !in_all_slots(slot - 1, slot + 1, unable)) continue;
-            if (is_disturbed(change.instance, change.time - 2 * kSlotTime, change.time) ||
-                trusts_syncing_nodes(1 - change.instance, change.time))
-                continue;
+            if (is_disturbed(change.instance, change.time - 2 * kSlotTime, change.time)) continue;
             return "calm: handed over to an unable instance: " + change.text;
         }
         return {};
@@ -265,14 +262,6 @@ private:
         using enum Act::Kind;
         return is_disturbed(instance, from, to) ||
                timeline_.any_act({kLoadKeys, kRemoveKeys, kImport, kLift, kFalseReport}, from - start_of(kSlotsPerEpoch), to);
-    }
-
-    // A node that reports syncing while its head stands still may be on a chain without blocks. An instance uses it until
-    // its requests fail. It may have made none yet when it has just started, or when the other instance goes down.
-    [[nodiscard]] bool trusts_syncing_nodes(std::size_t instance, Time time) const {
-        return timeline_.node_fault({FaultKind::kSyncing}, instance, slot_at(time)) != nullptr &&
-               (has_act({Act::Kind::kStart}, instance, time - 3 * kSlotTime, time) ||
-                !timeline_.runs(1 - instance, slot_at(time)));
     }
 
     // A request stays pending when its command times out.
