@@ -109,13 +109,14 @@ Task<void> compare_branch(std::shared_ptr<NodeSet> set, std::size_t node) {
     if (conflicts) set->on_branch(node, head, *conflicts);
 }
 
-// Whether a syncing node that has refused duties still does. Readmitting it to find out would make an instance report, again
-// and again, that it is ready.
-Task<bool> still_refuses(std::shared_ptr<NodeSet> set, std::size_t node, SyncStatus status) {
-    if (!status.is_syncing || set->judge.fitness(node) != Fitness::kFailing) co_return false;
+// Whether a node that reports syncing refuses duties. Some clients serve them, so the poll asks. Waiting for a duty to fail
+// would let an instance that has none report that it is ready.
+Task<bool> refuses_duties(std::shared_ptr<NodeSet> set, std::size_t node, SyncStatus status) {
+    const Fitness fitness = set->judge.fitness(node);
+    if (!status.is_syncing || (fitness != Fitness::kFit && fitness != Fitness::kFailing)) co_return false;
     const SteadyTime deadline = set->clock.steady() + set->poll_timeout(node);
     const Result<ethereum::AttestationData> data = co_await set->nodes[node]->attestation_data(set->current_slot(), deadline);
-    if (data) co_return false;
+    if (data || (fitness == Fitness::kFit && data.error().code == ErrorCode::kTimeout)) co_return false;
     set->on_poll_failure(node, failure(ErrorCode::kRefused, "it is syncing and cannot serve duties: " + data.error().message));
     co_return true;
 }
@@ -131,7 +132,7 @@ Task<void> poll(std::shared_ptr<NodeSet> set, std::size_t node) {
         co_return;
     }
     const Duration took = set->clock.steady() - asked;
-    const bool refuses = co_await still_refuses(set, node, status.value());
+    const bool refuses = co_await refuses_duties(set, node, status.value());
     if (refuses) co_return;
     set->on_sync(node, status.value(), took);
     restart_deaf_stream(set, node, status.value().head_slot);
