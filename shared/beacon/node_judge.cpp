@@ -19,11 +19,6 @@ constexpr std::uint64_t kAheadMax = 1;
 
 bool no_answer(const Error& error) { return error.code == ErrorCode::kTimeout || is_unavailable(error.code); }
 
-// A node that refuses duties while it syncs is tried again after `pause` polls, then after pauses twice and four times as long.
-bool trial_due(std::size_t refusing_polls, std::size_t pause) {
-    return refusing_polls % (4 * pause) == 3 * pause || refusing_polls == pause;
-}
-
 }  // namespace
 
 std::string_view to_string(Fitness fitness) {
@@ -54,10 +49,7 @@ void NodeJudge::on_sync(std::size_t node, const SyncStatus& status, Slot now, bo
     Node& it = nodes_[node];
     if (it.chain != Chain::kOurs) return;
     it.poll_failure.reset();
-    const bool refuses = status.is_syncing && it.failed_uses >= limits_.failures_max;
-    if (refuses) ++it.refusing_polls;
-    if (!status.is_syncing) it.refusing_polls = 0;
-    if (!refuses || trial_due(it.refusing_polls, limits_.refusing_polls_max + 1)) it.failed_uses = 0;
+    it.failed_uses = 0;
     if (!it.polled || it.polled_head != status.head_slot) it.head_since = now;
     it.polled_head = status.head_slot;
     it.sync = status;

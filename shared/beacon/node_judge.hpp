@@ -5,8 +5,7 @@
 //   foreign      another genesis or spec; final until an answer of it matches again
 //   unreachable  it refused the last poll, or a poll timed out although the node was already known to be slow. Its chain is
 //                compared again before it is used: another node may have taken its address
-//   failing      its last poll got an error, or `failures_max` uses in a row failed: until its next poll, or, while it says
-//                that it is syncing (most makes refuse duties then), for `refusing_polls_max` polls
+//   failing      its last poll got an error, or `failures_max` uses in a row failed: until its next good poll
 //   optimistic   has said so for `optimistic_max`; or its execution node is offline and its head is not the best. Some clients
 //                are optimistic during every block import. Such a node stays fit, but is not usable until a poll or a head
 //                event shows a verified head
@@ -39,7 +38,6 @@ public:
         std::uint64_t behind_slots_max{2};
         std::uint64_t syncing_slots_max{8};
         std::size_t failures_max{3};
-        std::size_t refusing_polls_max{10};
         std::uint64_t sparse_slots_max{256};
     };
 
@@ -105,7 +103,6 @@ private:
         std::string lag;                       // in words
         std::optional<Slot> conflicting_head;  // a head of its own that the leader's does not descend from
         std::size_t failed_uses{0};
-        std::size_t refusing_polls{0};
         std::string last_failure;
         int score{0};
         Fitness fitness{Fitness::kUnknown};

@@ -116,7 +116,7 @@ Task<bool> refuses_duties(std::shared_ptr<NodeSet> set, std::size_t node, SyncSt
     if (!status.is_syncing || (fitness != Fitness::kFit && fitness != Fitness::kFailing)) co_return false;
     const SteadyTime deadline = set->clock.steady() + set->poll_timeout(node);
     const Result<ethereum::AttestationData> data = co_await set->nodes[node]->attestation_data(set->current_slot(), deadline);
-    if (data || (fitness == Fitness::kFit && data.error().code == ErrorCode::kTimeout)) co_return false;
+    if (data || (fitness == Fitness::kFit && data.error().code != ErrorCode::kUnavailable)) co_return false;
     set->on_poll_failure(node, failure(ErrorCode::kRefused, "it is syncing and cannot serve duties: " + data.error().message));
     co_return true;
 }

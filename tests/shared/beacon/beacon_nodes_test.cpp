@@ -531,7 +531,7 @@ TEST_F(BeaconNodesTest, ASyncingNodeThatRefusesDuties_StaysOutUntilItServesThem)
         ASSERT_EQ(fitness(0), Fitness::kFailing) << "after " << second << " s";
     }
     fakes[0]->on_attestation_data = [](Slot) { return ethereum::AttestationData{}; };
-    time.advance(seconds{30});
+    time.advance(seconds{1});
     EXPECT_EQ(fitness(0), Fitness::kFit);
 }
 

@@ -284,26 +284,6 @@ TEST_F(NodeJudgeTest, ThreeFailedUsesInARowAreFailingUntilAPoll) {
     EXPECT_EQ(judge.fitness(0), Fitness::kFit);
 }
 
-// Near the top, but it still answers 503 to everything: it was fit and failing by turns.
-TEST_F(NodeJudgeTest, ANodeThatRefusesWhileItSyncsStaysOutUntilItIsDone) {
-    start(100, 100, 100);
-    const auto refuse = [this] {
-        for (int i = 0; i < 3; ++i) judge.on_use(0, failure(ErrorCode::kUnavailable, "http://x: status 503"));
-    };
-    refuse();
-    for (int i = 0; i < 10; ++i) {
-        poll(0, at(100, true));
-        ASSERT_EQ(judge.fitness(0), Fitness::kFailing) << i;
-    }
-    poll(0, at(100, true));
-    EXPECT_EQ(judge.fitness(0), Fitness::kFit);
-    refuse();
-    for (int i = 0; i < 21; ++i) poll(0, at(100, true));
-    EXPECT_EQ(judge.fitness(0), Fitness::kFailing) << "the second pause is twice as long";
-    poll(0, at(100));
-    EXPECT_EQ(judge.fitness(0), Fitness::kFit);
-}
-
 TEST_F(NodeJudgeTest, WhatTheCallerTookBackSaysNothing) {
     start(100, 100, 100);
     for (int i = 0; i < 10; ++i) judge.on_use(0, failure(ErrorCode::kCancelled, "taken back"));
