@@ -85,7 +85,7 @@ int back_up_some(const BackupOptions& options, const std::vector<PublicKey>& key
         "Anyone who can read this folder can sign with the keys: keep it private.\n"
         "The instance's defaults are not included: set fee-recipient, fee-recipient-file and proposer-settings again.\n"
         "To restore the keys, once every other client with these keys has stopped permanently:\n"
-        "  holdfast keys import --from %s\n",
+        "  holdfast keys add --from %s\n",
         count_text(count.value(), "key").c_str(), options.to.c_str(),
         options.without_history ? "" : " and slashing-protection data", options.to.c_str());
     if (!options.without_history) {

@@ -147,15 +147,22 @@ void report_problems(const std::string& part, const InstanceStatus& status, Find
     if (healthy) findings.pass("the " + part + " is healthy, and " + (status.health.on_duty ? "active" : "on standby"));
 }
 
+// False also if either side does not know its keys, or is of a release that does not print the digests.
+bool has_other_keys_or_recipients(const healthcheck::Configuration& running, const std::string& check_output) {
+    return !running.keys.empty() && check_output.find(kCheckDigests) != std::string::npos &&
+           check_output.find(std::string{kCheckDigests} + running.keys + " " + running.fee_recipients) == std::string::npos;
+}
+
 void report_running_instance(const Layout& layout, const std::string& part, const InstanceStatus& status,
-                             const Services& services, Findings& findings) {
+                             const std::string& check_output, const Services& services, Findings& findings) {
     auto loaded = protection::load_cluster(value_in(layout.file_of(part), "cluster"));
     const auto* cluster = std::get_if<protection::Cluster>(&loaded);
     const std::string running = status.health.configuration.cluster;
-    if (cluster != nullptr && !running.empty() && running != to_hex(cluster->id())) {
-        findings.fail("the " + part + " is running with an older cluster file than the configured one",
-                      services.restart_instruction(part) + "; it first hands duty over if another instance is ready");
-    }
+    const std::string restart = services.restart_instruction(part) + "; it first hands duty over if another instance is ready";
+    if (cluster != nullptr && !running.empty() && running != to_hex(cluster->id()))
+        findings.fail("the " + part + " is running with an older cluster file than the configured one", restart);
+    if (has_other_keys_or_recipients(status.health.configuration, check_output))
+        findings.fail("the " + part + " is running with other keys or fee recipients than the configured ones", restart);
     report_problems(part, status, findings);
 }
 
@@ -215,7 +222,7 @@ void check_instance(const Layout& layout, const std::string& part, const Service
     }
     const Result<InstanceStatus> status = local_status(layout, part);
     if (!status) return findings.fail("the " + part + " is not running", stopped_part_advice(layout, part, services));
-    report_running_instance(layout, part, status.value(), services, findings);
+    report_running_instance(layout, part, status.value(), finished ? finished.value().output : "", services, findings);
 }
 
 }  // namespace holdfast::cli

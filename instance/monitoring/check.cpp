@@ -251,6 +251,7 @@ Task<bool> run_check(Executor executor, Clock& clock, beacon::BeaconNodes& nodes
     const bool begun = last_states_time >= nodes.genesis().time;
     if (begun) reports = co_await survey_nodes(std::move(executor), clock, nodes, std::move(survey), limits.connect);
     if (begun) print_survey(reports, out);
+    if (!peer.ours.keys.empty()) out << kCheckDigests << peer.ours.keys << " " << peer.ours.fee_recipients << "\n";
     const bool same = co_await print_peer(clock, std::move(peer), limits.connect, out);
     out << "\n";
     bool ok = same && on_known_fork;

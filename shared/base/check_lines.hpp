@@ -15,6 +15,9 @@ inline constexpr std::string_view kCheckFailed = "FAILED  ";
 // Follows the tag in the result for the protector quorum.
 inline constexpr const char* kCheckQuorum = "protectors available";
 
+// Begins a line with the digests of the keys and of their fee recipients, as in /healthz, separated by a space.
+inline constexpr std::string_view kCheckDigests = "digests of keys and fee recipients: ";
+
 // Follows the path in a configuration problem: "key: /etc/holdfast/primary.key can't be read by this user".
 inline constexpr std::string_view kUnreadablePath = " can't be read by this user";
 
