@@ -84,8 +84,9 @@ int configure(const SetupOptions& options, OneMachine& machine) {
     if (!threshold) return complain(kSetupProgram, {threshold.error().message});
     inputs.value().threshold = threshold.value();
     if (prompter.possible()) {
-        const Result<bool> agreed =
-            prompter.agree("Stop every other client that has these keys now: running two gets you slashed. Start validating");
+        const Result<bool> agreed = prompter.agree(
+            "Run this on one machine only; `holdfast setup grow` adds a second.\n"
+            "Stop every other client that has these keys now: running two gets you slashed. Start validating");
         if (!agreed) return fail(kSetupProgram, agreed.error().message);
         if (!agreed.value()) return fail(kSetupProgram, "nothing was written");
     }
