@@ -67,7 +67,10 @@ InstanceProgress readiness_of(const InstanceStatus& status) {
         return {check_detail(status, "doppelganger")};
     }
     if (health.on_duty) return {"active since " + clock_text(health.since, health.since), true};
-    if (health.ready) return {"ready to take over if the other instance fails", true};
+    if (health.ready) {
+        const std::string action = text_in(part(status.all, "verdict"), "action");
+        return {"ready to take over if the other instance fails" + (action.empty() ? "" : ". Action: " + action), true};
+    }
     return {"not ready yet (" + (health.why_not_ready.empty() ? health.reason : health.why_not_ready) + ")"};
 }
 

@@ -106,8 +106,8 @@ bool has_database(const Layout& layout) {
 
 }  // namespace
 
-Result<void> make_database(const Layout& layout, const std::string& member, bool joins) {
-    if (has_database(layout)) return success();
+Result<bool> make_database(const Layout& layout, const std::string& member, bool joins) {
+    if (has_database(layout)) return joins;
     HOLDFAST_TRY(const ProtectorClusterView view,
                  ProtectorClusterView::open(layout, value_in(layout.file_of("protector"), "cluster"), member));
     joins = joins || view.is_in_use();
@@ -128,7 +128,8 @@ Result<void> make_database(const Layout& layout, const std::string& member, bool
     // A rejoining protector responds before it has a database.
     const StatusPredicate made = [&](const protection::StatusAnswer&) { return has_database(layout); };
     HOLDFAST_TRY(wait_for_status(layout, view, temporary, limit, made));
-    return temporary.end();
+    HOLDFAST_TRY(temporary.end());
+    return joins;
 }
 
 Result<void> import_history(const Layout& layout, const std::string& operator_name, const std::string& history) {

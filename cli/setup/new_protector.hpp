@@ -10,7 +10,8 @@ namespace holdfast::cli {
 
 // Creates the database that protector.toml specifies, unless it exists. If the cluster is already in use, or `joins` is set,
 // the protector rejoins, which waits for the records of enough other protectors. Otherwise the database starts empty.
-[[nodiscard]] Result<void> make_database(const Layout& layout, const std::string& member, bool joins);
+// Returns whether it has rejoined; for an existing database, `joins`.
+[[nodiscard]] Result<bool> make_database(const Layout& layout, const std::string& member, bool joins);
 
 // For a cluster of one: creates the database with --init, and imports the EIP-3076 file `history` (empty: none) as operator
 // `person`.

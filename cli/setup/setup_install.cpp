@@ -133,6 +133,7 @@ private:
     Services services_;
     bool was_installed_{false};  // if so, a missing database means data loss
     bool unchanged_{false};
+    bool rejoined_{false};  // the cluster has been in use, so another instance may be on duty
 
     // Whether everything is installed and running already.
     [[nodiscard]] bool is_complete() const {
@@ -222,7 +223,7 @@ private:
             const fs::path cluster = grown ? layout_.cluster_file() : first;
             HOLDFAST_TRY(set_value_in(layout_.file_of("protector"), "cluster", toml_text(cluster.string())));
         }
-        HOLDFAST_TRY(make_database(layout_, plan_.protector, plan_.rejoin || options_.rejoin || was_installed_));
+        HOLDFAST_TRY(rejoined_, make_database(layout_, plan_.protector, plan_.rejoin || options_.rejoin || was_installed_));
         HOLDFAST_TRY(write_new_file(started_mark(), "The protector of this machine has been initialized.\n", Access::kPublic));
         HOLDFAST_TRY(services_.start("protector"));
         const bool is_there = value_in(layout_.file_of("protector"), "cluster") != first.string();
@@ -326,9 +327,7 @@ private:
         const std::string socket = layout_.socket_of(plan_.instance).string();
         const DutyWait wait{socket, options_.wait, [this] { return services_.runs(plan_.instance); },
                             [this] { return services_.describe_exit(plan_.instance); }};
-        return plan_.instance == kFirstInstance && !was_installed_ && !plan_.rejoin && !options_.rejoin
-                   ? wait_for_first_duty(wait)
-                   : wait_until_ready(wait);
+        return plan_.instance == kFirstInstance && !rejoined_ ? wait_for_first_duty(wait) : wait_until_ready(wait);
     }
 };
 
