@@ -221,6 +221,10 @@ std::vector<std::string> remaining_files(const DeleteOptions& options, const std
 
 void print_delete_advice(const DeleteOptions& options, const Departure& departure, const Departed& departed) {
     const char* const to = options.to.c_str();
+    if (departure.copied.keys.empty()) {
+        std::printf("The protectors refuse these keys. No keystore was found here, so %s is NOT a backup of them.\n", to);
+        return;
+    }
     std::printf("Moved %s to %s, with passwords and slashing-protection data.\n",
                 count_text(departure.copied.keys.size(), "key").c_str(), to);
     if (departure.running) {

@@ -36,6 +36,7 @@ constexpr const char* kSetExamples =
     "Exit codes: 0 done, 3 stored, but not confirmed by the other instance, overridden for all validators, or about to be\n"
     "replaced by an edited file, 1 failed, 2 usage error.\n";
 // The settings that this command changes, by the names of their options.
+constexpr std::uint64_t kPlausibleGasLimitMin = 1'000'000;
 constexpr std::array<std::string_view, 5> kSettable{"fee-recipient", "builder", "builder-boost-factor", "gas-limit",
                                                     "graffiti"};
 
@@ -107,6 +108,8 @@ struct SetOptions {
         if (!fee_recipient.empty()) parse("fee-recipient", signing::parse_fee_recipient(fee_recipient), values.fee_recipient);
         if (!graffiti.empty()) parse("graffiti", signing::parse_graffiti(graffiti), values.graffiti);
         if (gas_limit > 0) values.gas_limit = gas_limit;
+        if (gas_limit > 0 && gas_limit < kPlausibleGasLimitMin)
+            std::fputs("warning: gas-limit is in gas, not in millions, and this value makes your blocks smaller\n", stderr);
         if (given.contains("builder")) values.builder = builder;
         if (given.contains("builder-boost-factor")) values.builder_boost_factor = boost_factor;
         for (const std::string& name : unset) {

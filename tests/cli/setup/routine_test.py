@@ -193,6 +193,19 @@ class Mistakes(PairTest):
         self.assert_all_included(begun)
         below_a_file = os.path.join(without_password, "keystore-0000.json", "to")
         self.assertIn("The keys are halted", self.keys("primary", "delete", key, "--to", below_a_file, code=1))
+        self.keys("primary", "delete", key, "--to", self.run_.path("first"))
+        self.assertIn("is NOT a backup", self.keys("primary", "delete", key, "--to", self.run_.path("second")))
+
+    def test_check_reports_changes_that_need_a_restart(self):
+        source = self.make_directory("new")
+        for file in pathlib.Path(self.keystores).glob("keystore-0000.*"):
+            shutil.move(file, source)
+        self.install()
+        primary, secondary = self.machines["primary"], self.machines["secondary"]
+        self.keys("primary", "import", "--from", source, "--to", primary.settings("keystores"), "--slashing-protection-file", "none")
+        pathlib.Path(secondary.settings("secondary.toml")).write_text(secondary.read("secondary.toml").replace(FEE_RECIPIENT, NEW))
+        for machine in (primary, secondary):
+            self.assertIn("is running with other keys or fee recipients", machine.check(code=1))
 
     def test_an_instance_from_an_old_archive_reports_that_it_lacks_changes(self):
         self.install()
@@ -200,7 +213,7 @@ class Mistakes(PairTest):
         for name, other in (("primary", "secondary"), ("secondary", "primary")):
             self.machines[name].end()
             new = self.machines[name] = Machine(self.run_, "new-" + name)
-            new.holdfast(*self.install_words(name), "--rejoin", "--wait", "3m", code=None)
+            new.holdfast(*self.install_words(name), "--wait", "3m")
             wait_until(lambda name=name: "lacks the keys and settings" in self.instance(name, "status"), LONG, "the report")
             self.assertIn("holdfast keys pair", new.check(code=1))
             pairing_key = self.holdfast("keys", "pair", "--data-dir", new.path("var", "lib", "holdfast", name)).split()[-1]
@@ -234,6 +247,7 @@ class Settings(PairTest):
             file.write(text.replace(FEE_RECIPIENT, NEW))
         self.start("secondary")
         self.assert_blocks_pay(NEW)
+        self.assertIn("No problems found.", primary.check())
 
         key = min(self.recipients("primary"))
         primary.holdfast("set", "--fee-recipient", POOL, "--validators", key)
@@ -244,6 +258,7 @@ class Settings(PairTest):
         # Only the key that had its own address has one now.
         self.assertIn("1 of 16 validators keeps another fee_recipient", primary.holdfast("set", "--unset", "fee-recipient"))
         self.assertNotIn("warning", secondary.holdfast("set", "--builder", "off"))
+        self.assertIn("not in millions", secondary.holdfast("set", "--gas-limit", 60))
         with open(primary.settings("primary.toml"), "a", encoding="utf-8") as file:
             file.write("graffiti = 'edited'\n")
         self.assertIn("graffiti in primary.toml was edited", primary.holdfast("set", "--graffiti", "later", code=3))
