@@ -222,7 +222,9 @@ Task<void> change_members(Installation& installation, Action action) {
     installation.accept_drift = "cluster";
     co_await restart_instances(installation);
     act.finish();
-    if (action.kind == ActionKind::kRemoveProtector) installation.hosts.protectors[action.target].stop();
+    if (action.kind != ActionKind::kRemoveProtector) co_return;
+    co_await installation.shell.wait(std::chrono::minutes{2});
+    installation.hosts.protectors[action.target].stop();
 }
 
 Task<void> replace_protector(Installation& installation, std::size_t protector) {
