@@ -1,5 +1,6 @@
 """Goal: `holdfast cluster` makes files that OpenSSL and people can use, changes them without breaking a running cluster, and refuses
 everything else with a sentence, nothing half made. Method: the real program; openssl judges the certificates."""
+import json
 import os
 import shutil
 import stat
@@ -140,6 +141,10 @@ class Show(ClusterTest):
         out = self.holdfast("cluster", "show", "--cluster", self.path("home", "p1", "cluster.toml"))
         for words in ("3 of 4", "https://10.0.0.4:7701", "member/p1", "in 824 days", "tolerates one protector"):
             self.assertIn(words, out)
+        self.write("home/p1/damaged.pem", "")
+        shown = json.loads(self.holdfast("cluster", "show", "--json", "--cluster", self.path("home", "p1", "cluster.toml")))
+        self.assertEqual((shown["quorum"], shown["members"][3]), (3, {"name": "p4", "url": "https://10.0.0.4:7701"}))
+        self.assertEqual([one["file"] for one in shown["certificates"] if one["problem"] or not one["ends"]], ["damaged.pem"])
 
     def test_a_broken_file(self):
         self.refused("quorum", "cluster", "show", "--cluster", self.write("x.toml", "quorum = 0"))

@@ -177,7 +177,28 @@ class TwoKeys(OneMachineTest):
         self.assertEqual(self.hashes(), files)
 
 
+class NewBeaconNodes(OneMachineTest):
+    nodes = 2
+
+    def test_a_change_that_would_cost_duties_is_refused(self):
+        self.machine.holdfast("setup", *self.inputs(), *self.machine.ports())
+        first, second = (["set", "--beacon-nodes", node] for node in self.chain.nodes)
+        self.assertIn("exceeds the number of beacon nodes", self.machine.holdfast(*second, "--attestation-threshold", 2, code=2))
+        self.assertIn("needs systemd", self.machine.holdfast(*second, start="print", code=1))
+        self.chain.faults(1, syncing=True)
+        self.assertIn("only 0 of these beacon nodes are synced", self.machine.holdfast(*second, code=1))
+        self.chain.faults(1)
+        epoch = self.next_epoch()
+        self.chain.time.wait_slot(self.chain.time.first_slot(epoch))
+        self.assertIn("a restart could cost a duty", self.machine.holdfast(*second, "--wait", "10s", code=1))
+        self.assert_all_included(epoch)
+        self.machine.stop("primary")
+        self.assertIn("from its next start", self.machine.holdfast(*second))
+        self.assertNotIn(first[-1], self.machine.read("primary.toml"))
+
+
 class AtATerminal(OneMachineTest):
+    nodes = 2
     simulated = False
     sim_options = ("--keys", "0:2")
 
@@ -186,7 +207,7 @@ class AtATerminal(OneMachineTest):
             password = file.read().strip()
         for name in ["keystore-0000.txt", "keystore-0001.txt", "keystore-0001.json"]:
             os.remove(os.path.join(self.keystores, name))
-        args = self.machine.argv("setup", "--node-ports", self.node_port(), *self.machine.ports(), start="print")
+        args = self.machine.argv("setup", "--node-ports", ",".join(node.rsplit(":", 1)[1] for node in self.chain.nodes), *self.machine.ports(), start="print")
         typist = Typist(["env", "-u", "SUDO_USER", "HOME=" + os.path.dirname(self.keystores), *args])
         typist.answer("Folder with your keys: ", "nowhere")
         typist.answer("Folder with your keys: ", "~/keystores")
@@ -194,6 +215,8 @@ class AtATerminal(OneMachineTest):
         typist.answer("or none: ", FEE_RECIPIENT)
         typist.answer("never signed: ", "none")
         typist.answer("connected to it [no]: ", "yes")
+        typist.answer("Fallback or agreement: ", "both")
+        typist.answer("Fallback or agreement: ", "fallback")
         typist.answer("Start validating [yes]: ", "")
         code, output = typist.finish()
         self.assertEqual(code, 0, output)
@@ -201,6 +224,7 @@ class AtATerminal(OneMachineTest):
         commands = re.findall(r"^  (\S+holdfast-(?:protector|primary) --config \S+)\r?$", output, re.MULTILINE)
         self.assertEqual(len(commands), 2, output)
         self.assertIn(f'fee-recipient = "{FEE_RECIPIENT}"', self.machine.read("primary.toml"))
+        self.assertIn("attestation-threshold = 1", self.machine.read("primary.toml"))
         self.assertIn(f"{FEE_RECIPIENT}  1 key, the default", typist.shown)
         self.assertIn('builder = true\non-slashing = "halt-all"\n', self.machine.read("primary.toml"))
         for command in commands:
