@@ -50,7 +50,7 @@ std::string change_steps(const ChangeOptions& options, const Change& change) {
     }
     add("Restart the instances, one at a time.");
     if (!std::ranges::all_of(change.before.members, is_in(after))) {
-        add("Wait two minutes. Then stop the removed protectors, and keep them stopped.");
+        add("When `holdfast cluster steps` has nothing left to do, stop the removed protectors, and keep them stopped.");
     }
     return text + "To check the progress:  holdfast cluster steps --dir " + shell_word(options.folder) + "\n";
 }

@@ -224,7 +224,8 @@ Task<void> change_members(Installation& installation, Action action) {
     act.finish();
     if (action.kind != ActionKind::kRemoveProtector) co_return;
     co_await installation.shell.wait(std::chrono::minutes{2});
-    installation.hosts.protectors[action.target].stop();
+    const Shell::Output steps = co_await cluster_command(installation, "steps");
+    if (steps.text.find("Nothing is left to do") != std::string::npos) installation.hosts.protectors[action.target].stop();
 }
 
 Task<void> replace_protector(Installation& installation, std::size_t protector) {
