@@ -53,7 +53,10 @@ std::string find_slashable(const Scenario& scenario, const std::vector<Recording
 
 std::string find_false_alarm(const Scenario& scenario, const Recording& recording) {
     Time healthy_until = Time::max();
-    for (const Fault& fault : scenario.faults) healthy_until = std::min(healthy_until, fault.start);
+    for (const Fault& fault : scenario.faults) {
+        // A reorg comes with the block of its slot.
+        healthy_until = std::min(healthy_until, fault.kind == FaultKind::kReorg ? start_of(slot_at(fault.start)) : fault.start);
+    }
     for (const Action& action : scenario.actions) healthy_until = std::min(healthy_until, action.start);
     for (const Recording::Health& health : recording.health) {
         if (health.time >= healthy_until || (health.problems.empty() && !health.status_warns)) continue;
