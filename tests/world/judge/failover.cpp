@@ -93,6 +93,7 @@ public:
             const auto started = [&](std::size_t instance) {
                 return has_act({Act::Kind::kStart}, instance, move.time - kStartGrace / 2, move.time + kStartGrace / 2);
             };
+            if (is_requested(move)) continue;
             if (move.instance != 1 || !has_act({Act::Kind::kStart}, 1, move.time - kStartGrace / 2, move.time) || !started(0))
                 continue;
             if (!timeline_.plainly_unable(0, slot_at(move.time) - 1) || !timeline_.plainly_unable(1, slot_at(move.time) - 1))
