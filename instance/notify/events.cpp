@@ -69,7 +69,7 @@ std::vector<healthcheck::CheckState> warnings_of(const healthcheck::HealthDocume
     for (page::Problem& problem : healthcheck::find_check_problems(health)) {
         healthcheck::CheckState check = *std::ranges::find(health.checks, problem.id, &healthcheck::CheckState::name);
         check.remedy = std::move(problem.advice);
-        if (check.name == "slashing" || check.name == "protectors" || check.name == "alarm") continue;
+        if (check.name == "protectors" || check.name == "alarm") continue;
         if (no_nodes && check.impact != healthcheck::Impact::kSafetyStop && check.name != "standby") continue;
         const bool of_standby = std::ranges::find(kStandbyReports, check.name) != kStandbyReports.end();
         if (health.on_duty ? !check.moves_duty : of_standby) warnings.push_back(std::move(check));
@@ -90,6 +90,8 @@ void NotableEvents::check_warnings(const Condition& now, SteadyTime steady, std:
     for (const healthcheck::CheckState& check : now.warnings) {
         Warning& warning = warnings_.try_emplace(check.name, Warning{steady}).first->second;
         if (now.maintenance && check.name == "standby") continue;
+        // A confirmed slashing has its own event. An unconfirmed report stops keys too.
+        if (now.slashed > 0 && check.name == "slashing") continue;
         const bool stop = check.impact == healthcheck::Impact::kSafetyStop;
         if (warning.sent || steady - warning.since < (stop ? kSafetyStopDebounce : kTroubleDebounce)) continue;
         warning.sent = true;
