@@ -222,7 +222,10 @@ std::vector<std::string> remaining_files(const DeleteOptions& options, const std
 void print_delete_advice(const DeleteOptions& options, const Departure& departure, const Departed& departed) {
     const char* const to = options.to.c_str();
     if (departure.copied.keys.empty()) {
-        std::printf("The protectors refuse these keys. No keystore was found here, so %s is NOT a backup of them.\n", to);
+        std::printf(
+            "The protectors refuse these keys. No keystore was found here, so %s is NOT a backup of them.\n"
+            "Before another client uses them, import %s/%s into it. Start it no earlier than epoch %s.\n",
+            to, to, kCopiedHistoryFile, std::to_string(first_safe_epoch(departed.history)).c_str());
         return;
     }
     std::printf("Moved %s to %s, with passwords and slashing-protection data.\n",

@@ -194,7 +194,8 @@ class Mistakes(PairTest):
         below_a_file = os.path.join(without_password, "keystore-0000.json", "to")
         self.assertIn("The keys are halted", self.keys("primary", "delete", key, "--to", below_a_file, code=1))
         self.keys("primary", "delete", key, "--to", self.run_.path("first"))
-        self.assertIn("is NOT a backup", self.keys("primary", "delete", key, "--to", self.run_.path("second")))
+        self.assertRegex(self.keys("primary", "delete", key, "--to", self.run_.path("second")), r"(?s)is NOT a backup.*no earlier than epoch \d")
+        self.assertIn(key, pathlib.Path(self.run_.path("second/slashing_protection.json")).read_text())
 
     def test_check_reports_changes_that_need_a_restart(self):
         source = self.make_directory("new")
