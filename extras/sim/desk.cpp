@@ -48,11 +48,11 @@ bool Desk::first_time(std::string_view kind, const Bytes& message) {
     return true;
 }
 
-void Desk::submit_aggregates(std::vector<Object> signed_aggregates) {
+void Desk::submit_aggregates(std::vector<Object> signed_aggregates, const Block& head) {
     for (const Object& one : signed_aggregates) {
         const bool first = first_time("aggregate", one.bytes);
         if (!first && !judging_) continue;
-        AggregateBook::Received received = aggregates_.read(one, ledger_.head(), now());
+        AggregateBook::Received received = aggregates_.read(one, head, now());
         judge(received.fault, received.claims);
         if (!first) continue;
         std::vector<Claim> claims = received.claims;

@@ -44,7 +44,8 @@ public:
     // A signed_block or signed_blinded_block of its fork, and the URL of the builder whose bid is in it. 202: sent on, but not
     // the chain's.
     Task<Posted> post_block(std::size_t node, Object signed_block, std::string builder_url);
-    void submit_aggregates(std::vector<Object> signed_aggregates);
+    // `head` is that of the receiving node: its branch decides the committees.
+    void submit_aggregates(std::vector<Object> signed_aggregates, const Block& head);
     void submit_sync_messages(std::vector<SyncMessage> messages);
     void submit_contributions(std::vector<Object> signed_contributions);
     struct SignedRegistration {

@@ -78,7 +78,7 @@ HttpResponse Node::post_aggregates(const net::ServerRequest& request) {
     if (limit > 0 && objects.value().size() > limit) {
         return net::make_error(400, fmt::format("invalid JSON body: expected list to have no more than {} elements", limit));
     }
-    if (!loses_posts()) world_.desk.submit_aggregates(std::move(objects.value()));
+    if (!loses_posts()) world_.desk.submit_aggregates(std::move(objects.value()), *head_);
     return empty_reply();
 }
 
