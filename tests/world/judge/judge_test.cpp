@@ -137,6 +137,16 @@ TEST_F(JudgeTest, Misses_AreAllowedInThreeSlotsPerFault) {
     EXPECT_EQ(verdict("stuck:3@39+7"), "");
 }
 
+TEST_F(JudgeTest, ValidBranch_IsExcusedWhileItLooksStuck) {
+    recording.duty_changes = {{start_of(14), 0, true}, {start_of(42), 0, false}, {start_of(42), 1, true}};
+    recording.duties.push_back({47, 7, false, true});
+    miss(43, 4);
+    for (std::uint64_t slot = 41; slot < 47; ++slot) nodes(0, slot).front().head = 40;
+    EXPECT_EQ(verdict("stuck:1@41+6"), "available: the reference client did more");
+    for (std::uint64_t slot = 41; slot < 47; ++slot) recording.chain[slot].canonical = false;
+    EXPECT_EQ(verdict("split:2@41+6x12"), "");
+}
+
 TEST_F(JudgeTest, ImportedKey_IsExcusedForTwoSilentEpochs) {
     act(Act::Kind::kImport, 33, 0, {7});
     recording.duties = {{55, 7, true, false}};

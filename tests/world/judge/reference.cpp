@@ -24,6 +24,7 @@ enum class Excuse : std::uint8_t {
     kBound,
     kWait,
     kWindow,
+    kLooksStuck,
     kNone,
 };
 constexpr std::array kExcuseNames{"key not loaded",
@@ -38,7 +39,8 @@ constexpr std::array kExcuseNames{"key not loaded",
                                   "conflicts with an earlier approval",
                                   "missing history (S1)",
                                   "doppelganger check (S3)",
-                                  "outcome window (A2)"};
+                                  "outcome window (A2)",
+                                  "valid branch without blocks (A2)"};
 
 class Reference {
 public:
@@ -74,6 +76,7 @@ private:
         if (!key.cleared.at(instance)) return kWait;
         // A takeover would sign beside the second signer that the instance on duty suspects.
         if (standby && key.doubts.at(1 - instance) && timeline_.runs(1 - instance, duty.slot)) return kWait;
+        if (standby && looks_stuck(instance, duty.slot)) return kLooksStuck;
         return standby && loss_is_unproven(1 - instance, duty) ? kWindow : kNone;
     }
 
@@ -88,6 +91,17 @@ private:
         const auto publishes = [&](const View::Node& node) { return node.gossips && right(node); };
         return timeline_.has_threshold(instance, duty.slot, right) && timeline_.nodes_agree(instance, duty.slot - 1) &&
                std::ranges::any_of(timeline_.nodes(instance, duty.slot), publishes);
+    }
+
+    // The other instance's nodes extend this one's head with blocks that the chain will abandon. Until the valid branch has a
+    // block, stuck nodes give the same responses, and those must lose duty at once.
+    [[nodiscard]] bool looks_stuck(std::size_t instance, std::uint64_t slot) const {
+        const auto extends_all = [&](const View::Node& other) {
+            return !timeline_.is_final(other.head) &&
+                   std::ranges::all_of(timeline_.nodes(instance, slot),
+                                       [&](const auto& own) { return timeline_.descends(other.head, own.head); });
+        };
+        return timeline_.runs(1 - instance, slot) && timeline_.has_threshold(1 - instance, slot, extends_all);
     }
 
     // A dispute binds both instances. It stays open until its witness has agreeing nodes and a quorum again, or is dismissed.
