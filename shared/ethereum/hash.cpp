@@ -7,6 +7,7 @@
 #include <cstring>
 
 #include "shared/base/assert.hpp"
+#include "shared/ethereum/pair_hasher.hpp"
 
 namespace holdfast::ethereum {
 namespace {
@@ -38,17 +39,25 @@ Root hash_pair(const Root& left, const Root& right) {
     return sha256(both);
 }
 
-Root merkleize(std::span<Root> chunks, std::uint64_t limit) {
-    HOLDFAST_ASSERT(limit > 0 && chunks.size() <= limit);
+void merkleize_each(std::span<const std::span<Root>> trees, std::uint64_t limit) {
+    for (const std::span<Root> chunks : trees) HOLDFAST_ASSERT(!chunks.empty() && chunks.size() <= limit);
     const auto depth = static_cast<std::size_t>(std::bit_width(limit - 1));
-    if (chunks.empty()) return zero_roots()[depth];
-    std::size_t count = chunks.size();
+    PairHasher hasher;
     for (std::size_t level = 0; level < depth; ++level) {
-        for (std::size_t i = 0; i < count; i += 2) {
-            chunks[i / 2] = hash_pair(chunks[i], i + 1 < count ? chunks[i + 1] : zero_roots()[level]);
+        const Root& zero = zero_roots()[level];
+        for (const std::span<Root> chunks : trees) {
+            const std::size_t count = ((chunks.size() - 1) >> level) + 1;
+            for (std::size_t i = 0; i < count; i += 2)
+                hasher.add(chunks[i], i + 1 < count ? chunks[i + 1] : zero, chunks[i / 2]);
         }
-        count = (count + 1) / 2;
+        hasher.flush();
     }
+}
+
+Root merkleize(std::span<Root> chunks, std::uint64_t limit) {
+    HOLDFAST_ASSERT(limit > 0);
+    if (chunks.empty()) return zero_roots()[static_cast<std::size_t>(std::bit_width(limit - 1))];
+    merkleize_each({&chunks, 1}, limit);
     return chunks[0];
 }
 

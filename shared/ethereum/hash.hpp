@@ -16,6 +16,8 @@ namespace holdfast::ethereum {
 // The root of a tree over `chunks`, filled up with zero chunks to the power of two that holds `limit` (>= chunks.size(), >= 1).
 // The chunks are used as working space.
 [[nodiscard]] Root merkleize(std::span<Root> chunks, std::uint64_t limit);
+// The same for several trees at once, which is faster. Each has at least one chunk, and gets its root in the first.
+void merkleize_each(std::span<const std::span<Root>> trees, std::uint64_t limit);
 // The same for chunks that the caller keeps in a fixed array: 1 to N chunks, limit N.
 template <std::size_t N>
 [[nodiscard]] Root merkleize(std::array<Root, N>& chunks) {

@@ -6,6 +6,7 @@
 #include "shared/base/assert.hpp"
 #include "shared/ethereum/assemble.hpp"
 #include "shared/ethereum/hash.hpp"
+#include "shared/ethereum/pair_hasher.hpp"
 #include "shared/ethereum/ssz.hpp"
 
 namespace holdfast::ethereum::schema {
@@ -131,7 +132,35 @@ Root root_of_list(std::vector<Root> chunks, std::uint64_t limit, std::uint64_t p
     return mix_in_length(root, length);
 }
 
+// Transactions are most of a block's hashes. Their trees are deep and narrow, so only several at once fill the hash lanes.
+std::vector<Root> roots_of_byte_lists(const Type& type, const std::vector<View>& parts) {
+    const auto chunks_in = [](std::uint64_t bytes) {
+        return std::max<std::size_t>(1, (bytes + kChunkBytes - 1) / kChunkBytes);
+    };
+    std::size_t total = 0;
+    for (const View part : parts) total += chunks_in(part.size());
+    std::vector<Root> chunks(total);
+    std::span<Root> unused{chunks};
+    std::vector<std::span<Root>> trees;
+    trees.reserve(parts.size());
+    for (const View part : parts) {
+        trees.push_back(unused.first(chunks_in(part.size())));
+        unused = unused.subspan(trees.back().size());
+        if (!part.empty()) ssz::pack_into(part, trees.back());
+    }
+    merkleize_each(trees, chunks_in(type.limit));
+    std::vector<Root> roots(parts.size());
+    PairHasher hasher;
+    for (std::size_t i = 0; i < parts.size(); ++i) {
+        roots[i] = ssz::hash_tree_root(std::uint64_t{parts[i].size()});
+        hasher.add(trees[i].front(), roots[i], roots[i]);
+    }
+    hasher.flush();
+    return roots;
+}
+
 std::vector<Root> roots_of(const Type& element, const std::vector<View>& parts) {
+    if (element.kind == Kind::kByteList && element.limit != kProgressive) return roots_of_byte_lists(element, parts);
     std::vector<Root> roots;
     roots.reserve(parts.size());
     for (const View part : parts) roots.push_back(hash_tree_root(element, part));

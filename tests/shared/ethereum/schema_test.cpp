@@ -4,7 +4,9 @@
 
 #include <gtest/gtest.h>
 
+#include "shared/base/random.hpp"
 #include "shared/ethereum/hash.hpp"
+#include "shared/ethereum/pair_hasher.hpp"
 #include "shared/ethereum/ssz.hpp"
 #include "tests/shared/ethereum/sample_objects.hpp"
 
@@ -213,6 +215,32 @@ TEST(Object, AssembleIsTheOppositeOfFind) {
     }
     EXPECT_GT(tried, 20U);
     EXPECT_DEATH(static_cast<void>(assemble(sample(), {})), "");
+}
+
+TEST(PairHasher, EveryLaneCount_MatchesSingleHashes) {
+    std::vector<Root> chunks{Root{}};
+    while (chunks.size() < 80) chunks.push_back(sha256(chunks.back().bytes));
+    for (const std::size_t lanes : {1U, 8U, 16U}) {
+        for (std::size_t count = 0; lanes <= hash_lanes() && count <= 40; ++count) {
+            std::vector<Root> in_place = chunks;
+            PairHasher hasher{lanes};
+            for (std::size_t i = 0; i < count; ++i) hasher.add(in_place[2 * i], in_place[2 * i + 1], in_place[i]);
+            hasher.flush();
+            for (std::size_t i = 0; i < chunks.size(); ++i)
+                ASSERT_EQ(in_place[i], i < count ? hash_pair(chunks[2 * i], chunks[2 * i + 1]) : chunks[i]) << lanes << " lanes";
+        }
+    }
+}
+
+TEST(Object, Transactions_HaveTheRootsOfSingleByteLists) {
+    constexpr std::uint64_t kLimit = 1U << 30U;
+    SeededRandom random{1};
+    ssz::List<ssz::ByteList<kLimit>, 64> transactions;
+    for (std::uint64_t count = 0; count < 40; ++count) {
+        const Object object{list_of(byte_list(kLimit), 64), ssz::serialize(transactions)};
+        ASSERT_EQ(object.root(), ssz::hash_tree_root(transactions)) << count;
+        transactions.elements.push_back({Bytes(random.below(4) * 32 * count + random.below(2), static_cast<std::uint8_t>(count))});
+    }
 }
 
 TEST(Object, EqualIfItsBytesAre) {
