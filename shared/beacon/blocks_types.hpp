@@ -24,6 +24,7 @@ struct BlockRequest {
     std::optional<Root> graffiti;                       // unset: the node's default
     std::optional<std::uint64_t> builder_boost_factor;  // up to Fulu; unset: the node's default
     BuilderConfig builders;                             // from Gloas on
+    std::uint64_t blobs_max{0};                         // sizes the buffer for the response
 };
 struct ProducedBlock {
     ethereum::ForkName fork{};

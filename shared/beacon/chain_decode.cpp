@@ -46,14 +46,14 @@ Result<Liveness> decode_one_liveness(const LargeValue& value) {
     return one;
 }
 
-// Converts [{"EPOCH":"1","GAS_LIMIT":"2"}] to "1:2 ", as ChainSpec::gas_limit_at() expects. Malformed entries are skipped,
+// Converts [{"EPOCH":"1","GAS_LIMIT":"2"}] to "1:2 ", as ChainSpec expects. Malformed entries are skipped,
 // because the schedule is only advisory.
-std::string gas_limits_of(const Json::Value& schedule) {
+std::string schedule_text(const Json::Value& schedule, const char* field) {
     std::string text;
     if (!schedule.isArray()) return text;
     for (const Json::Value& entry : schedule) {
-        if (!entry.isObject() || !entry["EPOCH"].isString() || !entry["GAS_LIMIT"].isString()) continue;
-        text += entry["EPOCH"].asString() + ":" + entry["GAS_LIMIT"].asString() + " ";
+        if (!entry.isObject() || !entry["EPOCH"].isString() || !entry[field].isString()) continue;
+        text += entry["EPOCH"].asString() + ":" + entry[field].asString() + " ";
     }
     return text;
 }
@@ -68,7 +68,8 @@ Result<ethereum::ChainSpec> decode_spec(std::string_view body) {
     std::map<std::string, std::string> values;
     for (auto value = data->begin(); value != data->end(); ++value) {
         if (value->isString()) values.emplace(value.name(), value->asString());
-        if (value.name() == "GAS_LIMIT_SCHEDULE") values.emplace(value.name(), gas_limits_of(*value));
+        if (value.name() == "GAS_LIMIT_SCHEDULE") values.emplace(value.name(), schedule_text(*value, "GAS_LIMIT"));
+        if (value.name() == "BLOB_SCHEDULE") values.emplace(value.name(), schedule_text(*value, "MAX_BLOBS_PER_BLOCK"));
     }
     return ethereum::ChainSpec::parse(values);
 }

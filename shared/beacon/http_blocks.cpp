@@ -1,3 +1,5 @@
+#include <algorithm>
+
 #include "shared/base/offload.hpp"
 #include "shared/beacon/blocks_decode.hpp"
 #include "shared/beacon/http_node.hpp"
@@ -16,6 +18,14 @@ std::string path_of(const BlockRequest& request) {
     // With the payload, so that every node can publish what any of them has made.
     if (gloas) path += "&include_payload=true";
     return path;
+}
+
+// In JSON, because any node may respond with it. A blob has 128 KiB, and 128 proofs of 48 bytes.
+std::size_t expected_response_bytes(std::uint64_t blobs) {
+    constexpr std::size_t kBlockBytes = 1U << 20U;
+    constexpr std::size_t kBlobBytes = 270U << 10U;
+    constexpr std::uint64_t kBlobsMax = 128;
+    return kBlockBytes + std::min(blobs, kBlobsMax) * kBlobBytes;
 }
 
 net::HttpRequest post_of_fork(const char* path, ForkName fork) {
@@ -49,6 +59,7 @@ Task<Result<net::HttpResponse>> post_object(const HttpLink& link, WorkerPool* wo
 Task<Result<net::HttpResponse>> HttpBeaconNode::ask_for_block(const BlockRequest& request, SteadyTime deadline) {
     net::HttpRequest call;
     call.url = path_of(request);
+    call.expected_bytes = expected_response_bytes(request.blobs_max);
     const bool gloas = request.fork >= ForkName::kGloas;
     if (gloas && !get_blocks_) {
         call.method = "POST";

@@ -115,8 +115,15 @@ std::uint64_t ChainSpec::target_aggregators_per_committee() const {
     return target ? std::max<std::uint64_t>(1, target.value()) : 16;
 }
 
-std::optional<std::uint64_t> ChainSpec::gas_limit_at(Epoch epoch) const {
-    const auto schedule = known_->values.find("GAS_LIMIT_SCHEDULE");
+std::optional<std::uint64_t> ChainSpec::gas_limit_at(Epoch epoch) const { return scheduled("GAS_LIMIT_SCHEDULE", epoch); }
+
+std::uint64_t ChainSpec::blobs_max_at(Epoch epoch) const {
+    constexpr std::uint64_t kElectraBlobs = 9;
+    return scheduled("BLOB_SCHEDULE", epoch).value_or(kElectraBlobs);
+}
+
+std::optional<std::uint64_t> ChainSpec::scheduled(const std::string& name, Epoch epoch) const {
+    const auto schedule = known_->values.find(name);
     if (schedule == known_->values.end()) return std::nullopt;
     std::optional<std::pair<std::uint64_t, std::uint64_t>> last;
     std::istringstream entries{schedule->second};

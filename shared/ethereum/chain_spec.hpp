@@ -59,6 +59,8 @@ public:
     // What proposers vote for from `epoch` on who want nothing else (GAS_LIMIT_SCHEDULE, EIP-8261): advice, and nothing where
     // the node names none.
     [[nodiscard]] std::optional<std::uint64_t> gas_limit_at(Epoch epoch) const;
+    // From BLOB_SCHEDULE. Only an estimate for buffer sizes: without an entry it is Electra's limit on mainnet.
+    [[nodiscard]] std::uint64_t blobs_max_at(Epoch epoch) const;
     // The number of `name`, as the node gave it; kNotFound if it did not.
     [[nodiscard]] Result<std::uint64_t> number(std::string_view name) const;
     [[nodiscard]] const SpecValues& values() const& { return known_->values; }
@@ -81,6 +83,7 @@ private:
     std::shared_ptr<const Known> known_;
 
     explicit ChainSpec(Known known) : known_{std::make_shared<const Known>(std::move(known))} {}
+    [[nodiscard]] std::optional<std::uint64_t> scheduled(const std::string& name, Epoch epoch) const;
     [[nodiscard]] Duration due(Slot slot, std::string_view name, std::uint64_t standard, std::uint64_t gloas_standard) const;
 };
 

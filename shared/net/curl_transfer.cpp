@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <sys/mman.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -43,6 +44,7 @@ CurlTransfer::CurlTransfer(std::shared_ptr<CurlLoop> loop, const HttpClientOptio
 
 CurlTransfer::~CurlTransfer() {
     if (resume_timer_ != 0) loop_->clock().cancel(resume_timer_);
+    if (prefault_timer_ != 0) loop_->clock().cancel(prefault_timer_);
     loop_->remove(job_);
     // The connection was dead, and those that were idle for longer probably are too.
     if (job_.sends > 1) loop_->handles().close_idle(handle_->origin, started_);
@@ -122,6 +124,10 @@ Result<void> CurlTransfer::start() {
     curl_easy_setopt(easy, CURLOPT_WRITEDATA, this);
     set_method();
     if (!loop_->start(job_)) return error(ErrorCode::kUnavailable, "the request could not be started");
+    if (request_.expected_bytes > 0) {
+        reserve_body(std::min(request_.expected_bytes, options_.response_bytes_max));
+        prefault_body(0);
+    }
     return success();
 }
 
@@ -244,6 +250,20 @@ void CurlTransfer::reserve_body(std::size_t bytes) {
     std::size_t space = body_.capacity();
     if (std::align(kHugePageBytes, kHugePageBytes, begin, space) != nullptr)
         ::madvise(begin, space - space % kHugePageBytes, MADV_HUGEPAGE);
+}
+
+// One slice in each turn of the loop, until the response begins. Linux before 5.14 rejects the advice, which only costs time.
+void CurlTransfer::prefault_body(std::size_t from) {
+    prefault_timer_ = loop_->clock().call_at(loop_->clock().steady(), [this, from] {
+        prefault_timer_ = 0;
+        if (header_bytes_ > 0 || job_.done) return;
+        const auto page = static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));
+        void* begin = body_.data() + from;
+        std::size_t space = body_.capacity() - from;
+        if (std::align(page, page, begin, space) == nullptr) return;
+        ::madvise(begin, std::min(space, kSliceBytes), MADV_POPULATE_WRITE);
+        if (space > kSliceBytes) prefault_body(from + kSliceBytes);
+    });
 }
 
 void CurlTransfer::take_header(std::string_view line) {

@@ -76,6 +76,7 @@ private:
     std::string body_;
     std::size_t pause_at_{kSliceBytes};  // the size of body_ from which reading waits for the next turn
     Clock::AlarmId resume_timer_{0};
+    Clock::AlarmId prefault_timer_{0};
     TooLarge too_large_{TooLarge::kNo};
 
     static std::size_t on_header(char* data, std::size_t size, std::size_t count, void* self);
@@ -89,6 +90,7 @@ private:
     void take_header(std::string_view line);
     void make_room();
     void reserve_body(std::size_t bytes);
+    void prefault_body(std::size_t from);
     void resume_in_next_turn();
     Result<void> set_addresses();
     Result<void> set_headers();

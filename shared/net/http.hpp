@@ -35,6 +35,7 @@ struct HttpRequest {
     std::shared_ptr<const std::string> shared_body{};  // instead of `body`: one text for the requests to many servers
     bool patient{false};  // client: the answer may be read some milliseconds later, so that one wake-up does for several
     BodyTail tail{};      // client: follows content()
+    std::size_t expected_bytes{0};  // client: memory for a response of this size is faulted in while the server works
 
     [[nodiscard]] const std::string& content() const { return shared_body ? *shared_body : body; }
     // Including the tail.

@@ -78,7 +78,8 @@ def measure_block(block: str, options: argparse.Namespace) -> list[dict[str, Any
     builder = block == "blinded"
     with Run(f"proposal-speed-{block}", keep=options.keep_logs) as run:
         rig = start_rig(run, mainnet_slot=MAINNET_EPOCH_START + 2, slot_ms=options.slot_ms, block_at=None, nodes=NODES, validators=VALIDATORS,
-                        proposals_of_ours=1, sim_options=["--blobs", BLOBS[block], "--builder-every", int(builder)], members=MEMBERS, quorum=QUORUM)
+                        proposals_of_ours=1, members=MEMBERS, quorum=QUORUM,
+                        sim_options=["--blobs", BLOBS[block], "--blob-schedule", f"419072:{max(21, BLOBS[block])}", "--builder-every", int(builder)])
         chain = rig.chain
         with ProposalTimer(chain.nodes, options.slot_ms / 4000) as timer:
             # The simulator's encoding time does not shrink with the slot, so the cutoff is the latest one allowed.

@@ -107,6 +107,7 @@ BlockRequest ProposalDuty::request(const Work& work) const {
     request.graffiti = settings_.graffiti(work.duty.key);
     request.builder_boost_factor = settings_.uses_builder(work.duty.key) ? settings_.boost_factor(work.duty.key) : 0;
     request.builders = work.builders;
+    request.blobs_max = parts_.nodes.spec().blobs_max_at(parts_.epoch_of(work.duty.slot));
     return request;
 }
 

@@ -47,6 +47,10 @@ TEST(ChainDecode, SpecWithAScheduleOfGasLimits) {
     schedule[0]["GAS_LIMIT"] = "200000000";
     schedule[1] = "nonsense";
     EXPECT_EQ(decode_spec(write(document)).value().gas_limit_at(Epoch{5}), 200'000'000U);
+    document["data"]["BLOB_SCHEDULE"][0]["EPOCH"] = "5";
+    document["data"]["BLOB_SCHEDULE"][0]["MAX_BLOBS_PER_BLOCK"] = "21";
+    EXPECT_EQ(decode_spec(write(document)).value().blobs_max_at(Epoch{4}), 9U);
+    EXPECT_EQ(decode_spec(write(document)).value().blobs_max_at(Epoch{5}), 21U);
     schedule = "5:7";
     EXPECT_TRUE(decode_spec(write(document)).has_value());
 }

@@ -284,11 +284,13 @@ TEST_F(ClientTest, LargeResponsesOfEachForm_ArriveWhole) {
         "HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n200001\r\n" + body + "\r\n0\r\n\r\n",
         "HTTP/1.0 200 OK\r\n\r\n" + body,
     };
+    std::size_t expected_bytes = 0;  // none, too few, too many
     for (const std::string& text : forms) {
         tcp::acceptor acceptor{io, tcp::endpoint{boost::asio::ip::address_v4::loopback(), 0}};
         port = acceptor.local_endpoint().port();
         const auto answered = std::async(std::launch::async, answer_raw, std::ref(acceptor), text);
-        const auto response = get("/x");
+        const auto response = send({.url = url("/x"), .expected_bytes = expected_bytes});
+        expected_bytes += body.size() * 2 / 3;
         ASSERT_TRUE(response.has_value()) << text.substr(0, 40) << response.error().message;
         EXPECT_TRUE(response.value().body == body) << text.substr(0, 40);
     }
