@@ -27,8 +27,8 @@ class Proposal:
     blinded: bool = False
 
 
-def read_message(stream: io.BufferedReader) -> tuple[bytes, bytes]:
-    """The header and body of the next HTTP message. Raises ConnectionError at the end of the stream."""
+def read_message(stream: io.BufferedReader, buffer: memoryview) -> tuple[bytes, bytes | memoryview]:
+    """The header and body of the next HTTP message; a block to publish is read into `buffer`. Raises ConnectionError at the end of the stream."""
     head = b""
     while not head.endswith(b"\r\n\r\n"):
         line = stream.readline()
@@ -36,7 +36,8 @@ def read_message(stream: io.BufferedReader) -> tuple[bytes, bytes]:
             raise ConnectionError("connection closed")
         head += line
     length = CONTENT_LENGTH.search(head)
-    return head, stream.read(int(length[1])) if length else b""
+    size = int(length[1]) if length else 0
+    return head, buffer[:stream.readinto(buffer[:size])] if PUBLISH.match(head) and size <= len(buffer) else stream.read(size)
 
 
 class ProposalTimer:
@@ -61,17 +62,18 @@ class ProposalTimer:
                 listener.shutdown(socket.SHUT_RDWR)
 
     def _accept(self, listener: socket.socket, port: int) -> None:
+        buffer = memoryview(bytearray(b"x") * (32 << 20))  # faulted in, as in loopback_ms()
         with contextlib.suppress(OSError):
             while True:
-                threading.Thread(target=self._serve, args=(listener.accept()[0], port), daemon=True).start()
+                threading.Thread(target=self._serve, args=(listener.accept()[0], port, buffer), daemon=True).start()
 
-    def _serve(self, client: socket.socket, port: int) -> None:
+    def _serve(self, client: socket.socket, port: int, buffer: memoryview) -> None:
         with contextlib.suppress(OSError), client, socket.create_connection(("127.0.0.1", port)) as node:
             for end in (client, node):
                 end.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             with client.makefile("rb") as requests, node.makefile("rb") as responses:
                 while True:
-                    head, body = read_message(requests)
+                    head, body = read_message(requests, buffer)
                     self._note_request(head, len(body))
                     node.sendall(head)
                     node.sendall(body)
@@ -80,7 +82,7 @@ class ProposalTimer:
                             client.sendall(data)
                         return
                     produce = PRODUCE.match(head)
-                    head, body = read_message(responses)
+                    head, body = read_message(responses, buffer)
                     if produce and head.startswith(b"HTTP/1.1 200"):
                         self._hold(int(produce[1]), len(body))
                     client.sendall(head)
