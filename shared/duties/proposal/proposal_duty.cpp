@@ -180,6 +180,8 @@ Task<void> ProposalDuty::propose(WorkPtr work) {
 
 Task<std::optional<Signature>> ProposalDuty::sign(Work& work) {
     const Domain domain = parts_.domain_at(ethereum::kDomainBeaconProposer, work.report.epoch);
+    // Hashing to the curve needs no key, so it overlaps with the quorum's decision.
+    parts_.door.prepare(ethereum::compute_signing_root(work.root, domain), 1);
     std::optional<signing::Approval> approval = co_await approve(work, domain);
     if (!approval || !parts_.may_perform(work.duty.slot)) co_return std::nullopt;
     approval->show({work.header, domain});
