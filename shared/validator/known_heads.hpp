@@ -42,12 +42,23 @@ public:
     // but at least two, and not all. Of two the one with the newer head is mostly right, and the other late.
     [[nodiscard]] std::optional<Slot> slot(const Root& block, std::size_t fit, std::size_t threshold = 2) const {
         const auto known = std::ranges::find(heads_, block, &Head::block);
-        const std::size_t needed = fit > 2 ? std::clamp<std::size_t>(threshold, 2, fit - 1) : 1;
-        if (known == heads_.end() || known->nodes.size() < needed) return std::nullopt;
+        if (known == heads_.end() || known->nodes.size() < needed(fit, threshold)) return std::nullopt;
         return known->slot;
+    }
+    // The highest result of slot().
+    [[nodiscard]] Slot newest(std::size_t fit, std::size_t threshold) const {
+        Slot newest{};
+        for (const Head& head : heads_) {
+            if (head.slot > newest && head.nodes.size() >= needed(fit, threshold)) newest = head.slot;
+        }
+        return newest;
     }
 
 private:
+    static std::size_t needed(std::size_t fit, std::size_t threshold) {
+        return fit > 2 ? std::clamp<std::size_t>(threshold, 2, fit - 1) : 1;
+    }
+
     struct Head {
         Root block;
         Slot slot;

@@ -207,18 +207,31 @@ bool BlockChoice::any_from_builder() const {
     return std::ranges::any_of(usable_, [](const Best& one) { return is_from_builder(one.block); });
 }
 
+std::ptrdiff_t BlockChoice::blocks_on(const BlockParent& parent) const {
+    return std::ranges::count_if(usable_, [&parent](const Best& one) { return parent_of(one.block) == parent; });
+}
+
+bool BlockChoice::any_sound(Slot newest_head) const {
+    return std::ranges::any_of(usable_, [&](const Best& one) {
+        const BlockParent parent = parent_of(one.block);
+        const bool newest = !expected_.known_head || expected_.known_head(parent.root) >= newest_head;
+        const int support = expected_.parents->committee_support(parent);
+        const bool right_status = support > 0 || (support == 0 && expected_.parents->is_full(parent).value_or(true));
+        return one.verdict.fault == BlockFault::kNone && (blocks_on(parent) > 1 || (newest && right_status));
+    });
+}
+
 std::optional<BlockChoice::Best> BlockChoice::take_best() {
     const auto rank = [this](const Best& one) {
         const BlockParent parent = parent_of(one.block);
         const Slot parent_slot = expected_.known_head ? expected_.known_head(parent.root).value_or(Slot{}) : Slot{};
-        const auto same_parent = [&parent](const Best& other) { return parent_of(other.block) == parent; };
         const int fault = static_cast<int>(one.verdict.fault);
         const WeighedPayment payment = weigh_payment(one.block, expected_);
         const bool payload_here = !is_gloas(one.block) || one.block.with_contents;
         return std::tuple{one.verdict.fault >= BlockFault::kUnknownParent ? -fault : 0,
                           parent_slot,
                           expected_.parents->committee_support(parent),
-                          std::ranges::count_if(usable_, same_parent),
+                          blocks_on(parent),
                           expected_.parents->is_full(parent).value_or(false),
                           -fault,
                           payment.preference,

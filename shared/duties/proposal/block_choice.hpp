@@ -74,6 +74,9 @@ public:
     // Whether one of these pays nobody whom it shouldn't.
     [[nodiscard]] bool any_pays_right() const;
     [[nodiscard]] bool any_from_builder() const;
+    // Whether a block has no fault, and its parent is either shared by another block, or is the newest head with the payload
+    // status that fork choice is likely to keep.
+    [[nodiscard]] bool any_sound(Slot newest_head) const;
     struct Best {
         std::size_t node{0};
         beacon::ProducedBlock block;
@@ -89,6 +92,7 @@ private:
     std::vector<Best> usable_;
     std::map<std::size_t, std::string> why_not_;
 
+    [[nodiscard]] std::ptrdiff_t blocks_on(const BlockParent& parent) const;
     void note(std::size_t node, const std::string& why);
 };
 

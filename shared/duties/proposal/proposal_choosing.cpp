@@ -25,17 +25,20 @@ constexpr std::int64_t kReminderRetries = 3;
 struct Cutoffs {
     Duration with_builder_block;
     Duration without_builder_block;
+    Duration without_sound_block;
 };
 
-// A builder adds up to 2 s to block production, so the cutoff is later if builder blocks are always preferred. No cutoff lies
-// after the attestation deadline, when a block is likely to be orphaned.
+// A builder adds up to 2 s to block production, so the cutoff is later if builder blocks are always preferred. It is also later
+// while only a faulty node may have responded. No cutoff lies after the attestation deadline, when a block is likely to be
+// orphaned.
 Cutoffs cutoffs_of(const ethereum::ChainSpec& spec, const BlockExpectation& expected, Duration configured) {
     const Duration latest = spec.attestation_due(expected.slot);
-    if (configured > Duration::zero()) return {std::min(configured, latest), std::min(configured, latest)};
-    const Duration usual = spec.slot_duration() * kDefaultCutoffBps / kBasisPoints;
+    const bool is_default = configured <= Duration::zero();
+    const Duration usual = is_default ? spec.slot_duration() * kDefaultCutoffBps / kBasisPoints : std::min(configured, latest);
+    const Duration late = std::max(usual, latest * 3 / 4);
     const bool always = (expected.use_builder && expected.builder_boost_factor == kBuilderAlways) ||
                         std::ranges::count(expected.builders, kBuilderAlways, &beacon::BuilderEntry::builder_boost_factor) > 0;
-    return {usual, always ? std::max(usual, latest * 3 / 4) : usual};
+    return {usual, always && is_default ? late : usual, late};
 }
 
 // Proposals are rare, so a rejection stays visible long after its slot.
@@ -169,10 +172,12 @@ struct ProposalDuty::Choosing {
     RetryingRequest<ProducedBlock> asking;
     SteadyTime slot_start;
     Cutoffs cutoffs;
+    const std::function<Slot()>& newest_head;
     // A proposal that started late (failover, new key) waits until this time for a node that was resent the fee recipient.
     SteadyTime reminder_deadline{};
 
     [[nodiscard]] SteadyTime deadline() const {
+        if (choice.any_usable() && !choice.any_sound(newest_head())) return slot_start + cutoffs.without_sound_block;
         return slot_start + (choice.any_from_builder() ? cutoffs.with_builder_block : cutoffs.without_builder_block);
     }
     // Before the deadline, decides when every node has responded; after it, as soon as there is a block. While all blocks pay
@@ -192,7 +197,8 @@ Task<void> ProposalDuty::choose(Work& work) {
                       astray,
                       {parts_, options_.retry, question(work, astray), options_.nodes},
                       work.start,
-                      cutoffs_of(parts_.nodes.spec(), expectation(work), options_.cutoff)};
+                      cutoffs_of(parts_.nodes.spec(), expectation(work), options_.cutoff),
+                      options_.newest_head};
     if (begun > work.start + options_.retry) {
         choosing.reminder_deadline = begun + std::max(choosing.cutoffs.with_builder_block, kReminderRetries * options_.retry);
     }

@@ -39,6 +39,7 @@ struct ProposalOptions {
     std::size_t payload_to_rest{3};    // so often to each node that refuses the payload after another one took it
     std::vector<std::size_t> nodes{};  // by index: who is asked for blocks; all if none of these is fit
     WorkerPool* workers{nullptr};      // hashes and copies blocks; must outlive the duty. Null: done in place
+    std::function<Slot()> newest_head{[] { return Slot{}; }};  // the highest slot that KnownHead returns
     // May be empty. Needed if the Agreement has no fallback to a block with an unexpected recipient: see BlockExpectation.
     std::function<std::optional<Address>(const beacon::ProposerDuty&)> published_fee_recipient{};
 };

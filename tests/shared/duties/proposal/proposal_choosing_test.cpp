@@ -53,6 +53,15 @@ TEST_F(ProposalChoosingTest, BuilderAlwaysWanted_ALocalBlockIsTakenBeforeTheAtte
     EXPECT_EQ(report().decided, spec.attestation_due(kSlot) * 3 / 4);
 }
 
+TEST_F(ProposalChoosingTest, OnlyAFaultyNodeIsOnTime_TheOthersAreAwaitedLonger) {
+    plans[0].fee_recipient = address(0x22);
+    fakes[1]->behaviour["produce_block"] = after(2200ms);
+    fakes[2]->behaviour["produce_block"] = kHang;
+    perform_whole(kSlot);
+    EXPECT_THAT(report().what, HasSubstr("from node 2 "));
+    EXPECT_EQ(report().decided, Duration{2200ms});
+}
+
 class ProposalCutoffTest : public ProposalDutyTest {
 protected:
     ProposalCutoffTest() : ProposalDutyTest(ProposalOptions{.cutoff = 3500ms}) {}
