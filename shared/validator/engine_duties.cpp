@@ -108,7 +108,6 @@ duties::AttestationOptions EngineDuties::attestation_options(duties::Attestation
 
 duties::ProposalOptions EngineDuties::proposal_options(duties::ProposalOptions options) {
     options.newest_head = [this] { return heads_.newest(parts_.nodes.fit_count(), parts_.threshold); };
-    if (!cluster_) return options;
     options.published_fee_recipient = [this](const beacon::ProposerDuty& duty) {
         return preparation_.published_fee_recipient(duty);
     };
