@@ -56,8 +56,9 @@ struct RemoteSignerPool::Job {
         std::size_t by{0};  // index of the signer
         std::optional<Error> why_not{};
         bool refused{false};
+        bool failed{false};  // at every holder
 
-        [[nodiscard]] bool open() const { return !made && !refused && !holders.empty(); }
+        [[nodiscard]] bool open() const { return !made && !refused && !failed && !holders.empty(); }
     };
     Clock& clock;
     Signers signers;
@@ -186,6 +187,7 @@ Task<Result<std::vector<SignedKey>>> RemoteSignerPool::ask(Result<std::string> b
         job->ones.push_back({key, std::move(all)});
     }
     const Executor executor = co_await boost::asio::this_coro::executor;
+    bool may_repeat = urgency <= Urgency::kAggregation;
     while (std::ranges::any_of(job->ones, &Job::One::open) && clock_.steady() < job->end) {
         job->next = 0;
         TaskGroup group{executor};
@@ -194,6 +196,10 @@ Task<Result<std::vector<SignedKey>>> RemoteSignerPool::ask(Result<std::string> b
         co_await group.join();
         // A signer that returned an invalid signature is dropped; the remaining ones are tried in the next round.
         co_await verify(job);
+        // A repetition delays nothing if no key has a signature yet.
+        const bool none_signed = std::ranges::none_of(job->ones, [](const Job::One& one) { return one.made.has_value(); });
+        if (!std::exchange(may_repeat, false) || !none_signed) continue;
+        for (Job::One& one : job->ones) one.failed = false;
     }
     std::vector<SignedKey> made;
     for (const Job::One& one : job->ones) {
@@ -239,7 +245,7 @@ Task<void> RemoteSignerPool::ask_holders(std::shared_ptr<Job> job, std::size_t w
     one.refused = race->refused;
     if (one.made) co_return;
     one.why_not = race->why_not ? *race->why_not : failure(ErrorCode::kUnavailable, "no remote signer responded in time");
-    one.holders.clear();
+    one.failed = true;
 }
 
 Task<void> RemoteSignerPool::ask_one(std::shared_ptr<Job> job, std::shared_ptr<RemoteSigner> signer, std::shared_ptr<Race> race,
