@@ -138,6 +138,7 @@ private:
     Task<void> publish(WorkPtr work, Signature signature);
     [[nodiscard]] bool is_approved_block(const Work& work, const Root& root) const;
     Task<bool> wait_for_block(WorkPtr work, SteadyTime until);
+    Task<void> deliver_payload_once_head(WorkPtr work);
     Task<void> deliver_payload(WorkPtr work);
     Task<Result<Signature>> sign_payload(const Work& work);
     Task<void> publish_payload(const Work& work, Signature signature, DutyReport& report);

@@ -29,6 +29,7 @@ std::string why_not_published(const beacon::Publication& sent, bool blinded) {
 Task<void> ProposalDuty::publish(WorkPtr work, Signature signature) {
     const Duration pause = std::max<Duration>(options_.retry, parts_.nodes.spec().slot_duration() / 12);
     const ethereum::TypeTablePtr types = parts_.nodes.types();
+    if (work->best->block.fork >= ethereum::ForkName::kGloas) work->payload.add("payload", deliver_payload_once_head(work));
     for (;;) {
         auto assemble = [&] { return signed_block(work->best->block, signature, types->of(work->best->block.fork)); };
         beacon::SignedBlock block = co_await offload(options_.workers, assemble, kChosenBlockUrgency);
@@ -80,6 +81,18 @@ Task<bool> ProposalDuty::wait_for_block(WorkPtr work, SteadyTime until) {
         }
         if (look >= until) co_return false;
         co_await sleep_until(parts_.clock, look);
+    }
+}
+
+// A node may announce the block long before it responds to its publication.
+Task<void> ProposalDuty::deliver_payload_once_head(WorkPtr work) {
+    while (!work->payload_begun && work->report.missed_count() == 0 && parts_.clock.steady() < work->end) {
+        if (known_head_(work->root)) {
+            work->payload_begun = true;
+            co_await deliver_payload(work);
+            co_return;
+        }
+        co_await sleep_for(parts_.clock, options_.retry);
     }
 }
 
