@@ -15,14 +15,14 @@ const Fork* find_same(const std::vector<Fork>& forks, const Fork& which) {
     return found == forks.end() ? nullptr : &*found;
 }
 
-// All future forks that any node on the chain reports.
-std::vector<Fork> reported_future_forks(const ChainVote& vote, const ChainIdentity& chain, std::size_t nodes, Epoch now) {
+// All forks that any node on the chain reports.
+std::vector<Fork> reported_forks(const ChainVote& vote, const ChainIdentity& chain, std::size_t nodes) {
     std::vector<Fork> forks;
     for (std::size_t i = 0; i < nodes; ++i) {
         if (!vote.answer(i)) continue;
         for (const Fork& fork : vote.answer(i)->spec.forks()) {
             const bool known = std::ranges::find(forks, fork) != forks.end();
-            if (fork.epoch > now && !known && !vote.nodes_with(fork, chain).empty()) forks.push_back(fork);
+            if (!known && !vote.nodes_with(fork, chain).empty()) forks.push_back(fork);
         }
     }
     return forks;
@@ -44,7 +44,7 @@ void warn_outdated_nodes(const ChainVote& vote, const ChainIdentity& chain, cons
 }
 
 // Warns about a fork that is not followed because too few nodes report it.
-void warn_below_threshold(const ChainVote& vote, const ChainIdentity& chain, const Fork& fork,
+void warn_below_threshold(const ChainVote& vote, const ChainIdentity& chain, const Fork& fork, Epoch now,
                           const std::vector<std::string>& names, std::vector<ForkWarning>& warnings) {
     std::string who;
     const std::vector<std::size_t> with = vote.nodes_with(fork, chain);
@@ -52,7 +52,7 @@ void warn_below_threshold(const ChainVote& vote, const ChainIdentity& chain, con
     warnings.push_back({fork.epoch, false,
                         "only " + std::to_string(with.size()) + " of " + std::to_string(names.size()) + " beacon nodes (" +
                             who + ") know about " + of(fork) + ", but the threshold is " + std::to_string(vote.threshold()) +
-                            "; upgrade the others before then"});
+                            "; upgrade the others " + (fork.epoch > now ? "before then" : "now")});
 }
 
 }  // namespace
@@ -61,13 +61,11 @@ std::vector<ForkWarning> fork_warnings(const ChainVote& vote, const ChainIdentit
                                        const std::vector<std::string>& names) {
     std::vector<ForkWarning> warnings;
     const std::vector<Fork> followed = chain.spec.forks();
-    for (const Fork& fork : reported_future_forks(vote, chain, names.size(), now)) {
+    for (const Fork& fork : reported_forks(vote, chain, names.size())) {
         const Fork* ours = find_same(followed, fork);
-        if (ours != nullptr && *ours == fork) {
-            warn_outdated_nodes(vote, chain, fork, names, warnings);
-        } else if (ours == nullptr) {
-            warn_below_threshold(vote, chain, fork, names, warnings);
-        }
+        if (ours == nullptr) warn_below_threshold(vote, chain, fork, now, names, warnings);
+        if (fork.epoch <= now) continue;
+        if (ours != nullptr && *ours == fork) warn_outdated_nodes(vote, chain, fork, names, warnings);
         if (fork.name != ForkName::kUnknown) continue;
         warnings.push_back({fork.epoch, false,
                             "this version of Holdfast does not support " + of(fork) +
