@@ -34,6 +34,7 @@ void append_configuration(JsonWriter& text, const Configuration& configuration) 
         if (configuration.threshold_explicit) text.member("threshold_explicit", true);
         if (!configuration.excluded.empty()) text.member("excluded", configuration.excluded);
         if (!configuration.peer_excluded.empty()) text.member("peer_excluded", configuration.peer_excluded);
+        if (!configuration.last_fork.empty()) text.member("last_fork", configuration.last_fork);
     });
 }
 
@@ -95,9 +96,9 @@ WallTime read_time(JsonReader& reader) {
 }
 
 Configuration read_configuration(JsonReader& reader) {
-    constexpr std::array<std::string_view, 14> kNames{
+    constexpr std::array<std::string_view, 15> kNames{
         "cluster", "chain",   "keys",      "key_count", "fee_recipients",     "threshold", "version",
-        "build",   "builder", "gas_limit", "graffiti",  "threshold_explicit", "excluded",  "peer_excluded"};
+        "build",   "builder", "gas_limit", "graffiti",  "threshold_explicit", "excluded",  "peer_excluded", "last_fork"};
     constexpr std::size_t kRequiredNames = 7;
     Configuration configuration;
     std::string build;
@@ -116,7 +117,8 @@ Configuration read_configuration(JsonReader& reader) {
             case 10: configuration.graffiti = reader.string(); break;
             case 11: configuration.threshold_explicit = reader.boolean(); break;
             case 12: configuration.excluded = reader.string(); break;
-            default: configuration.peer_excluded = reader.string(); break;
+            case 13: configuration.peer_excluded = reader.string(); break;
+            default: configuration.last_fork = reader.string(); break;
         }
     };
     read_object(reader, "the configuration", kNames, read, kRequiredNames);

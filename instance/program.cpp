@@ -340,7 +340,6 @@ Task<Result<void>> Program::Impl::load_keys() {
     co_return success();
 }
 
-// They are others than before.
 void Program::Impl::on_keys() {
     signer_->update_registry();
     const std::vector<PublicKey> keys = signer_->guarded().keys();
@@ -385,6 +384,7 @@ void Program::Impl::on_primary_polled(const healthcheck::PolledAnswer& answer) {
         update_proposers();
     }
     if (answer.health) exclusions_.on_primary(configuration_, answer.health->configuration);
+    if (engine_ && update_last_fork(configuration_, nodes_->spec())) driver_->use_configuration(configuration_);
     driver_->on_poll(answer);
 }
 

@@ -96,11 +96,17 @@ healthcheck::Configuration make_configuration(const Settings& settings, const st
     return configuration;
 }
 
+bool update_last_fork(healthcheck::Configuration& configuration, const ethereum::ChainSpec& spec) {
+    const std::string fork = ethereum::describe(spec.forks().back());
+    return std::exchange(configuration.last_fork, fork) != fork;
+}
+
 HealthDocument make_health(const Parts& parts) {
     HealthDocument document;
     document.role = to_string(parts.settings.part);
     document.instance = parts.settings.instance;
     document.configuration = parts.configuration;
+    if (parts.engine != nullptr) update_last_fork(document.configuration, parts.nodes->spec());
     if (parts.quorum != nullptr) document.generation = parts.quorum->generation();
     if (parts.driver != nullptr) {
         parts.driver->coordinator().describe(document);

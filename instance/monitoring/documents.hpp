@@ -36,6 +36,8 @@ struct Parts {
 
 // What must be the same at both; of the keys only once they are known (not empty).
 [[nodiscard]] healthcheck::Configuration make_configuration(const Settings& settings, const std::vector<PublicKey>& keys);
+// Returns whether it changed.
+bool update_last_fork(healthcheck::Configuration& configuration, const ethereum::ChainSpec& spec);
 
 [[nodiscard]] healthcheck::HealthDocument make_health(const Parts& parts);
 [[nodiscard]] healthcheck::StatusDocument make_status(const Parts& parts);
