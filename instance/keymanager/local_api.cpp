@@ -13,6 +13,7 @@
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
 #include "shared/duties/registry/registry_json.hpp"
+#include "shared/signing/builder_settings_json.hpp"
 
 namespace holdfast::keymanager {
 
@@ -145,10 +146,43 @@ void LocalApi::check_effect(const SettingsChange& change, Report& report) const 
         }
         report.effective = report.effective && (keys.empty() || count < keys.size() || (removed && change.all));
     }
+    const auto overriding = std::ranges::count_if(keys, [&](const PublicKey& key) { return overrides_builder(key, change); });
+    if (overriding > 0) {
+        report.notes.push_back("from Gloas on, the builder_config of " +
+                               count_text(static_cast<std::size_t>(overriding), "validator") +
+                               " outranks this builder setting; --validators overrides that");
+    }
     if (!is_default && change.values.fee_recipient && !registry_.fee_recipient_files().empty()) {
         report.notes.emplace_back(
             "these validators no longer follow a fee recipient file; Rocket Pool penalizes that for its own");
     }
+}
+
+// From Gloas on, `enabled` in a key's builder_config outranks its `builder`.
+bool LocalApi::overrides_builder(const PublicKey& key, const SettingsChange& change) const {
+    const std::optional<signing::BuilderSettings> config = registry_.find(key).settings.builder_config;
+    return change.values.builder && config && config->enabled && config->enabled != change.values.builder;
+}
+
+// Gives `enabled` the new value of `builder`, with one write for all keys that have the same configuration.
+Task<Result<bool>> LocalApi::switch_builder_configs(SettingsChange change) {
+    std::map<std::string, std::pair<signing::KeySettings, std::vector<PublicKey>>> groups;
+    for (const PublicKey& key : change.all ? registry_.keys() : change.keys) {
+        if (key == kDefaultsKey || !overrides_builder(key, change)) continue;
+        signing::BuilderSettings config =
+            manager_.key_registry().choice(key).builder_config.value_or(signing::BuilderSettings{});
+        config.enabled = change.values.builder;
+        auto& [choice, keys] = groups[signing::render_builder_settings(config)];
+        choice.builder_config = std::move(config);
+        keys.push_back(key);
+    }
+    for (auto& [text, group] : groups) {
+        std::vector<Setting> one(1, Setting::kBuilderConfig);
+        const Result<bool> stored =
+            co_await manager_.set_settings(std::move(group.second), std::move(one), std::move(group.first));
+        HOLDFAST_CO_TRY(stored);
+    }
+    co_return !groups.empty();
 }
 
 Task<Result<LocalApi::Report>> LocalApi::change_settings(std::string body) {
@@ -174,6 +208,10 @@ Task<Result<LocalApi::Report>> LocalApi::change_settings(std::string body) {
         if (!overridden) co_return overridden.error();
         report.changed = report.changed || overridden.value();
     }
+    copy = change.value();
+    const Result<bool> switched = co_await switch_builder_configs(std::move(copy));
+    if (!switched) co_return switched.error();
+    report.changed = report.changed || switched.value();
     if (report.changed) log_info("Changed the proposer settings with `holdfast set`");
     check_effect(change.value(), report);
     co_return report;

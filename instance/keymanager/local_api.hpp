@@ -33,6 +33,8 @@ private:
     Task<Result<Report>> delete_keys(std::string body);
     [[nodiscard]] Result<SettingsChange> parse_change(const std::string& body) const;
     Task<Result<Report>> change_settings(std::string body);
+    [[nodiscard]] bool overrides_builder(const PublicKey& key, const SettingsChange& change) const;
+    Task<Result<bool>> switch_builder_configs(SettingsChange change);
     void check_effect(const SettingsChange& change, Report& report) const;
 };
 
