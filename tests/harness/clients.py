@@ -1,4 +1,4 @@
-"""Third-party validator clients on a simulated chain, using either a remote signer or a distributed validator's key shares."""
+"""Third-party validator clients on a simulated chain, using a distributed validator's key shares."""
 import glob
 import json
 import os
@@ -17,7 +17,7 @@ _SHARES = {"prysm": "--distributed --wallet-dir {data}/wallet --wallet-password-
                     "--keymanager-token-file {token}",
            "lodestar": "--distributed"}
 
-WITH_SIGNER, WITH_SHARES = tuple(CLIENTS), tuple(_SHARES)
+WITH_SHARES = tuple(_SHARES)
 
 
 def _without_signer(words: list[str]) -> list[str]:
@@ -50,12 +50,6 @@ class Client:
 
     def _words(self, words: list[str]) -> list[str]:
         return [*self._command, *(word.format(**self._places) for word in words)]
-
-    def start_with_signer(self, signer: str) -> Process:
-        """`signer` is the remote signer's URL."""
-        self._places["signer"] = signer
-        self.process = self._run.start(self.name, self._words(CLIENTS[self.make].split()), env=self._environment)
-        return self.process
 
     def start_with_shares(self, keys: str) -> Process:
         """`keys` is the validator_keys directory of a distributed validator node."""

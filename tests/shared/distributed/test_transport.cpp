@@ -165,11 +165,6 @@ void TestNetwork::stop(std::size_t node) {
 void TestNetwork::start(std::size_t node) {
     state_->change([&] { state_->stopped.erase(node); });
 }
-void TestNetwork::heal() {
-    state_->cuts.clear();
-    state_->stopped.clear();
-    state_->loss = 0;
-}
 
 std::size_t TestNetwork::violations(std::size_t node, Violation violation) const {
     const auto found = state_->violations.find({node, violation});

@@ -37,8 +37,6 @@ public:
     // A stopped node neither sends nor receives.
     void stop(std::size_t node);
     void start(std::size_t node);
-    // Restores all links, starts all nodes and ends message loss.
-    void heal();
 
     // The number of messages delivered so far.
     [[nodiscard]] std::uint64_t delivered() const;

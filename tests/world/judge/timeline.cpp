@@ -53,10 +53,6 @@ bool Timeline::throughout(std::initializer_list<FaultKind> kinds, std::size_t ta
     });
 }
 
-bool Timeline::any_fault(std::initializer_list<FaultKind> kinds, Time from, Time to) const {
-    return std::ranges::any_of(kinds, [&](FaultKind kind) { return scenario.find(kind, from, to) != nullptr; });
-}
-
 bool Timeline::any_act(std::initializer_list<Act::Kind> kinds, Time from, Time to) const {
     return std::ranges::any_of(recording.acts, [&](const Act& act) {
         return !is_initial(act) && act.begin <= to && from <= act.end && std::ranges::find(kinds, act.kind) != kinds.end();

@@ -13,7 +13,6 @@
 namespace holdfast::world {
 
 [[nodiscard]] constexpr std::uint64_t epoch_of(std::uint64_t slot) { return slot / kSlotsPerEpoch; }
-[[nodiscard]] constexpr Time slots_before(Time time, std::uint64_t slots) { return time - start_of(slots); }
 // The programs were installed in the chain's first two epochs, where there are no bounds and no waits.
 [[nodiscard]] inline bool is_initial(const Act& act) { return act.begin < start_of(2 * kSlotsPerEpoch); }
 [[nodiscard]] inline bool names(const Act& act, std::uint64_t key) {
@@ -43,8 +42,6 @@ public:
     [[nodiscard]] bool recent(std::initializer_list<FaultKind> kinds, std::size_t target, std::uint64_t slot) const;
     // One of them hits the target for the whole slot.
     [[nodiscard]] bool throughout(std::initializer_list<FaultKind> kinds, std::size_t target, std::uint64_t slot) const;
-    // One of them, with any targets, is active at some time from `from` to `to`.
-    [[nodiscard]] bool any_fault(std::initializer_list<FaultKind> kinds, Time from, Time to) const;
     // An act of one of these kinds is in progress at some time from `from` to `to`. The installation itself does not count.
     [[nodiscard]] bool any_act(std::initializer_list<Act::Kind> kinds, Time from, Time to) const;
 
