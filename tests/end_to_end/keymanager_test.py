@@ -135,6 +135,9 @@ class Keymanager(RigTest):
                       self.run_.path("primary-data"), "--to", backup)
         origins = {one["pubkey"]: one["origins"] for one in self.holdfast_json("keys", "list", "--keystores", backup)["keys"]}
         self.assertEqual("key_folder", origins[key]["builder_config"])
+        for switch, builders in (("off", []), ("on", config["builders"])):
+            self.holdfast("set", "--builder", switch, "--validators", key, "--data-dir", self.run_.path("primary-data"), code=3)
+            self.assertTrue(self.ask("primary", "GET", path)[1]["data"]["builders"] == builders, switch)
         self.assertEqual(204, self.ask("primary", "DELETE", path)[0])
         self.assertEqual([], self.ask("primary", "GET", path)[1]["data"]["builders"])
 

@@ -144,6 +144,7 @@ std::vector<Setting> settings_of(Scenario& scenario) {
             {"enrolment", &scenario.enrolment, 0, 1},
             {"tls", &scenario.tls, 0, 1},
             {"halt-all", &scenario.halt_all, 0, 1},
+            {"strict", &scenario.strict, 0, 1},
             {"earnings", &scenario.earnings, 0, 1},
             {"fee-source", &scenario.fee_source, 0, 2},
             {"api-keys", &scenario.api_keys, 0, 64},

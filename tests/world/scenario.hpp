@@ -228,6 +228,7 @@ struct Scenario {
     std::uint64_t enrolment{0};     // 1: the protectors refuse unknown validators
     std::uint64_t tls{0};
     std::uint64_t halt_all{0};    // on-slashing
+    std::uint64_t strict{0};      // strict-fee-recipient-check; not drawn
     std::uint64_t earnings{0};    // 1: the instances record them
     std::uint64_t fee_source{0};  // a FeeSource
     std::uint64_t api_keys{0};    // the first keys, which are installed through the Keymanager API

@@ -100,8 +100,8 @@ TEST(ForkWarnings, ANodeThatWasNotUpgradedIsNamed) {
 TEST(ForkWarnings, ForkBelowTheThreshold) {
     EXPECT_THAT(warnings(vote_of(2, {{}, fork("GLOAS", "100"), {}}), 5),
                 ElementsAre("only 1 of 3 beacon nodes (n1) know about fork gloas at epoch 100, but the threshold is 2; "
-                            "upgrade the others before "
-                            "then"));
+                            "upgrade the others before then"));
+    EXPECT_THAT(warnings(vote_of(2, {{}, fork("GLOAS", "100"), {}}), 100), ElementsAre(::testing::EndsWith("others now")));
 }
 
 TEST(ForkWarnings, UnsupportedFork) {

@@ -13,6 +13,8 @@ TEST(KnownHeads, OfThreeNodes_TwoMustNameAHead) {
     heads.add(2, Root{{1}}, Slot{5});
     EXPECT_EQ(heads.slot(Root{{1}}, 3), Slot{5});
     EXPECT_FALSE(heads.slot(Root{{2}}, 1));
+    heads.add(1, Root{{2}}, Slot{6});
+    EXPECT_EQ(heads.newest(3, 2), Slot{5});
 }
 
 TEST(KnownHeads, OfTwoNodes_TheOneThatIsAheadCounts) {

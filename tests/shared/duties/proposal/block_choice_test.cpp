@@ -315,6 +315,18 @@ TEST_F(ParentStatusTest, WithoutTheCommittee_MostNodesDecide_ThenFull) {
     EXPECT_EQ(taken({empty, full, full}), 1U) << "also without the parent block";
 }
 
+TEST_F(ParentStatusTest, ALoneBlockIsSound_OnlyOnTheNewestFullParent) {
+    expected.known_head = [](const Root&) { return Slot{5}; };
+    BlockChoice choice{expected};
+    choice.on_block(0, make_block(empty));
+    EXPECT_FALSE(choice.any_sound(Slot{5}));
+    choice.on_block(1, make_block(full));
+    EXPECT_TRUE(choice.any_sound(Slot{5}));
+    EXPECT_FALSE(choice.any_sound(Slot{6}));
+    choice.on_block(2, make_block(empty));
+    EXPECT_TRUE(choice.any_sound(Slot{6})) << "two nodes may reorganize a late block";
+}
+
 TEST_F(ParentStatusTest, ContradictoryMajoritiesCancelOut) {
     full.parent_timely = true;
     empty.parent_timely = false;

@@ -54,7 +54,7 @@ TEST_F(ProposalChoosingTest, BuilderAlwaysWanted_ALocalBlockIsTakenBeforeTheAtte
 }
 
 TEST_F(ProposalChoosingTest, OnlyAFaultyNodeIsOnTime_TheOthersAreAwaitedLonger) {
-    plans[0].fee_recipient = address(0x22);
+    plans[0].payee = address(0x22);
     fakes[1]->behaviour["produce_block"] = after(2200ms);
     fakes[2]->behaviour["produce_block"] = kHang;
     perform_whole(kSlot);
@@ -237,7 +237,7 @@ TEST_F(RestartedNodesTest, NoTimeLeft_TheBlockWithTheWrongRecipientIsUsed) {
     all_nodes("produce_block", after(1900ms));
     go_to(kSlot);
     perform(kSlot);
-    time.advance(2100ms);
+    time.advance(3100ms);
     EXPECT_EQ(report().done, 1U);
     EXPECT_THAT(report().what, HasSubstr("though it pays " + to_hex(address(0x99))));
 }

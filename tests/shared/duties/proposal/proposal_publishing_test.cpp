@@ -15,8 +15,8 @@ protected:
     // Requires that the nodes were queried. All return the same block.
     [[nodiscard]] Root root_of_block() const {
         BlockPlan plan = plans[0];
-        plan.fork = ForkName::kFulu;
-        plan.slot = kSlot;
+        plan.fork = requests.at(0).fork;
+        plan.slot = requests.at(0).slot;
         plan.randao = requests.at(0).randao_reveal;
         const beacon::ProducedBlock made = testing::make_block(plan, ethereum::kMainnetPreset);
         return hash_tree_root(*made.block().type, made.block().bytes);
@@ -113,6 +113,19 @@ TEST_F(ProposalPublishingTest, NodesReturn503_AHeadEventShowsTheBlock) {
     announced = root_of_block();
     time.advance(2s);
     EXPECT_EQ(report().done, 1U) << describe(report());
+}
+
+TEST_F(ProposalPublishingTest, Gloas_SlowResponsesToTheBlock_AHeadEventReleasesThePayload) {
+    all_nodes("publish_block", after(7s));
+    go_to(kGloasSlot);
+    perform(kGloasSlot);
+    time.advance(1s);
+    EXPECT_THAT(fakes[1]->published_envelopes, SizeIs(0));
+    announced = root_of_block();
+    time.advance(300ms);
+    EXPECT_THAT(fakes[1]->published_envelopes, SizeIs(1));
+    time.advance(kSlotTime);
+    EXPECT_THAT(fakes[1]->published_envelopes, SizeIs(1));
 }
 
 TEST_F(ProposalPublishingTest, Gloas_PayloadFollowsTheBlock) {
