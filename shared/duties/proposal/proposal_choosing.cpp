@@ -35,10 +35,9 @@ Cutoffs cutoffs_of(const ethereum::ChainSpec& spec, const BlockExpectation& expe
     const Duration latest = spec.attestation_due(expected.slot);
     const bool is_default = configured <= Duration::zero();
     const Duration usual = is_default ? spec.slot_duration() * kDefaultCutoffBps / kBasisPoints : std::min(configured, latest);
-    const Duration late = std::max(usual, latest * 3 / 4);
     const bool always = (expected.use_builder && expected.builder_boost_factor == kBuilderAlways) ||
                         std::ranges::count(expected.builders, kBuilderAlways, &beacon::BuilderEntry::builder_boost_factor) > 0;
-    return {usual, always && is_default ? late : usual, late};
+    return {usual, always && is_default ? std::max(usual, latest * 3 / 4) : usual, std::max(usual, latest * 9 / 10)};
 }
 
 // Proposals are rare, so a rejection stays visible long after its slot.

@@ -237,7 +237,7 @@ TEST_F(RestartedNodesTest, NoTimeLeft_TheBlockWithTheWrongRecipientIsUsed) {
     all_nodes("produce_block", after(1900ms));
     go_to(kSlot);
     perform(kSlot);
-    time.advance(3100ms);
+    time.advance(3700ms);
     EXPECT_EQ(report().done, 1U);
     EXPECT_THAT(report().what, HasSubstr("though it pays " + to_hex(address(0x99))));
 }
