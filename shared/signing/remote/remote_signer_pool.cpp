@@ -187,6 +187,7 @@ Task<Result<std::vector<SignedKey>>> RemoteSignerPool::ask(Result<std::string> b
         job->ones.push_back({key, std::move(all)});
     }
     const Executor executor = co_await boost::asio::this_coro::executor;
+    const SteadyTime first_timeout = clock_.steady() + limit;
     bool may_repeat = urgency <= Urgency::kAggregation;
     while (std::ranges::any_of(job->ones, &Job::One::open) && clock_.steady() < job->end) {
         job->next = 0;
@@ -196,9 +197,9 @@ Task<Result<std::vector<SignedKey>>> RemoteSignerPool::ask(Result<std::string> b
         co_await group.join();
         // A signer that returned an invalid signature is dropped; the remaining ones are tried in the next round.
         co_await verify(job);
-        // A repetition delays nothing if no key has a signature yet.
+        // Other keys' signatures wait for the repetition, but not for a second timeout.
         const bool none_signed = std::ranges::none_of(job->ones, [](const Job::One& one) { return one.made.has_value(); });
-        if (!std::exchange(may_repeat, false) || !none_signed) continue;
+        if (!std::exchange(may_repeat, false) || (!none_signed && clock_.steady() >= first_timeout)) continue;
         for (Job::One& one : job->ones) one.failed = false;
     }
     std::vector<SignedKey> made;

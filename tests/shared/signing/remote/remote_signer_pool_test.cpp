@@ -215,15 +215,15 @@ TEST_F(RemoteSignerPoolTest, BadResponseFallsBackToNextSigner) {
 }
 
 TEST_F(RemoteSignerPoolTest, FailedRequestIsRepeatedOnce) {
-    add(0, 1);
+    add(0, 2);
     open();
     signers[0].instead = [this](const net::ServerRequest&) -> std::optional<net::Reply> {
-        if (signers[0].asked > 3) return std::nullopt;
+        if (signers[0].asked > 5) return std::nullopt;
         return net::Reply{net::make_response(500, "text/plain", "database")};
     };
     EXPECT_EQ(reveal(pool->keys()), 0U);
-    EXPECT_EQ(reveal(pool->keys()), 1U);
-    EXPECT_EQ(signers[0].asked, 4U);
+    EXPECT_EQ(reveal(pool->keys()), 2U);
+    EXPECT_EQ(signers[0].asked, 7U);
 }
 
 TEST_F(RemoteSignerPoolTest, InvalidSignatureIsNeverReturned) {
