@@ -43,8 +43,9 @@ Task<Result<std::vector<Validator>>> validators_in_parts(std::shared_ptr<NodeSet
 }
 
 // What could not be reached, or could do nothing now, has not sent it on.
-Task<Result<void>> publish_to(BeaconNode& node, std::shared_ptr<const SignedBlock> block, SteadyTime deadline,
-                              std::shared_ptr<Publication> all) {
+Task<Result<void>> publish_to(Clock& clock, Duration delay, BeaconNode& node, std::shared_ptr<const SignedBlock> block,
+                              SteadyTime deadline, std::shared_ptr<Publication> all) {
+    if (delay > Duration{}) co_await sleep_for(clock, delay);
     const Result<BlockReceipt> receipt = co_await node.publish_block(std::move(block), deadline);
     all->may_be_out = all->may_be_out || receipt || !is_unavailable(receipt.error().code);
     if (!receipt) co_return receipt.error();
@@ -52,9 +53,27 @@ Task<Result<void>> publish_to(BeaconNode& node, std::shared_ptr<const SignedBloc
     co_return success();
 }
 
+// Simultaneous uploads share the link, so none of them would be complete until all are. The first usable node gets as long as
+// its upload takes at 1 Gbit/s.
+Duration head_start(const SignedBlock& block) {
+    constexpr std::size_t kSmallBytes = 256U << 10U;
+    constexpr std::size_t kBytesPerMicrosecond = 125;
+    constexpr Duration kHeadStartMax = std::chrono::milliseconds{100};
+    const std::size_t bytes = block.object.bytes.size() + block.blobs.proofs.size() + block.blobs.blobs.size();
+    const std::chrono::microseconds upload{bytes < kSmallBytes ? 0 : bytes / kBytesPerMicrosecond};
+    return std::min<Duration>(upload, kHeadStartMax);
+}
+
 Task<Publication> publish_to_all(std::shared_ptr<NodeSet> set, std::shared_ptr<const SignedBlock> block, SteadyTime deadline) {
     const auto all = std::make_shared<Publication>();
-    Sending call = [block, deadline, all](BeaconNode& node) { return publish_to(node, block, deadline, all); };
+    const BeaconNode* first = nullptr;
+    for (std::size_t node = 0; node < set->nodes.size() && first == nullptr; ++node) {
+        if (set->judge.fitness(node) == Fitness::kFit) first = set->nodes[node].get();
+    }
+    Sending call = [block, deadline, all, first, &clock = set->clock](BeaconNode& node) {
+        const Duration delay = first == nullptr || &node == first ? Duration{} : head_start(*block);
+        return publish_to(clock, delay, node, block, deadline, all);
+    };
     const Result<void> sent = co_await send_to_all(std::move(set), std::move(call), deadline, Judged::kNotRefusals);
     Publication publication = *all;
     if (!sent) publication.why = sent.error().message;
