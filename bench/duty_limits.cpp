@@ -133,21 +133,27 @@ double time_of_a_decision(const std::string& directory) {
     return times[kTimes / 2];
 }
 
-// The amortized time per signature when all processors sign one message with plain blst.
+// The amortized time per signature when all processors sign one message with plain blst. As in a slot, they are idle before
+// each burst: a virtual machine then signs more slowly than under sustained load.
 double time_of_a_signature() {
-    constexpr std::size_t kEach = 3000;
+    constexpr std::size_t kEach = 160;
+    constexpr std::size_t kBursts = 15;
     const ethereum::HashedMessage message{Root{{1}}};
     const auto secret = ethereum::interop_secret(1);
+    const auto sign = [&] {
+        for (std::size_t i = 0; i < kEach; ++i) static_cast<void>(ethereum::bls_sign(secret, message));
+    };
     std::vector<std::thread> threads(std::max(1U, std::thread::hardware_concurrency()));
-    const double spent = took([&] {
-        for (std::thread& thread : threads) {
-            thread = std::thread{[&] {
-                for (std::size_t i = 0; i < kEach; ++i) static_cast<void>(ethereum::bls_sign(secret, message));
-            }};
-        }
-        for (std::thread& thread : threads) thread.join();
-    });
-    return spent / static_cast<double>(kEach * threads.size());
+    std::vector<double> times(kBursts);
+    for (double& time : times) {
+        std::this_thread::sleep_for(std::chrono::milliseconds{500});
+        time = took([&] {
+            for (std::thread& thread : threads) thread = std::thread{sign};
+            for (std::thread& thread : threads) thread.join();
+        });
+    }
+    std::ranges::sort(times);
+    return times[kBursts / 2] / static_cast<double>(kEach * threads.size());
 }
 
 void print(const char* directory) {
