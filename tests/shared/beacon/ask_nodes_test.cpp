@@ -51,8 +51,9 @@ protected:
         }
         return result;
     }
-    Publication publish_block() {
+    Publication publish_block(std::string_view blobs = {}) {
         SignedBlock block;
+        block.blobs.blobs = blobs;
         block.fork = ForkName::kElectra;
         block.object = default_object(nodes->types()->of(block.fork).signed_block_contents);
         auto result = run(nodes->publish_block(block, clock.steady() + seconds{10}), seconds{11});
@@ -302,6 +303,9 @@ TEST_F(AskNodesTest, ABlockIsPublishedWhenOneNodeHasIt) {
     EXPECT_GE(took, milliseconds{200});
     EXPECT_LT(took, milliseconds{300});
     EXPECT_EQ(fakes[2]->asked["publish_block"], 1U) << "sent to all at once";
+    EXPECT_TRUE(publish_block(std::string(1'000'000, 'x')).taken);
+    EXPECT_GE(took, milliseconds{208}) << "the first node had a head start";
+    EXPECT_LT(took, milliseconds{300});
 }
 
 TEST_F(AskNodesTest, ABodyIsOneForAllNodes) {
