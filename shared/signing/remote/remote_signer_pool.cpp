@@ -197,9 +197,8 @@ Task<Result<std::vector<SignedKey>>> RemoteSignerPool::ask(Result<std::string> b
         co_await group.join();
         // A signer that returned an invalid signature is dropped; the remaining ones are tried in the next round.
         co_await verify(job);
-        // Other keys' signatures wait for the repetition, but not for a second timeout.
-        const bool none_signed = std::ranges::none_of(job->ones, [](const Job::One& one) { return one.made.has_value(); });
-        if (!std::exchange(may_repeat, false) || (!none_signed && clock_.steady() >= first_timeout)) continue;
+        // Only a proposal can afford a second timeout: other messages are published together with those of other keys.
+        if (!std::exchange(may_repeat, false) || (urgency != Urgency::kBlock && clock_.steady() >= first_timeout)) continue;
         for (Job::One& one : job->ones) one.failed = false;
     }
     std::vector<SignedKey> made;
