@@ -20,6 +20,8 @@ constexpr Duration kTickOffDuty = std::chrono::milliseconds{500};
 constexpr int kStandbySampleFactor = 4;
 constexpr Duration kSteadyAfter = std::chrono::seconds{10};
 constexpr Duration kDriftGrace = std::chrono::seconds{3};
+// Beacon nodes are upgraded one by one, and each instance reads their fork schedules only now and then.
+constexpr Duration kForkDriftGrace = std::chrono::minutes{15};
 constexpr Duration kStandbyGrace = std::chrono::seconds{10};
 constexpr Duration kDrainStep = std::chrono::milliseconds{50};
 constexpr std::size_t kPeerHeadsMax = 16;
@@ -419,8 +421,10 @@ void Coordinator::raise_alarm(std::string text, Moment now) {
 // Runs whenever either side may have changed, also while the primary is down.
 void Coordinator::compare(SteadyTime now) {
     if (!primary_configuration_) return;
-    std::vector<Difference> found =
-        healthcheck::differences(options_.configuration, *primary_configuration_, options_.accepted_drift);
+    Configuration primary = *primary_configuration_;
+    if (!forks_same_at_ || primary.last_fork == options_.configuration.last_fork) forks_same_at_ = now;
+    if (now - *forks_same_at_ < kForkDriftGrace) primary.last_fork.clear();
+    std::vector<Difference> found = healthcheck::differences(options_.configuration, primary, options_.accepted_drift);
     if (std::ranges::all_of(found, &Difference::is_tolerated)) same_at_ = now;
     // A change of keys or settings on one instance reaches the other a moment later.
     if (same_at_ && now - *same_at_ < kDriftGrace)

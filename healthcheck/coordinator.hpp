@@ -145,6 +145,7 @@ private:
     std::optional<Configuration> primary_configuration_;  // from its last response
     std::vector<Difference> differences_;
     std::optional<SteadyTime> same_at_;  // when the configurations last matched
+    std::optional<SteadyTime> forks_same_at_;
     bool primary_on_duty_{false};
     Comparer comparer_;
     bool peer_compared_{false};                      // at the last poll, by its response or its heartbeats

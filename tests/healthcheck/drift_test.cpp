@@ -20,7 +20,6 @@ PublicKey key(std::uint8_t number) { return numbered<PublicKey>(number); }
 Configuration some() {
     Configuration one{"0x0123456789abcdef", "0xfedcba9876543210", "0xaaaaaaaabbbb", 100, "0xcccccccc", 2, "0.1.0"};
     one.threshold_explicit = true;
-    one.last_fork = "gloas";
     return one;
 }
 
@@ -75,9 +74,7 @@ TEST(Drift, EachField) {
                 ElementsAre("fee recipients: digest 0xcccccccc here, digest 0xdd at the primary"));
     EXPECT_THAT(found([](Configuration& c) { c.threshold = 3; }),
                 ElementsAre("beacon node threshold: 2 here, 3 at the primary"));
-    EXPECT_THAT(found([](Configuration& c) { c.last_fork = "fulu"; }),
-                ElementsAre(::testing::HasSubstr("gloas here, fulu at")));
-    EXPECT_THAT(found([](Configuration& c) { c.last_fork = ""; }), IsEmpty());
+    EXPECT_THAT(found([](Configuration& c) { c.last_fork = "gloas"; }), IsEmpty()) << "unknown here";
     EXPECT_THAT(found([](Configuration& c) { c.version = "0.2.0"; }), ElementsAre("version: 0.1.0 here, 0.2.0 at the primary"));
 }
 
