@@ -25,7 +25,7 @@ SOURCE = (".cpp", ".hpp")
 # What a call stands for, where it is allowed, and what to use instead.
 BANNED = [
     (r"\b(system_clock|steady_clock|high_resolution_clock)::now\b", r"^shared/base/|^bench/", "take a Clock"),
-    (r"\b(sleep_for|sleep_until)\s*\(\s*std::chrono|\bthis_thread::sleep|\busleep\s*\(|\bnanosleep\s*\(", r"^shared/base/|^tests/.*process", "await the Clock"),
+    (r"\b(sleep_for|sleep_until)\s*\(\s*std::chrono|\bthis_thread::sleep|\busleep\s*\(|\bnanosleep\s*\(", r"^shared/base/|^bench/|^tests/.*process", "await the Clock"),
     (r"\brandom_device\b|\bs?rand\s*\(", r"^shared/base/", "take a Random"),
     (r"\bco_spawn\s*\(", r"^shared/base/(task_group\.cpp|worker_pool\.hpp)$|^tests/", "give the task to a TaskGroup"),
     (r"\bdetached\b", r"^$", "give the task to a TaskGroup"),
