@@ -227,7 +227,8 @@ TEST(PairHasher, EveryLaneCount_MatchesSingleHashes) {
             for (std::size_t i = 0; i < count; ++i) hasher.add(in_place[2 * i], in_place[2 * i + 1], in_place[i]);
             hasher.flush();
             for (std::size_t i = 0; i < chunks.size(); ++i)
-                ASSERT_EQ(in_place[i], i < count ? hash_pair(chunks[2 * i], chunks[2 * i + 1]) : chunks[i]) << lanes << " lanes";
+                ASSERT_EQ(in_place[i], i < count ? hash_pair(chunks[2 * i], chunks[2 * i + 1]) : chunks[i])
+                    << lanes << " lanes";
         }
     }
 }
@@ -239,7 +240,8 @@ TEST(Object, Transactions_HaveTheRootsOfSingleByteLists) {
     for (std::uint64_t count = 0; count < 40; ++count) {
         const Object object{list_of(byte_list(kLimit), 64), ssz::serialize(transactions)};
         ASSERT_EQ(object.root(), ssz::hash_tree_root(transactions)) << count;
-        transactions.elements.push_back({Bytes(random.below(4) * 32 * count + random.below(2), static_cast<std::uint8_t>(count))});
+        transactions.elements.push_back(
+            {Bytes(random.below(4) * 32 * count + random.below(2), static_cast<std::uint8_t>(count))});
     }
 }
 
