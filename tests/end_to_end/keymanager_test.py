@@ -1,9 +1,8 @@
 """Keys are imported and deleted through the Keymanager API while a pair, connected over mutual TLS, performs its duties."""
-import http.client
 import json
 import os
+import pathlib
 import shutil
-import socket
 
 from harness import http_json
 from harness.cluster import Primary, TlsCluster, program
@@ -137,12 +136,11 @@ class Keymanager(RigTest):
                       self.run_.path("primary-data"), "--to", backup)
         origins = {one["pubkey"]: one["origins"] for one in self.holdfast_json("keys", "list", "--keystores", backup)["keys"]}
         self.assertEqual("key_folder", origins[key]["builder_config"])
-        for switch, builders in ((False, []), (True, config["builders"])):  # the request of `holdfast set --builder`
-            link = http.client.HTTPConnection("localhost")
-            with socket.socket(socket.AF_UNIX) as link.sock:
-                link.sock.connect(self.primary.socket)
-                link.request("POST", "/v1/settings", json.dumps({"set": {"builder": switch}, "validators": [key]}))
-                self.assertEqual(200, link.getresponse().status)
+        settings = pathlib.Path(self.run_.path("installation/etc/holdfast/primary.toml"))
+        settings.parent.mkdir(parents=True)
+        settings.write_text(f"control-socket = '{self.primary.socket}'\n")
+        for switch, builders in (("off", []), ("on", config["builders"])):
+            self.holdfast("set", "--builder", switch, "--validators", key, "--data-dir", settings.parents[2], code=3)
             self.assertTrue(self.ask("primary", "GET", path)[1]["data"]["builders"] == builders, switch)
         self.assertEqual(204, self.ask("primary", "DELETE", path)[0])
         self.assertEqual([], self.ask("primary", "GET", path)[1]["data"]["builders"])

@@ -78,6 +78,7 @@ struct RemoteSignerPool::Race {
     std::size_t by{0};
     std::optional<Error> why_not{};
     bool refused{false};
+    bool transient{false};         // a server error or a timeout; RemoteSigner itself repeats after a connection error
     std::set<std::size_t> open{};  // signers with a request in flight
     Notifier changed{};
 
@@ -246,6 +247,7 @@ Task<void> RemoteSignerPool::ask_holders(std::shared_ptr<Job> job, std::size_t w
     if (one.made) co_return;
     one.why_not = race->why_not ? *race->why_not : failure(ErrorCode::kUnavailable, "no remote signer responded in time");
     one.failed = true;
+    if (!race->transient) one.holders.clear();
 }
 
 Task<void> RemoteSignerPool::ask_one(std::shared_ptr<Job> job, std::shared_ptr<RemoteSigner> signer, std::shared_ptr<Race> race,
@@ -258,6 +260,8 @@ Task<void> RemoteSignerPool::ask_one(std::shared_ptr<Job> job, std::shared_ptr<R
             race->made = result.value();
             race->by = holder;
         } else {
+            race->transient =
+                race->transient || result.error().http_status >= 500 || result.error().code == ErrorCode::kTimeout;
             race->refused = result.error().code == ErrorCode::kRefused;
             const ErrorCode code = race->refused ? ErrorCode::kRefused : ErrorCode::kUnavailable;
             if (!race->why_not || race->refused) race->why_not = failure(code, std::move(result).error().message);
