@@ -166,20 +166,21 @@ bool LocalApi::overrides_builder(const PublicKey& key, const SettingsChange& cha
 
 // Gives `enabled` the new value of `builder`, with one write for all keys that have the same configuration.
 Task<Result<bool>> LocalApi::switch_builder_configs(SettingsChange change) {
-    std::map<std::string, std::pair<signing::KeySettings, std::vector<PublicKey>>> groups;
+    std::map<std::string, SettingsChange> groups;
     for (const PublicKey& key : change.all ? registry_.keys() : change.keys) {
         if (key == kDefaultsKey || !overrides_builder(key, change)) continue;
         signing::BuilderSettings config =
             manager_.key_registry().choice(key).builder_config.value_or(signing::BuilderSettings{});
         config.enabled = change.values.builder;
-        auto& [choice, keys] = groups[signing::render_builder_settings(config)];
-        choice.builder_config = std::move(config);
-        keys.push_back(key);
+        SettingsChange& group = groups[signing::render_builder_settings(config)];
+        group.settings.assign(1, Setting::kBuilderConfig);
+        group.values.builder_config = std::move(config);
+        group.keys.push_back(key);
     }
-    for (auto& [text, group] : groups) {
-        std::vector<Setting> one(1, Setting::kBuilderConfig);
+    for (auto& entry : groups) {
+        SettingsChange& group = entry.second;
         const Result<bool> stored =
-            co_await manager_.set_settings(std::move(group.second), std::move(one), std::move(group.first));
+            co_await manager_.set_settings(std::move(group.keys), std::move(group.settings), std::move(group.values));
         HOLDFAST_CO_TRY(stored);
     }
     co_return !groups.empty();
