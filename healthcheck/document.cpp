@@ -97,8 +97,8 @@ WallTime read_time(JsonReader& reader) {
 
 Configuration read_configuration(JsonReader& reader) {
     constexpr std::array<std::string_view, 15> kNames{
-        "cluster", "chain",   "keys",      "key_count", "fee_recipients",     "threshold", "version",
-        "build",   "builder", "gas_limit", "graffiti",  "threshold_explicit", "excluded",  "peer_excluded", "last_fork"};
+        "cluster", "chain",     "keys",     "key_count",          "fee_recipients", "threshold",     "version",  "build",
+        "builder", "gas_limit", "graffiti", "threshold_explicit", "excluded",       "peer_excluded", "last_fork"};
     constexpr std::size_t kRequiredNames = 7;
     Configuration configuration;
     std::string build;
