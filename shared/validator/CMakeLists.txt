@@ -4,3 +4,4 @@ holdfast_module(validator
             checkpoint_check.cpp chain_scan.cpp doppelganger_evidence.cpp foreign_signers.cpp inclusion_sightings.cpp
             signature_records.cpp halt_watch.cpp
     LINKS duties distributed_duties distributed protection signing beacon ethereum base PkgConfig::JSONCPP)
+target_link_libraries(holdfast_validator PRIVATE PkgConfig::SIMDJSON)

@@ -1,5 +1,7 @@
 #include "shared/validator/duty_cache.hpp"
 
+#include <simdjson.h>
+
 #include <algorithm>
 #include <array>
 #include <memory>
@@ -7,7 +9,6 @@
 #include <utility>
 
 #include "shared/base/file.hpp"
-#include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/log.hpp"
 #include "shared/ethereum/hash.hpp"
@@ -61,14 +62,15 @@ void write_duties(JsonWriter& json, const ProposerDuties& of) {
 
 Error malformed(const std::string& what) { return failure(ErrorCode::kMalformed, what); }
 
+// The functions below throw simdjson_error for a missing field or a value of the wrong type.
+using Element = simdjson::dom::element;
+
 template <std::size_t N>
-Result<std::array<std::uint64_t, N>> take_row(const Json::Value& value) {
-    if (!value.isArray() || value.size() != N) return malformed("a duty is not an array of " + std::to_string(N) + " numbers");
+Result<std::array<std::uint64_t, N>> take_row(simdjson::dom::array row) {
+    if (row.size() != N) return malformed("a duty is not an array of " + std::to_string(N) + " numbers");
     std::array<std::uint64_t, N> numbers{};
-    for (Json::ArrayIndex i = 0; i < N; ++i) {
-        if (!value[i].isUInt64()) return malformed("a duty contains a non-numeric value");
-        numbers[i] = value[i].asUInt64();
-    }
+    std::size_t count = 0;
+    for (const Element number : row) numbers.at(count++) = number.get_uint64();
     return numbers;
 }
 
@@ -78,38 +80,17 @@ Result<PublicKey> take_key(const KeyOf& keys, std::uint64_t index) {
     return key->second;
 }
 
-Result<std::vector<Validator>> take_validators(const Json::Value& list) {
-    if (!list.isArray()) return malformed("the validator list is missing");
-    std::vector<Validator> validators;
-    for (const Json::Value& value : list) {
-        const bool good =
-            value.isArray() && value.size() == 3 && value[0].isUInt64() && value[1].isString() && value[2].isString();
-        if (!good) return malformed("a validator is not an array of index, key and status");
-        HOLDFAST_TRY(const PublicKey key, parse_hex<PublicKey>(value[1].asString()));
-        validators.push_back({ValidatorIndex{value[0].asUInt64()}, key, value[2].asString()});
-    }
-    return validators;
+Result<std::optional<Root>> take_dependent_root(Element of_epoch) {
+    const Element text = of_epoch["dependent_root"];
+    if (text.is_null()) return std::optional<Root>{};
+    HOLDFAST_TRY(const Root root, parse_hex<Root>(text.get_string().value()));
+    return std::optional{root};
 }
 
-struct OfEpoch {
-    Epoch epoch;
-    std::optional<Root> dependent_root;
-};
-
-Result<OfEpoch> take_epoch(const Json::Value& value) {
-    if (!value.isObject() || !value["epoch"].isUInt64() || !value["duties"].isArray())
-        return malformed("an epoch entry is invalid");
-    OfEpoch of{Epoch{value["epoch"].asUInt64()}, std::nullopt};
-    if (value["dependent_root"].isNull()) return of;
-    if (!value["dependent_root"].isString()) return malformed("a dependent root is not a string");
-    HOLDFAST_TRY(of.dependent_root, parse_hex<Root>(value["dependent_root"].asString()));
-    return of;
-}
-
-Result<AttesterDuties> take_attesters(const Json::Value& value, const KeyOf& keys) {
-    HOLDFAST_TRY(const OfEpoch of, take_epoch(value));
-    AttesterDuties duties{of.epoch, of.dependent_root.value_or(Root{}), {}};
-    for (const Json::Value& item : value["duties"]) {
+Result<AttesterDuties> take_attesters(Element value, const KeyOf& keys) {
+    HOLDFAST_TRY(const std::optional<Root> root, take_dependent_root(value));
+    AttesterDuties duties{Epoch{value["epoch"].get_uint64().value()}, root.value_or(Root{}), {}};
+    for (const Element item : value["duties"].get_array()) {
         HOLDFAST_TRY(const auto n, take_row<6>(item));
         HOLDFAST_TRY(const PublicKey key, take_key(keys, n[0]));
         duties.duties.push_back({key, ValidatorIndex{n[0]}, Slot{n[1]}, CommitteeIndex{n[2]}, n[3], n[4], n[5]});
@@ -117,10 +98,10 @@ Result<AttesterDuties> take_attesters(const Json::Value& value, const KeyOf& key
     return duties;
 }
 
-Result<ProposerDuties> take_proposers(const Json::Value& value, const KeyOf& keys) {
-    HOLDFAST_TRY(const OfEpoch of, take_epoch(value));
-    ProposerDuties duties{of.epoch, {}, of.dependent_root};
-    for (const Json::Value& item : value["duties"]) {
+Result<ProposerDuties> take_proposers(Element value, const KeyOf& keys) {
+    HOLDFAST_TRY(const std::optional<Root> root, take_dependent_root(value));
+    ProposerDuties duties{Epoch{value["epoch"].get_uint64().value()}, {}, root};
+    for (const Element item : value["duties"].get_array()) {
         HOLDFAST_TRY(const auto n, take_row<2>(item));
         HOLDFAST_TRY(const PublicKey key, take_key(keys, n[0]));
         duties.duties.push_back({key, ValidatorIndex{n[0]}, Slot{n[1]}});
@@ -128,16 +109,31 @@ Result<ProposerDuties> take_proposers(const Json::Value& value, const KeyOf& key
     return duties;
 }
 
-Result<void> check_whose(const Json::Value& root, const Root& chain, const std::vector<PublicKey>& keys) {
-    if (!root["version"].isUInt64() || root["version"].asUInt64() != kVersion)
-        return malformed("it has a different format version");
-    if (!root["chain"].isString() || root["chain"].asString() != to_hex(chain)) {
+Result<KeptDuties> take_duties(Element root, const Root& chain, const std::vector<PublicKey>& keys) {
+    if (root["version"].get_uint64().value() != kVersion) return malformed("it has a different format version");
+    if (root["chain"].get_string().value() != to_hex(chain)) {
         return failure(ErrorCode::kInvalidArgument, "it belongs to a different chain");
     }
-    if (!root["keys"].isString() || root["keys"].asString() != digest(keys)) {
+    if (root["keys"].get_string().value() != digest(keys)) {
         return failure(ErrorCode::kInvalidArgument, "it belongs to a different set of keys");
     }
-    return success();
+    KeptDuties duties;
+    duties.chain = chain;
+    KeyOf key_of;
+    for (const Element row : root["validators"].get_array()) {
+        const ValidatorIndex index{row.at(0).get_uint64().value()};
+        HOLDFAST_TRY(key_of[index], parse_hex<PublicKey>(row.at(1).get_string().value()));
+        duties.validators.push_back({index, key_of[index], std::string{row.at(2).get_string().value()}});
+    }
+    for (const Element value : root["attesters"].get_array()) {
+        HOLDFAST_TRY(AttesterDuties of, take_attesters(value, key_of));
+        duties.attesters.push_back(std::move(of));
+    }
+    for (const Element value : root["proposers"].get_array()) {
+        HOLDFAST_TRY(ProposerDuties of, take_proposers(value, key_of));
+        duties.proposers.push_back(std::move(of));
+    }
+    return duties;
 }
 
 }  // namespace
@@ -167,23 +163,12 @@ std::string encode(const KeptDuties& duties, const std::vector<PublicKey>& keys)
 }
 
 Result<KeptDuties> decode_duties(std::string_view text, const Root& chain, const std::vector<PublicKey>& keys) {
-    HOLDFAST_TRY(const Json::Value root, parse_object(text));
-    HOLDFAST_TRY(check_whose(root, chain, keys));
-    KeptDuties duties;
-    duties.chain = chain;
-    HOLDFAST_TRY(duties.validators, take_validators(root["validators"]));
-    KeyOf key_of;
-    for (const Validator& validator : duties.validators) key_of[validator.index] = validator.key;
-    if (!root["attesters"].isArray() || !root["proposers"].isArray()) return malformed("duties are missing");
-    for (const Json::Value& value : root["attesters"]) {
-        HOLDFAST_TRY(AttesterDuties of, take_attesters(value, key_of));
-        duties.attesters.push_back(std::move(of));
+    try {
+        simdjson::dom::parser parser;
+        return take_duties(parser.parse(text.data(), text.size()), chain, keys);
+    } catch (const simdjson::simdjson_error& error) {
+        return malformed(std::string{"invalid content: "} + error.what());
     }
-    for (const Json::Value& value : root["proposers"]) {
-        HOLDFAST_TRY(ProposerDuties of, take_proposers(value, key_of));
-        duties.proposers.push_back(std::move(of));
-    }
-    return duties;
 }
 
 DutyCache::DutyCache(const std::string& directory, std::size_t threads)
