@@ -47,7 +47,7 @@ std::set<fs::path> keystores_and_passwords(const Layout& layout) {
         for (const signing::FoundKey& key : folder.value().keys) {
             files.insert(key.file);
             if (key.own_password) continue;
-            for (const fs::path& password : key.passwords) {
+            for (const std::string& password : key.passwords) {
                 if (!fs::exists(password, error) || fs::is_directory(password, error)) continue;
                 files.insert(password);
                 break;

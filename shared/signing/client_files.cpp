@@ -116,7 +116,9 @@ void read_signer_entry(Fields entry, const fs::path& file, SignerKeys& all) {
     const std::optional<fs::path> keystore = first_existing(candidate_paths(entry.text("keystoreFile"), folder));
     if (!keystore) return entry.blame("keystoreFile", "file not found at this path or in " + folder.string());
     FoundKey key{*keystore, KeyForm::kKeystore, "Web3Signer", {}, {}, {}, {}};
-    if (entry.has("keystorePasswordFile")) key.passwords = candidate_paths(entry.text("keystorePasswordFile"), folder);
+    if (entry.has("keystorePasswordFile")) {
+        for (const fs::path& path : candidate_paths(entry.text("keystorePasswordFile"), folder)) key.passwords.push_back(path);
+    }
     all.keys.push_back(std::move(key));
 }
 

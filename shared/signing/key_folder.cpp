@@ -98,6 +98,10 @@ bool is_rocket_pool_file(const fs::path& file) {
     return std::ranges::any_of(kRocketPoolFiles, [&file](const char* name) { return file.filename() == name; });
 }
 
+std::string joined(const fs::path& folder, const std::string& name) {
+    return folder.native() + (folder.empty() || folder.native().ends_with('/') ? "" : "/") + name;
+}
+
 // What a file's name and content say about it.
 struct FileContent {
     enum class Kind : std::uint8_t { kIgnored, kUnrelated, kProposerConfig, kJson };
@@ -144,6 +148,7 @@ public:
 private:
     const KeyFolderOptions& options_;
     fs::path root_;
+    fs::path above_root_{root_.parent_path()};
     SettingsFiles files_;
     KeyFolder found_;
     std::vector<std::string> problems_;
@@ -417,7 +422,7 @@ private:
             key.own_password.reset();
             return;
         }
-        std::vector<fs::path> places = password_candidates(key);
+        std::vector<std::string> places = password_candidates(key);
         // The locations in the client's own files come first, unless the user specified a password directory.
         key.passwords.insert(options_.passwords.empty() ? key.passwords.end() : key.passwords.begin(),
                              std::make_move_iterator(places.begin()), std::make_move_iterator(places.end()));
@@ -463,37 +468,27 @@ private:
         std::erase_if(remote, [](const auto& entry) { return entry.second.empty(); });
     }
 
-    // The directories from the file's own up to the root's parent, which may hold its password.
-    [[nodiscard]] std::vector<fs::path> folders_above(const fs::path& file) const {
-        std::vector<fs::path> all;
-        for (fs::path at = file.parent_path(); all.size() <= kFolderDepthMax; at = at.parent_path()) {
-            all.push_back(at);
-            if (at == root_.parent_path() || !at.has_relative_path()) break;
-        }
-        return all;
-    }
-
-    [[nodiscard]] std::vector<fs::path> password_candidates(const FoundKey& key) const {
+    // Strings, because a key has a dozen candidates, and constructing a path takes longer than looking the file up.
+    [[nodiscard]] std::vector<std::string> password_candidates(const FoundKey& key) const {
         const std::string name = key.file.stem().string();
         const std::string hex = key.named ? to_hex(*key.named) : name;
-        std::vector<fs::path> places;
-        if (!options_.passwords.empty()) {
-            const fs::path below = key.file.parent_path().lexically_relative(root_);
-            return {options_.passwords / (name + ".txt"), options_.passwords / hex, options_.passwords / (hex + ".txt"),
-                    options_.passwords / below / (name + ".txt")};
-        }
         const fs::path folder = key.file.parent_path();
-        places = {folder / (name + ".txt"), folder / (name + ".password"),
-                  folder.parent_path() / (folder.filename().string() + "-passwords") / (name + ".txt"), folder / "secret"};
-        const std::vector<fs::path> above = folders_above(key.file);
-        for (const fs::path& at : above) {
-            places.push_back(at / "secrets" / hex);
-            places.push_back(at / "passwords" / (name + ".txt"));
+        if (const fs::path& given = options_.passwords; !given.empty()) {
+            return {joined(given, name + ".txt"), joined(given, hex), joined(given, hex + ".txt"),
+                    joined(given / folder.lexically_relative(root_), name + ".txt")};
         }
-        for (const fs::path& at : above) {
-            if (at == root_.parent_path()) break;  // a shared password there belongs to another directory
-            for (const char* one : {"password.txt", "passphrase.txt", "wallet-password.txt"}) places.push_back(at / one);
+        std::vector<std::string> places{joined(folder, name + ".txt"), joined(folder, name + ".password"),
+                                        folder.string() + "-passwords/" + name + ".txt", joined(folder, "secret")};
+        std::vector<std::string> shared;
+        fs::path at = folder;
+        for (int depth = 0; depth <= kFolderDepthMax; ++depth, at = at.parent_path()) {
+            places.push_back(joined(at, "secrets/" + hex));
+            places.push_back(joined(at, "passwords/" + name + ".txt"));
+            if (at == above_root_) break;  // a shared password there belongs to another directory
+            for (const char* one : {"password.txt", "passphrase.txt", "wallet-password.txt"}) shared.push_back(joined(at, one));
+            if (!at.has_relative_path()) break;
         }
+        std::ranges::move(shared, std::back_inserter(places));
         return places;
     }
 

@@ -47,7 +47,7 @@ struct FoundKey {
     KeyForm form{KeyForm::kKeystore};
     std::string origin;                             // the client whose layout it is in, e.g. "Lighthouse"; empty: generic
     std::optional<PublicKey> named;                 // claimed by the file or its directory; verified on decryption
-    std::vector<std::filesystem::path> passwords;   // candidate password files; the first that exists is used
+    std::vector<std::string> passwords;             // candidate password files; the first that exists is used
     std::shared_ptr<const WipedText> own_password;  // takes precedence over `passwords`
     KeySettings settings;
     struct Copy {

@@ -183,7 +183,7 @@ Result<void> remove_keys(const std::vector<PublicKey>& keys, const KeyFolder& al
         // Remove the keystore first: one without its password would make every start fail.
         HOLDFAST_TRY(remove_file(key.file));
         std::error_code error;
-        for (const fs::path& password : key.passwords) {
+        for (const std::string& password : key.passwords) {
             if (!is_own_password(key, password) || !fs::is_regular_file(password, error)) continue;
             HOLDFAST_TRY(remove_file(password));
         }

@@ -1,6 +1,7 @@
 #include "shared/signing/keystore_directory.hpp"
 
 #include <openssl/crypto.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <atomic>
@@ -50,13 +51,12 @@ Result<std::string> read_secret_file(const fs::path& file, std::uintmax_t bytes_
 }
 
 // The first of its places; empty if there is none.
-fs::path password_file_of(const FoundKey& key) {
-    std::error_code error;
-    const auto found = std::ranges::find_if(key.passwords, [&error](const fs::path& place) {
-        const fs::file_status status = fs::status(place, error);
-        return fs::exists(status) && !fs::is_directory(status);
+std::string password_file_of(const FoundKey& key) {
+    const auto found = std::ranges::find_if(key.passwords, [](const std::string& place) {
+        struct stat status {};
+        return ::stat(place.c_str(), &status) == 0 && !S_ISDIR(status.st_mode);
     });
-    return found == key.passwords.end() ? fs::path{} : *found;
+    return found == key.passwords.end() ? "" : *found;
 }
 
 struct Password {
@@ -66,16 +66,16 @@ struct Password {
 
 Result<Password> password_of(const FoundKey& key) {
     if (key.own_password) return Password{key.own_password->text(), "the client's key list"};
-    const fs::path file = password_file_of(key);
+    const std::string file = password_file_of(key);
     const std::string where = key.file.string();
     if (file.empty()) {
-        const std::string place = key.passwords.empty() ? "" : "put it in " + key.passwords.front().string() + ", or ";
+        const std::string place = key.passwords.empty() ? "" : "put it in " + key.passwords.front() + ", or ";
         return failure(ErrorCode::kNotFound, where + ": no password: " + place + "specify --passwords or --password-file");
     }
     // Its line end is no part of the password: decrypt_keystore takes control codes out.
     Result<std::string> text = read_secret_file(file, kFileBytesMax);
     if (!text) return with_context(where + ": no password", text.error());
-    return Password{std::move(text).value(), file.string()};
+    return Password{std::move(text).value(), file};
 }
 
 // What people do to passwords on their way into a file; empty if nothing of it is to be seen.
@@ -96,23 +96,18 @@ std::string usual_reason(std::string_view password) {
     return {};
 }
 
-// `stated` receives the public key in the file. decrypt_keystore() has verified it, now or before the secret was cached.
-Result<Secret> open_keystore(std::string_view json, std::string_view password, KeystoreCache& opened,
-                             std::optional<PublicKey>& stated) {
-    const JsonFacts facts = look_at_json(json);
-    const bool slow = facts.ordinary;
-    stated = facts.named;
-    std::optional<Secret> known = slow ? opened.find(json, password) : std::nullopt;
+Result<Secret> open_keystore(std::string_view json, std::string_view password, KeystoreCache& opened) {
+    std::optional<Secret> known = opened.find(json, password);
     if (known) return *std::move(known);
     Result<Secret> secret = decrypt_keystore(json, password);
-    if (secret && slow) opened.keep(json, password, secret.value().view());
+    if (secret && look_at_json(json).ordinary) opened.keep(json, password, secret.value().view());
     return secret;
 }
 
 Result<std::vector<Secret>> open_with(const FoundKey& key, std::string_view json, std::string_view password,
-                                      KeystoreCache& opened, std::optional<PublicKey>& stated) {
+                                      KeystoreCache& opened) {
     if (key.form == KeyForm::kWallet) return decrypt_wallet(json, password);
-    Result<Secret> secret = open_keystore(json, password, opened, stated);
+    Result<Secret> secret = open_keystore(json, password, opened);
     if (!secret) return secret.error();
     std::vector<Secret> all;
     all.push_back(std::move(secret).value());
@@ -130,12 +125,12 @@ Result<std::vector<Secret>> plain_secret(const FoundKey& key) {
     return all;
 }
 
-Result<std::vector<Secret>> secrets_of(const FoundKey& key, KeystoreCache& opened, std::optional<PublicKey>& stated) {
+Result<std::vector<Secret>> secrets_of(const FoundKey& key, KeystoreCache& opened) {
     if (key.form == KeyForm::kPlain) return plain_secret(key);
     const bool wallet = key.form == KeyForm::kWallet;
     HOLDFAST_TRY(const std::string json, read_secret_file(key.file, wallet ? kWalletFileBytesMax : kFileBytesMax));
     HOLDFAST_TRY(Password password, password_of(key));
-    Result<std::vector<Secret>> secrets = open_with(key, json, password.text, opened, stated);
+    Result<std::vector<Secret>> secrets = open_with(key, json, password.text, opened);
     const bool refused = !secrets && secrets.error().code == ErrorCode::kRefused;
     const std::string reason = refused ? usual_reason(password.text) : "";
     OPENSSL_cleanse(password.text.data(), password.text.size());
@@ -162,11 +157,10 @@ Result<void> derive_key(Item& item, SecretView secret) {
 }
 
 Result<void> decrypt_into(Item& item, KeyVault& vault, std::size_t number, KeystoreCache& opened) {
-    std::optional<PublicKey> stated;
-    HOLDFAST_TRY(const auto secrets, secrets_of(*item.found, opened, stated));
+    HOLDFAST_TRY(const auto secrets, secrets_of(*item.found, opened));
     vault.set(number, secrets.front().view());
-    if (!stated || stated != item.found->named) return derive_key(item, secrets.front().view());
-    item.key = *stated;
+    if (!item.found->named) return derive_key(item, secrets.front().view());
+    item.key = *item.found->named;
     item.unchecked = true;
     return success();
 }
@@ -212,8 +206,7 @@ void decrypt_all(const KeystoreSource& source, std::vector<Item>& items, KeyVaul
 
 // How many keys a wallet has is known only when it is open: they come after all others.
 void open_wallet(const FoundKey& wallet, std::vector<Item>& items, KeyVault& vault, KeystoreCache& opened) {
-    std::optional<PublicKey> stated;
-    const Result<std::vector<Secret>> secrets = secrets_of(wallet, opened, stated);
+    const Result<std::vector<Secret>> secrets = secrets_of(wallet, opened);
     if (!secrets) {
         items.push_back({&wallet, secrets.error(), {}});
         vault.add(Secret{}.view());
