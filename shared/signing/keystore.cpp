@@ -1,10 +1,7 @@
 #include "shared/signing/keystore.hpp"
 
-#include <openssl/core_names.h>
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
-#include <openssl/kdf.h>
-#include <openssl/params.h>
 #include <openssl/rand.h>
 #include <openssl/sha.h>
 #include <uninorm.h>
@@ -19,9 +16,8 @@
 #include "shared/base/assert.hpp"
 #include "shared/base/base64.hpp"
 #include "shared/base/json_tree.hpp"
-#include "shared/base/resource_limits.hpp"
 #include "shared/ethereum/bls.hpp"
-#include "shared/signing/memory_budget.hpp"
+#include "shared/signing/scrypt.hpp"
 
 namespace holdfast::signing {
 namespace {
@@ -30,8 +26,7 @@ using Bytes = std::vector<std::uint8_t>;
 
 constexpr std::size_t kDerivedSize = 32;
 constexpr std::size_t kIvSize = 16;
-// Bounds on what a file may ask for: 1 GiB of memory, and a minute or so of work.
-constexpr std::uint64_t kScryptMemoryMax = 1ULL << 30U;
+// About a minute of work.
 constexpr std::uint64_t kPbkdf2RoundsMax = 50'000'000;
 
 // A key derived from a password: wiped when it goes.
@@ -73,61 +68,13 @@ Result<Bytes> bytes_of(const Json::Value& object, const std::string& name) {
     return bytes;
 }
 
-Result<void> derive(const char* function, std::vector<OSSL_PARAM> parameters, std::string_view password, Bytes salt,
-                    DerivedKey& key) {
-    const std::unique_ptr<EVP_KDF, decltype(&EVP_KDF_free)> kdf{EVP_KDF_fetch(nullptr, function, nullptr), EVP_KDF_free};
-    const std::unique_ptr<EVP_KDF_CTX, decltype(&EVP_KDF_CTX_free)> context{EVP_KDF_CTX_new(kdf.get()), EVP_KDF_CTX_free};
-    // OpenSSL takes the inputs as non-const pointers but only reads them.
-    parameters.push_back(
-        OSSL_PARAM_construct_octet_string(OSSL_KDF_PARAM_PASSWORD, const_cast<char*>(password.data()), password.size()));
-    parameters.push_back(OSSL_PARAM_construct_octet_string(OSSL_KDF_PARAM_SALT, salt.data(), salt.size()));
-    parameters.push_back(OSSL_PARAM_construct_end());
-    if (!context || EVP_KDF_derive(context.get(), key.bytes.data(), key.bytes.size(), parameters.data()) != 1) {
-        return malformed("its key derivation parameters are invalid");
-    }
-    return success();
-}
-
-Result<void> derive_scrypt(std::uint64_t n, std::uint64_t r, std::uint64_t p, std::string_view password, const Bytes& salt,
-                           DerivedKey& key) {
-    const bool power_of_two = n > 1 && (n & (n - 1)) == 0;
-    if (!power_of_two || r == 0 || p == 0 || r > 1024 || p > 64 || n > kScryptMemoryMax / (128 * r)) {
-        return malformed("its scrypt parameters are invalid or require more than 1 GiB");
-    }
-    auto rr = static_cast<std::uint32_t>(r);
-    auto pp = static_cast<std::uint32_t>(p);
-    std::uint64_t memory = 2 * kScryptMemoryMax;
-    // The same share as in decryption_threads(), but for the whole process: an import may run beside a reload.
-    static MemoryBudget budget{usable_memory() / 8};
-    const std::vector<OSSL_PARAM> parameters{OSSL_PARAM_construct_uint64(OSSL_KDF_PARAM_SCRYPT_N, &n),
-                                             OSSL_PARAM_construct_uint32(OSSL_KDF_PARAM_SCRYPT_R, &rr),
-                                             OSSL_PARAM_construct_uint32(OSSL_KDF_PARAM_SCRYPT_P, &pp),
-                                             OSSL_PARAM_construct_uint64(OSSL_KDF_PARAM_SCRYPT_MAXMEM, &memory)};
-    return budget.run(128 * r * n, [&] { return derive("SCRYPT", parameters, password, salt, key); });
-}
-
-// The kernel would kill the process without a message.
-Result<void> check_scrypt_memory(std::uint64_t n, std::uint64_t r) {
-    constexpr std::uint64_t kMiB = 1U << 20U;
-    constexpr std::uint64_t kReserve = 32 * kMiB;                                  // for the rest of the process
-    if (r == 0 || r > 1024 || n > kScryptMemoryMax / (128 * r)) return success();  // derive_scrypt() rejects these
-    const std::uint64_t needed = 128 * r * n;
-    if (needed < kReserve || needed + kReserve <= usable_memory()) return success();
-    return failure(ErrorCode::kUnavailable, "decryption needs " + std::to_string(needed / kMiB) +
-                                                " MiB of memory, but this process is limited to " +
-                                                std::to_string(usable_memory() / kMiB) + " MiB: raise the memory limit to " +
-                                                std::to_string(2 * needed / kMiB) + " MiB");
-}
-
 Result<void> derive_pbkdf2(std::uint64_t rounds, std::string_view password, const Bytes& salt, DerivedKey& key) {
     if (rounds == 0 || rounds > kPbkdf2RoundsMax) return malformed("its number of PBKDF2 rounds is invalid");
-    int any_input = 1;  // test keystores have short salts and few rounds, which OpenSSL refuses unless told
-    std::string digest = "SHA256";
-    return derive(
-        "PBKDF2",
-        {OSSL_PARAM_construct_uint64(OSSL_KDF_PARAM_ITER, &rounds), OSSL_PARAM_construct_int(OSSL_KDF_PARAM_PKCS5, &any_input),
-         OSSL_PARAM_construct_utf8_string(OSSL_KDF_PARAM_DIGEST, digest.data(), 0)},
-        password, salt, key);
+    const int done =
+        PKCS5_PBKDF2_HMAC(password.data(), static_cast<int>(password.size()), salt.data(), static_cast<int>(salt.size()),
+                          static_cast<int>(rounds), EVP_sha256(), kDerivedSize, key.bytes.data());
+    if (done != 1) return malformed("its key derivation parameters are invalid");
+    return success();
 }
 
 Result<void> derive_from(const Json::Value& kdf, std::string_view password, DerivedKey& key) {
@@ -140,8 +87,9 @@ Result<void> derive_from(const Json::Value& kdf, std::string_view password, Deri
         HOLDFAST_TRY(const auto n, number_of(parameters, "n"));
         HOLDFAST_TRY(const auto r, number_of(parameters, "r"));
         HOLDFAST_TRY(const auto p, number_of(parameters, "p"));
-        HOLDFAST_TRY(check_scrypt_memory(n, r));
-        return derive_scrypt(n, r, p, password, salt, key);
+        Result<void> derived = scrypt(password, salt, {n, r, p}, key.bytes);
+        if (!derived && derived.error().code == ErrorCode::kMalformed) return malformed(derived.error().message);
+        return derived;
     }
     if (function == "pbkdf2") {
         HOLDFAST_TRY(const auto prf, text_of(parameters, "prf"));
@@ -367,7 +315,7 @@ std::string encrypt_keystore(SecretView secret, std::string_view password, KeyDe
         kdf["params"]["n"] = static_cast<Json::UInt64>(rounds);
         kdf["params"]["r"] = 8;
         kdf["params"]["p"] = 1;
-        HOLDFAST_ASSERT(derive_scrypt(rounds, 8, 1, normal, salt, key).has_value());
+        HOLDFAST_ASSERT(scrypt(normal, salt, {rounds, 8, 1}, key.bytes).has_value());
     } else {
         kdf["function"] = "pbkdf2";
         kdf["params"]["c"] = static_cast<Json::UInt64>(rounds);

@@ -1,4 +1,4 @@
-// EIP-2335 keystores, version 4: scrypt or PBKDF2-HMAC-SHA256, SHA-256 checksum, AES-128-CTR; all through OpenSSL. Blocking and
+// EIP-2335 keystores, version 4: scrypt or PBKDF2-HMAC-SHA256, SHA-256 checksum, AES-128-CTR. Blocking and
 // slow by design: on a worker thread. Thread-safe. What a hostile file could make large (memory, rounds) is bounded.
 #pragma once
 

@@ -16,6 +16,7 @@
 #include "shared/ethereum/hash.hpp"
 #include "shared/signing/key_folder.hpp"
 #include "shared/signing/keystore.hpp"
+#include "shared/signing/scrypt.hpp"
 
 namespace holdfast::signing {
 namespace {
@@ -50,15 +51,6 @@ std::string random_bytes(std::size_t size) {
     return text;
 }
 
-// Uses the standard keystore parameters. Returns false if memory is insufficient.
-bool derive_as_keystores_do(std::string_view password, std::string_view salt, Secret& key) {
-    constexpr std::uint64_t kRounds = 262'144;
-    constexpr std::uint64_t kBlock = 8;
-    constexpr std::uint64_t kMemoryMax = 1ULL << 30U;
-    return EVP_PBE_scrypt(password.data(), password.size(), bytes_in(salt), salt.size(), kRounds, kBlock, 1, kMemoryMax,
-                          key.writable().data(), kSecretSize) == 1;
-}
-
 // AES-256-GCM, with `head` as associated data. Encryption writes the tag and decryption verifies it.
 bool run_gcm(bool sealing, const Secret& key, std::string_view nonce, std::string_view head, std::string_view in,
              std::uint8_t* out, std::array<std::uint8_t, kTagSize>& tag) {
@@ -73,6 +65,11 @@ bool run_gcm(bool sealing, const Secret& key, std::string_view nonce, std::strin
            (sealing || EVP_CIPHER_CTX_ctrl(cipher, EVP_CTRL_GCM_SET_TAG, kTagSize, tag.data()) == 1) &&
            EVP_CipherFinal_ex(cipher, rest.data(), &size) == 1 &&
            (!sealing || EVP_CIPHER_CTX_ctrl(cipher, EVP_CTRL_GCM_GET_TAG, kTagSize, tag.data()) == 1);
+}
+
+// Uses the standard keystore parameters. Returns false if memory is insufficient.
+bool derive_as_keystores_do(std::string_view password, std::string_view salt, Secret& key) {
+    return scrypt(password, {bytes_in(salt), salt.size()}, {262'144, 8, 1}, key.writable()).has_value();
 }
 
 // A buffer of plaintext secrets; wiped on destruction.

@@ -15,6 +15,7 @@
 #include "shared/beacon/json_decode.hpp"
 #include "shared/ethereum/keccak.hpp"
 #include "shared/ethereum/secp256k1.hpp"
+#include "shared/signing/scrypt.hpp"
 
 namespace holdfast::relayer {
 
@@ -25,8 +26,7 @@ using beacon::string_field;
 using Derived = std::array<std::uint8_t, 32>;
 
 constexpr std::size_t kTextMax = 1000;
-// Limits on a file's KDF parameters: 1 GiB of memory and about a minute of work.
-constexpr std::uint64_t kScryptMemoryMax = 1ULL << 30U;
+// About a minute of work.
 constexpr std::uint64_t kRoundsMax = 50'000'000;
 
 Error malformed(const std::string& why) {
@@ -54,16 +54,16 @@ Result<void> derive(const Json::Value& crypto, std::string_view password, Derive
     HOLDFAST_TRY(const auto salt, bytes_in(*parameters, "salt", 0));
     HOLDFAST_TRY(const std::uint64_t size, number_in(*parameters, "dklen"));
     if (size != key.size()) return malformed("'dklen' is not 32");
-    bool done = false;
     if (function == "scrypt") {
         HOLDFAST_TRY(const std::uint64_t n, number_in(*parameters, "n"));
         HOLDFAST_TRY(const std::uint64_t r, number_in(*parameters, "r"));
         HOLDFAST_TRY(const std::uint64_t p, number_in(*parameters, "p"));
-        if (r == 0 || r > 1024 || p == 0 || p > 64 || n > kScryptMemoryMax / (128 * r))
-            return malformed("its scrypt parameters are invalid or need more than 1 GiB");
-        done = EVP_PBE_scrypt(password.data(), password.size(), salt.data(), salt.size(), n, r, p, 2 * kScryptMemoryMax,
-                              key.data(), key.size()) == 1;
-    } else if (function == "pbkdf2") {
+        Result<void> derived = signing::scrypt(password, salt, {n, r, p}, key);
+        if (!derived && derived.error().code == ErrorCode::kMalformed) return malformed(derived.error().message);
+        return derived;
+    }
+    bool done = false;
+    if (function == "pbkdf2") {
         HOLDFAST_TRY(const std::uint64_t rounds, number_in(*parameters, "c"));
         if (rounds == 0 || rounds > kRoundsMax) return malformed("its PBKDF2 iteration count is out of range");
         done = PKCS5_PBKDF2_HMAC(password.data(), static_cast<int>(password.size()), salt.data(), static_cast<int>(salt.size()),

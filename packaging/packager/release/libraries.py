@@ -39,6 +39,7 @@ LICENSES = {
     "libjsoncpp": "MIT",
     "libpsl": "MIT",
     "libsecp256k1": "MIT",
+    "libsodium": "ISC",
     "libssh2": "BSD-3-Clause",
     "libtasn1-6": "LGPL-2.1-or-later",
     "libunistring": "LGPL-3.0-or-later OR GPL-2.0-or-later",
