@@ -10,7 +10,6 @@ namespace holdfast::instance {
 // `workers` must outlive the engine.
 [[nodiscard]] inline validator::EngineOptions engine_options(const Settings& settings, WorkerPool& workers) {
     validator::EngineOptions options;
-    options.attestation.threshold = settings.threshold();
     options.proposal.nodes = settings.proposal_node_indices();
     options.proposal.cutoff = settings.block_cutoff;
     options.proposers = settings.registry.proposers();

@@ -152,6 +152,7 @@ std::vector<NodeState> BeaconNodes::states() const {
 }
 
 std::size_t BeaconNodes::size() const { return impl_->set->nodes.size(); }
+std::size_t BeaconNodes::threshold() const { return impl_->set->judge.threshold(); }
 std::size_t BeaconNodes::fit_count() const { return impl_->set->judge.fit_count(); }
 bool BeaconNodes::fit(std::size_t index) const { return impl_->set->judge.usable(index); }
 Task<void> BeaconNodes::wait_for_change() { return impl_->set->usable_changed.wait(); }

@@ -110,6 +110,8 @@ public:
 
     [[nodiscard]] std::vector<NodeState> states() const;
     [[nodiscard]] std::size_t size() const;
+    // How many nodes must agree, as given to connect().
+    [[nodiscard]] std::size_t threshold() const;
     // Includes nodes that are optimistic for the moment of a block import, which is no outage.
     [[nodiscard]] std::size_t fit_count() const;
     [[nodiscard]] BeaconNode& node(std::size_t index);

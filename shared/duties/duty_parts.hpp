@@ -37,7 +37,6 @@ struct DutyParts {
     const Gate& gate;
     signing::SigningDoor& door;
     protection::QuorumClient& quorum;
-    std::size_t threshold{1};  // nodes that must agree
     Agreement* agreement{&local_agreement()};
     DutyPolicy policy{};
 

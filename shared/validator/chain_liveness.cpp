@@ -43,7 +43,7 @@ Task<std::vector<beacon::AttesterDuty>> ChainLiveness::agreed_duties(Epoch epoch
         if (!response->result || nodes_.states()[response->node].syncing) continue;
         for (const beacon::AttesterDuty& duty : response->result.value().duties) {
             const bool ours = nodes_.spec().epoch_of(duty.slot) == epoch;
-            if (ours && ++reported[position_of(duty)] == threshold_) agreed.push_back(duty);
+            if (ours && ++reported[position_of(duty)] == nodes_.threshold()) agreed.push_back(duty);
         }
     }
     co_return agreed;

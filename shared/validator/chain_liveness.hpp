@@ -22,8 +22,8 @@ public:
     };
 
     // Everything passed must outlive the object.
-    ChainLiveness(Clock& clock, beacon::BeaconNodes& nodes, InclusionCheck& blocks, std::size_t threshold, Duration timeout)
-        : clock_{clock}, nodes_{nodes}, blocks_{blocks}, threshold_{threshold}, timeout_{timeout} {}
+    ChainLiveness(Clock& clock, beacon::BeaconNodes& nodes, InclusionCheck& blocks, Duration timeout)
+        : clock_{clock}, nodes_{nodes}, blocks_{blocks}, timeout_{timeout} {}
 
     // Starts watching these validators in `epoch`, which must be the current one. False if their duties are unavailable.
     Task<bool> watch(Epoch epoch, Validators validators);
@@ -36,7 +36,6 @@ private:
     Clock& clock_;
     beacon::BeaconNodes& nodes_;
     InclusionCheck& blocks_;
-    std::size_t threshold_;
     Duration timeout_;
     struct Watched {
         Validators validators{};

@@ -144,7 +144,7 @@ Task<bool> DoppelgangerWatch::clear_by_blocks(Candidates candidates, SteadyTime 
 
     const std::uint64_t doubts = doubts_;
     if ((after_gap || !keys.empty()) && in_force(SafetyRule::kRestartSearchesBlocks)) {
-        const std::size_t enough = after_gap ? options_.threshold : 1;
+        const std::size_t enough = after_gap ? nodes_.threshold() : 1;
         const Result<ForeignMessages> messages = co_await foreign_->search(std::move(request), keys, enough, deadline);
         if (!messages) co_return false;
         on_foreign(messages.value());

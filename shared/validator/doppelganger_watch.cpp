@@ -36,8 +36,8 @@ DoppelgangerWatch::DoppelgangerWatch(Clock& clock, beacon::BeaconNodes& nodes, p
       on_change_{std::move(on_change)},
       options_{options},
       rule_{options.check_gaps},
-      node_liveness_{clock, nodes, options.threshold, options.call_timeout},
-      chain_liveness_{clock, nodes, blocks, options.threshold, options.call_timeout} {
+      node_liveness_{clock, nodes, options.call_timeout},
+      chain_liveness_{clock, nodes, blocks, options.call_timeout} {
     HOLDFAST_ASSERT(!options.enabled || options.records != nullptr);
     if (options.enabled) foreign_.emplace(clock, nodes, quorum, *options.records, slots, options.call_timeout);
 }
@@ -243,7 +243,7 @@ Task<bool> DoppelgangerWatch::check_liveness(Epoch epoch) {
         co_return false;
     }
     const bool followed = chain_liveness_.watches(epoch);
-    log_warn("Doppelganger detection: fewer than {} beacon nodes report liveness for epoch {}{}", options_.threshold,
+    log_warn("Doppelganger detection: fewer than {} beacon nodes report liveness for epoch {}{}", nodes_.threshold(),
              to_string(epoch), followed ? "; using its blocks instead, once they include the last attestations" : "");
     co_return followed;
 }

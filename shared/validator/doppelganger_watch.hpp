@@ -31,7 +31,6 @@ struct DoppelgangerOptions {
     bool check_gaps{true};
     // The protectors may be copies of ones that are still running, so their records clear no key at startup.
     bool maybe_cloned{false};
-    std::size_t threshold{1};
     Duration retry{std::chrono::seconds{2}};  // between attempts to read the records after startup
     Duration call_timeout{std::chrono::seconds{5}};
 };

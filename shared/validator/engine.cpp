@@ -51,7 +51,7 @@ Engine::Engine(Executor executor, Clock& clock, beacon::BeaconNodes& nodes, sign
       options_{options},
       hooks_{std::move(hooks)},
       validators_{door.keys()},
-      lookup_{clock, nodes, options_.attestation.threshold, options_.call_timeout},
+      lookup_{clock, nodes, options_.call_timeout},
       cache_{options_.data_dir, options_.disk_threads},
       background_{executor_},
       opening_{executor_} {}

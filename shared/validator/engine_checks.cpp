@@ -69,8 +69,8 @@ std::vector<HealthCheck> EngineChecks::all() const {
 
 HealthCheck EngineChecks::check_nodes() const {
     const std::size_t fit = parts_.nodes.fit_count();
-    return {"beacon_nodes", fit >= parts_.threshold,
-            of(fit, parts_.nodes.size()) + " synced, " + std::to_string(parts_.threshold) + " needed"};
+    return {"beacon_nodes", fit >= parts_.nodes.threshold(),
+            of(fit, parts_.nodes.size()) + " synced, " + std::to_string(parts_.nodes.threshold()) + " needed"};
 }
 
 HealthCheck EngineChecks::check_protectors() const {

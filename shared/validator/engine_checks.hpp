@@ -38,7 +38,6 @@ public:
         const signing::SigningDoor& door;
         const ValidatorSet& validators;
         const EngineDuties& duties;
-        std::size_t threshold{1};
         std::function<std::string()> clock_trouble{};  // as EngineHooks'
     };
     explicit EngineChecks(Parts parts);

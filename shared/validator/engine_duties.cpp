@@ -81,8 +81,8 @@ std::unique_ptr<distributed::ClusterAgreement> EngineDuties::make_cluster(const 
     distributed::ClusterAgreement::Hooks hooks;
     hooks.attestation.known_blocks = [this](const ethereum::AttestationData& data) {
         return distributed::KnownBlocks{
-            heads_.slot(data.beacon_block_root, parts_.nodes.fit_count(), parts_.threshold).has_value(),
-            heads_.nodes_with(data.target.root) >= parts_.threshold};
+            heads_.slot(data.beacon_block_root, parts_.nodes.fit_count(), parts_.nodes.threshold()).has_value(),
+            heads_.nodes_with(data.target.root) >= parts_.nodes.threshold()};
     };
     hooks.attestation.on_confirmed = [this](const ethereum::Checkpoint& target) { disputes_.on_agreement(target); };
     hooks.attestation.attest_late = [this](const ethereum::AttestationData& data) { return attestation_.attest_late(data); };
@@ -107,7 +107,7 @@ duties::AttestationOptions EngineDuties::attestation_options(duties::Attestation
 }
 
 duties::ProposalOptions EngineDuties::proposal_options(duties::ProposalOptions options) {
-    options.newest_head = [this] { return heads_.newest(parts_.nodes.fit_count(), parts_.threshold); };
+    options.newest_head = [this] { return heads_.newest(parts_.nodes.fit_count(), parts_.nodes.threshold()); };
     options.published_fee_recipient = [this](const beacon::ProposerDuty& duty) {
         return preparation_.published_fee_recipient(duty);
     };
@@ -137,7 +137,7 @@ EngineDuties::EngineDuties(const duties::DutyParts& parts, const ValidatorSet& v
                 builders_,
                 proposal_options(options.proposal),
                 [this](Slot slot) { return proposer_at(slot); },
-                [this](const Root& block) { return heads_.slot(block, parts_.nodes.fit_count(), parts_.threshold); },
+                [this](const Root& block) { return heads_.slot(block, parts_.nodes.fit_count(), parts_.nodes.threshold()); },
                 observers.on_duty},
       attestation_{parts_, attester_duties_.book(), attestation_options(options.attestation), observers.on_attestations},
       sync_duties_{parts_, with_index(validators), duty_options<duties::SyncDutiesOptions>(parts, options)},
@@ -236,7 +236,7 @@ void EngineDuties::on_head(std::size_t node, const beacon::HeadEvent& head) {
 
 // Not once the slot has its block: the instance before us has made it.
 std::optional<beacon::ProposerDuty> EngineDuties::proposer_at(Slot slot) const {
-    if (heads_.nodes_with_block_at(slot) >= parts_.threshold) return std::nullopt;
+    if (heads_.nodes_with_block_at(slot) >= parts_.nodes.threshold()) return std::nullopt;
     return outlook_.proposer_at(slot);
 }
 

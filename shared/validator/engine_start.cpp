@@ -122,9 +122,7 @@ void Engine::tell_of_exits() {
     if (!left.empty()) log_info("Exited: {}; no further attestations or blocks are due", name_validators(left));
 }
 
-duties::DutyParts Engine::parts() {
-    return {executor_, clock_, nodes_, *slots_, gate_, door_, quorum_, options_.attestation.threshold};
-}
+duties::DutyParts Engine::parts() { return {executor_, clock_, nodes_, *slots_, gate_, door_, quorum_}; }
 
 // Before it is known who is held back nobody signs.
 bool Engine::may_sign(const PublicKey& key) const { return safety_ && safety_->allows(key); }
@@ -134,8 +132,6 @@ void Engine::make_safety() {
     inclusion.on_slot = hooks_.on_inclusion;
     inclusion.on_votes = hooks_.on_votes;
     EngineSafetyOptions options = options_.safety;
-    options.doppelganger.threshold = options_.attestation.threshold;
-    options.slashing.threshold = options_.attestation.threshold;
     quorum_.note_keys(validators_.keys(), clock_.steady());
     options.slashing.records = options.doppelganger.records;
     options.halts.data_dir = options_.data_dir;
@@ -165,11 +161,11 @@ void Engine::make_duties() {
     takeover_ = std::make_unique<Takeover>(
         clock_, nodes_, *slots_, duties_->attestation(), quorum_,
         [this]() -> const Takeover::Validators& { return validators_.active(); }, observer, options_.old_votes_max);
-    checks_ = std::make_unique<EngineChecks>(EngineChecks::Parts{clock_, nodes_, *slots_, quorum_, door_, validators_, *duties_,
-                                                                 options_.attestation.threshold, hooks_.clock_trouble});
-    heads_ = std::make_unique<RecentHeads>(
-        clock_, nodes_, *slots_, options_.attestation.threshold,
-        [this](std::size_t node, const beacon::HeadEvent& head) { safety_->inclusion().on_head(node, head); });
+    checks_ = std::make_unique<EngineChecks>(
+        EngineChecks::Parts{clock_, nodes_, *slots_, quorum_, door_, validators_, *duties_, hooks_.clock_trouble});
+    heads_ = std::make_unique<RecentHeads>(clock_, nodes_, *slots_, [this](std::size_t node, const beacon::HeadEvent& head) {
+        safety_->inclusion().on_head(node, head);
+    });
     outcomes_ = std::make_unique<OutcomeChecks>(nodes_.spec().slots_per_epoch());
 }
 

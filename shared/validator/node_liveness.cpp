@@ -20,7 +20,7 @@ bool NodeLiveness::has_followed(const beacon::NodeState& node, Epoch epoch) cons
 
 bool NodeLiveness::followed(Epoch epoch) const {
     const auto counts = [&](const beacon::NodeState& node) { return has_followed(node, epoch); };
-    return static_cast<std::size_t>(std::ranges::count_if(nodes_.states(), counts)) >= threshold_;
+    return static_cast<std::size_t>(std::ranges::count_if(nodes_.states(), counts)) >= nodes_.threshold();
 }
 
 Task<NodeLiveness::Coverage> NodeLiveness::ask(Epoch epoch, Validators validators, std::set<PublicKey>& live,
@@ -59,7 +59,7 @@ Task<NodeLiveness::Coverage> NodeLiveness::ask(Epoch epoch, Validators validator
         ++complete;
         if (has_followed(states[response->node], epoch)) ++counting;
     }
-    co_return Coverage{complete >= threshold_, counting >= threshold_};
+    co_return Coverage{complete >= nodes_.threshold(), counting >= nodes_.threshold()};
 }
 
 Task<void> NodeLiveness::note_refusal(std::size_t node, Error error, SteadyTime deadline) {

@@ -17,8 +17,8 @@ public:
     using Validators = std::unordered_map<PublicKey, ValidatorIndex>;
 
     // `clock` and `nodes` must outlive the object. `timeout` is per request.
-    NodeLiveness(Clock& clock, beacon::BeaconNodes& nodes, std::size_t threshold, Duration timeout)
-        : clock_{clock}, nodes_{nodes}, threshold_{threshold}, timeout_{timeout} {}
+    NodeLiveness(Clock& clock, beacon::BeaconNodes& nodes, Duration timeout)
+        : clock_{clock}, nodes_{nodes}, timeout_{timeout} {}
 
     struct Coverage {
         bool served{false};  // enough nodes responded for all validators
@@ -36,7 +36,6 @@ public:
 private:
     Clock& clock_;
     beacon::BeaconNodes& nodes_;
-    std::size_t threshold_;
     Duration timeout_;
     std::map<std::size_t, LogThrottle> refusals_;  // by node
 

@@ -8,14 +8,8 @@
 
 namespace holdfast::validator {
 
-RecentHeads::RecentHeads(Clock& clock, beacon::BeaconNodes& nodes, const ethereum::SlotClock& slots, std::size_t threshold,
-                         OnRequested on_requested)
-    : clock_{clock},
-      nodes_{nodes},
-      slots_{slots},
-      threshold_{threshold},
-      on_requested_{std::move(on_requested)},
-      events_(nodes.size()) {}
+RecentHeads::RecentHeads(Clock& clock, beacon::BeaconNodes& nodes, const ethereum::SlotClock& slots, OnRequested on_requested)
+    : clock_{clock}, nodes_{nodes}, slots_{slots}, on_requested_{std::move(on_requested)}, events_(nodes.size()) {}
 
 Task<void> RecentHeads::run() {
     const Duration period = std::max<Duration>(nodes_.spec().slot_duration() / 8, std::chrono::milliseconds{250});
@@ -48,7 +42,7 @@ std::vector<beacon::NodeState> RecentHeads::usable_nodes() const {
     std::erase_if(states, [](const beacon::NodeState& state) { return state.fitness != beacon::Fitness::kFit; });
     // A node on a branch of its own decides no attestation while the others meet the threshold.
     const auto isolated = static_cast<std::size_t>(std::ranges::count_if(states, &beacon::NodeState::isolated));
-    if (states.size() - isolated >= threshold_) std::erase_if(states, [](const auto& state) { return state.isolated; });
+    if (states.size() - isolated >= nodes_.threshold()) std::erase_if(states, [](const auto& state) { return state.isolated; });
     std::ranges::stable_sort(states, std::ranges::greater{}, [](const auto& state) { return state.head_slot.value; });
     return states;
 }
@@ -68,7 +62,7 @@ Task<void> RecentHeads::update() {
     const std::vector<beacon::NodeState> usable = usable_nodes();
     if (usable.empty() || clock_.now() < slots_.genesis()) co_return;
     // Attestations need a threshold of confirmations, so they are only as recent as the slowest node within it.
-    const beacon::NodeState& source = usable[std::min(threshold_, usable.size()) - 1];
+    const beacon::NodeState& source = usable[std::min(nodes_.threshold(), usable.size()) - 1];
     const Slot head = source.head_slot;
     head_slot_ = head;
     const Slot oldest{head.value - std::min<std::uint64_t>(head.value, kKept - 1)};

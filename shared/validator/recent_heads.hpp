@@ -19,8 +19,7 @@ public:
     using OnRequested = std::function<void(std::size_t node, const beacon::HeadEvent&)>;
 
     // Everything passed must outlive the object. `on_requested` gets each head for which a node sent no event.
-    RecentHeads(Clock& clock, beacon::BeaconNodes& nodes, const ethereum::SlotClock& slots, std::size_t threshold,
-                OnRequested on_requested);
+    RecentHeads(Clock& clock, beacon::BeaconNodes& nodes, const ethereum::SlotClock& slots, OnRequested on_requested);
 
     // Ends by cancellation.
     Task<void> run();
@@ -39,7 +38,6 @@ private:
     Clock& clock_;
     beacon::BeaconNodes& nodes_;
     const ethereum::SlotClock& slots_;
-    std::size_t threshold_;
     OnRequested on_requested_;
     std::vector<std::deque<RecentHead>> events_;  // by node, newest first
     std::deque<RecentHead> heads_;

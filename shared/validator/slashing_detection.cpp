@@ -115,7 +115,7 @@ SlashingDetection::SlashingDetection(Clock& clock, beacon::BeaconNodes& nodes, p
       established_{std::move(established)},
       on_change_{std::move(on_change)},
       options_{options},
-      rule_{nodes.size(), options.threshold} {}
+      rule_{nodes.size(), nodes.threshold()} {}
 
 void SlashingDetection::on_event(std::size_t node, const beacon::SlashingEvent& event) {
     std::vector<PublicKey> ours;
@@ -180,7 +180,7 @@ void SlashingDetection::apply(const SlashingRule::Change& change, const std::str
         reports_.erase(key);
         fresh_.erase(key);
         log_warn("Validator {} is not slashed according to {} beacon nodes; resuming its duties", to_hex(key),
-                 options_.threshold);
+                 nodes_.threshold());
     }
     halt_confirmed();
     wake_.notify_all();

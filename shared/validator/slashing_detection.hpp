@@ -71,7 +71,6 @@ struct SlashingOptions {
     OnSlashing on_slashing{OnSlashing::kHaltValidator};
     // Must outlive the detection. If null, a validator that is slashed when first seen always halts only itself.
     protection::RecordSource* records{nullptr};
-    std::size_t threshold{1};
     Duration retry{std::chrono::seconds{2}};
     Duration call_timeout{std::chrono::seconds{5}};
 };

@@ -154,7 +154,7 @@ Task<Result<ValidatorLookup::Found>> ValidatorLookup::look_up(const ValidatorSet
     std::vector<ValidatorList> others;
     if (!doubted.empty()) others = co_await ask_all(doubted);
     for (ValidatorList& other : others) advance_to(other, now);
-    ReconciledValidators reconciled = reconcile(known, response.value(), doubted, others, threshold_);
+    ReconciledValidators reconciled = reconcile(known, response.value(), doubted, others, nodes_.threshold());
     if (!reconciled.lost.empty() && reconciled.lost != lost_) {
         log_warn("The beacon nodes no longer return {} active validators; continuing their duties and retrying the lookup",
                  reconciled.lost.size());

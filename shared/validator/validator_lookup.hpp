@@ -34,8 +34,8 @@ public:
     };
 
     // `clock` and `nodes` must outlive the object. `timeout` is per request.
-    ValidatorLookup(Clock& clock, beacon::BeaconNodes& nodes, std::size_t threshold, Duration timeout)
-        : clock_{clock}, nodes_{nodes}, threshold_{threshold}, timeout_{timeout} {}
+    ValidatorLookup(Clock& clock, beacon::BeaconNodes& nodes, Duration timeout)
+        : clock_{clock}, nodes_{nodes}, timeout_{timeout} {}
 
     // Queries one node for all keys of `known`, then every usable node for the doubtful ones. Activations and exits scheduled
     // for `now` or earlier are applied, even if the node's last block does not show them yet.
@@ -50,7 +50,6 @@ private:
 
     Clock& clock_;
     beacon::BeaconNodes& nodes_;
-    std::size_t threshold_;
     Duration timeout_;
     std::vector<PublicKey> open_;
     std::vector<PublicKey> lost_;

@@ -81,7 +81,7 @@ Task<ConsensusOutcome> AttestationAgreement::agree(std::shared_ptr<ConsensusRun>
     ConsensusOutcome ours = co_await run->run();
     const auto* candidate = std::get_if<Decided>(&ours);
     if (candidate != nullptr) {
-        const bool fresh = candidate->agreeing.size() >= parts_.threshold;
+        const bool fresh = candidate->agreeing.size() >= parts_.nodes.threshold();
         if (fresh) hooks_.on_confirmed(candidate->data.target);
         consensus_.propose(id, ethereum::ssz::serialize(candidate->data));
     }
@@ -132,7 +132,7 @@ Task<void> AttestationAgreement::confirm_previous_epoch(CheckpointCache& cache, 
         const auto same = [&data](const AttestationData& other) {
             return other.source == data.source && other.target == data.target;
         };
-        if (static_cast<std::size_t>(std::ranges::count_if(responses, same)) < parts_.threshold) continue;
+        if (static_cast<std::size_t>(std::ranges::count_if(responses, same)) < parts_.nodes.threshold()) continue;
         cache.confirm_previous(data);
         co_return;
     }

@@ -146,7 +146,7 @@ ConsensusSettings AttestationDuty::settings_for(Slot slot) const {
     settings.slot = slot;
     settings.epoch = spec.epoch_of(slot);
     settings.nodes = nodes_.size();
-    settings.threshold = options_.threshold;
+    settings.threshold = nodes_.threshold();
     settings.index_max = spec.fork_at(settings.epoch).name >= ethereum::ForkName::kGloas ? 1 : 0;
     const SteadyTime start = clock_.steady_at(slots_.start_of(slot));
     settings.due = start + spec.attestation_due(slot);
@@ -208,7 +208,7 @@ Task<AttestationDuty::Work> AttestationDuty::decide(SlotReport& report, std::sha
 void AttestationDuty::note_for_disputes(const ConsensusRun& run, ConsensusOutcome& outcome) {
     if (options_.disputes == nullptr) return;
     if (const auto* decided = std::get_if<Decided>(&outcome)) {
-        if (decided->agreeing.size() >= options_.threshold) options_.disputes->on_agreement(decided->data.target);
+        if (decided->agreeing.size() >= nodes_.threshold()) options_.disputes->on_agreement(decided->data.target);
         return;
     }
     options_.disputes->on_no_agreement(run.machine().responses());

@@ -28,7 +28,6 @@
 namespace holdfast::duties {
 
 struct AttestationOptions {
-    std::size_t threshold{1};  // nodes that must agree
     Duration quorum_timeout_min{
         std::chrono::milliseconds{500}};                    // one request to the quorum: a sixth of the slot, at least this
     Duration quorum_retry{std::chrono::milliseconds{250}};  // between two requests for keys that got no quorum

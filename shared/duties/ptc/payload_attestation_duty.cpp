@@ -81,7 +81,7 @@ std::vector<std::size_t> PayloadAttestationDuty::nodes_with_payload(Slot slot) c
     for (const auto& [node, block] : announced->second) {
         if (parts_.nodes.fit(node)) by_block[block].push_back(node);
     }
-    const std::size_t needed = std::min(parts_.threshold, parts_.nodes.fit_count());
+    const std::size_t needed = std::min(parts_.nodes.threshold(), parts_.nodes.fit_count());
     for (const auto& [block, nodes] : by_block) {
         if (nodes.size() >= needed) return nodes;
     }

@@ -51,7 +51,7 @@ void SyncCommitteeDuty::on_event(const beacon::NodeEventAt& at) {
 
 const std::shared_ptr<HeadMajority>& SyncCommitteeDuty::heads_of(Slot slot) {
     std::shared_ptr<HeadMajority>& heads = heads_[slot];
-    if (!heads) heads = std::make_shared<HeadMajority>(parts_.nodes.size(), parts_.threshold);
+    if (!heads) heads = std::make_shared<HeadMajority>(parts_.nodes.size(), parts_.nodes.threshold());
     return heads;
 }
 

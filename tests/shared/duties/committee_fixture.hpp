@@ -120,7 +120,7 @@ protected:
         gate.open();
         for (std::uint64_t i = 0; i < validator_count; ++i) validators.emplace(key_of(i), ValidatorIndex{i});
     }
-    [[nodiscard]] DutyParts parts() { return DutyParts{io.get_executor(), clock, *nodes, *slots, gate, door, quorum, 2}; }
+    [[nodiscard]] DutyParts parts() { return DutyParts{io.get_executor(), clock, *nodes, *slots, gate, door, quorum}; }
     [[nodiscard]] DutyObserver observer() {
         return [this](const DutyReport& report) { reports.push_back(report); };
     }

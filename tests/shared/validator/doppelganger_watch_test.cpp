@@ -22,7 +22,6 @@ protected:
     bool begun{false};
 
     void begin(DoppelgangerOptions options = {}) {
-        options.threshold = 2;
         options.records = &quorum;
         blocks = std::make_unique<InclusionCheck>(clock, *nodes, slots, InclusionHooks{});
         make_halts();

@@ -99,7 +99,6 @@ protected:
         std::vector<PublicKey> keys;
         for (std::uint64_t i = 0; i < kKeys; ++i) keys.push_back(key_of(i));
         door = std::make_unique<FakeDoor>(keys);
-        options.attestation.threshold = threshold;
         options.safety.doppelganger.enabled = doppelganger_detection;
         options.safety.doppelganger.records = &quorum;
         EngineHooks hooks;

@@ -69,7 +69,6 @@ protected:
     void begin(OnSlashing on_slashing = OnSlashing::kHaltValidator) {
         SlashingOptions options;
         options.on_slashing = on_slashing;
-        options.threshold = 2;
         options.records = &quorum;
         make_halts();
         detection = std::make_unique<SlashingDetection>(
