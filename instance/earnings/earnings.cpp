@@ -102,7 +102,6 @@ Earnings::Earnings(Dependencies deps, std::string path, Duration keep)
       slots_{deps_.nodes.spec(), deps_.nodes.genesis().time},
       file_{std::move(path), deps_.nodes.genesis().validators_root, epochs_in(keep, deps_.nodes.spec())},
       schedule_{slots_per_epoch_, epochs_in(keep, deps_.nodes.spec())},
-      timed_out_at_(deps_.nodes.size()),
       disk_{deps_.threads} {}
 
 EpochStart Earnings::epoch_start() const {
@@ -128,7 +127,9 @@ std::vector<beacon::NodeState> Earnings::usable_nodes(Slot head) const {
         return node.fitness != beacon::Fitness::kFit || node.head_slot < head || deps_.nodes.outvoted(node.index);
     });
     std::ranges::sort(nodes, {}, [&](const beacon::NodeState& node) {
-        return std::tuple{timed_out_at_[node.index], is_slow_with_long_lists(node), node.index};
+        const auto timed_out = timed_out_at_.find(node.index);
+        return std::tuple{timed_out == timed_out_at_.end() ? Slot{} : timed_out->second, is_slow_with_long_lists(node),
+                          node.index};
     });
     return nodes;
 }

@@ -66,9 +66,9 @@ private:
     EarningsFile file_;
     FetchSchedule schedule_;
     std::unordered_map<PublicKey, Epoch> loaded_since_;
-    std::map<Epoch, Observed> observed_;  // the last few
-    std::deque<EpochRecord> counts_;      // not written yet
-    std::vector<Slot> timed_out_at_;      // by node; the longest ago is tried first
+    std::map<Epoch, Observed> observed_;        // the last few
+    std::deque<EpochRecord> counts_;            // not written yet
+    std::map<std::size_t, Slot> timed_out_at_;  // by node; the longest ago is tried first
     std::optional<IncomeSummary> last_day_;
     std::array<LogThrottle, 2> no_rewards_;  // by RewardKind
     LogThrottle no_file_;

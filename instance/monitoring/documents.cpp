@@ -132,6 +132,7 @@ StatusDocument make_status(const Parts& parts) {
     if (parts.settings.cluster) document.quorum = parts.settings.cluster->quorum;
     if (parts.peer != nullptr) document.peer = parts.peer->document();
     if (parts.nodes != nullptr) document.beacon_nodes = parts.nodes->states();
+    std::erase_if(document.beacon_nodes, [](const beacon::NodeState& node) { return node.removed; });
     document.remote_signers = parts.remote_signers;
     document.certificate = parts.certificate;
     if (parts.quorum != nullptr) document.protectors = parts.quorum->members();

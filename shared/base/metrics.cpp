@@ -49,6 +49,11 @@ Gauge Metrics::gauge(const std::string& name, const std::string& help, const Met
     return Gauge{figure(prometheus::BuildGauge(), name, help, impl_->registry, labels)};
 }
 
+void Metrics::remove_gauge(const std::string& name, const std::string& help, const MetricLabels& labels) {
+    auto& family = prometheus::BuildGauge().Name(name).Help(help).Register(impl_->registry);
+    family.Remove(&family.Add(labels));
+}
+
 Histogram Metrics::histogram(const std::string& name, const std::string& help, const std::vector<double>& bounds,
                              const MetricLabels& labels) {
     return Histogram{figure(prometheus::BuildHistogram(), name, help, impl_->registry, labels, bounds)};

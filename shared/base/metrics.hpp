@@ -59,6 +59,8 @@ public:
     // letters, digits and '_'; anything else is a bug and ends the process. The first `help` stays.
     [[nodiscard]] Counter counter(const std::string& name, const std::string& help, const MetricLabels& labels = {});
     [[nodiscard]] Gauge gauge(const std::string& name, const std::string& help, const MetricLabels& labels = {});
+    // No Gauge object with this name and these labels may be in use.
+    void remove_gauge(const std::string& name, const std::string& help, const MetricLabels& labels);
     // `bounds`: upper bounds of the buckets, growing.
     [[nodiscard]] Histogram histogram(const std::string& name, const std::string& help, const std::vector<double>& bounds,
                                       const MetricLabels& labels = {});

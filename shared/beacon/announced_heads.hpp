@@ -19,6 +19,7 @@ public:
 
     explicit AnnouncedHeads(std::size_t nodes) : heads_(nodes) {}
 
+    void add_node() { heads_.emplace_back(); }
     void add(std::size_t node, Slot slot, const Root& block);
     // Whether the node follows a branch that fewer than `threshold` fit nodes have: others lack its head, and also the last
     // head that it had before slot `now`. Being first to import a block does not isolate a node.

@@ -69,9 +69,11 @@ std::vector<std::size_t> nodes_to_tell(const NodeSet& set, std::string& why) {
 // With "url: why" of each node.
 std::string why_none_is_fit(const NodeSet& set) {
     std::string text = "no beacon node is synced";
+    const char* separator = ": ";
     for (std::size_t i = 0; i < set.nodes.size(); ++i) {
-        text += (i == 0 ? ": " : "; ") + set.nodes[i]->url() + " is " + std::string{to_string(set.judge.fitness(i))} + " (" +
-                set.judge.detail(i) + ")";
+        if (set.judge.removed(i)) continue;
+        text += std::exchange(separator, "; ") + set.nodes[i]->url() + " is " + std::string{to_string(set.judge.fitness(i))} +
+                " (" + set.judge.detail(i) + ")";
     }
     return text;
 }

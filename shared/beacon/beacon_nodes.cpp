@@ -82,6 +82,11 @@ Task<Publication> publish_to_all(std::shared_ptr<NodeSet> set, std::shared_ptr<c
     co_return publication;
 }
 
+void start_watching(const std::shared_ptr<NodeSet>& set, std::size_t node) {
+    set->watching.spawn("beacon node polling", watch_node(set, node));
+    set->following[node]->spawn("beacon node events", follow_node(set, node));
+}
+
 }  // namespace
 
 BeaconNodes::BeaconNodes(Executor executor, Clock& clock, BeaconNodesOptions options,
@@ -115,10 +120,22 @@ void BeaconNodes::start() {
     const auto& set = impl_->set;
     HOLDFAST_ASSERT(set->chain.has_value());
     set->watching.spawn("fork schedule watch", watch_forks(set));
-    for (std::size_t i = 0; i < set->nodes.size(); ++i) {
-        set->watching.spawn("beacon node polling", watch_node(set, i));
-        set->following[i]->spawn("beacon node events", follow_node(set, i));
-    }
+    for (std::size_t i = 0; i < set->nodes.size(); ++i) start_watching(set, i);
+}
+
+std::size_t BeaconNodes::add(std::unique_ptr<BeaconNode> node) {
+    const std::size_t index = impl_->set->add(std::move(node));
+    start_watching(impl_->set, index);
+    return index;
+}
+
+void BeaconNodes::remove(std::size_t index) { impl_->set->remove(index); }
+
+void BeaconNodes::set_threshold(std::size_t threshold) {
+    NodeSet& set = *impl_->set;
+    set.judge.set_threshold(threshold);
+    set.vote.set_threshold(threshold);
+    set.review_forks();
 }
 
 Task<void> BeaconNodes::stop() {
@@ -145,6 +162,7 @@ std::vector<NodeState> BeaconNodes::states() const {
                      set.judge.distance(i)};
         result[i].slow = set.judge.slow(i);
         result[i].syncing = set.judge.syncing(i);
+        result[i].removed = set.judge.removed(i);
         result[i].isolated = set.isolated(i);
         if (fit(i) && result[i].isolated) result[i].detail += ", on a branch that too few other nodes follow";
     }
@@ -152,6 +170,7 @@ std::vector<NodeState> BeaconNodes::states() const {
 }
 
 std::size_t BeaconNodes::size() const { return impl_->set->nodes.size(); }
+std::size_t BeaconNodes::count() const { return impl_->set->judge.count(); }
 std::size_t BeaconNodes::threshold() const { return impl_->set->judge.threshold(); }
 std::size_t BeaconNodes::fit_count() const { return impl_->set->judge.fit_count(); }
 bool BeaconNodes::fit(std::size_t index) const { return impl_->set->judge.usable(index); }

@@ -43,6 +43,7 @@ struct NodeState {
     bool slow{false};      // its last poll was late; it is still used
     bool isolated{false};  // BeaconNodes::isolated()
     bool syncing{false};   // says so and has an old head: if fit, only because no node is better
+    bool removed{false};   // BeaconNodes::remove(); it is kForeign from then on
 };
 
 // An event with the node it came from and when it was received.
@@ -108,9 +109,18 @@ public:
     void start();
     Task<void> stop();
 
+    // Changes between start() and stop(). Indices never change and are not reused, because requests may be in flight. A new
+    // node is used once it is fit, which a ReturnEvent announces. add() returns its index.
+    std::size_t add(std::unique_ptr<BeaconNode> node);
+    void remove(std::size_t index);
+    void set_threshold(std::size_t threshold);
+
+    // By index, so both include removed nodes.
     [[nodiscard]] std::vector<NodeState> states() const;
     [[nodiscard]] std::size_t size() const;
-    // How many nodes must agree, as given to connect().
+    // Without removed nodes.
+    [[nodiscard]] std::size_t count() const;
+    // How many nodes must agree.
     [[nodiscard]] std::size_t threshold() const;
     // Includes nodes that are optimistic for the moment of a block import, which is no outage.
     [[nodiscard]] std::size_t fit_count() const;

@@ -34,6 +34,9 @@ class ChainVote {
 public:
     ChainVote(std::size_t nodes, std::size_t threshold) : threshold_{threshold}, answers_(nodes) {}
 
+    void add_node() { answers_.emplace_back(); }
+    void forget(std::size_t node) { answers_[node].reset(); }
+    void set_threshold(std::size_t threshold) { threshold_ = threshold; }
     void add(std::size_t node, ChainIdentity identity) { answers_[node] = std::move(identity); }
     [[nodiscard]] const std::optional<ChainIdentity>& answer(std::size_t node) const { return answers_[node]; }
     [[nodiscard]] std::size_t answers() const;

@@ -46,13 +46,15 @@ void warn_outdated_nodes(const ChainVote& vote, const ChainIdentity& chain, cons
 // Warns about a fork that is not followed because too few nodes report it.
 void warn_below_threshold(const ChainVote& vote, const ChainIdentity& chain, const Fork& fork, Epoch now,
                           const std::vector<std::string>& names, std::vector<ForkWarning>& warnings) {
+    const auto removed = static_cast<std::size_t>(std::ranges::count(names, ""));
     std::string who;
     const std::vector<std::size_t> with = vote.nodes_with(fork, chain);
     for (const std::size_t i : with) who += (who.empty() ? "" : ", ") + names[i];
     warnings.push_back({fork.epoch, false,
-                        "only " + std::to_string(with.size()) + " of " + std::to_string(names.size()) + " beacon nodes (" +
-                            who + ") know about " + of(fork) + ", but the threshold is " + std::to_string(vote.threshold()) +
-                            "; upgrade the others " + (fork.epoch > now ? "before then" : "now")});
+                        "only " + std::to_string(with.size()) + " of " + std::to_string(names.size() - removed) +
+                            " beacon nodes (" + who + ") know about " + of(fork) + ", but the threshold is " +
+                            std::to_string(vote.threshold()) + "; upgrade the others " +
+                            (fork.epoch > now ? "before then" : "now")});
 }
 
 }  // namespace

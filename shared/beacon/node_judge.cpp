@@ -34,8 +34,19 @@ std::string_view to_string(Fitness fitness) {
     return "unknown";
 }
 
+void NodeJudge::remove(std::size_t node) {
+    Node& it = nodes_[node];
+    it.removed = true;
+    it.chain = Chain::kForeign;
+    it.detail = "it was removed";
+    judge(it);
+}
+
+std::size_t NodeJudge::count() const { return static_cast<std::size_t>(std::ranges::count(nodes_, false, &Node::removed)); }
+
 void NodeJudge::on_chain(std::size_t node, std::string difference) {
     Node& it = nodes_[node];
+    if (it.removed) return;
     it.poll_failure.reset();
     it.polled = false;
     it.failed_uses = 0;

@@ -46,6 +46,13 @@ public:
     // How many nodes must agree on an attestation; 1 until set.
     void set_threshold(std::size_t threshold) { threshold_ = threshold; }
 
+    void add_node() { nodes_.emplace_back(); }
+    // It is foreign from now on, whatever is observed.
+    void remove(std::size_t node);
+    [[nodiscard]] bool removed(std::size_t node) const { return nodes_[node].removed; }
+    // The nodes that were not removed.
+    [[nodiscard]] std::size_t count() const;
+
     // How long a fit node may be optimistic; zero until set.
     void set_optimistic_max(Duration duration) { optimistic_max_ = duration; }
 
@@ -90,6 +97,7 @@ private:
     enum class Chain { kUnknown, kOurs, kForeign };
     struct Node {
         Chain chain{Chain::kUnknown};
+        bool removed{false};
         std::optional<Error> poll_failure;
         bool polled{false};  // since its chain was last compared
         bool ever_polled{false};

@@ -34,6 +34,26 @@ NodeSet::NodeSet(Executor on, Clock& with, BeaconNodesOptions how, std::vector<s
     for (std::size_t i = 0; i < nodes.size(); ++i) following.push_back(std::make_unique<TaskGroup>(executor));
 }
 
+std::size_t NodeSet::add(std::unique_ptr<BeaconNode> node) {
+    node->use_types(types);
+    nodes.push_back(std::move(node));
+    vote.add_node();
+    judge.add_node();
+    heads.add_node();
+    seen.push_back(Seen{});
+    seen.back().away = true;  // it lacks the fee recipients and subscriptions, like a node that has restarted
+    following.push_back(std::make_unique<TaskGroup>(executor));
+    return nodes.size() - 1;
+}
+
+void NodeSet::remove(std::size_t node) {
+    judge.remove(node);
+    vote.forget(node);
+    following[node]->cancel();
+    if (std::exchange(seen[node].usable, false)) usable_changed.notify_all();
+    review_forks();
+}
+
 void NodeSet::cancel() {
     watching.cancel();
     for (const auto& group : following) group->cancel();
@@ -49,6 +69,7 @@ Task<void> NodeSet::join() {
 Slot NodeSet::current_slot() const { return ethereum::SlotClock{chain->spec, chain->genesis.time}.slot_at(clock.now()); }
 
 void NodeSet::on_chain(std::size_t node, ChainIdentity identity) {
+    if (judge.removed(node)) return;
     vote.add(node, std::move(identity));
     review_forks(node);
 }
@@ -88,7 +109,7 @@ void NodeSet::follow(const ethereum::ChainSpec& spec) {
 void NodeSet::warn_of_forks() {
     std::vector<std::string> names;
     names.reserve(nodes.size());
-    for (const auto& node : nodes) names.push_back(node->url());
+    for (std::size_t i = 0; i < nodes.size(); ++i) names.push_back(judge.removed(i) ? "" : nodes[i]->url());
     const Epoch now = current_epoch();
     fork_warnings = beacon::fork_warnings(vote, *chain, now, names);
     std::map<std::string, std::uint64_t> still;

@@ -2,6 +2,7 @@
 // run, so that none outlives it. One thread.
 #pragma once
 
+#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
@@ -53,7 +54,7 @@ struct NodeSet {
     std::vector<ForkWarning> fork_warnings;  // by the last review
     NodeJudge judge;
     AnnouncedHeads heads;
-    std::vector<Seen> seen;
+    std::deque<Seen> seen;  // tasks keep references while nodes are added
     Channel<NodeEventAt> events;
     std::size_t events_dropped{0};
     Notifier usable_changed;
@@ -61,6 +62,8 @@ struct NodeSet {
     std::vector<std::unique_ptr<TaskGroup>> following;  // one a node: a stream that went deaf is begun anew
     TaskGroup sending;
 
+    std::size_t add(std::unique_ptr<BeaconNode> node);
+    void remove(std::size_t node);
     void cancel();
     Task<void> join();
 

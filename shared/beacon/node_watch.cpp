@@ -152,7 +152,7 @@ Task<Result<ChainIdentity>> ask_chain(std::shared_ptr<NodeSet> set, std::size_t 
 }
 
 Task<void> watch_node(std::shared_ptr<NodeSet> set, std::size_t node) {
-    while (true) {
+    while (!set->judge.removed(node)) {
         const SteadyTime begun = set->clock.steady();
         co_await poll(set, node);
         const Duration pause = (set->is_heard(node) ? kPollsToHear : 1) * set->options.poll_interval;
@@ -173,7 +173,7 @@ Task<void> watch_forks(std::shared_ptr<NodeSet> set) {
 Task<void> follow_node(std::shared_ptr<NodeSet> set, std::size_t node) {
     NodeSet::Seen& seen = set->seen[node];
     Duration pause = set->options.reconnect_min;
-    for (bool again = false;; again = true) {
+    for (bool again = false; !set->judge.removed(node); again = true) {
         if (set->judge.fitness(node) == Fitness::kForeign) {
             co_await sleep_for(set->clock, set->options.reconnect_max);
             continue;

@@ -78,7 +78,9 @@ public:
     [[nodiscard]] std::size_t unresponsive() const {
         return count(&NodeProgress::asked) - count(&NodeProgress::responded);
     }  // have never responded
-    [[nodiscard]] bool is_unresponsive(std::size_t node) const { return progress_[node].asked && !progress_[node].responded; }
+    [[nodiscard]] bool is_unresponsive(std::size_t node) const {
+        return node < progress_.size() && progress_[node].asked && !progress_[node].responded;
+    }
 
 private:
     struct NodeProgress {

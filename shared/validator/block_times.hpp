@@ -17,6 +17,7 @@ class BlockTimes {
 public:
     // `nodes`: how many beacon nodes must announce a block before it counts.
     explicit BlockTimes(std::size_t nodes) : nodes_{nodes} {}
+    void set_nodes(std::size_t nodes) { nodes_ = nodes; }
 
     void announced(std::size_t node, Slot slot, const ethereum::SlotClock& slots, SteadyTime at);
 

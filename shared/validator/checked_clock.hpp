@@ -12,6 +12,7 @@ class CheckedClock final : public Clock {
 public:
     // `nodes`: as for BlockTimes. `machine` must outlive the object.
     CheckedClock(Clock& machine, std::size_t nodes);
+    void set_nodes(std::size_t nodes) { blocks_.set_nodes(nodes); }
 
     [[nodiscard]] WallTime now() const override;
     [[nodiscard]] SteadyTime steady() const override { return machine_.steady(); }

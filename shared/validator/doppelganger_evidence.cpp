@@ -149,7 +149,7 @@ Task<bool> DoppelgangerWatch::clear_by_blocks(Candidates candidates, SteadyTime 
         if (!messages) co_return false;
         on_foreign(messages.value());
         // The other nodes may turn this into proof.
-        if (messages.value().nodes < nodes_.size()) co_await investigate(messages.value());
+        if (messages.value().nodes < nodes_.count()) co_await investigate(messages.value());
         if (messages.value().nodes < enough) co_return false;
         for (const auto& [key, message] : messages.value().by_key) candidates.keys.erase(key);
         for (const ValidatorIndex index : messages.value().unsure) {
@@ -279,7 +279,7 @@ Task<void> DoppelgangerWatch::investigate(std::vector<PublicKey> keys, Slot from
     }
     const SteadyTime deadline = clock_.steady() + std::max(nodes_.spec().slot_duration(), options_.call_timeout);
     const Result<ForeignMessages> messages =
-        co_await foreign_->search(std::move(request), std::move(indices), nodes_.size(), deadline);
+        co_await foreign_->search(std::move(request), std::move(indices), nodes_.count(), deadline);
     if (messages) on_foreign(messages.value());
 }
 
@@ -298,7 +298,7 @@ void DoppelgangerWatch::on_foreign(const ForeignMessages& messages) {
         const bool permitted = (signed_here || established(key)) && !halts_.halted_before(key, message.first);
         std::string evidence = "the chain has a message of validator " + to_hex(key) + " for slot " + to_string(message.last) +
                                " that the protectors have no record of";
-        const bool too_few_nodes = message.proving_nodes < std::min(kNodesToHalt, nodes_.size());
+        const bool too_few_nodes = message.proving_nodes < std::min(kNodesToHalt, nodes_.count());
         if ((too_few_nodes && in_force(SafetyRule::kProofNeedsTwoNodes)) || !in_force(SafetyRule::kProofHalts)) {
             if (!in_force(SafetyRule::kWeakEvidenceWaits)) continue;
             if (permitted && !rule_.found().contains(key)) doubt_all(std::move(evidence));

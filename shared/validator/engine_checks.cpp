@@ -46,6 +46,7 @@ EngineChecks::EngineChecks(Parts parts) : parts_{parts} {
 
 void EngineChecks::on_head(std::size_t node, const beacon::HeadEvent& event, SteadyTime received) {
     const WallTime now = parts_.clock.now();
+    last_event_.resize(parts_.nodes.size(), parts_.slots.slot_at(now));
     if (event.slot <= last_event_[node] || event.slot > parts_.slots.slot_at(now) + kSlotsAheadMax) return;
     last_event_[node] = event.slot;
     if (!parts_.nodes.fit(node)) return;
@@ -70,7 +71,7 @@ std::vector<HealthCheck> EngineChecks::all() const {
 HealthCheck EngineChecks::check_nodes() const {
     const std::size_t fit = parts_.nodes.fit_count();
     return {"beacon_nodes", fit >= parts_.nodes.threshold(),
-            of(fit, parts_.nodes.size()) + " synced, " + std::to_string(parts_.nodes.threshold()) + " needed"};
+            of(fit, parts_.nodes.count()) + " synced, " + std::to_string(parts_.nodes.threshold()) + " needed"};
 }
 
 HealthCheck EngineChecks::check_protectors() const {
@@ -200,7 +201,8 @@ HealthCheck EngineChecks::check_head_events() const {
     for (const beacon::NodeState& state : parts_.nodes.states()) {
         if (state.fitness != beacon::Fitness::kFit) continue;
         ++fit;
-        if (state.head_slot.value <= last_event_[state.index].value + kEventLagMax) ++heard;
+        const bool is_new = state.index >= last_event_.size();
+        if (is_new || state.head_slot.value <= last_event_[state.index].value + kEventLagMax) ++heard;
     }
     if (fit == 0) return {"head_events", false, "no head events arrive because no beacon node is synced"};
     const bool ok = heard * 2 > fit;

@@ -45,7 +45,7 @@ NodeMetrics::NodeMetrics(Metrics& metrics)
 void NodeMetrics::use_nodes(const std::vector<std::string>& urls) {
     hosts_.clear();
     for (const std::string& url : urls) hosts_.push_back(host_of(url));
-    last_head_.assign(hosts_.size(), Slot{});
+    last_head_.resize(hosts_.size());
 }
 
 MetricLabels NodeMetrics::label(std::size_t node) const {
@@ -108,14 +108,24 @@ void NodeMetrics::on_event(const beacon::NodeEventAt& at, const std::optional<Du
 }
 
 void NodeMetrics::read(const std::vector<beacon::NodeState>& states) {
+    constexpr const char* kFit = "1 if the beacon node is usable for duties";
+    constexpr const char* kScore = "Reliability score of the beacon node, from 0 to 100";
+    constexpr const char* kHead = "Head slot of the beacon node";
+    // First, because a current node may have the same host.
     for (const beacon::NodeState& state : states) {
+        if (!state.removed) continue;
+        const MetricLabels node{{"host", host_of(state.url)}};
+        metrics_.remove_gauge("beacon_node_fit", kFit, node);
+        metrics_.remove_gauge("beacon_node_score", kScore, node);
+        metrics_.remove_gauge("beacon_node_head_slot", kHead, node);
+    }
+    for (const beacon::NodeState& state : states) {
+        if (state.removed) continue;
         const std::string host = host_of(state.url);
         const MetricLabels node{{"host", host}};
-        metrics_.gauge("beacon_node_fit", "1 if the beacon node is usable for duties", node)
-            .set(state.fitness == beacon::Fitness::kFit ? 1 : 0);
-        metrics_.gauge("beacon_node_score", "Reliability score of the beacon node, from 0 to 100", node).set(state.score);
-        metrics_.gauge("beacon_node_head_slot", "Head slot of the beacon node", node)
-            .set(static_cast<double>(state.head_slot.value));
+        metrics_.gauge("beacon_node_fit", kFit, node).set(state.fitness == beacon::Fitness::kFit ? 1 : 0);
+        metrics_.gauge("beacon_node_score", kScore, node).set(state.score);
+        metrics_.gauge("beacon_node_head_slot", kHead, node).set(static_cast<double>(state.head_slot.value));
         if (state.version.empty()) continue;
         const auto version = [&](const std::string& text) {
             return metrics_.gauge("beacon_node_version", "1 for the beacon node's current version, 0 for its earlier ones",

@@ -22,7 +22,7 @@ public:
     // `metrics` must outlive the object.
     explicit NodeMetrics(Metrics& metrics);
 
-    // The beacon nodes, in the order of the configuration.
+    // The beacon nodes, by index.
     void use_nodes(const std::vector<std::string>& urls);
     void on_report(const duties::SlotReport& report);
     void on_duty(const duties::DutyReport& report);

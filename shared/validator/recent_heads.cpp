@@ -20,6 +20,7 @@ Task<void> RecentHeads::run() {
 }
 
 void RecentHeads::on_head(std::size_t node, const beacon::HeadEvent& event) {
+    events_.resize(nodes_.size());
     std::deque<RecentHead>& events = events_[node];
     events.push_front({event.slot, event.block});
     if (events.size() > kKept) events.pop_back();
@@ -48,6 +49,7 @@ std::vector<beacon::NodeState> RecentHeads::usable_nodes() const {
 }
 
 std::optional<Root> RecentHeads::announced(std::size_t node, Slot slot) const {
+    if (node >= events_.size()) return std::nullopt;
     const auto found = std::ranges::find(events_[node], slot, &RecentHead::slot);
     return found == events_[node].end() ? std::nullopt : std::optional{found->root};
 }

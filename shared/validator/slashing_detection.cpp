@@ -115,7 +115,7 @@ SlashingDetection::SlashingDetection(Clock& clock, beacon::BeaconNodes& nodes, p
       established_{std::move(established)},
       on_change_{std::move(on_change)},
       options_{options},
-      rule_{nodes.size(), nodes.threshold()} {}
+      rule_{nodes.count(), nodes.threshold()} {}
 
 void SlashingDetection::on_event(std::size_t node, const beacon::SlashingEvent& event) {
     std::vector<PublicKey> ours;
@@ -124,6 +124,7 @@ void SlashingDetection::on_event(std::size_t node, const beacon::SlashingEvent& 
         if (key != known_.end()) ours.push_back(key->second.key);
     }
     if (ours.empty()) return;
+    rule_.set_nodes(nodes_.count(), nodes_.threshold());
     apply(rule_.on_event(node, ours, current_epoch()),
           std::string{event.by_blocks ? "two blocks" : "two attestations"} + ", reported by " + nodes_.node(node).url());
 }
@@ -229,6 +230,7 @@ Task<void> SlashingDetection::run() {
 
 // What each node says of those that are suspected.
 Task<void> SlashingDetection::confirm() {
+    rule_.set_nodes(nodes_.count(), nodes_.threshold());
     for (std::size_t node = 0; node < nodes_.size(); ++node) {
         if (!nodes_.fit(node)) continue;
         std::vector<PublicKey> keys = rule_.suspected();

@@ -38,6 +38,10 @@ public:
 
     // `nodes`: how many there are; `threshold` of them must contradict a report to end it.
     SlashingRule(std::size_t nodes, std::size_t threshold);
+    void set_nodes(std::size_t nodes, std::size_t threshold) {
+        nodes_ = nodes;
+        threshold_ = threshold;
+    }
 
     // One sign of it, from whoever; already suspected or confirmed ones stay as they are.
     Change suspect(const std::vector<PublicKey>& keys, Epoch now);

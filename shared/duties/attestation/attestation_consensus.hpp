@@ -105,7 +105,9 @@ public:
     // All nodes are unfit until told otherwise.
     Actions set_fit(SteadyTime now, const std::vector<bool>& fit);
     // As BeaconNodes::isolated(). Counts from the next input on.
-    void set_isolated(std::size_t node, bool isolated) { nodes_[node].isolated = isolated; }
+    void set_isolated(std::size_t node, bool isolated) {
+        if (node < nodes_.size()) nodes_[node].isolated = isolated;
+    }
     Actions on_head(SteadyTime now, std::size_t node, const beacon::HeadEvent& event);
     Actions on_data(SteadyTime now, std::size_t node, const Result<ethereum::AttestationData>& answer);
     Actions on_time(SteadyTime now);

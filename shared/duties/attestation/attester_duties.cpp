@@ -124,7 +124,7 @@ bool AttesterDutiesService::is_void(Epoch epoch, const Root& block) const {
     const auto fetched = fetched_.find(epoch);
     const bool of_other_branch =
         std::ranges::any_of(named_, [&](const Named& named) { return named.epoch == epoch && named.dependent_root == known; });
-    const Duration lag = of_other_branch && parts_.nodes.size() > 1 ? import_lag_max(parts_) : Duration{};
+    const Duration lag = of_other_branch && parts_.nodes.count() > 1 ? import_lag_max(parts_) : Duration{};
     return std::ranges::any_of(named_, [&](const Named& named) {
         const bool fetched_since = fetched != fetched_.end() && fetched->second >= named.since + lag;
         return named.block == block && named.epoch == epoch && named.dependent_root != known && !fetched_since;

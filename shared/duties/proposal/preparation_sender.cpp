@@ -63,6 +63,10 @@ void PreparationSender::drop_expired() {
 }
 
 void PreparationSender::on_return(std::size_t node) {
+    while (recipients_.size() <= node) {
+        recipients_.push_back(Recipient{});
+        tasks_.spawn("preparation messages for a beacon node", serve(recipients_.size() - 1));
+    }
     Recipient& recipient = recipients_[node];
     ++recipient.connection;
     recipient.attempts.clear();

@@ -6,6 +6,7 @@
 #include <compare>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -90,7 +91,7 @@ private:
     Duration call_timeout_;
     std::uint64_t last_number_{0};
     std::map<Id, Posted> messages_;
-    std::vector<Recipient> recipients_;
+    std::deque<Recipient> recipients_;  // by node; serve() keeps a reference
     std::uint64_t failures_{0};
     TaskGroup tasks_;
 
