@@ -117,10 +117,24 @@ std::string asker(const EndpointSources& sources, const ServerRequest& request) 
     return sources.mutual_tls ? request.common_name : "a client at " + request.peer;
 }
 
+std::optional<HttpResponse> refuse_command(const ServerRequest& request) {
+    if (request.message.method != "POST") return wrong_method(request, "POST");
+    if (auto refused = refuse_web_page(request)) return refused;
+    if (!is_json(request)) return net::make_error(415, "a command requires content-type application/json");
+    return std::nullopt;
+}
+
+Task<HttpResponse> change_nodes(const EndpointSources& sources, const ServerRequest& request) {
+    if (auto refused = refuse_command(request)) co_return std::move(*refused);
+    std::string body = request.message.body;
+    const Result<std::string> done = co_await sources.change_nodes(std::move(body));
+    if (done) co_return json_response(200, done.value());
+    const ErrorCode code = done.error().code;
+    co_return net::make_error(code == ErrorCode::kMalformed ? 400 : status_of(code), done.error().message);
+}
+
 Task<HttpResponse> command(const EndpointSources& sources, const ServerRequest& request) {
-    if (request.message.method != "POST") co_return wrong_method(request, "POST");
-    if (auto refused = refuse_web_page(request)) co_return std::move(*refused);
-    if (!is_json(request)) co_return net::make_error(415, "a command requires content-type application/json");
+    if (auto refused = refuse_command(request)) co_return std::move(*refused);
     const Result<CommandText> wanted = parse_command(request.message.body);
     if (!wanted) co_return net::make_error(400, wanted.error().message);
     CommandRequest asked{wanted.value().command, asker(sources, request), wanted.value().limit};
@@ -206,6 +220,7 @@ std::string what_there_is(const EndpointSources& sources) {
     if (sources.validators) all += ", /v1/validators";
     if (sources.excluded_keys) all += ", /v1/excluded-keys";
     if (sources.command) all += ", /v1/commands";
+    if (sources.change_nodes) all += ", /v1/beacon-nodes";
     if (sources.drill) all += ", /v1/drill";
     return all;
 }
@@ -238,6 +253,10 @@ Task<net::Reply> find_answer(std::shared_ptr<const EndpointSources> sources, std
     if (auto refused = refuse_caller(*sources, request)) co_return std::move(*refused);
     if (request.path == "/v1/commands" && sources->command) {
         HttpResponse done = co_await command(*sources, request);
+        co_return std::move(done);
+    }
+    if (request.path == "/v1/beacon-nodes" && sources->change_nodes) {
+        HttpResponse done = co_await change_nodes(*sources, request);
         co_return std::move(done);
     }
     if (request.path == kExcludedKeysPath && sources->excluded_keys) {

@@ -65,6 +65,8 @@ struct EndpointSources {
     std::function<std::string()> excluded_keys{};
     // Takes the body of POST /v1/excluded-keys. Empty where commands are not accepted.
     std::function<Task<Result<void>>(std::string)> take_excluded_keys{};
+    // Takes the body of POST /v1/beacon-nodes, and returns that of the response. Empty where commands are not accepted.
+    std::function<Task<Result<std::string>>(std::string)> change_nodes{};
 };
 
 inline constexpr std::string_view kExcludedKeysPath = "/v1/excluded-keys";

@@ -43,6 +43,7 @@ Task<void> Listeners::close(SteadyTime deadline) {
 net::HttpHandler Listeners::plain() const {
     healthcheck::EndpointSources sources = sources_.sources;
     sources.command = {};
+    sources.change_nodes = {};
     sources.drill = {};
     sources.take_excluded_keys = {};
     return make_handler(std::move(sources));

@@ -7,9 +7,11 @@
 
 #include "healthcheck/page/status_page.hpp"
 #include "instance/between_attestations.hpp"
+#include "instance/config/cluster_tls.hpp"
 #include "instance/config/data_dir_check.hpp"
 #include "instance/config/engine_options.hpp"
 #include "instance/config/settings_follower.hpp"
+#include "instance/configured_nodes.hpp"
 #include "instance/distributed/distributed_runtime.hpp"
 #include "instance/distributed/vault_signing.hpp"
 #include "instance/earnings/earnings.hpp"
@@ -52,22 +54,7 @@
 
 namespace holdfast::instance {
 
-namespace {
-
 constexpr Duration kStopTime = std::chrono::seconds{2};
-
-net::HttpClientOptions client_options(const Settings& settings) {
-    net::HttpClientOptions options;
-    options.tls = settings.tls_files();
-    return options;
-}
-
-std::optional<net::TlsFiles> certificate_files(const Settings& settings) {
-    if (!settings.cluster || !settings.cluster->tls()) return std::nullopt;
-    return settings.tls_files();
-}
-
-}  // namespace
 
 class Program::Impl {
 public:
@@ -131,6 +118,8 @@ private:
     PeerExclusions exclusions_{clock_, *cluster_http_, workers_, settings_, [this] { on_sources_changed(); }};
     std::unique_ptr<SignerStack> signer_;               // null until its keys are being loaded
     std::unique_ptr<DistributedRuntime> covalidation_;  // null without --dv-node-dir
+    ConfiguredNodes configured_nodes_{
+        {executor_, clock_, settings_, node_clients_, workers_, engine_metrics_, [this] { on_keys(); }}};
     std::unique_ptr<beacon::BeaconNodes> nodes_;
     std::unique_ptr<protection::HttpQuorumClient> quorum_;
     VaultSigning vault_{executor_, clock_, workers_, node_clients_, settings_};
@@ -165,7 +154,6 @@ private:
     void on_sources_changed();
     void update_proposers();
     void on_primary_polled(const healthcheck::PolledAnswer& answer);
-    void make_nodes();
     Result<protection::QuorumClient*> make_quorum();
     Task<Result<void>> check();
     Task<Result<void>> warm_up();
@@ -179,6 +167,7 @@ private:
     Task<void> stop_engine();
     Task<void> close();
     Task<Result<std::string>> command(healthcheck::CommandRequest request);
+    Task<Result<std::string>> change_nodes(std::string body);
     Task<net::HttpResponse> report_earnings(net::ServerRequest request);
     Task<void> drill(std::uint64_t slots, net::StreamWriter& writer);
     [[nodiscard]] std::string refuse_drill() const;
@@ -242,7 +231,7 @@ Task<Result<void>> Program::Impl::perform() {
     }
     const Result<void> loaded = co_await load_keys();
     HOLDFAST_CO_TRY(loaded);
-    make_nodes();
+    nodes_ = configured_nodes_.create();
     if (settings_.check) co_return co_await check();
     const Result<void> warm = co_await warm_up();
     HOLDFAST_CO_TRY(warm);
@@ -281,6 +270,7 @@ Result<void> Program::Impl::listen() {
         all.sources.take_excluded_keys = [this](std::string json) { return exclusions_.take(std::move(json)); };
     }
     all.sources.command = [this](healthcheck::CommandRequest request) { return command(std::move(request)); };
+    all.sources.change_nodes = [this](std::string body) { return change_nodes(std::move(body)); };
     all.sources.drill = [this](std::uint64_t slots, net::StreamWriter& writer) { return drill(slots, writer); };
     if (settings_.ready_without_keys && !settings_.keymanager_listen.empty()) {
         all.sources.awaits_keys = [this] { return driver_ && !stopping_ && signer_->guarded().key_count() == 0; };
@@ -386,13 +376,6 @@ void Program::Impl::on_primary_polled(const healthcheck::PolledAnswer& answer) {
     if (answer.health) exclusions_.on_primary(configuration_, answer.health->configuration);
     if (engine_ && update_last_fork(configuration_, nodes_->spec())) driver_->use_configuration(configuration_);
     driver_->on_poll(answer);
-}
-
-void Program::Impl::make_nodes() {
-    engine_metrics_.use_nodes(settings_.beacon_nodes);
-    std::vector<std::unique_ptr<beacon::BeaconNode>> nodes = node_clients_.make_nodes(settings_, workers_);
-    beacon::BeaconNodesOptions options;
-    nodes_ = std::make_unique<beacon::BeaconNodes>(executor_, clock_, options, std::move(nodes));
 }
 
 Result<protection::QuorumClient*> Program::Impl::make_quorum() {
@@ -629,6 +612,11 @@ Task<Result<std::string>> Program::Impl::command(healthcheck::CommandRequest req
     Result<std::string> said = co_await commands_->run(std::move(request));
     co_await orders_file_.wait_until_saved();
     co_return said;
+}
+
+Task<Result<std::string>> Program::Impl::change_nodes(std::string body) {
+    if (!driver_ || stopping_) co_return failure(ErrorCode::kUnavailable, stopping_ ? "stopping" : "starting: " + step_);
+    co_return co_await configured_nodes_.change(std::move(body));
 }
 
 Task<net::HttpResponse> Program::Impl::report_earnings(net::ServerRequest request) {

@@ -6,6 +6,7 @@
 
 #include "cli/keys/keys_commands.hpp"
 #include "cli/run_directory.hpp"
+#include "cli/setup/config_files.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/text.hpp"
 #include "shared/duties/registry/settings_source.hpp"
@@ -50,7 +51,7 @@ Result<OptionValues> options_of_instance(const KeyChoice& choice) {
     const fs::path beside = (fs::absolute(keystores, error) / "..").lexically_normal();
     for (const char* name : {"primary.toml", "secondary.toml"}) {
         if (!fs::exists(beside / name, error)) continue;
-        HOLDFAST_TRY(OptionValues options, read_options_file((beside / name).string()));
+        HOLDFAST_TRY(OptionValues options, read_instance_options(beside / name));
         if (fs::equivalent(option_text(options, "keystores"), keystores, error)) return options;
     }
     return OptionValues{};

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "cli/pair/instance_client.hpp"
+#include "cli/setup/config_files.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/program.hpp"
 
@@ -17,7 +18,7 @@ Result<LocalInstance> LocalInstance::find(const std::filesystem::path& settings)
     for (const char* role : {"primary", "secondary"}) {
         const std::filesystem::path file = settings / (std::string{role} + ".toml");
         if (!std::filesystem::exists(file, error)) continue;
-        HOLDFAST_TRY(OptionValues values, read_options_file(file.string()));
+        HOLDFAST_TRY(OptionValues values, read_instance_options(file));
         const std::string name = option_text(values, "instance");
         std::string socket = option_text(values, "control-socket");
         if (socket.empty()) socket = run_folder() + "/" + (name.empty() ? role : name) + ".sock";

@@ -1,5 +1,6 @@
 #include "cli/setup/advice.hpp"
 
+#include "cli/setup/config_files.hpp"
 #include "cli/shell_word.hpp"
 #include "shared/base/options_file.hpp"
 
@@ -30,7 +31,7 @@ constexpr const char* kFourMachineTolerance =
 
 // ADDRESS:PORT as a browser on this machine reaches it.
 std::string status_page_address(const Layout& layout, const std::string& instance) {
-    const Result<OptionValues> options = read_options_file(layout.file_of(instance).string());
+    const Result<OptionValues> options = read_instance_options(layout.file_of(instance));
     const std::string listen = options ? option_text(options.value(), "listen") : "";
     if (listen.empty()) return instance == "secondary" ? "127.0.0.1:7771" : "127.0.0.1:7770";
     const bool everywhere = listen.starts_with("0.0.0.0:") || listen.starts_with("[::]:");

@@ -20,6 +20,7 @@ namespace {
 struct FoundDeployment {
     Deployment deployment;
     bool other_unknown{false};  // a second instance is expected, and does not respond
+    std::optional<InstanceAddress> other{};
 
     [[nodiscard]] std::string text() const {
         return (other_unknown ? "the other instance does not respond; without it, " : "") +
@@ -48,7 +49,7 @@ std::vector<std::string> addresses_of_other(const OptionValues& options, const p
 }
 
 Result<FoundDeployment> find_deployment(const Layout& layout, const std::string& part) {
-    HOLDFAST_TRY(const OptionValues options, read_options_file(layout.file_of(part).string()));
+    HOLDFAST_TRY(const OptionValues options, read_instance_options(layout.file_of(part)));
     const auto option = [&options](const char* name) { return option_text(options, name); };
     const auto loaded = protection::load_cluster(option("cluster"));
     const auto* cluster = std::get_if<protection::Cluster>(&loaded);
@@ -73,6 +74,7 @@ Result<FoundDeployment> find_deployment(const Layout& layout, const std::string&
         if (urls.empty()) continue;  // it is starting
         found.deployment.instances.push_back({net::host_of(url), urls, number_in(nodes, "threshold"),
                                               urls_in(holdfast::part(status.value().all, "remote_signers"))});
+        found.other = {url, url, {}, tls};
         return found;
     }
     found.other_unknown = true;
@@ -84,6 +86,12 @@ Result<FoundDeployment> find_deployment(const Layout& layout, const std::string&
 std::string describe_deployment(const Layout& layout, const std::string& part) {
     const Result<FoundDeployment> found = find_deployment(layout, part);
     return found ? "Fault tolerance: " + found.value().text() + ".\n" : "";
+}
+
+Result<std::optional<InstanceAddress>> find_other_instance(const Layout& layout, const std::string& part) {
+    HOLDFAST_TRY(FoundDeployment found, find_deployment(layout, part));
+    if (found.other_unknown) return failure(ErrorCode::kUnavailable, "it does not respond, or is starting");
+    return std::move(found.other);
 }
 
 void check_deployment(const Layout& layout, const std::string& part, Findings& findings) {

@@ -9,6 +9,8 @@
 
 #include "cli/setup/derived_options.hpp"
 #include "cli/setup/machine_files.hpp"
+#include "cli/setup/node_threshold.hpp"
+#include "instance/config/node_list.hpp"
 #include "shared/base/file.hpp"
 #include "shared/net/url.hpp"
 
@@ -117,6 +119,17 @@ std::vector<std::string> option_list(const OptionValues& options, const std::str
         items.push_back(item.erase(item.find_last_not_of(' ') + 1));
     std::erase(items, "");
     return items;
+}
+
+Result<OptionValues> read_instance_options(const fs::path& file) {
+    HOLDFAST_TRY(OptionValues options, read_options_file(file.string()));
+    const instance::NodeList configured{option_list(options, "beacon-nodes"), threshold_in(options)};
+    const Result<instance::NodeList> nodes = instance::read_stored_nodes(option_text(options, "data-dir"), configured);
+    if (!nodes || nodes.value() == configured) return options;  // the instance reports a damaged file
+    options["beacon-nodes"] = {OptionValue::Form::kList, nodes.value().urls};
+    options.erase(kThresholdOption);
+    if (nodes.value().threshold > 0) options[kThresholdOption] = threshold_value(nodes.value().threshold);
+    return options;
 }
 
 std::string value_in(const fs::path& file, const std::string& key) {

@@ -38,6 +38,9 @@ struct InstancePlan {
 // The items of a list option, which may also be one string with commas.
 [[nodiscard]] std::vector<std::string> option_list(const OptionValues& options, const std::string& name);
 
+// An instance's options, with the beacon nodes that `holdfast set` has stored in place of the file's.
+[[nodiscard]] Result<OptionValues> read_instance_options(const std::filesystem::path& file);
+
 // The string value of a top-level key in a TOML file written by setup; empty if the key is missing.
 [[nodiscard]] std::string value_in(const std::filesystem::path& file, const std::string& key);
 // Replaces or adds the key's line, preserving all other lines, the permissions and the owner. `value` must be TOML syntax;

@@ -170,7 +170,7 @@ Result<void> Growth::renew_own(const GrowthPlan& plan) const {
 Result<std::vector<SetupBundle>> Growth::pack(const GrowthPlan& plan, const std::string& middle) const {
     const WallTime now = wall_now();
     const std::vector<std::string> hosts = plan.hosts.all();
-    HOLDFAST_TRY(const OptionValues primary, read_options_file(layout_.file_of("primary").string()));
+    HOLDFAST_TRY(const OptionValues primary, read_instance_options(layout_.file_of("primary")));
     HOLDFAST_TRY(const signing::KeystoreLoad keys, open_folder_keys(primary));
     std::error_code error;
     fs::remove_all(bundles_folder(), error);
@@ -201,7 +201,7 @@ Result<std::vector<SetupBundle>> Growth::pack(const GrowthPlan& plan, const std:
 Result<std::string> Growth::begin(const GrowthPlan& plan) {
     HOLDFAST_TRY(const Cluster first, cluster_in(layout_.cluster_file()));
     HOLDFAST_TRY(const GrowthClusters clusters, plan_growth(first, plan));
-    HOLDFAST_TRY(const OptionValues primary, read_options_file(layout_.file_of("primary").string()));
+    HOLDFAST_TRY(const OptionValues primary, read_instance_options(layout_.file_of("primary")));
     HOLDFAST_TRY(check_option_files(options_for_secondary(primary)));
     HOLDFAST_TRY(restart_.check_no_doppelganger());
     HOLDFAST_TRY(check_secondary_times(layout_.file_of("primary"), first.chain.slot_duration));

@@ -1,26 +1,20 @@
-// Changes the beacon nodes of this machine's instance. That needs a restart, for which duty moves to the other instance and
-// back.
+// Changes the beacon nodes of an instance, and prints the result. Both functions return whether anything has changed.
 #pragma once
 
-#include <cstdint>
 #include <string>
-#include <vector>
 
 #include "cli/layout.hpp"
 #include "cli/pair/local_instance.hpp"
 #include "cli/setup/services.hpp"
+#include "instance/config/node_list.hpp"
 
 namespace holdfast::cli {
 
-struct NodeChange {
-    std::vector<std::string> nodes;
-    std::uint64_t threshold{0};  // 0: the default
-    Duration wait{};             // for a moment at which the restart costs no duty
-    bool force{false};           // accept nodes that do not respond, and restart at once
-};
-
-// Returns whether anything has changed. After a failure, the previous configuration is in place again.
-[[nodiscard]] Result<bool> change_beacon_nodes(const Layout& layout, Services& services, const LocalInstance& instance,
-                                               const NodeChange& change);
+// `part`: "primary" or "secondary".
+[[nodiscard]] Result<bool> change_nodes_at(const InstanceAddress& address, const std::string& part,
+                                           const instance::NodeChange& change);
+// For an instance that is stopped or still starting, this edits the configuration file, and restarts a starting one.
+[[nodiscard]] Result<bool> change_local_nodes(const Layout& layout, Services& services, const LocalInstance& local,
+                                              const instance::NodeChange& change);
 
 }  // namespace holdfast::cli

@@ -1,4 +1,4 @@
-// `holdfast set`: changes the proposer settings of both running instances, or the beacon nodes of this machine's.
+// `holdfast set`: changes the proposer settings or the beacon nodes of running instances.
 #include <algorithm>
 #include <array>
 #include <cstdio>
@@ -28,10 +28,10 @@ constexpr const char* kSetExamples =
     "  sudo holdfast set                          shows the current defaults\n"
     "  sudo holdfast set --fee-recipient 0x8943545177806ed17b9f23f0a21ee5948ecaa776 --builder on\n"
     "  sudo holdfast set --graffiti hello --validators 0x8f..\n"
-    "  sudo holdfast set --beacon-nodes http://127.0.0.1:5052,http://10.0.1.9:5052 --attestation-threshold 1\n"
+    "  sudo holdfast set --add-beacon-node http://10.0.1.9:5052 --attestation-threshold 1\n"
     "\n"
-    "Proposer settings reach both instances without a restart. Beacon nodes belong to this machine's instance, which\n"
-    "is restarted while the other one is on duty.\n"
+    "Changes reach both instances without a restart. Only --beacon-nodes, and --attestation-threshold on its own, apply to\n"
+    "this machine's instance alone.\n"
     "\n"
     "Exit codes: 0 done, 3 stored, but not confirmed by the other instance, overridden for all validators, or about to be\n"
     "replaced by an edited file, 1 failed, 2 usage error.\n";
@@ -56,13 +56,14 @@ struct SetOptions {
     std::uint64_t boost_factor{0};
     std::vector<std::string> unset;
     std::vector<std::string> validators;
-    NodeChange nodes{{}, 0, std::chrono::minutes{15}};
+    instance::NodeChange nodes;
     // Filled in by check().
     signing::KeySettings values;
     std::vector<PublicKey> keys;
 
     [[nodiscard]] bool changes_settings() const { return !values.empty() || !unset.empty(); }
-    [[nodiscard]] bool changes_nodes() const { return !nodes.nodes.empty() || nodes.threshold > 0; }
+    [[nodiscard]] bool changes_both_lists() const { return !nodes.add.empty() || !nodes.remove.empty(); }
+    [[nodiscard]] bool changes_nodes() const { return changes_both_lists() || !nodes.nodes.empty() || nodes.threshold > 0; }
     [[nodiscard]] bool for_all() const { return validators == std::vector<std::string>{"all"}; }
 
     void declare(OptionSet& set) {
@@ -85,18 +86,18 @@ struct SetOptions {
                   .help = "public keys that get these settings as their own, or `all`",
                   .standard = "change the defaults"},
                  validators);
+        set.list({.name = "add-beacon-node", .value = "URL", .help = "add a beacon node to both instances"}, nodes.add);
+        set.list({.name = "remove-beacon-node", .value = "URL", .help = "remove a beacon node from both instances"},
+                 nodes.remove);
         set.list({.name = "beacon-nodes", .value = "URL,URL", .help = "all beacon nodes of this machine's instance"},
                  nodes.nodes);
         declare_threshold(set, nodes.threshold);
-        set.duration({.name = "wait", .help = "without a standby: how long to wait for a gap between duties"}, nodes.wait,
-                     Duration{}, std::chrono::hours{48});
-        set.toggle(
-            {.name = "force", .help = "accept beacon nodes that do not respond, and restart without waiting", .in_file = false},
-            nodes.force);
+        set.toggle({.name = "force", .help = "accept beacon nodes that do not respond or are not synced", .in_file = false},
+                   nodes.force);
         target.declare_for_change(set);
         set.record_in(given);
         set.set_common({"fee-recipient", "builder", "builder-boost-factor", "gas-limit", "graffiti", "unset", "validators",
-                        "beacon-nodes", kThresholdOption});
+                        "add-beacon-node", "remove-beacon-node", "beacon-nodes", kThresholdOption});
         set.check_with([this](Problems& problems) { check(problems); });
     }
 
@@ -124,6 +125,8 @@ struct SetOptions {
             problems.emplace_back("validators: give public keys or `all`, and a setting to change");
         }
         if (changes_nodes() && changes_settings()) problems.emplace_back("beacon-nodes: change them in a separate command");
+        if (changes_both_lists() && !nodes.nodes.empty())
+            problems.emplace_back("beacon-nodes: cannot be combined with --add-beacon-node or --remove-beacon-node");
     }
 };
 
@@ -186,36 +189,46 @@ int change_settings(const SetOptions& options, const LocalInstance& instance) {
     return unconfirmed.empty() && edits.empty() && bool_in(response.value(), "effective") ? kExitDone : kExitPartly;
 }
 
-int change_nodes(const SetOptions& options, const LocalInstance& instance) {
+Result<bool> change_other_nodes(const Layout& layout, const LocalInstance& local, const instance::NodeChange& change) {
+    HOLDFAST_TRY(const std::optional<InstanceAddress> other, find_other_instance(layout, local.part));
+    if (!other) return false;
+    return change_nodes_at(*other, local.part == "primary" ? "secondary" : "primary", change);
+}
+
+int change_nodes(const SetOptions& options, const LocalInstance& local) {
     const Layout layout = options.target.layout();
     std::error_code error;
     if (std::filesystem::exists(layout.file_of("run"), error)) {
         return complain(kSetProgram, {"beacon-nodes: `holdfast run` takes them from its options; change those and restart it"});
     }
-    NodeChange change = options.nodes;
-    const std::vector<std::string> before = option_list(instance.options, "beacon-nodes");
-    if (change.nodes.empty()) change.nodes = before;
-    // A threshold was chosen for a number of nodes.
-    if (change.threshold == 0 && change.nodes.size() == before.size()) change.threshold = threshold_in(instance.options);
-    const Prompter prompter{!options.target.yes};
-    if (change.nodes.size() == 2 && change.threshold == 0 && !prompter.possible()) {
-        return complain(kSetProgram,
-                        {std::string{"attestation-threshold: is required with two beacon nodes; "} + kTwoNodesChoice});
+    instance::NodeChange change = options.nodes;
+    if (!options.changes_both_lists()) {
+        const std::size_t before = option_list(local.options, "beacon-nodes").size();
+        const std::size_t count = change.nodes.empty() ? before : change.nodes.size();
+        if (change.threshold == 0 && count == before) change.threshold = threshold_in(local.options);
+        const Prompter prompter{!options.target.yes};
+        if (count == 2 && change.threshold == 0 && !prompter.possible()) {
+            return complain(kSetProgram,
+                            {std::string{"attestation-threshold: is required with two beacon nodes; "} + kTwoNodesChoice});
+        }
+        const Result<std::uint64_t> threshold = choose_threshold(count, change.threshold, prompter);
+        if (!threshold) return complain(kSetProgram, {threshold.error().message});
+        change.threshold = threshold.value();
     }
-    const Result<std::uint64_t> threshold = choose_threshold(change.nodes.size(), change.threshold, prompter);
-    if (!threshold) return complain(kSetProgram, {threshold.error().message});
-    change.threshold = threshold.value();
     const auto lock = MachineLock::take(layout);
     if (!lock) return fail(kSetProgram, lock.error().message);
     Services services{layout, options.target.how()};
-    const Result<bool> changed = change_beacon_nodes(layout, services, instance, change);
-    if (!changed) return fail(kSetProgram, changed.error().message);
-    std::printf("The %s has %s, and needs %s.\n%s", instance.part.c_str(),
-                count_text(change.nodes.size(), "beacon node").c_str(),
-                std::to_string(change.threshold > 0 ? change.threshold : change.nodes.size() / 2 + 1).c_str(),
-                describe_deployment(layout, instance.part).c_str());
-    print_result(changed.value());
-    return kExitDone;
+    const Result<bool> here = change_local_nodes(layout, services, local, change);
+    if (!here) return fail(kSetProgram, here.error().message);
+    const Result<bool> there = options.changes_both_lists() ? change_other_nodes(layout, local, change) : Result<bool>{false};
+    std::fputs(describe_deployment(layout, local.part).c_str(), stdout);
+    std::fflush(stdout);
+    if (!there) {
+        report_error(kSetProgram, "warning: the other instance keeps its beacon nodes: " + there.error().message +
+                                      ". Repeat this command, or use --beacon-nodes on its machine");
+    }
+    print_result(here.value() || (there && there.value()));
+    return there ? kExitDone : kExitPartly;
 }
 
 }  // namespace
@@ -226,7 +239,8 @@ int run_set(const Words& words) {
                   kSetExamples};
     options.declare(set);
     Words none;
-    const Form form{.program = kSetProgram, .repeatable = {"unset", "validators", "beacon-nodes"}};
+    const Form form{.program = kSetProgram,
+                    .repeatable = {"unset", "validators", "beacon-nodes", "add-beacon-node", "remove-beacon-node"}};
     if (const auto code = read_words(set, form, words, none)) return *code;
     const Result<LocalInstance> instance = LocalInstance::find(options.target.layout().settings());
     if (!instance) return fail(kSetProgram, instance.error().message);

@@ -108,7 +108,7 @@ Problems find_node_differences(const std::vector<std::string>& nodes, std::uint6
 
 Result<Problems> find_differences(const SetupFlags& flags, const Ports& ports, const Layout& layout) {
     const std::string file = layout.file_of("primary").string();
-    HOLDFAST_TRY(const OptionValues options, read_options_file(file));
+    HOLDFAST_TRY(const OptionValues options, read_instance_options(file));
     Problems differences;
     const auto differs = [&](const std::string& given, const std::string& option) {
         differences.push_back(given + ": not applied; set `" + option + "` in " + file + " and restart the primary");

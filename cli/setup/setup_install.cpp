@@ -88,7 +88,7 @@ public:
             std::printf(
                 "This machine has no instance, so --beacon-nodes, --attestation-threshold and --status-port have no effect\n");
         }
-        const Result<OptionValues> installed = read_options_file(layout_.file_of(plan_.instance).string());
+        const Result<OptionValues> installed = read_instance_options(layout_.file_of(plan_.instance));
         if (plan_.instance.empty() || !installed) return {};
         Problems problems = find_node_differences(options_.beacon_nodes, options_.threshold, installed.value());
         std::string listen = option_text(installed.value(), "listen");

@@ -77,7 +77,7 @@ Result<void> StandbyRestart::prepare_standby(const fs::path& cluster_file) {
         HOLDFAST_TRY(folder_.equip({kStandbyInstance, protection::Role::kInstance}, wall_now(), kSetupDays, false));
         HOLDFAST_TRY(install_cluster_files(layout_, folder_.machine_path(kStandbyInstance), kInstanceUser));
     }
-    HOLDFAST_TRY(const OptionValues primary, read_options_file(layout_.file_of("primary").string()));
+    HOLDFAST_TRY(const OptionValues primary, read_instance_options(layout_.file_of("primary")));
     HOLDFAST_TRY(copy_keymanager_store(option_text(primary, "data-dir")));
     const std::string status = option_text(primary, "listen");
     OptionValues options = options_for_standby(primary);

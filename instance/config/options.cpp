@@ -274,6 +274,13 @@ OptionSet make_options(Settings& settings) {
     options.check_with([&settings](Problems& problems) {
         while (settings.primary_url.ends_with('/')) settings.primary_url.pop_back();
         std::ranges::move(read_cluster(settings), std::back_inserter(problems));
+        settings.configured_nodes = settings.node_list();
+        if (const Result<NodeList> nodes = read_stored_nodes(settings.data_dir, settings.configured_nodes); nodes) {
+            settings.beacon_nodes = nodes.value().urls;
+            settings.attestation_threshold = nodes.value().threshold;
+        } else {
+            problems.push_back("beacon-nodes: " + nodes.error().message);
+        }
         std::ranges::move(read_node_access(settings), std::back_inserter(problems));
         std::ranges::move(read_signer_access(settings), std::back_inserter(problems));
         std::ranges::move(read_signer_keys(settings), std::back_inserter(problems));

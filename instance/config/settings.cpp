@@ -248,10 +248,7 @@ std::string_view to_string(Part part) { return part == Part::kPrimary ? "primary
 Settings::Settings(Part which)
     : part{which}, instance{to_string(which)}, listen{which == Part::kPrimary ? "127.0.0.1:7770" : "127.0.0.1:7771"} {}
 
-std::size_t Settings::threshold() const {
-    if (attestation_threshold > 0) return attestation_threshold;
-    return beacon_nodes.size() / 2 + 1;
-}
+std::size_t Settings::threshold() const { return node_list().needed(); }
 
 std::size_t Settings::threads() const {
     if (worker_threads > 0) return worker_threads;
@@ -312,20 +309,25 @@ std::string vault_lock(const Settings& settings) {
     return (std::filesystem::path{settings.keystores} / ".." / kLockFile).lexically_normal().string();
 }
 
-std::vector<std::string> find_problems(const Settings& settings) {
+std::vector<std::string> find_node_problems(const Settings& settings) {
     Problems problems;
     check_urls("beacon-nodes", settings.beacon_nodes, problems);
+    if (!settings.beacon_nodes.empty() && settings.attestation_threshold > settings.beacon_nodes.size()) {
+        problems.push_back("attestation-threshold: " + std::to_string(settings.attestation_threshold) +
+                           " exceeds the number of beacon nodes, which is " + std::to_string(settings.beacon_nodes.size()));
+    }
+    check_proposal_nodes(settings, problems);
+    return problems;
+}
+
+std::vector<std::string> find_problems(const Settings& settings) {
+    Problems problems = find_node_problems(settings);
     check_urls("remote-signer", settings.remote_signers, problems);
     check_keys(settings, problems);
     check_cluster_node(settings, problems);
     check_clients(settings, problems);
     check_vault(settings, problems);
     check_cluster(settings, problems);
-    if (!settings.beacon_nodes.empty() && settings.attestation_threshold > settings.beacon_nodes.size()) {
-        problems.push_back("attestation-threshold: " + std::to_string(settings.attestation_threshold) +
-                           " exceeds the number of beacon nodes, which is " + std::to_string(settings.beacon_nodes.size()));
-    }
-    check_proposal_nodes(settings, problems);
     check_data_dir(settings, problems);
     if (settings.test_notifications && !settings.check) problems.emplace_back("test-notifications: needs --check");
     check_history_options(settings, problems);

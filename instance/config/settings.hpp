@@ -13,6 +13,7 @@
 #include "healthcheck/operator_overrides.hpp"
 #include "healthcheck/times.hpp"
 #include "instance/config/node_access.hpp"
+#include "instance/config/node_list.hpp"
 #include "instance/notify/receiver.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/result.hpp"
@@ -118,6 +119,8 @@ struct Settings {
     bool automatic_failback{true};
     std::vector<std::string> accept_drift;
 
+    // beacon_nodes and attestation_threshold as configured, before a list from `holdfast set` replaced them.
+    NodeList configured_nodes;
     // Of each of beacon_nodes; by read_node_access().
     std::vector<NodeAccess> node_access;
     // Of each of remote_signers; by read_signer_access().
@@ -131,6 +134,7 @@ struct Settings {
     // Begun by read_proposers(). The signer stack and the settings follower keep it up to date.
     duties::ValidatorRegistry registry;
 
+    [[nodiscard]] NodeList node_list() const { return {beacon_nodes, attestation_threshold}; }
     [[nodiscard]] std::size_t threshold() const;
     // A distributed validator is alive on the chain while we sign nothing: the other nodes of its cluster see to that.
     [[nodiscard]] bool watches_for_doppelgangers() const { return doppelganger_detection && !in_shares(); }
@@ -168,6 +172,8 @@ void choose_token_file(Settings& settings);
 // What is wrong with settings whose values are in range, one clear sentence each. Looks at files, not at the network. Empty
 // lists and names are not spoken of: that they are required is said elsewhere.
 [[nodiscard]] std::vector<std::string> find_problems(const Settings& settings);
+// The part of those that concerns the list of beacon nodes.
+[[nodiscard]] std::vector<std::string> find_node_problems(const Settings& settings);
 // What the settings risk, though they can be used.
 [[nodiscard]] std::vector<std::string> find_risks(const Settings& settings);
 

@@ -42,8 +42,10 @@ class Routine(Proof):
             self._expect_payment()
         with self._step("change beacon nodes"):
             first, second, third = self._rig.chain.nodes
-            self._run(self._primary, f"set --beacon-nodes {first},{second} --attestation-threshold 1")
+            self._run(self._primary, f"set --beacon-nodes {first}")
             self._run(self._secondary, f"set --beacon-nodes {third}")
+            self._run(self._secondary, f"set --add-beacon-node {second} --attestation-threshold 1")
+            self._run(self._primary, f"set --remove-beacon-node {third} --attestation-threshold 1")
             self._wait_until_whole()
         with self._step("rejoin a protector"):
             self._witness.must("systemctl", "stop", PROTECTOR)

@@ -184,17 +184,19 @@ class NewBeaconNodes(OneMachineTest):
         self.machine.holdfast("setup", *self.inputs(), *self.machine.ports())
         first, second = (["set", "--beacon-nodes", node] for node in self.chain.nodes)
         self.assertIn("exceeds the number of beacon nodes", self.machine.holdfast(*second, "--attestation-threshold", 2, code=2))
-        self.assertIn("needs systemd", self.machine.holdfast(*second, start="print", code=1))
         self.chain.faults(1, syncing=True)
         self.assertIn("only 0 of these beacon nodes are synced", self.machine.holdfast(*second, code=1))
         self.chain.faults(1)
         epoch = self.next_epoch()
         self.chain.time.wait_slot(self.chain.time.first_slot(epoch))
-        self.assertIn("a restart could cost a duty", self.machine.holdfast(*second, "--wait", "10s", code=1))
+        self.machine.holdfast("set", "--add-beacon-node", second[-1], "--attestation-threshold", 2)
+        self.machine.holdfast(*second)
+        self.chain.faults(0, down=True)
         self.assert_all_included(epoch)
         self.machine.stop("primary")
-        self.assertIn("from its next start", self.machine.holdfast(*second))
-        self.assertNotIn(first[-1], self.machine.read("primary.toml"))
+        self.assertIn("Result: unchanged", self.machine.holdfast(*second))
+        self.assertIn("from its next start", self.machine.holdfast(*first, "--force"))
+        self.assertEqual(os.listdir(self.machine.path("var/lib/holdfast/primary")).count("beacon-nodes.json"), 0)
 
 
 class AtATerminal(OneMachineTest):

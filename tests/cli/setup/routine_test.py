@@ -278,21 +278,31 @@ class Settings(PairTest):
             self.assertTrue(machine.holdfast(*self.install_words(name)).endswith("Result: unchanged\n"))
         self.assertIn("beacon-nodes: not applied", secondary.holdfast(*self.install_words("secondary"), "--beacon-nodes", third, code=2))
 
-        before = primary.read("primary.toml")
+        pids = primary.pids(), secondary.pids()
         self.assertIn("attestation-threshold: is required", primary.holdfast("set", "--beacon-nodes", f"{first},{third}", code=2))
+        self.assertIn("two beacon nodes need", primary.holdfast("set", "--add-beacon-node", third, code=1))
         self.assertIn("does not respond", primary.holdfast("set", "--beacon-nodes", "http://127.0.0.1:1", code=1))
-        self.assertEqual(primary.read("primary.toml"), before)
-        words = ["set", "--beacon-nodes", f"{first},{third}", "--attestation-threshold", 1]
-        self.assertIn("Result: changed", primary.holdfast(*words))
-        self.assertIn("Result: unchanged", primary.holdfast(*words))
+        self.assertIn("no beacon node would remain", primary.holdfast("set", "--remove-beacon-node", first, code=1))
+        for machine, result in ((secondary, "changed"), (primary, "unchanged")):
+            printed = machine.holdfast("set", "--add-beacon-node", third, "--attestation-threshold", 1)
+            for line in (f"primary: {first}, {third} (threshold 1)", f"secondary: {second}, {third} (threshold 1)", f"Result: {result}"):
+                self.assertIn(line, printed)
+        primary.holdfast("set", "--remove-beacon-node", first)
         self.chain.faults(0, down=True)
+        self.assert_blocks_pay(FEE_RECIPIENT)
         self.assert_all_included(begun)
-        self.assertEqual(self.verdict("primary")["Signing"], "yes, by primary, for 16 active validators")
+        self.assertEqual(list(self.verdict("primary").values())[2:], ["ready: secondary can take over", "none"])
+        metrics = http_json.request("GET", f"http://127.0.0.1:{primary.status_port}/metrics")[1]
+        self.assertEqual(re.findall(r'(?m)^beacon_node_fit{host="(.*)"}', metrics), [third.removeprefix("http://")])
+        self.assertEqual((primary.pids(), secondary.pids()), pids)
 
-        primary.holdfast("set", "--beacon-nodes", second)
-        self.assertNotIn("attestation-threshold", primary.read("primary.toml"))
+        secondary.stop("secondary")
+        self.assertIn("the other instance keeps its", primary.holdfast("set", "--remove-beacon-node", second, code=3))
+        self.start("secondary")
+        self.wait_verdict("primary", "Failover", "ready")
+        primary.holdfast("set", "--remove-beacon-node", second)
         for machine in (primary, secondary):
-            self.assertIn("note   duties stop if one of these fails: the beacon node " + second.removeprefix("http://"), machine.check())
+            self.assertIn("note   duties stop if one of these fails: the beacon node " + third.removeprefix("http://"), machine.check())
         self.assert_all_included(begun)
 
 
