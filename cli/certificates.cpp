@@ -177,7 +177,57 @@ WallTime end_of(const X509* certificate) {
     return WallTime{std::chrono::hours{24} * std::min(days, kDaysMax) + std::chrono::seconds{seconds}};
 }
 
+struct Issuer {
+    Certificate certificate;
+    Key key;
+};
+
+Result<Issuer> read_issuer(const Credential& authority) {
+    Issuer issuer{Certificate{PEM_read_bio_X509(reader_of(authority.certificate).get(), nullptr, nullptr, nullptr)},
+                  Key{PEM_read_bio_PrivateKey(reader_of(authority.key).get(), nullptr, nullptr, nullptr)}};
+    if (!issuer.certificate) return failure(ErrorCode::kInvalidArgument, "cannot read the CA's certificate");
+    if (!issuer.key) return failure(ErrorCode::kInvalidArgument, "cannot read the CA's key");
+    if (X509_check_private_key(issuer.certificate.get(), issuer.key.get()) != 1) {
+        return failure(ErrorCode::kInvalidArgument, "the CA's key does not match its certificate");
+    }
+    return issuer;
+}
+
+bool have_same_extensions(const X509* one, const X509* other) {
+    if (X509_get_ext_count(one) != X509_get_ext_count(other)) return false;
+    for (int i = 0; i < X509_get_ext_count(one); ++i) {
+        const ASN1_OCTET_STRING* value = X509_EXTENSION_get_data(X509_get_ext(one, i));
+        if (ASN1_OCTET_STRING_cmp(value, X509_EXTENSION_get_data(X509_get_ext(other, i))) != 0) return false;
+    }
+    return true;
+}
+
 }  // namespace
+
+Result<std::string> renew_certificate(const Credential& authority, const std::string& pem, WallTime now) {
+    HOLDFAST_TRY(const Issuer issuer, read_issuer(authority));
+    HOLDFAST_TRY(const Certificate made, read_certificate(reader_of(pem).get()));
+    int days = 0;
+    int seconds = 0;
+    if (ASN1_TIME_diff(&days, &seconds, X509_get0_notBefore(made.get()), X509_get0_notAfter(made.get())) != 1 ||
+        !set_serial(made.get()) || !set_times(made.get(), now, days) ||
+        X509_sign(made.get(), issuer.key.get(), EVP_sha256()) <= 0) {
+        return openssl_failure("renew a certificate");
+    }
+    return pem_of(made.get());
+}
+
+bool is_renewal_of(const std::string& newer_pem, const std::string& older_pem, WallTime now) {
+    const Result<Certificate> newer_read = read_certificate(reader_of(newer_pem).get());
+    const Result<Certificate> older_read = read_certificate(reader_of(older_pem).get());
+    if (!newer_read || !older_read) return false;
+    const X509* newer = newer_read.value().get();
+    const X509* older = older_read.value().get();
+    std::time_t seconds = std::chrono::floor<std::chrono::seconds>(now).time_since_epoch().count();
+    return X509_subject_name_cmp(newer, older) == 0 && X509_issuer_name_cmp(newer, older) == 0 &&
+           EVP_PKEY_eq(X509_get0_pubkey(newer), X509_get0_pubkey(older)) == 1 && have_same_extensions(newer, older) &&
+           end_of(newer) > end_of(older) && X509_cmp_time(X509_get0_notBefore(newer), &seconds) < 0;
+}
 
 Result<Credential> make_authority(const std::string& name, WallTime now, int days) {
     const Key key{EVP_EC_gen("P-256")};
@@ -188,20 +238,11 @@ Result<Credential> make_authority(const std::string& name, WallTime now, int day
 }
 
 Result<Credential> issue(const Credential& authority, const Subject& subject, WallTime now, int days) {
-    const auto unusable = [](const char* what) {
-        return failure(ErrorCode::kInvalidArgument, std::string{"cannot read the CA's "} + what);
-    };
-    const Certificate issuer{PEM_read_bio_X509(reader_of(authority.certificate).get(), nullptr, nullptr, nullptr)};
-    if (!issuer) return unusable("certificate");
-    const Key issuer_key{PEM_read_bio_PrivateKey(reader_of(authority.key).get(), nullptr, nullptr, nullptr)};
-    if (!issuer_key) return unusable("key");
-    if (X509_check_private_key(issuer.get(), issuer_key.get()) != 1) {
-        return failure(ErrorCode::kInvalidArgument, "the CA's key does not match its certificate");
-    }
+    HOLDFAST_TRY(const Issuer issuer, read_issuer(authority));
     const Key key{EVP_EC_gen("P-256")};
     if (!key) return openssl_failure("generate a key");
     const Certificate made = begin_certificate(key.get(), subject.common_name, now, days);
-    if (!made || !finish_leaf(made.get(), subject, issuer.get(), issuer_key.get())) {
+    if (!made || !finish_leaf(made.get(), subject, issuer.certificate.get(), issuer.key.get())) {
         return openssl_failure("create a certificate for " + subject.common_name);
     }
     return credential_of(made.get(), key.get());
@@ -223,8 +264,9 @@ Result<std::vector<CertificateFacts>> read_certificates(const std::string& pem) 
         const auto certificate = read_certificate(bio.get());
         if (!certificate && certificate.error().code == ErrorCode::kNotFound && !all.empty()) return all;
         if (!certificate) return certificate.error();
-        all.push_back({common_name_of(certificate.value().get()), end_of(certificate.value().get()),
-                       host_of_certificate(certificate.value().get())});
+        X509* read = certificate.value().get();
+        HOLDFAST_TRY(std::string text, pem_of(read));
+        all.push_back({common_name_of(read), end_of(read), host_of_certificate(read), std::move(text)});
     }
 }
 

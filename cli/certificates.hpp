@@ -30,10 +30,17 @@ struct Subject {
 // The same without a CA: a certificate that signs itself and no other, for those who keep a list of all that they trust.
 [[nodiscard]] Result<Credential> issue_to_itself(const Subject& subject, WallTime now, int days);
 
+// The first certificate of `pem`, valid from now for as long as it was before, and otherwise unchanged.
+[[nodiscard]] Result<std::string> renew_certificate(const Credential& authority, const std::string& pem, WallTime now);
+// Whether `newer_pem` has the names, key and extensions of `older_pem`, is already valid, and ends later. Its signature is not
+// checked.
+[[nodiscard]] bool is_renewal_of(const std::string& newer_pem, const std::string& older_pem, WallTime now);
+
 struct CertificateFacts {
     std::string common_name;
     WallTime ends;
     std::string host;  // as in Subject
+    std::string pem;
 };
 // All certificates of a PEM text, in their order; kNotFound if there is none, kMalformed if one can't be read.
 [[nodiscard]] Result<std::vector<CertificateFacts>> read_certificates(const std::string& pem);

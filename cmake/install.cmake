@@ -37,7 +37,7 @@ function(install_changed file before after destination)
 endfunction()
 
 # The units refer to the programs under the actual prefix.
-file(GLOB units RELATIVE ${root} ${root}/packaging/systemd/*.service)
+file(GLOB units RELATIVE ${root} ${root}/packaging/systemd/*.service ${root}/packaging/systemd/*.timer)
 foreach(unit ${units})
     install_changed(${unit} /usr/bin/holdfast "\${CMAKE_INSTALL_PREFIX}/bin/holdfast" lib/systemd/system)
 endforeach()

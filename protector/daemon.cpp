@@ -7,6 +7,7 @@
 #include "protector/metrics.hpp"
 #include "protector/protector_page.hpp"
 #include "shared/base/environment.hpp"
+#include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/log_format.hpp"
 #include "shared/base/random.hpp"
@@ -284,8 +285,22 @@ page::Content Daemon::make_page() const {
     return protector_page({service_->status(), service_->heard(), peers_->seen(), clock_.now()});
 }
 
+// Written by `holdfast setup renew`. It has no secrets, and its readers verify every certificate.
+Task<net::Reply> Daemon::published_certificates() {
+    auto read =
+        [file = std::filesystem::path{options_.tls.value_or(net::TlsFiles{}).ca_file}.replace_filename("certificates.pem")] {
+            constexpr std::size_t kPublishedBytesMax = 1U << 20U;
+            const Result<std::string> text = read_file(file.string(), kPublishedBytesMax);
+            return text ? text.value() : std::string{};
+        };
+    const std::string text = co_await workers_.run(std::move(read));
+    if (text.empty()) co_return net::make_error(404, "no renewed certificates are published here");
+    co_return net::make_response(200, "application/x-pem-file", text);
+}
+
 Task<net::Reply> Daemon::answer(net::ServerRequest request) {
     if (request.path == "/") co_return page_.answer(request);
+    if (request.path == "/certificates.pem" && options_.tls) co_return co_await published_certificates();
     const bool has_database = service_.has_value();
     const net::Headers headers = bootstrap_ && request.path == "/v1/status" ? request.message.headers : net::Headers{};
     net::Reply reply;

@@ -80,6 +80,7 @@ private:
     Task<void> maintain();
     Task<void> watch_files(DatabaseFiles files);
     Task<void> reload_on_signal();
+    Task<net::Reply> published_certificates();
     Task<net::Reply> answer(net::ServerRequest request);
     Task<net::Reply> answer_metrics(net::ServerRequest request);
 };

@@ -69,9 +69,9 @@ std::vector<Problem> find_problems(const ProtectorView& view) {
                             {}});
     }
     page::add_expiry_problem(problems, "This protector's certificate", time_of(status.certificate_expires), view.now,
-                             "Run holdfast cluster renew to issue new certificates.");
+                             "Run holdfast setup renew on this machine.");
     page::add_expiry_problem(problems, "The cluster's CA", time_of(status.ca_expires), view.now,
-                             "Run holdfast cluster new-ca to create a new CA.");
+                             "Run holdfast setup renew on this machine.");
     std::stable_partition(problems.begin(), problems.end(), std::mem_fn(&Problem::urgent));
     return problems;
 }

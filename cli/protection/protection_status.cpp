@@ -78,8 +78,8 @@ void look_at_certificates(const ProtectorProbe& seen, WallTime now, Problems& pr
         problems.push_back(seen.member + ": it is still using its old certificate, and would fail to restart: " + why +
                            (remedy.empty() ? "" : "; on its machine, run: " + remedy));
     }
-    warn("its certificate", seen.answer->certificate_expires, "run `holdfast cluster renew`");
-    warn("its CA", seen.answer->ca_expires, "run `holdfast cluster new-ca`");
+    warn("its certificate", seen.answer->certificate_expires, "run `holdfast setup renew`");
+    warn("its CA", seen.answer->ca_expires, "run `holdfast setup renew`");
 }
 
 // What the members say of each other's differences.

@@ -91,10 +91,11 @@ void check_pair(const Layout& layout, const fs::path& key, const std::string& au
         return findings.fail(file.string() + " is not signed by the CA in " + (layout.settings() / "ca.pem").string(), renew);
     }
     const auto days = std::chrono::duration_cast<std::chrono::hours>(facts.value().front().ends - now).count() / 24;
+    const std::string extend = "run holdfast setup renew";
     const std::string when = file.string() + " expires in " + std::to_string(days) + " days";
     if (facts.value().front().ends <= now)
-        return findings.fail(file.string() + " has expired: all connections with it are refused", renew);
-    if (facts.value().front().ends - now < kWarnBefore) return findings.note(when, renew);
+        return findings.fail(file.string() + " has expired: all connections with it are refused", extend);
+    if (facts.value().front().ends - now < kWarnBefore) return findings.note(when, extend);
     findings.pass(when);
 }
 

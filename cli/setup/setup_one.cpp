@@ -29,6 +29,7 @@ constexpr const char* kSetupExamples =
     "  pair     create installation archives for a new pair on three or four machines\n"
     "  install  install an archive created by `grow` or `pair` on this machine\n"
     "  rejoin   rebuild this machine's protector from the others, after its database was lost or restored\n"
+    "  renew    renew the certificates that expire within 90 days, on all machines\n"
     "  replace  create the archive for a new machine that replaces a lost one\n"
     "\n"
     "Examples:\n"

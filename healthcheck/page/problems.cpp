@@ -192,9 +192,9 @@ private:
                  {}});
         }
         page::add_expiry_problem(problems_, "This instance's certificate", certificate.expires, status_.now,
-                                 "Run holdfast cluster renew to issue new certificates.");
+                                 "Run holdfast setup renew on this machine.");
         page::add_expiry_problem(problems_, "The cluster's CA", certificate.ca_expires, status_.now,
-                                 "Run holdfast cluster new-ca to create a new CA.");
+                                 "Run holdfast setup renew on this machine.");
         for (std::size_t i = first; i < problems_.size(); ++i) problems_[i].id = "certificate";
     }
 

@@ -182,9 +182,8 @@ void NotableEvents::check_certificate(const std::string& which, const std::optio
     std::string when = "expires in " + std::to_string(left) + (left == 1 ? " day" : " days");
     if (left == 0) when = "expires in less than a day";
     if (*expires <= wall) when = "has expired";
-    notifications.push_back(
-        {"certificate", left < kDaysLeft[1] ? Severity::kCritical : Severity::kWarning,
-         "the " + which + " " + when + "; replace it with `holdfast cluster " + (which == "CA" ? "new-ca" : "renew") + "`"});
+    notifications.push_back({"certificate", left < kDaysLeft[1] ? Severity::kCritical : Severity::kWarning,
+                             "the " + which + " " + when + "; renew it with `holdfast setup renew`"});
 }
 
 std::optional<Notification> NotableEvents::on_change(const healthcheck::Change& change) {

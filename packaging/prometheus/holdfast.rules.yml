@@ -332,5 +332,5 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
-          description: "Run `holdfast cluster renew --dir DIR` and install the new certificates. They are reloaded without a restart."
+          description: "Run `holdfast setup renew` on that machine. The certificates are reloaded without a restart."
           runbook: "operate/alerts.md#holdfastcertificateending"

@@ -1,12 +1,15 @@
 """The certificates of `holdfast cluster`, judged by the openssl program and by running protectors over mutual TLS."""
 import os
+import pathlib
 import re
 import shutil
 import signal
+import ssl
 import subprocess
 import tempfile
 import unittest
 
+from harness import clock
 from harness.processes import Run, wait_until
 from tool import Cluster, holdfast, openssl, verifies
 
@@ -144,6 +147,45 @@ class Renewed(unittest.TestCase):
         self.reload()
         wait_until(lambda: not before & self.ends(), WAIT, "the new certificates")
         self.assertEqual(set(self.cluster.states().values()), {"voting"})
+
+    def renew(self, name, *words, code=0):
+        """`holdfast setup renew` with that protector's folder as /etc/holdfast."""
+        settings = pathlib.Path(self.run_.path(f"{name}-root/etc/holdfast"))
+        if not settings.exists():
+            settings.parent.mkdir(parents=True)
+            settings.symlink_to(self.cluster.path(name))
+            (settings / "protector.toml").write_text(f'node-id = "{name}"\n')
+        return holdfast("setup", "renew", "--root", settings.parents[1], *words, code=code)
+
+    def test_one_command_renews_all_machines(self):
+        issued = clock.now()
+        self.cluster.start().wait_voting()
+        before, old_ca = self.ends(), text(self.cluster.path("p2", "ca.pem"))
+        self.assertIn("Result: unchanged", self.renew("p1", "--dir", self.home))
+        other = Cluster(self.run_, "other", members=3, quorum=2)
+        self.assertIn("is not the one that this machine trusts", self.renew("p1", "--dir", other.folder, code=1))
+        wait_until(lambda: clock.now() >= issued + 1, WAIT, "the next second, so that a renewal ends later")
+        self.assertIn("p1.pem was renewed", self.renew("p1", "--dir", self.home, "--force"))
+        published = pathlib.Path(self.cluster.path("p1", "certificates.pem"))
+        genuine = published.read_text()
+        renewal = ssl.PEM_cert_to_DER_cert(pathlib.Path(self.cluster.path("ca", "issued", "p3.pem")).read_text())
+        published.write_text(ssl.DER_cert_to_PEM_cert(renewal[:-1] + bytes([renewal[-1] ^ 1])))
+        self.assertIn("Result: unchanged", self.renew("p3"), "its signature is invalid")
+        published.write_text(genuine)
+        for name in ("p2", "p3"):
+            self.assertIn(f"{name}.pem was renewed", self.renew(name))
+            self.assertIn("Result: unchanged", self.renew(name))
+        self.assertNotEqual(text(self.cluster.path("p2", "ca.pem")), old_ca)
+        self.reload()
+        wait_until(lambda: not before & self.ends(), WAIT, "the new certificates")
+        self.assertEqual(set(self.cluster.states().values()), {"voting"})
+
+    def test_only_what_is_due_is_renewed(self):
+        holdfast("cluster", "renew", "--dir", self.home, "--name", "p2", "--days", 20)
+        self.assertIn("no protector offers a renewal", self.renew("p2", code=1))
+        issued = {name: text(self.cluster.path("ca", "issued", f"{name}.pem")) for name in ("p1", "p2")}
+        self.assertIn("Result: changed", self.renew("p1", "--dir", self.home))
+        self.assertEqual([name for name, old in issued.items() if text(self.cluster.path("ca", "issued", f"{name}.pem")) != old], ["p2"])
 
     def test_one_name_only(self):
         before = self.certificates()

@@ -235,7 +235,7 @@ class Status(ProtectionTest):
 
     def test_a_certificate_that_ends_soon(self):
         cluster = self.cluster(members=1, quorum=1, more=("--days", "20"))
-        self.assertRegex(cluster.protection("status", code=PARTLY), r"p1: its certificate expires in (19|20) days; run `holdfast cluster renew")
+        self.assertRegex(cluster.protection("status", code=PARTLY), r"p1: its certificate expires in (19|20) days; run `holdfast setup renew")
 
     def test_addresses_that_are_mixed_up(self):
         cluster = self.cluster(members=2, quorum=2, tls=False)

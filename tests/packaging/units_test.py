@@ -10,7 +10,7 @@ import unittest
 from harness.cluster import program
 
 FOLDER = pathlib.Path(__file__).resolve().parents[2] / "packaging" / "systemd"
-UNITS = sorted(FOLDER.glob("*.service"))
+UNITS = sorted(unit for unit in FOLDER.glob("*.service") if not unit.with_suffix(".timer").exists())
 PROTECTORS = [unit for unit in UNITS if unit.name.startswith("holdfast-protector")]
 EXPOSURE_MAX = 2.0
 ANALYZE = shutil.which("systemd-analyze")

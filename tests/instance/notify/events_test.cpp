@@ -94,7 +94,7 @@ TEST_F(NotableEventsTest, CertificateExpiryIsReportedAMonthAWeekAndADayAhead) {
         for (Notification& one : pass(seconds{3})) all.push_back(std::move(one));
     }
     ASSERT_EQ(all.size(), 3U);
-    EXPECT_EQ(all[0].text, "the certificate expires in 29 days; replace it with `holdfast cluster renew`");
+    EXPECT_EQ(all[0].text, "the certificate expires in 29 days; renew it with `holdfast setup renew`");
     EXPECT_EQ(all[0].severity, Severity::kWarning);
     EXPECT_EQ(all[2].severity, Severity::kCritical);
     now.certificate_expires = wall + days{800};

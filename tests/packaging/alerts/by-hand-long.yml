@@ -19,7 +19,7 @@ tests:
           - exp_labels: {severity: warning, job: holdfast, instance: primary}
             exp_annotations:
               summary: "A certificate of primary expires in 29d 21h 13m 20s."
-              description: "Run `holdfast cluster renew --dir DIR` and install the new certificates. They are reloaded without a restart."
+              description: "Run `holdfast setup renew` on that machine. The certificates are reloaded without a restart."
               runbook: "operate/alerts.md#holdfastcertificateending"
 
   - name: wrong head votes, attestations not included, suspended validators, a failing check
