@@ -28,6 +28,21 @@ TEST_F(BeaconNodesTest, ConnectsAtOnceWhenAllAnswer) {
     EXPECT_EQ(nodes->fit_count(), 3U);
 }
 
+TEST_F(BeaconNodesTest, AnAddedNodeIsUsedAndARemovedOneNeverAgain) {
+    connect_and_start();
+    auto added = std::make_unique<FakeBeaconNode>(clock, "http://added");
+    FakeBeaconNode& fake = *added;
+    EXPECT_EQ(nodes->add(std::move(added)), 3U);
+    EXPECT_FALSE(nodes->fit(3)) << "its chain is not known yet";
+    for (const std::size_t node : {0U, 1U, 2U}) nodes->remove(node);
+    nodes->set_threshold(1);
+    time.advance(seconds{30});
+    EXPECT_EQ(std::tuple(nodes->size(), nodes->count(), nodes->fit_count(), nodes->threshold()), std::tuple(4U, 1U, 1U, 1U));
+    EXPECT_TRUE(publish().has_value());
+    fake.always.error = failure(ErrorCode::kUnavailable, "connection refused");
+    EXPECT_FALSE(publish().has_value()) << "the removed nodes would accept it";
+}
+
 TEST_F(BeaconNodesTest, DoesNotWaitForANodeThatRefuses) {
     fakes[2]->always.error = failure(ErrorCode::kUnavailable, "connection refused");
     ASSERT_TRUE(connect().has_value());
