@@ -677,7 +677,7 @@ std::string Program::Impl::render_metrics() {
     if (peer_) silence = peer_->silence();
     const healthcheck::StatusDocument status = make_status(parts());
     ha_metrics_.read(status.health, silence);
-    ha_metrics_.read_restart(status.restart);
+    ha_metrics_.read_plans(status);
     process_metrics_.read();
     signer_metrics_.read(remote_signers());
     vault_.write_metrics(metrics_);

@@ -73,10 +73,12 @@ void HaMetrics::read_outcome(const healthcheck::Performance& performance) {
         .set(outcome.poor ? 1 : 0);
 }
 
-void HaMetrics::read_restart(const healthcheck::RestartAdvice& restart) {
+void HaMetrics::read_plans(const healthcheck::StatusDocument& status) {
     metrics_
         .gauge("holdfast_restart_safe", "1 if this machine, including its protector, can restart now without missing a duty")
-        .set(restart.safe_now ? 1 : 0);
+        .set(status.restart.safe_now ? 1 : 0);
+    metrics_.gauge("holdfast_maintenance", "1 while maintenance is announced with `holdfast pause --for`")
+        .set(status.health.paused && status.paused_until ? 1 : 0);
 }
 
 void HaMetrics::read(const healthcheck::HealthDocument& health, const std::optional<Duration>& peer_silence) {

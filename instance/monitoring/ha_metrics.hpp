@@ -24,7 +24,7 @@ public:
     void on_answer(Duration round_trip);
     // What is a state rather than an event; before each render().
     void read(const healthcheck::HealthDocument& health, const std::optional<Duration>& peer_silence);
-    void read_restart(const healthcheck::RestartAdvice& restart);
+    void read_plans(const healthcheck::StatusDocument& status);
 
     // How often duty was taken other than by going on after a handover that nobody took.
     [[nodiscard]] std::uint64_t takeovers() const { return takeovers_; }

@@ -168,7 +168,7 @@ groups:
 
       # Warning: redundancy or performance is reduced.
       - alert: HoldfastSecondaryOnDuty
-        expr: holdfast:relieved > 0 unless on (pair) holdfast:outage == 1
+        expr: holdfast:relieved > 0 unless on (pair) holdfast:outage == 1 unless on (pair) holdfast_maintenance == 1
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -181,6 +181,7 @@ groups:
            or min by (pair) (holdfast_check_good{check="standby"}) == 0)
           unless on (pair) holdfast:relieved > 0
           unless on (pair) holdfast:outage == 1
+          unless on (pair) holdfast_maintenance == 1
         for: 3m
         labels: {severity: warning}
         annotations:
@@ -212,6 +213,7 @@ groups:
           unless on (pair, instance) ha_ready == 0
           unless on (pair) holdfast:relieved > 0
           unless on (pair) holdfast:outage == 1
+          unless on (pair) holdfast_maintenance == 1
         for: 3m
         labels: {severity: warning}
         annotations:
@@ -223,6 +225,7 @@ groups:
           (holdfast:protectors_voting <= on (pair) max by (pair) (sp_quorum) and on (pair) holdfast:protectors_voting < holdfast:protectors)
           unless on (pair) max by (pair) (holdfast_check_good{check="protectors"}) == 0
           unless on (pair) max by (pair) (holdfast_signer_state{state="ready"}) == 0
+          unless on (pair) holdfast_maintenance == 1
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -230,7 +233,10 @@ groups:
           description: "Run `holdfast protection status` to see which protector is unavailable and why. Restore it before you work on another one."
           runbook: "operate/alerts.md#holdfastquorumatminimum"
       - alert: HoldfastProtectorDown
-        expr: (max by (pair, member) (sp_member_votes) == 0 or holdfast:protector_refuses) and on (pair) holdfast:protectors_voting > on (pair) max by (pair) (sp_quorum)
+        expr: |
+          (max by (pair, member) (sp_member_votes) == 0 or holdfast:protector_refuses)
+          and on (pair) holdfast:protectors_voting > on (pair) max by (pair) (sp_quorum)
+          unless on (pair) holdfast_maintenance == 1
         for: 5m
         labels: {severity: warning}
         annotations:

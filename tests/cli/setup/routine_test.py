@@ -323,6 +323,7 @@ class Faults(PairTest):
         self.assertRegex(self.wait_verdict("primary", "Failover", "NOT READY")["Action"], "^secondary does not respond")
         self.instance("primary", "pause", "--for", "1h")
         self.assertEqual(self.wait_verdict("primary", "Failover", "PAUSED until")["Action"], "none")
+        self.assertIn("\nholdfast_maintenance 1\n", http_json.request("GET", metrics)[1])
         self.instance("primary", "resume")
         self.start("secondary")
 

@@ -65,7 +65,10 @@ tests:
         values: '1x60'
       - series: 'holdfast_check_good{job="holdfast", instance="primary", check="beacon_nodes"}'
         values: '1x60'
+      - series: 'holdfast_maintenance{job="holdfast", instance="primary"}'
+        values: '1x36 0x23'
     promql_expr_test:
+      - {expr: ALERTS, eval_time: 8m, exp_samples: []}
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 14m
         exp_samples:
