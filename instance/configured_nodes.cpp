@@ -88,7 +88,7 @@ Result<void> ConfiguredNodes::check_usable(const std::vector<std::size_t>& indic
     std::uint64_t synced = 0;
     for (const std::size_t index : indices) {
         const beacon::NodeState& node = states[index];
-        if (node.fitness == Fitness::kFit && !node.syncing) ++synced;
+        if (node.fitness == Fitness::kFit && node.distance) ++synced;  // only a node that calls itself synced has one
         if (index < first_new) continue;
         if (node.fitness == Fitness::kUnknown) return failure(ErrorCode::kTimeout, node.url + " does not respond");
         if (node.fitness == Fitness::kForeign) return failure(ErrorCode::kRefused, node.url + ": " + node.detail);

@@ -288,8 +288,8 @@ class Settings(PairTest):
             for line in (f"primary: {first}, {third} (threshold 1)", f"secondary: {second}, {third} (threshold 1)", f"Result: {result}"):
                 self.assertIn(line, printed)
         primary.holdfast("set", "--remove-beacon-node", first)
-        self.chain.faults(0, down=True)
         self.assert_blocks_pay(FEE_RECIPIENT)
+        self.chain.faults(0, down=True)
         self.assert_all_included(begun)
         self.assertEqual(list(self.verdict("primary").values())[2:], ["ready: secondary can take over", "none"])
         metrics = http_json.request("GET", f"http://127.0.0.1:{primary.status_port}/metrics")[1]
