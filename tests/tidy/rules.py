@@ -11,9 +11,9 @@ PROGRAMS = {"primary": "instance", "secondary": "instance", "protector": "shared
             "extras/signer": "healthcheck", "extras/sim": "shared/ethereum",
             "extras/stakewise/relayer": "shared/stakewise", "extras/stakewise/sidecar": "shared/stakewise"}
 # `holdfast run` accepts the primary's options, and reaches the beacon nodes as the primary will. `setup grow` checks the
-# failover times that the secondary will inherit.
+# failover times that the secondary will inherit. `set` changes the beacon nodes of a stopped instance by its rules.
 EXCEPTIONS = {"cli/run/": {"instance/config/options.hpp", "instance/config/settings.hpp", "instance/node_clients.hpp"},
-              "cli/setup/": {"instance/config/options.hpp"}}
+              "cli/setup/": {"instance/config/options.hpp", "instance/config/node_list.hpp"}}
 # Directions within a folder: the files that match the first pattern include no header that matches the second.
 SUBFOLDERS = [
     (r"shared/duties/[^/]+$", r"shared/duties/[^/]+/"),
