@@ -142,7 +142,8 @@ void PreparationSender::note(std::size_t node, Id id, const PreparationMessage& 
     DeliveryState& delivery = recipients_[node].deliveries[id.kind];
     delivery.failures = 0;
     delivery.next = {};
-    const bool recovered = delivery.complaint.on_success();
+    const auto is_rejected = [&id](const auto& other) { return other.first.kind == id.kind && !other.second.accepted; };
+    const bool recovered = std::ranges::none_of(recipients_[node].attempts, is_rejected) && delivery.complaint.on_success();
     if (recovered) log_info("Beacon node {} accepts the {} again", parts_.nodes.node(node).url(), to_string(id.kind));
     const auto posted = messages_.find(id);
     if (posted == messages_.end() || std::exchange(posted->second.accepted, true)) return;

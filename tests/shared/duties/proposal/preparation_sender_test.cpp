@@ -95,6 +95,7 @@ TEST_F(PreparationSenderTest, RefusedMessage_BlocksNoOtherMessage) {
     sender.post(message(2));
     time.advance(1s);
     EXPECT_EQ(count("node1 2"), 1U);
+    EXPECT_THAT(sender.problems(), SizeIs(1)) << "an accepted message does not hide it";
     time.advance(kSlotTime);
     EXPECT_EQ(count("node1 1"), 2U);
     EXPECT_EQ(count("node1 2"), 1U);
