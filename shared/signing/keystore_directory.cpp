@@ -1,11 +1,12 @@
 #include "shared/signing/keystore_directory.hpp"
 
+#include <fcntl.h>
 #include <openssl/crypto.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <atomic>
-#include <fstream>
 #include <functional>
 #include <mutex>
 #include <optional>
@@ -41,10 +42,11 @@ Result<std::string> read_secret_file(const fs::path& file, std::uintmax_t bytes_
     const auto size = fs::file_size(file, error);
     if (error) return failure(ErrorCode::kIo, "cannot read " + file.string() + ": " + error.message());
     if (size > bytes_max) return failure(ErrorCode::kMalformed, file.string() + " is larger than 1 MiB");
-    std::ifstream stream{file, std::ios::binary};
     std::string content(size, '\0');
-    if (!stream.read(content.data(), static_cast<std::streamsize>(size)))
-        return failure(ErrorCode::kIo, "cannot read " + file.string());
+    const int descriptor = ::open(file.c_str(), O_RDONLY | O_CLOEXEC);
+    const bool complete = descriptor >= 0 && ::read(descriptor, content.data(), size) == std::ssize(content);
+    if (descriptor >= 0) ::close(descriptor);
+    if (!complete) return failure(ErrorCode::kIo, "cannot read " + file.string());
     Result<std::string> text = text_in(std::move(content));
     if (!text) return with_context(file.string(), text.error());
     return text;
@@ -64,9 +66,8 @@ struct Password {
     std::string from;  // for people
 };
 
-Result<Password> password_of(const FoundKey& key) {
+Result<Password> password_of(const FoundKey& key, const std::string& file) {
     if (key.own_password) return Password{key.own_password->text(), "the client's key list"};
-    const std::string file = password_file_of(key);
     const std::string where = key.file.string();
     if (file.empty()) {
         const std::string place = key.passwords.empty() ? "" : "put it in " + key.passwords.front() + ", or ";
@@ -125,11 +126,11 @@ Result<std::vector<Secret>> plain_secret(const FoundKey& key) {
     return all;
 }
 
-Result<std::vector<Secret>> secrets_of(const FoundKey& key, KeystoreCache& opened) {
+Result<std::vector<Secret>> secrets_of(const FoundKey& key, const std::string& password_file, KeystoreCache& opened) {
     if (key.form == KeyForm::kPlain) return plain_secret(key);
     const bool wallet = key.form == KeyForm::kWallet;
     HOLDFAST_TRY(const std::string json, read_secret_file(key.file, wallet ? kWalletFileBytesMax : kFileBytesMax));
-    HOLDFAST_TRY(Password password, password_of(key));
+    HOLDFAST_TRY(Password password, password_of(key, password_file));
     Result<std::vector<Secret>> secrets = open_with(key, json, password.text, opened);
     const bool refused = !secrets && secrets.error().code == ErrorCode::kRefused;
     const std::string reason = refused ? usual_reason(password.text) : "";
@@ -147,6 +148,7 @@ struct Item {
     Result<void> decrypted{failure(ErrorCode::kInternal, "not decrypted")};
     PublicKey key{};
     bool unchecked{false};  // `key` is taken from the file, and check_keys() has yet to compare it with the vault
+    std::string password_file{};
 };
 
 Result<void> derive_key(Item& item, SecretView secret) {
@@ -157,7 +159,7 @@ Result<void> derive_key(Item& item, SecretView secret) {
 }
 
 Result<void> decrypt_into(Item& item, KeyVault& vault, std::size_t number, KeystoreCache& opened) {
-    HOLDFAST_TRY(const auto secrets, secrets_of(*item.found, opened));
+    HOLDFAST_TRY(const auto secrets, secrets_of(*item.found, item.password_file, opened));
     vault.set(number, secrets.front().view());
     if (!item.found->named) return derive_key(item, secrets.front().view());
     item.key = *item.found->named;
@@ -184,29 +186,38 @@ void check_keys(const KeystoreSource& source, std::vector<Item>& items, const Ke
     });
 }
 
-// Runs `meanwhile` on the calling thread; if it returns false, no further keystore is decrypted. With a key cache, the other
-// threads spend that time waiting for one derivation.
+// Runs `meanwhile` beside the first keystore, whose derivation opens the key cache for all others. It must set their password
+// files; if it returns false, they are not decrypted.
 void decrypt_all(const KeystoreSource& source, std::vector<Item>& items, KeyVault& vault, KeystoreCache& opened,
                  const Progress& progress, const std::function<bool()>& meanwhile) {
-    std::atomic<std::size_t> next{0};
+    std::atomic<std::size_t> next{1};
     std::size_t done = 0;
     std::mutex progress_lock;
-    const auto work = [&] {
-        for (std::size_t i = next++; i < items.size() && !source.stop.stop_requested(); i = next++) {
-            items[i].decrypted = decrypt_into(items[i], vault, i, opened);
-            const std::lock_guard lock{progress_lock};
-            if (progress) progress(++done, items.size());
-        }
+    const auto decrypt = [&](std::size_t i) {
+        if (source.stop.stop_requested()) return;
+        items[i].decrypted = decrypt_into(items[i], vault, i, opened);
+        const std::lock_guard lock{progress_lock};
+        if (progress) progress(++done, items.size());
     };
+    const auto work = [&] {
+        for (std::size_t i = next++; i < items.size(); i = next++) decrypt(i);
+    };
+    std::jthread first;
+    if (!items.empty()) {
+        items.front().password_file = password_file_of(*items.front().found);
+        first = std::jthread{decrypt, std::size_t{0}};
+    }
+    if (!meanwhile() || items.empty()) return;
     std::vector<std::jthread> threads;
     const std::size_t count = std::min(decryption_threads(source.threads, usable_memory()), items.size());
-    for (std::size_t i = 0; i < count; ++i) threads.emplace_back(work);
-    if (!meanwhile()) next = items.size();
+    for (std::size_t i = 1; i < count; ++i) threads.emplace_back(work);
+    first.join();
+    work();
 }
 
 // How many keys a wallet has is known only when it is open: they come after all others.
 void open_wallet(const FoundKey& wallet, std::vector<Item>& items, KeyVault& vault, KeystoreCache& opened) {
-    const Result<std::vector<Secret>> secrets = secrets_of(wallet, opened);
+    const Result<std::vector<Secret>> secrets = secrets_of(wallet, password_file_of(wallet), opened);
     if (!secrets) {
         items.push_back({&wallet, secrets.error(), {}});
         vault.add(Secret{}.view());
@@ -267,10 +278,8 @@ void keep(std::vector<Item>& items, KeyVault& vault, const KeyFolder& folder, Ke
     }
 }
 
-std::ptrdiff_t count_readable_by_others(const KeyFolder& folder) {
-    return std::ranges::count_if(folder.keys, [](const FoundKey& key) {
-        return open_to_other_users(key.file) || (!key.own_password && open_to_other_users(password_file_of(key)));
-    });
+bool is_readable_by_others(const FoundKey& key, const std::string& password_file) {
+    return open_to_other_users(key.file) || (!key.own_password && open_to_other_users(password_file));
 }
 
 std::vector<std::string> find_warnings(const KeyFolder& folder, const KeyVault& vault, std::ptrdiff_t open) {
@@ -298,18 +307,23 @@ Result<KeystoreLoad> open_all(const KeyFolder& folder, const KeystoreSource& sou
                               Doubles doubles) {
     std::vector<std::string> problems;
     std::ptrdiff_t readable_by_others = 0;
-    const auto check_files = [&] {
-        for (const FoundKey& key : folder.keys) {
-            std::string held = source.beside_others ? std::string{} : held_by_another(key, source.now);
-            if (!held.empty()) problems.push_back(std::move(held));
-        }
-        if (problems.empty()) readable_by_others = count_readable_by_others(folder);
-        return problems.empty();
-    };
     std::vector<Item> items;
     for (const FoundKey& key : folder.keys) {
         if (key.form != KeyForm::kWallet) items.push_back({&key});
     }
+    const auto check_files = [&] {
+        std::size_t item = 0;
+        for (const FoundKey& key : folder.keys) {
+            std::string held = source.beside_others ? std::string{} : held_by_another(key, source.now);
+            if (!held.empty()) problems.push_back(std::move(held));
+            std::string password_file = password_file_of(key);
+            if (is_readable_by_others(key, password_file)) ++readable_by_others;
+            if (key.form == KeyForm::kWallet) continue;
+            if (item > 0) items[item].password_file = std::move(password_file);
+            ++item;
+        }
+        return problems.empty();
+    };
     KeyVault vault{items.size()};
     KeystoreCache opened{source.opened};
     decrypt_all(source, items, vault, opened, progress, check_files);
