@@ -9,7 +9,7 @@
 namespace holdfast::validator {
 
 RecentHeads::RecentHeads(Clock& clock, beacon::BeaconNodes& nodes, const ethereum::SlotClock& slots, OnRequested on_requested)
-    : clock_{clock}, nodes_{nodes}, slots_{slots}, on_requested_{std::move(on_requested)}, events_(nodes.size()) {}
+    : clock_{clock}, nodes_{nodes}, slots_{slots}, on_requested_{std::move(on_requested)} {}
 
 Task<void> RecentHeads::run() {
     const Duration period = std::max<Duration>(nodes_.spec().slot_duration() / 8, std::chrono::milliseconds{250});
@@ -20,7 +20,6 @@ Task<void> RecentHeads::run() {
 }
 
 void RecentHeads::on_head(std::size_t node, const beacon::HeadEvent& event) {
-    events_.resize(nodes_.size());
     std::deque<RecentHead>& events = events_[node];
     events.push_front({event.slot, event.block});
     if (events.size() > kKept) events.pop_back();
@@ -49,9 +48,10 @@ std::vector<beacon::NodeState> RecentHeads::usable_nodes() const {
 }
 
 std::optional<Root> RecentHeads::announced(std::size_t node, Slot slot) const {
-    if (node >= events_.size()) return std::nullopt;
-    const auto found = std::ranges::find(events_[node], slot, &RecentHead::slot);
-    return found == events_[node].end() ? std::nullopt : std::optional{found->root};
+    const auto events = events_.find(node);
+    if (events == events_.end()) return std::nullopt;
+    const auto found = std::ranges::find(events->second, slot, &RecentHead::slot);
+    return found == events->second.end() ? std::nullopt : std::optional{found->root};
 }
 
 void RecentHeads::record(Slot slot, const Root& root) {

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <deque>
 #include <functional>
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -39,7 +40,7 @@ private:
     beacon::BeaconNodes& nodes_;
     const ethereum::SlotClock& slots_;
     OnRequested on_requested_;
-    std::vector<std::deque<RecentHead>> events_;  // by node, newest first
+    std::map<std::size_t, std::deque<RecentHead>> events_;  // by node, newest first
     std::deque<RecentHead> heads_;
     std::deque<Root> own_;
     std::optional<Slot> head_slot_;
