@@ -45,8 +45,13 @@ public:
     // Whose votes are counted at the end, as InclusionBook has it.
     void tally(Epoch epoch, std::vector<beacon::AttesterDuty> duties) { book_.tally(epoch, std::move(duties)); }
     [[nodiscard]] bool tallied(Epoch epoch) const { return book_.tallied(epoch); }
-    // Heads of fit nodes, as they come.
-    void on_head(std::size_t node, const beacon::HeadEvent& event) { book_.on_head(node, event.block, event.slot); }
+    // Heads of fit nodes, as they come. The last heads of nodes that are gone must not outvote them.
+    void on_head(std::size_t node, const beacon::HeadEvent& event) {
+        for (std::size_t other = 0; other < nodes_.size(); ++other) {
+            if (!nodes_.fit(other)) book_.forget_head(other);
+        }
+        book_.on_head(node, event.block, event.slot);
+    }
     // For ever; ends by cancellation.
     Task<void> run();
 

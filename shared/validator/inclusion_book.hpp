@@ -83,6 +83,7 @@ public:
 
     // A node's head. The one that most nodes have is the chain's.
     void on_head(std::size_t node, const Root& root, Slot slot);
+    void forget_head(std::size_t node) { heads_.erase(node); }
     // A block of the chain's branch that is needed and not here: the newest first. Nothing if all is there.
     [[nodiscard]] std::optional<Root> missing_block() const;
     void on_block(const Root& root, const beacon::ChainBlock& block);
