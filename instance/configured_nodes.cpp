@@ -88,16 +88,22 @@ Result<void> ConfiguredNodes::check_usable(const std::vector<std::size_t>& indic
     std::uint64_t synced = 0;
     for (const std::size_t index : indices) {
         const beacon::NodeState& node = states[index];
-        if (node.fitness == Fitness::kFit && node.distance) ++synced;  // only a node that calls itself synced has one
+        // Isolation is judged by the threshold in force. Only a node that calls itself synced has a distance.
+        const bool alone = node.isolated && list.needed() >= nodes_->threshold();
+        if (node.fitness == Fitness::kFit && node.distance && !alone) ++synced;
         if (index < first_new) continue;
         if (node.fitness == Fitness::kUnknown) return failure(ErrorCode::kTimeout, node.url + " does not respond");
-        if (node.fitness == Fitness::kForeign) return failure(ErrorCode::kRefused, node.url + ": " + node.detail);
+        if (!force && node.fitness == Fitness::kForeign) {
+            return failure(ErrorCode::kRefused,
+                           node.url + ": " + node.detail + "; if the current nodes have missed a fork, use --force");
+        }
         if (!force && (node.fitness == Fitness::kUnreachable || node.fitness == Fitness::kFailing)) {
             return failure(ErrorCode::kRefused, node.url + " does not respond (" + node.detail + "); --force adds it anyway");
         }
     }
     if (synced >= list.needed() || force) return success();
-    return failure(ErrorCode::kRefused, "only " + std::to_string(synced) + " of these beacon nodes are synced, and " +
+    return failure(ErrorCode::kRefused, "only " + std::to_string(synced) +
+                                            " of these beacon nodes are synced to the same branch, and " +
                                             std::to_string(list.needed()) + " are needed; --force uses them anyway");
 }
 
@@ -116,6 +122,14 @@ Task<Result<void>> ConfiguredNodes::switch_to(NodeList list, bool force) {
         usable = check_usable(indices, attempt.first_new(), list, force);
     }
     HOLDFAST_CO_TRY(usable);
+    // Outdated nodes make one that knows a further fork look foreign. Not even `force` accepts another genesis.
+    for (std::size_t index = attempt.first_new(); index < nodes_->size(); ++index) {
+        if (nodes_->states()[index].fitness != beacon::Fitness::kForeign) continue;
+        const Result<ethereum::Genesis> genesis =
+            co_await nodes_->node(index).genesis(clock.steady() + std::chrono::seconds{5});
+        if (genesis && genesis.value().validators_root == nodes_->genesis().validators_root) continue;
+        co_return failure(ErrorCode::kRefused, nodes_->node(index).url() + " is on another chain");
+    }
     nodes_->set_threshold(std::max<std::size_t>(nodes_->threshold(), list.needed()));
     const ethereum::ChainSpec spec = nodes_->spec();
     const ethereum::SlotClock slots{spec, nodes_->genesis().time};

@@ -31,8 +31,8 @@ public:
 
     // Call once. The result must outlive every change().
     [[nodiscard]] std::unique_ptr<beacon::BeaconNodes> create();
-    // Takes the request's body and returns the response's. Needs started nodes, and takes up to two slots. A failure or a
-    // cancellation leaves the nodes as they were.
+    // Takes the request's body and returns the response's. Needs started nodes, and takes up to two slots. A failure
+    // leaves the nodes as they were.
     Task<Result<std::string>> change(std::string body);
 
 private:

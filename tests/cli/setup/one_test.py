@@ -7,7 +7,7 @@ import re
 import shlex
 import stat
 
-from harness import clock
+from harness import clock, http_json
 from harness.processes import free_ports
 from machine import FEE_RECIPIENT, SetupTest, Typist
 from page import compare
@@ -185,7 +185,7 @@ class NewBeaconNodes(OneMachineTest):
         first, second = (["set", "--beacon-nodes", node] for node in self.chain.nodes)
         self.assertIn("exceeds the number of beacon nodes", self.machine.holdfast(*second, "--attestation-threshold", 2, code=2))
         self.chain.faults(1, syncing=True)
-        self.assertIn("only 0 of these beacon nodes are synced", self.machine.holdfast(*second, code=1))
+        self.assertIn("only 0 of these beacon nodes are synced to the same branch", self.machine.holdfast(*second, code=1))
         self.chain.faults(1)
         epoch = self.next_epoch()
         self.chain.time.wait_slot(self.chain.time.first_slot(epoch))
@@ -197,6 +197,40 @@ class NewBeaconNodes(OneMachineTest):
         self.assertIn("Result: unchanged", self.machine.holdfast(*second))
         self.assertIn("from its next start", self.machine.holdfast(*first, "--force"))
         self.assertEqual(os.listdir(self.machine.path("var/lib/holdfast/primary")).count("beacon-nodes.json"), 0)
+
+
+class FewerBeaconNodes(OneMachineTest):
+    nodes = 3
+    proposals_of_ours = 0
+
+    def assert_losses_are_reported(self):
+        self.chain.faults(0, drop_accepted=True)
+        self.chain.time.wait_slot(self.chain.time.first_slot(self.next_epoch() + 4))
+        self.assertRegex(self.holdfast("status", "--socket", self.machine.socket()), r"On chain: +0 of")
+
+    def test_removed_nodes_do_not_freeze_the_inclusion_check(self):
+        self.machine.holdfast("setup", *self.inputs(), *self.machine.ports())
+        self.machine.holdfast("set", "--beacon-nodes", self.chain.nodes[0])
+        self.assert_losses_are_reported()
+        for into_slot in (0.05, 0.3, 0.6):
+            self.chain.time.wait_slot(self.chain.time.slot() + 1, into_slot)
+            self.machine.holdfast("set", "--add-beacon-node", self.chain.nodes[1], "--attestation-threshold", 1)
+            self.machine.holdfast("set", "--remove-beacon-node", self.chain.nodes[1])
+
+    def test_dead_nodes_do_not_freeze_it_either(self):
+        self.machine.holdfast("setup", *self.inputs(), *self.machine.ports(), "--attestation-threshold", 1)
+        for node in (1, 2):
+            self.chain.faults(node, down=True)
+        self.assert_losses_are_reported()
+
+    def test_a_node_on_another_branch_is_refused(self):
+        self.machine.holdfast("setup", *self.inputs(), *self.machine.ports())
+        self.machine.holdfast("set", "--beacon-nodes", self.chain.nodes[0])
+        http_json.post(self.chain.admin + "/branch", {"branch": 1, "nodes": [2], "participation": 80})
+        self.chain.time.wait_slot(self.chain.time.slot() + 10)
+        printed = self.machine.holdfast("set", "--add-beacon-node", self.chain.nodes[2], "--attestation-threshold", 2, code=1)
+        self.assertIn("are synced to the same branch", printed)
+        self.assert_all_included(self.next_epoch())
 
 
 class AtATerminal(OneMachineTest):
