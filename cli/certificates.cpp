@@ -207,26 +207,24 @@ bool have_same_extensions(const X509* one, const X509* other) {
 Result<std::string> renew_certificate(const Credential& authority, const std::string& pem, WallTime now) {
     HOLDFAST_TRY(const Issuer issuer, read_issuer(authority));
     HOLDFAST_TRY(const Certificate made, read_certificate(reader_of(pem).get()));
-    int days = 0;
-    int seconds = 0;
-    if (ASN1_TIME_diff(&days, &seconds, X509_get0_notBefore(made.get()), X509_get0_notAfter(made.get())) != 1 ||
-        !set_serial(made.get()) || !set_times(made.get(), now, days) ||
+    constexpr std::chrono::days kRenewalLength{3650};
+    const std::int64_t end = std::chrono::floor<std::chrono::seconds>(now + kRenewalLength).time_since_epoch().count();
+    if (!set_serial(made.get()) || ASN1_TIME_set(X509_getm_notAfter(made.get()), end) == nullptr ||
         X509_sign(made.get(), issuer.key.get(), EVP_sha256()) <= 0) {
         return openssl_failure("renew a certificate");
     }
     return pem_of(made.get());
 }
 
-bool is_renewal_of(const std::string& newer_pem, const std::string& older_pem, WallTime now) {
+bool is_renewal_of(const std::string& newer_pem, const std::string& older_pem) {
     const Result<Certificate> newer_read = read_certificate(reader_of(newer_pem).get());
     const Result<Certificate> older_read = read_certificate(reader_of(older_pem).get());
     if (!newer_read || !older_read) return false;
     const X509* newer = newer_read.value().get();
     const X509* older = older_read.value().get();
-    std::time_t seconds = std::chrono::floor<std::chrono::seconds>(now).time_since_epoch().count();
     return X509_subject_name_cmp(newer, older) == 0 && X509_issuer_name_cmp(newer, older) == 0 &&
            EVP_PKEY_eq(X509_get0_pubkey(newer), X509_get0_pubkey(older)) == 1 && have_same_extensions(newer, older) &&
-           end_of(newer) > end_of(older) && X509_cmp_time(X509_get0_notBefore(newer), &seconds) < 0;
+           end_of(newer) > end_of(older) && ASN1_TIME_compare(X509_get0_notBefore(newer), X509_get0_notBefore(older)) == 0;
 }
 
 Result<Credential> make_authority(const std::string& name, WallTime now, int days) {

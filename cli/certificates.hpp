@@ -30,11 +30,10 @@ struct Subject {
 // The same without a CA: a certificate that signs itself and no other, for those who keep a list of all that they trust.
 [[nodiscard]] Result<Credential> issue_to_itself(const Subject& subject, WallTime now, int days);
 
-// The first certificate of `pem`, valid from now for as long as it was before, and otherwise unchanged.
+// The first certificate of `pem`, valid until ten years from now. Its start stays, so a wrong clock cannot invalidate it.
 [[nodiscard]] Result<std::string> renew_certificate(const Credential& authority, const std::string& pem, WallTime now);
-// Whether `newer_pem` has the names, key and extensions of `older_pem`, is already valid, and ends later. Its signature is not
-// checked.
-[[nodiscard]] bool is_renewal_of(const std::string& newer_pem, const std::string& older_pem, WallTime now);
+// Whether `newer_pem` has the names, key, start and extensions of `older_pem`, and ends later. Its signature is not checked.
+[[nodiscard]] bool is_renewal_of(const std::string& newer_pem, const std::string& older_pem);
 
 struct CertificateFacts {
     std::string common_name;

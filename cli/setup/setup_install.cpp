@@ -3,6 +3,7 @@
 #include <cstdio>
 #include <variant>
 
+#include "cli/certificates.hpp"
 #include "cli/keys/key_choice.hpp"
 #include "cli/pair/instance_client.hpp"
 #include "cli/setup/advice.hpp"
@@ -180,7 +181,10 @@ private:
         }
         const auto authority = read_file((layout_.settings() / "ca.pem").string(), kFirstBytesMax);
         const auto wanted = read_file((ours / "ca.pem").string(), kFirstBytesMax);
-        if (authority && wanted && authority.value() != wanted.value()) {
+        // A renewed CA has the same key.
+        const Result<bool> same_key =
+            authority && wanted ? is_signed_by(wanted.value(), authority.value()) : Result<bool>{true};
+        if (!same_key || !same_key.value()) {
             return refuse("this machine already belongs to another cluster: the CA in " + layout_.settings().string() +
                           " differs from the CA in " + options_.archive + ". To start over, stop the services, and move " +
                           layout_.settings().string() + " and " + layout_.data_of("").string() + " away");

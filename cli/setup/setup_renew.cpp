@@ -74,6 +74,12 @@ Result<Certificates> renew_in_folder(const ClusterFolder& folder, const Certific
         HOLDFAST_TRY(Certificates in_file, certificates_in(file));
         CertificateFacts& first = in_file.front();
         if (signed_it(first) && (force || first.ends < wall_now() + kRenewBefore)) {
+            if (first.ends < wall_now()) {
+                std::printf(
+                    "%s has expired, so its machine cannot fetch the renewal. Copy %s to /etc/holdfast there now, and run this "
+                    "command there\n",
+                    first.common_name.c_str(), kPublishedFile);
+            }
             HOLDFAST_TRY(const std::string renewed, renew_certificate(authority, first.pem, wall_now()));
             first = read_certificates(renewed).value().front();
             HOLDFAST_TRY(write_certificates(file, in_file));
@@ -110,7 +116,7 @@ Result<WallTime> install_renewals(const fs::path& file, const Certificates& offe
             const auto signed_both = [&](const CertificateFacts& authority) {
                 return is_signed_by(one.pem, authority.pem).value() && is_signed_by(offer.pem, authority.pem).value();
             };
-            if (!is_renewal_of(offer.pem, one.pem, wall_now()) || std::ranges::none_of(trusted, signed_both)) continue;
+            if (!is_renewal_of(offer.pem, one.pem) || std::ranges::none_of(trusted, signed_both)) continue;
             one = offer;
             renewed = changed = true;
         }

@@ -185,6 +185,8 @@ class Renewed(unittest.TestCase):
         self.assertIn("no protector offers a renewal", self.renew("p2", code=1))
         issued = {name: text(self.cluster.path("ca", "issued", f"{name}.pem")) for name in ("p1", "p2")}
         self.assertIn("Result: changed", self.renew("p1", "--dir", self.home))
+        starts = [re.search("Not Before.*", shown)[0] for shown in (issued["p2"], text(self.cluster.path("ca", "issued", "p2.pem")))]
+        self.assertEqual(starts[0], starts[1], "a clock that is ahead must not invalidate it")
         self.assertEqual([name for name, old in issued.items() if text(self.cluster.path("ca", "issued", f"{name}.pem")) != old], ["p2"])
 
     def test_one_name_only(self):
