@@ -20,6 +20,7 @@ from harness import http_json
 from harness.debian import Machine
 from harness.package_pair import FEE_RECIPIENT, SECONDARY
 from harness.package_rig import DATABASE, PROTECTOR
+from harness.processes import ProcessError
 from harness.proof import conclude
 
 from .prove_witness import HOME, USER, WAIT, Proof, arguments, as_user, prove
@@ -47,6 +48,14 @@ class Routine(Proof):
             self._run(self._secondary, f"set --add-beacon-node {second} --attestation-threshold 1")
             self._run(self._primary, f"set --remove-beacon-node {third} --attestation-threshold 1")
             self._wait_until_whole()
+        with self._step("renew the certificates"):
+            self._run(self._primary, "setup renew --force")
+            for machine in (self._secondary, self._witness):
+                before = pathlib.Path(machine.path("/etc/holdfast/ca.pem")).read_text()
+                machine.must("systemctl", "is-active", "holdfast-renew.timer")
+                machine.must("systemctl", "start", "holdfast-renew.service")
+                if pathlib.Path(machine.path("/etc/holdfast/ca.pem")).read_text() == before:
+                    raise ProcessError(f"holdfast-renew.service did not renew the CA on {machine.name}")
         with self._step("rejoin a protector"):
             self._witness.must("systemctl", "stop", PROTECTOR)
             shutil.rmtree(self._witness.path(DATABASE))
