@@ -53,7 +53,7 @@ struct Listing {
     std::error_code error;
 
     [[nodiscard]] bool has(const char* name) const {
-        return std::ranges::any_of(files, [name](const fs::path& file) { return file.filename() == name; });
+        return !files.empty() && std::ranges::binary_search(files, files.front().parent_path() / name);
     }
 };
 
@@ -78,7 +78,9 @@ Listing list(const fs::path& folder) {
             (it->is_symlink(gone) && !is_kubelet_link(it->path()) ? all.links : all.folders).push_back(it->path());
         }
     }
-    for (auto* paths : {&all.files, &all.folders, &all.links}) std::ranges::sort(*paths);
+    // Within one directory this is the order of the paths, whose own comparison walks every component.
+    const auto text = [](const fs::path& path) -> const std::string& { return path.native(); };
+    for (auto* paths : {&all.files, &all.folders, &all.links}) std::ranges::sort(*paths, {}, text);
     return all;
 }
 
