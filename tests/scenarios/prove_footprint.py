@@ -1,7 +1,8 @@
 """Measures what one instance costs with more and more validators, over one full epoch of the simulator's mainnet profile, with
 three beacon nodes and a 3-of-4 quorum. Slots last 3 s, and 12 s with more than 20,000 validators.
 
-  ready_s      from exec until /readyz, with cheap keystores and no doppelganger check
+  ready_s      from exec until /readyz, with cheap keystores and no doppelganger check; always on a chain with 12 s slots,
+               because the simulator scales its response times with the slot
   latency_ms   from a slot's first head event to the arrival of its last attestation; it includes the nodes' simulated delays
   cpu_s        the instance's processor time in the epoch
   memory_mb    its peak resident memory
@@ -11,18 +12,20 @@ Exits 0 only if every attestation is included, nothing is slashable, and no figu
 """
 import argparse
 import itertools
+import os
 import re
 import statistics
 import sys
 import time
 from typing import Any
 
-from harness.cluster import Primary
+from harness.cluster import Chain, Primary
 from harness.processes import Run
 from harness.proof import conclude
 from harness.rig import FEE_RECIPIENT, MAINNET_EPOCH_START, NO_DETECTION, start_rig
 
 Figures = dict[str, Any]
+MAINNET_SLOT_MS = 12_000
 COSTS = ("ready_s", "latency_ms", "cpu_s", "memory_mb", "requests", "sent_mb")
 
 
@@ -48,15 +51,20 @@ def usage(primary: Primary) -> dict[str, float]:
             "sent_mb": total("transmit_bytes_total") / 1e6}
 
 
-def measure(run: Run, validators: int) -> Figures:
-    slot_ms = 12_000 if validators > 20_000 else 3000
+def start(run: Run, validators: int, slot_ms: int) -> tuple[Chain, Primary, float]:
+    """Also returns the seconds until the instance was ready."""
     lead = 2 + 2 * validators // slot_ms  # slots for the start; new keys attest from the next epoch on
     rig = start_rig(run, validators=validators, mainnet_slot=MAINNET_EPOCH_START - lead, slot_ms=slot_ms, block_at=None, genesis_delay_ms=5000)
-    chain = rig.chain
+    os.sync()  # the keystores were just written
     begun = time.monotonic()
-    primary = Primary(run, chain.nodes, rig.keystores, rig.cluster, ["--fee-recipient", FEE_RECIPIENT, *NO_DETECTION])
+    primary = Primary(run, rig.chain.nodes, rig.keystores, rig.cluster, ["--fee-recipient", FEE_RECIPIENT, *NO_DETECTION])
     primary.wait_ready(timeout=120 + validators / 100)
-    ready = time.monotonic() - begun
+    return rig.chain, primary, time.monotonic() - begun
+
+
+def measure(run: Run, validators: int) -> Figures:
+    slot_ms = MAINNET_SLOT_MS if validators > 20_000 else 3000
+    chain, primary, ready = start(run, validators, slot_ms)
     epoch = chain.time.epoch_of(max(chain.time.slot(), MAINNET_EPOCH_START - 1)) + 1
     slots = range(chain.time.first_slot(epoch), chain.time.first_slot(epoch + 1))
     chain.time.wait_slot(slots.start)
@@ -76,7 +84,10 @@ def prove(options: argparse.Namespace) -> Figures:
     for validators in sorted(options.validators):
         with Run(f"footprint-{validators}", keep=options.keep_logs) as run:
             sizes.append(measure(run, validators))
-            print(sizes[-1], flush=True)
+        if sizes[-1]["slot_ms"] != MAINNET_SLOT_MS:
+            with Run(f"footprint-start-{validators}", keep=options.keep_logs) as run:
+                sizes[-1]["ready_s"] = round(start(run, validators, MAINNET_SLOT_MS)[2], 1)
+        print(sizes[-1], flush=True)
     too_fast = [f"{name} from {small['validators']:,} to {large['validators']:,} validators"
                 for small, large in itertools.pairwise(sizes) for name in COSTS
                 if large[name] * small["validators"] > small[name] * large["validators"]]
