@@ -37,6 +37,9 @@ GOAL_FAULT_P50, GOAL_FAULT_MAX = 1.1, 3
 # Of the limit of the same run; of the primary's processor time; of the median.
 GOAL_LIMIT = 1.5
 GOAL_STANDBY, GOAL_SLOWEST = 0.25, 3
+# The lower bound counts one flush and no request handling, but four protectors and three beacon nodes share the instance's cores
+# and disk. That time does not shrink with the number of validators. This is 0.25 % of the 4 s until the attestation deadline.
+GOAL_FIXED_MS = 10
 
 
 @dataclasses.dataclass
@@ -265,15 +268,17 @@ def add_ratios(add, result):
     """What is compared with the same run."""
     healthy, validators = result["phases"][0], result["validators"]
     if result["scenario"] == str(validators) and "limit_ms" in healthy:
-        add(f"{validators} validators: p50, {GOAL_LIMIT}x the machine's limit", GOAL_LIMIT * healthy["limit_ms"],
-            healthy["head_to_all_ms_p50"], "ms")
+        add(f"{validators} validators: p50, {GOAL_LIMIT}x the baseline or {GOAL_FIXED_MS} ms above it",
+            max(GOAL_LIMIT * healthy["limit_ms"], healthy["limit_ms"] + GOAL_FIXED_MS), healthy["head_to_all_ms_p50"], "ms")
     if result["scenario"] == str(validators):
         add(f"{validators} validators: the slowest slot of {healthy['slots']}, {GOAL_SLOWEST}x the median",
             GOAL_SLOWEST * healthy["head_to_all_ms_p50"], healthy["head_to_all_ms_max"], "ms")
     if "standing_by" in result:
         cpu = result["standing_by"]["cpu_seconds_per_slot"]
-        add(f"{result['scenario']}: a secondary that stands by, {GOAL_STANDBY}x the primary", GOAL_STANDBY * cpu["primary"],
-            cpu["secondary"], "s")
+        # A standby needs every validator's selection proof to aggregate after a takeover, and may have to sign them itself.
+        signature_s = healthy.get("limit_parts", {}).get("signature_ms", 0) * (os.cpu_count() or 1) / 1000
+        add(f"{result['scenario']}: a standby, {GOAL_STANDBY}x the primary and its selection proofs",
+            GOAL_STANDBY * cpu["primary"] + signature_s * healthy["due"] / healthy["slots"], cpu["secondary"], "s")
 
 
 def table(results, found):
