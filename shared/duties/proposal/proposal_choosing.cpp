@@ -218,6 +218,12 @@ Task<void> ProposalDuty::choose(Work& work) {
         work.report.miss(MissedReason::kNoBlock, 1, why.empty() ? "no beacon node is synced, or none responded" : why);
         co_return;
     }
+    if (best->verdict.fault == BlockFault::kForeignPayee) {
+        const std::string message = "beacon node " + parts_.nodes.node(best->node).url() +
+                                    " ignored the fee recipient in slot " + to_string(work.duty.slot) + ": " +
+                                    best->verdict.detail + "; check that node's configuration";
+        rejections_.insert_or_assign(best->node, Rejection{message, parts_.clock.steady() + kRejectionShown});
+    }
     // Other tasks take `work.best` to mean that the header is known.
     auto hash = [&best] { return header_of(best->block.block()); };
     work.header = co_await offload(options_.workers, hash, kChosenBlockUrgency);

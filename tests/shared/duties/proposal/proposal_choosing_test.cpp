@@ -162,6 +162,8 @@ TEST_F(ProposalChoosingTest, OnlyWrongFeeRecipients_UsedAndReported) {
     perform_whole(kSlot);
     EXPECT_EQ(report().done, 1U);
     EXPECT_THAT(report().what, HasSubstr("though it pays " + to_hex(address(0x99))));
+    ASSERT_EQ(duty->problems().size(), 1U);
+    EXPECT_THAT(duty->problems().front(), HasSubstr("it pays " + to_hex(address(0x99))));
 }
 
 // A node that hangs costs only its own block.
@@ -214,6 +216,7 @@ TEST_F(RestartedNodesTest, WrongFeeRecipient_NodesArePreparedAndQueriedAgain) {
     EXPECT_EQ(report().done, 1U);
     EXPECT_THAT(report().what, ::testing::Not(HasSubstr("though")));
     for (const FakeBeaconNode* fake : fakes) EXPECT_THAT(fake->prepared, SizeIs(1));
+    EXPECT_THAT(duty->problems(), SizeIs(0));
 }
 
 TEST_F(RestartedNodesTest, StartedAfterTheCutoff_StillPreparedAndQueriedAgain) {
