@@ -101,9 +101,9 @@ class SystemdSays(unittest.TestCase):
         # It wants the programs where the units name them.
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="holdfast-units-"))
         self.addCleanup(shutil.rmtree, self.folder)
-        for unit in UNITS:
+        for unit in FOLDER.glob("*.service"):
             name = unit.name.replace("@", "@p1")
-            text = re.sub(r"/usr/bin/(holdfast-\w+)", lambda found: program(found[1]), unit.read_text())
+            text = re.sub(r"/usr/bin/(holdfast[\w-]*)", lambda found: program(found[1]), unit.read_text())
             (self.folder / name).write_text(text)
 
     def test_verify(self):
