@@ -236,6 +236,8 @@ class ClusterLife:
                 node.start()
             self._wait_all_can_sign()
 
+        # The last release attests with every key first. The upgrade sets a bound for a key that its protectors have never seen.
+        self._pass_slots(self.chain.time.slots_per_epoch)
         for node in self.nodes:
             restart(node, None, new_protector=True)
             following = self.nodes[(node.number + 1) % NODES]
