@@ -110,14 +110,14 @@ void NodeMetrics::on_event(const beacon::NodeEventAt& at, const std::optional<Du
 void NodeMetrics::read(const std::vector<beacon::NodeState>& states) {
     constexpr const char* kFit = "1 if the beacon node is usable for duties";
     constexpr const char* kScore = "Reliability score of the beacon node, from 0 to 100";
-    constexpr const char* kHead = "Head slot of the beacon node";
+    constexpr const char* kHeadHelp = "Head slot of the beacon node";
     // First, because a current node may have the same host.
     for (const beacon::NodeState& state : states) {
         if (!state.removed) continue;
         const MetricLabels node{{"host", host_of(state.url)}};
         metrics_.remove_gauge("beacon_node_fit", kFit, node);
         metrics_.remove_gauge("beacon_node_score", kScore, node);
-        metrics_.remove_gauge("beacon_node_head_slot", kHead, node);
+        metrics_.remove_gauge("beacon_node_head_slot", kHeadHelp, node);
     }
     for (const beacon::NodeState& state : states) {
         if (state.removed) continue;
@@ -125,7 +125,7 @@ void NodeMetrics::read(const std::vector<beacon::NodeState>& states) {
         const MetricLabels node{{"host", host}};
         metrics_.gauge("beacon_node_fit", kFit, node).set(state.fitness == beacon::Fitness::kFit ? 1 : 0);
         metrics_.gauge("beacon_node_score", kScore, node).set(state.score);
-        metrics_.gauge("beacon_node_head_slot", kHead, node).set(static_cast<double>(state.head_slot.value));
+        metrics_.gauge("beacon_node_head_slot", kHeadHelp, node).set(static_cast<double>(state.head_slot.value));
         if (state.version.empty()) continue;
         const auto version = [&](const std::string& text) {
             return metrics_.gauge("beacon_node_version", "1 for the beacon node's current version, 0 for its earlier ones",
