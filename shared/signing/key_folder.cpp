@@ -53,7 +53,7 @@ struct Listing {
     std::error_code error;
 
     [[nodiscard]] bool has(const char* name) const {
-        return !files.empty() && std::ranges::binary_search(files, files.front().parent_path() / name);
+        return std::ranges::any_of(files, [name](const fs::path& file) { return file.filename() == name; });
     }
 };
 
