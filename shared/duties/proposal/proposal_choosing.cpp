@@ -138,8 +138,9 @@ Task<Result<ProducedBlock>> ProposalDuty::request_block(std::size_t node, BlockR
 
 std::vector<std::string> ProposalDuty::problems() const {
     std::vector<std::string> messages;
+    const std::vector<beacon::NodeState> states = parts_.nodes.states();
     for (const auto& [node, rejection] : rejections_) {
-        if (parts_.clock.steady() < rejection.shown_until) messages.push_back(rejection.message);
+        if (!states[node].removed && parts_.clock.steady() < rejection.shown_until) messages.push_back(rejection.message);
     }
     return messages;
 }

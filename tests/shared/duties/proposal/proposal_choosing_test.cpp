@@ -164,6 +164,8 @@ TEST_F(ProposalChoosingTest, OnlyWrongFeeRecipients_UsedAndReported) {
     EXPECT_THAT(report().what, HasSubstr("though it pays " + to_hex(address(0x99))));
     ASSERT_EQ(duty->problems().size(), 1U);
     EXPECT_THAT(duty->problems().front(), HasSubstr("it pays " + to_hex(address(0x99))));
+    for (std::size_t node = 0; node < nodes->size(); ++node) nodes->remove(node);
+    EXPECT_THAT(duty->problems(), SizeIs(0));
 }
 
 // A node that hangs costs only its own block.
