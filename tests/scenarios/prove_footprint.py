@@ -1,8 +1,8 @@
 """Measures what one instance costs with more and more validators, over one full epoch of the simulator's mainnet profile, with
 three beacon nodes and a 3-of-4 quorum. Slots last 3 s, and 12 s with more than 20,000 validators.
 
-  ready_s      from exec until /readyz, with cheap keystores and no doppelganger check; always on a chain with 12 s slots,
-               because the simulator scales its response times with the slot
+  ready_s      from exec until /readyz, with cheap keystores that are read from the disk, and no doppelganger check; always on a
+               chain with 12 s slots, because the simulator scales its response times with the slot
   latency_ms   from a slot's first head event to the arrival of its last attestation; it includes the nodes' simulated delays
   cpu_s        the instance's processor time in the epoch
   memory_mb    its peak resident memory
@@ -51,11 +51,20 @@ def usage(primary: Primary) -> dict[str, float]:
             "sent_mb": total("transmit_bytes_total") / 1e6}
 
 
+def evict_from_page_cache(folder: str) -> None:
+    """Otherwise the kernel may keep a small key folder in memory, but not a large one."""
+    os.sync()  # only clean pages can be evicted
+    for parent, _, names in os.walk(folder):
+        for name in names:
+            with open(os.path.join(parent, name), "rb", buffering=0) as file:
+                os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+
+
 def start(run: Run, validators: int, slot_ms: int) -> tuple[Chain, Primary, float]:
     """Also returns the seconds until the instance was ready."""
     lead = 2 + 2 * validators // slot_ms  # slots for the start; new keys attest from the next epoch on
     rig = start_rig(run, validators=validators, mainnet_slot=MAINNET_EPOCH_START - lead, slot_ms=slot_ms, block_at=None, genesis_delay_ms=5000)
-    os.sync()  # the keystores were just written
+    evict_from_page_cache(rig.keystores)
     begun = time.monotonic()
     primary = Primary(run, rig.chain.nodes, rig.keystores, rig.cluster, ["--fee-recipient", FEE_RECIPIENT, *NO_DETECTION])
     primary.wait_ready(timeout=120 + validators / 100)
