@@ -141,9 +141,9 @@ LIMITS = ["holdfast_duty_limits"]
 PROOFS = [
     # The benchmarks come first, before other tests have left work for the disk.
     Proof("duty-speed", duty_speed, "1000 10000 --slots 16", benchmarks=LIMITS),
-    Proof("footprint", footprint, "1000 10000"),
+    Proof("footprint", footprint),
     Proof("proposal-speed", proposal_speed, benchmarks=LIMITS),
-    Proof("start-speed", start_speed, "--restarts 2"),
+    Proof("start-speed", start_speed, "--restarts 6"),
     Proof("takeover-speed", takeover_speed, "--rounds 4"),
     Proof("quorum-speed", quorum_speed, "--passes 3", benchmarks=["holdfast_quorum_bench"]),
     Proof("quorum-overload", quorum_overload, "--passes 3", benchmarks=["holdfast_quorum_bench"]),
