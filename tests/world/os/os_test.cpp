@@ -46,7 +46,7 @@ int server_main(int /*argc*/, char** argv) {
     tasks.spawn("serve", serve_until_signal(server, signal, loop.clock()));
     loop.run();
     log_warn("Stopped");
-    return 0;
+    return sqlite3_close(database);
 }
 
 Task<void> ask(net::HttpClient& client, std::string url, SteadyTime deadline,
