@@ -78,6 +78,9 @@ class ChildProcesses:
 
     def send_signal(self, pid: int, number: int) -> None:
         """Unlike os.kill(), this reaches the simulated program before any time passes."""
+        if number in (signal.SIGSTOP, signal.SIGCONT):  # the placeholder is already stopped, and must stay so
+            self.running[pid].program.send_signal(number)
+            return
         os.kill(pid, number)
         if number == signal.SIGKILL:
             _wait_for_state(pid, "Z")

@@ -5,6 +5,7 @@ import json
 import os
 import re
 import shlex
+import signal
 import stat
 
 from harness import clock, http_json
@@ -197,6 +198,14 @@ class NewBeaconNodes(OneMachineTest):
         self.assertIn("Result: unchanged", self.machine.holdfast(*second))
         self.assertIn("from its next start", self.machine.holdfast(*first, "--force"))
         self.assertEqual(os.listdir(self.machine.path("var/lib/holdfast/primary")).count("beacon-nodes.json"), 0)
+
+    def test_a_frozen_instance_does_not_count_as_stopped(self):
+        self.machine.holdfast("setup", *self.inputs(), *self.machine.ports())
+        before, primary = self.machine.read("primary.toml"), self.machine.pids()["primary"]
+        self.machine.send_signal(primary, signal.SIGSTOP)
+        self.addCleanup(self.machine.send_signal, primary, signal.SIGCONT)
+        self.assertIn("nothing was changed", self.machine.holdfast("set", "--beacon-nodes", self.chain.nodes[1], code=1))
+        self.assertEqual(self.machine.read("primary.toml"), before)
 
 
 class FewerBeaconNodes(OneMachineTest):
