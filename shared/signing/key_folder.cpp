@@ -108,7 +108,8 @@ std::string joined(const fs::path& folder, const std::string& name) {
 struct FileContent {
     enum class Kind : std::uint8_t { kIgnored, kUnrelated, kProposerConfig, kJson };
     Kind kind{Kind::kIgnored};
-    JsonFacts facts{};  // for kJson
+    JsonFacts facts{};       // for kJson
+    std::string keystore{};  // see FoundKey
 };
 
 class FolderReader {
@@ -229,7 +230,7 @@ private:
         std::vector<FileContent> contents(listing.files.size());
         parallel_for(contents.size(), std::min(options_.threads, contents.size() / kFilesPerThreadMin),
                      [&](std::size_t i) { contents[i] = classify(listing.files[i]); });
-        for (std::size_t i = 0; i < contents.size(); ++i) add_file(listing.files[i], contents[i], disabled);
+        for (std::size_t i = 0; i < contents.size(); ++i) add_file(listing.files[i], std::move(contents[i]), disabled);
         const bool has_keystore = found_.keys.size() + found_.disabled.size() > before;
         // Nimbus has the same files for a key at a remote signer.
         if (named && !has_keystore && disabled) found_.disabled.push_back(*named);
@@ -349,18 +350,21 @@ private:
         std::error_code error;
         const std::uintmax_t size = fs::file_size(file, error);
         if (!error && size > kWalletBytesMax) return {Kind::kUnrelated};
-        const Result<std::string> text = read_text_file(file.string(), kWalletBytesMax);
+        Result<std::string> text = read_text_file(file.string(), kWalletBytesMax);
         if (text && is_interchange(text.value())) return {Kind::kUnrelated};
         if (text && is_proposer_config(text.value())) return {Kind::kProposerConfig};
-        return {Kind::kJson, text ? look_at_json(text.value()) : JsonFacts{}};
+        if (!text) return {Kind::kJson};
+        const JsonFacts facts = look_at_json(text.value());
+        return {Kind::kJson, facts, facts.named && size <= kKeyFileBytesMax ? std::move(text).value() : std::string{}};
     }
 
-    void add_file(const fs::path& file, const FileContent& content, bool disabled) {
+    void add_file(const fs::path& file, FileContent content, bool disabled) {
         if (content.kind == FileContent::Kind::kIgnored) return;
         if (content.kind == FileContent::Kind::kUnrelated) return skip(kNoKeystore, shown(file));
         if (content.kind == FileContent::Kind::kProposerConfig) return proposer_files_.push_back(file);
         FoundKey key;
         key.file = file;
+        key.keystore = std::move(content.keystore);
         const JsonFacts& facts = content.facts;
         if (facts.kind == JsonKind::kSomethingElse) return skip(kNoKeystore, shown(file));
         if (facts.kind == JsonKind::kRemoteKey) return skip(kAtRemoteSigner, shown(file));

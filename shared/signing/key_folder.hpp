@@ -57,6 +57,7 @@ struct FoundKey {
     std::vector<Copy> copies{};        // the same key in the directories of other clients, which may be running
     std::string fee_recipient_file{};  // Rocket Pool's file, if the fee recipient in `settings` comes from it
     KeySettings own_settings{};        // `settings` without what comes from that file or from KeyFolder::defaults
+    std::string keystore{};            // the text of `file`, if the directory scan has read it; saves a second disk access
 };
 
 struct KeyFolder {

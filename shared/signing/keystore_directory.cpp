@@ -126,10 +126,14 @@ Result<std::vector<Secret>> plain_secret(const FoundKey& key) {
     return all;
 }
 
+Result<std::string> json_of(const FoundKey& key) {
+    if (!key.keystore.empty()) return key.keystore;
+    return read_secret_file(key.file, key.form == KeyForm::kWallet ? kWalletFileBytesMax : kFileBytesMax);
+}
+
 Result<std::vector<Secret>> secrets_of(const FoundKey& key, const std::string& password_file, KeystoreCache& opened) {
     if (key.form == KeyForm::kPlain) return plain_secret(key);
-    const bool wallet = key.form == KeyForm::kWallet;
-    HOLDFAST_TRY(const std::string json, read_secret_file(key.file, wallet ? kWalletFileBytesMax : kFileBytesMax));
+    HOLDFAST_TRY(const std::string json, json_of(key));
     HOLDFAST_TRY(Password password, password_of(key, password_file));
     Result<std::vector<Secret>> secrets = open_with(key, json, password.text, opened);
     const bool refused = !secrets && secrets.error().code == ErrorCode::kRefused;

@@ -303,6 +303,17 @@ TEST_F(KeystoreDirectory, ManyKeys_SeveralThreads_EachSecretHasItsKey) {
     }
 }
 
+TEST_F(KeystoreDirectory, KeystoreReplacedAfterTheScan_TheScannedKeyIsLoaded) {
+    write_key("a", 1);
+    const Result<KeyFolder> found = read_key_folder({folder, {}, {}});
+    ASSERT_TRUE(found);
+    write_key("a", 2);
+    const auto result = open_keys(found.value(), {folder, {}, {}, 2}, {});
+    ASSERT_TRUE(result) << result.error().message;
+    EXPECT_THAT(result.value().loaded.keys, testing::ElementsAre(ethereum::derive_public_key(ethereum::interop_secret(1))));
+    EXPECT_TRUE(std::ranges::equal(result.value().loaded.vault.at(0), ethereum::interop_secret(1)));
+}
+
 TEST_F(KeystoreDirectory, CacheWithSecretOfAnotherKey_Refused) {
     constexpr std::uint64_t kCount = 10;
     KeystoreSource source{folder, {}, {}, 2};
