@@ -227,19 +227,21 @@ std::optional<std::string> DkgTransport::unreachable_reason(std::size_t node) co
     return peer.problem;
 }
 
+bool DkgTransport::has_all_messages(const Peer& peer) const {
+    return peer.complete_revision == revision_ || ceremony_.store().missing_in(peer.has).empty();
+}
+
 bool DkgTransport::peers_in_sync() const {
     return std::ranges::all_of(plan_.nodes, [this](const Participant& node) {
         const Peer& peer = peers_[node.link.index];
-        return node.link.index == me_ || (peer.sent_revision == revision_ && ceremony_.store().missing_in(peer.has).empty());
+        return node.link.index == me_ || (peer.sent_revision == revision_ && has_all_messages(peer));
     });
 }
 
 std::vector<std::size_t> DkgTransport::lagging_peers() const {
     std::vector<std::size_t> lagging;
     for (std::size_t node = 0; node < peers_.size(); ++node) {
-        const Peer& peer = peers_[node];
-        if (!peer.seen || peer.complete_revision == revision_) continue;
-        if (!ceremony_.store().missing_in(peer.has).empty()) lagging.push_back(node);
+        if (peers_[node].seen && !has_all_messages(peers_[node])) lagging.push_back(node);
     }
     return lagging;
 }

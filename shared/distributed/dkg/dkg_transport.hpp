@@ -96,6 +96,7 @@ private:
 
     Result<void> listen(bool fallback);
     [[nodiscard]] std::string write_packet(const Peer& to) const;
+    [[nodiscard]] bool has_all_messages(const Peer& peer) const;
     void handle_packet(std::size_t from, CeremonyPacket packet);
     void take(const std::string& message, std::size_t from);
     Task<void> poll_peer(std::size_t node, std::string url);

@@ -110,6 +110,17 @@ TEST_F(DkgTransports, DelayedOlderPacket_DoesNotMakeAPeerLag) {
     EXPECT_THAT(transport.lagging_peers(), testing::IsEmpty());
 }
 
+TEST_F(DkgTransports, DelayedOlderPacket_DoesNotUndoAConfirmation) {
+    const DkgTransport& transport = start(0);
+    for (std::uint16_t peer = 1; peer < kNodes; ++peer) {
+        EXPECT_FALSE(transport.peers_in_sync());
+        const CeremonyPacket complete{plan_hash(all.plan), peer, ceremonies[0].store().ids(), {}};
+        EXPECT_EQ(status_of("POST", kCeremonyPath, write_ceremony_packet(complete)), 200);
+    }
+    EXPECT_EQ(status_of("POST", kCeremonyPath, packet(2)), 200);
+    EXPECT_TRUE(transport.peers_in_sync());
+}
+
 TEST(DkgFallbackPort, StaysInRange) {
     EXPECT_EQ(fallback_port(3610), 4610);
     EXPECT_EQ(fallback_port(64535), 65535);
