@@ -78,8 +78,10 @@ Result<bool> change_nodes_at(const InstanceAddress& address, const std::string& 
 Result<bool> change_local_nodes(const Layout& layout, Services& services, const LocalInstance& local,
                                 const instance::NodeChange& change) {
     const Result<InstanceStatus> status = fetch_status(local.address);
-    if (!status && status.error().code != ErrorCode::kNobodyThere)
-        return with_context("cannot tell whether the " + local.part + " is running, so nothing was changed", status.error());
+    if (!status && status.error().code != ErrorCode::kNobodyThere) {
+        return failure(status.error().code, "cannot get the status of the " + local.part + ", so nothing was changed: " +
+                                                status.error().message + ". If it is stuck, stop it and repeat this command");
+    }
     const bool running = status && (status.value().health.on_duty || status.value().health.performance);
     if (running) return change_nodes_at(local.address, local.part, change);
     const instance::NodeList before{option_list(local.options, "beacon-nodes"), threshold_in(local.options)};
