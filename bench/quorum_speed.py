@@ -99,7 +99,7 @@ def goals(measured, dirk_rate):
     def at_most(what, value, limit, unit):
         return {"goal": what, "value": round(value, 3), "limit": limit, "met": value <= limit, "unit": unit}
 
-    found = [at_most("one decision at one protector, p50", p50["one_1"] / floor, 2, "x the floor's p50"),
+    found = [at_most("one decision at one protector, p50", p50["one_1"] - floor, 1, "ms above the floor's p50"),
              at_most("one decision at one protector, p99", measured["one_1"]["p99_ms"] / floor_p99, 3, "x the floor's p99"),
              at_most("one decision by quorum 3 of 4, p50", p50["four_1"] / p50["one_1"], QUORUM, "x one protector"),
              at_most("a batch of 3,000 at one protector", p50["one_3000"] / p50["sqlite_3000"], 0.2, "x 3,000 upserts"),
