@@ -74,7 +74,7 @@ Error cannot_listen(const std::string& where, const boost::system::error_code& e
 class SocketServer final : public Server, public std::enable_shared_from_this<SocketServer> {
 public:
     SocketServer(Executor executor, Clock& clock, HttpServerOptions options, HttpHandler handler)
-        : state_{std::make_shared<ServerState>(executor, clock, std::move(options), std::move(handler))},
+        : state_{std::make_shared<ServerState>(clock, std::move(options), std::move(handler))},
           acceptor_{executor},
           local_{executor},
           tasks_{std::make_shared<TaskGroup>(executor)} {}
@@ -95,7 +95,8 @@ private:
     std::shared_ptr<ServerState> state_;
     tcp::acceptor acceptor_;
     UnixListener local_;
-    std::shared_ptr<TaskGroup> tasks_;  // none after close()
+    std::shared_ptr<TaskGroup> tasks_;      // none after close()
+    std::optional<WorkerPool> handshakes_;  // from the first TLS connection to close()
 
     boost::system::error_code bind(const tcp::endpoint& endpoint);
     template <class Socket, class Acceptor>
@@ -183,7 +184,8 @@ void SocketServer::take(Socket socket) {
 
 std::unique_ptr<ServerTransport> SocketServer::make_transport(TcpSocket socket) {
     if (!state_->tls) return make_plain_transport(std::move(socket));
-    return make_tls_transport(std::move(socket), state_->tls, state_->handshakes);
+    if (!handshakes_) handshakes_.emplace(1);
+    return make_tls_transport(std::move(socket), state_->tls, *handshakes_);
 }
 
 void SocketServer::stop_accepting() {
@@ -223,6 +225,7 @@ void SocketServer::close() {
     state_->stopping = true;
     stop_accepting();
     cut_all();
+    handshakes_.reset();
     // Asio defers a cancellation from outside the loop, and by then the task may be gone with the place where it is noted.
     if (tasks_) asio::dispatch(acceptor_.get_executor(), [tasks = std::move(tasks_)] { tasks->cancel(); });
     tasks_.reset();

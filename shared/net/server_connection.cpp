@@ -183,7 +183,8 @@ Task<bool> ServerConnection::open() {
     if (opened) judge_anew();
     if (opened) co_return !unwelcome_;
     const std::string why = transport_->refusal();
-    if (why.empty()) co_return false;
+    // A server that was closed during the handshake has no owner to tell.
+    if (why.empty() || dropped_) co_return false;
     if (state_->options.on_refused) state_->options.on_refused(peer_, why);
     // It should learn the reason: an alert is on its way.
     co_await finish();

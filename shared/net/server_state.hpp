@@ -8,20 +8,18 @@
 #include "shared/base/notifier.hpp"
 #include "shared/net/http_server.hpp"
 #include "shared/net/server_tls.hpp"
-#include "shared/net/turns.hpp"
 
 namespace holdfast::net {
 
 class ServerConnection;
 
 struct ServerState {
-    ServerState(const Executor& executor, Clock& its_clock, HttpServerOptions its_options, HttpHandler its_handler)
-        : clock{its_clock}, options{std::move(its_options)}, handler{std::move(its_handler)}, handshakes{executor} {}
+    ServerState(Clock& its_clock, HttpServerOptions its_options, HttpHandler its_handler)
+        : clock{its_clock}, options{std::move(its_options)}, handler{std::move(its_handler)} {}
 
     Clock& clock;
     HttpServerOptions options;
     HttpHandler handler;
-    Turns handshakes;
     TlsContext tls;  // for new connections; null: plain
     bool stopping{false};
     bool last_requests{false};  // while it stops: those who were answered just before may ask once more

@@ -6,8 +6,8 @@
 
 #include <memory>
 
+#include "shared/base/worker_pool.hpp"
 #include "shared/net/server_transport.hpp"
-#include "shared/net/turns.hpp"
 
 namespace holdfast::net {
 
@@ -17,7 +17,8 @@ using TlsContext = std::shared_ptr<SSL_CTX>;
 // kInvalidArgument naming the file that can't be used.
 [[nodiscard]] Result<TlsContext> make_tls_context(const TlsFiles& files);
 
-// `turns`: the steps of its handshake wait there. Must outlive the transport.
-[[nodiscard]] std::unique_ptr<ServerTransport> make_tls_transport(TcpSocket socket, const TlsContext& context, Turns& turns);
+// The handshake runs on `workers`, which must exist until the transport is cut.
+[[nodiscard]] std::unique_ptr<ServerTransport> make_tls_transport(TcpSocket socket, const TlsContext& context,
+                                                                  WorkerPool& workers);
 
 }  // namespace holdfast::net

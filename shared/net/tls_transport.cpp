@@ -5,6 +5,7 @@
 #include <boost/asio/error.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/use_awaitable.hpp>
+#include <mutex>
 
 #include "shared/net/openssl.hpp"
 #include "shared/net/server_tls.hpp"
@@ -56,18 +57,16 @@ bool is_trusted(SSL_CTX* context, X509* certificate, STACK_OF(X509) * chain) {
 
 class TlsTransport final : public ServerTransport {
 public:
-    TlsTransport(TcpSocket socket, SSL_CTX* context, Turns& turns)
-        : socket_{std::move(socket)}, ssl_{make_accepting(context, socket_)}, turns_{turns} {}
+    TlsTransport(TcpSocket socket, SSL_CTX* context, WorkerPool& workers)
+        : socket_{std::move(socket)}, ssl_{make_accepting(context, socket_)}, workers_{workers} {}
 
     Task<bool> open() override {
         Want want = Want::kRead;
         while (want != Want::kNothing) {
             const bool is_ready = co_await ready(want);
-            if (!is_ready) co_return false;
-            co_await turns_.next();
-            ERR_clear_error();
-            want = after(SSL_do_handshake(ssl_.get()));
-            if (want == Want::kEnd) co_return false;
+            if (!is_ready || !socket_.is_open()) co_return false;
+            want = co_await workers_.run([this] { return handshake_step(); });
+            if (want == Want::kEnd || !socket_.is_open()) co_return false;
         }
         if (const X509* certificate = SSL_get0_peer_certificate(ssl_.get())) common_name_ = common_name_of(certificate);
         authenticated_ = SSL_get0_peer_certificate(ssl_.get()) != nullptr;
@@ -114,12 +113,15 @@ public:
     // Not decrypted any more.
     Task<ReadResult> read_rest(asio::mutable_buffer into) override { return read_socket(socket_, into); }
 
-    void cut() override { close_socket(socket_); }
+    void cut() override {
+        const std::lock_guard lock{closing_};
+        close_socket(socket_);
+    }
     [[nodiscard]] std::string common_name() const override { return common_name_; }
     [[nodiscard]] bool authenticated() const override { return authenticated_; }
     [[nodiscard]] bool accepted_by(SSL_CTX* context) const override {
+        if (!authenticated_) return true;
         X509* certificate = SSL_get0_peer_certificate(ssl_.get());
-        if (certificate == nullptr || !SSL_is_init_finished(ssl_.get())) return true;
         return SSL_get_SSL_CTX(ssl_.get()) == context || is_trusted(context, certificate, SSL_get_peer_cert_chain(ssl_.get()));
     }
     [[nodiscard]] std::string refusal() const override { return refusal_; }
@@ -129,12 +131,21 @@ private:
 
     TcpSocket socket_;
     SslOwner ssl_;
-    Turns& turns_;
+    WorkerPool& workers_;
+    std::mutex closing_;  // the socket is not closed while a worker uses it
     std::string common_name_;
     std::string refusal_;
     bool authenticated_{false};
     bool broken_{false};
     std::size_t unpaused_{0};
+
+    // On a worker thread: with P-384, which a system's crypto policy may choose, one step takes several milliseconds.
+    Want handshake_step() {
+        const std::lock_guard lock{closing_};
+        if (!socket_.is_open()) return Want::kEnd;
+        ERR_clear_error();
+        return after(SSL_do_handshake(ssl_.get()));
+    }
 
     Want after(int result) {
         if (result > 0) return Want::kNothing;
@@ -180,8 +191,8 @@ private:
 
 }  // namespace
 
-std::unique_ptr<ServerTransport> make_tls_transport(TcpSocket socket, const TlsContext& context, Turns& turns) {
-    return std::make_unique<TlsTransport>(std::move(socket), context.get(), turns);
+std::unique_ptr<ServerTransport> make_tls_transport(TcpSocket socket, const TlsContext& context, WorkerPool& workers) {
+    return std::make_unique<TlsTransport>(std::move(socket), context.get(), workers);
 }
 
 }  // namespace holdfast::net

@@ -195,7 +195,7 @@ TEST(ServerState, WhoSendsMuchIsHeldUp_AfterABurst) {
     asio::io_context io;
     VirtualTime time{io};
     VirtualClock clock{time};
-    ServerState state{io.get_executor(), clock, {}, {}};
+    ServerState state{clock, {}, {}};
     constexpr std::size_t kMiB = 1U << 20U;
     for (int i = 0; i < 32; ++i) EXPECT_EQ(state.pause_after(kMiB), Duration::zero()) << i;
     // From here on, 128 MiB a second, whoever sends them.

@@ -23,6 +23,12 @@ struct TlsTest : NetTest {
         write_leaf("foreign", other_ca);
         scheme = "https";
     }
+    // The server's callbacks use the members above, and a handshake may still be running.
+    void TearDown() override {
+        cancel(group);
+        client.reset();
+        if (server) stop_server();
+    }
     void write_leaf(const std::string& name, const Identity& issuer, const LeafOptions& options = {}) {
         folder.write(name, Identity::make_leaf(name, issuer, options));
     }
