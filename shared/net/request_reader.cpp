@@ -159,6 +159,8 @@ bool RequestReader::keep_alive() const { return parser_->parser->keep_alive(); }
 
 bool RequestReader::is_http_1_0() const { return parser_->parser->get().version() < 11; }
 
+bool RequestReader::is_chunked() const { return parser_->parser->chunked(); }
+
 std::size_t RequestReader::body_bytes() const { return parser_->parser->get().body().size(); }
 
 HttpRequest RequestReader::take() {

@@ -48,6 +48,7 @@ public:
     [[nodiscard]] bool expects_continue() const;
     [[nodiscard]] bool keep_alive() const;
     [[nodiscard]] bool is_http_1_0() const;
+    [[nodiscard]] bool is_chunked() const;
     // How much of the body is held here.
     [[nodiscard]] std::size_t body_bytes() const;
     // At kComplete; begins the next request.

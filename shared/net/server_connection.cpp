@@ -20,6 +20,9 @@ constexpr Duration kFinishMax = std::chrono::seconds{2};
 constexpr std::size_t kRestBytes = 16U << 10U;
 // A pause is not worth its alarm for less.
 constexpr std::size_t kPacedBytes = 64U << 10U;
+// Bytes without a declared end (a chunked body, or the rest of a rejected request) are read at a quarter of the shared rate.
+// Holdfast's own large messages, on which duties depend, declare their length.
+constexpr std::size_t kUnsizedWeight = 4;
 // Bodies up to this size don't count as unfinished: those who send verdicts' requests don't suffer for those who send files.
 constexpr std::size_t kUncountedMax = 1U << 20U;
 
@@ -256,7 +259,7 @@ Task<bool> ServerConnection::read_more(bool paced) {
     const ReadResult result = co_await transport_->read_some(asio::mutable_buffer{space.data, space.size});
     if (result.error || result.size == 0) co_return false;
     reader_.commit(result.size);
-    if (paced) co_await pace(result.size);
+    if (paced) co_await pace(result.size * (reader_.is_chunked() ? kUnsizedWeight : 1));
     co_return true;
 }
 
@@ -363,7 +366,7 @@ Task<void> ServerConnection::finish() {
     while (true) {
         const ReadResult result = co_await transport_->read_rest(asio::buffer(rest));
         if (result.error) break;
-        co_await pace(result.size);
+        co_await pace(result.size * kUnsizedWeight);
     }
     transport_->cut();
     watchdog_.off();
