@@ -109,9 +109,9 @@ Seen serve(std::string_view bytes, std::string_view cuts, bool small) {
     VirtualTime time{io};
     VirtualClock clock{time};
     TaskGroup group{io.get_executor()};
-    const auto state = std::make_shared<ServerState>(
-        io.get_executor(), clock, limits(small),
-        [&seen](ServerRequest request) -> Task<Reply> { return note_and_answer(seen, std::move(request)); });
+    const auto state = std::make_shared<ServerState>(clock, limits(small), [&seen](ServerRequest request) -> Task<Reply> {
+        return note_and_answer(seen, std::move(request));
+    });
     auto transport = std::make_unique<MemoryTransport>(bytes, cuts, seen);
     group.spawn("connection", run(std::make_unique<ServerConnection>(state, std::move(transport), "peer")));
     time.advance(Duration::zero());
