@@ -63,9 +63,9 @@ struct Manager::CancelGuard {
 Manager::Manager(ManagerDependencies deps, KeyFiles files, ManagerHooks hooks)
     : deps_{std::move(deps)}, files_{std::move(files)}, hooks_{std::move(hooks)}, key_registry_{deps_.instance} {}
 
-Result<signing::LoadedKeys> Manager::begin(bool read_only) {
+Result<signing::LoadedKeys> Manager::begin(bool read_only, WallTime now) {
     HOLDFAST_TRY(key_registry_, files_.load_registry(deps_.instance));
-    for (const Setting setting : key_registry_.adopt_options(deps_.options, deps_.clock.now()))
+    for (const Setting setting : key_registry_.adopt_options(deps_.options, now))
         log_warn("The edited option for {} replaces the value from `holdfast set`, at both instances of a pair",
                  to_string(setting));
     for (const Setting setting : kSettings) {

@@ -79,8 +79,8 @@ public:
     Manager& operator=(const Manager&) = delete;
 
     // Loads the stored local keys; call it first. `read_only` leaves the folder unchanged, because another process may be
-    // using it. Blocks.
-    [[nodiscard]] Result<signing::LoadedKeys> begin(bool read_only);
+    // using it. Blocks, so it runs on a worker thread, which must not read the clock.
+    [[nodiscard]] Result<signing::LoadedKeys> begin(bool read_only, WallTime now);
 
     // "imported", "duplicate" or "error" for each. `history`: EIP-3076, or empty. `settings`: from the keys' folder.
     using ImportedSettings = std::map<PublicKey, signing::KeySettings>;

@@ -127,7 +127,9 @@ keymanager::ApiSources ManagedKeys::api_sources() {
 }
 
 Task<Result<void>> ManagedKeys::begin() {
-    auto load = [this] { return std::make_unique<Result<signing::LoadedKeys>>(manager_.begin(settings_.check)); };
+    auto load = [this, now = clock_.now()] {
+        return std::make_unique<Result<signing::LoadedKeys>>(manager_.begin(settings_.check, now));
+    };
     const std::unique_ptr<Result<signing::LoadedKeys>> loaded = co_await decryption_pool_.run(std::move(load));
     if (!*loaded) co_return loaded->error();
     loaded_ = std::move(*loaded).value();

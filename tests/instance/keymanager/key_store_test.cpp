@@ -91,7 +91,7 @@ TEST_F(KeyStoreTest, EitherFileRestoresTheOther) {
 TEST_F(KeyStoreTest, WithoutBothFiles_TheStartIsRefused_AndKeystoresStay) {
     std::filesystem::remove(book);
     std::filesystem::remove(copy);
-    const Result<signing::LoadedKeys> loaded = instance.manager->begin(false);
+    const Result<signing::LoadedKeys> loaded = instance.manager->begin(false, env.clock.now());
     ASSERT_FALSE(loaded);
     EXPECT_THAT(loaded.error().message, ::testing::HasSubstr("unknown which keys were deleted"));
     EXPECT_TRUE(files.read(key_of(0)));
