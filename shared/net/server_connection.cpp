@@ -186,7 +186,7 @@ Task<bool> ServerConnection::open() {
     if (opened) judge_anew();
     if (opened) co_return !unwelcome_;
     const std::string why = transport_->refusal();
-    // A server that was closed during the handshake has no owner to tell.
+    // If the server was closed during the handshake, the objects that on_refused uses may be gone.
     if (why.empty() || dropped_) co_return false;
     if (state_->options.on_refused) state_->options.on_refused(peer_, why);
     // It should learn the reason: an alert is on its way.

@@ -53,7 +53,7 @@ TEST_F(TlsHandshakeTest, AQueuedConnectionClosesWithoutWaitingForTheWorker) {
     EXPECT_EQ(transport->refusal(), "");
 }
 
-TEST_F(TlsTest, AServerThatIsDestroyedDuringHandshakesCallsNobody) {
+TEST_F(TlsTest, ADestroyedServerReportsNoMoreFailedHandshakes) {
     start_tls_server("ca");
     start_client_as("ca", "foreign");
     std::vector<std::optional<Result<HttpResponse>>> responses(20);
