@@ -217,7 +217,6 @@ std::string write_node_status(const NodeStatus& status) {
     append_number(bytes, static_cast<std::uint8_t>(flags));
     append_nodes(bytes, status.hears);
     append_nodes(bytes, status.signers);
-    if (status.configuration.validators == 0) return bytes;
     append_number(bytes, status.configuration.validators);
     append_number(bytes, status.configuration.lock);
     append_number(bytes, status.configuration.fee_recipients);

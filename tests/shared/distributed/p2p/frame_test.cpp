@@ -101,8 +101,9 @@ TEST_F(Frames, Signature_IsBoundToPurposeAndCluster) {
 
 TEST(Extension, NodeStatus_HasAFixedLayoutThatHeartbeatReadersReject) {
     const NodeStatus status{{.obstacles = 0x000a, .joining = true, .duties_failing = true}, {0, 2}, {2}};
-    const std::string bytes = write_node_status(status);
-    EXPECT_EQ(bytes, (std::string{"\xff\x01\x0a\x00\x03\x02\x00\x00\x00\x02\x00\x01\x00\x02\x00", 15}));
+    // As sent by a release without NodeConfiguration.
+    const std::string bytes{"\xff\x01\x0a\x00\x03\x02\x00\x00\x00\x02\x00\x01\x00\x02\x00", 15};
+    EXPECT_EQ(write_node_status(status), bytes + std::string(20, '\0'));
     EXPECT_FALSE(read_heartbeat(bytes));
     EXPECT_FALSE(read_poll_request(bytes));
     EXPECT_EQ(read_node_status(bytes).value(), status);
@@ -111,6 +112,11 @@ TEST(Extension, NodeStatus_HasAFixedLayoutThatHeartbeatReadersReject) {
     EXPECT_EQ(write_node_status(with_count), (bytes + std::string{"\x02\x01\0\0\x03\0\0\0\0\0\0\0\x04\0\0\0\0\0\0\0", 20}));
     EXPECT_EQ(read_node_status(write_node_status(with_count) + "fields of a later release").value(), with_count);
     for (std::size_t size = 0; size < bytes.size(); ++size) EXPECT_FALSE(read_node_status(bytes.substr(0, size))) << size;
+}
+
+TEST(Extension, NodeStatus_KeepsItsHashesWithoutValidators) {
+    const NodeStatus status{{}, {}, {}, {0, 3, 4}};
+    EXPECT_EQ(read_node_status(write_node_status(status)).value(), status);
 }
 
 TEST(Extension, UnknownObstacle_StillMeansNotReady) {
