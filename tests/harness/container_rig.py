@@ -27,7 +27,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 IMAGE = "holdfast:latest"
 HOST = "10.200.0.1"  # on the loopback of the scenario's network namespace, where containers reach the chain
 FEE_RECIPIENT = "0x" + "12" * 20
-VALIDATORS = 64
+VALIDATORS = 128  # The chain must justify without the keys under test, or their import locks them out.
 START_EPOCH = 10  # of 8 slots each
 
 STORAGE_CONF = """[storage]
