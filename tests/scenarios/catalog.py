@@ -19,6 +19,7 @@ class Proof:
     benchmarks: Sequence[str] = ()  # programs that only the release preset builds
     older_release: bool = False
     third_party: str = ""  # what --with must supply
+    own_build: str = ""  # what it runs, if not the programs in HOLDFAST_BIN
 
     def arguments(self, full: bool) -> list[str]:
         return [*(self.command or self.name).split(), *([] if full else self.short.split())]
@@ -97,6 +98,12 @@ def signer_speed(figures: Figures) -> str:
     return table("Keys per slot | Requests | Signatures per second | p50 / p99, ms", rows) + missed_goals(figures["goals"], "what")
 
 
+def signing_cost(figures: Figures) -> str:
+    return table("Keys | Default (blst), ms | `--unaudited-bls-arithmetic`, ms | Ratio",
+                 [(f"{case['keys']:,}", ms(case["blst_ms"]), ms(case["table_ms"]), f"{case['blst_ms'] / case['table_ms']:.1f}")
+                  for case in figures["cases"]])
+
+
 def distributed_speed(figures: Figures) -> str:
     return table("Phase | Cluster | Last attestation: median / max, ms | Missed",
                  [(phase, name, ms(side["last_vote_ms"]["median"], side["last_vote_ms"]["worst"]), side["missing"])
@@ -131,7 +138,7 @@ def distributed_clients(figures: Figures) -> str:
 def steps(figures: Figures) -> str:
     """For runs whose result is one flat object per step."""
     return table("Step | Figures", [(name, ", ".join(f"{key.replace('_', ' ')}: {value}" for key, value in step.items()
-                                                      if key != "holds" and not isinstance(value, list | dict)))
+                                                      if key not in ("holds", "version") and not isinstance(value, list | dict)))
                                     for name, step in figures.items() if isinstance(step, dict)])
 
 
@@ -154,14 +161,15 @@ PROOFS = [
                                  "{longest_turn[secondary][cpu_ms]} ms at the standby."), "--slots 4"),
     Proof("pages", sentence("The p99 was {with[p99_ms]} ms with {pages:,} open pages, and {without[p99_ms]} ms without."), "--turns 2"),
     Proof("relayer-speed", sentence("{validators} validators were ready after {ready_s} s. The slowest response took {slowest_answer_ms} ms.")),
+    Proof("signing-cost", signing_cost, benchmarks=["holdfast_ethereum_bench"]),
     Proof("distributed-speed", distributed_speed, namespaces=True, third_party="Charon (--charon COMMAND)"),
     Proof("scenarios", SEEDS, "--count 500"),
     Proof("cluster-scenarios", SEEDS, "--count 100", command="scenarios --clusters"),
-    Proof("models", sentence("{wrong} of {cases} searches had an unexpected result."), "--short"),
+    Proof("models", sentence("{wrong} of {cases} searches had an unexpected result."), "--short", own_build="Spin's verifiers"),
     Proof("durability", sentence("{kills:,} kills and {approved:,} approvals; {losses} lost."), "--kills 200"),
     Proof("key-changes", sentence("{kills} kills interrupted {interrupted[import]} imports and {interrupted[delete]} deletions; {votes} "
                                   "attestations were checked."), "--kills 60"),
-    Proof("fuzz", fuzz, "--minutes 0.5"),
+    Proof("fuzz", fuzz, "--minutes 0.5", own_build="a sanitizer build"),
     Proof("upgrade", sentence("{handovers} handovers; {included} of {due} attestations were included."), older_release=True),
     Proof("distributed-life", sentence("{slots} slots had {done[attestation]} attestations and {done[proposal]} blocks. The handover took "
                                        "{handover_slots} slots and cost {lost_in_handover} duties of all kinds."), namespaces=True, older_release=True),

@@ -106,7 +106,7 @@ def run(proof: Proof, options: argparse.Namespace, build: str) -> Outcome:
         return Outcome(False, reason="the run **failed**")
     # The page names no path of one machine.
     command = " ".join([*words, *(re.sub(r"(^|(?<==))/\S*/", ".../", word) for word in extra)])
-    return Outcome(code == 0, f"{figures}\n\n`{command}` {'passed' if code == 0 else '**failed**'} on {build}: "
+    return Outcome(code == 0, f"{figures}\n\n`{command}` {'passed' if code == 0 else '**failed**'} on {proof.own_build or build}: "
                               f"{describe_machine()}, load average {load:.1f} at the start.")
 
 
