@@ -8,7 +8,7 @@
 #   machines   yes: the scenario boots machines. --prepare first downloads their files, which needs Internet access
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
-export PYTHONDONTWRITEBYTECODE=1 PYTHONPATH=$HOLDFAST_ROOT/tests
+export PYTHONDONTWRITEBYTECODE=1 PYTHONPATH=$HOLDFAST_ROOT/tests:$HOLDFAST_ROOT/packaging
 targets='' packages='' tools='' at_once='' root_for='' loopback='' machines=''
 
 # offer_help MODULE ARGUMENT...: prints the module's help and exits if an argument is -h or --help.
