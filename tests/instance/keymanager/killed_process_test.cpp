@@ -44,6 +44,15 @@ constexpr int kKills = 200;
     }
 }
 
+// SIGKILL can cut a write at a page boundary. The result is then the same as for a kill just before that write.
+void remove_incomplete_line(const std::string& journal) {
+    std::ifstream file{journal};
+    if (!file) return;
+    std::string text;
+    std::getline(file, text, '\0');
+    std::filesystem::resize_file(journal, text.rfind('\n') + 1);
+}
+
 // The last journal entry for each key.
 std::map<PublicKey, std::string> last_outcomes(const std::string& journal) {
     std::map<PublicKey, std::string> last;
@@ -88,6 +97,7 @@ TEST(KilledProcess, NoUnenrolledOrDeletedKeySigns) {
         int status = 0;
         ASSERT_EQ(::waitpid(child, &status, 0), child);
         ASSERT_TRUE(WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL) << "the child ended before kill " << kill;
+        remove_incomplete_line(journal);
         const std::map<PublicKey, std::string> last = last_outcomes(journal);
         TestEnvironment env;
         const ManagedInstance next{env, "primary", directory / "keys"};
