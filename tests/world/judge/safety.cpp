@@ -87,7 +87,7 @@ public:
             };
             is_proof_ = is_proof_ || in_all_slots(block_.slot, block_.slot + 3, sees);
         }
-        is_proof_ = is_proof_ && !facts.timeline.any_act({Act::Kind::kRecordsLost}, Time{}, Time::max());
+        is_proof_ = is_proof_ && !facts.timeline.any_act({Act::Kind::kRecordsLost}, Time{}, start_of(block_.slot + 3));
     }
 
     [[nodiscard]] bool forbids(const Attestation& made) const {
