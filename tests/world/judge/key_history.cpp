@@ -9,8 +9,86 @@ namespace {
 
 constexpr std::uint64_t kSilentEpochs = 2;
 constexpr std::uint64_t kRecentHeadSlots = kSlotsPerEpoch / 4;
-// An unconfirmed report of a slashing stops a key for two epochs, and is checked once an epoch.
-constexpr std::uint64_t kReportSlots = 3 * kSlotsPerEpoch;
+// The slot of a lie, and the two in which another node may deny it.
+constexpr std::uint64_t kDenialSlots = 3;
+// A denied report of a slashing stops its key for two epochs.
+constexpr std::uint64_t kReportSlots = kDenialSlots + 2 * kSlotsPerEpoch;
+
+// A beacon node's false slashings or attestations, as one instance hears them.
+class Lie {
+public:
+    Lie(const Timeline& timeline, const Fault& fault, std::size_t instance)
+        : timeline_{timeline}, scenario_{timeline.scenario}, fault_{fault}, instance_{instance} {}
+
+    // The instance may hear it for the first time in this slot. Each forged block is a new lie.
+    [[nodiscard]] bool may_be_new(std::uint64_t slot) const {
+        using enum FaultKind;
+        if (!fault_.overlaps(start_of(slot) - kSlotTime, start_of(slot + 1))) return false;
+        if (std::ranges::none_of(scenario_.nodes_of(instance_), [&](std::size_t node) { return fault_.hits(node); }))
+            return false;
+        if (fault_.kind == kFalseAttestations || liars(slot) > 1) return true;
+        const auto forgets = [&](FaultKind kind) {
+            return scenario_.find(kind, instance_, fault_.start, start_of(slot + 1)) != nullptr;
+        };
+        return forgets(kLoseData) || forgets(kRestoreData) || !heard_before(slot);
+    }
+
+    // No second node tells it, and an honest one can be reached in time.
+    [[nodiscard]] bool can_be_denied(std::uint64_t slot) const {
+        return in_all_slots(slot, std::min(slot + kDenialSlots, scenario_.end_slot()), [this](std::uint64_t at) {
+            const bool one_branch = scenario_.find(FaultKind::kSplit, start_of(at - 1), start_of(at + 1)) == nullptr;
+            return one_branch && liars(at) <= 1 &&
+                   (has_honest_node(instance_, at) || (hears_peer(at) && has_honest_node(1 - instance_, at)));
+        });
+    }
+
+private:
+    const Timeline& timeline_;
+    const Scenario& scenario_;
+    const Fault& fault_;
+    std::size_t instance_;
+
+    [[nodiscard]] std::size_t liars(std::uint64_t slot) const {
+        std::size_t count = 0;
+        for (std::size_t node = 0; node < scenario_.node_count(); ++node) {
+            if (scenario_.find(fault_.kind, node, start_of(slot - kReportSlots), start_of(slot + 1)) != nullptr) ++count;
+        }
+        return count;
+    }
+
+    [[nodiscard]] bool works(std::size_t node, std::uint64_t slot) const {
+        using enum FaultKind;
+        return !timeline_.recent({kNodeDown, kStuck, kSyncing, kOptimistic, kSlow, kStall, kLag, kNodeErrors}, node, slot);
+    }
+
+    [[nodiscard]] bool has_honest_node(std::size_t instance, std::uint64_t slot) const {
+        const auto honest = [&](std::size_t node) { return !fault_.hits(node) && works(node, slot); };
+        return !timeline_.nodes(instance, slot).empty() && std::ranges::any_of(scenario_.nodes_of(instance), honest);
+    }
+
+    // In shared mode the instances do not talk.
+    [[nodiscard]] bool hears_peer(std::uint64_t slot) const {
+        using enum FaultKind;
+        const auto cut = [&](std::size_t one) { return timeline_.recent({kCutPair, kIsolate, kLossy, kDelayed}, one, slot); };
+        return scenario_.instances() == 2 && scenario_.shared == 0 && timeline_.runs(1 - instance_, slot) && !cut(0) && !cut(1);
+    }
+
+    // An event announces a slashing. An instance that misses it has an epoch to find the slashing in a state.
+    [[nodiscard]] bool heard_before(std::uint64_t slot) const {
+        const auto listens = [this](std::uint64_t at) {
+            const auto audible = [&](std::size_t node) { return !fault_.hits(node) || works(node, at); };
+            return timeline_.runs(instance_, at) && !timeline_.nodes(instance_, at).empty() &&
+                   std::ranges::all_of(scenario_.nodes_of(instance_), audible);
+        };
+        const std::uint64_t first = slot_at(fault_.start);
+        const bool announced = timeline_.node_fault({FaultKind::kNoEvents}, instance_, first) == nullptr;
+        if (announced && in_all_slots(first - 1, first + kDenialSlots, listens)) return slot > first;
+        for (std::uint64_t from = first + 1; from + kSlotsPerEpoch < slot; ++from) {
+            if (in_all_slots(from, from + kSlotsPerEpoch + kDenialSlots, listens)) return true;
+        }
+        return false;
+    }
+};
 
 // One instance's doppelganger check of one key.
 struct Check {
@@ -161,25 +239,32 @@ private:
         all_halted_ = all_halted_ || (!key.state.halted && !waits);
     }
 
-    // A sole node is believed. One among several is weak evidence, as are messages whose records the protectors have lost.
+    // A lie that no other node can deny is believed. Otherwise it costs only the accused keys.
+    void hear(const Fault& fault, std::size_t instance, std::uint64_t slot) {
+        const bool slashing = fault.kind == FaultKind::kFalseSlashing;
+        const Lie lie{timeline_, fault, instance};
+        if ((!slashing && fault.kind != FaultKind::kFalseAttestations) || !lie.may_be_new(slot)) return;
+        const bool believed = !lie.can_be_denied(slot);
+        all_halted_ = all_halted_ || (believed && (!slashing || scenario_.halt_all != 0));
+        for (std::uint64_t index = 0; slashing && index < std::min(fault.amount, scenario_.keys); ++index) {
+            keys_[index].reported_until = slot + kReportSlots;
+            keys_[index].slashed = keys_[index].slashed || believed;
+        }
+    }
+
+    // Forged attestations accuse every key in turn, as do messages whose records the protectors have lost.
     void apply_lies(std::uint64_t slot) {
         using enum FaultKind;
         const bool records_lost = std::cmp_greater(std::popcount(lost_protectors_), scenario_.protectors - scenario_.quorum());
         if (protectors_.has_quorum(0, slot) || protectors_.has_quorum(1, slot)) lost_protectors_ = 0;
         for (std::size_t instance = 0; instance < scenario_.instances(); ++instance) {
-            const bool sole = scenario_.nodes_of(instance).size() == 1;
+            for (const Fault& fault : scenario_.faults) hear(fault, instance, slot);
             const bool forged = timeline_.node_fault({kFalseAttestations}, instance, slot) != nullptr;
             const bool live = timeline_.node_fault({kFalseLiveness}, instance, slot) != nullptr;
-            const Fault* slashing = timeline_.node_fault({kFalseSlashing}, instance, slot);
-            all_halted_ = all_halted_ || (sole && (forged || (slashing != nullptr && scenario_.halt_all != 0)));
-            for (std::uint64_t index = 0; index < keys_.size(); ++index) {
-                Key& key = keys_[index];
+            for (Key& key : keys_) {
                 Check& check = key.checks.at(instance);
                 if (forged || records_lost || (live && check.full_wait)) check.restart_wait(slot);
                 key.state.doubts.at(instance) = forged || (key.state.doubts.at(instance) && check.full_wait);
-                if (slashing == nullptr || (index >= slashing->amount && scenario_.halt_all == 0)) continue;
-                key.reported_until = slot + kReportSlots;
-                key.slashed = key.slashed || (sole && index < slashing->amount);
             }
         }
     }

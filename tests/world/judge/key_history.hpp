@@ -16,7 +16,7 @@ public:
         bool may_be_halted{false};               // by the operator
         bool halted{false};                      // for certain
         bool incident{false};                    // there is or was evidence of a second signer or a slashing
-        bool reported{false};                    // one of several beacon nodes has recently reported a slashing
+        bool reported{false};                    // a beacon node has recently begun to report it as slashed
         bool is_new{false};                      // it has not attested since its import
         HistoryBound bound{};
 

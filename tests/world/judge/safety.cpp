@@ -68,7 +68,7 @@ std::string disputed(const Facts& facts) {
     return {};
 }
 
-// A block with attestations of another signer.
+// A block with attestations of another signer. No honest node denies it, so one node that shows it is enough.
 class Evidence {
 public:
     Evidence(const Facts& facts, std::uint64_t id) : facts_{facts}, id_{id}, block_{facts.recording.chain.at(id)} {
@@ -83,7 +83,7 @@ public:
         for (std::size_t instance = 0; instance < facts.scenario.instances(); ++instance) {
             const auto sees = [&](std::uint64_t slot) {
                 return facts.timeline.runs(instance, slot) && facts.protectors.have_records(instance, slot, target) &&
-                       nodes_with_block(instance, slot) >= std::min<std::size_t>(2, facts.scenario.nodes_of(instance).size());
+                       nodes_with_block(instance, slot) > 0;
             };
             is_proof_ = is_proof_ || in_all_slots(block_.slot, block_.slot + 3, sees);
         }
@@ -184,7 +184,19 @@ std::string hasty_import(const Facts& facts) {
     return {};
 }
 
-// A sole node is believed, and sends an event at once. The first key is always among those that it reports.
+// For the whole slot, the instance can hear from no beacon node but `node`, not even through the other instance.
+bool hears_only(const Facts& facts, std::size_t instance, std::size_t node, std::uint64_t slot) {
+    using enum FaultKind;
+    const Timeline& timeline = facts.timeline;
+    const auto silent = [&](std::size_t other) { return other == node || timeline.throughout({kNodeDown}, other, slot); };
+    if (!std::ranges::all_of(facts.scenario.nodes_of(instance), silent)) return false;
+    return facts.scenario.instances() == 1 || timeline.throughout({kCutPair}, instance, slot) ||
+           timeline.throughout({kKill, kPowerOff, kFreeze, kIsolate, kCutPair, kCutNodes}, 1 - instance, slot) ||
+           std::ranges::all_of(facts.scenario.nodes_of(1 - instance), silent);
+}
+
+// A node that no other can contradict is believed, and sends an event at once.
+// The first key is always among those that it reports.
 std::string ignored_slashing(const Facts& facts) {
     using enum FaultKind;
     const Timeline& timeline = facts.timeline;
@@ -199,7 +211,11 @@ std::string ignored_slashing(const Facts& facts) {
             return timeline.runs(made.instance, slot) && prompt == 1 && facts.keys.at(0, slot).permitted() &&
                    timeline.node_fault({kNoEvents, kNodeErrors}, made.instance, slot) == nullptr;
         };
-        if (nodes.size() != 1 || !report->hits(nodes[0]) || !in_all_slots(first - 1, first + 3, sees)) continue;
+        const auto believed = [&](std::size_t node) {
+            const auto alone = [&](std::uint64_t slot) { return hears_only(facts, made.instance, node, slot); };
+            return report->hits(node) && in_all_slots(first, first + 3, alone);
+        };
+        if (std::ranges::none_of(nodes, believed) || !in_all_slots(first - 1, first + 3, sees)) continue;
         if (timeline.any_act({Act::Kind::kLift, Act::Kind::kRecordsLost}, Time{}, made.time)) continue;
         return "safe: signed after a slashing: " + describe(facts.scenario, made);
     }
