@@ -3,7 +3,7 @@ add_subdirectory(os)
 add_subdirectory(bls)
 
 # Scenario definitions. This module contains no product code.
-holdfast_module(world_scenario SOURCES combinations.cpp generator.cpp operations.cpp scenario.cpp shrink.cpp)
+holdfast_module(world_scenario SOURCES combinations.cpp generator.cpp machine_faults.cpp operations.cpp scenario.cpp shrink.cpp)
 
 # The chain, and what all parts of a run share.
 holdfast_module(world_core

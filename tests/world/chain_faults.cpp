@@ -20,6 +20,7 @@ constexpr std::uint64_t kBlockProductionMs = 300;
 constexpr std::uint64_t kForeignLagMs = 3400;
 // Too little to justify a checkpoint, even with all of our keys.
 constexpr std::uint64_t kLowParticipation = 45;
+constexpr std::uint64_t kFirstSlotWithoutFinality = kFirstSlot - kSlotsPerEpoch;
 
 std::uint64_t in_ms(Time time) { return static_cast<std::uint64_t>(time / milliseconds{1}); }
 
@@ -135,7 +136,9 @@ void ChainFaults::apply_branches() {
     const bool invalid_leads = split != nullptr && split->amount < 100;
     sim::BranchOrder valid;
     sim::BranchOrder invalid;
-    valid.participation = invalid_leads || world_.active(kNoFinality) != nullptr ? kLowParticipation : 100;
+    const bool justifies = world_.active(kNoFinality) == nullptr &&
+                           (world_.scenario.finality != 0 || world_.now() < start_of(kFirstSlotWithoutFinality - 1));
+    valid.participation = invalid_leads || !justifies ? kLowParticipation : 100;
     for (std::size_t node = 0; node < world_.scenario.node_count(); ++node) {
         (world_.active(kSplit, node) != nullptr ? invalid : valid).nodes.push_back(node);
     }
@@ -195,6 +198,7 @@ std::uint64_t ChainFaults::reorg_depth(std::uint64_t slot) {
 }
 
 Time ChainFaults::plan(std::uint64_t slot) {
+    if (slot == kFirstSlotWithoutFinality && world_.scenario.finality == 0) apply_branches();
     const std::uint64_t percentile = mix(world_.scenario.seed + 1, slot) % 100;
     std::uint64_t ms = percentile < 89 ? 2300 : 3100;
     if (percentile < 67) ms = kUsualBlockMs;

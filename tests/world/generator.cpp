@@ -5,6 +5,7 @@
 
 #include "tests/world/combinations.hpp"
 #include "tests/world/draws.hpp"
+#include "tests/world/machine_faults.hpp"
 #include "tests/world/operations.hpp"
 
 namespace holdfast::world {
@@ -20,6 +21,7 @@ public:
     Scenario draw() {
         draw_topology();
         if (mix(scenario_.seed, 2) % 100 < 15) return with_combination(scenario_);
+        if (mix(scenario_.seed, 4) % 100 < 60) draw_installed_layout();
         onset_ = start_of(kFirstSlot + 1) + slots(0, 8);
         if (chance(2)) {
             if (chance(60)) draw_brief_fault();
@@ -111,6 +113,16 @@ private:
         scenario_.fee_source = one_of({0, 0, 1, 2});
     }
 
+    // What `holdfast setup` offers: a pair with a witness, a single machine, or 3 of 4.
+    void draw_installed_layout() {
+        scenario_.installed = scenario_.tls = scenario_.halt_all = 1;
+        scenario_.shared = scenario_.shared_nodes = scenario_.extra_quorum = scenario_.bootstrap = scenario_.enrolment = 0;
+        scenario_.protectors = one_of({3, 3, 3, 3, 3, 3, 3, 1, 1, 4});
+        scenario_.nodes[0] = one_of({1, 1, 1, 2});
+        scenario_.nodes[1] = scenario_.protectors == 1 ? 0 : scenario_.nodes[0];
+        scenario_.finality = flag(75);
+    }
+
     // One node, all nodes of an instance, some of them, or every node.
     std::uint64_t some_nodes() {
         const std::vector<std::size_t> own = scenario_.nodes_of(instance());
@@ -150,14 +162,50 @@ private:
         } else {
             draw_chain_fault(fault);
         }
+        if (scenario_.installed != 0 && belongs_to_machine(fault.kind)) draw_machine_fault(fault);
         // The chain has one other branch.
         if (fault.kind == kSplit && scenario_.find(kSplit, Time{}, Time::max()) != nullptr) return;
         scenario_.faults.push_back(fault);
     }
 
+    bool belongs_to_machine(FaultKind kind) {
+        constexpr std::array kOfMachines{kPowerOff,
+                                         kIsolate,
+                                         kCutPair,
+                                         kCutNodes,
+                                         kCutProtectors,
+                                         kCutMembers,
+                                         kClockAhead,
+                                         kClockBehind,
+                                         kProtectorClockAhead,
+                                         kProtectorClockBehind};
+        return std::ranges::count(kOfMachines, kind) != 0 || chance(20);
+    }
+
+    // A bound for missing history depends on the clock, and the operator repairs one loss at a time.
+    [[nodiscard]] bool has_loss_or_wrong_clock() const {
+        return std::ranges::any_of(std::array{kLoseDisk, kRestoreDisk, kDiskLost, kBootAhead, kBootBehind},
+                                   [this](FaultKind kind) { return scenario_.find(kind, Time{}, Time::max()) != nullptr; });
+    }
+
+    void draw_machine_fault(Fault& fault) {
+        fault.kind = pick({kPowerCut, kPowerCut, kSuspend, kLateAddress, kDiskFull, kCutLinks, kCutLinks});
+        if (!has_loss_or_wrong_clock() && scenario_.actions.empty() && chance(35))
+            fault.kind = pick({kBootAhead, kBootBehind, kDiskLost});
+        fault.targets = some_protectors();
+        fault.amount = fault.kind == kBootAhead || fault.kind == kBootBehind ? clock_error() : 0;
+        if (fault.kind != kCutLinks) return;
+        fault.targets = 0;
+        for (std::size_t from = 0; from < scenario_.protectors; ++from) {
+            for (std::size_t to = 0; to < scenario_.protectors; ++to)
+                fault.targets |= from != to && chance(40) ? link_bit(from, to) : 0;
+        }
+        if (fault.targets == 0) fault = {kPowerCut, 1, fault.start, fault.length};
+    }
+
     // The case that a pair exists for, while the other faults are active.
     void draw_death_of_primary() {
-        const FaultKind kind = pick({kKill, kKill, kKillAtApproval, kPowerOff});
+        const FaultKind kind = pick({kKill, kKill, kKillAtApproval, scenario_.installed != 0 ? kPowerCut : kPowerOff});
         const Time start = onset_ + slots(3, 12);
         scenario_.faults.push_back({kind, 1, start, slots(12, 24), 0});
     }

@@ -90,6 +90,7 @@ private:
     }
     void need_pair() {
         if (scenario_.nodes[1] == 0) scenario_.nodes[1] = scenario_.nodes[0];
+        if (scenario_.installed != 0 && scenario_.protectors == 1) scenario_.protectors = 3;
         scenario_.shared = 0;
     }
     // A lockout, which the operator may end.
@@ -101,6 +102,7 @@ private:
     }
 
     void draw_protectors() {
+        if (scenario_.installed != 0) return;
         scenario_.protectors = one_of({1, 1, 2, 3, 3, 3, 4, 4, 4, 5});
         scenario_.extra_quorum = scenario_.protectors == 5 ? flag(50) : 0;
     }

@@ -65,6 +65,14 @@ constexpr std::array<std::string_view, kFaultKinds> kFaultNames{"kill",
                                                                 "second-signer",
                                                                 "second-installation",
                                                                 "conflicts",
+                                                                "power-cut",
+                                                                "suspend",
+                                                                "late-address",
+                                                                "boot-ahead",
+                                                                "boot-behind",
+                                                                "disk-full",
+                                                                "disk-lost",
+                                                                "cut-links",
                                                                 "wrong-recipient",
                                                                 "no-publish",
                                                                 "cut-peers",
@@ -123,6 +131,8 @@ struct Setting {
 std::vector<Setting> settings_of(Scenario& scenario) {
     return {{"seed", &scenario.seed, 0, ~std::uint64_t{0}},
             {"epochs", &scenario.epochs, 1, 10000},
+            {"installed", &scenario.installed, 0, 1},
+            {"finality", &scenario.finality, 0, 1},
             {"peers", &scenario.peers, kPeersMin, kPeersMax},
             {"peer-ms", &scenario.peer_ms, 1, 1000},
             {"keys", &scenario.keys, 1, 1000},
@@ -324,9 +334,13 @@ std::string why_invalid(const Scenario& scenario) {
         const std::string name{name_of(fault.kind)};
         if (!scenario.is_cluster() && fault.kind >= kWrongRecipient)
             return name + " needs a cluster: add peers=N or --clusters";
+        if (is_machine_fault(fault.kind) && scenario.installed == 0) return name + " needs installed=1";
         if (scenario.is_cluster() && std::ranges::count(kNotInClusters, fault.kind) != 0)
             return name + " is not supported in clusters";
     }
+    if (scenario.installed != 0 &&
+        (scenario.is_cluster() || scenario.shared_nodes != 0 || scenario.protectors < scenario.instances()))
+        return "installed=1 needs a pair or a single instance, each with a protector and beacon nodes of its own";
     if (!scenario.is_cluster()) return why_invalid_installation(scenario);
     if (!scenario.actions.empty()) return "actions are not supported in clusters";
     if (scenario.remote_signer != 0 || scenario.shared_nodes != 0)

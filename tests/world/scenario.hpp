@@ -110,6 +110,15 @@ enum class FaultKind : std::uint8_t {
     kSecondSigner,        // `amount`: number of keys with which another client attests
     kSecondInstallation,  // `amount`: number of keys with which another Holdfast installation starts
     kConflicts,           // a faulty client asks the protectors for what they must refuse; `amount` 1: also for blocks
+    // Only with Scenario::installed. `targets` are machines; see machine_faults.hpp.
+    kPowerCut,
+    kSuspend,      // with its service manager, as a paused virtual machine
+    kLateAddress,  // it reboots, and has no network address until the fault ends
+    kBootAhead,    // it reboots with a clock that is wrong until the fault ends; `amount`: milliseconds
+    kBootBehind,   // likewise
+    kDiskFull,
+    kDiskLost,
+    kCutLinks,  // `targets` are links: see link_bit()
     // Only in clusters. `targets` are beacon nodes.
     kWrongRecipient,
     kNoPublish,
@@ -127,6 +136,9 @@ enum class FaultKind : std::uint8_t {
 };
 inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::kSilence) + 1;
 [[nodiscard]] constexpr bool is_byzantine(FaultKind kind) { return kind >= FaultKind::kPadding; }
+[[nodiscard]] constexpr bool is_machine_fault(FaultKind kind) {
+    return kind >= FaultKind::kPowerCut && kind <= FaultKind::kCutLinks;
+}
 [[nodiscard]] std::string_view name_of(FaultKind kind);
 
 // The files of an instance that kEmptyFile and kMissingFile damage. The operator restores the first two when the fault ends.
@@ -146,6 +158,7 @@ struct Fault {
     Time start{};
     Time length{};
     std::uint64_t amount{0};
+    bool is_effect{false};  // of a machine's fault on one of its programs; see with_effects()
 
     [[nodiscard]] Time end() const { return start + length; }
     [[nodiscard]] bool hits(std::size_t target) const { return (targets >> target & 1U) != 0; }
@@ -211,6 +224,9 @@ struct Action {
 struct Scenario {
     std::uint64_t seed{1};  // determines everything else: shufflings, block times, client behaviour
     std::uint64_t epochs{4};
+    // 1: the layout of `holdfast setup`. Machine i runs protector i, and instance i with its beacon nodes and signer.
+    std::uint64_t installed{0};
+    std::uint64_t finality{1};  // 0: nothing is justified from the epoch before kFirstSlot on
     std::uint64_t keys{16};
     std::array<std::uint64_t, kInstances> nodes{1, 1};  // 0 for the secondary: there is none
     std::uint64_t shared_nodes{0};                      // 1: both instances use the primary's nodes
@@ -257,9 +273,9 @@ struct Scenario {
     [[nodiscard]] std::size_t quorum() const { return protectors / 2 + 1 + extra_quorum; }
     // The first slot that is not judged.
     [[nodiscard]] std::uint64_t end_slot() const { return kFirstSlot + epochs * kSlotsPerEpoch; }
-    // At first. Every third key has a fee recipient of its own, and outside clusters every fourth never uses builders.
     // The outcome window of invariant A2, in slots: two epochs or 16 attestations.
     [[nodiscard]] std::uint64_t outcome_window() const { return std::max(2 * kSlotsPerEpoch, 16 * kSlotsPerEpoch / keys); }
+    // At first. Every third key has a fee recipient of its own, and outside clusters every fourth never uses builders.
     [[nodiscard]] static std::uint64_t fee_recipient(std::uint64_t key) { return key % 3 == 1 ? 2 + key % 200 : 1; }
     [[nodiscard]] bool uses_builder(std::uint64_t key) const { return builder != 0 && (is_cluster() || key % 4 != 3); }
 

@@ -28,6 +28,7 @@ std::vector<Scenario> simpler_than(const Scenario& scenario) {
           &Scenario::spare_keys, &Scenario::commands}) {
         offer([setting](Scenario& s) { s.*setting = 0; });
     }
+    offer([](Scenario& s) { s.finality = 1; });
     offer([](Scenario& s) { s.keys = Scenario{}.keys; });
     offer([](Scenario& s) { s.peer_ms = Scenario{}.peer_ms; });
     offer([](Scenario& s) { s.peers -= s.peers > kPeersMin ? 1 : 0; });

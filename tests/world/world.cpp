@@ -6,10 +6,12 @@
 #include <iomanip>
 #include <sstream>
 
+#include "tests/world/machine_faults.hpp"
+
 namespace holdfast::world {
 
 World::World(Scenario to_run, std::filesystem::path its_directory, bool with_trace)
-    : scenario{std::move(to_run)},
+    : scenario{with_effects(std::move(to_run))},
       directory{std::move(its_directory)},
       tracing{with_trace},
       system{System::create(kGenesis, start_of(kInstallSlot), scenario.seed)} {

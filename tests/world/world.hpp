@@ -20,7 +20,7 @@ public:
     // Time begins at kInstallSlot. Machine i is that of instance i, for at least kInstances; the beacon nodes follow.
     World(Scenario to_run, std::filesystem::path its_directory, bool with_trace);
 
-    const Scenario scenario;
+    const Scenario scenario;                // with the effects of its machines' faults
     const std::filesystem::path directory;  // empty at first, and removed afterwards
     const bool tracing;
     System& system;

@@ -31,10 +31,7 @@ private:
     std::deque<Service> services_;
 
     void start(const Arguments& command) {
-        services_
-            .emplace_back(
-                world_, machine_, [command] { return command; }, std::chrono::seconds{3})
-            .start();
+        services_.emplace_back(world_, machine_, [command] { return command; }).start();
     }
 
     void start_protector(const std::string& name) {

@@ -32,8 +32,7 @@ Hosts::Hosts(World& world) : world_{world} {
 
 Service& Hosts::add_instance(std::function<Arguments()> command) {
     const std::size_t instance = instances.size();
-    Service& service =
-        instances.emplace_back(world_, world_.instance_machine(instance), std::move(command), std::chrono::seconds{3});
+    Service& service = instances.emplace_back(world_, world_.instance_machine(instance), std::move(command));
     service.on_event = [this, instance](Service::Event event) { record_instance(instance, event); };
     service.on_log = [this, instance](std::string_view line) { record_log(instance, line); };
     return service;
@@ -41,8 +40,7 @@ Service& Hosts::add_instance(std::function<Arguments()> command) {
 
 Service& Hosts::add_protector(std::function<Arguments()> command) {
     const std::size_t protector = protectors.size();
-    Service& service =
-        protectors.emplace_back(world_, protector_machine(world_, protector), std::move(command), std::chrono::seconds{1});
+    Service& service = protectors.emplace_back(world_, protector_machine(world_, protector), std::move(command));
     service.on_event = [this, protector](Service::Event event) { record_protector(protector, event); };
     apply_to_protector(protector);
     return service;
@@ -60,7 +58,9 @@ Service::Condition Hosts::instance_condition(std::size_t instance) const {
     const bool killed = has(kKill) || has(kPowerOff) || has(kLoseData) || has(kRestoreData) ||
                         kills_at_approval_.contains(world_.active(kKillAtApproval, instance));
     if (killed) return Service::Condition::kKilled;
-    if (has(kFreeze)) return Service::Condition::kFrozen;
+    // In other layouts, a frozen instance stands for its whole machine.
+    if (has(kFreeze))
+        return world_.scenario.installed != 0 && !has(kSuspend) ? Service::Condition::kHung : Service::Condition::kFrozen;
     return has(kStop) ? Service::Condition::kStopped : Service::Condition::kNormal;
 }
 
@@ -69,7 +69,8 @@ void Hosts::apply_to_protector(std::size_t protector) {
     const auto has = [&](FaultKind kind) { return world_.active(kind, protector) != nullptr; };
     Service& service = protectors[protector];
     const bool down = has(kProtectorDown) || has(kLoseDisk) || has(kRestoreDisk);
-    service.set_condition(down ? Service::Condition::kKilled : Service::Condition::kNormal);
+    const Service::Condition if_up = has(kSuspend) ? Service::Condition::kFrozen : Service::Condition::kNormal;
+    service.set_condition(down ? Service::Condition::kKilled : if_up);
     if (const bool hangs = has(kDiskHang); std::exchange(service.machine().disk_hangs, hangs) != hangs) {
         record_act(world_, hangs ? Act::Kind::kDiskHangs : Act::Kind::kDiskWorks, bit_of(protector));
     }
@@ -113,6 +114,13 @@ void Hosts::record_protector(std::size_t protector, Service::Event event) {
         record_act(world_, kProtectorDown, bit_of(protector));
     }
     if ((event != Service::Event::kStarted && event != Service::Event::kRestarted) || damaged.contains(protector)) return;
+    // A protector that keeps exiting without a cause earns no excuse.
+    const auto prevented = [&](FaultKind kind) {
+        return world_.scenario.find(kind, protector, world_.now() - kSlotTime, world_.now()) != nullptr;
+    };
+    if (event == Service::Event::kRestarted && has_database(world_, protector) && !prevented(FaultKind::kDiskFull) &&
+        !prevented(FaultKind::kLateAddress))
+        return;
     const Act::Kind without_database = rejoining.contains(protector) ? kProtectorRejoin : kProtectorNew;
     record_act(world_, has_database(world_, protector) ? kProtectorStart : without_database, bit_of(protector));
 }

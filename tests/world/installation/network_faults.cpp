@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "tests/world/installation/layout.hpp"
+#include "tests/world/machine_faults.hpp"
 
 namespace holdfast::world {
 
@@ -49,6 +50,7 @@ private:
         const Machine& machine = world_.instance_machine(instance);
         const milliseconds to_protectors{scenario_.protector_ms.at(scenario_.is_cluster() ? 0 : instance)};
         for (const auto& [index, protector] : protectors_) {
+            if (scenario_.installed != 0 && protector == instance) continue;
             world_.network().set_round_trip(machine, world_.system.machines()[index], to_protectors);
         }
         for (std::size_t other = 0; other < instance && scenario_.is_cluster(); ++other) {
@@ -73,6 +75,21 @@ private:
         }
     }
 
+    // Each program has an address of its own, so that observers can tell them apart. This is the machine that it runs on.
+    [[nodiscard]] std::optional<std::size_t> installed_on(const Machine& program) const {
+        if (scenario_.installed == 0) return std::nullopt;
+        if (is_instance(program)) return program.index;
+        return is_protector(program) ? std::optional{protectors_.at(program.index)} : std::nullopt;
+    }
+
+    [[nodiscard]] bool machines_are_cut(const Machine& client, const Machine& server) const {
+        const std::optional<std::size_t> from = installed_on(client);
+        const std::optional<std::size_t> to = installed_on(server);
+        const Time now = world_.now();
+        if (from && to) return is_link_down(scenario_, *from, *to, now, now);
+        return (from && is_offline(scenario_, *from, now, now)) || (to && is_offline(scenario_, *to, now, now));
+    }
+
     [[nodiscard]] Time clock_error(const Machine& machine) const {
         using enum FaultKind;
         Time error{};
@@ -94,9 +111,14 @@ private:
         }
         for (Machine& one : world_.system.machines()) {
             one.clock_error = clock_error(one);
+            if (const std::optional<std::size_t> machine = installed_on(one)) {
+                one.has_address = world_.active(FaultKind::kLateAddress, *machine) == nullptr;
+                one.disk_full = world_.active(FaultKind::kDiskFull, *machine) != nullptr;
+            }
             for (const Machine& other : world_.system.machines()) {
                 const auto applies = [&](const Fault* fault) { return cuts(*fault, one, other) || cuts(*fault, other, one); };
-                world_.network().set_cut(one, other, &one != &other && std::ranges::any_of(active_, applies));
+                const bool cut = machines_are_cut(one, other) || std::ranges::any_of(active_, applies);
+                world_.network().set_cut(one, other, &one != &other && cut);
             }
         }
     }

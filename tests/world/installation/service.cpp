@@ -5,15 +5,8 @@
 
 namespace holdfast::world {
 
-namespace {
-
-constexpr Duration kStopTimeout = std::chrono::seconds{90};
-constexpr int kConfigurationError = 2;
-
-}  // namespace
-
-Service::Service(World& world, Machine& machine, std::function<Arguments()> command, Duration restart_delay)
-    : world_{world}, machine_{machine}, command_{std::move(command)}, restart_delay_{restart_delay} {}
+Service::Service(World& world, Machine& machine, std::function<Arguments()> command)
+    : world_{world}, machine_{machine}, command_{std::move(command)} {}
 
 void Service::start(Arguments once) {
     if (!once.empty()) once_ = std::move(once);
@@ -35,24 +28,45 @@ void Service::kill() {
 
 void Service::set_condition(Condition condition) {
     if (std::exchange(condition_, condition) == condition) return;
-    refused_ = exited_by_itself_ = false;
+    watchdog_fired_ = false;
+    if (condition == Condition::kStopped || condition == Condition::kKilled) refused_ = exited_by_itself_ = false;
     update();
 }
 
 void Service::update() {
     if (condition_ == Condition::kKilled) return end();
     const bool wanted = enabled_ && condition_ != Condition::kStopped;
-    if (!alive() && wanted && may_start_ && !refused_ && condition_ == Condition::kNormal) launch();
+    const bool frozen = condition_ == Condition::kFrozen || (condition_ == Condition::kHung && !watchdog_fired_);
+    if (!alive() && wanted && may_start_ && !refused_ && !frozen && within_start_limit()) launch();
     if (!alive()) return;
-    if (const bool frozen = condition_ == Condition::kFrozen; std::exchange(frozen_, frozen) != frozen) {
+    if (std::exchange(frozen_, frozen) != frozen) {
         process_->set_frozen(frozen);
         on_event(frozen ? Event::kFrozen : Event::kThawed);
+        frozen_at_ = world_.now();
+        if (frozen && unit_.watchdog > Time{}) world_.scheduler().at(frozen_at_ + unit_.watchdog, [this] { on_watchdog(); });
     }
     if (!wanted && !stopping_) request_stop();
 }
 
+void Service::on_watchdog() {
+    if (condition_ != Condition::kHung || !frozen_ || world_.now() < frozen_at_ + unit_.watchdog) return;
+    watchdog_fired_ = true;
+    end();
+}
+
+bool Service::within_start_limit() {
+    if (!exited_by_itself_ || world_.now() >= interval_start_ + unit_.start_limit_interval) {
+        interval_start_ = world_.now();
+        starts_ = 0;
+    }
+    refused_ = ++starts_ > unit_.start_limit_burst;
+    if (refused_) world_.trace(machine_.name, "the unit has reached its start limit");
+    return !refused_;
+}
+
 void Service::launch() {
     ProcessOptions options{machine_.name, command_()};
+    unit_ = parse_unit(packaged_unit_text(options.arguments.front()));
     options.arguments.insert(options.arguments.end(), once_.begin(), once_.end());
     options.on_output = options.on_error = [this](std::string_view text) { on_output(text); };
     options.on_exit = [this](int code) { on_exit(code); };
@@ -66,7 +80,7 @@ void Service::request_stop() {
     stopping_ = true;
     on_event(Event::kStopRequested);
     process_->signal(SIGTERM);
-    world_.scheduler().at(world_.now() + kStopTimeout, [process = process_] { process->kill(); });
+    world_.scheduler().at(world_.now() + unit_.stop_timeout, [process = process_] { process->kill(); });
 }
 
 void Service::end() {
@@ -87,9 +101,9 @@ void Service::on_exit(int code) {
     world_.trace(machine_.name, "exited with code " + std::to_string(code));
     const bool requested = std::exchange(stopping_, false);
     if (requested) on_event(Event::kStopped);
-    refused_ = code == kConfigurationError;
     exited_by_itself_ = !requested && code != -SIGKILL;
-    const Duration delay = exited_by_itself_ ? restart_delay_ : Duration{};
+    refused_ = exited_by_itself_ && !unit_.restarts_after(code);
+    const Duration delay = exited_by_itself_ || watchdog_fired_ ? unit_.restart_delay : Duration{};
     world_.scheduler().at(world_.now() + delay, [this] {
         may_start_ = true;
         update();

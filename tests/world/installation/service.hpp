@@ -1,4 +1,4 @@
-// A shipped program under a service manager that behaves like the packaged systemd units.
+// A shipped program under a service manager that obeys its packaged systemd unit.
 #pragma once
 
 #include <cstdint>
@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "tests/world/installation/unit.hpp"
 #include "tests/world/world.hpp"
 
 namespace holdfast::world {
@@ -14,12 +15,12 @@ using Arguments = std::vector<std::string>;
 
 class Service {
 public:
-    // What a fault does to the process, whatever the operator wants.
-    enum class Condition : std::uint8_t { kNormal, kFrozen, kStopped, kKilled };
+    // What a fault does to the process, whatever the operator wants. kHung is kFrozen while the watchdog runs.
+    enum class Condition : std::uint8_t { kNormal, kHung, kFrozen, kStopped, kKilled };
     enum class Event : std::uint8_t { kStarted, kRestarted, kStopRequested, kStopped, kKilled, kFrozen, kThawed };
 
     // `command` is called at every start, and begins with the name of a shipped program. The service is not started yet.
-    Service(World& world, Machine& machine, std::function<Arguments()> command, Duration restart_delay);
+    Service(World& world, Machine& machine, std::function<Arguments()> command);
     Service(const Service&) = delete;
     Service& operator=(const Service&) = delete;
 
@@ -47,19 +48,25 @@ private:
     World& world_;
     Machine& machine_;
     std::function<Arguments()> command_;
-    Duration restart_delay_;
+    Unit unit_;
+    Time interval_start_{};  // of the start limit
+    std::size_t starts_{0};  // in that interval
     Arguments once_;
     Process* process_{nullptr};
     Condition condition_{Condition::kNormal};
     bool enabled_{false};
     bool may_start_{true};  // false until the last process has released its files, and during the restart delay
-    bool refused_{false};   // it exited with code 2, which prevents an automatic restart
+    bool refused_{false};   // its exit code or the start limit prevents an automatic restart
     bool exited_by_itself_{false};
     bool stopping_{false};
     bool frozen_{false};
+    Time frozen_at_{};
+    bool watchdog_fired_{false};  // during this condition; the next process does not hang
 
     void update();
+    [[nodiscard]] bool within_start_limit();
     void launch();
+    void on_watchdog();
     void request_stop();
     void end();
     void on_output(std::string_view text);

@@ -42,6 +42,7 @@ public:
         });
         auto allowed = static_cast<std::size_t>(commands + kills);
         for (const Fault& fault : scenario_.faults) {
+            if (fault.is_effect) continue;
             // These come and go in every slot.
             const bool intermittent =
                 fault.kind == FaultKind::kNodeErrors || fault.kind == FaultKind::kLossy || fault.kind == FaultKind::kDelayed;

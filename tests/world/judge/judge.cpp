@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "tests/world/judge/facts.hpp"
+#include "tests/world/machine_faults.hpp"
 
 namespace holdfast::world {
 
@@ -12,7 +13,8 @@ Judgement judge(const Scenario& scenario, const Recording& recording) {
     if (!recording.errors.empty()) return {"world: error: " + recording.errors.front(), {}};
     if (!recording.forbidden_approvals.empty())
         return {"safe: forbidden request approved: " + recording.forbidden_approvals.front(), {}};
-    const Facts facts{scenario, recording};
+    const Scenario complete = with_effects(scenario);
+    const Facts facts{complete, recording};
     Judgement judgement;
     for (const std::string& violation :
          {judge_quorum(facts), judge_safety(facts), judge_payments(facts), judge_availability(facts, judgement.counts),

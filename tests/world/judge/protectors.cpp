@@ -72,7 +72,8 @@ private:
     }
     [[nodiscard]] bool responds(std::size_t index, std::uint64_t slot) const {
         const Program& process = processes_.at(index);
-        return process.up && !process.disk_hangs && slot > slot_at(process.changed) + 1;
+        return process.up && !process.disk_hangs && slot > slot_at(process.changed) + 1 &&
+               !timeline_.recent({FaultKind::kDiskFull}, index, slot);
     }
     [[nodiscard]] HistoryBound bound_by_clock(std::size_t index, Time time) const {
         const Fault* fast = timeline_.scenario.find(FaultKind::kProtectorClockAhead, index, time, time + kSlotTime);
@@ -123,9 +124,10 @@ private:
         std::size_t responding = 0;
         std::size_t confirming = 0;
         HistoryBound inherited = process.earlier_bound;
-        const auto cut = [&](std::size_t one) { return timeline_.recent({FaultKind::kCutMembers}, one, slot); };
-        for (std::size_t peer = 0; peer < kProtectorsMax && !cut(index); ++peer) {
-            if (peer == index || (cluster.members >> peer & 1U) == 0 || !responds(peer, slot) || cut(peer)) continue;
+        for (std::size_t peer = 0; peer < kProtectorsMax; ++peer) {
+            if (peer == index || (cluster.members >> peer & 1U) == 0 || !responds(peer, slot) ||
+                !timeline_.reaches_peer(index, peer, slot))
+                continue;
             const Program& other = processes_.at(peer);
             responding += other.rejoining ? 0 : 1;
             if (other.starting || other.unconfirmed || other.rejoining || slot < members.at(peer).attests_from) continue;

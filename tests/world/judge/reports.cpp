@@ -175,9 +175,11 @@ private:
     }
 
     [[nodiscard]] bool no_spare_protector(std::uint64_t slot) const {
+        using enum FaultKind;
         std::size_t lost = 0;
         for (std::size_t protector = 0; protector < scenario_.protectors; ++protector) {
-            lost += timeline_.throughout({FaultKind::kProtectorDown, FaultKind::kDiskHang}, protector, slot) ? 1U : 0U;
+            lost +=
+                timeline_.throughout({kProtectorDown, kDiskHang, kSuspend, kLateAddress, kDiskFull}, protector, slot) ? 1U : 0U;
         }
         return lost > 0 && scenario_.protectors - lost <= scenario_.quorum() &&
                !timeline_.any_act({Act::Kind::kMembers}, Time{}, start_of(slot));

@@ -1,5 +1,7 @@
 #include "tests/world/judge/timeline.hpp"
 
+#include "tests/world/machine_faults.hpp"
+
 namespace holdfast::world {
 
 namespace {
@@ -120,6 +122,7 @@ bool Timeline::runs(std::size_t instance, std::uint64_t slot) const {
 
 bool Timeline::reaches_protector(std::size_t instance, std::size_t protector, std::uint64_t slot) const {
     using enum FaultKind;
+    if (is_link_down(scenario, instance, protector, start_of(slot) - kSlotTime, start_of(slot + 1))) return false;
     return std::ranges::none_of(scenario.faults, [&](const Fault& fault) {
         if (!fault.hits(instance) || !fault.overlaps(start_of(slot) - kSlotTime, start_of(slot + 1))) return false;
         if (fault.kind == kCutProtectors || fault.kind == kLoseResponses) return (fault.amount >> protector & 1U) != 0;
@@ -128,11 +131,18 @@ bool Timeline::reaches_protector(std::size_t instance, std::size_t protector, st
     });
 }
 
+bool Timeline::reaches_peer(std::size_t protector, std::size_t peer, std::uint64_t slot) const {
+    return !recent({FaultKind::kCutMembers}, protector, slot) && !recent({FaultKind::kCutMembers}, peer, slot) &&
+           !is_link_down(scenario, protector, peer, start_of(slot) - kSlotTime, start_of(slot + 1));
+}
+
 bool Timeline::plainly_unable(std::size_t instance, std::uint64_t slot) const {
     using enum FaultKind;
     const auto serves = [&](std::size_t node) { return !throughout({kNodeDown, kSyncing, kOptimistic}, node, slot); };
     const bool has_remote_keys = scenario.remote_signer != 0 && scenario.api_keys + scenario.spare_keys < scenario.keys;
-    return throughout({kKill, kPowerOff, kFreeze, kIsolate, kCutNodes}, instance, slot) ||
+    // The watchdog replaces a frozen process on an installed machine.
+    const bool frozen = scenario.installed == 0 && throughout({kFreeze}, instance, slot);
+    return frozen || throughout({kKill, kPowerOff, kIsolate, kCutNodes}, instance, slot) ||
            (has_remote_keys && throughout({kSignerDown}, instance, slot)) ||
            std::cmp_less(std::ranges::count_if(scenario.nodes_of(instance), serves), scenario.threshold(instance));
 }

@@ -64,6 +64,7 @@ public:
     // The world has let the process run, with a network, since the start of the previous slot.
     [[nodiscard]] bool runs(std::size_t instance, std::uint64_t slot) const;
     [[nodiscard]] bool reaches_protector(std::size_t instance, std::size_t protector, std::uint64_t slot) const;
+    [[nodiscard]] bool reaches_peer(std::size_t protector, std::size_t peer, std::uint64_t slot) const;
     // For the whole slot it is down, or lacks its beacon nodes or its signer.
     [[nodiscard]] bool plainly_unable(std::size_t instance, std::uint64_t slot) const;
 

@@ -2,6 +2,7 @@
 
 #include <sqlite3.h>
 
+#include <cerrno>
 #include <map>
 
 #include "tests/world/os/system.hpp"
@@ -31,6 +32,12 @@ int close_file(sqlite3_file* file) {
     return file->pMethods->xClose(file);
 }
 
+bool is_disk_full() { return System::current() != nullptr && System::current()->machine().disk_full; }
+
+int write_to_file(sqlite3_file* file, const void* data, int size, sqlite3_int64 offset) {
+    return is_disk_full() ? SQLITE_FULL : open_files().files.at(file).methods->xWrite(file, data, size, offset);
+}
+
 int open_file(sqlite3_vfs* /*vfs*/, const char* name, sqlite3_file* file, int flags, int* out_flags) {
     OpenFiles& all = open_files();
     const int code = all.real->xOpen(all.real, name, file, flags, out_flags);
@@ -38,12 +45,24 @@ int open_file(sqlite3_vfs* /*vfs*/, const char* name, sqlite3_file* file, int fl
     all.files[file] = {System::current(), file->pMethods};
     sqlite3_io_methods& methods = all.methods.try_emplace(file->pMethods, *file->pMethods).first->second;
     methods.xClose = close_file;
+    methods.xWrite = write_to_file;
     methods.xSync = [](sqlite3_file*, int) { return SQLITE_OK; };
     file->pMethods = &methods;
     return code;
 }
 
 }  // namespace
+
+// The programs write each state file through a temporary one. The linker's option --wrap prescribes these names.
+// NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp,readability-identifier-naming)
+extern "C" int __real_mkostemp(char* name, int flags);
+extern "C" int __wrap_mkostemp(char* name, int flags);
+extern "C" int __wrap_mkostemp(char* name, int flags) {
+    if (!is_disk_full()) return __real_mkostemp(name, flags);
+    errno = ENOSPC;
+    return -1;
+}
+// NOLINTEND(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp,readability-identifier-naming)
 
 void track_databases() {
     sqlite3_vfs& tracking = open_files().tracking;

@@ -1,4 +1,5 @@
 // SQLite for simulated processes: real files, without the wait for the disk, and closed when their process is killed.
+// Writes fail while Machine::disk_full is set.
 #pragma once
 
 #include "tests/world/os/process.hpp"

@@ -18,6 +18,10 @@ struct Machine {
     std::chrono::nanoseconds clock_error{};
     // While true, its protectors commit nothing. May change at any time.
     bool disk_hangs{false};
+    // While true, no database and no state file can be written. May change at any time.
+    bool disk_full{false};
+    // While false, nothing can begin to listen on `address`. May change at any time.
+    bool has_address{true};
     // What its programs read instead of /sys/class/net; empty: it has no hardware addresses.
     std::string network_devices{};
 };

@@ -54,6 +54,10 @@ SimulatedServer::SimulatedServer(Network::Impl& network, std::shared_ptr<Loop> l
 Result<void> SimulatedServer::listen(const std::string& address, std::uint16_t port) {
     HOLDFAST_TRY(reload_tls());
     const std::size_t machine = process().machine().index;
+    if (!process().machine().has_address && address == process().machine().address) {
+        return failure(ErrorCode::kIo,
+                       "cannot listen on " + address + ":" + std::to_string(port) + ": cannot assign requested address");
+    }
     if (port == 0) port = ++network_.last_listening_port;
     const bool used = std::ranges::any_of(network_.listeners, [&](const auto& listener) {
         const auto& [its_machine, its_port, its_address] = listener.first;
