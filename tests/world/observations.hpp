@@ -113,13 +113,14 @@ struct Approval {
     std::uint64_t generation{0};
 };
 
-// An instance received a protector's approval of attestations.
+// An instance received a protector's approval of attestations or of a block.
 struct ReceivedApproval {
     Time delay{};  // since it sent the request
     std::size_t instance{0};
     std::string protector;
-    std::uint64_t target{0};
+    std::uint64_t target{0};  // for a block, its slot
     std::vector<std::uint64_t> keys{};
+    bool block{false};
 };
 
 // A protector sent all its records to another one.

@@ -46,6 +46,10 @@ public:
         for (std::uint64_t slot = first; slot < first + count; ++slot)
             recording.duties.push_back({slot, slot % 8, false, false, 3});
     }
+    void approve_blocks() {
+        for (const Recording::Block& block : recording.blocks)
+            recording.received_approvals.push_back({1s, block.instance, "p1", block.slot, {block.key}, true});
+    }
     Recording::Attestation& attest(std::uint64_t slot, std::uint64_t source) {
         const std::uint64_t data = recording.attestations.size();
         recording.attestations.push_back({start_of(slot) + 4s, 0, 0, slot, source, slot / kSlotsPerEpoch, data});
@@ -79,6 +83,7 @@ TEST_F(JudgeTest, OneProtectorsApprovals_CountOnce) {
 
 TEST_F(JudgeTest, TwoBlocksInOneSlot_AreUnsafe) {
     recording.blocks = {{{}, 0, 0, 40, 1, 1, false}, {{}, 1, 0, 40, 1, 1, false}};
+    approve_blocks();
     EXPECT_EQ(verdict(""), "");
     recording.blocks[1].root = 2;
     EXPECT_EQ(verdict(""), "safe: slashable blocks");
@@ -157,6 +162,7 @@ TEST_F(JudgeTest, ImportedKey_IsExcusedForTwoSilentEpochs) {
 
 TEST_F(JudgeTest, Block_MustPayItsKeysRecipientThroughItsBuilder) {
     recording.blocks = {{start_of(40), 0, 1, 40, 1, Scenario::fee_recipient(0), false}};
+    approve_blocks();
     EXPECT_EQ(verdict(""), "paid: wrong fee recipient");
     recording.blocks[0].fee_recipient = Scenario::fee_recipient(1);
     EXPECT_EQ(verdict(""), "");
@@ -195,6 +201,22 @@ TEST_F(JudgeTest, Duty_MovesOnlyForAReason) {
     EXPECT_EQ(verdict("stuck:1@39+2"), "calm: duty moved without a reason") << "before --failback-after";
     recording.duty_changes.push_back({start_of(45), 1, true});
     EXPECT_EQ(verdict("stuck:3@39+2"), "calm: duty moved too often");
+}
+
+TEST_F(JudgeTest, Block_NeedsAnApproval) {
+    recording.blocks = {{start_of(40), 0, 0, 40, 1, 1, false}};
+    EXPECT_EQ(verdict(""), "safe: signed without a timely quorum");
+    approve_blocks();
+    EXPECT_EQ(verdict(""), "");
+}
+
+TEST_F(JudgeTest, ProofOfASecondSigner_OutlastsALaterLossOfRecords) {
+    recording.chain[37].foreign_keys = {2};
+    recording.notifications = {{start_of(39), true, "doppelganger", true}};
+    act(Act::Kind::kRecordsLost, 50, 1);
+    EXPECT_EQ(verdict("second-signer:0@36+9x3"), "");
+    attest(57, 6);
+    EXPECT_EQ(verdict("second-signer:0@36+9x3"), "safe: signed beside a second signer");
 }
 
 }  // namespace

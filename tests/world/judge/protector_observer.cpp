@@ -54,9 +54,11 @@ private:
             if (!is_clone_ && request.method == "POST" && request.url.find("/v1/heartbeats") != std::string::npos) {
                 observer_.note_duty(instance_, request.content().find(R"("on_duty":true)") != std::string::npos);
             }
-            if (request.url.find("/v1/attestations?") == std::string::npos) return client_->send(std::move(request), deadline);
+            const bool block = request.url.find("/v1/blocks") != std::string::npos;
+            if (!block && request.url.find("/v1/attestations?") == std::string::npos)
+                return client_->send(std::move(request), deadline);
             std::string body{request.content()};
-            return observer_.observe_approval(instance_, std::move(body), client_->send(std::move(request), deadline));
+            return observer_.observe_approval(instance_, block, std::move(body), client_->send(std::move(request), deadline));
         }
         Task<Result<void>> stream(net::HttpRequest request, Duration silence_max,
                                   std::function<bool(std::string_view)> on_data) override {
@@ -115,24 +117,32 @@ private:
     }
 
     void record_approval(ReceivedApproval approval, const std::string& request, const std::string& response) {
-        const protection::AttestationRequest asked = protection::wire::decode_attestation_request(request).value();
+        std::vector<PublicKey> keys;
+        if (approval.block) {
+            const protection::BlockRequest asked = protection::wire::decode_block_request(request).value();
+            approval.target = asked.marks.at(0).slot.value;
+            keys = asked.keys;
+        } else {
+            const protection::AttestationRequest asked = protection::wire::decode_attestation_request(request).value();
+            approval.target = asked.data->target.epoch.value;
+            keys = asked.keys;
+        }
         const protection::VerdictAnswer answer = protection::wire::decode_answer(response).value();
         approval.protector = answer.head.node;
-        approval.target = asked.data->target.epoch.value;
         for (std::size_t i = 0; i < answer.verdicts.size(); ++i) {
-            const std::optional<std::uint64_t> key = world_.chain().key_of(asked.keys.at(i));
+            const std::optional<std::uint64_t> key = world_.chain().key_of(keys.at(i));
             if (key && answer.verdicts[i].yes()) approval.keys.push_back(*key);
         }
         world_.recording.received_approvals.push_back(std::move(approval));
     }
 
     // These record in events of the world, so that the recording does not count as the program's memory.
-    Task<Result<net::HttpResponse>> observe_approval(std::size_t instance, std::string request,
+    Task<Result<net::HttpResponse>> observe_approval(std::size_t instance, bool block, std::string request,
                                                      Task<Result<net::HttpResponse>> sending) {
         const Time sent = world_.now();
         Result<net::HttpResponse> response = co_await std::move(sending);
         if (!response || !response.value().ok()) co_return response;
-        const ReceivedApproval approval{world_.now() - sent, instance, {}};
+        const ReceivedApproval approval{world_.now() - sent, instance, {}, 0, {}, block};
         world_.scheduler().at(world_.now(), [this, approval, request, body = response.value().body] {
             record_approval(approval, request, body);
         });

@@ -45,15 +45,22 @@ std::string fencing(const Facts& facts) {
 
 std::string unapproved(const Facts& facts) {
     const std::size_t quorum = least_of_clusters(facts, [](std::size_t /*members*/, std::size_t needed) { return needed; });
-    std::map<std::array<std::uint64_t, 3>, std::set<std::string>> approvers;  // by instance, key and target
+    using Approvers = std::map<std::array<std::uint64_t, 3>, std::set<std::string>>;
+    Approvers approvers;        // by instance, key and target
+    Approvers block_approvers;  // by instance, key and slot
     for (const ReceivedApproval& approval : facts.recording.received_approvals) {
         if (approval.delay > kSlotTime) continue;
         for (const std::uint64_t key : approval.keys)
-            approvers[{approval.instance, key, approval.target}].insert(approval.protector);
+            (approval.block ? block_approvers : approvers)[{approval.instance, key, approval.target}].insert(
+                approval.protector);
     }
     for (const Recording::Attestation& made : facts.recording.attestations) {
         if (made.instance == kForeignSigner || approvers[{made.instance, made.key, made.target}].size() >= quorum) continue;
         return "safe: signed without a timely quorum: " + describe(facts.scenario, made);
+    }
+    for (const Recording::Block& made : facts.recording.blocks) {
+        if (made.instance == kForeignSigner || block_approvers[{made.instance, made.key, made.slot}].size() >= quorum) continue;
+        return "safe: signed without a timely quorum: the block of slot " + std::to_string(made.slot);
     }
     return {};
 }
