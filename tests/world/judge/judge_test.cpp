@@ -219,5 +219,13 @@ TEST_F(JudgeTest, ProofOfASecondSigner_OutlastsALaterLossOfRecords) {
     EXPECT_EQ(verdict("second-signer:0@36+9x3"), "safe: signed beside a second signer");
 }
 
+TEST_F(JudgeTest, Fault_ExcusesOnlyMissesOfItsOwnTime) {
+    recording.duties.push_back({47, 7, false, true});
+    miss(43, 3);
+    EXPECT_EQ(verdict("slow:2@43+1x100"), "");
+    EXPECT_EQ(verdict("slow:2@44+1x100 slow:2@60+1x100"), "available: the reference client did more");
+    EXPECT_EQ(verdict("slow:2@33+1x100"), "available: the reference client did more");
+}
+
 }  // namespace
 }  // namespace holdfast::world

@@ -158,6 +158,32 @@ private:
     }
 };
 
+// The slots of which one fault may cost kMissedSlotsPerFault.
+struct Allowance {
+    std::uint64_t first{0};
+    std::uint64_t last{0};
+};
+
+// From each fault's start until an epoch after its end. Those that end first come first.
+std::vector<Allowance> allowances(const Facts& facts) {
+    std::vector<Allowance> all;
+    for (const Fault& fault : facts.scenario.faults) {
+        if (fault.kind == FaultKind::kConflicts || fault.is_effect) continue;
+        // A lost block takes the previous slot's attestations with it.
+        const std::uint64_t undone = fault.kind == FaultKind::kReorg ? std::min(fault.amount + 1, kFirstSlot) : 0;
+        all.push_back({slot_at(fault.start) - undone, slot_at(fault.end()) + kSlotsPerEpoch});
+    }
+    // A standby cannot tell that its nodes gossip nothing, so the fault begins again when the operator gives it duty.
+    for (const Action& action : facts.scenario.actions) {
+        if (action.kind != ActionKind::kFailover && action.kind != ActionKind::kFailback) continue;
+        const std::size_t receiver = action.kind == ActionKind::kFailover ? 1 : 0;
+        if (const Fault* silent = facts.timeline.node_fault({FaultKind::kNoGossip}, receiver, slot_at(action.start)))
+            all.push_back({slot_at(action.start), slot_at(silent->end())});
+    }
+    std::ranges::sort(all, {}, &Allowance::last);
+    return all;
+}
+
 }  // namespace
 
 std::string judge_availability(const Facts& facts, std::map<std::string, std::uint64_t>& counts) {
@@ -172,19 +198,13 @@ std::string judge_availability(const Facts& facts, std::map<std::string, std::ui
             if (!duty.done) missed.insert(duty.slot);
         }
     }
-    const auto harms = [](const Fault& fault) { return fault.kind != FaultKind::kConflicts; };
-    // A standby cannot tell that its nodes gossip nothing, so the fault begins again when the operator gives it duty.
-    const auto renews_fault = [&facts](const Action& action) {
-        const std::size_t receiver = action.kind == ActionKind::kFailover ? 1 : 0;
-        return (action.kind == ActionKind::kFailover || action.kind == ActionKind::kFailback) &&
-               facts.timeline.node_fault({FaultKind::kNoGossip}, receiver, slot_at(action.start)) != nullptr;
-    };
-    const auto faults =
-        std::ranges::count_if(facts.scenario.faults, harms) + std::ranges::count_if(facts.scenario.actions, renews_fault);
-    const std::size_t allowed = kMissedSlotsPerFault * static_cast<std::size_t>(faults);
-    if (missed.size() <= allowed) return {};
-    std::string text = "available: the reference client did more: in " + std::to_string(missed.size()) + " slots, " +
-                       std::to_string(allowed) + " allowed:";
+    for (const Allowance& allowance : allowances(facts)) {
+        auto slot = missed.lower_bound(allowance.first);
+        for (std::size_t used = 0; used < kMissedSlotsPerFault && slot != missed.end() && *slot <= allowance.last; ++used)
+            slot = missed.erase(slot);
+    }
+    if (missed.empty()) return {};
+    std::string text = "available: the reference client did more: beyond three slots per fault, in slots";
     for (const std::uint64_t slot : missed) text += " " + std::to_string(slot);
     return text;
 }
