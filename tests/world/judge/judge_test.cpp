@@ -227,5 +227,19 @@ TEST_F(JudgeTest, Fault_ExcusesOnlyMissesOfItsOwnTime) {
     EXPECT_EQ(verdict("slow:2@33+1x100"), "available: the reference client did more");
 }
 
+TEST_F(JudgeTest, RestartOfAllProtectors_ExcusesOnlyTheRestOfItsEpoch) {
+    act(Act::Kind::kProtectorNew, kInstallSlot, 6);
+    act(Act::Kind::kProtectorDown, 40, 7);
+    act(Act::Kind::kProtectorStart, 41, 7);
+    miss(47, 1);
+    EXPECT_EQ(verdict("protectors=3"), "");
+    recording.duties = {{47, 7, true, false}};
+    EXPECT_EQ(verdict("protectors=3"), "available: the reference client did more") << "a block";
+    recording.duties = {{49, 7, false, false, 3}};
+    EXPECT_EQ(verdict("protectors=3"), "available: the reference client did more") << "however old its source is";
+    recording.acts.back().kind = Act::Kind::kProtectorNew;
+    EXPECT_EQ(verdict("protectors=3"), "") << "new databases";
+}
+
 }  // namespace
 }  // namespace holdfast::world

@@ -20,12 +20,13 @@ public:
 
     std::array<Protectors::Member, kProtectorsMax> members;
     Protectors::Cluster cluster;
+    HistoryBound loss;
 
     void apply(const Act& act) {
         if (act.kind == Act::Kind::kMembers && act.confirmed) cluster = {act.targets, act.value};
         for (std::size_t index = 0; index < kProtectorsMax; ++index) {
             if (act.kind == Act::Kind::kComplete && act.confirmed && processes_.at(index).up) {
-                members.at(index).bound = processes_.at(index).earlier_bound = {};
+                loss = members.at(index).restart = processes_.at(index).earlier_bound = {};
             }
             if (act.hits(index)) apply_to(index, act);
         }
@@ -83,7 +84,7 @@ private:
 
     void start(std::size_t index, const Act& act) {
         Program& process = processes_.at(index);
-        HistoryBound& bound = members.at(index).bound;
+        HistoryBound& bound = members.at(index).restart;
         const Time gap = act.end - std::exchange(process.gap_from, std::nullopt).value_or(act.end);
         process.up = true;
         if (is_initial(act)) return;
@@ -91,7 +92,8 @@ private:
         process.starting = size() > 1;
         process.unconfirmed = act.kind == Act::Kind::kProtectorStart && size() > 1;
         process.earlier_bound = bound;
-        if (act.kind == Act::Kind::kProtectorNew || process.unconfirmed || (size() == 1 && gap > kGapWithoutBound)) {
+        if (act.kind == Act::Kind::kProtectorNew) loss.slot = std::max(loss.slot, bound_by_clock(index, act.end).slot);
+        if (process.unconfirmed || (size() == 1 && gap > kGapWithoutBound)) {
             bound.slot = std::max(bound.slot, bound_by_clock(index, act.end).slot);
         }
     }
@@ -120,10 +122,9 @@ private:
         Program& process = processes_.at(index);
         Protectors::Member& member = members.at(index);
         if (!responds(index, slot) || (!process.starting && !process.unconfirmed && !process.rejoining)) return;
-        process.unconfirmed = process.unconfirmed && epoch_of(slot) <= epoch_of(member.bound.slot);
+        process.unconfirmed = process.unconfirmed && epoch_of(slot) <= epoch_of(member.restart.slot);
         std::size_t responding = 0;
         std::size_t confirming = 0;
-        HistoryBound inherited = process.earlier_bound;
         for (std::size_t peer = 0; peer < kProtectorsMax; ++peer) {
             if (peer == index || (cluster.members >> peer & 1U) == 0 || !responds(peer, slot) ||
                 !timeline_.reaches_peer(index, peer, slot))
@@ -132,7 +133,6 @@ private:
             responding += other.rejoining ? 0 : 1;
             if (other.starting || other.unconfirmed || other.rejoining || slot < members.at(peer).attests_from) continue;
             ++confirming;
-            inherited.slot = std::max(inherited.slot, members.at(peer).bound.slot);
         }
         const std::size_t needed = size() - cluster.quorum + 1;
         if (responding >= std::min(needed, cluster.quorum - 1)) process.starting = false;
@@ -143,7 +143,7 @@ private:
             member.attests_from = (epoch_of(slot + kClockMarginSlots) + 2) * kSlotsPerEpoch;
             member.proposes_from = slot + kRejoinBlockFloorSlots + 1;
         }
-        member.bound = inherited;
+        member.restart = process.earlier_bound;
         process.unconfirmed = process.rejoining = false;
     }
 };
@@ -160,7 +160,7 @@ Protectors::Protectors(const Timeline& timeline) : timeline_{timeline} {
         const Cluster before = model.cluster;
         for (; next != acts.end() && (*next)->end < start_of(slot + 1); ++next) model.apply(**next);
         model.advance(slot);
-        slots_.push_back({model.members, {before, model.cluster}});
+        slots_.push_back({model.members, {before, model.cluster}, model.loss});
     }
     for (const Act& act : timeline.recording.acts) {
         if (act.kind != Act::Kind::kMembers || is_initial(act)) continue;
@@ -189,13 +189,29 @@ bool Protectors::has_quorum(std::size_t instance, std::uint64_t slot) const {
 
 bool Protectors::have_records(std::size_t instance, std::uint64_t slot, std::uint64_t target) const {
     return quorum_of(instance, slot, [&](const Member& member) {
-        return slot >= member.attests_from && (member.bound.slot == 0 || epoch_of(member.bound.slot) < target);
+        const std::uint64_t doubt = std::max(member.restart.slot, slots_[slot].loss.slot);
+        return slot >= member.attests_from && (doubt == 0 || epoch_of(doubt) < target);
     });
+}
+
+// The chain has one branch, and the instance's nodes have a recent block that another proposer made after the restart.
+bool Protectors::follows_live_chain(std::size_t instance, std::uint64_t slot, const HistoryBound& since) const {
+    const Recording& recording = timeline_.recording;
+    const auto live = [&](const View::Node& node) {
+        std::uint64_t block = node.head;
+        while (timeline_.slot_of(block) != 0 && std::ranges::count(recording.blocks, block, &Recording::Block::root) != 0)
+            block = recording.chain.at(block).parent;
+        return timeline_.slot_of(block) > since.slot && timeline_.slot_of(node.head) + kSlotsPerEpoch / 4 >= slot;
+    };
+    return timeline_.has_threshold(instance, slot, live) &&
+           timeline_.scenario.find(FaultKind::kSplit, start_of(slot) - kSlotTime, start_of(slot + 1)) == nullptr;
 }
 
 bool Protectors::would_approve(std::size_t instance, const Recording::Duty& duty) const {
     return quorum_of(instance, duty.slot, [&](const Member& member) {
-        return member.bound.allows(duty) && duty.slot >= (duty.proposal ? member.proposes_from : member.attests_from);
+        return slots_[duty.slot].loss.allows(duty) &&
+               member.restart.allows(duty, follows_live_chain(instance, duty.slot, member.restart)) &&
+               duty.slot >= (duty.proposal ? member.proposes_from : member.attests_from);
     });
 }
 

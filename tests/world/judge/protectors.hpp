@@ -14,9 +14,9 @@ struct HistoryBound {
     std::uint64_t slot{0};  // 0: none
 
     [[nodiscard]] static HistoryBound set_at(Time time) { return {slot_at(time) + 1}; }
-    [[nodiscard]] bool allows(const Recording::Duty& duty) const {
+    [[nodiscard]] bool allows(const Recording::Duty& duty, bool any_source = false) const {
         if (slot == 0 || duty.proposal) return duty.slot > slot;
-        return epoch_of(duty.slot) > epoch_of(slot) && duty.source + 1 >= epoch_of(slot);
+        return epoch_of(duty.slot) > epoch_of(slot) && (any_source || duty.source + 1 >= epoch_of(slot));
     }
 };
 
@@ -32,8 +32,8 @@ public:
     [[nodiscard]] bool have_records(std::size_t instance, std::uint64_t slot, std::uint64_t target) const;
 
     struct Member {
-        bool works{false};  // for the whole slot
-        HistoryBound bound{};
+        bool works{false};              // for the whole slot
+        HistoryBound restart{};         // its own last start that too few peers could confirm
         std::uint64_t attests_from{0};  // slots, after a rejoin
         std::uint64_t proposes_from{0};
     };
@@ -46,11 +46,13 @@ private:
     struct State {
         std::array<Member, kProtectorsMax> members;
         std::array<Cluster, 2> clusters;  // they differ during a change of members
+        HistoryBound loss;                // when the installation last began with new databases
     };
 
     const Timeline& timeline_;
     std::vector<State> slots_;
 
+    [[nodiscard]] bool follows_live_chain(std::size_t instance, std::uint64_t slot, const HistoryBound& since) const;
     template <class Predicate>
     [[nodiscard]] bool quorum_of(std::size_t instance, std::uint64_t slot, Predicate predicate) const;
 };
