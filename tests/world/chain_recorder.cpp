@@ -150,6 +150,13 @@ void ChainRecorder::on_block(const sim::Block& block, const sim::Inclusion& incl
 void ChainRecorder::note_head(std::uint64_t slot) { slots_[slot].head = &simulation_.head(); }
 
 void ChainRecorder::note_pool(std::uint64_t slot) {
+    if (SlotFacts& facts = slots_[slot]; facts.head != nullptr) {
+        sim::SyncBook& sync = simulation_.desk().sync();
+        for (const auto& [key, subcommittees] : sync.members(Slot{slot})) {
+            if (key < world_.scenario.keys)
+                facts.sync_messages[key] = sync.close_messages(Slot{slot}, facts.head->root, {key}).right != 0;
+        }
+    }
     const auto& pool = simulation_.ledger().pool().by_slot();
     const auto groups = pool.find(Slot{slot});
     if (groups == pool.end()) return;
@@ -223,16 +230,34 @@ void ChainRecorder::complete() {
         if (final_[slot]->slot.value == slot) recording.block_slots.push_back(slot);
         add_proposal_duty(slot);
         add_attestation_duties(slot);
+        add_sync_duties(slot);
     }
 }
 
-// Not if the block, or the head that it would have extended, was orphaned.
+bool ChainRecorder::has_late_block(std::uint64_t slot) const {
+    const auto late = [slot](const KnownBlock* known) { return known->time > start_of(slot) + kLatestUsualBlock; };
+    return std::ranges::any_of(slots_.at(slot).valid_blocks, late);
+}
+
+// The other validators voted for the final chain's head.
+bool ChainRecorder::has_clear_head(std::uint64_t slot) const {
+    return slots_.at(slot).head == final_[slot] && !has_late_block(slot);
+}
+
+void ChainRecorder::add_sync_duties(std::uint64_t slot) {
+    if (!has_clear_head(slot)) return;
+    for (const auto& [key, done] : slots_.at(slot).sync_messages)
+        world_.recording.head_votes.push_back({slot, key, id_of(final_[slot]->root), true, done});
+}
+
 void ChainRecorder::add_proposal_duty(std::uint64_t slot) {
     const SlotFacts& facts = slots_.at(slot);
     const std::uint64_t key = simulation_.desk().proposer(*final_[slot], Slot{slot}).value;
     const bool done = final_[slot]->slot.value == slot;
-    if (key >= world_.scenario.keys || !is_final(*facts.head) || (!done && !facts.valid_blocks.empty())) return;
-    world_.recording.duties.push_back({slot, key, true, done, 0, 0, done ? slot : 0});
+    if (key >= world_.scenario.keys) return;
+    const bool orphaned = !done && (!is_final(*facts.head) || !facts.valid_blocks.empty());
+    Recording& recording = world_.recording;
+    (orphaned ? recording.orphaned_proposals : recording.duties).push_back({slot, key, true, done, 0, 0, done ? slot : 0});
 }
 
 void ChainRecorder::add_attestation_duties(std::uint64_t slot) {
@@ -240,16 +265,17 @@ void ChainRecorder::add_attestation_duties(std::uint64_t slot) {
     const Epoch epoch{slot / kSlotsPerEpoch};
     const sim::Block& head = *final_[slot];
     const ethereum::Checkpoint target = chain_.target(head, epoch);
-    const auto late = [slot](const KnownBlock* known) { return known->time > start_of(slot) + kLatestUsualBlock; };
-    const bool race = slot % kSlotsPerEpoch == 0 && std::ranges::any_of(facts.valid_blocks, late);
+    const bool race = slot % kSlotsPerEpoch == 0 && has_late_block(slot);
     if (race || chain_.target(*facts.head, epoch) != target) return;
 
     std::optional<ethereum::Checkpoint> source;                        // of the other validators
     std::map<std::uint64_t, std::pair<std::uint64_t, bool>> included;  // by key: in which slot, and with the right target
+    std::set<std::uint64_t> right_heads;                               // keys
     for (std::uint64_t later = slot + 1; later < std::min<std::uint64_t>(final_.size(), slot + 2 * kSlotsPerEpoch); ++later) {
         if (final_[later]->slot.value != later) continue;
         for (const sim::Included& group : blocks_.at(id_of(final_[later]->root)).inclusion) {
             if (group.data.slot.value != slot) continue;
+            if (group.data.beacon_block_root == head.root) right_heads.insert(group.validators.begin(), group.validators.end());
             if (group.others > 0) source = group.data.source;
             for (const std::uint64_t key : group.validators) included.try_emplace(key, later, group.data.target == target);
         }
@@ -263,6 +289,8 @@ void ChainRecorder::add_attestation_duties(std::uint64_t slot) {
         // It was right and in time, but the blocks were full.
         if (where == 0 && std::ranges::any_of(facts.gossiped, right)) continue;
         world_.recording.duties.push_back({slot, key, false, done, source->epoch.value, id_of(target.root), where});
+        if (has_clear_head(slot))
+            world_.recording.head_votes.push_back({slot, key, id_of(head.root), false, right_heads.contains(key)});
     }
 }
 

@@ -49,6 +49,7 @@ private:
         const sim::Block* head{nullptr};      // of the valid branch, when attestations were due
         std::vector<sim::Included> gossiped;  // in time, and for a valid head
         std::vector<const KnownBlock*> valid_blocks;
+        std::map<std::uint64_t, bool> sync_messages;  // by key in the committee: it has voted for `head`
     };
 
     World& world_;
@@ -73,6 +74,9 @@ private:
     [[nodiscard]] std::uint64_t index_of(const ethereum::AttestationData& data);
     [[nodiscard]] bool is_final(const sim::Block& block) const { return final_.at(block.slot.value) == &block; }
     [[nodiscard]] std::vector<std::uint64_t> foreign_keys(const sim::Inclusion& inclusion);
+    [[nodiscard]] bool has_late_block(std::uint64_t slot) const;
+    [[nodiscard]] bool has_clear_head(std::uint64_t slot) const;
+    void add_sync_duties(std::uint64_t slot);
     void add_proposal_duty(std::uint64_t slot);
     void add_attestation_duties(std::uint64_t slot);
 };

@@ -46,6 +46,14 @@ struct Recording : Observations {
         std::uint64_t target_root{0};    // likewise; as the keys of `chain`
         std::uint64_t included_slot{0};  // of the first block with an attestation or proposal of any signer; 0: none
     };
+    // A vote for the final chain's head, in a slot whose block was on time or missing.
+    struct HeadVote {
+        std::uint64_t slot{0};
+        std::uint64_t key{0};
+        std::uint64_t head{0};       // as the keys of `chain`
+        bool sync_committee{false};  // otherwise part of an attestation in `duties`
+        bool done{false};            // an attestation in a block; a sync committee message gossiped within its slot
+    };
     struct DutyChange {
         Time time{};
         std::size_t instance{0};
@@ -77,6 +85,8 @@ struct Recording : Observations {
         publications;  // by instance: when an attestation reached a node, also a repeated one
     std::vector<Block> blocks;
     std::vector<Duty> duties;  // by slot
+    std::vector<HeadVote> head_votes;
+    std::vector<Duty> orphaned_proposals;  // the block, or the head that it would have extended, is not on the final chain
     std::vector<DutyChange> duty_changes;
     std::vector<Health> health;
     std::vector<Notification> notifications;

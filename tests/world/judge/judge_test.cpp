@@ -241,5 +241,19 @@ TEST_F(JudgeTest, RestartOfAllProtectors_ExcusesOnlyTheRestOfItsEpoch) {
     EXPECT_EQ(verdict("protectors=3"), "") << "new databases";
 }
 
+TEST_F(JudgeTest, HeadVotesSyncMessagesAndOrphanedBlocks_CountAsDuties) {
+    const std::string violation = "available: the reference client did more";
+    recording.duties = {{40, 0, false, true, 3}};
+    for (const bool sync_committee : {false, true}) {
+        recording.head_votes = {{40, 0, 40, sync_committee, false}};
+        EXPECT_EQ(verdict(""), violation);
+        recording.head_votes[0].done = true;
+        EXPECT_EQ(verdict(""), "");
+    }
+    recording.chain[41].canonical = false;
+    recording.orphaned_proposals = {{41, 0, true, false}};
+    EXPECT_EQ(verdict(""), violation);
+}
+
 }  // namespace
 }  // namespace holdfast::world

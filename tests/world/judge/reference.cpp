@@ -7,6 +7,8 @@ namespace holdfast::world {
 
 namespace {
 
+using HeadVote = Recording::HeadVote;
+
 constexpr std::size_t kMissedSlotsPerFault = 3;
 
 // Why the reference client would not have performed a duty. Of two instances, the one that gets further counts.
@@ -46,10 +48,11 @@ class Reference {
 public:
     explicit Reference(const Facts& facts) : facts_{facts}, timeline_{facts.timeline}, scenario_{facts.scenario} {}
 
-    [[nodiscard]] Excuse excuse(const Recording::Duty& duty) const {
+    // With `vote`, the duty is to vote for that head.
+    [[nodiscard]] Excuse excuse(const Recording::Duty& duty, const HeadVote* vote) const {
         Excuse best = Excuse::kNotLoaded;
         for (std::size_t instance = 0; instance < scenario_.instances(); ++instance)
-            best = std::max(best, excuse_at(instance, duty));
+            best = std::max(best, excuse_at(instance, duty, vote));
         return best;
     }
 
@@ -58,7 +61,7 @@ private:
     const Timeline& timeline_;
     const Scenario& scenario_;
 
-    [[nodiscard]] Excuse excuse_at(std::size_t instance, const Recording::Duty& duty) const {
+    [[nodiscard]] Excuse excuse_at(std::size_t instance, const Recording::Duty& duty, const HeadVote* vote) const {
         using enum Excuse;
         const KeyHistory::State& key = facts_.keys.at(duty.key, duty.slot);
         const bool standby = scenario_.shared == 0 && timeline_.holder(start_of(duty.slot + 1)) != instance;
@@ -69,10 +72,11 @@ private:
         if (standby && timeline_.may_be_paused(duty.slot)) return kPaused;
         if (scenario_.remote_signer != 0 && timeline_.recent({FaultKind::kSignerDown}, instance, duty.slot)) return kSigner;
         if (is_disputed(duty.slot)) return kDispute;
-        if (!has_nodes(instance, duty)) return kThreshold;
+        if (!has_nodes(instance, duty, vote)) return kThreshold;
         if (!facts_.protectors.has_quorum(instance, duty.slot)) return kQuorum;
-        if (conflicts(duty)) return kRecord;
-        if (!key.bound.allows(duty) || !facts_.protectors.would_approve(instance, duty)) return kBound;
+        const bool slashable = vote == nullptr || !vote->sync_committee;
+        if (slashable && conflicts(duty)) return kRecord;
+        if (slashable && (!key.bound.allows(duty) || !facts_.protectors.would_approve(instance, duty))) return kBound;
         if (!key.cleared.at(instance)) return kWait;
         // A takeover would sign beside the second signer that the instance on duty suspects.
         if (standby && key.doubts.at(1 - instance) && timeline_.runs(1 - instance, duty.slot)) return kWait;
@@ -81,12 +85,9 @@ private:
     }
 
     // A node that has just returned may take a slot to be used again.
-    [[nodiscard]] bool has_nodes(std::size_t instance, const Recording::Duty& duty) const {
+    [[nodiscard]] bool has_nodes(std::size_t instance, const Recording::Duty& duty, const HeadVote* vote) const {
         const auto right = [&](const View::Node& node) {
-            if (!duty.proposal)
-                return node.source == duty.source && node.target_root == duty.target_root && timeline_.is_final(node.head);
-            return node.prompt && timeline_.is_final(node.head) &&
-                   timeline_.blocks_in(timeline_.slot_of(node.head) + 1, duty.slot) == 0;
+            return vote != nullptr ? node.head == vote->head : timeline_.serves(node, duty);
         };
         const auto publishes = [&](const View::Node& node) { return node.gossips && right(node); };
         return timeline_.has_threshold(instance, duty.slot, right) && timeline_.nodes_agree(instance, duty.slot - 1) &&
@@ -146,6 +147,12 @@ private:
         using enum FaultKind;
         const Fault* silent = timeline_.node_fault({kNoGossip}, holder, duty.slot);
         if (silent != nullptr && timeline_.blocks_in(slot_at(silent->start) + 1, duty.slot + 1) < 2) return true;
+        // A node that imports every block after the deadline shows in every slot of the window.
+        if (const Fault* late = timeline_.node_fault({kLag}, holder, duty.slot)) {
+            const std::uint64_t since = slot_at(std::max(late->start, timeline_.last_move(start_of(duty.slot + 1))));
+            const bool always = std::chrono::milliseconds{late->amount} >= kSlotTime / 3;
+            if (always && duty.slot > since + scenario_.outcome_window()) return false;
+        }
         const bool partial = timeline_.node_fault({kPartialGossip, kNodeErrors, kLag}, holder, duty.slot) != nullptr ||
                              timeline_.recent({kLossy, kDelayed}, holder, duty.slot);
         if (!partial) return false;
@@ -189,13 +196,26 @@ std::vector<Allowance> allowances(const Facts& facts) {
 std::string judge_availability(const Facts& facts, std::map<std::string, std::uint64_t>& counts) {
     const Reference reference{facts};
     std::set<std::uint64_t> missed;
-    for (const Recording::Duty& duty : facts.recording.duties) {
-        const Excuse excuse = duty.done ? Excuse::kNone : reference.excuse(duty);
+    const auto count = [&](const std::string& what, const Recording::Duty& duty, const HeadVote* vote = nullptr) {
+        const Excuse excuse = duty.done ? Excuse::kNone : reference.excuse(duty, vote);
         if (excuse != Excuse::kNone) {
-            ++counts[std::string{"duties excused: "} + kExcuseNames.at(static_cast<std::size_t>(excuse))];
+            ++counts[what + " excused: " + kExcuseNames.at(static_cast<std::size_t>(excuse))];
         } else {
-            ++counts[duty.done ? "duties on the chain" : "duties missed within three slots per fault"];
+            ++counts[what + (duty.done ? " on the chain" : " missed within three slots per fault")];
             if (!duty.done) missed.insert(duty.slot);
+        }
+    };
+    std::map<std::pair<std::uint64_t, std::uint64_t>, Recording::Duty> included;  // attestations, by slot and key
+    for (const Recording::Duty& duty : facts.recording.duties) {
+        count("duties", duty);
+        if (duty.done && !duty.proposal) included[{duty.slot, duty.key}] = duty;
+    }
+    for (const Recording::Duty& duty : facts.recording.orphaned_proposals) count("orphaned blocks", duty);
+    for (const HeadVote& vote : facts.recording.head_votes) {
+        if (vote.sync_committee) {
+            count("sync committee messages", {vote.slot, vote.key, false, vote.done}, &vote);
+        } else if (const auto duty = included.find({vote.slot, vote.key}); duty != included.end()) {
+            count("head votes", {vote.slot, vote.key, false, vote.done, duty->second.source, duty->second.target_root}, &vote);
         }
     }
     for (const Allowance& allowance : allowances(facts)) {

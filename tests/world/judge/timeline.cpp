@@ -93,6 +93,14 @@ std::size_t Timeline::holder(Time time) const {
     return instance;
 }
 
+Time Timeline::last_move(Time time) const {
+    Time last{};
+    for (const Recording::DutyChange& change : recording.duty_changes) {
+        if (change.on_duty && change.time <= time) last = change.time;
+    }
+    return last;
+}
+
 bool Timeline::may_be_paused(std::uint64_t slot) const {
     std::uint64_t paused = 0;
     for (const Act& act : recording.acts) {
@@ -138,18 +146,25 @@ bool Timeline::reaches_peer(std::size_t protector, std::size_t peer, std::uint64
 
 bool Timeline::plainly_unable(std::size_t instance, std::uint64_t slot) const {
     using enum FaultKind;
-    const auto serves = [&](std::size_t node) { return !throughout({kNodeDown, kSyncing, kOptimistic}, node, slot); };
+    const auto works = [&](std::size_t node) { return !throughout({kNodeDown, kSyncing, kOptimistic}, node, slot); };
     const bool has_remote_keys = scenario.remote_signer != 0 && scenario.api_keys + scenario.spare_keys < scenario.keys;
     // The watchdog replaces a frozen process on an installed machine.
     const bool frozen = scenario.installed == 0 && throughout({kFreeze}, instance, slot);
     return frozen || throughout({kKill, kPowerOff, kIsolate, kCutNodes}, instance, slot) ||
            (has_remote_keys && throughout({kSignerDown}, instance, slot)) ||
-           std::cmp_less(std::ranges::count_if(scenario.nodes_of(instance), serves), scenario.threshold(instance));
+           std::cmp_less(std::ranges::count_if(scenario.nodes_of(instance), works), scenario.threshold(instance));
 }
 
 std::span<const View::Node> Timeline::nodes(std::size_t instance, std::uint64_t slot) const {
     const View* view = slot < slots() ? views_.at(instance)[slot] : nullptr;
     return view == nullptr ? std::span<const View::Node>{} : view->nodes;
+}
+
+bool Timeline::serves(const View::Node& node, const Recording::Duty& duty) const {
+    if (!duty.proposal) return node.source == duty.source && node.target_root == duty.target_root && is_final(node.head);
+    // The view is taken after the proposal.
+    const std::uint64_t parent = slot_of(node.head) == duty.slot ? recording.chain.at(node.head).parent : node.head;
+    return node.prompt && is_final(parent) && blocks_in(slot_of(parent) + 1, duty.slot) == 0;
 }
 
 bool Timeline::nodes_agree(std::size_t instance, std::uint64_t slot) const {

@@ -55,6 +55,8 @@ public:
     [[nodiscard]] bool claims_duty(std::size_t instance, Time time) const;
     // The instance that last went on duty.
     [[nodiscard]] std::size_t holder(Time time) const;
+    // When it did so.
+    [[nodiscard]] Time last_move(Time time) const;
     [[nodiscard]] bool may_be_paused(std::uint64_t slot) const;
     // The instance has confirmed a pause that lasts for the whole slot.
     [[nodiscard]] bool is_paused(std::size_t instance, std::uint64_t slot) const;
@@ -73,6 +75,8 @@ public:
     [[nodiscard]] bool has_threshold(std::size_t instance, std::uint64_t slot, Predicate predicate) const {
         return std::cmp_greater_equal(std::ranges::count_if(nodes(instance, slot), predicate), scenario.threshold(instance));
     }
+    // With this node, a client would have performed the duty, provided that the node gossips.
+    [[nodiscard]] bool serves(const View::Node& node, const Recording::Duty& duty) const;
     // A threshold of the instance's nodes returned the same checkpoints.
     [[nodiscard]] bool nodes_agree(std::size_t instance, std::uint64_t slot) const;
     // The two nodes follow rival branches that both had a block within two epochs, or give one head different checkpoints.
