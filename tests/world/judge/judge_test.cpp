@@ -255,5 +255,11 @@ TEST_F(JudgeTest, HeadVotesSyncMessagesAndOrphanedBlocks_CountAsDuties) {
     EXPECT_EQ(verdict(""), violation);
 }
 
+TEST_F(JudgeTest, EarlierAlarm_IsNoNotificationOfALaterProblem) {
+    recording.health = {{start_of(38), 0, ""}, {start_of(38), 1, ""}, {start_of(48), 0, "standby: none", true}};
+    recording.notifications = {{start_of(35), true, "a slow node"}};
+    EXPECT_EQ(verdict("slow:1@33+2x100 kill:2@40+14"), "honest: no notification of a lost secondary");
+}
+
 }  // namespace
 }  // namespace holdfast::world

@@ -45,7 +45,7 @@ public:
             };
             const auto marked = [&](const Recording::Health& health) { return shown(health) && health.status_warns; };
             const auto sent = [&](const Recording::Notification& one) {
-                return one.alarming && one.time < start_of(end) + kNotificationDelay;
+                return one.alarming && one.time >= last_healthy(first) && one.time < start_of(end) + kNotificationDelay;
             };
             if (std::ranges::none_of(recording_.health, shown)) return "honest: health hides " + what;
             if (std::ranges::none_of(recording_.health, marked)) return "honest: status hides " + what;
@@ -80,6 +80,18 @@ private:
     const Timeline& timeline_;
     const Scenario& scenario_;
     const Recording& recording_;
+
+    // The start of the last slot before this one in which every instance responded, and was healthy. An earlier notification
+    // concerns another problem.
+    [[nodiscard]] Time last_healthy(std::uint64_t slot) const {
+        const auto healthy = [&slot](const Recording::Health& one) {
+            return slot_at(one.time) == slot && one.problems.empty();
+        };
+        while (--slot >= kFirstSlot) {
+            if (std::cmp_equal(std::ranges::count_if(recording_.health, healthy), scenario_.instances())) break;
+        }
+        return start_of(slot);
+    }
 
     struct ChainOutcome {
         std::uint64_t included{0};  // of those that the instance signed
