@@ -26,5 +26,7 @@ struct Facts {
 [[nodiscard]] std::string judge_payments(const Facts& facts);
 [[nodiscard]] std::string judge_failover(const Facts& facts);
 [[nodiscard]] std::string judge_reports(const Facts& facts);
+// Counts whether the run lasts long enough to tell.
+[[nodiscard]] std::string judge_recovery(const Facts& facts, std::map<std::string, std::uint64_t>& counts);
 
 }  // namespace holdfast::world

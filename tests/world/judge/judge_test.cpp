@@ -261,5 +261,12 @@ TEST_F(JudgeTest, EarlierAlarm_IsNoNotificationOfALaterProblem) {
     EXPECT_EQ(verdict("slow:1@33+2x100 kill:2@40+14"), "honest: no notification of a lost secondary");
 }
 
+TEST_F(JudgeTest, Health_RecoversAnEpochAndAWindowAfterTheFaults) {
+    recording.health.push_back({start_of(57), 0, "beacon_nodes: none"});
+    EXPECT_EQ(verdict("slow:2@33+1x100"), "");
+    recording.health.push_back({start_of(58), 0, "beacon_nodes: none"});
+    EXPECT_EQ(verdict("slow:2@33+1x100"), "recovers: unhealthy after the faults");
+}
+
 }  // namespace
 }  // namespace holdfast::world
