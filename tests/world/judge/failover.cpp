@@ -63,7 +63,7 @@ public:
             const auto unable = [&](std::uint64_t at) { return timeline_.plainly_unable(move.instance, at); };
             const bool starts = has_act({Act::Kind::kStart, Act::Kind::kThaw}, move.instance, move.time - kSlotTime, move.time);
             if (unable(slot - 1) && unable(slot) && !starts) return "calm: an unable instance took duty: " + when(move);
-            if (!is_troubled(1 - move.instance, move.time - 3 * start_of(kSlotsPerEpoch), move.time) && !is_failback(move)) {
+            if (!may_lose_duty(1 - move.instance, move.time - 3 * start_of(kSlotsPerEpoch), move.time) && !is_failback(move)) {
                 return "calm: duty moved without a reason: " + when(move);
             }
         }
@@ -264,6 +264,30 @@ private:
         using enum Act::Kind;
         return is_disturbed(instance, from, to) ||
                timeline_.any_act({kLoadKeys, kRemoveKeys, kImport, kLift, kFalseReport}, from - start_of(kSlotsPerEpoch), to);
+    }
+
+    // Narrower than is_troubled(): what happens to protectors and links counts only if it leaves the instance without a quorum,
+    // and a report of a slashing binds both instances.
+    [[nodiscard]] bool may_lose_duty(std::size_t instance, Time from, Time to) const {
+        using enum FaultKind;
+        const bool fault = std::ranges::any_of(scenario_.faults, [&](const Fault& one) {
+            const bool of_protectors = (one.kind >= kProtectorDown && one.kind <= kRestoreDisk) || one.kind == kCutProtectors;
+            if (of_protectors || is_machine_fault(one.kind) || one.kind == kCutPair || one.kind == kConflicts ||
+                one.kind == kFalseSlashing)
+                return false;
+            const bool starts_wait = one.kind == kFalseLiveness || one.kind == kFalseAttestations;
+            if (!one.overlaps(starts_wait ? from - start_of(kSlotsPerEpoch) : from, to)) return false;
+            if (one.kind < kNodeDown) return one.hits(instance) || one.kind == kClone;
+            return one.kind >= kSplit || hits_any_node(one, instance);
+        });
+        const auto has_quorum = [&](std::uint64_t slot) {
+            return facts_.protectors.have_records(instance, slot, epoch_of(slot));
+        };
+        using Kind = Act::Kind;
+        return fault || !in_all_slots(std::max(slot_at(from), kFirstSlot), slot_at(to) + 1, has_quorum) ||
+               has_act({Kind::kStart, Kind::kDown, Kind::kShutdown}, instance, std::max(from, start_of(kFirstSlot)), to) ||
+               timeline_.any_act({Kind::kMembers, Kind::kLoadKeys, Kind::kRemoveKeys, Kind::kImport, Kind::kLift},
+                                 from - start_of(kSlotsPerEpoch), to);
     }
 
     // A request stays pending when its command times out.

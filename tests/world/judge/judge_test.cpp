@@ -268,5 +268,12 @@ TEST_F(JudgeTest, Health_RecoversAnEpochAndAWindowAfterTheFaults) {
     EXPECT_EQ(verdict("slow:2@33+1x100"), "recovers: unhealthy after the faults");
 }
 
+TEST_F(JudgeTest, BrokenLinks_AreAReasonToMoveOnlyIfTheyCostTheQuorum) {
+    act(Act::Kind::kProtectorNew, kInstallSlot, 6);
+    recording.duty_changes = {{start_of(14), 0, true}, {start_of(35), 0, false}, {start_of(35), 1, true}};
+    EXPECT_EQ(verdict("installed=1 protectors=3 cut-links:18@34+4"), "calm: duty moved without a reason");
+    EXPECT_EQ(verdict("installed=1 protectors=3 cut-links:6@34+4"), "");
+}
+
 }  // namespace
 }  // namespace holdfast::world
