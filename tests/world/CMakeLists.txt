@@ -3,7 +3,7 @@ add_subdirectory(os)
 add_subdirectory(bls)
 
 # Scenario definitions. This module contains no product code.
-holdfast_module(world_scenario SOURCES combinations.cpp generator.cpp machine_faults.cpp operations.cpp scenario.cpp shrink.cpp)
+holdfast_module(world_scenario SOURCES combinations.cpp enumeration.cpp generator.cpp machine_faults.cpp operations.cpp scenario.cpp shrink.cpp)
 
 # The chain, and what all parts of a run share.
 holdfast_module(world_core
@@ -17,7 +17,7 @@ add_subdirectory(cluster)
 # The backend of the Python tests that run in virtual time.
 add_subdirectory(host)
 
-holdfast_module(world_run SOURCES campaign.cpp child_process.cpp endurance.cpp mutations.cpp run.cpp takeovers.cpp
+holdfast_module(world_run SOURCES campaign.cpp child_process.cpp endurance.cpp fault_costs.cpp mutations.cpp run.cpp takeovers.cpp
     LINKS world_cluster world_cluster_judge world_installation world_observers)
 holdfast_rule_switches(holdfast_world_run)
 holdfast_program(holdfast-scenarios SOURCES main.cpp LINKS world_run insecure_blst insecure_ecdsa)
@@ -46,6 +46,7 @@ endfunction()
 
 # The lists of mutations have many more drawn scenarios.
 scenario_test(scenarios --count 2)
+scenario_test(enumerated_scenarios --enumerate --count 30 --keep-going)
 scenario_test(cluster_scenarios --count 4 --clusters)
 scenario_test(takeover_times --takeovers 2)
 foreach(list pairs clusters)

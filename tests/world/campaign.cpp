@@ -1,6 +1,7 @@
 #include "tests/world/campaign.hpp"
 
 #include <algorithm>
+#include <fstream>
 #include <iomanip>
 #include <iostream>
 #include <optional>
@@ -95,13 +96,24 @@ bool Campaign::run(const Rules& without) const {
     std::map<std::string, std::uint64_t> failures;
     std::map<std::string, std::uint64_t> counts;
     std::uint64_t failed = 0;
+    std::set<std::string> held;
+    std::ifstream earlier{progress_file};
+    for (std::string line; std::getline(earlier, line);) held.insert(line);
+    std::ofstream progress{progress_file, std::ios::app};
     for (std::uint64_t seed = first; seed - first < count; ++seed) {
         const Scenario scenario = draw(seed);
+        if (held.contains(to_text(scenario))) {
+            ++counts["scenarios held in an earlier run"];
+            continue;
+        }
         const std::string invalid = why_invalid(scenario);
         const Judgement judgement =
             invalid.empty() ? run_and_judge(scenario, without).judgement : Judgement{"world: invalid scenario: " + invalid, {}};
         for (const auto& [name, number] : judgement.counts) counts[name] += number;
-        if (judgement.violation.empty()) continue;
+        if (judgement.violation.empty()) {
+            progress << to_text(scenario) << std::endl;
+            continue;
+        }
         std::cout << "FAILED " << to_text(scenario) << "\n    " << judgement.violation << std::endl;
         if (!keep_going) {
             if (invalid.empty()) print_shrunk(scenario, without, judgement.violation);

@@ -29,6 +29,8 @@ struct Campaign {
     std::uint64_t first{1};
     std::uint64_t count{100};
     bool keep_going{false};
+    // Each scenario that holds is appended to this file, and those that it lists are not run again. Empty: none.
+    std::string progress_file;
 
     // Returns whether all properties hold.
     [[nodiscard]] bool run(const Rules& without) const;

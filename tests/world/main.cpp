@@ -8,6 +8,8 @@
 
 #include "tests/world/campaign.hpp"
 #include "tests/world/endurance.hpp"
+#include "tests/world/enumeration.hpp"
+#include "tests/world/fault_costs.hpp"
 #include "tests/world/generator.hpp"
 #include "tests/world/mutations.hpp"
 #include "tests/world/takeovers.hpp"
@@ -22,6 +24,9 @@ constexpr std::string_view kUsage =
 Usage: holdfast-scenarios [OPTIONS]
 
   --clusters         generate distributed validator clusters instead of pairs
+  --enumerate        take the enumerated faults of a pair with a witness instead; a seed is a place in that list
+  --costs            count what each single fault costs that pair and a plain client
+  --progress FILE    record the scenarios that hold, and skip those that FILE already lists
   --first SEED       the first seed (default 1)
   --count N          how many scenarios to run (default 100)
   --keep-going       list every failure, unshrunk, instead of stopping at the first
@@ -51,8 +56,13 @@ struct Options {
     Rules without;
     Rules mutations;
     bool clusters{false};
+    bool costs{false};
+    std::vector<Scenario> enumerated;
 
-    [[nodiscard]] Scenario draw(std::uint64_t seed) const { return clusters ? generate_cluster(seed) : generate(seed); }
+    [[nodiscard]] Scenario draw(std::uint64_t seed) const {
+        if (!enumerated.empty()) return enumerated[(seed - 1) % enumerated.size()];
+        return clusters ? generate_cluster(seed) : generate(seed);
+    }
 };
 
 bool parse_number(std::string_view text, std::uint64_t& number) {
@@ -75,6 +85,7 @@ bool parse_option(std::string_view name, const std::string& value, Options& opti
     if (name == "--endurance") return parse_number(value, options.endurance);
     if (name == "--faults") return (options.faults = parse_scenario(value)).has_value();
     if (name == "--list") return (options.list = std::ifstream{value}).is_open();
+    if (name == "--progress") return std::ofstream{options.campaign.progress_file = value, std::ios::app}.is_open();
     if (name == "--without") return parse_rules(value, options.without);
     if (name == "--mutations") return parse_rules(value, options.mutations);
     if (name != "--replay" && name != "--shrink") return false;
@@ -111,9 +122,17 @@ int run_one(const Scenario& scenario, const Options& options) {
 
 int run(Options& options) {
     if (options.takeovers > 0) return measure_takeovers(options.takeovers, std::cout) ? 0 : 1;
+    if (options.costs) return measure_fault_costs(std::cout) ? 0 : 1;
     if (options.list.is_open()) return run_list(options.list) ? 0 : 1;
     if (options.endurance > 0) return run_endurance(options.endurance, std::cout) ? 0 : 1;
     if (options.replay || options.shrink) return run_one(options.replay ? *options.replay : *options.shrink, options);
+    if (const std::uint64_t size = options.enumerated.size(); size != 0) {
+        if (options.campaign.first == 0 || options.campaign.first > size) {
+            std::cerr << "holdfast-scenarios: --first must be from 1 to " << size << " with --enumerate\n";
+            return kUsageError;
+        }
+        options.campaign.count = std::min(options.campaign.count, size + 1 - options.campaign.first);
+    }
     options.campaign.draw = [&options](std::uint64_t seed) {
         return options.faults ? with_faults(options.draw(seed), options.faults->faults) : options.draw(seed);
     };
@@ -124,15 +143,20 @@ int run(Options& options) {
 
 int run(std::span<char*> arguments) {
     Options options;
-    // First, because it changes what a seed means.
-    options.clusters = std::ranges::any_of(arguments, [](std::string_view word) { return word == "--clusters"; });
+    const auto given = [&](std::string_view flag) {
+        return std::ranges::any_of(arguments, [flag](std::string_view word) { return word == flag; });
+    };
+    // First, because they change what a seed means.
+    options.clusters = given("--clusters");
+    if (given("--enumerate")) options.enumerated = enumerate_scenarios();
+    options.costs = given("--costs");
     for (std::size_t i = 1; i < arguments.size(); ++i) {
         const std::string_view name = arguments[i];
         if (name == "--help") {
             std::cout << kUsage;
             return 0;
         }
-        if (name == "--clusters") continue;
+        if (name == "--clusters" || name == "--enumerate" || name == "--costs") continue;
         if (name == "--keep-going") {
             options.campaign.keep_going = true;
         } else if (++i == arguments.size() || !parse_option(name, arguments[i], options)) {

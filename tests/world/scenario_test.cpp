@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <set>
 
+#include "tests/world/enumeration.hpp"
 #include "tests/world/generator.hpp"
 
 namespace holdfast::world {
@@ -23,6 +24,17 @@ TEST(Generator, DrawsEveryFaultAndAction_InValidScenarios) {
     }
     EXPECT_EQ(faults.size(), kFaultKinds);
     EXPECT_EQ(actions.size(), kActionKinds);
+}
+
+TEST(Enumeration, HasEachLinkStateSingleFaultAndOrderedPair_WithAndWithoutFinality) {
+    std::set<std::string> distinct;
+    for (Scenario scenario : enumerate_scenarios()) {
+        EXPECT_EQ(why_invalid(scenario), "") << to_text(scenario);
+        scenario.seed = 1;
+        distinct.insert(to_text(scenario));
+    }
+    EXPECT_EQ(single_faults().size(), 39U);
+    EXPECT_EQ(distinct.size(), 2U * (64 + 39 + 39 * 38));
 }
 
 TEST(ScenarioText, ReproducesEveryGeneratedScenario) {
