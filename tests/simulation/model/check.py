@@ -20,11 +20,15 @@ MODEL = Path(__file__).with_name("quorum.pml")
 CHANGES = Path(__file__).with_name("membership.pml")  # its flags begin with -DSTARTS
 RECOVERY = Path(__file__).with_name("recovery.pml")  # its flags begin with -DRECOVERY
 HALTS = Path(__file__).with_name("halts.pml")  # its flags begin with -DHALTS
+EVIDENCE = Path(__file__).with_name("evidence.pml")  # its flags begin with -DEVIDENCE
 SKIPPED = 77
 
 # Flags, what they stand for; whether something must be found. Requests that outlive the wait may also carry a promise, so that the
 # fence (which is not about safety) is not checked with them.
 INTACT = [
+    ("-DEVIDENCE -DREAL", "evidence: a real slashing, with dead and stuck nodes"),
+    ("-DEVIDENCE", "evidence: one node lies"),
+    ("-DEVIDENCE -DSHARED", "evidence: a node of both instances lies"),
     ("-DHALTS -DN=1 -DQ=1 -DFAULTS=3", "halts: 1 of 1, three restores"),
     ("", "2 of 3"),
     ("-DLOSSES=1", "2 of 3, a disk is lost"),
@@ -78,6 +82,13 @@ MUTANTS = [
     ("-DRECOVERY -DN=3 -DQ=2 -DRESTORE -DNO_BOUND_IN_REJOIN", "a rejoin does not take the peers' bounds"),
 ]
 MUTANTS_LARGE = [
+    ("-DEVIDENCE -DREAL -DNO_TIMEOUT", "evidence: proof needs a second node"),
+    ("-DEVIDENCE -DREAL -DNO_RECENT_STATE", "evidence: a stuck node denies"),
+    ("-DEVIDENCE -DREAL -DNO_REOPENING", "evidence: the denial of an event also covers a state"),
+    ("-DEVIDENCE -DREAL -DNO_CLAIM_IN_RESPONSE", "evidence: a late denial of an event is applied to a state"),
+    ("-DEVIDENCE -DNO_REPETITION", "evidence: a repeated lie is new evidence"),
+    ("-DEVIDENCE -DNO_STORE", "evidence: a restart forgets denials"),
+    ("-DEVIDENCE -DSHARED -DNO_NODE_IDENTITY", "evidence: a node of both instances counts twice"),
     ("-DHALTS -DN=1 -DQ=1 -DFAULTS=1 -DNO_INSTANCE_STORE", "halts: the instance keeps them in memory only"),
     ("-DHALTS -DN=1 -DQ=1 -DFAULTS=1 -DNO_LIFT_RECORD", "halts: a lift deletes the halt instead of naming it"),
     ("-DHALTS -DN=1 -DQ=1 -DFAULTS=1 -DNO_OTHER_HALTS", "halts: a lift clears the flag although another halt remains"),
@@ -100,6 +111,7 @@ def search(flags):
         model = CHANGES if flags.startswith("-DSTARTS") else MODEL
         model = RECOVERY if flags.startswith("-DRECOVERY") else model
         model = HALTS if flags.startswith("-DHALTS") else model
+        model = EVIDENCE if flags.startswith("-DEVIDENCE") else model
         made = run(["spin", "-a", *flags.split(), str(model)], folder)
         built = run(["gcc", "-O1", "-w", "-DSAFETY", "-DCOLLAPSE", "-DMEMLIM=8000", "-o", "pan", "pan.c"], folder)
         if made.returncode or built.returncode:
