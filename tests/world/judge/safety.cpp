@@ -184,11 +184,19 @@ std::string hasty_import(const Facts& facts) {
     return {};
 }
 
-// For the whole slot, the instance can hear from no beacon node but `node`, not even through the other instance.
+// For the whole slot, the instance can hear from no current beacon node but `node`, not even through the other instance.
 bool hears_only(const Facts& facts, std::size_t instance, std::size_t node, std::uint64_t slot) {
     using enum FaultKind;
     const Timeline& timeline = facts.timeline;
-    const auto silent = [&](std::size_t other) { return other == node || timeline.throughout({kNodeDown}, other, slot); };
+    const auto silent = [&](std::size_t other) {
+        const Fault* stuck = facts.scenario.find(kStuck, other, start_of(slot), start_of(slot));
+        const auto is_later = [&](const View::Node& one) {
+            return start_of(timeline.slot_of(one.head)) > stuck->start + kSlotTime;
+        };
+        const bool behind = stuck != nullptr && stuck->end() >= start_of(slot + 1) &&
+                            std::ranges::any_of(timeline.nodes(instance, slot - 1), is_later);
+        return other == node || behind || timeline.throughout({kNodeDown}, other, slot);
+    };
     if (!std::ranges::all_of(facts.scenario.nodes_of(instance), silent)) return false;
     return facts.scenario.instances() == 1 || timeline.throughout({kCutPair}, instance, slot) ||
            timeline.throughout({kKill, kPowerOff, kFreeze, kIsolate, kCutPair, kCutNodes}, 1 - instance, slot) ||
