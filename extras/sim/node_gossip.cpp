@@ -48,6 +48,16 @@ bool Node::is_live(std::uint64_t validator, Epoch epoch) const {
     const BranchState& state = head_->state;
     if (!world_.desk.ledger().counts(validator) || !state.current) return false;
     const std::uint64_t index = validator - config().first_index;
+    if (manners_.of(Quirk::kLiveWhenIncluded) > 0) {
+        // The last blocks of this epoch and of those before it.
+        const Block* last = head_;
+        while (last->parent != nullptr && last->state.epoch > epoch) last = last->parent;
+        const Block* before = last;
+        while (before->parent != nullptr && before->state.epoch >= epoch) before = before->parent;
+        const auto has = [index](const auto& votes) { return votes && (*votes)[index].distance > 0; };
+        const bool earlier = before->state.epoch + 1 == epoch && has(before->state.current);
+        if (last->state.epoch == epoch && has(last->state.previous) && !earlier) return true;
+    }
     return (epoch == state.epoch && (*state.current)[index].distance > 0) ||
            (epoch + 1 == state.epoch && (*state.previous)[index].distance > 0);
 }

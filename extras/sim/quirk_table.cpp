@@ -10,6 +10,7 @@ constexpr Release kAll{};
 constexpr QuirkRule kQuirkRules[] = {
     {Client::kTeku, kAll, Quirk::kLivenessOff, 400, "Consensys/teku 90ed09b NodeDataProvider.java"},
     {Client::kGrandine, kAll, Quirk::kLivenessOff, 500, "grandinetech/grandine bc5c0db http_api/src/error.rs"},
+    {Client::kLodestar, kAll, Quirk::kLiveWhenIncluded, 1, "ChainSafe/lodestar v1.44.0 chain/blocks/importBlock.ts"},
 
     {Client::kLighthouse, kAll, Quirk::kFailures, 2, "sigp/lighthouse 04b2e05 http_api/src/publish_attestations.rs"},
     {Client::kLodestar, kAll, Quirk::kFailures, 2, "ChainSafe/lodestar 000eac6 api/impl/beacon/pool/index.ts"},

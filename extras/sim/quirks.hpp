@@ -14,6 +14,8 @@ namespace holdfast::sim {
 enum class Quirk : std::size_t {
     // Status of liveness requests while liveness tracking is disabled; 0: they always succeed.
     kLivenessOff,
+    // 1: a validator is also live in the epoch of the block that includes its attestation.
+    kLiveWhenIncluded,
     // 0: messages are accepted before verification. 1: they are verified first; those that the gossip rules reject are reported
     // (400, `failures`) and the others are published. 2: like 1, but ignored messages are also reported, except duplicates.
     kFailures,
