@@ -186,10 +186,10 @@ std::optional<Performance> read_performance(JsonReader& reader) {
 
 // Older versions send only these.
 constexpr std::size_t kHealthNamesRequired = 17;
-constexpr std::array<std::string_view, 21> kHealthNames{
-    "role",       "instance",      "state",         "rules_state", "reason",     "since",         "healthy",
-    "on_duty",    "ready",         "why_not_ready", "drained",     "wants_duty", "asks_for_duty", "paused",
-    "generation", "configuration", "checks",        "performance", "signing",    "signing_text",  "duties_text"};
+constexpr std::array<std::string_view, 22> kHealthNames{
+    "role",   "instance",      "state",   "rules_state",  "reason",        "since",       "healthy",    "on_duty",
+    "ready",  "why_not_ready", "drained", "wants_duty",   "asks_for_duty", "paused",      "generation", "configuration",
+    "checks", "performance",   "signing", "signing_text", "duties_text",   "has_evidence"};
 
 void read_member(JsonReader& reader, std::size_t member, HealthDocument& document) {
     switch (member) {
@@ -213,7 +213,8 @@ void read_member(JsonReader& reader, std::size_t member, HealthDocument& documen
         case 17: document.performance = read_performance(reader); break;
         case 18: document.signing = reader.boolean(); break;
         case 19: document.signing_text = reader.string(); break;
-        default: document.duties_text = reader.string(); break;
+        case 20: document.duties_text = reader.string(); break;
+        default: document.has_evidence = reader.boolean(); break;
     }
 }
 
@@ -253,6 +254,7 @@ void append_members(JsonWriter& text, const HealthDocument& document) {
         for (const CheckState& check : document.checks) append_check(text, check);
     });
     append_performance(text, document.performance);
+    if (document.has_evidence) text.member("has_evidence", true);
     if (document.signing_text.empty()) return;
     text.member("signing", document.signing);
     text.member("signing_text", document.signing_text);

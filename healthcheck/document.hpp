@@ -49,6 +49,7 @@ struct HealthDocument {
     bool signing{false};
     std::string signing_text{};
     std::string duties_text{};
+    bool has_evidence{false};  // for the other instance to check: POST /v1/evidence
 };
 
 // What one poll brought.

@@ -133,6 +133,13 @@ Task<HttpResponse> change_nodes(const EndpointSources& sources, const ServerRequ
     co_return net::make_error(code == ErrorCode::kMalformed ? 400 : status_of(code), done.error().message);
 }
 
+HttpResponse exchange_evidence(const EndpointSources& sources, const ServerRequest& request) {
+    if (auto refused = refuse_command(request)) return std::move(*refused);
+    const Result<std::string> response = sources.exchange_evidence(request.message.body);
+    if (response) return json_response(200, response.value());
+    return net::make_error(response.error().code == ErrorCode::kUnavailable ? 503 : 400, response.error().message);
+}
+
 Task<HttpResponse> command(const EndpointSources& sources, const ServerRequest& request) {
     if (auto refused = refuse_command(request)) co_return std::move(*refused);
     const Result<CommandText> wanted = parse_command(request.message.body);
@@ -219,6 +226,7 @@ std::string what_there_is(const EndpointSources& sources) {
     if (sources.aggregators) all += ", /v1/aggregators";
     if (sources.validators) all += ", /v1/validators";
     if (sources.excluded_keys) all += ", /v1/excluded-keys";
+    if (sources.exchange_evidence) all += ", /v1/evidence";
     if (sources.command) all += ", /v1/commands";
     if (sources.change_nodes) all += ", /v1/beacon-nodes";
     if (sources.drill) all += ", /v1/drill";
@@ -263,6 +271,7 @@ Task<net::Reply> find_answer(std::shared_ptr<const EndpointSources> sources, std
         HttpResponse response = co_await excluded_keys(*sources, std::move(request));
         co_return std::move(response);
     }
+    if (request.path == kEvidencePath && sources->exchange_evidence) co_return exchange_evidence(*sources, request);
     if (request.path == "/" && sources->page) co_return sources->page(request);
     if (request.path == "/earnings" && sources->earnings) {
         net::LongPolls::Permit permit = reports->try_acquire();

@@ -67,10 +67,14 @@ struct EndpointSources {
     std::function<Task<Result<void>>(std::string)> take_excluded_keys{};
     // Takes the body of POST /v1/beacon-nodes, and returns that of the response. Empty where commands are not accepted.
     std::function<Task<Result<std::string>>(std::string)> change_nodes{};
+    // The same for POST /v1/evidence.
+    std::function<Result<std::string>(std::string_view)> exchange_evidence{};
 };
 
 inline constexpr std::string_view kExcludedKeysPath = "/v1/excluded-keys";
 inline constexpr std::size_t kExcludedKeysBytesMax = 16U << 20U;
+inline constexpr std::string_view kEvidencePath = "/v1/evidence";
+inline constexpr std::size_t kEvidenceBytesMax = 16U << 20U;
 
 inline constexpr std::uint64_t kDrillSlotsMax = 1'000;
 

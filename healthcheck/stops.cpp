@@ -51,7 +51,7 @@ constexpr std::array kStops{
          "the halt of a moved key or a replaced key share: remove it from every instance."},
     Stop{"Slashing", StopEnd::kOperator, "slashing", "HoldfastValidatorSlashed",
          "A validator was slashed, or a beacon node reports that it was.",
-         "Find and stop the other client before you lift any halt. A report that is not confirmed expires after two epochs."},
+         "Find and stop the other client before you lift any halt. A report that another node denies ends after two epochs."},
     Stop{"Incomplete records", StopEnd::kTime, "refusals", "HoldfastDutiesMissed",
          "After an import, a lift, a new key, a new protector database, or a protector start that too few peers confirm, the "
          "protectors refuse (`below_floor`).",

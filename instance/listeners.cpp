@@ -45,6 +45,7 @@ net::HttpHandler Listeners::plain() const {
     sources.command = {};
     sources.change_nodes = {};
     sources.drill = {};
+    sources.exchange_evidence = {};
     sources.take_excluded_keys = {};
     return make_handler(std::move(sources));
 }
@@ -93,6 +94,7 @@ Result<void> Listeners::open_control() {
     net::HttpServerOptions options = net::small_body_options();
     options.body_bytes_max_of = [small = options.body_bytes_max, syncs = bool{sources_.letters}](std::string_view path) {
         if (path == healthcheck::kExcludedKeysPath) return healthcheck::kExcludedKeysBytesMax;
+        if (path == healthcheck::kEvidencePath) return healthcheck::kEvidenceBytesMax;
         return syncs && path == kKeySyncPath ? kKeySyncBytesMax : small;
     };
     const bool tls = settings_.cluster->tls();

@@ -20,6 +20,7 @@
 #include "instance/failover/drill.hpp"
 #include "instance/failover/machine_identity.hpp"
 #include "instance/failover/operator_overrides_file.hpp"
+#include "instance/failover/peer_evidence.hpp"
 #include "instance/failover/peer_exclusions.hpp"
 #include "instance/failover/presence.hpp"
 #include "instance/failover/registry_comparison.hpp"
@@ -125,6 +126,7 @@ private:
     VaultSigning vault_{executor_, clock_, workers_, node_clients_, settings_};
     std::unique_ptr<Earnings> earnings_;  // null without --history, and before nodes are connected
     std::unique_ptr<validator::Engine> engine_;
+    PeerEvidence evidence_{clock_, *cluster_http_, engine_};
     std::unique_ptr<Duty> duty_;
     std::unique_ptr<Driver> driver_;
     std::unique_ptr<Peer> peer_;
@@ -266,6 +268,7 @@ Result<void> Program::Impl::listen() {
         return render_validators(settings_.registry, after);
     };
     if (settings_.part == Part::kPrimary) {
+        all.sources.exchange_evidence = [this](std::string_view body) { return evidence_.respond(body); };
         all.sources.excluded_keys = [this] { return exclusions_.own(); };
         all.sources.take_excluded_keys = [this](std::string json) { return exclusions_.take(std::move(json)); };
     }
@@ -373,6 +376,7 @@ void Program::Impl::on_primary_polled(const healthcheck::PolledAnswer& answer) {
         primary_fee_recipients_ = said;
         update_proposers();
     }
+    if (answer.health) evidence_.on_primary(*answer.health);
     if (answer.health) exclusions_.on_primary(configuration_, answer.health->configuration);
     if (engine_ && update_last_fork(configuration_, nodes_->spec())) driver_->use_configuration(configuration_);
     driver_->on_poll(answer);
@@ -572,6 +576,7 @@ void Program::Impl::make_peer() {
         driver_->use_configuration(configuration_);
     };
     background_.spawn("comparison with the primary", comparison_.run(configuration_, *peer_, std::move(on_examples)));
+    background_.spawn("evidence exchange", evidence_.run(settings_.primary_url));
     background_.spawn("keys excluded at the primary", exclusions_.run());
     if (managed() != nullptr) background_.spawn("key sync", managed()->sync_with_primary());
 }

@@ -20,6 +20,7 @@ namespace holdfast::instance {
     options.safety.doppelganger.enabled = settings.watches_for_doppelgangers();
     options.safety.doppelganger.check_gaps = settings.doppelganger_checks_gaps;
     options.safety.slashing.on_slashing = settings.on_slashing;
+    options.safety.has_peer = !settings.primary_url.empty() || !settings.control_listen.empty();
     return options;
 }
 

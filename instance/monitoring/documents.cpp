@@ -110,6 +110,7 @@ HealthDocument make_health(const Parts& parts) {
     if (parts.quorum != nullptr) document.generation = parts.quorum->generation();
     if (parts.driver != nullptr) {
         parts.driver->coordinator().describe(document);
+        document.has_evidence = parts.engine->evidence()->has_claims();
         const validator::ValidatorSet& validators = parts.engine->validators();
         healthcheck::describe_signing(document, validators.active().size(), validators.held_back());
         return document;

@@ -16,6 +16,7 @@
 #include "shared/protection/admin_client.hpp"
 #include "shared/protection/import_check.hpp"
 #include "shared/protection/quorum_overlap.hpp"
+#include "shared/validator/chain_scan.hpp"
 
 namespace holdfast::instance {
 
@@ -197,17 +198,21 @@ Task<Result<void>> HistoryCheck::check(std::vector<PublicKey> keys) {
     co_return success();
 }
 
-// Beacon nodes report liveness for the current and the previous epoch, and rewards for earlier ones.
+// Beacon nodes report liveness for the current and the previous epoch, and rewards for earlier ones. Liveness only selects
+// the validators to search for: Lodestar also reports it for the epoch of the block that includes an attestation.
 Task<Result<std::set<ValidatorIndex>>> HistoryCheck::signed_in(Epoch epoch, std::vector<ValidatorIndex> indices) {
     std::set<ValidatorIndex> found;
     if (epoch + 2 > now()) {
         const SteadyTime until = input_.clock.steady() + kEvidenceTimeout;
         const auto live = co_await input_.nodes.first(&beacon::BeaconNode::liveness, until, epoch, indices);
         if (live) {
-            for (const beacon::Liveness& validator : live.value()) {
-                if (validator.is_live) found.insert(validator.validator_index);
+            std::vector<ValidatorIndex> suspects;
+            for (const beacon::Liveness& one : live.value()) {
+                if (one.is_live) suspects.push_back(one.validator_index);
             }
-            co_return found;
+            validator::ChainScanner scanner{input_.clock, input_.nodes};
+            Result<std::set<ValidatorIndex>> in_blocks = co_await scanner.signed_in(epoch, std::move(suspects), until);
+            co_return in_blocks;
         }
         // Unless a new epoch has begun meanwhile.
         if (epoch + 2 > now()) co_return live.error();

@@ -13,12 +13,14 @@ enum class SafetyRule : std::uint8_t {
     // S2: halts
     kSearchWhileSigning,
     kProofHalts,
-    kProofNeedsTwoNodes,
+    kDenialPreventsProof,
+    kUndeniedEvidenceIsProof,
+    kDenialNeedsRecentState,
+    kDenialsAreStored,
     kProofHaltsInstallation,
     kOtherKeyHaltsAlone,  // a key that was not permitted to sign here
     kWeakEvidenceWaits,
     kInstanceStoresHalts,
-    kSlashingNeedsTwoNodes,
     kSlashingHaltsInstallation,
     // S3: waits
     kImportWaits,
@@ -26,6 +28,7 @@ enum class SafetyRule : std::uint8_t {
     kRestartSearchesBlocks,
     kSilenceNeedsCurrentHead,
     kClearanceExpires,
+    kWaitsFollowClock,
     // S4: files and settings
     kEmptySettingsRejected,
     kLastValidSettingsApply,

@@ -57,7 +57,7 @@ std::optional<ChainLiveness::Seen> ChainLiveness::seen(Epoch epoch) {
     Seen seen;
     for (const auto& [key, index] : watched->second.validators) {
         if (presence->live.contains(index)) seen.live.insert(key);
-        if (presence->unsure.contains(index) || !watched->second.agreed.contains(index)) seen.unsure.insert(key);
+        if (!presence->unsure.contains(index) && watched->second.agreed.contains(index)) seen.searched.insert(key);
     }
     return seen;
 }

@@ -18,7 +18,7 @@ public:
     using Validators = std::unordered_map<PublicKey, ValidatorIndex>;
     struct Seen {
         std::set<PublicKey> live{};
-        std::set<PublicKey> unsure{};
+        std::set<PublicKey> searched{};  // an attestation of theirs would have been found
     };
 
     // Everything passed must outlive the object.
@@ -31,6 +31,9 @@ public:
     // The result for the epoch; empty while blocks are missing.
     [[nodiscard]] std::optional<Seen> seen(Epoch epoch);
     void forget_before(Epoch epoch);
+    void forget_all() {
+        if (!watched_.empty()) forget_before(watched_.rbegin()->first + 1);
+    }
 
 private:
     Clock& clock_;

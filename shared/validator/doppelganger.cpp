@@ -92,6 +92,20 @@ std::size_t Doppelganger::expire_all(Epoch now) {
     return now < kFirstToWatch ? 0 : watch_again(expiring_before(now + kSilentEpochs + 2), now);
 }
 
+void Doppelganger::on_clock_step(std::int64_t epochs, Epoch now) {
+    const auto shift = [&](auto& by_key) {
+        for (auto& [key, epoch] : by_key) {
+            const std::int64_t shifted = std::max<std::int64_t>(0, static_cast<std::int64_t>(epoch.value) + epochs);
+            epoch = std::min(now, Epoch{static_cast<std::uint64_t>(shifted)});
+        }
+    };
+    shift(watched_);
+    shift(found_);
+    shift(imported_);
+    shift(cleared_);
+    expire_all(now);
+}
+
 std::size_t Doppelganger::watch_again(const std::vector<PublicKey>& keys, Epoch now) {
     if (keys.empty() || !in_force(SafetyRule::kClearanceExpires)) return 0;
     for (const PublicKey& key : keys) {

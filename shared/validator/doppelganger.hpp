@@ -69,6 +69,8 @@ public:
     std::size_t expire(Epoch now);
     // Blocks may have been missed: all cleared keys are watched again, as after a restart. Returns how many.
     std::size_t expire_all(Epoch now);
+    // The clock was set by that many epochs, rounded up. Waits keep their length, and cleared keys are watched again.
+    void on_clock_step(std::int64_t epochs, Epoch now);
 
     // Another signer may have the keys: they get the full wait from `now` on, unless they are in it already.
     void doubt(const std::vector<PublicKey>& keys, Epoch now);

@@ -12,10 +12,13 @@ namespace {
 
 using Shortcut = Doppelganger::Shortcut;
 
-// With several beacon nodes, the evidence of a single one never halts a key.
-constexpr std::size_t kNodesToHalt = 2;
 // A message is normally in a block, at every node, and evaluated within this many slots.
 constexpr std::uint64_t kSlotsToEvaluate = 4;
+
+std::string unrecorded_message(const PublicKey& key, Slot slot) {
+    return "the chain has a message of validator " + to_hex(key) + " for slot " + to_string(slot) +
+           " that the protectors have no record of";
+}
 
 }  // namespace
 
@@ -76,7 +79,7 @@ std::optional<Epoch> DoppelgangerWatch::last_signed(const SignatureRecords& reco
 Task<bool> DoppelgangerWatch::review(SteadyTime deadline) {
     if (rule_.watched().empty() && rule_.expiring_before(current_epoch() + 1).empty()) co_return true;
     const Result<SignatureRecords> records = co_await read_records();
-    if (!records) co_return false;
+    if (!records || clock_is_behind()) co_return false;
 
     const Epoch now = current_epoch();
     std::vector<PublicKey> keys = rule_.expiring_before(now + 1);
@@ -86,6 +89,11 @@ Task<bool> DoppelgangerWatch::review(SteadyTime deadline) {
     for (const PublicKey& key : keys) {
         const std::optional<Epoch> recorded = last_signed(records.value(), key);
         const Shortcut shortcut = rule_.shortcut(key, recorded, now);
+        // Without its index, the blocks cannot be searched for the key.
+        if (shortcut != Shortcut::kNone && !active_().contains(key) && !is_inactive(key, now)) {
+            awaits_lookup_ = true;
+            continue;
+        }
         if (shortcut == Shortcut::kRecentEpochs) {
             after_gap.keys.emplace(key, now);
             after_gap.recorded.emplace(key, recorded);
@@ -148,8 +156,6 @@ Task<bool> DoppelgangerWatch::clear_by_blocks(Candidates candidates, SteadyTime 
         const Result<ForeignMessages> messages = co_await foreign_->search(std::move(request), keys, enough, deadline);
         if (!messages) co_return false;
         on_foreign(messages.value());
-        // The other nodes may turn this into proof.
-        if (messages.value().nodes < nodes_.count()) co_await investigate(messages.value());
         if (messages.value().nodes < enough) co_return false;
         for (const auto& [key, message] : messages.value().by_key) candidates.keys.erase(key);
         for (const ValidatorIndex index : messages.value().unsure) {
@@ -219,10 +225,11 @@ bool DoppelgangerWatch::is_searched(const PublicKey& key, Slot slot) const {
 
 Task<void> DoppelgangerWatch::monitor(const duties::DutyBook& duties) {
     if (!options_.enabled) co_return;
-    blocks_.examine_from(current_slot());
+    blocks_.examine_from(clock_is_behind() ? oldest_head() : current_slot());
     std::vector<Sighting> open;  // not yet explained, proven or given up
     for (;;) {
         co_await blocks_.next_blocks();
+        if (clock_is_behind()) continue;
         co_await update_sought(duties);
         std::ranges::move(blocks_.take_sightings(sought_).found, std::back_inserter(open));
         const Slot now = current_slot();
@@ -232,7 +239,7 @@ Task<void> DoppelgangerWatch::monitor(const duties::DutyBook& duties) {
         });
         if (open.empty() || !in_force(SafetyRule::kSearchWhileSigning)) continue;
 
-        std::vector<Sightings> seen(1);
+        std::vector<NodeSightings> seen(1);
         seen.front().found = open;
         ForeignSigners::Keys keys;
         for (const Sighting& one : open) keys.emplace(one.validator, sought_keys_.at(one.validator));
@@ -278,51 +285,122 @@ Task<void> DoppelgangerWatch::investigate(std::vector<PublicKey> keys, Slot from
         indices.emplace(active->second, key);
     }
     const SteadyTime deadline = clock_.steady() + std::max(nodes_.spec().slot_duration(), options_.call_timeout);
-    const Result<ForeignMessages> messages =
+    // A slow node must not delay the stop, and a fast one must not hide what the others show.
+    const Result<ForeignMessages> fastest = co_await foreign_->search(request, indices, 1, deadline);
+    if (fastest) on_foreign(fastest.value());
+    if (nodes_.fit_count() <= 1 || clock_.steady() >= deadline) co_return;
+    const Result<ForeignMessages> all =
         co_await foreign_->search(std::move(request), std::move(indices), nodes_.count(), deadline);
-    if (messages) on_foreign(messages.value());
+    if (all) on_foreign(all.value());
 }
 
-// Proof halts; weaker evidence gives the full wait. Either applies to all keys if this one was permitted to sign here at the
-// time of the message, and otherwise to this key alone.
+// With complete records a message is evidence, and otherwise it gives the full wait. Either applies to all keys if this one was
+// permitted to sign here at the time of the message, and otherwise to this key alone.
 void DoppelgangerWatch::on_foreign(const ForeignMessages& messages) {
-    if (messages.by_key.empty()) return;
-    using Reason = HaltWatch::Reason;
-    const Epoch now = current_epoch();
-    std::vector<PublicKey> proven;
-    std::string first_evidence;
+    if (messages.by_key.empty() || clock_is_behind()) return;
+    follow_clock();
     for (const auto& [key, message] : messages.by_key) {
         if (!is_searched(key, message.first) || predates_import(key, message)) continue;
-        const Epoch epoch = nodes_.spec().epoch_of(message.last);
         const bool signed_here = halts_.unless_imported_since(key, message.own).has_value();
         const bool permitted = (signed_here || established(key)) && !halts_.halted_before(key, message.first);
-        std::string evidence = "the chain has a message of validator " + to_hex(key) + " for slot " + to_string(message.last) +
-                               " that the protectors have no record of";
-        const bool too_few_nodes = message.proving_nodes < std::min(kNodesToHalt, nodes_.count());
-        if ((too_few_nodes && in_force(SafetyRule::kProofNeedsTwoNodes)) || !in_force(SafetyRule::kProofHalts)) {
-            if (!in_force(SafetyRule::kWeakEvidenceWaits)) continue;
-            if (permitted && !rule_.found().contains(key)) doubt_all(std::move(evidence));
-            rule_.on_found(key, epoch, now);
-        } else if (permitted ? in_force(SafetyRule::kProofHaltsInstallation) : !in_force(SafetyRule::kOtherKeyHaltsAlone)) {
-            log_error("Doppelganger detection: halting all keys, because another client signs with them");
-            const protection::HaltId id = protection::make_halt_id(Reason::kSecondSigner, "all " + evidence);
-            halts_.halt_installation(id, Reason::kSecondSigner, std::move(evidence));
-            ++doubts_;
-        } else {
-            if (proven.empty()) first_evidence = std::move(evidence);
-            proven.push_back(key);
+        if (!message.evidence.empty() && in_force(SafetyRule::kProofHalts)) {
+            const bool all =
+                permitted ? in_force(SafetyRule::kProofHaltsInstallation) : !in_force(SafetyRule::kOtherKeyHaltsAlone);
+            for (const auto& [node, sighting] : message.evidence) {
+                if (!predates_import(key, {sighting.slot, sighting.slot, message.own}))
+                    evidence_.report(claim_of(key, sighting), node, all);
+            }
+        } else if (in_force(SafetyRule::kWeakEvidenceWaits)) {
+            if (permitted && !rule_.found().contains(key)) doubt_all(unrecorded_message(key, message.last));
+            rule_.on_found(key, nodes_.spec().epoch_of(message.last), current_epoch());
         }
     }
-    std::erase_if(proven, [this](const PublicKey& key) { return halts_.halted_for(key, Reason::kSecondSigner); });
-    if (!proven.empty()) {
-        log_error("Doppelganger detection: halting {}, because another client signs with them",
-                  count_text(proven.size(), "key"));
-        std::string seed = first_evidence;
-        for (const PublicKey& key : proven) seed += to_hex(key);
-        halts_.halt_keys(protection::make_halt_id(Reason::kSecondSigner, seed), Reason::kSecondSigner, proven, first_evidence);
-    }
+    evidence_.settle();
     added_.notify_all();
     if (on_change_) on_change_();
+}
+
+void DoppelgangerWatch::on_evidence(const std::vector<Evidence>& proven) {
+    halt(proven);
+    const std::set<PublicKey> before = std::exchange(accused_, {});
+    const bool stopped_all = std::exchange(stops_all_, false);
+    const Evidence* shown = nullptr;
+    for (const auto& [id, evidence] : evidence_.book().all()) {
+        const bool pending = evidence.status == Evidence::Status::kPending;
+        if (evidence.claim.is_slashing() || (!pending && evidence.status != Evidence::Status::kDenied)) continue;
+        accused_.insert(evidence.claim.key);
+        stops_all_ = stops_all_ || (pending && evidence.against_all);
+        if (shown == nullptr || pending) shown = &evidence;
+    }
+    if (shown != nullptr) {
+        accusation_ = "according to one beacon node, " + unrecorded_message(shown->claim.key, shown->claim.slot);
+        accusation_ += shown->status == Evidence::Status::kPending
+                           ? "; signing has stopped, and a halt follows unless another node denies this"
+                           : "; another node denies this, so only " + count_text(accused_.size(), "key stops", "keys stop") +
+                                 ", for two epochs";
+    }
+    if (accused_ == before && stops_all_ == stopped_all) return;
+    if (accused_.size() > before.size() || (shown != nullptr && stops_all_ != stopped_all))
+        log_error("Doppelganger detection: {}", accusation_);
+    if (accused_.size() < before.size()) review_soon();
+    if (on_change_) on_change_();
+}
+
+void DoppelgangerWatch::halt(const std::vector<Evidence>& proven) {
+    using Reason = HaltWatch::Reason;
+    std::map<PublicKey, std::string> alone;
+    for (const Evidence& evidence : proven) {
+        const Claim& claim = evidence.claim;
+        if (claim.is_slashing() || halts_.halted_for(claim.key, Reason::kSecondSigner)) continue;
+        // The operator may have dealt with it while this instance was down.
+        if (evidence.restored && !halts_.unless_imported_since(claim.key, nodes_.spec().epoch_of(claim.slot))) continue;
+        const std::string text = unrecorded_message(claim.key, claim.slot);
+        if (evidence.against_all) {
+            log_error("Doppelganger detection: halting all keys, because another client signs with them");
+            halts_.halt_installation(protection::make_halt_id(Reason::kSecondSigner, "all " + text), Reason::kSecondSigner,
+                                     text);
+            ++doubts_;
+            return;
+        }
+        alone.emplace(claim.key, text);
+    }
+    if (alone.empty()) return;
+    log_error("Doppelganger detection: halting {}, because another client signs with them", count_text(alone.size(), "key"));
+    std::string seed = alone.begin()->second;
+    std::vector<PublicKey> keys;
+    for (const auto& [key, text] : alone) {
+        seed += to_hex(key);
+        keys.push_back(key);
+    }
+    halts_.halt_keys(protection::make_halt_id(Reason::kSecondSigner, seed), Reason::kSecondSigner, keys, alone.begin()->second);
+}
+
+// Lodestar also reports a validator as live in the epoch of the block that includes its attestation. If that explains liveness
+// in the first epoch of a wait, the blocks decide about that epoch.
+Task<void> DoppelgangerWatch::explain_late_inclusions(Doppelganger::Round& round) {
+    const ethereum::ChainSpec spec = nodes_.spec();
+    std::erase_if(included_late_, [&round](const auto& entry) { return entry.second + 1 < round.epoch; });
+    ScanRequest request;
+    request.blocks_from = spec.first_slot(round.epoch);
+    ForeignSigners::Keys keys;
+    for (const PublicKey& key : round.live[round.epoch]) {
+        const auto watched = rule_.watched().find(key);
+        if (watched == rule_.watched().end() || watched->second + 1 != round.epoch || !active_().contains(key)) continue;
+        request.from.emplace(active_().at(key), spec.first_slot(watched->second));
+        keys.emplace(active_().at(key), key);
+    }
+    std::vector<NodeSightings> scans;
+    if (!keys.empty())
+        scans = co_await foreign_->scanner().scan(std::move(request), 1, clock_.steady() + options_.call_timeout);
+    for (const NodeSightings& scan : scans) {
+        for (const Sighting& one : scan.found) {
+            if (scan.blocks.contains(one.block)) included_late_.insert_or_assign(keys.at(one.validator), round.epoch);
+        }
+        for (const Sighting& one : scan.found) {
+            if (spec.epoch_of(one.slot) >= round.epoch) included_late_.erase(keys.at(one.validator));
+        }
+    }
+    for (const auto& [key, epoch] : included_late_) round.live[epoch].erase(key);
 }
 
 void DoppelgangerWatch::doubt_all(std::string why) {

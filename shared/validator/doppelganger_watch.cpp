@@ -1,12 +1,14 @@
 #include "shared/validator/doppelganger_watch.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <string>
 #include <utility>
 
 #include "shared/base/assert.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
+#include "shared/signing/safety_rule.hpp"
 
 namespace holdfast::validator {
 
@@ -20,30 +22,36 @@ std::string list_keys(const std::vector<PublicKey>& keys) {
     return text;
 }
 
+Duration wall_offset_of(const Clock& clock) { return clock.now().time_since_epoch() - clock.steady().time_since_epoch(); }
+
 }  // namespace
 
 DoppelgangerWatch::DoppelgangerWatch(Clock& clock, beacon::BeaconNodes& nodes, protection::QuorumClient& quorum,
                                      const ethereum::SlotClock& slots, InclusionCheck& blocks, HaltWatch& halts,
-                                     std::function<const Validators&()> active, std::function<void()> on_change,
-                                     DoppelgangerOptions options)
+                                     EvidenceWatch& evidence, std::function<const Validators&()> active,
+                                     std::function<void()> on_change, DoppelgangerOptions options)
     : clock_{clock},
       nodes_{nodes},
       quorum_{quorum},
       slots_{slots},
       blocks_{blocks},
       halts_{halts},
+      evidence_{evidence},
       active_{std::move(active)},
       on_change_{std::move(on_change)},
       options_{options},
       rule_{options.check_gaps},
       node_liveness_{clock, nodes, options.call_timeout},
-      chain_liveness_{clock, nodes, blocks, options.call_timeout} {
+      chain_liveness_{clock, nodes, blocks, options.call_timeout},
+      clock_offset_{wall_offset_of(clock)} {
     HOLDFAST_ASSERT(!options.enabled || options.records != nullptr);
     if (options.enabled) foreign_.emplace(clock, nodes, quorum, *options.records, slots, options.call_timeout);
+    if (options.enabled) evidence_.subscribe([this](const std::vector<Evidence>& proven) { on_evidence(proven); });
 }
 
 void DoppelgangerWatch::add(const std::vector<PublicKey>& keys) {
     if (!options_.enabled) return;
+    follow_clock();
     const Epoch now = current_epoch();
     rule_.add(keys, now);
     never_attested_.insert(keys.begin(), keys.end());
@@ -57,7 +65,10 @@ void DoppelgangerWatch::add(const std::vector<PublicKey>& keys) {
 
 void DoppelgangerWatch::forget(const std::vector<PublicKey>& keys) {
     rule_.forget(keys);
-    for (const PublicKey& key : keys) never_attested_.erase(key);
+    for (const PublicKey& key : keys) {
+        never_attested_.erase(key);
+        inactive_.erase(key);
+    }
 }
 
 void DoppelgangerWatch::on_halts(const HaltWatch::Change& change) {
@@ -65,8 +76,60 @@ void DoppelgangerWatch::on_halts(const HaltWatch::Change& change) {
     rule_.suspend(change.halted);
     for (const PublicKey& key : change.halted) never_attested_.erase(key);
     if (change.lifted.empty()) return;
+    follow_clock();
     rule_.on_lifted(change.lifted, current_epoch());
     add(change.lifted);
+}
+
+void DoppelgangerWatch::on_inactive(const std::vector<PublicKey>& keys) {
+    inactive_ = {keys.begin(), keys.end()};
+    inactive_in_ = nodes_.spec().epoch_of(oldest_head());
+    if (std::exchange(awaits_lookup_, false)) review_soon();
+}
+
+// A state announces an activation more than two epochs ahead, so a lookup is current for that long.
+bool DoppelgangerWatch::is_inactive(const PublicKey& key, Epoch epoch) const {
+    return inactive_.contains(key) && epoch <= inactive_in_ + 2 && !active_().contains(key);
+}
+
+// Of the usable nodes; 0 if there is none.
+Slot DoppelgangerWatch::oldest_head() const {
+    std::optional<Slot> oldest;
+    for (const beacon::NodeState& node : nodes_.states()) {
+        if (node.fitness == beacon::Fitness::kFit) oldest = std::min(oldest.value_or(node.head_slot), node.head_slot);
+    }
+    return oldest.value_or(Slot{});
+}
+
+// The epochs of such a clock are long past, so neither their messages nor their silence mean anything.
+bool DoppelgangerWatch::clock_is_behind() const { return oldest_head() > current_slot() + nodes_.spec().slots_per_epoch() / 2; }
+
+// After the clock was set, nothing that was dated by it may keep its date.
+void DoppelgangerWatch::follow_clock() {
+    const ethereum::ChainSpec spec = nodes_.spec();
+    const Duration offset = wall_offset_of(clock_);
+    const double slots = std::round(to_ms(offset - std::exchange(clock_offset_, offset)) / to_ms(spec.slot_duration()));
+    const double epochs = slots / static_cast<double>(spec.slots_per_epoch());
+    if (std::abs(epochs) < 0.5 || !in_force(SafetyRule::kWaitsFollowClock)) return;
+    log_warn("Doppelganger detection: the clock was set by {} slots; all keys are checked again", std::llround(slots));
+    const Epoch now = current_epoch();
+    rule_.on_clock_step(std::llround(std::ceil(epochs)), now);
+    // Only the wrong clock may have been in the chain's first two epochs.
+    if (std::exchange(added_without_wait_in_, std::nullopt)) {
+        const std::vector<PublicKey> keys{never_attested_.begin(), never_attested_.end()};
+        rule_.on_lifted(keys, now);
+    }
+    if (halts_.doubt() && (*halts_.doubt() > now || !doubt_.empty())) halts_.set_doubt(now);
+    blocks_.reset_examination(current_slot());
+    chain_liveness_.forget_all();
+    included_late_.clear();
+    failing_since_ = following_in_ = std::nullopt;
+    expired_in_ = renewed_in_ = judged_ = checked_ = std::nullopt;
+    by_blocks_.reset();
+    records_read_ = false;
+    ++doubts_;
+    review_soon();
+    if (on_change_) on_change_();
 }
 
 void DoppelgangerWatch::review_soon() {
@@ -79,7 +142,7 @@ void DoppelgangerWatch::review_soon() {
 void DoppelgangerWatch::renew_inactive(Epoch epoch) {
     if (epoch.value < Doppelganger::kSilentEpochs || !node_liveness_.followed(epoch - 2)) return;
     for (const PublicKey& key : rule_.expiring_before(epoch + 1)) {
-        if (!active_().contains(key)) rule_.renew(key, epoch - 1);
+        if (is_inactive(key, epoch - 1)) rule_.renew(key, epoch - 1);
     }
 }
 
@@ -95,6 +158,7 @@ bool DoppelgangerWatch::missed_blocks(Slot slot) {
 void DoppelgangerWatch::begin_slot(Slot slot) {
     const Epoch epoch = nodes_.spec().epoch_of(slot);
     if (!options_.enabled) return;
+    follow_clock();
     const bool missed = missed_blocks(slot);
     if (std::exchange(expired_in_, epoch) == epoch && !missed) return;
     renew_inactive(epoch);
@@ -137,10 +201,14 @@ Task<void> DoppelgangerWatch::begin(SteadyTime deadline) {
 
 Task<void> DoppelgangerWatch::run() {
     if (!options_.enabled) co_return;
-    std::optional<Epoch> checked;
     for (;;) {
+        follow_clock();
+        if (clock_is_behind()) {
+            co_await added_.wait_until(clock_, clock_.steady() + options_.retry);
+            continue;
+        }
         const bool check_due =
-            !rule_.watched().empty() && clock_.now() >= late_in(current_epoch()) && checked != current_epoch();
+            !rule_.watched().empty() && clock_.now() >= late_in(current_epoch()) && checked_ != current_epoch();
         if (!check_due && clock_.steady() >= settle_again_) co_await settle();
         const Epoch epoch = current_epoch();
         if (rule_.watched().empty()) {
@@ -151,9 +219,9 @@ Task<void> DoppelgangerWatch::run() {
         co_await follow_blocks(epoch);
         co_await judge_blocks(epoch);
         const WallTime late = late_in(epoch);
-        if (clock_.now() >= late && checked != epoch) {
+        if (clock_.now() >= late && checked_ != epoch) {
             const bool complete = co_await check_liveness(epoch);
-            if (complete) checked = epoch;
+            if (complete) checked_ = epoch;
         }
         // Wait in short steps: the wall clock may be changed, and failures must be retried.
         const SteadyTime step_end = clock_.steady() + options_.retry;
@@ -222,7 +290,10 @@ Task<Doppelganger::Round> DoppelgangerWatch::ask_round(Epoch epoch, Validators v
 // True if this epoch needs no further query. The records are read last, so that they cover everything seen before.
 Task<bool> DoppelgangerWatch::check_liveness(Epoch epoch) {
     const SteadyTime deadline = clock_.steady() + 2 * options_.call_timeout;
-    const Doppelganger::Round round = co_await ask_round(epoch, watched_before(epoch + 1), deadline);
+    Validators validators = watched_before(epoch + 1);
+    std::set<PublicKey> asked;
+    for (const auto& [key, index] : validators) asked.insert(key);
+    const Doppelganger::Round round = co_await ask_round(epoch, std::move(validators), deadline);
     // The other instance may have signed.
     co_await review(clock_.steady() + options_.call_timeout);
     const Result<SignatureRecords> records = co_await read_records();
@@ -234,7 +305,8 @@ Task<bool> DoppelgangerWatch::check_liveness(Epoch epoch) {
     for (auto& entry : unexplained.live) {
         std::erase_if(entry.second, [&](const PublicKey& key) { return records.value().latest_own(key) >= entry.first; });
     }
-    co_await apply_round(std::move(unexplained), "no other client has signed for two epochs");
+    co_await explain_late_inclusions(unexplained);
+    co_await apply_round(std::move(unexplained), std::move(asked), "no other client has signed for two epochs");
     // Liveness in the epoch in which the watch began is no evidence.
     if (round.enough_answers || watched_before(epoch).empty()) co_return true;
     if (!by_blocks_.value_or(false)) {
@@ -269,11 +341,11 @@ Task<void> DoppelgangerWatch::judge_blocks(Epoch epoch) {
     std::optional<ChainLiveness::Seen> seen = chain_liveness_.seen(last);
     if (!seen) co_return;
     const std::optional<ChainLiveness::Seen> before = chain_liveness_.seen(last - 1);
-    Doppelganger::Round round{last, before.has_value(), {}, std::move(seen->unsure)};
+    Doppelganger::Round round{last, before.has_value(), {}, {}};
     round.live[last] = std::move(seen->live);
     if (before) {
         round.live[last - 1] = before->live;
-        round.unsure.insert(before->unsure.begin(), before->unsure.end());
+        std::erase_if(seen->searched, [&before](const PublicKey& key) { return !before->searched.contains(key); });
     }
     // Exclude the keys that this installation has used in these epochs.
     const SteadyTime until = clock_.steady() + options_.call_timeout;
@@ -284,11 +356,17 @@ Task<void> DoppelgangerWatch::judge_blocks(Epoch epoch) {
     }
     judged_ = last;
     chain_liveness_.forget_before(last);
-    co_await apply_round(std::move(round), "the blocks of two epochs contain no attestation from another client");
+    co_await apply_round(std::move(round), std::move(seen->searched),
+                         "the blocks of two epochs contain no attestation from another client");
 }
 
 // Liveness alone halts no key: it also counts aggregates, which are not recorded, and one node may be wrong.
-Task<void> DoppelgangerWatch::apply_round(Doppelganger::Round round, std::string why) {
+Task<void> DoppelgangerWatch::apply_round(Doppelganger::Round round, std::set<PublicKey> searched, std::string why) {
+    follow_clock();
+    if (round.epoch > current_epoch()) co_return;
+    for (const auto& [key, since] : rule_.watched()) {
+        if (!searched.contains(key) && !is_inactive(key, round.epoch)) round.unsure.insert(key);
+    }
     const Doppelganger::Change change = rule_.on_round(round);
     on_cleared(change.cleared, why);
     if (change.found.empty()) co_return;
@@ -335,6 +413,10 @@ std::string DoppelgangerWatch::waiting() const {
     const std::string late = keys + "past the expected end of epoch " + to_string(expected_end()) + ": ";
     if (!node_liveness_.followed(current_epoch() - 1))
         return late + "too few beacon nodes have a block from the end of the last epoch; they may be stuck";
+    const auto unknown = [this](const auto& one) {
+        return !active_().contains(one.first) && !is_inactive(one.first, current_epoch());
+    };
+    if (std::ranges::any_of(rule_.watched(), unknown)) return late + "the beacon nodes do not respond to the validator lookup";
     return late + (refusals.empty() ? "the beacon nodes or protectors could not be queried" : refusals);
 }
 
@@ -356,6 +438,10 @@ HealthCheck DoppelgangerWatch::check() const {
     if (!keys.empty()) {
         check.detail = "another client signs with " + list_keys(keys) +
                        ", or did until recently: make sure that it is stopped; " + check.detail;
+    }
+    if (!accused_.empty()) {
+        check.detail = check.ok && rule_.watched().empty() ? accusation_ : accusation_ + "; " + check.detail;
+        check.ok = false;
     }
     if (const std::string halt = halts_.explain(HaltWatch::Reason::kSecondSigner); !halt.empty()) {
         check.ok = false;

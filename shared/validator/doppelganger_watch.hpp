@@ -16,6 +16,7 @@
 #include "shared/protection/quorum_client.hpp"
 #include "shared/validator/chain_liveness.hpp"
 #include "shared/validator/doppelganger.hpp"
+#include "shared/validator/evidence_watch.hpp"
 #include "shared/validator/foreign_signers.hpp"
 #include "shared/validator/halt_watch.hpp"
 #include "shared/validator/health.hpp"
@@ -42,7 +43,7 @@ public:
     // `active`: our validators that may attest now; no others can be live. `on_change` is called when allows() changes for any
     // key. All arguments must outlive the object.
     DoppelgangerWatch(Clock& clock, beacon::BeaconNodes& nodes, protection::QuorumClient& quorum,
-                      const ethereum::SlotClock& slots, InclusionCheck& blocks, HaltWatch& halts,
+                      const ethereum::SlotClock& slots, InclusionCheck& blocks, HaltWatch& halts, EvidenceWatch& evidence,
                       std::function<const Validators&()> active, std::function<void()> on_change, DoppelgangerOptions options);
 
     // Starts watching keys, at startup and whenever some are added. They are cleared immediately if detection is off.
@@ -51,6 +52,8 @@ public:
     void forget(const std::vector<PublicKey>& keys);
     // A halted key is not watched, and gets the full wait after its lift.
     void on_halts(const HaltWatch::Change& change);
+    // A lookup has just found that these keys are not active validators. Any other key is cleared only by a search for it.
+    void on_inactive(const std::vector<PublicKey>& keys);
 
     // Call before any duty of the slot. Revokes clearances that have expired, or all if the chain was not followed for a while.
     void begin_slot(Slot slot);
@@ -65,7 +68,9 @@ public:
     Task<void> monitor(const duties::DutyBook& duties);
 
     // Whether this key may sign. Also valid before run().
-    [[nodiscard]] bool allows(const PublicKey& key) const { return !options_.enabled || rule_.allows(key); }
+    [[nodiscard]] bool allows(const PublicKey& key) const {
+        return !options_.enabled || (rule_.allows(key) && !stops_all_ && !accused_.contains(key));
+    }
     // Whether keys have been blocked for more than two slots because the recent blocks or the records cannot be read.
     [[nodiscard]] bool cannot_check() const {
         return failing_since_ && *failing_since_ + 2 < current_slot() && rule_.watched().size() > rule_.doubted();
@@ -87,6 +92,7 @@ private:
     const ethereum::SlotClock& slots_;
     InclusionCheck& blocks_;
     HaltWatch& halts_;
+    EvidenceWatch& evidence_;
     std::function<const Validators&()> active_;
     std::function<void()> on_change_;
     DoppelgangerOptions options_;
@@ -102,20 +108,35 @@ private:
     std::optional<Epoch> expired_in_;
     std::optional<Slot> following_in_;  // the last slot that began with a usable node, unless keys were watched again since
     std::optional<Epoch> renewed_in_;
+    std::optional<Epoch> checked_;  // its liveness needs no further query
     bool records_read_{false};
-    std::uint64_t doubts_{0};             // how often all keys were put in doubt
-    Slot added_without_wait_in_;          // in the chain's first two epochs
-    std::set<PublicKey> never_attested_;  // neither published here nor seen in the protectors' records
-    std::string doubt_;                   // why keys got the full wait
+    std::uint64_t doubts_{0};                    // how often all keys were put in doubt
+    std::optional<Slot> added_without_wait_in_;  // in the chain's first two epochs
+    std::set<PublicKey> never_attested_;         // neither published here nor seen in the protectors' records
+    std::string doubt_;                          // why keys got the full wait
     Sought sought_;
     ForeignSigners::Keys sought_keys_;
     std::tuple<Epoch, std::uint64_t, std::size_t> sought_version_;  // of the DutyBook, and the number of validators
     std::optional<bool> by_blocks_;                                 // too few nodes report liveness; empty: not queried yet
     std::optional<Epoch> judged_;                                   // the last epoch evaluated from blocks
 
+    std::set<PublicKey> inactive_;
+    Epoch inactive_in_;                         // of the nodes' heads at that lookup
+    bool awaits_lookup_{false};                 // review() has left out keys for want of one
+    std::map<PublicKey, Epoch> included_late_;  // a block of that epoch has the key's attestation of the epoch before
+    Duration clock_offset_;                     // wall time minus steady time
+    // Derived from evidence that is neither proof nor dismissed:
+    std::set<PublicKey> accused_;
+    bool stops_all_{false};
+    std::string accusation_;
+
     [[nodiscard]] Epoch current_epoch() const;
     [[nodiscard]] WallTime late_in(Epoch epoch) const;
     [[nodiscard]] Validators watched_before(Epoch epoch) const;
+    [[nodiscard]] bool is_inactive(const PublicKey& key, Epoch epoch) const;
+    [[nodiscard]] Slot oldest_head() const;
+    [[nodiscard]] bool clock_is_behind() const;
+    void follow_clock();
     void review_soon();
     Task<void> settle();
     void note_review(bool done, Slot begun);
@@ -137,9 +158,12 @@ private:
     Task<void> investigate(std::vector<PublicKey> keys, Slot from);
     Task<void> investigate(ForeignMessages suspects);
     void on_foreign(const ForeignMessages& messages);
+    void on_evidence(const std::vector<Evidence>& proven);
+    void halt(const std::vector<Evidence>& proven);
+    Task<void> explain_late_inclusions(Doppelganger::Round& round);
     void doubt_all(std::string why);
 
-    Task<void> apply_round(Doppelganger::Round round, std::string why);
+    Task<void> apply_round(Doppelganger::Round round, std::set<PublicKey> searched, std::string why);
     Task<bool> check_liveness(Epoch epoch);
     Task<Doppelganger::Round> ask_round(Epoch epoch, Validators validators, SteadyTime deadline);
     Task<void> follow_blocks(Epoch epoch);

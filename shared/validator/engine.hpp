@@ -152,6 +152,7 @@ public:
         return duties_ ? &duties_->attester_duties() : nullptr;
     }
     [[nodiscard]] const EngineDuties* duties() const { return duties_.get(); }
+    [[nodiscard]] EvidenceWatch* evidence() const { return safety_ ? &safety_->evidence() : nullptr; }
     [[nodiscard]] const EngineSafety* safety() const { return safety_.get(); }
     [[nodiscard]] const std::optional<duties::SlotReport>& last_report() const { return last_report_; }
 

@@ -16,23 +16,27 @@ EngineSafety::EngineSafety(const duties::DutyParts& parts, const ValidatorSet& v
              [&validators]() -> const std::vector<PublicKey>& { return validators.keys(); },
              [this](const HaltWatch::Change& change) { on_halts(change); },
              options.halts},
-      doppelganger_{parts.clock,
-                    parts.nodes,
-                    parts.quorum,
-                    parts.slots,
-                    inclusion_,
-                    halts_,
-                    [&validators]() -> const ValidatorSet::Indices& { return validators.active_on_chain(); },
-                    on_change_,
-                    options.doppelganger},
-      slashing_{parts.clock, parts.nodes,     parts.quorum,
-                parts.slots, halts_,          [this](const PublicKey& key) { return doppelganger_.established(key); },
-                on_change_,  options.slashing} {
+      evidence_{parts.clock, parts.nodes, {options.halts.data_dir, options.halts.disk_threads, options.has_peer}},
+      doppelganger_{parts.clock,  parts.nodes,
+                    parts.quorum, parts.slots,
+                    inclusion_,   halts_,
+                    evidence_,    [&validators]() -> const ValidatorSet::Indices& { return validators.active_on_chain(); },
+                    on_change_,   options.doppelganger},
+      slashing_{parts.clock,
+                parts.nodes,
+                parts.quorum,
+                parts.slots,
+                halts_,
+                evidence_,
+                [this](const PublicKey& key) { return doppelganger_.established(key); },
+                on_change_,
+                options.slashing} {
     doppelganger_.add(validators.keys());
 }
 
 Task<void> EngineSafety::begin(SteadyTime deadline) {
     co_await halts_.begin(deadline);
+    evidence_.settle();
     co_await doppelganger_.begin(deadline);
 }
 
@@ -52,6 +56,8 @@ void EngineSafety::on_halts(const HaltWatch::Change& change) {
 void EngineSafety::follow(TaskGroup& background, const duties::DutyBook& duties) {
     background.spawn("halts", halts_.run());
     background.spawn("halts file", halts_.keep_file());
+    background.spawn("evidence", evidence_.run(background));
+    background.spawn("evidence file", evidence_.keep_file());
     background.spawn("doppelganger detection", doppelganger_.run());
     background.spawn("doppelgangers in new blocks", doppelganger_.monitor(duties));
     background.spawn("slashing detection", slashing_.run());

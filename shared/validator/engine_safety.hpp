@@ -19,6 +19,7 @@ struct EngineSafetyOptions {
     DoppelgangerOptions doppelganger{};
     SlashingOptions slashing{};
     HaltOptions halts{};
+    bool has_peer{false};  // see EvidenceOptions
 };
 
 class EngineSafety {
@@ -46,6 +47,7 @@ public:
     void on_keys(const ValidatorSet::KeyChange& change);
     // What a lookup of our validators has brought.
     void on_validators(const std::vector<beacon::Validator>& validators) { slashing_.on_validators(validators); }
+    void on_inactive(const std::vector<PublicKey>& keys) { doppelganger_.on_inactive(keys); }
 
     // May anything be signed with this key?
     [[nodiscard]] bool allows(const PublicKey& key) const {
@@ -55,6 +57,7 @@ public:
     [[nodiscard]] const HaltWatch& halts() const { return halts_; }
     [[nodiscard]] const DoppelgangerWatch& doppelganger() const { return doppelganger_; }
     [[nodiscard]] const SlashingDetection& slashing() const { return slashing_; }
+    [[nodiscard]] EvidenceWatch& evidence() { return evidence_; }
     [[nodiscard]] InclusionCheck& inclusion() { return inclusion_; }
     [[nodiscard]] const std::optional<IncludedAttestation>& first_vote() const { return inclusion_.first_vote(); }
 
@@ -63,6 +66,7 @@ private:
     std::function<void()> on_change_;
     InclusionCheck inclusion_;
     HaltWatch halts_;
+    EvidenceWatch evidence_;
     DoppelgangerWatch doppelganger_;
     SlashingDetection slashing_;
 

@@ -92,6 +92,7 @@ Task<Result<void>> Engine::refresh_validators() {
     safety_->on_validators(said);
     const std::string before = validators_.known() ? describe(validators_) : "";
     if (validators_.apply(found.value().validators) && duties_) duties_->on_validators_changed();
+    safety_->on_inactive(lookup_.inactive(validators_));
     validators_updated_ = clock_.now();
     const std::string after = describe(validators_);
     if (after != before) {

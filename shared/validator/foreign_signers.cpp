@@ -1,6 +1,7 @@
 #include "shared/validator/foreign_signers.hpp"
 
 #include <algorithm>
+#include <iterator>
 
 #include "shared/ethereum/signing_root.hpp"
 
@@ -9,15 +10,15 @@ namespace holdfast::validator {
 namespace {
 
 template <class Predicate>
-void drop_sightings(std::vector<Sightings>& by_node, Predicate drop) {
-    for (Sightings& of_node : by_node) std::erase_if(of_node.found, drop);
+void drop_sightings(std::vector<NodeSightings>& by_node, Predicate drop) {
+    for (NodeSightings& of_node : by_node) std::erase_if(of_node.found, drop);
 }
 
 // The first and the last slot of the sightings that match.
 template <class Predicate>
-std::optional<std::pair<Slot, Slot>> slot_range(const std::vector<Sightings>& by_node, Predicate matches) {
+std::optional<std::pair<Slot, Slot>> slot_range(const std::vector<NodeSightings>& by_node, Predicate matches) {
     std::optional<std::pair<Slot, Slot>> range;
-    for (const Sightings& of_node : by_node) {
+    for (const NodeSightings& of_node : by_node) {
         for (const Sighting& one : of_node.found) {
             if (!matches(one)) continue;
             range = range ? std::pair{std::min(range->first, one.slot), std::max(range->second, one.slot)}
@@ -31,15 +32,35 @@ bool is_attestation(const Sighting& sighting) { return !sighting.is_block(); }
 
 }  // namespace
 
-Task<Result<SignatureRecords>> ForeignSigners::read(protection::RecordQuery query) {
-    const auto responses = co_await records_.recorded_attestations(query, clock_.steady() + timeout_);
+Task<Result<SignatureRecords>> read_signature_records(protection::RecordSource& source, protection::RecordQuery query,
+                                                      SteadyTime deadline) {
+    auto responses = co_await source.recorded_attestations(query, deadline);
     if (!responses) co_return responses.error();
+    Epoch highest;
+    for (const protection::RecordedAttestations& one : responses.value()) highest = std::max(highest, one.highest_target);
+    if (query.with_status && highest > query.last) {
+        // Each epoch is one request. The next one may begin during the read.
+        constexpr std::uint64_t kLaterEpochsMax = 4;
+        const bool distant = highest > query.last + kLaterEpochsMax;
+        const protection::RecordQuery rest{
+            .first = distant ? highest - kLaterEpochsMax : query.last + 1, .last = highest + 1, .with_earlier = distant};
+        const auto later = co_await source.recorded_attestations(rest, deadline);
+        if (!later) co_return later.error();
+        for (const protection::RecordedAttestations& one : later.value()) {
+            std::ranges::copy_if(one.groups, std::back_inserter(responses.value().front().groups),
+                                 [&query](const protection::RecordGroup& group) { return group.mark.target > query.last; });
+        }
+    }
     co_return SignatureRecords{responses.value()};
 }
 
-Task<Result<void>> ForeignSigners::drop_recorded_blocks(std::vector<Sightings>& by_node, const Keys& keys) {
+Task<Result<SignatureRecords>> ForeignSigners::read(protection::RecordQuery query) {
+    return read_signature_records(records_, query, clock_.steady() + timeout_);
+}
+
+Task<Result<void>> ForeignSigners::drop_recorded_blocks(std::vector<NodeSightings>& by_node, const Keys& keys) {
     std::map<Root, Sighting> blocks;
-    for (const Sightings& of_node : by_node) {
+    for (const NodeSightings& of_node : by_node) {
         for (const Sighting& one : of_node.found) {
             if (one.is_block()) blocks.emplace(one.block, one);
         }
@@ -58,7 +79,7 @@ Task<Result<void>> ForeignSigners::drop_recorded_blocks(std::vector<Sightings>& 
 }
 
 // The usual case, in which a standby reads one slot's records instead of a whole epoch's.
-Task<Result<void>> ForeignSigners::drop_recorded_attestations(std::vector<Sightings>& by_node, const Keys& keys) {
+Task<Result<void>> ForeignSigners::drop_recorded_attestations(std::vector<NodeSightings>& by_node, const Keys& keys) {
     const auto range = slot_range(by_node, is_attestation);
     if (!range) co_return success();
     const ethereum::ChainSpec spec = nodes_.spec();
@@ -72,10 +93,10 @@ Task<Result<void>> ForeignSigners::drop_recorded_attestations(std::vector<Sighti
     co_return success();
 }
 
-Task<Result<ForeignMessages>> ForeignSigners::judge(std::vector<Sightings> by_node, Keys keys) {
+Task<Result<ForeignMessages>> ForeignSigners::judge(std::vector<NodeSightings> by_node, Keys keys) {
     ForeignMessages result;
     result.nodes = by_node.size();
-    for (const Sightings& of_node : by_node) result.unsure.insert(of_node.unsure.begin(), of_node.unsure.end());
+    for (const NodeSightings& of_node : by_node) result.unsure.insert(of_node.unsure.begin(), of_node.unsure.end());
     const ethereum::ChainSpec spec = nodes_.spec();
     const Epoch now = current_epoch();
     drop_sightings(by_node, [&](const Sighting& one) {
@@ -96,8 +117,7 @@ Task<Result<ForeignMessages>> ForeignSigners::judge(std::vector<Sightings> by_no
                                         true};
     const Result<SignatureRecords> records = co_await read(query);
     if (!records) co_return records.error();
-    for (const Sightings& of_node : by_node) {
-        std::set<ValidatorIndex> counted;
+    for (const NodeSightings& of_node : by_node) {
         for (const Sighting& one : of_node.found) {
             const PublicKey& key = keys.at(one.validator);
             const Epoch epoch = spec.epoch_of(one.slot);
@@ -106,15 +126,14 @@ Task<Result<ForeignMessages>> ForeignSigners::judge(std::vector<Sightings> by_no
             message.first = std::min(message.first, one.slot);
             message.last = std::max(message.last, one.slot);
             message.own = records.value().latest_own(key);
-            const bool complete = records.value().complete(epoch, quorum_.quorum());
-            if (complete && counted.insert(one.validator).second) ++message.proving_nodes;
+            if (records.value().complete(epoch, quorum_.quorum())) message.evidence.emplace_back(of_node.node, one);
         }
     }
     co_return result;
 }
 
 Task<Result<ForeignMessages>> ForeignSigners::search(ScanRequest request, Keys keys, std::size_t enough, SteadyTime deadline) {
-    std::vector<Sightings> by_node = co_await scan_chain(clock_, nodes_, std::move(request), enough, deadline);
+    std::vector<NodeSightings> by_node = co_await scanner_.scan(std::move(request), enough, deadline);
     Result<ForeignMessages> result = co_await judge(std::move(by_node), std::move(keys));
     co_return result;
 }

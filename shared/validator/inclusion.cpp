@@ -73,7 +73,8 @@ Task<void> InclusionCheck::run() {
         settle(slots_.slot_at(clock_.now()));
         count_votes(slots_.slot_at(clock_.now()));
         fetched_.notify_all();
-        co_await sleep_until(clock_, slots_.start_of(slot + 1));
+        // The clock may have been set back meanwhile.
+        if (slots_.slot_at(clock_.now()) == slot) co_await sleep_until(clock_, slots_.start_of(slot + 1));
     }
 }
 

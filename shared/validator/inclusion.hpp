@@ -38,6 +38,7 @@ public:
     void end_watch(Epoch epoch);
     // Messages of our validators, whoever signed them: as InclusionBook has it. Once a slot, after next_blocks().
     void examine_from(Slot slot) { book_.examine_from(slot); }
+    void reset_examination(Slot from) { book_.reset_examination(from); }
     [[nodiscard]] Sightings take_sightings(const Sought& sought) { return book_.take_sightings(sought); }
     // Until the slot's blocks have been fetched.
     Task<void> next_blocks() { return fetched_.wait(); }

@@ -71,6 +71,7 @@ public:
 
     // Blocks are needed from that slot on, for take_sightings(). An earlier slot than before has no effect.
     void examine_from(Slot slot) { examine_from_ = std::max(examine_from_.value_or(slot), slot); }
+    void reset_examination(Slot from) { examine_from_ = from; }
     // What the blocks that were not examined yet have of these validators, apart from what was passed to expect().
     [[nodiscard]] Sightings take_sightings(const Sought& sought);
 

@@ -6,23 +6,16 @@
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
 #include "shared/signing/safety_rule.hpp"
-#include "shared/validator/signature_records.hpp"
+#include "shared/validator/foreign_signers.hpp"
 
 namespace holdfast::validator {
 
 namespace {
 
-// A slashing is in a block within a few slots; one that no other node knows after so long is not coming.
-constexpr std::uint64_t kDoubtEpochs = 2;
-// Nodes whose reports confirm a slashing, where there are so many.
-constexpr std::size_t kReportsNeeded = 2;
-
 // The same in every process, so that a slashing is halted only once.
 protection::HaltId slashing_id(protection::HaltReason reason, const PublicKey& key) {
     return protection::make_halt_id(reason, to_hex(key));
 }
-
-void append(std::vector<PublicKey>& to, const std::vector<PublicKey>& keys) { to.insert(to.end(), keys.begin(), keys.end()); }
 
 std::string names(const std::vector<PublicKey>& keys) {
     std::string text;
@@ -32,79 +25,8 @@ std::string names(const std::vector<PublicKey>& keys) {
 
 }  // namespace
 
-bool is_slashed(const beacon::Validator& validator) { return validator.status.ends_with("_slashed"); }
-
-SlashingRule::SlashingRule(std::size_t nodes, std::size_t threshold) : nodes_{nodes}, threshold_{threshold} {}
-
-SlashingRule::Change SlashingRule::suspect(const std::vector<PublicKey>& keys, Epoch now) {
-    Change change;
-    for (const PublicKey& key : keys) {
-        if (confirmed_.contains(key)) continue;
-        const bool is_new = suspected_.try_emplace(key, Suspicion{now, {}, {}, {}}).second;
-        if (is_new) change.suspected.push_back(key);
-    }
-    return change;
-}
-
-SlashingRule::Change SlashingRule::on_event(std::size_t node, const std::vector<PublicKey>& keys, Epoch now) {
-    Change change = suspect(keys, now);
-    for (const PublicKey& key : keys) {
-        const auto entry = suspected_.find(key);
-        if (entry == suspected_.end()) continue;
-        entry->second.events.insert(node);
-        conclude(key, change);
-    }
-    return change;
-}
-
-SlashingRule::Change SlashingRule::on_status(std::size_t node, const std::vector<beacon::Validator>& validators, Epoch now) {
-    Change change;
-    for (const beacon::Validator& validator : validators) {
-        const bool slashed = is_slashed(validator);
-        if (slashed) append(change.suspected, suspect({validator.key}, now).suspected);
-        const auto entry = suspected_.find(validator.key);
-        if (entry == suspected_.end()) continue;
-        (slashed ? entry->second.slashed : entry->second.not_slashed).insert(node);
-        (slashed ? entry->second.not_slashed : entry->second.slashed).erase(node);
-        conclude(validator.key, change);
-    }
-    return change;
-}
-
-void SlashingRule::conclude(const PublicKey& key, Change& change) {
-    const Suspicion& suspicion = suspected_.at(key);
-    std::set<std::size_t> reporting = suspicion.events;
-    reporting.insert(suspicion.slashed.begin(), suspicion.slashed.end());
-    if (reporting.empty()) return;
-    if (reporting.size() < std::min(kReportsNeeded, nodes_) && in_force(SafetyRule::kSlashingNeedsTwoNodes)) return;
-    suspected_.erase(key);
-    confirmed_.insert(key);
-    change.confirmed.push_back(key);
-}
-
-SlashingRule::Change SlashingRule::on_epoch(Epoch now) {
-    Change change;
-    for (const auto& [key, suspicion] : suspected_) {
-        const bool old = now >= suspicion.since + kDoubtEpochs;
-        if (old && suspicion.not_slashed.size() >= threshold_) change.resumed.push_back(key);
-    }
-    for (const PublicKey& key : change.resumed) suspected_.erase(key);
-    return change;
-}
-
-void SlashingRule::forget(const PublicKey& key) {
-    suspected_.erase(key);
-    confirmed_.erase(key);
-}
-
-std::vector<PublicKey> SlashingRule::suspected() const {
-    std::vector<PublicKey> keys;
-    for (const auto& [key, suspicion] : suspected_) keys.push_back(key);
-    return keys;
-}
-
 SlashingDetection::SlashingDetection(Clock& clock, beacon::BeaconNodes& nodes, protection::QuorumClient& quorum,
-                                     const ethereum::SlotClock& slots, HaltWatch& halts,
+                                     const ethereum::SlotClock& slots, HaltWatch& halts, EvidenceWatch& evidence,
                                      std::function<bool(const PublicKey&)> established, std::function<void()> on_change,
                                      SlashingOptions options)
     : clock_{clock},
@@ -112,31 +34,35 @@ SlashingDetection::SlashingDetection(Clock& clock, beacon::BeaconNodes& nodes, p
       quorum_{quorum},
       slots_{slots},
       halts_{halts},
+      evidence_{evidence},
       established_{std::move(established)},
       on_change_{std::move(on_change)},
-      options_{options},
-      rule_{nodes.count(), nodes.threshold()} {}
+      options_{options} {
+    evidence_.subscribe([this](const std::vector<Evidence>& proven) { on_evidence(proven); });
+}
 
 void SlashingDetection::on_event(std::size_t node, const beacon::SlashingEvent& event) {
-    std::vector<PublicKey> ours;
     for (const ValidatorIndex index : event.validators) {
-        const auto key = known_.find(index);
-        if (key != known_.end()) ours.push_back(key->second.key);
+        const auto known = known_.find(index);
+        if (known == known_.end() || confirmed_.contains(known->second.key)) continue;
+        const Claim claim{Claim::Kind::kSlashingEvent, known->second.key, index};
+        if (evidence_.book().find(claim) == nullptr) {
+            log_warn("Beacon node {} reports a slashing of validator {} for two {}", nodes_.node(node).url(), index.value,
+                     event.by_blocks ? "blocks" : "attestations");
+        }
+        evidence_.report(claim, node);
     }
-    if (ours.empty()) return;
-    rule_.set_nodes(nodes_.count(), nodes_.threshold());
-    apply(rule_.on_event(node, ours, current_epoch()),
-          std::string{event.by_blocks ? "two blocks" : "two attestations"} + ", reported by " + nodes_.node(node).url());
+    evidence_.settle();
 }
 
 // Of one node, whichever it was: enough to stop, and to ask all.
 void SlashingDetection::on_validators(const std::vector<beacon::Validator>& validators) {
-    std::vector<PublicKey> slashed;
     for (const beacon::Validator& validator : validators) {
         known_[validator.index].key = validator.key;
-        if (is_slashed(validator)) slashed.push_back(validator.key);
+        if (is_slashed(validator) && !confirmed_.contains(validator.key))
+            evidence_.report({Claim::Kind::kSlashedState, validator.key, validator.index}, std::nullopt);
     }
-    apply(rule_.suspect(slashed, current_epoch()), "validator status");
+    evidence_.settle();
     for (const beacon::Validator& validator : validators) {
         if (!is_slashed(validator) && !reports_.contains(validator.key)) known_[validator.index].seen_unslashed = true;
     }
@@ -147,7 +73,8 @@ void SlashingDetection::forget(const std::vector<PublicKey>& keys) {
     const std::set<PublicKey> removed{keys.begin(), keys.end()};
     std::erase_if(known_, [&removed](const auto& entry) { return removed.contains(entry.second.key); });
     for (const PublicKey& key : keys) {
-        rule_.forget(key);
+        evidence_.forget_slashing(key);
+        confirmed_.erase(key);
         reports_.erase(key);
         fresh_.erase(key);
     }
@@ -159,30 +86,48 @@ void SlashingDetection::on_halts(const HaltWatch::Change& change) {
     update();
 }
 
-void SlashingDetection::apply(const SlashingRule::Change& change, const std::string& source) {
-    if (change.suspected.empty() && change.confirmed.empty() && change.resumed.empty()) return;
-    std::set<PublicKey> seen_unslashed;
-    const std::set<PublicKey> suspected{change.suspected.begin(), change.suspected.end()};
-    for (const auto& [index, known] : known_) {
-        if (known.seen_unslashed && suspected.contains(known.key)) seen_unslashed.insert(known.key);
-    }
-    for (const PublicKey& key : change.suspected) {
-        Report& report = reports_.insert_or_assign(key, Report{source, std::nullopt}).first->second;
-        if (seen_unslashed.contains(key)) {
-            log_error("Validator {} appears to be slashed ({}); its key has stopped signing", to_hex(key), source);
+void SlashingDetection::update_report(const Evidence& evidence) {
+    const PublicKey& key = evidence.claim.key;
+    const auto [entry, is_new] = reports_.try_emplace(key);
+    Report& report = entry->second;
+    if (is_new) {
+        const auto known = known_.find(evidence.claim.validator);
+        if (known != known_.end() && known->second.seen_unslashed) {
+            log_error("Validator {} appears to be slashed; its key has stopped signing", to_hex(key));
             fresh_.insert(key);
             if (established_(key)) report.signed_here = true;
-        } else {
+        } else if (evidence.status != Evidence::Status::kDenied) {
             log_warn("Validator {} was already slashed; its key will not sign", to_hex(key));
         }
         if (!report.signed_here && options_.records == nullptr) report.signed_here = false;
     }
-    for (const PublicKey& key : change.resumed) {
-        reports_.erase(key);
-        fresh_.erase(key);
-        log_warn("Validator {} is not slashed according to {} beacon nodes; resuming its duties", to_hex(key),
-                 nodes_.threshold());
+    if (std::exchange(report.status, evidence.status) != evidence.status && evidence.status == Evidence::Status::kDenied)
+        log_warn("Another beacon node denies that validator {} is slashed; only this key stops, for two epochs", to_hex(key));
+}
+
+void SlashingDetection::on_evidence(const std::vector<Evidence>& proven) {
+    using enum Evidence::Status;
+    for (const Evidence& evidence : proven) {
+        if (evidence.claim.is_slashing() && confirmed_.insert(evidence.claim.key).second) update_report(evidence);
     }
+    std::set<PublicKey> stopped;
+    dismissed_ = 0;
+    for (const auto& [id, evidence] : evidence_.book().all()) {
+        if (!evidence.claim.is_slashing() || evidence.status == kProven) continue;
+        if (evidence.status == kDismissed) {
+            ++dismissed_;
+        } else {
+            stopped.insert(evidence.claim.key);
+            update_report(evidence);
+        }
+    }
+    if (reports_.empty()) return;
+    std::erase_if(reports_, [&](const auto& entry) {
+        if (confirmed_.contains(entry.first) || stopped.contains(entry.first)) return false;
+        fresh_.erase(entry.first);
+        log_warn("No second beacon node shows validator {} as slashed; resuming its duties", to_hex(entry.first));
+        return true;
+    });
     halt_confirmed();
     wake_.notify_all();
 }
@@ -195,12 +140,12 @@ bool SlashingDetection::halts_all(const PublicKey& key, const Report& report) co
 
 void SlashingDetection::halt_confirmed() {
     using Reason = HaltWatch::Reason;
-    for (const PublicKey& key : rule_.confirmed()) {
+    for (const PublicKey& key : confirmed_) {
         const auto report = reports_.find(key);
         if (report == reports_.end() || !report->second.signed_here) continue;
         const bool all = halts_all(key, report->second);
         const std::string evidence = "validator " + to_hex(key);
-        if (fresh_.contains(key)) log_error("Validator {} is slashed ({}); halting it", to_hex(key), report->second.source);
+        if (fresh_.contains(key)) log_error("Validator {} is slashed; halting it", to_hex(key));
         halts_.halt_keys(slashing_id(Reason::kSlashed, key), Reason::kSlashed, {key}, evidence);
         if (all) halts_.halt_installation(slashing_id(Reason::kSlashing, key), Reason::kSlashing, evidence);
         reports_.erase(report);
@@ -210,7 +155,9 @@ void SlashingDetection::halt_confirmed() {
 }
 
 void SlashingDetection::update() {
-    stops_all_ = std::ranges::any_of(reports_, [this](const auto& entry) { return halts_all(entry.first, entry.second); });
+    stops_all_ = std::ranges::any_of(reports_, [this](const auto& entry) {
+        return entry.second.status != Evidence::Status::kDenied && halts_all(entry.first, entry.second);
+    });
 }
 
 Epoch SlashingDetection::current_epoch() const { return nodes_.spec().epoch_of(slots_.slot_at(clock_.now())); }
@@ -219,7 +166,6 @@ Task<void> SlashingDetection::run() {
     for (;;) {
         const bool undecided = std::ranges::any_of(reports_, [](const auto& entry) { return !entry.second.signed_here; });
         if (undecided) co_await read_records();
-        if (!rule_.suspected().empty()) co_await confirm();
         if (reports_.empty()) {
             co_await wake_.wait();
         } else {
@@ -228,29 +174,15 @@ Task<void> SlashingDetection::run() {
     }
 }
 
-// What each node says of those that are suspected.
-Task<void> SlashingDetection::confirm() {
-    rule_.set_nodes(nodes_.count(), nodes_.threshold());
-    for (std::size_t node = 0; node < nodes_.size(); ++node) {
-        if (!nodes_.fit(node)) continue;
-        std::vector<PublicKey> keys = rule_.suspected();
-        if (keys.empty()) co_return;
-        const Result<std::vector<beacon::Validator>> answer =
-            co_await nodes_.node(node).validators(std::move(keys), clock_.steady() + options_.call_timeout);
-        if (answer) apply(rule_.on_status(node, answer.value(), current_epoch()), "validator status");
-    }
-    apply(rule_.on_epoch(current_epoch()), "");
-}
-
 // A validator that was slashed while this instance was down is a new incident. One that was slashed before it came is not.
 Task<void> SlashingDetection::read_records() {
     if (!halts_.known()) co_return;
     const Epoch now = current_epoch();
     const protection::RecordQuery query{
-        .first = now - std::min<std::uint64_t>(now.value, 1), .last = now + 1, .with_earlier = true};
-    const auto responses = co_await options_.records->recorded_attestations(query, clock_.steady() + options_.call_timeout);
-    if (!responses) co_return;
-    const SignatureRecords records{responses.value()};
+        .first = now - std::min<std::uint64_t>(now.value, 1), .last = now + 1, .with_status = true, .with_earlier = true};
+    const auto read = co_await read_signature_records(*options_.records, query, clock_.steady() + options_.call_timeout);
+    if (!read) co_return;
+    const SignatureRecords& records = read.value();
     for (auto& [key, report] : reports_) {
         if (report.signed_here) continue;
         report.signed_here = halts_.unless_imported_since(key, records.latest_own(quorum_.recorded_key(key))).has_value();
@@ -263,9 +195,19 @@ Task<void> SlashingDetection::read_records() {
 HealthCheck SlashingDetection::check() const {
     HealthCheck check{"slashing", fresh_.empty(), kNoValidatorSlashed};
     check.moves_duty = false;
-    if (!rule_.confirmed().empty()) check.detail = count_text(rule_.confirmed().size(), "was", "were") + " already slashed";
-    if (!fresh_.empty()) check.detail = "slashed: " + names({fresh_.begin(), fresh_.end()});
-    if (stops_all_) check.detail += "; all validators are stopped until other beacon nodes confirm or refute this";
+    if (!confirmed_.empty()) check.detail = count_text(confirmed_.size(), "was", "were") + " already slashed";
+    if (dismissed_ > 0) check.detail += "; a beacon node's report on " + count_text(dismissed_, "validator") + " was denied";
+    const auto denied = [this](const PublicKey& key) {
+        const auto report = reports_.find(key);
+        return report != reports_.end() && report->second.status == Evidence::Status::kDenied;
+    };
+    if (!fresh_.empty()) {
+        check.detail = std::ranges::all_of(fresh_, denied)
+                           ? "stopped for two epochs, because one beacon node reports a slashing that another denies: "
+                           : "slashed: ";
+        check.detail += names({fresh_.begin(), fresh_.end()});
+    }
+    if (stops_all_) check.detail += "; all validators are stopped, and will be halted unless another beacon node denies this";
     if (const std::string halt = halts_.explain(HaltWatch::Reason::kSlashing); !halt.empty()) {
         check.ok = false;
         check.detail = fresh_.empty() ? halt : check.detail + "; " + halt;

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "shared/base/log.hpp"
-#include "shared/validator/slashing_detection.hpp"
+#include "shared/validator/evidence_watch.hpp"
 
 namespace holdfast::validator {
 
@@ -191,6 +191,14 @@ Task<std::vector<ValidatorLookup::ValidatorList>> ValidatorLookup::ask_all(std::
         if (parts_of[node] == parts) responses.push_back(std::move(list));
     }
     co_return responses;
+}
+
+std::vector<PublicKey> ValidatorLookup::inactive(const ValidatorSet& known) const {
+    const std::unordered_set<PublicKey> open{open_.begin(), open_.end()};
+    std::vector<PublicKey> keys;
+    std::ranges::copy_if(known.keys(), std::back_inserter(keys),
+                         [&](const PublicKey& key) { return !known.active_on_chain().contains(key) && !open.contains(key); });
+    return keys;
 }
 
 HealthCheck ValidatorLookup::check(const ValidatorSet& known) const {

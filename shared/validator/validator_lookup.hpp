@@ -42,6 +42,8 @@ public:
     Task<Result<Found>> look_up(const ValidatorSet& known, Epoch now);
     // The last lookup left keys unresolved: repeat it in the next slot instead of the next epoch.
     [[nodiscard]] bool needs_retry() const { return !open_.empty(); }
+    // The keys that the last lookup found not to be active validators. `known` must have its result.
+    [[nodiscard]] std::vector<PublicKey> inactive(const ValidatorSet& known) const;
     // The health check `validators` fails while formerly active keys are unknown to the nodes. It causes no failover.
     [[nodiscard]] HealthCheck check(const ValidatorSet& known) const;
 

@@ -3,112 +3,13 @@
 #include "shared/validator/doppelganger_watch.hpp"
 
 #include "tests/protector/temporary_directory.hpp"
-#include "tests/shared/validator/chain_blocks.hpp"
-#include "tests/shared/validator/safety_fixture.hpp"
+#include "tests/shared/validator/doppelganger_fixture.hpp"
 
 namespace holdfast::validator {
 namespace {
 
 using protection::HaltReason;
 using ::testing::HasSubstr;
-
-class DoppelgangerWatchTest : public SafetyFixture {
-protected:
-    const ethereum::BlockTypes types{ethereum::make_block_types(ethereum::ForkName::kElectra, ethereum::kMainnetPreset)};
-    std::unique_ptr<InclusionCheck> blocks;
-    std::unique_ptr<DoppelgangerWatch> watch;
-    duties::DutyBook duties{8};
-    std::size_t changes{0};
-    bool begun{false};
-
-    void begin(DoppelgangerOptions options = {}) {
-        options.records = &quorum;
-        blocks = std::make_unique<InclusionCheck>(clock, *nodes, slots, InclusionHooks{});
-        make_halts();
-        watch = std::make_unique<DoppelgangerWatch>(
-            clock, *nodes, quorum, slots, *blocks, *halts, [this]() -> const DoppelgangerWatch::Validators& { return active; },
-            [this] { ++changes; }, options);
-        on_halts = [this](const HaltWatch::Change& change) { watch->on_halts(change); };
-        watch->add(keys());
-        start_halts();
-        group.spawn("begin", begin_and_note(*watch, clock, begun));
-        time.advance(100ms);
-        ASSERT_TRUE(begun);
-        group.spawn("watch", watch->run());
-        group.spawn("blocks", blocks->run());
-        group.spawn("monitor", watch->monitor(duties));
-    }
-    void restart() {
-        stop_tasks();
-        begin();
-    }
-    static Task<void> begin_and_note(DoppelgangerWatch& watch, Clock& clock, bool& begun) {
-        co_await watch.begin(clock.steady() + 1s);
-        begun = true;
-    }
-    // No node tracks liveness, which is some clients' default. Validator i attests in slot i + 1 of each epoch, in committee 0
-    // at position i; every slot has a block.
-    void without_liveness() {
-        with_blocks();
-        for (Says& node : says) node.tracks_liveness = false;
-    }
-    void with_blocks() {
-        for (Says& node : says) {
-            node.head = FakeChain::root(0xB0, 80);
-            node.duties = [](Epoch epoch, ValidatorIndex validator) {
-                const Slot slot{epoch.value * 8 + validator.value + 1};
-                return beacon::AttesterDuty{key_of(validator.value), validator, slot, {}, 4, 1, validator.value};
-            };
-        }
-        for (std::uint64_t slot = 70; slot < 130; ++slot) put_block(slot, {});
-    }
-    void put_block(std::uint64_t slot, const std::vector<testing::OnChain>& votes, std::uint64_t proposer = 1000) {
-        const beacon::ChainBlock block = testing::make_block(types, ethereum::ForkName::kElectra, Slot{slot},
-                                                             FakeChain::root(0xB0, slot - 1), votes, ValidatorIndex{proposer});
-        for (Says& node : says) node.blocks[to_hex(FakeChain::root(0xB0, slot))] = block;
-    }
-    // Includes the validator's attestation for that epoch in the next block.
-    void put_attestation(std::uint64_t epoch, std::uint64_t validator) {
-        testing::OnChain vote{{}, {0}, 4, {validator}};
-        vote.data.slot = Slot{epoch * 8 + validator + 1};
-        put_block(vote.data.slot.value + 1, {vote});
-    }
-    // Advances to slot `last`; all nodes announce the blocks on the way.
-    void follow_to(std::uint64_t last) {
-        for (Slot slot = slots.slot_at(time.wall()) + 1; slot.value <= last; slot = slot + 1) {
-            go_to(slot.value);
-            beacon::HeadEvent event;
-            event.slot = slot;
-            event.block = FakeChain::root(0xB0, slot.value);
-            for (std::size_t node = 0; node < says.size(); ++node) blocks->on_head(node, event);
-            for (Says& node : says) node.head = event.block;
-            watch->begin_slot(slot);
-        }
-    }
-    // All keys signed in epoch 9, and are on duty in epoch 10.
-    void begin_on_duty() {
-        with_blocks();
-        quorum.proved[Epoch{9}] = keys();
-        beacon::AttesterDuties all{Epoch{10}, {}, {}};
-        for (const auto& [key, index] : active) all.duties.push_back(says[0].duties(Epoch{10}, index));
-        ASSERT_TRUE(duties.put(all, active));
-        begin();
-        ASSERT_EQ(allowed().size(), kKeys);
-    }
-    // Adds the protectors' record of the attestation that put_attestation() includes.
-    void record_attestation(std::uint64_t epoch, std::uint64_t validator) {
-        auto data = std::make_shared<ethereum::AttestationData>();
-        data->slot = Slot{epoch * 8 + validator + 1};
-        quorum.groups.push_back({{{}, Epoch{epoch}, {}}, data, {key_of(validator)}});
-    }
-    [[nodiscard]] std::vector<std::uint64_t> allowed() const {
-        std::vector<std::uint64_t> result;
-        for (std::uint64_t i = 0; i < kKeys; ++i) {
-            if (watch->allows(key_of(i)) && !halts->halted(key_of(i))) result.push_back(i);
-        }
-        return result;
-    }
-};
 
 TEST_F(DoppelgangerWatchTest, ColdStart_ClearedLateInTheSecondEpochAfter) {
     begin();
@@ -243,6 +144,8 @@ TEST_F(DoppelgangerWatchTest, StuckNodes_DoNotEndTheFullWait) {
     EXPECT_FALSE(watch->check().ok);
     EXPECT_THAT(watch->check().detail, HasSubstr("may be stuck"));
     for (Says& node : says) node.last_block.reset();
+    time.advance(12s);
+    watch->on_inactive({key_of(3)});
     go_to_epoch(16);
     EXPECT_EQ(allowed().size(), kKeys);
 }
@@ -251,6 +154,8 @@ TEST_F(DoppelgangerWatchTest, StuckNodes_DoNotClearKeysThatTheyCallInactive) {
     for (Says& node : says) node.last_block = Slot{80};
     active.clear();
     begin();
+    go_to_epoch(14);
+    watch->on_inactive(keys());
     go_to_epoch(15);
     EXPECT_TRUE(allowed().empty());
 }
@@ -260,6 +165,7 @@ TEST_F(DoppelgangerWatchTest, PendingKey_StaysClearedWithTheStrictOption) {
     active.clear();
     begin({.check_gaps = false});
     for (std::uint64_t epoch = 13; epoch < 22; ++epoch) {
+        watch->on_inactive(keys());
         follow_to(epoch * 8);
         EXPECT_EQ(allowed().size(), kKeys) << "epoch " << epoch;
     }
@@ -432,7 +338,7 @@ TEST_F(DoppelgangerWatchTest, MessagesOfTheOtherInstance_AreExplainedByTheRecord
     EXPECT_EQ(allowed().size(), kKeys);
 }
 
-TEST_F(DoppelgangerWatchTest, BlockThatOnlyOneNodeHas_GivesTheFullWaitAndNothingMore) {
+TEST_F(DoppelgangerWatchTest, DeniedMessage_StopsOnlyItsKeyForTwoEpochs) {
     const protector::TemporaryDirectory directory;
     data_dir = directory / ".";
     begin_on_duty();
@@ -440,12 +346,12 @@ TEST_F(DoppelgangerWatchTest, BlockThatOnlyOneNodeHas_GivesTheFullWaitAndNothing
     put_attestation(10, 1);
     says[1].blocks = says[2].blocks = honest;
     follow_to(87);
-    EXPECT_TRUE(allowed().empty());
+    EXPECT_EQ(allowed(), (std::vector<std::uint64_t>{0, 2, 3}));
     says[0].blocks = honest;
     restart();
-    follow_to(102);
-    EXPECT_TRUE(allowed().empty()) << "a restart does not end the wait";
-    follow_to(104);
+    follow_to(99);
+    EXPECT_EQ(allowed(), (std::vector<std::uint64_t>{0, 2, 3})) << "a restart does not end the stop";
+    follow_to(100);
     EXPECT_EQ(allowed().size(), kKeys);
     EXPECT_TRUE(quorum.halted.empty());
 }
@@ -629,9 +535,67 @@ TEST_F(DoppelgangerWatchTest, KeyAddedAtRunTime_WatchedWhileOthersAreOnDuty) {
 TEST_F(DoppelgangerWatchTest, NotActive_NotAskedForButWaits) {
     active.clear();
     begin();
+    watch->on_inactive(keys());
     go_to_epoch(13);
     EXPECT_EQ(allowed().size(), kKeys);
     EXPECT_TRUE(says[0].liveness_asked.empty());
+}
+
+TEST_F(DoppelgangerWatchTest, DeadFallbacks_DoNotWeakenProof) {
+    begin_on_duty();
+    says[1].down = says[2].down = true;
+    put_attestation(10, 1);
+    follow_to(84);
+    EXPECT_TRUE(allowed().empty());
+    EXPECT_TRUE(quorum.halted.empty());
+    follow_to(86);
+    EXPECT_EQ(quorum.halted.size(), kKeys);
+}
+
+TEST_F(DoppelgangerWatchTest, RecordsAheadOfTheClock_StillExplainMessages) {
+    begin_on_duty();
+    put_attestation(10, 1);
+    put_attestation(10, 2);
+    record_attestation(13, 1);
+    record_attestation(40, 2);
+    follow_to(88);
+    EXPECT_EQ(allowed().size(), kKeys);
+}
+
+TEST_F(DoppelgangerWatchTest, WithoutALookup_NeitherSilenceNorRecordsClearAKey) {
+    with_blocks();
+    quorum.proved[Epoch{3}] = {key_of(0)};
+    const auto all = std::exchange(active, {});
+    begin();
+    follow_to(114);
+    EXPECT_TRUE(allowed().empty());
+    EXPECT_THAT(watch->check().detail, HasSubstr("validator lookup"));
+    active = all;
+    watch->on_inactive({});
+    follow_to(115);
+    EXPECT_EQ(allowed(), (std::vector<std::uint64_t>{0}));
+    follow_to(120);
+    EXPECT_EQ(allowed().size(), kKeys);
+}
+
+TEST_F(DoppelgangerWatchTest, LivenessFromALateInclusion_RestartsNoWait) {
+    with_blocks();
+    testing::OnChain vote{{}, {0}, 4, {2}};
+    vote.data.slot = Slot{83};
+    put_block(88, {vote});
+    for (Says& node : says) node.live[Epoch{11}] = {2, 3};
+    begin();
+    follow_to(104);
+    EXPECT_EQ(allowed(), (std::vector<std::uint64_t>{0, 1, 2}));
+}
+
+TEST_F(DoppelgangerWatchTest, AfterAnOutage_ARateLimitOnlySlowsTheCheck) {
+    with_blocks();
+    quorum.proved[Epoch{3}] = keys();
+    for (Says& node : says) node.refuses_every_nth_block = 4;
+    begin();
+    follow_to(82);
+    EXPECT_EQ(allowed().size(), kKeys);
 }
 
 TEST_F(DoppelgangerWatchTest, Off_EverythingIsAllowed) {

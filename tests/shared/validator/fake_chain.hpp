@@ -121,6 +121,7 @@ public:
         std::optional<Slot> own_branch_from;  // its blocks from that slot on are others than the chain's
         std::optional<Slot> last_block;       // it imports no later one
         bool events{true};
+        std::size_t refuses_every_nth_block{SIZE_MAX};
         std::vector<Sent> sent;
         std::size_t posts{0};
         std::size_t duty_calls{0};
@@ -307,7 +308,7 @@ public:
     }
 
     Task<Result<beacon::ChainBlock>> block(std::string block_id, SteadyTime deadline) override {
-        ++control_.block_calls;
+        if (++control_.block_calls % control_.refuses_every_nth_block == 0) return refuse<beacon::ChainBlock>();
         if (control_.hangs_on_blocks) return answer(beacon::ChainBlock{}, deadline, deadline - clock_.steady());
         const auto found = control_.blocks.find(block_id);
         return found == control_.blocks.end() ? refuse<beacon::ChainBlock>() : answer(found->second, deadline);

@@ -19,6 +19,7 @@
 
 #include "shared/base/virtual_clock.hpp"
 #include "shared/beacon/beacon_nodes.hpp"
+#include "shared/validator/evidence_watch.hpp"
 #include "shared/validator/halt_watch.hpp"
 #include "tests/shared/validator/fake_chain.hpp"
 #include "tests/shared/validator/fakes.hpp"
@@ -48,6 +49,7 @@ protected:
     std::string data_dir;  // empty: none
     std::function<void(const HaltWatch::Change&)> on_halts{[](const HaltWatch::Change&) {}};
     std::unique_ptr<HaltWatch> halts;
+    std::unique_ptr<EvidenceWatch> evidence;
     TaskGroup group{io.get_executor()};
 
     static constexpr std::uint64_t kKeys = 4;
@@ -86,12 +88,16 @@ protected:
         halts = std::make_unique<HaltWatch>(
             clock, quorum, chain.spec, slots, [this]() -> const std::vector<PublicKey>& { return loaded; },
             [this](const HaltWatch::Change& change) { on_halts(change); }, HaltOptions{data_dir, 0});
+        evidence = std::make_unique<EvidenceWatch>(clock, *nodes, EvidenceOptions{data_dir, 0});
     }
     void start_halts() {
         group.spawn("read halts", halts->begin(clock.steady() + 1s));
         time.advance(1ms);
         group.spawn("halts", halts->run());
         group.spawn("halts file", halts->keep_file());
+        evidence->settle();
+        group.spawn("evidence", evidence->run(group));
+        group.spawn("evidence file", evidence->keep_file());
     }
     // Ends all tasks, as the end of the process does.
     void stop_tasks() {

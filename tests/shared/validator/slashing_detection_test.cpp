@@ -1,5 +1,5 @@
 // Goal: a validator that is being slashed stops at the first sign, is halted for good once that is confirmed, and one node
-// alone takes nobody off duty for long. Method: the rule with single signs, and the whole in virtual time.
+// alone takes nobody off duty for long. Method: the whole in virtual time.
 #include "shared/validator/slashing_detection.hpp"
 
 #include "tests/shared/validator/safety_fixture.hpp"
@@ -11,53 +11,8 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 
-const PublicKey kOne = key_of(0);
-const PublicKey kTwo = key_of(1);
-
 beacon::Validator with_status(std::uint64_t index, std::string status) {
     return {ValidatorIndex{index}, key_of(index), std::move(status)};
-}
-
-TEST(SlashingRule, EventOfOneNode_OnlySuspected) {
-    SlashingRule rule{3, 2};
-    const auto change = rule.on_event(0, {kOne}, Epoch{5});
-    EXPECT_THAT(change.suspected, ElementsAre(kOne));
-    EXPECT_THAT(change.confirmed, IsEmpty());
-    EXPECT_THAT(rule.on_event(0, {kOne}, Epoch{5}).confirmed, IsEmpty()) << "the same node again";
-}
-
-TEST(SlashingRule, EventsOfTwoNodes_Confirmed) {
-    SlashingRule rule{3, 3};
-    rule.on_event(0, {kOne}, Epoch{5});
-    EXPECT_THAT(rule.on_event(2, {kOne}, Epoch{5}).confirmed, ElementsAre(kOne));
-    EXPECT_THAT(rule.on_event(1, {kOne}, Epoch{5}).suspected, IsEmpty());
-}
-
-TEST(SlashingRule, TheOnlyNode_IsBelieved) {
-    SlashingRule rule{1, 1};
-    EXPECT_THAT(rule.on_event(0, {kOne}, Epoch{5}).confirmed, ElementsAre(kOne));
-}
-
-TEST(SlashingRule, StatusAtTwoNodes_Confirmed) {
-    SlashingRule rule{3, 2};
-    EXPECT_THAT(rule.on_status(0, {with_status(0, "active_slashed")}, Epoch{5}).suspected, ElementsAre(kOne));
-    EXPECT_THAT(rule.on_status(1, {with_status(0, "active_ongoing")}, Epoch{5}).confirmed, IsEmpty());
-    EXPECT_THAT(rule.on_status(2, {with_status(0, "exited_slashed")}, Epoch{5}).confirmed, ElementsAre(kOne));
-}
-
-TEST(SlashingRule, StatusAtOneOfSeveralNodes_IsNotConfirmedAtAnyThreshold) {
-    SlashingRule rule{2, 1};
-    EXPECT_THAT(rule.on_status(0, {with_status(0, "active_slashed")}, Epoch{5}).confirmed, IsEmpty());
-    EXPECT_THAT(rule.on_event(1, {kOne}, Epoch{5}).confirmed, ElementsAre(kOne));
-}
-
-TEST(SlashingRule, NotSharedForTwoEpochs_Dropped) {
-    SlashingRule rule{3, 2};
-    rule.on_event(0, {kOne, kTwo}, Epoch{5});
-    for (const std::size_t node : {1U, 2U}) rule.on_status(node, {with_status(0, "active_ongoing")}, Epoch{5});
-    EXPECT_THAT(rule.on_epoch(Epoch{6}).resumed, IsEmpty());
-    EXPECT_THAT(rule.on_epoch(Epoch{7}).resumed, ElementsAre(kOne)) << "of the other nobody said so";
-    EXPECT_THAT(rule.suspected(), ElementsAre(kTwo));
 }
 
 class SlashingDetectionTest : public SafetyFixture {
@@ -72,7 +27,7 @@ protected:
         options.records = &quorum;
         make_halts();
         detection = std::make_unique<SlashingDetection>(
-            clock, *nodes, quorum, slots, *halts, [this](const PublicKey& key) { return !waiting.contains(key); },
+            clock, *nodes, quorum, slots, *halts, *evidence, [this](const PublicKey& key) { return !waiting.contains(key); },
             [this] { ++changes; }, options);
         on_halts = [this](const HaltWatch::Change& change) { detection->on_halts(change); };
         look();
@@ -222,6 +177,32 @@ TEST_F(SlashingDetectionTest, HaltAll_NewHaltedOrRemovedKeysDoNotHaltTheOthers) 
     }
     time.advance(5s);
     EXPECT_THAT(stopped(), ElementsAre(0, 1));
+}
+
+TEST_F(SlashingDetectionTest, HaltAll_ALastingLieStopsOneKeyOnce) {
+    begin(OnSlashing::kHaltAll);
+    says[0].statuses[2] = "active_slashed";
+    look();
+    EXPECT_EQ(stopped().size(), kKeys);
+    time.advance(2s);
+    EXPECT_THAT(stopped(), ElementsAre(2));
+    says[1].down = says[2].down = true;
+    go_to_epoch(15);
+    look();
+    EXPECT_THAT(stopped(), IsEmpty());
+    EXPECT_TRUE(detection->check().ok);
+}
+
+TEST_F(SlashingDetectionTest, HaltAll_AStuckNodeAndOneOnAnotherBranchDenyNothing) {
+    for (Says& node : says) node.head.reset();
+    says[1].last_block = Slot{80};
+    says[2].own_branch_from = Slot{81};
+    begin(OnSlashing::kHaltAll);
+    time.advance(12s);
+    says[0].statuses[2] = "active_slashed";
+    look();
+    time.advance(25s);
+    EXPECT_EQ(quorum.halted.size(), kKeys);
 }
 
 TEST_F(SlashingDetectionTest, HaltAll_FalseAlarmGoesOn) {
