@@ -75,6 +75,7 @@ private:
     const protection::Cluster& cluster_;
     protection::AdminClient client_;
     SteadyTime deadline_;
+    bool unexplained_liveness_{false};  // the blocks could not be read
 
     [[nodiscard]] Epoch now() const { return protection::chain_time_at(cluster_.chain, input_.clock.now()).epoch; }
     [[nodiscard]] std::size_t enough() const { return protection::blocking_set_size(cluster_.members.size(), cluster_.quorum); }
@@ -212,6 +213,7 @@ Task<Result<std::set<ValidatorIndex>>> HistoryCheck::signed_in(Epoch epoch, std:
             }
             validator::ChainScanner scanner{input_.clock, input_.nodes};
             Result<std::set<ValidatorIndex>> in_blocks = co_await scanner.signed_in(epoch, std::move(suspects), until);
+            unexplained_liveness_ = !in_blocks;
             co_return in_blocks;
         }
         // Unless a new epoch has begun meanwhile.
@@ -237,6 +239,12 @@ Task<Result<void>> HistoryCheck::compare_with_chain(std::vector<UnrecordedEpochs
         indices.reserve(validators.size());
         for (const UnrecordedEpochs& validator : validators) indices.push_back(validator.index);
         const Result<std::set<ValidatorIndex>> found = co_await signed_in(epoch, std::move(indices));
+        if (unexplained_liveness_) {
+            co_return failure(
+                ErrorCode::kUnavailable,
+                "validators were live in epoch " + to_string(epoch) +
+                    ", and no beacon node serves its blocks, so the slashing-protection data cannot be checked yet");
+        }
         if (!found) {
             log_warn(
                 "Cannot confirm that the slashing-protection data is complete: no beacon node reports who signed in epoch "

@@ -54,7 +54,8 @@ public:
         if (!same) co_return same.error();
 
         book_.on_head(0, before.value(), head.value().slot);
-        book_.examine_from(*first);
+        // Many nodes do not serve the genesis block.
+        book_.examine_from(std::max(*first, Slot{1}));
         for (std::optional<Root> root = book_.missing_block(); root; root = book_.missing_block()) {
             const Result<Header> fetched = co_await fetch(*root);
             if (!fetched) co_return fetched.error();

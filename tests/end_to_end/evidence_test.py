@@ -85,6 +85,12 @@ class MigrationWithLodestar(RigTest):
     def test_an_outdated_export_is_refused(self) -> None:
         self.migrate(export_in=20, start_in=26).process.wait_line("signed in epoch 2", 60)
 
+    def test_liveness_without_blocks_postpones_the_start(self) -> None:
+        self.chain.faults(0, path_latency_ms={"/eth/v2/beacon/blocks/": 100_000})
+        successor = self.migrate(export_in=20, start_in=26).process
+        self.assertEqual(successor.wait(120), 1)
+        self.assertIn("cannot be checked yet", successor.printed())
+
     def test_the_previous_client_is_not_accused(self) -> None:
         successor = self.migrate(export_in=23, start_in=23)
         self.assertEqual(self.attested(5), set(range(48)))
