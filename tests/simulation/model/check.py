@@ -32,6 +32,7 @@ INTACT = [
     ("-DRECOVERY -DN=4 -DQ=3 -DREPLACE", "3 of 4: each side of a partition replaces members that live"),
     ("-DRECOVERY -DN=1 -DQ=1 -DSNAPSHOT", "1 of 1: a snapshot is restored"),
     ("-DRECOVERY -DN=1 -DQ=1 -DRESTORE", "1 of 1: two backups are restored, with source epochs"),
+    ("-DRECOVERY -DN=1 -DQ=1 -DRESTORE -DNEW_DATABASES -DRIVAL", "1 of 1: two new databases, and a live rival branch"),
 ]
 INTACT_LARGE = [
     ("-DHALTS -DN=3 -DQ=2 -DFAULTS=3", "halts: 2 of 3, three rejoins, or restores of any protectors together"),
@@ -39,6 +40,7 @@ INTACT_LARGE = [
     ("-DRECOVERY -DN=3 -DQ=2 -DSNAPSHOT", "2 of 3: all are restored from one snapshot"),
     ("-DRECOVERY -DN=3 -DQ=2 -DRESTORE", "2 of 3: restarts, and two restores or rejoins, with source epochs"),
     ("-DRECOVERY -DN=3 -DQ=2 -DRESTORE -DLOSSES=3", "2 of 3: the same with three"),
+    ("-DRECOVERY -DN=3 -DQ=2 -DRESTORE -DNEW_DATABASES -DRIVAL", "2 of 3: two new databases, and a live rival branch"),
     ("-DSTARTS=5", "changes of members: 2 of 3, two operators, five restarts"),
     ("-DSTARTS=4 -DFOUR", "changes of members: each half of 3 of 4 wants to be the cluster"),
     ("-DLOSSES=2", "2 of 3, two disks are lost, one after another"),
@@ -76,6 +78,10 @@ MUTANTS = [
     ("-DRECOVERY -DN=3 -DQ=2 -DRESTORE -DPENDING_CONFIRMS", "a peer whose own start is unconfirmed confirms another"),
     ("-DRECOVERY -DN=3 -DQ=2 -DRESTORE -DNO_BOUND_FROM_PEERS", "a confirmed start does not take the peers' bounds"),
     ("-DRECOVERY -DN=3 -DQ=2 -DRESTORE -DNO_BOUND_IN_REJOIN", "a rejoin does not take the peers' bounds"),
+    ("-DRECOVERY -DN=1 -DQ=1 -DRESTORE -DANY_BLOCK_WAIVES", "a stuck beacon node gets the waiver"),
+    ("-DRECOVERY -DN=1 -DQ=1 -DRESTORE -DNEW_DATABASES -DRIVAL -DLOSS_WAIVED", "a loss bound is waived"),
+    ("-DRECOVERY -DN=3 -DQ=2 -DRESTORE -DNO_LATE_RECORDS", "a late confirmation copies no records"),
+    ("-DRECOVERY -DN=3 -DQ=2 -DRESTORE -DCOPIED_RECORD_ENDS_BOUND", "one peer's record ends another peer's restart bound"),
 ]
 MUTANTS_LARGE = [
     ("-DHALTS -DN=1 -DQ=1 -DFAULTS=1 -DNO_INSTANCE_STORE", "halts: the instance keeps them in memory only"),
@@ -86,6 +92,7 @@ MUTANTS_LARGE = [
     ("-DLOSSES=1 -DNO_READS_ENOUGH", "a rejoin reads one member"),
     ("-DLOSSES=1 -DNO_TAKES_HIGHEST", "a rejoin takes the first answer"),
     ("-DRESTORES=1 -DRESTORE_UNSEEN", "an old backup from within the second between two exchanges, 2 of 3"),
+    ("-DRECOVERY -DN=1 -DQ=1 -DRESTORE -DRIVAL", "an unnoticed restore, and a live branch with lower justification"),
 ]
 
 

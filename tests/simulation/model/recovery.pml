@@ -92,7 +92,11 @@ active proctype world() {
 #ifdef RESTORE
 /* Any protectors restart, with their data or with a backup from the beginning, or rejoin. Attestations have sources. A protector
  * that is down is one that no step chooses. Protectors that approve a message see each other's positions, and a restore outlasts
- * the requests in flight. */
+ * the requests in flight.
+ *
+ * Every request asks for the waiver, and names its newest block by the epoch. Justification never decreases along a chain, so a
+ * node that still has source 0 is stuck at or before the first use of a later source. With RIVAL it follows a live branch instead.
+ * With NEW_DATABASES, lost data is replaced by a new database instead of a backup. */
 #define LAST 3
 #ifndef LOSSES
 #define LOSSES 2
@@ -111,8 +115,19 @@ byte signed_source[LAST + 1];
 byte rolled_back;
 byte seen[N];     /* the protectors that this one has seen beyond their backups */
 byte last_source[N], last_target[N];
-byte bound[N];
+bit has_root[N];  /* the record is a known message */
+byte justified_at;
+byte loss[N];
+byte bound[N];    /* of restarts */
 byte pending[N];  /* the bound of a start that is not confirmed yet */
+
+#define RESTART(i) MAX(bound[i], pending[i])
+#define COUNTS(i) (RESTART(i) > 0 && !(has_root[i] && last_target[i] > RESTART(i)))
+#if defined(RIVAL) || defined(ANY_BLOCK_WAIVES)
+#define LIVE latest
+#else
+#define LIVE (source == 0 && justified_at > 0 -> justified_at : latest)
+#endif
 
 inline choose_peers(also_pending) {
     for (i : 0 .. N - 1) {
@@ -127,17 +142,24 @@ inline exchange_positions() {
     for (i : 0 .. N - 1) { if :: IN(peers, i) -> seen[i] = seen[i] | (peers & ~(1 << i)) :: else fi }
 }
 
-/* Every request is a different message, so none is a repetition. */
+/* Only the request with source 0 is repeated; the others are a different message each time. */
 inline request() {
+    if :: source > 0 && justified_at == 0 -> justified_at = latest :: else fi;
     for (i : 0 .. N - 1) {
-        limit = MAX(bound[i], pending[i]);
+        limit = (COUNTS(i) -> RESTART(i) : 0);
         if
-        :: target <= latest && target > last_target[i] && source >= last_source[i] &&
+        :: target <= latest && source >= last_source[i] &&
+           (target > last_target[i] || (source == 0 && has_root[i])) &&
 #ifndef NO_SOURCE_BOUND
-           source + 1 >= limit &&
+           (source + 1 >= limit || LIVE > limit) &&
 #endif
-           target > limit ->
-            last_source[i] = source; last_target[i] = target; peers = peers | (1 << i); count++
+#ifdef LOSS_WAIVED
+           (source + 1 >= loss[i] || LIVE > loss[i]) &&
+#else
+           source + 1 >= loss[i] &&
+#endif
+           target > limit && target > loss[i] ->
+            last_source[i] = source; last_target[i] = target; has_root[i] = 1; peers = peers | (1 << i); count++
         :: skip
         fi
     }
@@ -145,9 +167,51 @@ inline request() {
     if
     :: count >= Q ->
         for (i : 1 .. LAST) {
-            assert(!approved[i] || (i < target && signed_source[i] <= source) || (i > target && signed_source[i] >= source))
+            assert(!approved[i] || (i < target && signed_source[i] <= source) || (i > target && signed_source[i] >= source) ||
+                   (source == 0 && signed_source[i] == 0))
         }
         approved[target] = 1; signed_source[target] = source
+    :: else
+    fi
+}
+
+inline take_bounds(also_pending) {
+    for (i : 0 .. N - 1) {
+        if
+        :: IN(peers, i) ->
+            limit = (also_pending -> RESTART(i) : bound[i]);
+            bound[member] = MAX(bound[member], limit); loss[member] = MAX(loss[member], loss[i])
+        :: else
+        fi
+    }
+}
+
+inline take_records() {
+    for (i : 0 .. N - 1) {
+        if
+        :: IN(peers, i) ->
+            if :: last_target[i] > last_target[member] -> last_target[member] = last_target[i]; has_root[member] = has_root[i] :: else fi;
+            last_source[member] = MAX(last_source[member], last_source[i])
+        :: else
+        fi
+    }
+#ifndef COPIED_RECORD_ENDS_BOUND
+    for (i : 0 .. N - 1) { if :: IN(peers, i) && COUNTS(i) && last_target[member] > RESTART(i) -> has_root[member] = 0 :: else fi }
+#endif
+}
+
+/* Positions prove nothing by now: a restored protector's own writes may have passed what its peers saw. */
+inline confirm_late() {
+    choose_peers(false);
+    if
+    :: count >= N - Q + 1 ->
+        bound[member] = 0;
+#ifndef NO_LATE_RECORDS
+        take_records();
+#endif
+        take_bounds(false);
+        peers = peers | (1 << member);
+        exchange_positions()
     :: else
     fi
 }
@@ -164,7 +228,7 @@ inline confirm_start() {
     :: count >= CONFIRMERS ->
         pending[member] = 0;
 #ifndef NO_BOUND_FROM_PEERS
-        for (i : 0 .. N - 1) { if :: IN(peers, i) -> bound[member] = MAX(bound[member], bound[i]) :: else fi }
+        take_bounds(false)
 #endif
     :: else
     fi
@@ -175,17 +239,11 @@ inline rejoin() {
     if
     :: count >= N - Q + 1 ->
         bound[member] = 0; pending[member] = 0; rolled_back = rolled_back & ~(1 << member);
-        for (i : 0 .. N - 1) {
-            if
-            :: IN(peers, i) ->
+        loss[member] = 0;
 #ifndef NO_BOUND_IN_REJOIN
-                limit = MAX(bound[i], pending[i]); bound[member] = MAX(bound[member], limit);
+        take_bounds(true);
 #endif
-                last_source[member] = MAX(last_source[member], last_source[i]);
-                last_target[member] = MAX(last_target[member], last_target[i])
-            :: else
-            fi
-        }
+        take_records();
         peers = peers | (1 << member);
         exchange_positions()
     :: else
@@ -198,19 +256,27 @@ active proctype world() {
     :: atomic {
         if
         :: latest < LAST -> latest++
-        :: if :: source = 1; target = 2 :: source = 0; target = 3 :: source = 2; target = 3 fi;
+        :: if :: source = 1; target = 2 :: source = 0; target = 3 :: N == 1 -> source = 2; target = 3 fi;
             request()
         :: select(member : 0 .. N - 1);
             if
             :: pending[member] = latest
-            :: losses < LOSSES ->
-                losses++; rolled_back = rolled_back | (1 << member); pending[member] = latest;
+            :: losses < LOSSES && member <= losses ->  /* by symmetry */
+                losses++; rolled_back = rolled_back | (1 << member); has_root[member] = 0;
+#ifdef NEW_DATABASES
+                loss[member] = latest; pending[member] = 0;
+#else
+                pending[member] = latest;
+#endif
                 last_source[member] = 0; last_target[member] = 0; bound[member] = 0; seen[member] = 0
-            :: pending[member] > 0 -> bound[member] = MAX(bound[member], pending[member]); pending[member] = 0
+            :: pending[member] > 0 && pending[member] < latest -> bound[member] = MAX(bound[member], pending[member]); pending[member] = 0
             :: pending[member] > 0 -> confirm_start()
+            :: pending[member] == 0 && bound[member] > 0 && bound[member] < latest -> confirm_late()
             :: IN(rolled_back, member) && last_target[member] == 0 -> rejoin()
             fi
         fi;
+        /* Merges equivalent states. A root matters only above a bound, and the lowest bound is 2. */
+        for (i : 0 .. N - 1) { has_root[i] = has_root[i] && last_target[i] == LAST }
         i = 0; member = 0; source = 0; target = 0; peers = 0; count = 0; limit = 0
     }
     od
