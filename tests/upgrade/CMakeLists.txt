@@ -1,5 +1,6 @@
 holdfast_python_test(upgrade MODULE upgrade_test LABELS process upgrade)
 holdfast_python_test(upgrade_stored MODULE stored_test LABELS process upgrade)
 holdfast_python_test(upgrade_protectors MODULE protectors_5114cf6_test LABELS process upgrade PROGRAMS holdfast-protector)
+holdfast_python_test(upgrade_bounds MODULE bounds_2644558_test LABELS process upgrade PROGRAMS holdfast-protector)
 holdfast_python_test(upgrade_halts MODULE halts_5114cf6_test LABELS process upgrade)
 holdfast_python_test(upgrade_instances MODULE instances_5114cf6_test LABELS process upgrade)
