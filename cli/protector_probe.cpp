@@ -40,6 +40,7 @@ std::vector<ProtectorProbe> probe_protectors(const Connection& connection) {
         seen.status.reachable = true;
         seen.status.state = seen.answer->state;
         seen.status.slot = seen.answer->slot;
+        seen.status.locked_out = seen.answer->locked_out;
         apply_floor(seen.status, seen.answer->floor, connection.cluster.chain, now);
     }
     return all;

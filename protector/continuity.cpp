@@ -76,9 +76,12 @@ protection::Bound Continuity::pending(WallTime now, SteadyTime steady) const {
     return noticed_ ? bound_at(now, steady, steady - *noticed_) : protection::Bound{};
 }
 
-void Continuity::vouched_by(const std::string& member, const protection::Bound& its_bound) {
+void Continuity::vouched_by(const std::string& member, const protection::Bound& loss, const protection::Bound& restart) {
     if (!interrupted()) return;
-    if (its_bound > inherited_ && in_force(Rule::kPeerBoundInherited)) inherited_ = its_bound;
+    if (in_force(Rule::kPeerBoundInherited)) {
+        inherited_ = std::max(inherited_, loss);
+        inherited_restart_ = std::max(inherited_restart_, restart);
+    }
     vouchers_.insert(member);
     vouched_ = vouched_ || vouchers_.size() >= needed_;
 }

@@ -1,7 +1,7 @@
 // Decides when a protector's own records may be incomplete (shared/protection/bound.hpp). Positions (protection/position.hpp)
 // expose an old copy only to protectors that kept running; copies that are restored together agree with each other. So every
 // start is in doubt until N - Q + 1 others confirm it, and so is a gap of more than an epoch, which a stored "alive" timestamp
-// reveals. Meanwhile, and for good if too few confirm, the bound of that moment applies. A sole protector is in doubt only
+// reveals. Meanwhile that moment is its restart bound, which is stored if too few confirm. A sole protector is in doubt only
 // after a gap. Pure.
 #pragma once
 
@@ -37,15 +37,16 @@ public:
     [[nodiscard]] protection::Bound bound_at(WallTime now, SteadyTime steady, Duration age = {}) const;
     // While interrupted, the bound of the interruption according to the current clock. Otherwise none.
     [[nodiscard]] protection::Bound pending(WallTime now, SteadyTime steady) const;
-    // The highest bound of the protectors that have confirmed this one: they may have been restored with it.
+    // The highest bounds of the protectors that have confirmed this one: they may have been restored with it.
     [[nodiscard]] protection::Bound inherited() const { return inherited_; }
+    [[nodiscard]] protection::Bound inherited_restart() const { return inherited_restart_; }
 
     // Another protector, with no doubt of its own and a correct clock, has seen no later position of ours than the current one.
-    void vouched_by(const std::string& member, const protection::Bound& its_bound);
+    void vouched_by(const std::string& member, const protection::Bound& loss, const protection::Bound& restart = {});
     // Call when the bound has passed and is on disk, or when the operator states that the database was not restored.
     void settle() { vouched_ = true; }
-    // Call when the operator has lowered or ended the bounds.
-    void forget_inherited() { inherited_ = {}; }
+    // Call when they are on disk, or the operator has lowered or ended the bounds.
+    void forget_inherited() { inherited_ = inherited_restart_ = {}; }
 
 private:
     struct Moment {
@@ -63,6 +64,7 @@ private:
     std::optional<SteadyTime> behind_since_;  // since when the wall clock has been implausibly early
     std::set<std::string> vouchers_;
     protection::Bound inherited_{};
+    protection::Bound inherited_restart_{};
     bool vouched_{false};
     bool start_unconfirmed_;
 

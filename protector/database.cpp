@@ -146,8 +146,9 @@ Result<Database> Database::finish_opening(DataDirectory directory, DatabaseHandl
     HOLDFAST_TRY(auto begin, Statement::prepare(raw, "BEGIN IMMEDIATE"));
     HOLDFAST_TRY(auto commit, Statement::prepare(raw, "COMMIT"));
     HOLDFAST_TRY(auto append, Statement::prepare(raw, kAppend));
-    HOLDFAST_TRY(auto write,
-                 Statement::prepare(raw, "REPLACE INTO validators VALUES(?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12)"));
+    HOLDFAST_TRY(
+        auto write,
+        Statement::prepare(raw, "REPLACE INTO validators VALUES(?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13)"));
     HOLDFAST_TRY(auto forget, Statement::prepare(raw, "DELETE FROM journal WHERE seq <= ?1"));
     auto wal_pages = std::make_unique<int>(0);
     sqlite3_wal_hook(raw, count_wal_pages, wal_pages.get());

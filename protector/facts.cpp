@@ -17,6 +17,13 @@ using Texts = std::map<std::string_view, std::string>;
 
 // Empty or absent without a bound, and then not in the checksum, as in schema 2.
 constexpr std::string_view kBoundFact = "bound";
+constexpr std::string_view kRestartBoundFact = "restart_bound";
+
+bool is_optional_fact(std::string_view name) { return name == kBoundFact || name == kRestartBoundFact; }
+
+std::string bound_text(const protection::Bound& bound) {
+    return bound.is_set() ? to_string(bound.target) + " " + to_string(bound.slot) : "";
+}
 
 std::string render_seen(const protection::SeenPositions& seen) {
     std::string text;
@@ -47,7 +54,8 @@ Texts texts_of(const WrittenFacts& written) {
             {"since", std::to_string(seconds_of(facts.tenure.since))},
             {"floor_target", to_string(facts.floor.target)},
             {"floor_slot", to_string(facts.floor.slot)},
-            {kBoundFact, facts.bound.is_set() ? to_string(facts.bound.target) + " " + to_string(facts.bound.slot) : ""},
+            {kBoundFact, bound_text(facts.bound)},
+            {kRestartBoundFact, bound_text(facts.restart_bound)},
             {"incarnation", std::to_string(facts.incarnation)},
             {"seen", render_seen(facts.seen)},
             {"folded_seq", std::to_string(written.folded_seq)},
@@ -57,7 +65,7 @@ Texts texts_of(const WrittenFacts& written) {
 std::string sum_of_texts(const Texts& texts) {
     std::string all;
     for (const auto& [name, text] : texts) {
-        if (name != kBoundFact || !text.empty()) all.append(name).append("=").append(text).append("\n");
+        if (!is_optional_fact(name) || !text.empty()) all.append(name).append("=").append(text).append("\n");
     }
     return std::to_string(sum_of(all));
 }
@@ -77,6 +85,7 @@ Result<WrittenFacts> parse(Texts& texts) {
     HOLDFAST_TRY(facts.floor.target.value, parse_decimal(texts["floor_target"]));
     HOLDFAST_TRY(facts.floor.slot.value, parse_decimal(texts["floor_slot"]));
     std::istringstream{texts[kBoundFact]} >> facts.bound.target.value >> facts.bound.slot.value;
+    std::istringstream{texts[kRestartBoundFact]} >> facts.restart_bound.target.value >> facts.restart_bound.slot.value;
     HOLDFAST_TRY(facts.incarnation, parse_decimal(texts["incarnation"]));
     HOLDFAST_TRY(facts.seen, parse_seen(texts["seen"]));
     HOLDFAST_TRY(written.folded_seq, parse_sequence(texts["folded_seq"]));
@@ -98,7 +107,7 @@ Result<WrittenFacts> read_facts(sqlite3* database) {
     Texts texts = texts_of({});
     for (auto& [name, text] : texts) {
         Result<std::string> stored = get_meta(database, name);
-        if (name == kBoundFact && !stored && stored.error().code == ErrorCode::kNotFound) continue;
+        if (is_optional_fact(name) && !stored && stored.error().code == ErrorCode::kNotFound) continue;
         HOLDFAST_TRY(text, std::move(stored));
     }
     HOLDFAST_TRY(const std::string sum, get_meta(database, "facts_sum"));

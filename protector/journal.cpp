@@ -88,6 +88,7 @@ void write_record(std::string& to, const Records::One& one) {
     if ((parts & protection::kHasData) != 0) wire::append_data(to, *record.data);
     if (record.block) wire::append_mark(to, *record.block);
     if (record.bound.is_set()) protection::append_bound(to, record.bound);
+    if (record.complete_at != Slot{}) protection::append_number(to, record.complete_at.value);
 }
 Records::One read_record(OctetReader& from) {
     Records::One one{from.number<ValidatorId>(), {}};
@@ -98,6 +99,7 @@ Records::One read_record(OctetReader& from) {
     if ((parts & protection::kHasData) != 0) record.data = wire::read_data(from);
     if ((parts & protection::kHasBlock) != 0) wire::read_mark(from, record.block.emplace());
     if ((parts & protection::kHasBound) != 0) record.bound = protection::read_bound(from);
+    if ((parts & protection::kHasCompleteAt) != 0) record.complete_at = Slot{from.number<std::uint64_t>()};
     record.halted = (parts & protection::kIsHalted) != 0;
     record.enrolled = (parts & protection::kIsEnrolled) != 0;
     return one;
@@ -157,7 +159,7 @@ Bounds read_bounds(OctetReader& from) {
 }
 
 void write(std::string& to, const OwnBound& group) {
-    to += 'o';
+    to += group.restart ? 'r' : 'o';
     protection::append_bound(to, group.bound);
 }
 
@@ -174,6 +176,7 @@ std::optional<Group> read_one(OctetReader& from) {
         case 'f': return read_begun(from);
         case 'n': return read_bounds(from);
         case 'o': return OwnBound{protection::read_bound(from)};
+        case 'r': return OwnBound{protection::read_bound(from), true};
         default: return std::nullopt;
     }
 }

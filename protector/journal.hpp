@@ -67,9 +67,10 @@ struct Bounds {
     protection::Bound bound;
     Ids ids;
 };
-// Replaces the protector's bound for all validators.
+// Replaces the protector's loss bound, or its restart bound.
 struct OwnBound {
     protection::Bound bound;
+    bool restart{false};
 };
 
 // A Tenure: the generation in force from now on.

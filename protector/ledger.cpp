@@ -86,7 +86,7 @@ std::vector<Verdict> refuse_all(std::size_t keys, Reason reason) {
 
 bool same(const ValidatorRecord& a, const ValidatorRecord& b) {
     return a.attestation == b.attestation && a.block == b.block && a.halted == b.halted && a.enrolled == b.enrolled &&
-           a.bound == b.bound;
+           a.bound == b.bound && a.complete_at == b.complete_at;
 }
 
 }  // namespace
@@ -152,7 +152,35 @@ Applied Ledger::apply_batch(const BatchOf& batch, std::string& row) {
     return applied;
 }
 
-Applied Ledger::apply_one(const AttestationBatch& batch, std::string& row) { return apply_batch<AttestationMark>(batch, row); }
+Applied Ledger::apply_one(const AttestationBatch& batch, std::string& row) {
+    Applied applied = apply_batch<AttestationMark>(batch, row);
+    if (!std::ranges::all_of(applied.verdicts, &Verdict::yes)) applied.lockout = find_lockout(batch);
+    return applied;
+}
+
+Bound Ledger::find_lockout(const AttestationBatch& batch) const {
+    if (!batch.data) return {};
+    const VotingTerms terms = terms_for(batch.asker);
+    const Epoch source = batch.data->source.epoch;
+    for (const PublicKey& key : batch.keys) {
+        const Validator* known = find(key);
+        const ValidatorRecord record = known == nullptr ? ValidatorRecord{} : known->record;
+        if (record.halted || (record.attestation && record.attestation->source > source)) continue;
+        if (const Bound bound = own_source_bound(record, terms); bound.refuses_source(source)) return bound;
+    }
+    return {};
+}
+
+VotingTerms Ledger::terms_for(const Asker& asker) const {
+    return {asker.latest,
+            facts_.floor,
+            settings_.refuse_unknown,
+            std::max(facts_.bound, asker.bound),
+            asker.new_key_bound,
+            std::max(facts_.restart_bound, asker.restart_bound),
+            asker.live_slot};
+}
+
 Applied Ledger::apply_one(const BlockBatch& batch, std::string& row) { return apply_batch<BlockMark>(batch, row); }
 
 Applied Ledger::apply_one(const AcquireCommand& command, std::string& row) {
@@ -176,7 +204,6 @@ Applied Ledger::apply_one(const EnrolCommand& command, std::string& row) {
     journal::Ids ids = change_flag(command.keys, &ValidatorRecord::enrolled, true, row);
     Applied applied;
     applied.changed = ids.size();
-    bound_imported(ids, command.bound, row);
     if (!ids.empty()) journal::append(row, journal::Enrolments{std::move(ids)});
     return applied;
 }
@@ -190,7 +217,7 @@ Applied Ledger::apply_one(const ImportCommand& command, std::string& row) {
     for (const auto& entry : command.entries) ids.push_back(id_of(entry.key));
     append_new_validators(known, row);
     // Before the merge, which may replace the record that shows a key in use.
-    bound_imported(std::move(ids), command.bound, row);
+    bound_imported(std::move(ids), command, row);
     journal::Ids returning;
     for (const PublicKey& key : command.returning) returning.push_back(known_id(key));
     raise_bounds(std::move(returning), command.bound, row);
@@ -221,11 +248,19 @@ Applied Ledger::apply_one(const SeenCommand& command, std::string&) {
 }
 
 Applied Ledger::apply_one(const FloorCommand& command, std::string& row) {
-    set_own_bound(command.may_lower ? command.bound : std::max(facts_.bound, command.bound), row);
+    const auto next = [&command](const Bound& stored, const Bound& given) {
+        return command.may_lower ? given : std::max(stored, given);
+    };
+    set_own_bounds(next(facts_.bound, command.bound), next(facts_.restart_bound, command.restart_bound), row);
     const protection::Floor floor = command.may_lower ? command.floor : higher(facts_.floor, command.floor);
     if (floor == facts_.floor) return {};
     facts_.floor = floor;
     journal::append(row, journal::Begun{facts_.floor, facts_.incarnation});
+    return {};
+}
+
+Applied Ledger::apply_one(const ConfirmCommand& command, std::string& row) {
+    if (facts_.restart_bound == command.replaced) set_own_bounds(facts_.bound, command.restart_bound, row);
     return {};
 }
 
@@ -249,12 +284,13 @@ Applied Ledger::apply_one(const CompleteCommand& command, std::string& row) {
     return applied;
 }
 
-// A key that attested here in this epoch or the previous one does not enter the installation, so a repeated import costs
-// nothing.
-void Ledger::bound_imported(journal::Ids ids, const Bound& bound, std::string& row) {
+// A key that attested here in this epoch or the previous one, through a client that is still connected, does not enter the
+// installation. So a repeated import costs nothing.
+void Ledger::bound_imported(journal::Ids ids, const ImportCommand& command, std::string& row) {
+    const Bound& bound = command.bound;
     std::erase_if(ids, [&](ValidatorId id) {
         const ValidatorRecord& record = validators_[id].record;
-        return record.attestation && record.data && record.attestation->target + 1 >= bound.target;
+        return record.attestation && command.connected.requested(record.data) && record.attestation->target + 1 >= bound.target;
     });
     if (in_force(Rule::kImportSetsBound)) raise_bounds(std::move(ids), bound, row);
 }
@@ -271,12 +307,13 @@ void Ledger::set_bounds(journal::Ids ids, const Bound& bound, std::string& row) 
     journal::append(row, std::move(group));
 }
 
-void Ledger::set_own_bound(const Bound& bound, std::string& row) {
-    if (std::exchange(facts_.bound, bound) != bound) journal::append(row, journal::OwnBound{bound});
+void Ledger::set_own_bounds(Bound loss, Bound restart, std::string& row) {
+    if (std::exchange(facts_.bound, loss) != loss) journal::append(row, journal::OwnBound{loss});
+    if (std::exchange(facts_.restart_bound, restart) != restart) journal::append(row, journal::OwnBound{restart, true});
 }
 
 void Ledger::rejoin(const protection::RejoinPlan& plan, std::string& row) {
-    set_own_bound(plan.bound, row);
+    set_own_bounds(plan.bound, plan.restart_bound, row);
     facts_.floor = plan.floor;
     facts_.incarnation = plan.position.incarnation;
     journal::append(row, journal::Begun{facts_.floor, facts_.incarnation});
@@ -317,8 +354,7 @@ journal::Ids Ledger::change_flag(const std::vector<PublicKey>& keys, bool Valida
 template <class Mark, class BatchOf>
 std::vector<Verdict> Ledger::decide_all(const BatchOf& batch, std::string& row) {
     const DataPointer data = data_of(batch);
-    const VotingTerms terms{batch.asker.latest, facts_.floor, settings_.refuse_unknown,
-                            std::max(facts_.bound, batch.asker.bound), batch.asker.new_key_bound};
+    const VotingTerms terms = terms_for(batch.asker);
     journal::Ids locked_out;
     const std::size_t known = validators_.size();
     std::vector<Verdict> verdicts;
@@ -392,7 +428,8 @@ bool operator==(const Ledger& a, const Ledger& b) {
         return left.key == right.key && same(left.record, right.record);
     };
     return a.facts_.tenure == b.facts_.tenure && a.facts_.floor == b.facts_.floor && a.facts_.bound == b.facts_.bound &&
-           a.facts_.incarnation == b.facts_.incarnation && std::ranges::equal(a.validators_, b.validators_, equal);
+           a.facts_.restart_bound == b.facts_.restart_bound && a.facts_.incarnation == b.facts_.incarnation &&
+           std::ranges::equal(a.validators_, b.validators_, equal);
 }
 
 std::vector<ValidatorId> Ledger::take_changed() {

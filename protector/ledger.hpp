@@ -12,6 +12,7 @@
 #include <variant>
 #include <vector>
 
+#include "protector/connected_clients.hpp"
 #include "protector/journal.hpp"
 #include "shared/base/result.hpp"
 #include "shared/protection/adoption.hpp"
@@ -29,9 +30,11 @@ struct Asker {
     std::string instance;
     protection::ChainTime latest;  // Continuity::latest(): nothing later is approved
     WallTime wall;
-    protection::Bound bound{};               // besides the ledger's own: that of an unconfirmed start
+    protection::Bound bound{};               // the protector's loss bound, which may not be stored yet
     std::optional<protection::Mode> mode{};  // of the cluster in which it asks; nothing: the ledger's
     protection::Bound new_key_bound{};       // from when the client loaded the keys
+    protection::Bound restart_bound{};       // as `bound`
+    Slot live_slot{};
 };
 
 struct AttestationBatch {
@@ -62,7 +65,6 @@ struct HaltCommand {
 
 struct EnrolCommand {
     std::vector<PublicKey> keys;
-    protection::Bound bound{};  // as for an import
 };
 
 // Merges upwards (protection/rejoin.hpp). All of it, in one commit. From a file, or what another member knows.
@@ -72,6 +74,7 @@ struct ImportCommand {
     protection::Tenure tenure{};         // taken over if it is higher than the one in force
     protection::Bound bound{};           // for each of the keys, unless this installation is signing with it
     std::vector<PublicKey> returning{};  // of `entries`: those that have left it lately, whatever their records say
+    ConnectedClients::Snapshot connected{};
 };
 
 // How far peers have been seen: written with the next commit that has anything else to write, never alone.
@@ -84,7 +87,14 @@ struct SeenCommand {
 struct FloorCommand {
     protection::Floor floor;
     bool may_lower{false};
-    protection::Bound bound{};  // the protector's own
+    protection::Bound bound{};  // the protector's loss bound
+    protection::Bound restart_bound{};
+};
+
+// Enough peers' records have been merged. Their restart bound replaces `replaced`, unless that has changed meanwhile.
+struct ConfirmCommand {
+    protection::Bound replaced;
+    protection::Bound restart_bound;
 };
 
 // The operator states that no record of these keys is missing beyond `limit`; without a limit, none at all.
@@ -95,7 +105,7 @@ struct CompleteCommand {
 };
 
 using Command = std::variant<AttestationBatch, BlockBatch, AcquireCommand, HaltCommand, EnrolCommand, ImportCommand,
-                             SeenCommand, FloorCommand, CompleteCommand>;
+                             SeenCommand, FloorCommand, ConfirmCommand, CompleteCommand>;
 
 // What came of a command, when it is on disk.
 struct Applied {
@@ -104,6 +114,7 @@ struct Applied {
     std::uint64_t changed{0};                   // validators, of halt, enrol, import and complete
     protection::Tenure tenure;                  // in force afterwards
     protection::Position position;              // after the commit; filled in by the store
+    protection::Bound lockout{};  // of attestations: a bound of the protector that refuses a source which the records allow
 };
 
 // Of the whole cluster; no part of the data.
@@ -140,7 +151,8 @@ public:
         protection::Floor floor;
         std::uint64_t incarnation{1};
         protection::SeenPositions seen;
-        protection::Bound bound{};
+        protection::Bound bound{};  // of loss
+        protection::Bound restart_bound{};
     };
     [[nodiscard]] const Facts& facts() const { return facts_; }
     void load(Facts facts) { facts_ = std::move(facts); }
@@ -181,18 +193,21 @@ private:
     Applied apply_one(const ImportCommand& command, std::string& row);
     Applied apply_one(const SeenCommand& command, std::string& row);
     Applied apply_one(const FloorCommand& command, std::string& row);
+    Applied apply_one(const ConfirmCommand& command, std::string& row);
     Applied apply_one(const CompleteCommand& command, std::string& row);
     template <class Mark, class BatchOf>
     Applied apply_batch(const BatchOf& batch, std::string& row);
     template <class Mark, class BatchOf>
     std::vector<protection::Verdict> decide_all(const BatchOf& batch, std::string& row);
+    [[nodiscard]] protection::VotingTerms terms_for(const Asker& asker) const;
+    [[nodiscard]] protection::Bound find_lockout(const AttestationBatch& batch) const;
     // Their numbers; those that have it already are left out.
     journal::Ids change_flag(const std::vector<PublicKey>& keys, bool protection::ValidatorRecord::*flag, bool value,
                              std::string& row);
     void raise_bounds(journal::Ids ids, const protection::Bound& bound, std::string& row);
-    void bound_imported(journal::Ids ids, const protection::Bound& bound, std::string& row);
+    void bound_imported(journal::Ids ids, const ImportCommand& command, std::string& row);
     void set_bounds(journal::Ids ids, const protection::Bound& bound, std::string& row);
-    void set_own_bound(const protection::Bound& bound, std::string& row);
+    void set_own_bounds(protection::Bound loss, protection::Bound restart, std::string& row);
     void hold(protection::Tenure tenure, std::string& row);
     void append_new_validators(std::size_t from, std::string& row) const;
 

@@ -89,7 +89,7 @@ bool Ledger::take(const journal::Bounds& group) {
 }
 
 bool Ledger::take(const journal::OwnBound& group) {
-    facts_.bound = group.bound;
+    (group.restart ? facts_.restart_bound : facts_.bound) = group.bound;
     return true;
 }
 

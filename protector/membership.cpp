@@ -6,6 +6,7 @@
 #include "shared/base/log.hpp"
 #include "shared/base/systemd.hpp"
 #include "shared/protection/error_message.hpp"
+#include "shared/protection/quorum_overlap.hpp"
 
 namespace holdfast::protector {
 
@@ -90,29 +91,86 @@ protection::Position Membership::seen_of(const std::string& node) const {
     return std::max(store_.facts().seen.of(node), relayed_.of(node));
 }
 
-void Membership::vouched_by(const std::string& name, const Bound& its_bound) {
-    if (succession_.known_in().member(name) != nullptr) continuity_.vouched_by(name, its_bound);
+void Membership::vouched_by(const std::string& name, const Bound& loss, const Bound& restart) {
+    if (succession_.known_in().member(name) != nullptr) continuity_.vouched_by(name, loss, restart);
+    peer_bounds_[name] = {std::max(loss, restart), clock_.steady()};
     look();
 }
 
-void Membership::on_chain_head(Slot head) {
+std::vector<std::string> Membership::late_confirmers() const {
+    constexpr Duration kRecently = std::chrono::seconds{3};
+    if (!votes() || interrupted() || !succession_.explain().empty()) return {};
+    const Bound stored = store_.facts().restart_bound;
+    std::vector<std::string> names;
+    for (const auto& [name, peer] : peer_bounds_) {
+        if (cluster().member(name) != nullptr && peer.highest < stored && clock_.steady() - peer.heard <= kRecently)
+            names.push_back(name);
+    }
+    if (names.size() < protection::blocking_set_size(cluster().members.size(), cluster().quorum)) names.clear();
+    return names;
+}
+
+// An instance and its beacon node may share this machine's wrong clock. Other proposers' blocks and justification cannot.
+void Membership::on_chain_head(Slot head, bool own) {
     continuity_.on_chain_head(head, clock_.now(), clock_.steady());
-    on_target(Epoch{head.value / chain_.slots_per_epoch()});
+    heads_reported_ = true;
+    const Epoch epoch{head.value / chain_.slots_per_epoch()};
+    if (!own && epoch == now().epoch) confirmed_epoch_ = epoch;
+}
+
+// Signers and older instances report no heads, so their targets are all the evidence there is.
+void Membership::on_attestation(const protection::AttestationMark& mark) {
+    if (mark.target == now().epoch && (!heads_reported_ || mark.source + 1 == mark.target)) confirmed_epoch_ = mark.target;
+}
+
+void Membership::on_verdicts(const ethereum::AttestationData& data, const Bound& lockout) {
+    if (data.target.epoch >= now().epoch && data.target.epoch <= latest().epoch)
+        last_request_ = {data.source.epoch, data.target.epoch, lockout};
+}
+
+std::optional<Epoch> Membership::lagging_source() const {
+    const bool recent = last_request_.target + 1 >= now().epoch && last_request_.target <= latest().epoch;
+    if (!recent || last_request_.source + 1 >= last_request_.target) return std::nullopt;
+    return last_request_.source;
+}
+
+bool Membership::locked_out() const {
+    const Bound& lockout = last_request_.lockout;
+    return lockout.is_set() && lagging_source() &&
+           (lockout.target == loss_bound().target || lockout.target == restart_bound().target);
+}
+
+std::string Membership::explain_lockout() const {
+    const bool lost = loss_bound().refuses_source(last_request_.source);
+    return std::string{lost ? "a database was new" : "too few protectors confirmed a start"} + " in epoch " +
+           to_string(last_request_.lockout.target) + ", so it refuses attestations with the current source epoch " +
+           to_string(last_request_.source) + " until the chain justifies again" +
+           (lost ? "" : " or an instance follows a live chain: check the beacon nodes") +
+           "; if you are certain that no record is missing, holdfast protection complete --all ends this";
+}
+
+Task<void> Membership::store_inherited() {
+    const Bound loss = continuity_.inherited();
+    const Bound restart = continuity_.inherited_restart();
+    if (!loss.is_set() && !restart.is_set()) co_return;
+    const Ledger::Facts stored = store_.facts();
+    if (loss > stored.bound || restart > stored.restart_bound) {
+        Command command = FloorCommand{{}, false, loss, restart};
+        co_await store_.apply(std::move(command));
+    }
+    if (loss == continuity_.inherited() && restart == continuity_.inherited_restart()) continuity_.forget_inherited();
 }
 
 Task<void> Membership::maintain() {
     look();
     // A floor from a clock that is ahead would stop all signing once the clock is corrected.
     if (votes() && interrupted() && !is_ahead(floor()) && confirmed_epoch_ == now().epoch) {
-        Command command = FloorCommand{floor(), false, bound()};
+        Command command = FloorCommand{floor(), false, loss_bound(), restart_bound()};
         co_await store_.apply(std::move(command));
         continuity_.settle();
         look();
     }
-    if (votes() && continuity_.inherited() > store_.facts().bound) {
-        Command command = FloorCommand{{}, false, continuity_.inherited()};
-        co_await store_.apply(std::move(command));
-    }
+    if (votes()) co_await store_inherited();
     const SteadyTime steady = clock_.steady();
     const bool overdue = !maintained_ || steady - *maintained_ >= 2 * chain_.slot_duration();
     if (!overdue && !chain_.quiet(clock_.now())) co_return;
@@ -134,10 +192,10 @@ Task<bool> Membership::resume() {
     look();
     const std::optional<Floor> lower = corrected_floor();
     // No correct clock has set a bound beyond the present one.
-    const Bound own = std::min(bound(), bound_now());
-    const bool lowers_own = own != bound();
+    const bool lowers_own = bound() > bound_now();
+    Command command = FloorCommand{lower.value_or(store_.facts().floor), true, std::min(loss_bound(), bound_now()),
+                                   std::min(restart_bound(), bound_now())};
     continuity_.forget_inherited();
-    Command command = FloorCommand{lower.value_or(store_.facts().floor), true, own};
     co_await store_.apply(std::move(command));
     Command limit = CompleteCommand{{}, true, bound_now()};
     const Applied limited = co_await store_.apply(std::move(limit));
@@ -170,7 +228,13 @@ Bound Membership::future_bound() const {
     return highest.slot > latest().slot + protection::kMarginSlots ? highest : Bound{};
 }
 
-Bound Membership::bound() const { return std::max({store_.facts().bound, continuity_.inherited(), pending_bound()}); }
+Bound Membership::bound() const { return std::max(loss_bound(), restart_bound()); }
+
+Bound Membership::loss_bound() const { return std::max(store_.facts().bound, continuity_.inherited()); }
+
+Bound Membership::restart_bound() const {
+    return std::max({store_.facts().restart_bound, continuity_.inherited_restart(), pending_bound()});
+}
 
 bool Membership::is_ahead(const Floor& floor) const {
     const protection::ChainTime at = now();
@@ -198,7 +262,7 @@ std::string Membership::state(const protection::ClusterId& cluster) const {
     }
     if (!succession_.votes_in(cluster)) return std::string{protection::kStateStarting};
     if (stalled()) return "stalled";
-    return std::string{is_ahead(floor()) ? "rejoining" : protection::kStateVoting};
+    return std::string{is_ahead(floor()) || locked_out() ? "rejoining" : protection::kStateVoting};
 }
 
 std::string Membership::detail(const protection::ClusterId& cluster) const {
@@ -218,7 +282,7 @@ std::string Membership::detail(const protection::ClusterId& cluster) const {
                " s, and nothing is approved until it completes: check the disk";
     }
     const Floor floor = this->floor();
-    if (!is_ahead(floor)) return {};
+    if (!is_ahead(floor)) return locked_out() ? explain_lockout() : "";
     const std::string above =
         "it approves only above target epoch " + to_string(floor.target) + " and block slot " + to_string(floor.slot);
     if (corrected_floor() || future_bound().is_set()) {

@@ -2,8 +2,10 @@
 // chain is by its clock, where it may vote, and what it has seen of the other members. I/O thread only.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "protector/chain_clock.hpp"
 #include "protector/continuity.hpp"
@@ -72,15 +74,22 @@ public:
     // It may have been rolled back, together with too many others (continuity.hpp).
     [[nodiscard]] bool interrupted() const { return continuity_.interrupted(); }
     // Another member, without such a doubt of its own, has answered.
-    void vouched_by(const std::string& name, const protection::Bound& its_bound);
+    void vouched_by(const std::string& name, const protection::Bound& loss, const protection::Bound& restart);
+    // The peers whose records can replace the stored restart bound, because their own bounds are lower. Empty if they are too
+    // few.
+    [[nodiscard]] std::vector<std::string> late_confirmers() const;
     // As interrupted(), until the epoch in which that was noticed is over.
     [[nodiscard]] bool waits_after_gap() const { return interrupted() && is_ahead(floor()); }
-    void on_chain_head(Slot head);
+    void on_chain_head(Slot head, bool own = false);
     [[nodiscard]] protection::ChainTime latest() const { return continuity_.latest(clock_.now(), clock_.steady()); }
-    // A client asks for an attestation with this target. If it is the current epoch, that confirms the clock.
-    void on_target(Epoch target) {
-        if (target == now().epoch) confirmed_epoch_ = target;
-    }
+    // A client asks for this attestation, which may confirm the clock.
+    void on_attestation(const protection::AttestationMark& mark);
+    // The client on duty has asked for attestations with this data; `lockout` as in Applied.
+    void on_verdicts(const ethereum::AttestationData& data, const protection::Bound& lockout);
+    // The source of the last such request, if it is recent and shows that the chain does not justify.
+    [[nodiscard]] std::optional<Epoch> lagging_source() const;
+    // A bound of this protector refuses that source.
+    [[nodiscard]] bool locked_out() const;
     // The operator says that this memory was not restored and that the clock is right. True if that shortens a wait.
     Task<bool> resume();
     // The operator states that all records are complete. Returns the number of bounds that end, with the protector's own.
@@ -97,8 +106,10 @@ public:
     void note_alive() { store_.maintain(continuity_.alive(clock_.now())); }
     // Nothing at or below is voted, for either reason.
     [[nodiscard]] protection::Floor floor() const;
-    // Up to where the records of all keys may be incomplete (protection/bound.hpp).
+    // Up to where the records of all keys may be incomplete (protection/bound.hpp): the higher of the next two.
     [[nodiscard]] protection::Bound bound() const;
+    [[nodiscard]] protection::Bound loss_bound() const;
+    [[nodiscard]] protection::Bound restart_bound() const;
     // A bound, of its own or of any key, that only a clock far ahead of the present one can have set. Otherwise none.
     [[nodiscard]] protection::Bound future_bound() const;
     // The bound for a key that enters the installation now, or did `age` ago.
@@ -115,6 +126,16 @@ public:
     void announce() const;
 
 private:
+    struct PeerBound {
+        protection::Bound highest;
+        SteadyTime heard;
+    };
+    struct LastRequest {
+        Epoch source;
+        Epoch target;
+        protection::Bound lockout;
+    };
+
     Identity identity_;
     Store& store_;
     const Clock& clock_;
@@ -130,6 +151,9 @@ private:
     std::optional<SteadyTime> before_used_;  // by a validator client
     bool cluster_used_{false};
     std::optional<Epoch> confirmed_epoch_;
+    bool heads_reported_{false};
+    std::map<std::string, PeerBound> peer_bounds_;
+    LastRequest last_request_;
     std::optional<SteadyTime> maintained_;  // the store
 
     [[nodiscard]] protection::Bound pending_bound() const { return continuity_.pending(clock_.now(), clock_.steady()); }
@@ -138,6 +162,8 @@ private:
     [[nodiscard]] bool is_ahead(const protection::Floor& floor) const;
     // If the stored floor is further ahead than a right clock can have set it: the highest that one can.
     [[nodiscard]] std::optional<protection::Floor> corrected_floor() const;
+    [[nodiscard]] std::string explain_lockout() const;
+    Task<void> store_inherited();
     Task<void> keep(const char* what);
 };
 

@@ -36,6 +36,44 @@ Task<void> MembershipSync::run() {
     }
 }
 
+Task<void> MembershipSync::confirm_late() {
+    for (;;) {
+        std::vector<std::string> peers = dependencies_.membership.late_confirmers();
+        const Duration pause = peers.empty() ? 2 * kFollowPause : dependencies_.membership.cluster().chain.slot_duration;
+        if (!peers.empty()) co_await replace_restart_bound(std::move(peers));
+        co_await sleep_for(dependencies_.clock, pause);
+    }
+}
+
+// Positions prove nothing by now, because a restored database's own writes may have passed what its peers saw. So this copies
+// their records, as a rejoin does. The floor of the restart stays.
+Task<void> MembershipSync::replace_restart_bound(std::vector<std::string> peers) {
+    Membership& membership = dependencies_.membership;
+    const protection::Bound replaced = dependencies_.store.facts().restart_bound;
+    const protection::Cluster cluster = membership.cluster();
+    std::vector<MemberRecords> responses;
+    for (const std::string& name : peers) {
+        Result<MemberRecords> records = co_await fetch_records_in(*cluster.member(name), membership.cluster_id());
+        if (records && !records.value().rejoining) responses.push_back(std::move(records).value());
+    }
+    if (responses.size() < protection::rejoin_answers_needed(cluster.members.size(), cluster.quorum)) co_return;
+    std::vector<const MemberRecords*> sources;
+    sources.reserve(responses.size());
+    for (const MemberRecords& response : responses) sources.push_back(&response);
+    MemberRecords merged = protection::merge_members(sources);
+    if (merged.restart_bound >= replaced || membership.late_confirmers().empty()) co_return;
+    // Halts have their own exchange, which knows of lifts.
+    for (MemberRecords::Entry& entry : merged.entries) entry.record.halted = false;
+    Command loss = FloorCommand{{}, false, merged.bound};
+    co_await dependencies_.store.apply(std::move(loss));
+    Command merge = ImportCommand{std::move(merged.entries), false};
+    co_await dependencies_.store.apply(std::move(merge));
+    Command confirm = ConfirmCommand{replaced, merged.restart_bound};
+    co_await dependencies_.store.apply(std::move(confirm));
+    log_info("The records of {} other protectors have replaced the restart bound of epoch {}", responses.size(),
+             replaced.target.value);
+}
+
 Task<void> MembershipSync::fetch_records(protection::ClusterMember member) {
     const MembershipChange& succession = dependencies_.membership.succession();
     const MembershipChange::Stage stage = succession.memory().stage;
@@ -56,10 +94,19 @@ Task<void> MembershipSync::fetch_records(protection::ClusterMember member) {
         last_error = records.error().message;
         co_return;
     }
-    Command bound = FloorCommand{{}, false, records.value().bound};
+    MemberRecords own;
+    own.entries = co_await dependencies_.store.all_records();
+    own.restart_bound = dependencies_.membership.restart_bound();
+    // A halt or a key's bound may end before the merge is applied.
+    for (MemberRecords::Entry& entry : own.entries) {
+        entry.record.halted = false;
+        entry.record.bound = {};
+    }
+    Command bound = FloorCommand{{}, false, records.value().bound, records.value().restart_bound};
     co_await dependencies_.store.apply(std::move(bound));
     if (!in_force(protection::Rule::kChangeTakesRecords)) records.value().entries.clear();
-    Command merge = ImportCommand{std::move(records.value().entries), false, records.value().tenure};
+    MemberRecords merged = protection::merge_members({&own, &records.value()});
+    Command merge = ImportCommand{std::move(merged.entries), false, records.value().tenure};
     co_await dependencies_.store.apply(std::move(merge));
     co_await dependencies_.membership.on_told(member.name, stage);
 }
@@ -69,7 +116,7 @@ Task<Result<MemberRecords>> MembershipSync::fetch_records_in(const protection::C
     const MembershipChange& succession = dependencies_.membership.succession();
     const MembershipChange::Memory& memory = succession.memory();
     net::HttpRequest request =
-        member_request("GET", member.url + "/v1/records?bounds=true", cluster, dependencies_.membership.member());
+        member_request("GET", member.url + "/v1/records?bounds=true&kinds=true", cluster, dependencies_.membership.member());
     request.headers.push_back({"accept", std::string{protection::kOctetType}});
     const bool agreeing = memory.stage == MembershipChange::Stage::kAgreeing;
     if (agreeing) {

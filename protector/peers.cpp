@@ -115,7 +115,8 @@ void Peers::take(Peer& peer, const Result<PeerAnswer>& answer) {
     const std::uint64_t slot = self.now().slot.value;
     const bool same_time = !said.slot || std::max(said.slot->value, slot) - std::min(said.slot->value, slot) <= 1;
     self.on_twin(said.twin);
-    if (!said.rejoining && !said.interrupted && same_time && !self.stale()) self.vouched_by(peer.member.name, said.bound);
+    if (!said.rejoining && !said.interrupted && same_time && !self.stale())
+        self.vouched_by(peer.member.name, said.bound, said.restart_bound);
 }
 
 }  // namespace holdfast::protector

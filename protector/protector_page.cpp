@@ -43,8 +43,9 @@ std::vector<Problem> find_problems(const ProtectorView& view) {
         problems.push_back({false,
                             "This protector is " + status.state,
                             status.detail,
-                            status.state == "rejoining" ? "No action needed: the wait ends automatically."
-                                                        : "Start the other protectors: this one is waiting for them.",
+                            status.state == "rejoining" && !status.locked_out
+                                ? "No action needed: the wait ends automatically."
+                                : "Start the other protectors: this one is waiting for them.",
                             {}});
     } else if (!status.twin.empty()) {
         problems.push_back({true,

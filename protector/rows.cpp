@@ -82,6 +82,7 @@ std::uint64_t sum_of(ValidatorId id, const Validator& validator) {
         summer.add(record.bound.target.value);
         summer.add(record.bound.slot.value);
     }
+    if (record.complete_at != Slot{}) summer.add(record.complete_at.value);
     return summer.sum();
 }
 
@@ -117,6 +118,7 @@ Result<Validator> read_validator(const Statement& row) {
     validator.record.halted = row.number(8) != 0;
     validator.record.enrolled = row.number(9) != 0;
     validator.record.bound = {Epoch{unsigned_of(row, 10)}, Slot{unsigned_of(row, 11)}};
+    validator.record.complete_at = Slot{unsigned_of(row, 12)};
     return validator;
 }
 
@@ -141,6 +143,7 @@ Result<void> write_validator(Statement& statement, ValidatorId id, const Validat
     statement.bind(10, record.enrolled ? 1 : 0);
     statement.bind(11, static_cast<std::int64_t>(record.bound.target.value));
     statement.bind(12, static_cast<std::int64_t>(record.bound.slot.value));
+    statement.bind(13, static_cast<std::int64_t>(record.complete_at.value));
     return statement.run();
 }
 

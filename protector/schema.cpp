@@ -18,7 +18,8 @@ constexpr const char* kTables =
     "CREATE TABLE meta(name TEXT PRIMARY KEY, value TEXT NOT NULL) STRICT, WITHOUT ROWID;"
     "CREATE TABLE validators(id INTEGER PRIMARY KEY, pubkey BLOB NOT NULL, source INTEGER, target INTEGER, signing_root BLOB,"
     " data BLOB, slot INTEGER, block_root BLOB, halted INTEGER NOT NULL DEFAULT 0, enrolled INTEGER NOT NULL DEFAULT 0,"
-    " bound_target INTEGER NOT NULL DEFAULT 0, bound_slot INTEGER NOT NULL DEFAULT 0) STRICT;"
+    " bound_target INTEGER NOT NULL DEFAULT 0, bound_slot INTEGER NOT NULL DEFAULT 0,"
+    " complete_at INTEGER NOT NULL DEFAULT 0) STRICT;"
     "CREATE TABLE journal(seq INTEGER PRIMARY KEY, changes BLOB NOT NULL, sum INTEGER NOT NULL) STRICT;";
 
 Result<void> add_journal_sums(sqlite3* database) {
@@ -45,17 +46,20 @@ Result<WrittenFacts> facts_of_journal(sqlite3* database) {
 }
 
 // A row without a bound keeps its checksum.
-Result<void> add_bound_columns(sqlite3* database) {
-    return execute(database,
-                   "ALTER TABLE validators ADD COLUMN bound_target INTEGER NOT NULL DEFAULT 0;"
-                   "ALTER TABLE validators ADD COLUMN bound_slot INTEGER NOT NULL DEFAULT 0");
+Result<void> add_bound_columns(sqlite3* database, std::uint64_t version) {
+    if (version < 3) {
+        HOLDFAST_TRY(execute(database,
+                             "ALTER TABLE validators ADD COLUMN bound_target INTEGER NOT NULL DEFAULT 0;"
+                             "ALTER TABLE validators ADD COLUMN bound_slot INTEGER NOT NULL DEFAULT 0"));
+    }
+    return execute(database, "ALTER TABLE validators ADD COLUMN complete_at INTEGER NOT NULL DEFAULT 0");
 }
 
 // Version 1 knew neither clusters, halts nor sums: its data belongs to the cluster that opens it first.
 Result<void> migrate_from_1(sqlite3* database, const Identity& identity) {
     HOLDFAST_TRY(execute(database, "ALTER TABLE validators ADD COLUMN halted INTEGER NOT NULL DEFAULT 0"));
     HOLDFAST_TRY(execute(database, "ALTER TABLE validators ADD COLUMN enrolled INTEGER NOT NULL DEFAULT 0"));
-    HOLDFAST_TRY(add_bound_columns(database));
+    HOLDFAST_TRY(add_bound_columns(database, 1));
     HOLDFAST_TRY(add_journal_sums(database));
     HOLDFAST_TRY(const std::uint64_t sum, sum_of_table(database));
     HOLDFAST_TRY(set_meta(database, "table_sum", std::to_string(sum)));
@@ -66,7 +70,7 @@ Result<void> migrate_from_1(sqlite3* database, const Identity& identity) {
 
 Result<void> migrate(sqlite3* database, std::uint64_t version, const Identity& identity) {
     HOLDFAST_TRY(execute(database, "BEGIN IMMEDIATE"));
-    HOLDFAST_TRY(version < 2 ? migrate_from_1(database, identity) : add_bound_columns(database));
+    HOLDFAST_TRY(version < 2 ? migrate_from_1(database, identity) : add_bound_columns(database, version));
     HOLDFAST_TRY(set_meta(database, "schema_version", std::to_string(kSchemaVersion)));
     return execute(database, "COMMIT");
 }

@@ -11,7 +11,7 @@
 
 namespace holdfast::protector {
 
-inline constexpr std::int64_t kSchemaVersion = 3;
+inline constexpr std::int64_t kSchemaVersion = 4;
 
 struct Identity {
     std::string node_id;

@@ -52,7 +52,10 @@ public:
     // The instances that send heartbeats.
     [[nodiscard]] std::vector<protection::Heard> heard() const { return heartbeats_.heard(parts_.clock.steady()); }
     // The connection of this peer is over.
-    void on_closed(const std::string& peer) { heartbeats_.on_closed(peer); }
+    void on_closed(const std::string& peer) {
+        heartbeats_.on_closed(peer);
+        clients_.on_closed(peer);
+    }
 
 private:
     // One request, and who makes it.
@@ -72,6 +75,7 @@ private:
     Parts parts_;
     SteadyTime started_;
     protection::Heartbeats heartbeats_;
+    ConnectedClients clients_;
     Twins twins_;
     DisputeStore disputes_{std::move(parts_.disputes), parts_.workers};
     HaltStore halts_{std::move(parts_.halts), parts_.store, parts_.membership, parts_.workers};
@@ -105,6 +109,7 @@ private:
     Answer exchange_halts(Question& question);
     Answer halts(Question& question);
     // service_records.cpp
+    [[nodiscard]] ImportCommand make_import(std::vector<protection::MemberRecords::Entry> entries) const;
     Answer enrol(Question& question);
     Answer records_of_epoch(Question& question);
     Answer record_of_key(Question& question);

@@ -66,7 +66,7 @@ Service::Answer Service::beat(Question& question) {
     }
     const SteadyTime now = parts_.clock.steady();
     const auto head = protection::parse_chain_head(question.request.parameter("head").value_or(""));
-    if (head) parts_.membership.on_chain_head(head->slot);
+    if (head) parts_.membership.on_chain_head(head->slot, head->own);
     if (const auto others = net::find_header(question.request.message.headers, protection::kSeenOthersHeader))
         parts_.membership.on_relayed(protection::parse_positions(*others));
     heartbeats_.on_beat({name, request.head.generation, request.on_duty, request.well, head}, now, question.request.peer,
@@ -127,7 +127,8 @@ Service::Answer Service::peers(Question& question) {
     answer.rejoining = membership.rejoining();
     membership.look();
     answer.interrupted = membership.interrupted();
-    answer.bound = membership.bound();
+    answer.bound = membership.loss_bound();
+    answer.restart_bound = membership.restart_bound();
     answer.slot = membership.now().slot;
     const std::string place = place_of(question.request.message, question.client.address);
     answer.twin = twins_.note(name, place, parts_.clock.steady()).value_or("");
@@ -159,6 +160,9 @@ protection::StatusAnswer Service::status(const protection::ClusterId& cluster) c
     answer.highest_slot = Slot{counts.highest_slot};
     answer.floor = membership.floor();
     answer.bound = membership.bound();
+    answer.restart_bound = membership.restart_bound();
+    answer.locked_out = membership.locked_out();
+    answer.lagging_source = membership.lagging_source();
     answer.uptime_seconds = static_cast<std::uint64_t>((parts_.clock.steady() - started_) / std::chrono::seconds{1});
     answer.certificate_expires = unix_seconds(parts_.certificates.certificate_expires());
     answer.ca_expires = unix_seconds(parts_.certificates.ca_expires());

@@ -27,8 +27,17 @@ bool accepts_octets(const net::ServerRequest& request) {
     return accept && accept->find(protection::kOctetType) != std::string_view::npos;
 }
 
-void turn_bounds_into_records(std::vector<protection::MemberRecords::Entry>& entries, const protection::Bound& own) {
-    for (auto& entry : entries) entry.record = with_bound_as_record(std::move(entry.record), own);
+void turn_bounds_into_records(std::vector<protection::MemberRecords::Entry>& entries, const protection::Bound& loss,
+                              const protection::Bound& restart) {
+    for (auto& entry : entries) entry.record = with_bounds_as_record(std::move(entry.record), loss, restart);
+}
+
+// Older protectors know one kind of bound, or none.
+void convert_for_older_version(protection::MemberRecords& records, bool knows_bounds) {
+    if (!knows_bounds) turn_bounds_into_records(records.entries, records.bound, records.restart_bound);
+    records.bound = knows_bounds ? std::max(records.bound, records.restart_bound) : protection::Bound{};
+    records.restart_bound = {};
+    for (auto& entry : records.entries) entry.record.complete_at = {};
 }
 
 std::string render_before(const protection::Cluster& cluster) {
@@ -39,13 +48,26 @@ std::string render_before(const protection::Cluster& cluster) {
 
 }  // namespace
 
+ImportCommand Service::make_import(std::vector<protection::MemberRecords::Entry> entries) const {
+    ImportCommand command{std::move(entries), true, {}, parts_.membership.bound_now(), {}, clients_.snapshot(heard())};
+    const protection::ChainIdentity& chain = parts_.membership.cluster().chain;
+    for (const auto& entry : command.entries) {
+        const std::optional<WallTime> left = halts_.records().lifted_or_removed_at(entry.key);
+        if (left && protection::chain_time_at(chain, *left).epoch + 1 >= command.bound.target)
+            command.returning.push_back(entry.key);
+    }
+    return command;
+}
+
 Service::Answer Service::enrol(Question& question) {
     auto parsed = co_await parse(question, &protection::parse_keys_request);
     if (!parsed) co_return make_error(400, parsed.error().message);
     Refused refused = refuse(question, parsed.value().head);
     if (refused) co_return std::move(*refused);
     const std::string first = parsed.value().keys.empty() ? "" : to_short_hex(parsed.value().keys.front());
-    Command command = EnrolCommand{std::move(parsed.value().keys), parts_.membership.bound_now()};
+    std::vector<protection::MemberRecords::Entry> entries;
+    for (const PublicKey& key : parsed.value().keys) entries.push_back({key, {}});
+    Command command = make_import(std::move(entries));
     const Applied applied = co_await parts_.store.apply(std::move(command));
     if (applied.changed > 0) {
         log_warn("{} validators enrolled by {}, first {}", applied.changed, question.client.text(), first);
@@ -75,7 +97,8 @@ Service::Answer Service::record_of_key(Question& question) {
     if (!key) co_return make_error(400, "pubkey: expected 0x and 96 hexadecimal digits");
     auto record = co_await parts_.store.record(key.value());
     if (!record) co_return make_error(404, "no record of validator " + to_hex(key.value()));
-    record->bound = std::max(record->bound, parts_.membership.bound());
+    record->bound = std::max({record->bound, loss_bound_for(*record, parts_.membership.loss_bound()),
+                              restart_bound_for(*record, parts_.membership.restart_bound())});
     co_return json_response(protection::render_record(parts_.membership.node(), key.value(), *record));
 }
 
@@ -107,9 +130,10 @@ Service::Answer Service::all_records(Question& question) {
         parts_.membership.rejoining() || parts_.membership.waits_after_gap() || parts_.membership.future_bound().is_set();
     records.now = parts_.membership.now();
     records.tenure = facts.tenure;
-    records.bound = parts_.membership.bound();
-    if (question.request.parameter("bounds") != "true")
-        turn_bounds_into_records(records.entries, std::exchange(records.bound, {}));
+    records.bound = parts_.membership.loss_bound();
+    records.restart_bound = parts_.membership.restart_bound();
+    if (question.request.parameter("kinds") != "true")
+        convert_for_older_version(records, question.request.parameter("bounds") == "true");
     records.seen_of_asker = facts.seen.of(asker);
     records.highest_target = counts.highest_asked_target;
     // A member of an older version takes it for its floor as it is.
@@ -161,7 +185,7 @@ Task<Service::Refused> Service::refuse_records(const Question& question, const s
 
 Service::Answer Service::export_interchange(Question& /*question*/) {
     auto entries = co_await parts_.store.all_records();
-    turn_bounds_into_records(entries, parts_.membership.bound());
+    turn_bounds_into_records(entries, parts_.membership.loss_bound(), parts_.membership.restart_bound());
     auto work = [entries = std::move(entries), root = parts_.membership.cluster().chain.genesis_validators_root] {
         return protection::render_interchange(entries, root);
     };
@@ -205,12 +229,13 @@ Service::Answer Service::import_interchange(Question& question) {
     Refused refused = co_await refuse_history(question, parsed.value());
     if (refused) co_return std::move(*refused);
     const std::size_t validators = parsed.value().size();
-    ImportCommand import{std::move(parsed.value()), true, {}, parts_.membership.bound_now()};
-    for (const auto& entry : import.entries) {
-        const std::optional<WallTime> left = halts_.records().lifted_or_removed_at(entry.key);
-        const protection::ChainIdentity& chain = parts_.membership.cluster().chain;
-        if (left && protection::chain_time_at(chain, *left).epoch + 1 >= import.bound.target)
-            import.returning.push_back(entry.key);
+    ImportCommand import = make_import(std::move(parsed.value()));
+    if (question.request.parameter("complete") == "true") {
+        if (!question.client.plain && question.client.caller.role != protection::Role::kOperator) {
+            co_return refusal(question, 403, Refusal::kRole, "only operators may import records as complete");
+        }
+        for (auto& entry : import.entries) entry.record.complete_at = import.bound.slot;
+        import.bound = {};
     }
     Command command{std::move(import)};
     const Applied applied = co_await parts_.store.apply(std::move(command));

@@ -73,7 +73,11 @@ Service::Answer Service::render_verdicts(Question& question, protection::Request
 Asker Service::make_asker(const Question& question, const protection::RequestHead& head) const {
     Membership& membership = parts_.membership;
     membership.look();
-    Asker asker{head.generation, question.asker(head), membership.latest(), membership.wall(), membership.bound()};
+    Asker asker{head.generation, question.asker(head), membership.latest(), membership.wall(), membership.loss_bound()};
+    asker.restart_bound = membership.restart_bound();
+    if (const auto text = question.request.parameter(protection::kLiveSlotParameter)) {
+        if (const auto slot = parse_decimal(*text)) asker.live_slot = Slot{slot.value()};
+    }
     asker.mode = membership.succession().find(question.cluster)->mode;
     if (const auto age = question.request.parameter(protection::kKeysAgeParameter)) {
         // An unreadable age counts as none, and the limit prevents an overflow.
@@ -101,12 +105,15 @@ Service::Answer Service::attestations(Question& question) {
         }
         const Root root = ethereum::attestation_signing_root(data, request.domain);
         request.marks = {AttestationMark{data.source.epoch, data.target.epoch, root}};
+        clients_.on_request(question.request.peer, request.data, parts_.membership.now().epoch);
     }
-    if (!request.marks.empty()) parts_.membership.on_target(request.marks.front().target);
+    if (!request.marks.empty()) parts_.membership.on_attestation(request.marks.front());
     std::optional<Applied> applied = refuse_disputed(question, request);
     if (!applied) {
         Command command = make_command(request, make_asker(question, request.head));
         applied = co_await parts_.store.apply(std::move(command));
+        const bool fenced = !applied->verdicts.empty() && applied->verdicts.front().reason == protection::Reason::kFenced;
+        if (request.data && !fenced) parts_.membership.on_verdicts(*request.data, applied->lockout);
     }
     HttpResponse response = co_await render_verdicts(question, std::move(request.head), std::move(request.keys),
                                                      std::move(request.marks), std::move(*applied));

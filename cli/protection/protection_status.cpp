@@ -133,10 +133,11 @@ void compare_votes(const Cluster& cluster, const std::vector<protection::MemberS
     };
     const protection::Spare spare = protection::find_spare(members, cluster.quorum);
     if (voting < cluster.quorum) {
+        const char* lost = std::ranges::any_of(members, &protection::MemberStatus::locked_out) ? "no attestation" : "no block";
         // When there will be one more than a quorum less one.
         problems.push_back("only " + count_text(voting, "protector is", "protectors are") + " available, and " +
                            count_text(cluster.quorum, "is", "are") +
-                           " needed: " + (attesting < cluster.quorum ? "nothing" : "no block") + " can be signed" +
+                           " needed: " + (attesting < cluster.quorum ? "nothing" : lost) + " can be signed" +
                            before(protection::find_spare(members, cluster.quorum - 1).from));
     } else if (!spare.one_may_stop && voting < members.size()) {
         problems.push_back("no other protector may be stopped" +

@@ -32,6 +32,11 @@ paths:
       x-roles: [instance]
       parameters:
         - $ref: '#/components/parameters/KeysAge'
+        - name: live_slot
+          in: query
+          description: The slot of another proposer's block on the attested, live chain. Waives the source of an earlier restart bound.
+          schema:
+            $ref: '#/components/schemas/Number'
         - $ref: '#/components/parameters/Seen'
       requestBody:
         required: true
@@ -439,6 +444,11 @@ paths:
           schema:
             type: string
             enum: ['true']
+        - name: kinds
+          in: query
+          description: With all records. If `true`, loss and restart bounds are sent separately.
+          schema:
+            type: string
         - name: bounds
           in: query
           description: With all records. If `true`, bounds are sent as such; otherwise they are merged into the records.
@@ -546,6 +556,11 @@ paths:
         for an unknown validator if the cluster refuses those.
       x-roles: [instance, operator]
       parameters:
+        - name: complete
+          in: query
+          description: For operators only. If `true`, the records are complete, so no bound is set.
+          schema:
+            type: string
         - $ref: '#/components/parameters/Cluster'
         - $ref: '#/components/parameters/Seen'
       requestBody:
@@ -1447,6 +1462,14 @@ components:
           $ref: '#/components/schemas/Number'
         bound_slot:
           $ref: '#/components/schemas/Number'
+        loss_bound_target_epoch:
+          $ref: '#/components/schemas/Number'
+        loss_bound_slot:
+          $ref: '#/components/schemas/Number'
+        restart_bound_target_epoch:
+          $ref: '#/components/schemas/Number'
+        restart_bound_slot:
+          $ref: '#/components/schemas/Number'
         interrupted:
           description: Too few peers have confirmed its start, so it may have been rolled back with them
           type: boolean
@@ -1524,6 +1547,15 @@ components:
           $ref: '#/components/schemas/Number'
         bound_slot:
           $ref: '#/components/schemas/Number'
+        restart_bound_target_epoch:
+          $ref: '#/components/schemas/Number'
+        restart_bound_slot:
+          $ref: '#/components/schemas/Number'
+        lagging_source_epoch:
+          $ref: '#/components/schemas/Number'
+        locked_out:
+          description: One of its own bounds refuses the source of current attestations
+          type: boolean
         uptime_seconds:
           $ref: '#/components/schemas/Number'
         certificate_expires:

@@ -22,7 +22,9 @@ Json::Value check(const char* id, bool healthy) {
 }  // namespace
 
 std::size_t HealthFacts::voting() const {
-    return static_cast<std::size_t>(std::ranges::count_if(members, &protection::MemberStatus::votes));
+    // During a lockout, a load balancer must keep sending requests: blocks are still approved.
+    const auto counts = [](const protection::MemberStatus& member) { return member.attests() && !member.proposes_from; };
+    return static_cast<std::size_t>(std::ranges::count_if(members, counts));
 }
 
 const char* HealthFacts::state() const {

@@ -1,5 +1,6 @@
 #include "shared/protection/admin_calls.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "shared/base/json_reader.hpp"
@@ -99,8 +100,8 @@ AdminCall<std::uint64_t> lift_call(const RequestHead& head, const Lift& lift) {
     return call;
 }
 
-AdminCall<std::uint64_t> import_call(std::string interchange) {
-    return change_call("POST", "/v1/interchange", std::move(interchange));
+AdminCall<std::uint64_t> import_call(std::string interchange, bool complete) {
+    return change_call("POST", complete ? "/v1/interchange?complete=true" : "/v1/interchange", std::move(interchange));
 }
 
 AdminCall<std::uint64_t> resume_call(const RequestHead& head) {
@@ -145,6 +146,19 @@ AdminCall<RecordList> records_call(std::vector<PublicKey> keys) {
             return failure(ErrorCode::kMalformed, "invalid response: the record belongs to another validator");
         }
         records.push_back(std::move(response.record));
+        return success();
+    };
+    return call;
+}
+
+AdminCall<RecordList> with_own_bounds(AdminCall<RecordList> call, std::shared_ptr<Bound> highest) {
+    call.read = [read = std::move(call.read), highest = std::move(highest)](const std::string& member, std::size_t request,
+                                                                            std::string_view body,
+                                                                            RecordList& records) -> Result<void> {
+        HOLDFAST_TRY(read(member, request, body, records));
+        if (request > 0) return success();
+        HOLDFAST_TRY(const StatusAnswer status, parse_status_answer(body));
+        *highest = std::max(*highest, status.bound);
         return success();
     };
     return call;

@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -50,7 +51,8 @@ struct IntegrityReport {
 [[nodiscard]] AdminCall<std::uint64_t> enrol_call(const KeysRequest& request);
 [[nodiscard]] AdminCall<std::uint64_t> halt_call(const KeysRequest& request, HaltReason reason, HaltId id);
 [[nodiscard]] AdminCall<std::uint64_t> lift_call(const RequestHead& head, const Lift& lift);
-[[nodiscard]] AdminCall<std::uint64_t> import_call(std::string interchange);
+// `complete`: the records are proved complete, so the import sets no bound. Only for operators.
+[[nodiscard]] AdminCall<std::uint64_t> import_call(std::string interchange, bool complete = false);
 
 // Yields 1 if the member shortened or ended its waiting period, otherwise 0.
 [[nodiscard]] AdminCall<std::uint64_t> resume_call(const RequestHead& head);
@@ -63,6 +65,9 @@ struct IntegrityReport {
 [[nodiscard]] AdminCall<RecordList> export_call(const Cluster& cluster);
 // The records of those `keys` that the member knows. Also works while the cluster's members change.
 [[nodiscard]] AdminCall<RecordList> records_call(std::vector<PublicKey> keys);
+// One of these two calls, which also raises `highest` to each member's own bound: that bound counts for keys that it does not
+// know.
+[[nodiscard]] AdminCall<RecordList> with_own_bounds(AdminCall<RecordList> call, std::shared_ptr<Bound> highest);
 
 [[nodiscard]] AdminCall<std::vector<Halt>> halts_call();
 // The same with the halt records, which older protectors lack.

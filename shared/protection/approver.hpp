@@ -54,6 +54,8 @@ public:
     // `keys` are all that the caller has; those that are new since the last call were loaded at `when`. The history of a key
     // that the protectors do not know counts as missing until then, or until its first request if it was never named here.
     virtual void note_keys(const std::vector<PublicKey>& /*keys*/, SteadyTime /*when*/) {}
+    // The next request, if it is for `data`, carries `live_slot` (kLiveSlotParameter in messages.hpp).
+    virtual void note_live_chain(const ethereum::AttestationData& /*data*/, Slot /*live_slot*/) {}
 };
 
 }  // namespace holdfast::protection

@@ -30,4 +30,11 @@ ValidatorRecord with_bound_as_record(ValidatorRecord record, const Bound& also) 
     return record;
 }
 
+ValidatorRecord with_bounds_as_record(ValidatorRecord record, const Bound& loss, const Bound& restart) {
+    const Bound counting = std::max(loss_bound_for(record, loss), restart_bound_for(record, restart));
+    if (restart.is_set() && (!record.block || record.block->slot < restart.slot))
+        record.block = BlockMark{restart.slot, Root{}};
+    return with_bound_as_record(std::move(record), counting);
+}
+
 }  // namespace holdfast::protection

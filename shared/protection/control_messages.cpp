@@ -160,10 +160,17 @@ std::string render(const PeerRequest& request) {
 
 namespace {
 
-void write_bound(JsonWriter& out, const Bound& bound) {
+void write_bound(JsonWriter& out, const Bound& bound, const std::string& prefix = {}) {
     if (!bound.is_set()) return;
-    out.member("bound_target_epoch", bound.target);
-    out.member("bound_slot", bound.slot);
+    out.member(prefix + "bound_target_epoch", bound.target);
+    out.member(prefix + "bound_slot", bound.slot);
+}
+
+bool read_bound_member(JsonReader& reader, std::string_view name, const std::string& prefix, Bound& bound) {
+    const bool is_slot = name == prefix + "bound_slot";
+    if (!is_slot && name != prefix + "bound_target_epoch") return false;
+    (is_slot ? bound.slot.value : bound.target.value) = reader.decimal();
+    return true;
 }
 
 }  // namespace
@@ -178,7 +185,11 @@ std::string render(const PeerAnswer& answer) {
         out.member("interrupted", answer.interrupted);
         if (answer.slot) out.member("slot", *answer.slot);
         if (!answer.twin.empty()) out.member("twin", answer.twin);
-        write_bound(out, answer.bound);
+        // Older versions know one bound, and must inherit the higher.
+        write_bound(out, std::max(answer.bound, answer.restart_bound));
+        if (!answer.restart_bound.is_set()) return;
+        write_bound(out, answer.bound, "loss_");
+        write_bound(out, answer.restart_bound, "restart_");
     });
     return out.take();
 }
@@ -299,7 +310,8 @@ Result<PeerRequest> parse_peer_request(std::string_view text) {
 
 Result<PeerAnswer> parse_peer_answer(std::string_view text) {
     PeerAnswer answer;
-    const auto read_own = [&answer](JsonReader& reader, Members& members, std::string_view name) {
+    Bound loss;
+    const auto read_own = [&answer, &loss](JsonReader& reader, Members& members, std::string_view name) {
         if (members.is(name, "node", 1)) {
             answer.node = json::read_name(reader);
         } else if (members.is(name, "position", 2)) {
@@ -314,16 +326,14 @@ Result<PeerAnswer> parse_peer_answer(std::string_view text) {
             answer.slot = Slot{reader.decimal()};
         } else if (name == "twin") {
             answer.twin = reader.string();
-        } else if (name == "bound_target_epoch") {
-            answer.bound.target = Epoch{reader.decimal()};
-        } else if (name == "bound_slot") {
-            answer.bound.slot = Slot{reader.decimal()};
         } else {
-            return false;
+            return read_bound_member(reader, name, "", answer.bound) || read_bound_member(reader, name, "loss_", loss) ||
+                   read_bound_member(reader, name, "restart_", answer.restart_bound);
         }
         return true;
     };
     HOLDFAST_TRY(json::read_answer(text, 15, "node, position, seen_of_you and rejoining", read_own));
+    if (answer.restart_bound.is_set()) answer.bound = loss;
     return answer;
 }
 

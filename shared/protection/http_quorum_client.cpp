@@ -119,7 +119,9 @@ Task<Decision> HttpQuorumClient::approve_attestation(ethereum::AttestationData d
     QuorumTally tally{names(), quorum(), keys.size()};
     auto round =
         std::make_shared<Round>(std::move(keys), mark.signing_root, std::move(sentence), head.request_id, std::move(tally));
-    std::string path{"/v1/attestations"};
+    std::string path{"/v1/attestations?"};
+    if (live_ && live_->first == data) path += std::string{kLiveSlotParameter} + "=" + to_string(live_->second) + "&";
+    live_.reset();
     Decision decision = co_await ask(std::move(round), std::move(path), std::move(body), deadline);
     co_return decision;
 }
@@ -135,7 +137,7 @@ Task<Decision> HttpQuorumClient::approve_block(ethereum::BeaconBlockHeader heade
     QuorumTally::Explain sentence = [mark](const Verdict& verdict) { return explain(verdict, mark); };
     QuorumTally tally{names(), quorum(), keys.size()};
     auto round = std::make_shared<Round>(std::move(keys), signing_root, std::move(sentence), head.request_id, std::move(tally));
-    std::string path{"/v1/blocks"};
+    std::string path{"/v1/blocks?"};
     Decision decision = co_await ask(std::move(round), std::move(path), std::move(body), deadline);
     co_return decision;
 }
@@ -154,7 +156,7 @@ Task<Decision> HttpQuorumClient::ask(std::shared_ptr<Round> round, std::string p
     const SteadyTime now = clock_.steady();
     Duration age = Duration::max();
     for (const PublicKey& key : round->keys) age = std::min(age, now - loaded_.try_emplace(key, now).first->second);
-    path += "?" + std::string{kKeysAgeParameter} + "=" + std::to_string(age / std::chrono::milliseconds{1});
+    path += std::string{kKeysAgeParameter} + "=" + std::to_string(age / std::chrono::milliseconds{1});
     promises_.reset();
     round->counted_until = clock_.steady() + options_.cluster.chain.slot_duration;
     round->counted_until_wall = clock_.now() + options_.cluster.chain.slot_duration;

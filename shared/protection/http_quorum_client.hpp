@@ -44,6 +44,7 @@ public:
     Task<Decision> approve_block(ethereum::BeaconBlockHeader header, Domain domain, PublicKey key,
                                  SteadyTime deadline) override;
     void note_keys(const std::vector<PublicKey>& keys, SteadyTime when) override;
+    void note_live_chain(const ethereum::AttestationData& data, Slot live_slot) override { live_.emplace(data, live_slot); }
     Task<Result<Promise>> acquire(SteadyTime deadline) override;
     Task<Result<AdoptionPlan>> adoption(Epoch target, SteadyTime deadline) override;
     Task<Result<std::vector<PublicKey>>> used_since(Epoch first, SteadyTime deadline) override;
@@ -88,6 +89,7 @@ private:
     std::uint64_t generation_{0};
     std::uint64_t next_request_;
     std::unordered_map<PublicKey, SteadyTime> loaded_;
+    std::optional<std::pair<ethereum::AttestationData, Slot>> live_;
     std::vector<MemberPtr> members_;
     TaskGroup requests_;
     TaskGroup beating_;

@@ -57,7 +57,7 @@ Spare find_spare(const std::vector<MemberStatus>& members, std::size_t quorum) {
     if (voting > quorum) return {true, std::nullopt};
     std::vector<WallTime> back;
     for (const MemberStatus& member : members) {
-        if (!member.decides() || member.votes()) continue;
+        if (!member.decides() || member.votes() || member.locked_out) continue;
         back.push_back(std::max(member.attests_from.value_or(WallTime::min()), member.proposes_from.value_or(WallTime::min())));
     }
     std::ranges::sort(back);

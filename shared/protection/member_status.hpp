@@ -41,6 +41,9 @@ struct MemberStatus {
     bool slow_clock{false};
     // It responds to heartbeats, but its last requests for approval timed out.
     bool unresponsive{false};
+    // As last reported (StatusAnswer). A lockout does not affect attests(): only further requests show that it has ended.
+    Bound restart_bound{};
+    bool locked_out{false};
 
     // It responds with verdicts and promises, although they may all be refusals.
     [[nodiscard]] bool decides() const {
@@ -48,7 +51,7 @@ struct MemberStatus {
     }
     [[nodiscard]] bool attests() const { return decides() && !attests_from; }
     // It approves any attestation or block that its records allow.
-    [[nodiscard]] bool votes() const { return attests() && !proposes_from; }
+    [[nodiscard]] bool votes() const { return attests() && !proposes_from && !locked_out; }
 };
 
 // Derives `attests_from` and `proposes_from` from `floor` at `now`.

@@ -41,6 +41,9 @@ inline constexpr std::string_view kSeenOthersHeader = "holdfast-seen-others";
 inline constexpr std::string_view kClusterHeader = "holdfast-cluster";
 // Query parameter of a request for approval: how many milliseconds ago the client loaded the newest of the request's keys.
 inline constexpr std::string_view kKeysAgeParameter = "keys_age_ms";
+// Query parameter of a request for attestations: the client follows a live chain, on which another proposer's block has this
+// slot. That waives the source of an earlier restart bound (bound.hpp).
+inline constexpr std::string_view kLiveSlotParameter = "live_slot";
 // Seconds since 1970: the latest time that a WallTime can hold.
 inline constexpr std::uint64_t kWireTimeMax = static_cast<std::uint64_t>(Duration::max().count()) / 1'000'000'000;
 
@@ -139,7 +142,8 @@ struct PeerAnswer {
     bool interrupted{false};   // it may have been rolled back itself, with others
     std::optional<Slot> slot;  // by its clock
     std::string twin{};        // another machine calls it under the asking member's name, too: from there
-    Bound bound{};             // its own
+    Bound bound{};             // its loss bound; of an older version, its only one
+    Bound restart_bound{};
 };
 
 struct StatusAnswer {
@@ -162,7 +166,10 @@ struct StatusAnswer {
     Epoch highest_target;
     Slot highest_slot;
     Floor floor;
-    Bound bound;  // its own; older versions send none
+    Bound bound;  // the higher of its own; older versions send none
+    Bound restart_bound;
+    bool locked_out{false};               // one of them refuses the source of current attestations
+    std::optional<Epoch> lagging_source;  // of a recent request, if it was older than the epoch before its target
     std::uint64_t uptime_seconds{0};
     std::optional<std::int64_t> certificate_expires;  // Unix seconds; of its own certificate. Nothing without TLS
     std::optional<std::int64_t> ca_expires;

@@ -148,6 +148,9 @@ Result<T> QuorumMember::with_head(Result<T> answer, std::uint64_t request_id) {
 void QuorumMember::count(const VerdictAnswer& answer) {
     for (const Verdict& verdict : answer.verdicts) {
         ++(verdict.yes() ? status_.approved : verdict.reason == Reason::kFenced ? status_.fenced : status_.refused);
+        // Its status may show a new bound, or the end of a lockout.
+        const bool bounded = verdict.reason == Reason::kBelowFloor || verdict.reason == Reason::kSourceBelowRecord;
+        if (bounded != status_.locked_out) came_back_ = true;
     }
     timeouts_ = 0;
     if (status_.state == "starting" || status_.state == "stalled") status_.state = "voting";
@@ -263,6 +266,8 @@ Result<StatusAnswer> QuorumMember::take_status(const Result<std::string>& text) 
     note_tenure(said.tenure);
     status_.state = said.state;
     floor_ = said.floor;
+    status_.restart_bound = said.restart_bound;
+    status_.locked_out = said.locked_out;
     status_.slot = said.slot;
     status_.slot_reported_at = clock_.steady();
     status_.twin = said.twin;

@@ -16,16 +16,17 @@ enum RecordPart : std::uint8_t {
     kHasBlock = 4,
     kIsHalted = 8,
     kIsEnrolled = 16,
-    kHasBound = 32
+    kHasBound = 32,
+    kHasCompleteAt = 64
 };
-inline constexpr unsigned kRecordPartsEnd = 64;
+inline constexpr unsigned kRecordPartsEnd = 128;
 
 // kHasData is set only together with kHasAttestation.
 [[nodiscard]] inline std::uint8_t parts_of(const ValidatorRecord& record) {
-    return static_cast<std::uint8_t>((record.attestation ? kHasAttestation : 0) |
-                                     (record.attestation && record.data ? kHasData : 0) | (record.block ? kHasBlock : 0) |
-                                     (record.halted ? kIsHalted : 0) | (record.enrolled ? kIsEnrolled : 0) |
-                                     (record.bound.is_set() ? kHasBound : 0));
+    return static_cast<std::uint8_t>(
+        (record.attestation ? kHasAttestation : 0) | (record.attestation && record.data ? kHasData : 0) |
+        (record.block ? kHasBlock : 0) | (record.halted ? kIsHalted : 0) | (record.enrolled ? kIsEnrolled : 0) |
+        (record.bound.is_set() ? kHasBound : 0) | (record.complete_at != Slot{} ? kHasCompleteAt : 0));
 }
 
 inline void append_bound(std::string& to, const Bound& bound) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <unordered_map>
+#include <unordered_set>
 
 #include "shared/protection/quorum_overlap.hpp"
 #include "shared/protection/rules.hpp"
@@ -94,8 +95,25 @@ std::vector<MemberRecords::Entry> merge_entries(const std::vector<const MemberRe
     return merged;
 }
 
-// No clock lets a quorum approve more than an epoch, or 32 slots, ahead. What others know beyond that was imported, for one
-// validator, and is in its merged record.
+// A protector without a restart bound may have approved what `member` refuses. Such a record must not end that bound.
+void keep_restart_bound(std::vector<MemberRecords::Entry>& merged, const MemberRecords& member) {
+    if (!member.restart_bound.is_set()) return;
+    const auto is_past = [&member](const ValidatorRecord& record) {
+        return !restart_bound_for(record, member.restart_bound).is_set();
+    };
+    std::unordered_set<PublicKey> past;
+    for (const MemberRecords::Entry& entry : member.entries) {
+        if (is_past(entry.record)) past.insert(entry.key);
+    }
+    for (MemberRecords::Entry& entry : merged) {
+        if (!is_past(entry.record) || past.contains(entry.key)) continue;
+        entry.record.attestation->signing_root = Root{};
+        entry.record.data.reset();
+    }
+}
+
+// The lost database may have been that of release 0.1.0, which approved up to the margins ahead. What others know beyond that
+// was imported, for one validator, and is in its merged record.
 Floor make_floor(const std::vector<const MemberRecords*>& answers, ChainTime now, std::uint64_t slots_per_epoch) {
     std::uint64_t slot = now.slot.value;
     std::uint64_t target = 0;
@@ -109,6 +127,17 @@ Floor make_floor(const std::vector<const MemberRecords*>& answers, ChainTime now
 }
 
 }  // namespace
+
+MemberRecords merge_members(const std::vector<const MemberRecords*>& members) {
+    MemberRecords merged;
+    merged.entries = merge_entries(members);
+    for (const MemberRecords* member : members) {
+        keep_restart_bound(merged.entries, *member);
+        merged.bound = std::max(merged.bound, member->bound);
+        merged.restart_bound = std::max(merged.restart_bound, member->restart_bound);
+    }
+    return merged;
+}
 
 Floor floor_above(Slot now, std::uint64_t slots_per_epoch) {
     const std::uint64_t slot = now.value + kClockMarginSlots;
@@ -126,10 +155,12 @@ Result<RejoinPlan> plan_rejoin(const std::vector<MemberRecords>& answers, std::s
     }
     HOLDFAST_TRY(const auto usable, usable_answers(answers, members, quorum, now));
     RejoinPlan plan;
-    plan.entries = merge_entries(usable);
+    MemberRecords merged = merge_members(usable);
+    plan.entries = std::move(merged.entries);
     plan.floor = make_floor(usable, now, slots_per_epoch);
-    for (const MemberRecords* answer : usable) {
-        if (answer->bound > plan.bound && in_force(Rule::kRejoinTakesBound)) plan.bound = answer->bound;
+    if (in_force(Rule::kRejoinTakesBound)) {
+        plan.bound = merged.bound;
+        plan.restart_bound = merged.restart_bound;
     }
     std::uint64_t incarnation = 1;
     std::vector<Tenure> tenures;
@@ -148,6 +179,7 @@ void merge_upwards(ValidatorRecord& into, const ValidatorRecord& from) {
     into.halted = into.halted || from.halted;
     into.enrolled = into.enrolled || from.enrolled;
     into.bound = std::max(into.bound, from.bound);
+    into.complete_at = std::max(into.complete_at, from.complete_at);
 }
 
 void merge_imported(ValidatorRecord& into, ValidatorRecord from) {

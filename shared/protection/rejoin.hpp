@@ -33,7 +33,8 @@ struct MemberRecords {
         ValidatorRecord record;
     };
     std::vector<Entry> entries;
-    Bound bound{};  // its own, for all keys
+    Bound bound{};  // its loss bound, for all keys
+    Bound restart_bound{};
 };
 
 struct RejoinPlan {
@@ -42,7 +43,11 @@ struct RejoinPlan {
     Floor floor;
     Position position;  // a new incarnation
     Bound bound{};      // the highest of the others, or that of a new database
+    Bound restart_bound{};
 };
+
+// The highest records and bounds of these protectors; the other fields keep their defaults.
+[[nodiscard]] MemberRecords merge_members(const std::vector<const MemberRecords*>& members);
 
 // Above all that a quorum can have approved by slot `now`: an epoch, and 32 slots, ahead of a clock that may be a little fast.
 [[nodiscard]] Floor floor_above(Slot now, std::uint64_t slots_per_epoch);

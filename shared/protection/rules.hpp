@@ -60,6 +60,8 @@ enum class Rule : std::uint8_t {
     kGapBounded,
     kPeerBoundInherited,
     kRejoinTakesBound,
+    kWaiverNeedsLaterBlock,
+    kLossNotWaived,
     // disputes
     kDisputeBlocksAttestations,
     kLast = kDisputeBlocksAttestations,

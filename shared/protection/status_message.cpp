@@ -70,6 +70,8 @@ bool read_status_number(JsonReader& reader, std::string_view name, StatusAnswer&
         {"floor_slot", answer.floor.slot.value},
         {"bound_target_epoch", answer.bound.target.value},
         {"bound_slot", answer.bound.slot.value},
+        {"restart_bound_target_epoch", answer.restart_bound.target.value},
+        {"restart_bound_slot", answer.restart_bound.slot.value},
         {"uptime_seconds", answer.uptime_seconds},
     };
     const auto* found = std::ranges::find_if(numbers, [name](const auto& number) { return number.first == name; });
@@ -89,6 +91,10 @@ bool read_status_rest(JsonReader& reader, std::string_view name, StatusAnswer& a
         read_seconds(reader, answer.certificate_expires);
     } else if (name == "ca_expires") {
         read_seconds(reader, answer.ca_expires);
+    } else if (name == "locked_out") {
+        answer.locked_out = reader.boolean();
+    } else if (name == "lagging_source_epoch") {
+        answer.lagging_source = Epoch{reader.decimal()};
     } else if (name == "twin") {
         answer.twin = reader.string();
     } else if (name == "certificate_problem") {
@@ -126,6 +132,12 @@ std::string render(const StatusAnswer& answer) {
         out.member("floor_slot", answer.floor.slot);
         out.member("bound_target_epoch", answer.bound.target);
         out.member("bound_slot", answer.bound.slot);
+        if (answer.restart_bound.is_set()) {
+            out.member("restart_bound_target_epoch", answer.restart_bound.target);
+            out.member("restart_bound_slot", answer.restart_bound.slot);
+        }
+        if (answer.locked_out) out.member("locked_out", true);
+        if (answer.lagging_source) out.member("lagging_source_epoch", *answer.lagging_source);
         out.decimal("uptime_seconds", answer.uptime_seconds);
         write_seconds(out, "certificate_expires", answer.certificate_expires);
         write_seconds(out, "ca_expires", answer.ca_expires);

@@ -30,9 +30,13 @@ std::optional<Reason> barred(const ValidatorRecord& record, const VotingTerms& t
     return std::nullopt;
 }
 
+Bound key_bound_of(const ValidatorRecord& record, const VotingTerms& terms) {
+    return record.is_new() && in_force(Rule::kNewKeyBounded) ? terms.new_key_bound : record.bound;
+}
+
+// Limits targets and slots. An attestation above a restart bound says nothing about lost blocks.
 Bound bound_of(const ValidatorRecord& record, const VotingTerms& terms) {
-    const bool is_new = record.is_new() && in_force(Rule::kNewKeyBounded);
-    return std::max({record.bound, terms.bound, is_new ? terms.new_key_bound : Bound{}});
+    return std::max({key_bound_of(record, terms), loss_bound_for(record, terms.bound), terms.restart_bound});
 }
 
 std::string describe(const AttestationMark& mark) {
@@ -54,14 +58,38 @@ std::string recorded(const Verdict& verdict) {
 
 }  // namespace
 
+Bound loss_bound_for(const ValidatorRecord& record, const Bound& bound) {
+    return record.complete_at >= bound.slot ? Bound{} : bound;
+}
+
+// A record without a signing root may be a mere watermark.
+Bound restart_bound_for(const ValidatorRecord& record, const Bound& bound) {
+    const auto& last = record.attestation;
+    return last && last->target > bound.target && !last->signing_root.is_zero() ? Bound{} : bound;
+}
+
+// Justification never decreases along a chain. So a chain with a block after the restart has a source at least as high as that
+// of any lost attestation for it.
+Bound own_source_bound(const ValidatorRecord& record, const VotingTerms& terms) {
+    const auto unless_waived = [&terms](const Bound& bound) {
+        const bool waived =
+            terms.live_slot > bound.slot || (terms.live_slot != Slot{} && !in_force(Rule::kWaiverNeedsLaterBlock));
+        return waived ? Bound{} : bound;
+    };
+    const Bound loss = loss_bound_for(record, terms.bound);
+    return std::max(in_force(Rule::kLossNotWaived) ? loss : unless_waived(loss),
+                    unless_waived(restart_bound_for(record, terms.restart_bound)));
+}
+
 Verdict decide_attestation(const ValidatorRecord& record, const AttestationMark& asked, const VotingTerms& terms) {
     if (const auto reason = barred(record, terms)) return refused(*reason);
     const bool floored = terms.floor.target.value > 0 && in_force(Rule::kRejoinSetsFloor);
     if (floored && asked.target <= terms.floor.target) return refused(Reason::kBelowFloor);
     if (const Bound bound = bound_of(record, terms); bound.is_set()) {
         if (asked.target <= bound.target && in_force(Rule::kBoundLimitsTarget)) return refused(Reason::kBelowFloor);
-        if (asked.source < bound.attestation().source && in_force(Rule::kBoundLimitsSource)) {
-            return refused(Reason::kSourceBelowRecord, bound.attestation());
+        const Bound of_source = std::max(key_bound_of(record, terms), own_source_bound(record, terms));
+        if (of_source.refuses_source(asked.source) && in_force(Rule::kBoundLimitsSource)) {
+            return refused(Reason::kSourceBelowRecord, of_source.attestation());
         }
     }
     const auto& last = record.attestation;

@@ -39,6 +39,7 @@ struct Bound {
     [[nodiscard]] constexpr bool is_set() const { return target.value > 0; }
     // Requires is_set().
     [[nodiscard]] AttestationMark attestation() const { return {target - 1, target, Root{}}; }
+    [[nodiscard]] bool refuses_source(Epoch source) const { return is_set() && source < target - 1; }
 };
 
 // The last messages that one validator was allowed to sign.
@@ -50,6 +51,7 @@ struct ValidatorRecord {
     bool halted{false};    // refused to everyone until an operator lifts it
     bool enrolled{false};  // imported or enrolled: known where unknown validators are refused
     Bound bound{};         // from its last import or lift
+    Slot complete_at{};    // handover receipts proved that nothing was missing in this slot
 
     // Whether this installation has neither imported the key nor approved an attestation of it.
     [[nodiscard]] bool is_new() const { return !attestation && !enrolled && !bound.is_set(); }
@@ -77,9 +79,18 @@ struct VotingTerms {
     ChainTime latest;  // latest_approvable(): anything later is too far ahead
     Floor floor;
     bool refuse_unknown{false};
-    Bound bound{};          // the protector's own, for all keys
+    Bound bound{};          // the protector's loss bound, for all keys
     Bound new_key_bound{};  // for keys that are new here: from when the client loaded them
+    Bound restart_bound{};  // the protector's, for all keys
+    Slot live_slot{};       // of the request: see kLiveSlotParameter
 };
+
+// `bound` if it counts for this key; otherwise none. A protector's loss bound does not if the records were proved complete
+// since, and its restart bound does not once the key has attested above it.
+[[nodiscard]] Bound loss_bound_for(const ValidatorRecord& record, const Bound& bound);
+[[nodiscard]] Bound restart_bound_for(const ValidatorRecord& record, const Bound& bound);
+// The highest of the protector's own bounds that limits the source of this key's request.
+[[nodiscard]] Bound own_source_bound(const ValidatorRecord& record, const VotingTerms& terms);
 
 enum class Outcome : std::uint8_t {
     kUnknown = 0,  // no verdict: do not sign

@@ -14,6 +14,8 @@ constexpr std::string_view kRecords = "HFR1";
 constexpr std::string_view kAllRecords = "HFM1";
 // With the protector's own bound after the facts.
 constexpr std::string_view kAllRecordsWithBound = "HFM2";
+// With its loss bound, which may be zero, and then its restart bound.
+constexpr std::string_view kAllRecordsWithRestartBound = "HFM3";
 
 constexpr std::size_t kEntrySizeMin = PublicKey::kSize + 1;
 constexpr std::size_t kGroupSizeMin = kVoteSize + 1 + 4;
@@ -46,6 +48,7 @@ void append_entry(std::string& to, const MemberRecords::Entry& entry, std::uint3
     if (has_data) append_number(to, data_number);
     if (record.block) append_mark(to, *record.block);
     if (record.bound.is_set()) append_bound(to, record.bound);
+    if (record.complete_at != Slot{}) append_number(to, record.complete_at.value);
 }
 
 Bound read_set_bound(OctetReader& reader) {
@@ -68,6 +71,10 @@ MemberRecords::Entry read_entry(OctetReader& reader, const std::vector<SharedDat
     }
     if ((parts & kHasBlock) != 0) read_mark(reader, entry.record.block.emplace());
     if ((parts & kHasBound) != 0) entry.record.bound = read_set_bound(reader);
+    if ((parts & kHasCompleteAt) != 0) {
+        entry.record.complete_at = Slot{reader.number<std::uint64_t>()};
+        if (entry.record.complete_at == Slot{}) reader.fail("a record is complete at slot 0");
+    }
     entry.record.halted = (parts & kIsHalted) != 0;
     entry.record.enrolled = (parts & kIsEnrolled) != 0;
     return entry;
@@ -79,6 +86,11 @@ RecordGroup read_group(OctetReader& reader) {
     if (read_flag(reader)) group.data = read_data(reader);
     group.keys = reader.list<PublicKey>(reader.count(PublicKey::kSize, kNoLimit));
     return group;
+}
+
+std::string_view magic_of(bool with_bound, bool with_restart_bound) {
+    if (with_restart_bound) return kAllRecordsWithRestartBound;
+    return with_bound ? kAllRecordsWithBound : kAllRecords;
 }
 
 void read_facts(OctetReader& reader, MemberRecords& records) {
@@ -124,7 +136,7 @@ Result<RecordsAnswer> decode_records(std::string_view bytes) {
 std::string encode_all_records(const MemberRecords& records) {
     const DataTable table{records.entries};
     std::string bytes =
-        begin(records.bound.is_set() ? kAllRecordsWithBound : kAllRecords,
+        begin(magic_of(records.bound.is_set(), records.restart_bound.is_set()),
               table.list.size() * kDataSize + records.entries.size() * (kEntrySizeMin + kVoteSize + 4 + kBlockSize));
     append_name(bytes, records.node);
     append_flag(bytes, records.rejoining);
@@ -134,7 +146,8 @@ std::string encode_all_records(const MemberRecords& records) {
     append_position(bytes, records.seen_of_asker);
     append_number(bytes, records.highest_target);
     append_number(bytes, records.highest_slot);
-    if (records.bound.is_set()) append_bound(bytes, records.bound);
+    if (records.bound.is_set() || records.restart_bound.is_set()) append_bound(bytes, records.bound);
+    if (records.restart_bound.is_set()) append_bound(bytes, records.restart_bound);
     append_count(bytes, table.list.size());
     for (const std::string& data : table.list) bytes += data;
     append_count(bytes, records.entries.size());
@@ -146,9 +159,14 @@ Result<MemberRecords> decode_all_records(std::string_view bytes) {
     MemberRecords records;
     OctetReader reader{bytes};
     const bool with_bound = bytes.starts_with(kAllRecordsWithBound);
-    read_magic(reader, with_bound ? kAllRecordsWithBound : kAllRecords);
+    const bool with_restart_bound = bytes.starts_with(kAllRecordsWithRestartBound);
+    read_magic(reader, magic_of(with_bound, with_restart_bound));
     read_facts(reader, records);
     if (with_bound) records.bound = read_set_bound(reader);
+    if (with_restart_bound) {
+        records.bound = read_bound(reader);
+        records.restart_bound = read_set_bound(reader);
+    }
     std::vector<SharedData> table(reader.count(kDataSize, kNoLimit));
     for (SharedData& data : table) data = read_data(reader);
     const std::size_t count = reader.count(kEntrySizeMin, kNoLimit);

@@ -33,6 +33,7 @@ bool OutcomeChecks::head_is_old(const Now& now) { return now.head && now.slot.va
 
 void OutcomeChecks::on_report(const duties::SlotReport& report) {
     using duties::MissedReason;
+    if (report.lockout_ended) locked_out_.reset();
     if (report.only_decided || report.adopted || report.caught_up) return;
     for (const auto& [reason, missed] : report.missed) {
         const Miss miss{report.slot, std::to_string(missed.count) + " of " + std::to_string(report.due) +

@@ -70,7 +70,7 @@ def examples(daemon, generation=0, keys=range(900_000, 900_002)):
         Example("GET", f"/v1/records?target_epoch={EPOCH}", "target_epoch", cluster, None),
         Example("GET", f"/v1/records?pubkey={to_hex(key(900_100))}", "pubkey", cluster, None),
         Example("GET", "/v1/records?halted=true", "halted", cluster, None),
-        Example("GET", "/v1/records?bounds=true", None, member, None),
+        Example("GET", "/v1/records?bounds=true&kinds=true", None, member, None),
         Example("GET", "/v1/interchange", None, cluster, None),
         Example("POST", "/v1/interchange", None, {**body, **cluster}, interchange([(900_101, 1, 2, 3)])),
         Example("POST", "/v1/resume", None, body, keys_request(daemon, [])),

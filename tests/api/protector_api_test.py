@@ -242,6 +242,12 @@ class Records(DaemonTest):
         self.assertEqual(self.words(old), ["refused"])
         self.assertEqual(self.words(self.daemon.post("/v1/blocks?keys_age_ms=0", proposals(self.daemon, [(22, 5, 1)]))), ["refused"])
 
+    def test_only_a_complete_import_sets_no_bound(self) -> None:
+        self.import_file(interchange([(23, 1, 2, 3)]))
+        self.daemon.post("/v1/interchange?complete=true", interchange([(24, 1, 2, 3)]), headers={"holdfast-cluster": self.daemon.cluster_id})
+        response = self.daemon.post("/v1/attestations?live_slot=1", votes(self.daemon, [(23, 5, 6, 1), (24, 5, 6, 1)]))
+        self.assertEqual(self.words(response), ["refused", "approved"])
+
     def test_foreign_and_broken_interchange(self):
         self.import_file(interchange([(21, 1, 2, 3)], chain_root=root(1)), expect=409)
         self.import_file(interchange([(21, 1, 2, 3)], version="4"), expect=409)

@@ -31,16 +31,6 @@ class PowerCut(OneMachine):
         self.assertEqual(self.attested(5), set(range(self.validators)), self.primary.process.last_lines(20))
 
 
-class PowerCutWithoutFinality(OneMachine):
-    def test_validators_are_locked_out_until_the_records_are_declared_complete(self):
-        self.power_cut(0, 2)
-        self.primary.start()
-        self.primary.wait_for(lambda health: any(check["name"] == "locked_out" and not check["ok"] for check in health["checks"]),
-                              TIMEOUT, "to report the lockout")
-        self.protection("complete", "--all", "--nothing-missing")
-        wait_until(lambda: self.chain.accepted(self.chain.time.slot()) > 0, TIMEOUT, "an attestation")
-
-
 class Resume(OneMachine):
     def test_the_operator_ends_the_wait(self):
         self.power_cut(0, 2)

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "protector/bootstrap_rules.hpp"
+#include "protector/membership_sync.hpp"
 #include "protector/rejoining.hpp"
 #include "shared/protection/halt_messages.hpp"
 #include "shared/protection/interchange.hpp"
@@ -103,10 +104,21 @@ struct BoundTest : NodesTest {
     void change(const std::string& method, const std::string& path, std::vector<PublicKey> which = keys(1)) {
         call(method, path, render(KeysRequest{head(), std::move(which)}));
     }
-    void import_old_export() {
+    void restart_sole_in_epoch_102() {
+        start_sole();
+        EXPECT_EQ(attest(60, 100), Reason::kNone);
+        maintain();
+        stop("p1");
+        time.advance(2 * kEpochTime);
+        start("p1", Start::kExisting);
+    }
+    Epoch exported_source() {
+        return parse_interchange(call("GET", "/v1/interchange").body, root(99)).value().at(0).record.attestation.value().source;
+    }
+    void import_old_export(const std::string& query = "") {
         MemberRecords::Entry entry{key(0), {}};
         entry.record.attestation = vote(49, 50, 1);
-        call("POST", "/v1/interchange", render_interchange(std::vector{entry}, root(99)));
+        call("POST", "/v1/interchange" + query, render_interchange(std::vector{entry}, root(99)));
     }
     Verdict verdict(const std::string& to, const std::string& path, std::string body) {
         const net::Headers octets{{"content-type", std::string{kOctetType}}};
@@ -131,6 +143,7 @@ struct BoundTest : NodesTest {
         start("p1", Start::kExisting);
         EXPECT_EQ(propose(3202), Reason::kNone);
         EXPECT_EQ(attest(98, 101), Reason::kSourceBelowRecord);
+        EXPECT_EQ(attest(98, 101, "p1", "?live_slot=3232"), Reason::kSourceBelowRecord);
         EXPECT_EQ(attest(99, 101), Reason::kNone);
     }
 };
@@ -175,6 +188,21 @@ TEST_F(BoundTest, ImportOfAKeyThatSignsHereCostsNothing) {
     EXPECT_EQ(attest(98, 99), Reason::kNone);
     import_old_export();
     EXPECT_EQ(attest(98, 100), Reason::kNone);
+}
+
+TEST_F(BoundTest, ImportOfAKeyWhoseSignerHasDisconnectedIsBounded) {
+    start_sole();
+    EXPECT_EQ(attest(98, 99), Reason::kNone);
+    nodes.at("p1")->service.on_closed("127.0.0.1:40000");
+    import_old_export();
+    expect_bound();
+}
+
+TEST_F(BoundTest, EnrolmentOfAReturningKeyIsBounded) {
+    start_sole();
+    change("POST", "/v1/complete");
+    change("POST", "/v1/validators");
+    expect_bound();
 }
 
 TEST_F(BoundTest, ImportOfAKeyThatHasJustLeftIsBounded) {
@@ -286,7 +314,98 @@ TEST_F(BoundTest, TwoRestoredTogetherWhileTheThirdIsOff) {
     ASSERT_TRUE(becomes("p1", "voting"));
     for (const char* name : {"p1", "p2"}) EXPECT_EQ(attest(98, 101, name), Reason::kSourceBelowRecord) << name;
     maintain();
-    EXPECT_EQ(nodes.at("p1")->store->facts().bound, kFirstBound) << "taken from the protectors that confirmed it";
+    EXPECT_EQ(nodes.at("p1")->store->facts().restart_bound, kFirstBound) << "taken from the protectors that confirmed it";
+    EXPECT_EQ(nodes.at("p1")->store->facts().bound, Bound{});
+}
+
+TEST_F(BoundTest, OnlyALaterBlockWaivesTheSourceOfARestartBound) {
+    restart_sole_in_epoch_102();
+    EXPECT_EQ(attest(60, 102, "p1", "?live_slot=3266"), Reason::kBelowFloor);
+    next_epoch();
+    stop("p1");
+    start("p1", Start::kExisting);
+    EXPECT_EQ(attest(60, 103), Reason::kSourceBelowRecord);
+    EXPECT_EQ(attest(60, 103, "p1", "?live_slot=soon"), Reason::kSourceBelowRecord);
+    EXPECT_EQ(attest(60, 103, "p1", "?live_slot=3265"), Reason::kSourceBelowRecord);
+    EXPECT_TRUE(nodes.at("p1")->service.status().locked_out);
+    EXPECT_EQ(exported_source(), Epoch{101});
+    EXPECT_EQ(attest(59, 103, "p1", "?live_slot=3266"), Reason::kSourceBelowRecord) << "the real record still counts";
+    EXPECT_EQ(attest(60, 103, "p1", "?live_slot=3266"), Reason::kNone);
+    EXPECT_EQ(nodes.at("p1")->membership.state(), "voting");
+    EXPECT_EQ(exported_source(), Epoch{60});
+    EXPECT_EQ(propose(3265), Reason::kBelowFloor);
+    next_epoch();
+    EXPECT_EQ(attest(60, 104), Reason::kNone) << "the key has attested above the bound";
+}
+
+TEST_F(BoundTest, InstanceWithTheSameFastClockDoesNotMakeARestartBoundPermanent) {
+    restart_sole_in_epoch_102();
+    time.advance(kEpochTime);
+    Membership& membership = nodes.at("p1")->membership;
+    membership.on_chain_head(Slot{3200});
+    membership.on_chain_head(membership.now().slot, true);
+    EXPECT_EQ(attest(99, 103), Reason::kSourceBelowRecord);
+    group.spawn("maintain", membership.maintain());
+    ASSERT_TRUE(run_until([&] { return group.size() == 0; }));
+    EXPECT_EQ(nodes.at("p1")->store->facts().restart_bound, Bound{});
+}
+
+TEST_F(BoundTest, LateConfirmationReplacesARestartBoundWithThePeersRecords) {
+    start_three();
+    EXPECT_EQ(attest(70, 100, "p2"), Reason::kNone);
+    TestNode& node = *nodes.at("p1");
+    run(node.store->apply(FloorCommand{{}, false, {}, kFirstBound}));
+    next_epoch();
+    MembershipSync sync{{time, node.http, node.membership, *node.store}};
+    sync.start(node.background);
+    EXPECT_TRUE(run_until([&] { return !node.membership.bound().is_set(); }));
+    EXPECT_EQ(attest(69, 101), Reason::kSourceBelowRecord);
+    EXPECT_EQ(attest(70, 101), Reason::kNone);
+    stop("p1");
+}
+
+TEST_F(BoundTest, OlderPeersGetARestartBoundAsTheirOnlyBound) {
+    start_three();
+    run(nodes.at("p1")->store->apply(FloorCommand{{}, false, {}, kFirstBound}));
+    const std::string older = call("GET", "/v1/records?bounds=true", {}, "member/p3").body;
+    EXPECT_THAT(older, testing::StartsWith("HFM2"));
+    EXPECT_EQ(wire::decode_all_records(older).value().bound, kFirstBound);
+    const auto current = wire::decode_all_records(call("GET", "/v1/records?bounds=true&kinds=true", {}, "member/p3").body);
+    EXPECT_EQ(current.value().bound, Bound{});
+    EXPECT_EQ(current.value().restart_bound, kFirstBound);
+    PeerAnswer answer;
+    answer.restart_bound = kFirstBound;
+    EXPECT_THAT(render(answer), testing::HasSubstr(R"("bound_target_epoch":"100")"));
+}
+
+TEST_F(BoundTest, OnePeersRecordDoesNotEndAnotherPeersRestartBound) {
+    MemberRecords bounded;
+    bounded.restart_bound = kFirstBound;
+    MemberRecords other;
+    other.entries.push_back({key(0), {}});
+    other.entries[0].record.attestation = vote(60, 101, 1);
+    const auto merged_bound = [&] {
+        const MemberRecords merged = merge_members({&bounded, &other});
+        return restart_bound_for(merged.entries.at(0).record, merged.restart_bound);
+    };
+    EXPECT_EQ(merged_bound(), kFirstBound);
+    bounded.entries = other.entries;
+    EXPECT_EQ(merged_bound(), Bound{});
+}
+
+TEST_F(BoundTest, CompleteImportEndsTheLossBoundForItsKeysOnly) {
+    use_cluster(1, 1);
+    start("p1", Start::kRejoin, new_database_plan(cluster.chain, time.now()));
+    const net::Headers headers{{std::string{kClusterHeader}, to_hex(cluster.id())}};
+    const std::string other_key = render_interchange(std::vector{MemberRecords::Entry{key(1), {}}}, root(99));
+    EXPECT_EQ(ask("p1", "instance/primary", "POST", "/v1/interchange?complete=true", other_key, headers).status, 403);
+    call("POST", "/v1/interchange?complete=true", other_key);
+    EXPECT_EQ(attest(60, 100), Reason::kBelowFloor);
+    import_old_export("?complete=true");
+    stop("p1");
+    start("p1", Start::kExisting);
+    EXPECT_EQ(attest(48, 100), Reason::kSourceBelowRecord);
+    EXPECT_EQ(attest(60, 100), Reason::kNone);
 }
 
 TEST_F(BoundTest, RejoinTakesTheBoundsOfKeysAndProtectors) {

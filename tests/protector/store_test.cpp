@@ -211,7 +211,7 @@ TEST_F(StoreTest, ForeignOnes_AreRefused) {
 
 TEST_F(StoreTest, NewerSchema_IsRefused) {
     static_cast<void>(open(true).value());
-    change("UPDATE meta SET value = '4' WHERE name = 'schema_version'");
+    change("UPDATE meta SET value = '5' WHERE name = 'schema_version'");
     EXPECT_THAT(why_not(), HasSubstr("newer version"));
 }
 

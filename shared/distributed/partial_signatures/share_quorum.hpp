@@ -22,6 +22,9 @@ public:
     void note_keys(const std::vector<PublicKey>& keys, SteadyTime when) override {
         quorum_.note_keys(keys_.shares_of(keys), when);
     }
+    void note_live_chain(const ethereum::AttestationData& data, Slot live_slot) override {
+        quorum_.note_live_chain(data, live_slot);
+    }
     Task<Result<protection::Promise>> acquire(SteadyTime deadline) override { return quorum_.acquire(deadline); }
     Task<Result<protection::AdoptionPlan>> adoption(Epoch target, SteadyTime deadline) override;
     Task<Result<std::vector<PublicKey>>> used_since(Epoch first, SteadyTime deadline) override;

@@ -41,6 +41,7 @@ AttestationDuty::AttestationDuty(const DutyParts& parts, const DutyBook& book, A
       observer_{std::move(observer)},
       cache_{nodes_.spec().slots_per_epoch()},
       late_delivery_{executor_, nodes_},
+      live_chain_{parts, options_.is_ours},
       kept_{nodes_.spec().slots_per_epoch()},
       catching_up_{executor_},
       offering_{executor_} {}

@@ -19,6 +19,7 @@
 #include "shared/duties/attestation/dispute_watch.hpp"
 #include "shared/duties/attestation/kept_votes.hpp"
 #include "shared/duties/attestation/late_delivery.hpp"
+#include "shared/duties/attestation/live_chain.hpp"
 #include "shared/duties/attestation/slot_report.hpp"
 #include "shared/duties/duty_parts.hpp"
 #include "shared/duties/parallel_signing.hpp"
@@ -36,6 +37,7 @@ struct AttestationOptions {
     // AttesterDutiesService::wait_until_valid(); may be empty.
     std::function<Task<bool>(Epoch epoch, Root block, SteadyTime until)> wait_for_duties{};
     DisputeWatch* disputes{nullptr};  // may be null
+    LiveChain::IsOurs is_ours{};
 };
 
 class AttestationDuty {
@@ -148,6 +150,9 @@ private:
     std::shared_ptr<ConsensusRun> current_;
     std::deque<SeenHead> seen_heads_;
     LateDelivery late_delivery_;
+    LiveChain live_chain_;
+    std::set<ValidatorIndex> locked_out_;  // refused since the lockout began
+    Epoch lockout_source_;                 // the highest source that they need
     KeptVotes kept_;
     std::deque<KeptVote> to_catch_up_;
     TaskGroup catching_up_;
@@ -179,6 +184,8 @@ private:
     [[nodiscard]] Work make_work(SlotReport& report, const ConsensusOutcome& outcome);
     Task<void> approve_and_publish(SlotReport& report, Work& work);
     Task<void> attempt(SlotReport& report, Work& work);
+    Task<void> request_waiver(SlotReport& report, const Work& work);
+    void end_lockout(SlotReport& report);
     Task<SignedBatch> sign(std::vector<signing::Approval> approvals, std::vector<PublicKey> keys, Slot slot,
                            bool before_opening);
     [[nodiscard]] std::vector<ethereum::SingleAttestation> take_signed(SlotReport& report, Work& work, const SignedBatch& part);

@@ -27,17 +27,22 @@ bool is_superseded(const protection::Denial& denial, const ethereum::Attestation
     return denial.kind == protection::Denial::Kind::kRefused && record != nullptr && record->target > data.target.epoch;
 }
 
+// The source that the validator needs, if the refusal is a lockout.
+std::optional<Epoch> needed_source(const protection::Denial& denial, const ethereum::AttestationData& data) {
+    const auto* record = std::get_if<protection::AttestationMark>(&denial.record);
+    const bool surrounds = record != nullptr && data.source.epoch < record->source && data.target.epoch > record->target;
+    return surrounds ? std::optional{record->source} : std::nullopt;
+}
+
 void report_refusal(SlotReport& report, const protection::Denial& denial, const ethereum::AttestationData& data,
                     ValidatorIndex index) {
     const ValidatorNames validator{index};
     if (denial.kind == protection::Denial::Kind::kFenced) return report.miss(MissedReason::kFenced, validator, denial.reason);
     if (denial.bounded) return report.miss(MissedReason::kBelowFloor, validator, denial.reason);
-    const auto* record = std::get_if<protection::AttestationMark>(&denial.record);
-    const bool surrounds = record != nullptr && data.source.epoch < record->source && data.target.epoch > record->target;
-    if (!surrounds) return report.miss(MissedReason::kRefused, validator, denial.reason);
+    const std::optional<Epoch> needed = needed_source(denial, data);
+    if (!needed) return report.miss(MissedReason::kRefused, validator, denial.reason);
     report.miss(MissedReason::kLockedOut, validator,
-                "epoch " + to_string(record->source) +
-                    " or a later one must be justified first, and this chain has justified epoch " +
+                "epoch " + to_string(*needed) + " or a later one must be justified first, and this chain has justified epoch " +
                     to_string(data.source.epoch) + "; deleting the slashing-protection data would get the validators slashed");
 }
 
@@ -107,7 +112,23 @@ Task<void> AttestationDuty::approve_and_publish(SlotReport& report, Work& work) 
     work.pending.clear();
 }
 
+void AttestationDuty::end_lockout(SlotReport& report) {
+    report.lockout_ended = report.lockout_ended || !locked_out_.empty();
+    locked_out_.clear();
+    lockout_source_ = {};
+}
+
+Task<void> AttestationDuty::request_waiver(SlotReport& report, const Work& work) {
+    const std::optional<LiveChain::Waiver> waiver = co_await live_chain_.waiver_for(work.data);
+    if (!waiver || !may_go_on(work) || disputed(work)) co_return;
+    quorum_.note_live_chain(work.data, waiver->live_slot);
+    if (waiver->bound.attestation().source == lockout_source_) end_lockout(report);
+}
+
 Task<void> AttestationDuty::attempt(SlotReport& report, Work& work) {
+    if (work.data.source.epoch >= lockout_source_) end_lockout(report);
+    co_await request_waiver(report, work);
+    if (!may_go_on(work) || disputed(work)) co_return;
     std::vector<PublicKey> keys;
     keys.reserve(work.pending.size());
     for (const auto& [key, duty] : work.pending) keys.push_back(key);
@@ -124,6 +145,10 @@ Task<void> AttestationDuty::attempt(SlotReport& report, Work& work) {
                 --report.due;
             } else {
                 report_refusal(report, denial, work.data, refused.mapped().validator_index);
+            }
+            if (const std::optional<Epoch> needed = needed_source(denial, work.data)) {
+                locked_out_.insert(refused.mapped().validator_index);
+                lockout_source_ = std::max(lockout_source_, *needed);
             }
         }
     }
@@ -180,6 +205,7 @@ std::vector<SingleAttestation> AttestationDuty::take_signed(SlotReport& report, 
         if (found == ours.end()) continue;
         const AttesterDuty& duty = found->second;
         leave_out(duty.validator_index, work.data.target.epoch);
+        if (locked_out_.contains(duty.validator_index)) end_lockout(report);
         work.signed_now.push_back(duty);
         attestations.push_back({duty.committee_index, duty.validator_index, work.data, made.signature});
         ours.erase(found);

@@ -26,6 +26,15 @@ net::HttpRequest make_post(std::string url, std::string_view type, std::string b
     return request;
 }
 
+// The client claims a live chain. After a restore that is an accepted limit, so its beacon node is stuck from then on.
+std::string live_chain_query(const Installation& installation) {
+    Time head = installation.world.now();
+    for (const Fault& fault : installation.scenario.faults) {
+        if (fault.kind == FaultKind::kRestoreDisk) head = std::min(head, fault.start - kSlotTime);
+    }
+    return "?" + std::string{protection::kLiveSlotParameter} + "=" + std::to_string(slot_at(head));
+}
+
 }  // namespace
 
 // The operator's file is read last, because it has the current addresses.
@@ -131,6 +140,7 @@ Task<void> ConflictProbe::request_conflicts(Cluster cluster, RequestHead head) {
         request.marks.push_back(surrounds ? mark_of(made.target - 2, epoch(), 2) : mark_of(made.target - 1, made.target, 2));
     }
     if (earlier.empty()) co_return;
+    request.query = live_chain_query(installation_);
     std::vector<std::size_t> approvals(earlier.size());
     for (const ClusterMember& member : cluster.members) {
         const std::vector<bool> approved = co_await ask(member.url, head, request);

@@ -1,0 +1,141 @@
+#include "shared/duties/attestation/live_chain.hpp"
+
+#include <algorithm>
+#include <memory>
+
+namespace holdfast::duties {
+
+namespace {
+
+constexpr std::uint64_t kRivalBranchEpochs = 2;
+
+struct NodeSource {
+    std::size_t node{0};
+    std::optional<Epoch> epoch;
+};
+
+Task<void> request_source(beacon::BeaconNode& node, std::size_t index, Slot slot, SteadyTime deadline,
+                          std::shared_ptr<Channel<NodeSource>> results) {
+    const Result<ethereum::AttestationData> data = co_await node.attestation_data(slot, deadline);
+    NodeSource result{index, std::nullopt};
+    if (data) result.epoch = data.value().source.epoch;
+    results->push(result);
+}
+
+}  // namespace
+
+Task<std::optional<LiveChain::Waiver>> LiveChain::waiver_for(ethereum::AttestationData data) {
+    if (!is_ours_ || data.source.epoch + 1 >= data.target.epoch) co_return std::nullopt;
+    std::set<protection::Bound> bounds;
+    for (const protection::MemberStatus& member : parts_.quorum.members()) {
+        if (member.restart_bound.refuses_source(data.source.epoch)) bounds.insert(member.restart_bound);
+    }
+    if (bounds.empty()) co_return std::nullopt;
+    std::vector<OtherHeads> others = update_other_heads();
+
+    std::set<std::size_t> recent;
+    Slot head;
+    for (const beacon::NodeState& node : parts_.nodes.states()) {
+        if (!parts_.nodes.fit(node.index) || node.head_slot + parts_.nodes.spec().slots_per_epoch() / 4 < now()) continue;
+        recent.insert(node.index);
+        head = std::max(head, node.head_slot);
+    }
+    std::erase_if(bounds, [head](const protection::Bound& bound) { return bound.slot >= head; });
+    if (bounds.empty() || recent.size() < parts_.nodes.threshold()) co_return std::nullopt;
+
+    // The search starts at the attested block: the nodes may have been stuck when they returned the data.
+    if (source_ != data.source || foreign_slot_ <= bounds.rbegin()->slot) {
+        const Slot found = co_await find_foreign_block(data.beacon_block_root, bounds.begin()->slot);
+        foreign_slot_ = source_ == data.source ? std::max(found, foreign_slot_) : found;
+        source_ = data.source;
+    }
+    const Slot live_slot = foreign_slot_;
+    std::erase_if(bounds, [live_slot](const protection::Bound& bound) { return bound.slot >= live_slot; });
+    if (bounds.empty()) co_return std::nullopt;
+    const bool same_chain = co_await contains(std::move(others), head);
+    if (!same_chain) co_return std::nullopt;
+    const bool latest = co_await is_latest_source(data.source.epoch, std::move(recent));
+    if (!latest) co_return std::nullopt;
+    co_return Waiver{live_slot, *bounds.rbegin()};
+}
+
+// The heads in the other instances' heartbeats, unless their branch is no longer live.
+std::vector<LiveChain::OtherHeads> LiveChain::update_other_heads() {
+    const ethereum::ChainSpec spec = parts_.nodes.spec();
+    std::map<std::string, protection::Heard> youngest;
+    for (const std::vector<protection::Heard>& at_protector : parts_.quorum.heard_with_beats()) {
+        for (const protection::Heard& heard : at_protector) {
+            if (!heard.beat.head || heard.beat.instance == parts_.quorum.instance() || heard.age > spec.slot_duration())
+                continue;
+            protection::Heard& known = youngest.try_emplace(heard.beat.instance, heard).first->second;
+            if (heard.age < known.age) known = heard;
+        }
+    }
+    std::vector<OtherHeads> live;
+    for (const auto& [instance, heard] : youngest) {
+        const protection::ChainHead& head = *heard.beat.head;
+        if (head.slot > now() + 1 || head.slot + kRivalBranchEpochs * spec.slots_per_epoch() < now()) continue;
+        OtherHeads& heads = other_heads_.try_emplace(instance, OtherHeads{head, std::nullopt}).first->second;
+        if (heads.newest.root != head.root) heads.previous = std::exchange(heads.newest, head);
+        live.push_back(heads);
+    }
+    return live;
+}
+
+// False during a chain split. Another instance may merely have received the current slot's block first.
+Task<bool> LiveChain::contains(std::vector<OtherHeads> others, Slot head) {
+    for (const OtherHeads& other : others) {
+        const bool is_ahead = other.newest.slot > head && other.newest.slot >= now();
+        const protection::ChainHead block = is_ahead ? other.previous.value_or(other.newest) : other.newest;
+        std::string id = to_string(block.slot);
+        const SteadyTime deadline = parts_.clock.steady() + 3 * parts_.nodes.fair_wait();
+        const Result<Root> root = co_await parts_.nodes.first(&beacon::BeaconNode::block_root, deadline, std::move(id));
+        if (!root || root.value() != block.root) co_return false;
+    }
+    co_return true;
+}
+
+// Also asks nodes that are behind, which may have stopped on a branch with later justification.
+Task<bool> LiveChain::is_latest_source(Epoch source, std::set<std::size_t> recent) {
+    SteadyTime deadline = parts_.clock.steady() + 3 * parts_.nodes.fair_wait();
+    const auto results = std::make_shared<Channel<NodeSource>>();
+    TaskGroup requests{parts_.executor};
+    std::size_t open = 0;
+    for (const beacon::NodeState& node : parts_.nodes.states()) {
+        using enum beacon::Fitness;
+        if (node.fitness == kForeign || node.fitness == kUnreachable || node.fitness == kUnknown) continue;
+        requests.spawn("justified epoch", request_source(parts_.nodes.node(node.index), node.index, now(), deadline, results));
+        ++open;
+    }
+    std::size_t confirming = 0;
+    for (; open > 0; --open) {
+        const std::optional<NodeSource> result = co_await results->pop_until(parts_.clock, deadline);
+        if (!result) break;
+        if (result->epoch && *result->epoch > source) co_return false;
+        if (!result->epoch || !recent.contains(result->node)) continue;
+        // A slow spare node must not cost the attestation.
+        if (++confirming == parts_.nodes.threshold())
+            deadline = std::min(deadline, parts_.clock.steady() + parts_.nodes.fair_wait());
+    }
+    co_return confirming >= parts_.nodes.threshold();
+}
+
+// The slot of the newest block by another proposer, from `head` back to `after`; otherwise 0. Our own blocks also extend the
+// chain of a stuck node.
+Task<Slot> LiveChain::find_foreign_block(Root head, Slot after) {
+    const SteadyTime deadline = parts_.clock.steady() + 3 * parts_.nodes.fair_wait();
+    for (std::uint64_t left = parts_.nodes.spec().slots_per_epoch(); left > 0; --left) {
+        std::string id = to_hex(head);
+        const Result<beacon::ChainBlock> block =
+            co_await parts_.nodes.first(&beacon::BeaconNode::block, deadline, std::move(id));
+        if (!block) break;
+        const auto field = [&block](const char* name) { return block.value().object.find({"message", name}); };
+        const Slot slot{field("slot").as_uint()};
+        if (slot <= after) break;
+        if (!is_ours_(ValidatorIndex{field("proposer_index").as_uint()})) co_return slot;
+        head = field("parent_root").as_bytes<Root>();
+    }
+    co_return Slot{};
+}
+
+}  // namespace holdfast::duties
