@@ -30,12 +30,8 @@ Result<void> add_history(const Connection& connection, const std::vector<PublicK
                            std::to_string(connection.cluster.members.size()) +
                            " protectors must respond; otherwise the latest records of these keys could be missing");
     }
-    const std::vector<PublicKey> never_signed = recorded.records.keep(keys);
+    recorded.select(keys);
     into.add(recorded.records.all());
-    std::vector<RecordUnion::Entry> empty;
-    empty.reserve(never_signed.size());
-    for (const PublicKey& key : never_signed) empty.push_back({key, {}});
-    into.add(std::move(empty));
     return success();
 }
 

@@ -22,7 +22,7 @@ struct KeyImportOptions : KeySource {
     bool dry_run{false};
 };
 
-// New validators have no records, but must be enrolled if the cluster refuses unknown validators.
+// Keys without records are enrolled, which gives them a bound: they may have signed elsewhere all the same.
 std::vector<MemberOutcome> enrol(const Connection& connection, std::vector<PublicKey> keys) {
     const protection::KeysRequest request{connection.head(), std::move(keys)};
     return keys_outcomes(
@@ -42,7 +42,7 @@ std::vector<MemberOutcome> send_to_protectors(const KeyImportOptions& options, c
     const Connection& connection = options.connection;
     std::vector<MemberOutcome> outcomes;
     if (!history.entries.empty()) outcomes = send_history(connection, history);
-    if (lacking.empty() || !connection.cluster.refuse_unknown_validators) return outcomes;
+    if (lacking.empty() || connection.cluster.members.empty()) return outcomes;
     std::vector<MemberOutcome> enrolled = enrol(connection, lacking);
     for (std::size_t i = 0; i < outcomes.size(); ++i) {
         enrolled[i].done = enrolled[i].done && outcomes[i].done;

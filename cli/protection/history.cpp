@@ -73,6 +73,14 @@ std::string describe_record(const protection::FutureRecord& record) {
            describe(record.blocked_for);
 }
 
+std::vector<MemberOutcome> send_interchange(const Connection& connection, std::string text, bool complete) {
+    const protection::CallOptions options{
+        .timeout = kHistoryLimit, .retry_for = connection.wait, .progress = make_progress_bar("contacting protectors")};
+    return keys_outcomes(
+        ask_all(connection.cluster, connection.tls, protection::import_call(std::move(text), complete), options),
+        "validators changed", "validator changed");
+}
+
 }  // namespace
 
 Result<History> read_history(const std::string& file, const protection::ChainIdentity& chain) try {
@@ -96,6 +104,7 @@ protection::ImportFindings check_import(const Connection& connection, const std:
     if (!cluster.members.empty()) {
         const protection::CallOptions options{.timeout = std::chrono::seconds{3}, .quorum_suffices = true};
         halted = protection::blocked_keys(cluster, ask_all(cluster, connection.tls, protection::halts_call(), options));
+        warn_of_lockout(connection);
     }
     return protection::check_import(keys, history.entries, halted, cluster.chain, wall_now());
 }
@@ -139,11 +148,27 @@ Result<void> check_covers(const protection::ImportFindings& findings, const std:
                                                     "Give --new-validators only if they have never signed");
 }
 
+void warn_of_lockout(const Connection& connection) {
+    const protection::CallOptions options{.timeout = std::chrono::seconds{3}, .quorum_suffices = true};
+    for (const auto& reply :
+         ask_all(connection.cluster, connection.tls, protection::status_call(connection.cluster), options)) {
+        if (!reply.value.lagging_source) continue;
+        std::fprintf(
+            stderr,
+            "warning: the chain has justified nothing since epoch %s. Keys that are not signing here now will be locked "
+            "out of attesting until it justifies again, or until you run `holdfast protection complete`\n",
+            to_string(*reply.value.lagging_source).c_str());
+        return;
+    }
+}
+
 std::vector<MemberOutcome> send_history(const Connection& connection, const History& history) {
-    const protection::CallOptions options{
-        .timeout = kHistoryLimit, .retry_for = connection.wait, .progress = make_progress_bar("contacting protectors")};
-    return keys_outcomes(ask_all(connection.cluster, connection.tls, protection::import_call(history.text), options),
-                         "validators changed", "validator changed");
+    return send_interchange(connection, history.text, false);
+}
+
+std::vector<MemberOutcome> send_records(const Connection& connection, const protection::RecordList& records, bool complete) {
+    return send_interchange(
+        connection, protection::render_interchange(records, connection.cluster.chain.genesis_validators_root), complete);
 }
 
 }  // namespace holdfast::cli

@@ -21,6 +21,7 @@ struct History {
 [[nodiscard]] Result<History> read_history(const std::string& file, const protection::ChainIdentity& chain);
 
 // Also asks the protectors which keys are halted, if there is a cluster. Unreachable ones are not waited for.
+// Calls warn_of_lockout().
 [[nodiscard]] protection::ImportFindings check_import(const Connection& connection, const std::vector<PublicKey>& keys,
                                                       const History& history);
 // Prints warnings about future records and halted keys. Returns the problems that forbid the import: records far in the future,
@@ -38,7 +39,13 @@ inline constexpr const char* kFutureAdvice =
 // --new-validators.
 [[nodiscard]] Result<void> check_covers(const protection::ImportFindings& findings, const std::string& file);
 
+// Warns if the protectors' clients show that the chain does not justify, so that a new bound would lock keys out.
+void warn_of_lockout(const Connection& connection);
+
 // Sends it to every protector, and returns their outcomes.
 [[nodiscard]] std::vector<MemberOutcome> send_history(const Connection& connection, const History& history);
+// The same for records that come from no file. `complete` as for import_call().
+[[nodiscard]] std::vector<MemberOutcome> send_records(const Connection& connection, const protection::RecordList& records,
+                                                      bool complete = false);
 
 }  // namespace holdfast::cli

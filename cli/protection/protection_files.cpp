@@ -65,7 +65,7 @@ int export_to(const ExportWish& wish, const std::string& file) {
     if (!wish.keys_file.empty() && keys.empty() && problems.empty())
         problems.push_back("keys: " + wish.keys_file + " lists no key");
     if (!problems.empty()) return complain(kProgram, problems);
-    auto [merged, outcomes] = read_recorded_history(wish.connection);
+    auto [merged, outcomes, bound] = read_recorded_history(wish.connection);
     if (!wish.keys_file.empty()) {
         const auto missing = merged.keep(keys);
         if (!missing.empty()) {

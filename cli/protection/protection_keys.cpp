@@ -10,6 +10,7 @@
 #include "cli/keys/installed_keys.hpp"
 #include "cli/outcome.hpp"
 #include "cli/protection/halts.hpp"
+#include "cli/protection/history.hpp"
 #include "cli/protection/protection_commands.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/program.hpp"
@@ -131,6 +132,7 @@ int run_protection_enrol(const Words& words) {
         "Example:\n  holdfast protection enrol 0x8f.. 0x91.. --cluster /etc/holdfast/cluster.toml --operator admin\n"};
     if (const auto code = read_keys_options(kEnrolProgram, set, words, options)) return *code;
     const Connection& connection = options.connection;
+    warn_of_lockout(connection);
     const protection::KeysRequest request{connection.head(), options.keys};
     const auto replies =
         ask_all(connection.cluster, connection.tls, protection::enrol_call(request), {.retry_for = connection.wait});
@@ -182,6 +184,7 @@ int run_protection_lift(const Words& words) {
     }
     const LiftPlan plan = options.all ? plan_lift_of_all(halts) : plan_lift_of_keys(halts, options.keys);
     if (!connection.json) print_lift_plan(plan);
+    if (!plan.ending.empty()) warn_of_lockout(connection);
     const auto replies = ask_all(connection.cluster, connection.tls, protection::lift_call(connection.head(), plan.lift),
                                  {.retry_for = connection.wait});
     const MoreJson more = [&plan](JsonWriter& json) {

@@ -5,6 +5,7 @@
 
 #include "shared/base/progress.hpp"
 #include "shared/base/text.hpp"
+#include "shared/protection/bound.hpp"
 #include "shared/protection/quorum_overlap.hpp"
 
 namespace holdfast::cli {
@@ -43,15 +44,24 @@ std::vector<PublicKey> RecordUnion::keep(const std::vector<PublicKey>& keys) {
     return missing;
 }
 
+void RecordedHistory::select(const std::vector<PublicKey>& keys) {
+    std::vector<RecordUnion::Entry> unknown;
+    for (const PublicKey& key : records.keep(keys)) unknown.push_back({key, protection::with_bound_as_record({}, bound)});
+    records.add(std::move(unknown));
+}
+
 RecordedHistory read_recorded_history(const Connection& connection) {
     const protection::CallOptions options{
         .timeout = kTransferLimit, .retry_for = connection.wait, .progress = make_progress_bar("contacting protectors")};
     RecordedHistory history;
-    for (auto& reply : ask_all(connection.cluster, connection.tls, protection::export_call(connection.cluster), options)) {
+    const auto bound = std::make_shared<protection::Bound>();
+    const auto call = protection::with_own_bounds(protection::export_call(connection.cluster), bound);
+    for (auto& reply : ask_all(connection.cluster, connection.tls, call, options)) {
         history.outcomes.push_back(
             {reply.member, reply.ok, reply.ok ? count_text(reply.value.size(), "validator") : reply.problem});
         history.records.add(std::move(reply.value));
     }
+    history.bound = *bound;
     return history;
 }
 

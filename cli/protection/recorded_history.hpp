@@ -29,6 +29,10 @@ private:
 struct RecordedHistory {
     RecordUnion records;
     std::vector<MemberOutcome> outcomes;
+    protection::Bound bound;  // the highest of the protectors' own
+
+    // Keeps exactly these keys. Those that no protector knows get `bound` as their record.
+    void select(const std::vector<PublicKey>& keys);
 };
 // Fetches the records of all validators from all protectors. Blocks, with a progress bar on the terminal.
 [[nodiscard]] RecordedHistory read_recorded_history(const Connection& connection);

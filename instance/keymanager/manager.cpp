@@ -12,6 +12,7 @@
 #include "shared/base/task_group.hpp"
 #include "shared/base/text.hpp"
 #include "shared/net/url.hpp"
+#include "shared/protection/bound.hpp"
 #include "shared/protection/import_check.hpp"
 #include "shared/protection/interchange.hpp"
 
@@ -507,6 +508,11 @@ Task<void> Manager::export_requested_keys(std::shared_ptr<DeleteRequest> request
     Result<std::vector<Record>> read = co_await deps_.protectors.read(std::move(keys));
     if (read) {
         request->history = std::move(read).value();
+        // A key that neither the protectors nor this instance have ever had is not found.
+        std::erase_if(request->history, [&](const Record& one) {
+            return one.record.bound.is_set() && !request->leaving.contains(one.key) && key_registry_.find(one.key) == nullptr;
+        });
+        for (Record& one : request->history) one.record = protection::with_bound_as_record(std::move(one.record));
         co_return;
     }
     const Status status{kError, "cannot read the slashing-protection data: " + read.error().message + "; repeat the request"};

@@ -34,7 +34,8 @@ Task<Result<void>> HttpProtectors::enrol(std::vector<Record> history) {
 Task<Result<std::vector<Record>>> HttpProtectors::read(std::vector<PublicKey> keys) {
     protection::CallOptions options{.timeout = kLimit + kLimitPerKey * static_cast<std::int64_t>(keys.size()),
                                     .quorum_suffices = true};
-    auto call = protection::records_call(std::move(keys));
+    const auto bound = std::make_shared<protection::Bound>();
+    auto call = protection::with_own_bounds(protection::records_call(keys), bound);
     const auto replies = co_await client_.send(std::move(call), std::move(options));
     const std::size_t needed = protection::blocking_set_size(cluster_.members.size(), cluster_.quorum);
     const Result<void> enough = protection::require_ok(replies, needed, "reported their records");
@@ -49,6 +50,11 @@ Task<Result<std::vector<Record>>> HttpProtectors::read(std::vector<PublicKey> ke
     std::vector<Record> result;
     result.reserve(highest.size());
     for (auto& [key, record] : highest) result.push_back({key, protection::with_bound_as_record(std::move(record))});
+    protection::ValidatorRecord unknown;
+    unknown.bound = *bound;
+    for (const PublicKey& key : keys) {
+        if (bound->is_set() && !highest.contains(key)) result.push_back({key, unknown});
+    }
     co_return result;
 }
 

@@ -31,7 +31,8 @@ public:
 
     // Sends the records to all protectors, and succeeds once a quorum has stored them. An empty record enrols its key.
     virtual Task<Result<void>> enrol(std::vector<Record> history) = 0;
-    // Merges the records of enough protectors to cover every approval. A key that none of them knows has no entry.
+    // Merges the records of enough protectors to cover every approval. Bounds are merged into the records. A key that none of
+    // them knows has an entry with only their `bound`, or none if they have no bound.
     virtual Task<Result<std::vector<Record>>> read(std::vector<PublicKey> keys) = 0;
     // The keys that get no approval until an operator lifts their halt.
     virtual Task<Result<std::set<PublicKey>>> halted() = 0;
