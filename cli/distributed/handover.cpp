@@ -13,7 +13,6 @@
 #include "shared/base/program.hpp"
 #include "shared/distributed/reshare/history_transfer.hpp"
 #include "shared/distributed/reshare/past_shares.hpp"
-#include "shared/protection/interchange.hpp"
 
 namespace holdfast::cli {
 
@@ -56,10 +55,22 @@ RecordedWatermarks watermarks_of(const RecordUnion& records, const ClusterLock& 
     return marks;
 }
 
-std::vector<MemberOutcome> import_entries(const Connection& connection, std::vector<RecordUnion::Entry> entries) {
-    History history{std::move(entries), {}};
-    history.text = protection::render_interchange(history.entries, connection.cluster.chain.genesis_validators_root);
-    return send_history(connection, history);
+// Shares in `complete` get no bound.
+std::vector<MemberOutcome> import_entries(const Connection& connection, std::vector<RecordUnion::Entry> entries,
+                                          const std::set<PublicKey>& complete = {}) {
+    std::vector<RecordUnion::Entry> proved;
+    std::vector<RecordUnion::Entry> others;
+    for (RecordUnion::Entry& entry : entries) (complete.contains(entry.key) ? proved : others).push_back(std::move(entry));
+    if (others.empty()) return send_records(connection, proved, true);
+    warn_of_lockout(connection);
+    std::vector<MemberOutcome> outcomes = send_records(connection, others);
+    if (proved.empty()) return outcomes;
+    const std::vector<MemberOutcome> more = send_records(connection, proved, true);
+    for (std::size_t i = 0; i < outcomes.size(); ++i) {
+        outcomes[i].done = outcomes[i].done && more[i].done;
+        outcomes[i].sentence += ", " + more[i].sentence;
+    }
+    return outcomes;
 }
 
 std::string describe_import(const distributed::HistoryTransfer& transfer, const ClusterLock& old,
@@ -98,13 +109,14 @@ Result<Stop> stop_node(const Connection& connection, const distributed::NodeFold
     Stop stop;
     stop.outcomes = send_halt(connection, protection::HaltReason::kReplaced, shares_of(old), "shares newly halted");
     // Read after the halt, so that no later approval is missing.
-    const RecordedHistory recorded = read_recorded_history(connection);
+    RecordedHistory recorded = read_recorded_history(connection);
     for (std::size_t i = 0; i < stop.outcomes.size(); ++i) {
         if (stop.outcomes[i].done && !recorded.outcomes[i].done) stop.outcomes[i] = recorded.outcomes[i];
     }
     if (exit_code(stop.outcomes, connection.cluster.quorum) == kExitFailed) return stop;
+    if (watermarks_of(recorded.records, old.lock, old.node).known == 0 && !options.never_signed) return unknown_shares(old);
+    recorded.select(shares_of(old));
     const RecordedWatermarks marks = watermarks_of(recorded.records, old.lock, old.node);
-    if (marks.known == 0 && !options.never_signed) return unknown_shares(old);
     HOLDFAST_TRY(const ethereum::SecretKey key, distributed::read_enr_key(old.path));
     const Root& chain = connection.cluster.chain.genesis_validators_root;
     const std::string receipt = distributed::write_stop_receipt(marks.node, old.lock, chain, key.view());
@@ -146,13 +158,14 @@ Result<HistoryImport> take_history(const Connection& connection, const distribut
     const bool repeated = std::filesystem::exists(marker, error);
     const std::vector<PublicKey> shares = shares_of(fresh);
     const protection::Floor floor = current_floor(chain);
-    const std::size_t covered =
-        distributed::cover_unknown_signatures(transfer.history, {shares, recorded.records.all(), repeated, now.epoch, floor});
+    const distributed::FloorInputs inputs{shares, recorded.records.all(), repeated, now.epoch, floor};
+    const std::set<PublicKey> complete = distributed::proved_complete(transfer.history, inputs);
+    const std::size_t covered = distributed::cover_unknown_signatures(transfer.history, inputs);
     if (covered > 0) {
         summary += " The receipts may not cover everything that was signed since, for " + std::to_string(covered) + " of " +
                    std::to_string(shares.size()) + " validators. For these, this node " + describe_floor(floor);
     }
-    HistoryImport taken{import_entries(connection, std::move(transfer.history)), std::move(summary)};
+    HistoryImport taken{import_entries(connection, std::move(transfer.history), complete), std::move(summary)};
     if (repeated || exit_code(taken.outcomes, connection.cluster.quorum) == kExitFailed) return taken;
     if (const auto written = write_private_file(marker.string(), ""); !written)
         taken.summary += " Warning: " + written.error().message + ". If the protectors lose their data, use --no-receipts.";

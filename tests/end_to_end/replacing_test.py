@@ -4,9 +4,10 @@ import json
 import os
 import shutil
 
+from harness import http_json
 from harness.cluster import Primary, program
 from harness.processes import free_ports, wait_until
-from harness.rig import SLOT_MS, TIMEOUT, RigTest
+from harness.rig import FINALIZING, SLOT_MS, TIMEOUT, RigTest
 from harness.shares import ShareNode, start_nodes, take
 
 NODES = 4
@@ -18,6 +19,7 @@ COMPLETE_SLOTS = 2  # in a row
 class ReplacingTest(RigTest):
     nodes = NODES
     validators = 16
+    sim_options = FINALIZING
     members = 0  # each node has its own protector
 
     def start_instances(self):
@@ -101,6 +103,17 @@ class ReplacingTest(RigTest):
         plan = self.plan(self.old[0].folder + "/cluster-lock.json", "second.toml")
         self.assertIn("may be signing", self.holdfast("distributed", "generate", self.folder(0), "--plan", plan, "--yes", "--old",
                                                       self.old[0].folder, code=1))
+
+    def test_current_receipts_lock_nothing_out_without_justification(self) -> None:
+        http_json.post(self.chain.admin + "/branch", {"branch": 0, "participation": 40})
+        self.chain.time.wait_slot(self.chain.time.first_slot(4) + 2)
+        self.protectors[LEAVING] = self.make_cluster("new-database").start()
+        receipts = [self.old[node].stop_for_good() for node in STAY]
+        for node in (1, LEAVING, 3):
+            for _ in range(2):
+                take(self.folder(node), receipts, self.protectors[node])
+            self.start_new(node)
+        self.assertEqual(len(self.attested(5)), self.validators)
 
     def test_instances_halt_shares_that_were_stopped_at_other_protectors(self):
         self.wait_complete(1)

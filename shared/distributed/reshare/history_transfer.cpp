@@ -127,4 +127,17 @@ std::size_t cover_unknown_signatures(std::vector<protection::MemberRecords::Entr
     return covered;
 }
 
+std::set<PublicKey> proved_complete(std::span<const protection::MemberRecords::Entry> history, const FloorInputs& inputs) {
+    std::unordered_map<PublicKey, const ValidatorRecord*> recorded;
+    for (const auto& entry : inputs.recorded) recorded.emplace(entry.key, &entry.record);
+    std::set<PublicKey> shares;
+    for (const auto& entry : history) {
+        const auto known = recorded.find(entry.key);
+        const bool unchanged = known != recorded.end() && known->second->attestation == entry.record.attestation &&
+                               known->second->block == entry.record.block;
+        if (!is_outdated(entry.record, inputs.now) && (!inputs.repeated || unchanged)) shares.insert(entry.key);
+    }
+    return shares;
+}
+
 }  // namespace holdfast::distributed

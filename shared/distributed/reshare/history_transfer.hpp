@@ -10,6 +10,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <set>
 #include <span>
 #include <vector>
 
@@ -63,5 +64,10 @@ struct FloorInputs {
     protection::Floor floor;
 };
 std::size_t cover_unknown_signatures(std::vector<protection::MemberRecords::Entry>& history, const FloorInputs& inputs);
+
+// The shares whose receipts (`history`, before any floor) prove their records complete: the receipts are current, and either
+// this is the node's first import, or its protectors still have exactly what it imported.
+[[nodiscard]] std::set<PublicKey> proved_complete(std::span<const protection::MemberRecords::Entry> history,
+                                                  const FloorInputs& inputs);
 
 }  // namespace holdfast::distributed
