@@ -41,7 +41,7 @@ struct Act {
         kRecordsLost,  // its database was deleted or replaced by an older copy
         kMembers,      // the protector cluster is now `targets`, with the quorum `value`
         // No targets.
-        kImport,        // of `keys`; kLoadKeys says where. `value`: 1 if no protector was told
+        kImport,        // `keys` entered the installation, with or without history; kLoadKeys says where
         kHalt,          // of `keys`, by the operator
         kLift,          // of `keys`; `value`: 1 for `lift --all`, which ends only the halts of incidents
         kComplete,      // the operator declared all records complete

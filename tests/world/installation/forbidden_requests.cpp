@@ -40,7 +40,7 @@ std::vector<Message> known_messages(const World& world, const std::vector<Messag
     std::vector<Message> known;
     std::ranges::copy_if(all, std::back_inserter(known), [&](const Message& made) {
         const auto imports = [&](const Act& act) {
-            const bool enters = (act.kind == Act::Kind::kImport || act.kind == Act::Kind::kLift) && act.value == 0;
+            const bool enters = act.kind == Act::Kind::kImport || (act.kind == Act::Kind::kLift && act.value == 0);
             return enters && act.confirmed && act.begin > made.time && std::ranges::count(act.keys, key) != 0;
         };
         if (made.key != key || made.time > world.now() - 2 * kSlotTime) return false;

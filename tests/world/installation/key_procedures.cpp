@@ -208,7 +208,7 @@ Task<void> import_into_folders(Installation& installation, std::size_t at, KeySe
     if (keys.none()) co_return;
     const KeySet returning = keys & installation.deleted;
     const std::string data = take_from_other_client(installation, keys, history);
-    const OpenAct act{installation.world, Act::Kind::kImport, 0, keys_in(keys), data.empty() ? 1U : 0U};
+    const OpenAct act{installation.world, Act::Kind::kImport, 0, keys_in(keys)};
     co_await enrol_keys(installation, keys);
     if (installation.scenario.remote_signer == 0) {
         co_await import_folder(installation, at, key_source(installation, keys, data));
@@ -216,6 +216,8 @@ Task<void> import_into_folders(Installation& installation, std::size_t at, KeySe
         const std::string file = installation.new_path();
         put_file(file, data);
         co_await installation.protection("import " + file);
+    } else {
+        co_await installation.protection("enrol" + installation.key_words(keys));
     }
     act.finish();
     installation.plan.folder |= keys;
