@@ -20,10 +20,14 @@ struct AfterExit {
 // One for each program.
 class RestartPolicy {
 public:
+    // Repeated failures end the service only in a new installation, whose operator is waiting for the result.
+    explicit RestartPolicy(bool new_installation) : may_give_up_{new_installation} {}
+
     // `reconfiguring`: `holdfast setup grow` is running, and will repair a configuration that the program rejects.
     [[nodiscard]] AfterExit on_exit(ChildExit exit, Duration lifetime, bool reconfiguring);
 
 private:
+    bool may_give_up_;
     int early_failures_{0};  // in a row
 };
 

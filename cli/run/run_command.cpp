@@ -134,10 +134,12 @@ Task<void> SingleService::start() {
 
 Task<Result<void>> SingleService::start_programs() {
     HOLDFAST_CO_TRY(const net::Endpoint listen, net::parse_endpoint(settings_.listen));
-    HOLDFAST_CO_TRY(probes_.listen(listen.address, listen.port));
     HOLDFAST_CO_TRY(const std::optional<protection::Cluster> known, installation_.cluster());
+    // The address may come later. The primary reports that, and is restarted until it can listen.
+    if (const auto listening = probes_.listen(listen.address, listen.port); !listening && !known) co_return listening.error();
     Result<protection::ChainIdentity> chain = known ? known->chain : protection::ChainIdentity{};
     if (!known) {
+        supervisor_.mark_new_installation();
         step_ = "waiting for a beacon node";
         log_info("No installation found in {}; creating one", options_.layout.root.string());
         chain = co_await wait_for_chain(settings_, clock_);

@@ -45,7 +45,7 @@ Result<void> Supervisor::launch(Child& child) {
 }
 
 Task<void> Supervisor::keep_running(Child& child) {
-    RestartPolicy policy;
+    RestartPolicy policy{new_installation_};
     for (;;) {
         if (const Result<void> launched = launch(child); !launched) {
             log_error("{}", launched.error().message);

@@ -35,6 +35,8 @@ public:
     Task<bool> stop();
     // Handles a repeated stop request during stop(): the first skips the handover, the second kills the programs.
     void hurry();
+    // See RestartPolicy. Call before start().
+    void mark_new_installation() { new_installation_ = true; }
 
 private:
     struct Child {
@@ -46,6 +48,7 @@ private:
 
     Clock& clock_;
     Layout layout_;
+    bool new_installation_{false};
     std::function<void(int)> give_up_;
     std::list<Child> children_;
     Notifier exited_;

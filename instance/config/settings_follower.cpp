@@ -21,7 +21,7 @@ namespace {
 
 constexpr Duration kFetchTimeout = std::chrono::seconds{10};
 constexpr Duration kFetchConnectTimeout = std::chrono::seconds{3};
-// Long enough that the service manager does not give up on a start that keeps failing.
+// Then the start fails, and the service manager repeats it.
 constexpr Duration kFirstReadWait = std::chrono::seconds{7};
 constexpr Duration kFirstReadPause = std::chrono::seconds{1};
 // A changed file is used once it has stayed the same for this long, because its writer may not have finished.

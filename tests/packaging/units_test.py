@@ -60,8 +60,8 @@ class Units(unittest.TestCase):
             for option in told:
                 self.assertRegex(known, rf"(?m)^  {option}\b")
 
-    def test_a_protector_is_started_again_for_as_long_as_it_takes(self):
-        for unit in PROTECTORS:
+    def test_every_service_is_restarted_indefinitely(self):
+        for unit in UNITS:
             self.assertEqual(["on-failure"], values(unit, "Restart"))
             self.assertEqual(["0"], values(unit, "StartLimitIntervalSec"))
 
