@@ -166,6 +166,11 @@ const Block& Chain::add_block(const Block& parent, Slot slot, const Root& root, 
     return blocks_.back();
 }
 
+void Chain::set_publication_time(const Block& block, std::uint64_t into_slot_ms) {
+    const std::uint64_t deadline_ms = config_.slot_ms / (config_.epoch_of(block.slot) >= config_.gloas_epoch ? 4 : 3);
+    std::ranges::find(blocks_.rbegin(), blocks_.rend(), block.root, &Block::root)->late = into_slot_ms >= deadline_ms;
+}
+
 void Chain::set_payload(const Block& block, bool there) {
     for (auto found = blocks_.rbegin(); found != blocks_.rend(); ++found) {
         if (&*found != &block) continue;
@@ -214,7 +219,8 @@ void Chain::plan_others(const Block& parent, Slot slot, std::uint64_t participat
     const Epoch epoch = config_.epoch_of(slot);
     const Slot oldest = config_.first_slot(epoch.value > 0 ? epoch - 1 : epoch);
     for (Slot voted = std::max(parent.slot, oldest); voted < slot; ++voted) {
-        const ethereum::AttestationData data = attestation_data(parent, voted);
+        ethereum::AttestationData data = attestation_data(parent.head_at_deadline(voted), voted);
+        data.target = target(parent, data.target.epoch);  // they always count towards justification
         auto group = std::ranges::find(inclusion, data, &Included::data);
         if (group == inclusion.end()) group = inclusion.insert(group, Included{data, {}});
         group->others = config_.others_in(data.target.epoch) / config_.slots_per_epoch * participation / 100;

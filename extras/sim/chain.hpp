@@ -58,6 +58,10 @@ struct Block {
     BranchState state;
     bool payload{true};     // from Gloas on: its payload has come
     std::size_t branch{0};  // on which it was made
+    bool late{false};       // published after the attestation deadline
+
+    // The head at the attestation deadline of `at`, which is this block's slot or a later one.
+    [[nodiscard]] const Block& head_at_deadline(Slot at) const { return late && at == slot ? *parent : *this; }
 };
 
 // A part of the network that builds its own blocks and rejects those of all others. Branch 0 is the valid, scored chain.
@@ -107,6 +111,8 @@ public:
     void on_block(std::function<void(const Block&, const Inclusion&)> observer) { observer_ = std::move(observer); }
     // From Gloas on. Until then, and if nothing is said, payloads are there.
     void set_payload(const Block& block, bool there);
+    // If that is after the attestation deadline, the simulated attesters of the block's slot vote for its parent.
+    void set_publication_time(const Block& block, std::uint64_t into_slot_ms);
 
     // The last block at or before `slot` on the branch of `head`; the oldest block if there is none.
     [[nodiscard]] const Block& ancestor(const Block& head, Slot slot) const;

@@ -119,7 +119,7 @@ void Simulation::begin_slot(Slot slot) {
     for (const Branch& branch : branches) {
         // Branches that have just forked share a head, and its attestations.
         const bool first = &*std::ranges::find(branches, branch.head, &Branch::head) == &branch;
-        if (first) ledger_.attest_for(*branch.head, slot - 1, branch.participation);
+        if (first) ledger_.attest_for(branch.head->head_at_deadline(slot - 1), slot - 1, branch.participation);
     }
     for (std::size_t branch = 0; branch < branches.size(); ++branch) extend(branch, slot);
     if (options_.config.mainnet) stall_at_transition(slot);
@@ -138,6 +138,7 @@ void Simulation::extend(std::size_t branch, Slot slot) {
     for (std::uint64_t i = 0; i < plan.reorg_depth && parent->parent != nullptr; ++i) parent = parent->parent;
     const Block& block = make_block(*parent, slot, branch);
     const std::uint64_t into_slot_ms = plan.late_ms.value_or(usual_ms.value_or(options_.block_ms));
+    chain_.set_publication_time(block, into_slot_ms);
     if (config.epoch_of(slot) >= config.gloas_epoch) {
         chain_.set_payload(block, false);
         if (!plan.withhold) reveal_later(block, into_slot_ms);
