@@ -312,6 +312,7 @@ void append_outcome(JsonWriter& text, const std::optional<Performance>& performa
         text.object("missed", [&] {
             for (const auto& [reason, count] : outcome.missed) text.count(reason, count);
         });
+        text.count("wrong_head", outcome.wrong_head);
         text.count("network_due", outcome.network_due);
         text.count("network_included", outcome.network_included);
         text.member("poor", outcome.poor);

@@ -34,8 +34,9 @@ constexpr std::array kTexts{
     CheckText{
         "chain_head", "the beacon nodes have no recent block",
         "Compare their head with a block explorer's. If it is older, check the logs of the consensus and execution clients."},
-    CheckText{"inclusion", "attestations are not reaching the chain",
-              "If the beacon nodes accept them and no block includes them, check the nodes' peer counts and P2P ports. The "
+    CheckText{"inclusion", "attestations are not reaching the chain, or have a wrong head",
+              "If the beacon nodes accept them and no block includes them, check the nodes' peer counts and P2P ports. "
+              "Wrong head votes mean that the nodes import blocks late: check their disks and load. The "
               "status page's table of missed duties has all other reasons."},
     CheckText{"proposals", "block proposals keep failing",
               "The detail shows the reason. Check the execution clients and MEV-Boost."},

@@ -350,6 +350,10 @@ std::vector<SlotInclusion> InclusionBook::latest(Slot since) {
         const std::size_t published = reorged ? included : found.published - found.unknown;
         slots.push_back({slot, published, static_cast<std::size_t>(later), included, block_lost});
         count_all_validators(slots.back(), since_target);
+        // The network's votes are compared by block only, so a wrong payload status must not count for ours.
+        const auto other_block = [&](const Vote& vote) { return since_target.at(slot) != vote.data.beacon_block_root; };
+        if (std::ranges::any_of(entry->second.votes, other_block))
+            slots.back().wrong_head = std::min(included, found.head_wrong);
         entry->second.judged_at = later >= 2 && found.unknown == 0 ? std::optional{chain.roots.front()} : std::nullopt;
     }
     return slots;

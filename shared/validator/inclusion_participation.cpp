@@ -22,6 +22,12 @@ bool has_root_at(const std::vector<std::uint8_t>& data, std::size_t at, const Ro
 constexpr std::uint8_t kSource = 1;
 constexpr std::uint8_t kTarget = 2;
 constexpr std::uint8_t kHead = 4;
+constexpr std::uint8_t kOtherHeadBlock = 8;
+
+std::uint8_t head_flags(bool right_block, bool rewardable) {
+    if (!right_block) return kOtherHeadBlock;
+    return rewardable ? kHead : 0;
+}
 
 void add_member(AttestationCounts& counts, std::uint8_t distance, std::uint8_t flags) {
     ++counts.due;
@@ -77,7 +83,7 @@ std::vector<InclusionBook::Member> InclusionBook::members_of(Slot slot, const Br
             const bool right_target = !target || has_root_at(carried.data, kTargetRootAt, *target);
             std::uint8_t flags = distance <= square_root(slots_per_epoch_) ? kSource : 0;
             if (right_target) flags |= kTarget;
-            if (right_target && distance == 1 && head && has_root_at(carried.data, kHeadAt, *head)) flags |= kHead;
+            if (head) flags |= head_flags(has_root_at(carried.data, kHeadAt, *head), right_target && distance == 1);
             std::uint64_t at = 0;
             for (const std::uint64_t committee : carried.committees) {
                 if (committee + 1 >= starts.size()) break;
@@ -103,9 +109,11 @@ void InclusionBook::count_all_validators(SlotInclusion& slot, const Branch& chai
     const bool any_target = slot.slot == first_slot_of(slot.slot);
     const std::vector<Member> members = members_of(slot.slot, chain, starts);
     slot.all_due = members.size();
-    slot.all_included = static_cast<std::size_t>(std::ranges::count_if(members, [any_target](const Member& member) {
-        return member.distance > 0 && (any_target || (member.flags & kTarget) != 0);
-    }));
+    for (const Member& member : members) {
+        if (member.distance == 0 || (!any_target && (member.flags & kTarget) == 0)) continue;
+        ++slot.all_included;
+        if ((member.flags & kOtherHeadBlock) != 0) ++slot.all_wrong_head;
+    }
 }
 
 void InclusionBook::count_slot(Slot slot, Tally& tally) {

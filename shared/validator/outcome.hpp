@@ -22,6 +22,8 @@ struct Outcome {
     std::size_t network_included{0};
     // Clearly more is being lost than the network loses, apart from suspended validators and routine waits.
     bool poor{false};
+    // Those of `included` with a wrong head vote, in slots in which the network voted for the correct head.
+    std::size_t wrong_head{0};
 
     // "12 of 32 attestations of slots 10 to 17 are on the chain (network: 99 %); missed: 20 not_included"
     [[nodiscard]] std::string text() const {
@@ -33,6 +35,7 @@ struct Outcome {
             all.append(separator).append(std::to_string(count)).append(" ").append(reason);
             separator = ", ";
         }
+        if (wrong_head > 0) all += "; " + std::to_string(wrong_head) + " with a wrong head vote";
         return all;
     }
     friend bool operator==(const Outcome&, const Outcome&) = default;

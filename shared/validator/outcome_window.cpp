@@ -22,6 +22,13 @@ constexpr double kExcessMin = 2.5;
 // been the evidence for the attestations before it.
 constexpr std::size_t kCountedMax = 2;
 constexpr std::size_t kFailingScore = 4;
+// Low enough for a chain that does not finalize.
+constexpr double kNetworkIncludedMin = 0.25;
+// A wrong head vote costs a quarter of the attestation's reward, and the slot's sync committee messages. Healthy nodes have a
+// few, so it takes twice as many as it takes misses.
+constexpr double kWrongHeadWeight = 0.5;
+// All our validators of a slot vote alike, so a block that divides the network says nothing about our nodes.
+constexpr double kNetworkWrongHeadsMax = 1.0 / 3;
 
 std::size_t minus(std::size_t from, std::size_t amount) { return from - std::min(from, amount); }
 
@@ -47,14 +54,32 @@ std::size_t OutcomeWindow::Entry::judged() const {
     return chain.later_blocks >= kBlocksToJudge || chain.included == chain.published ? chain.published : 0;
 }
 
-std::size_t OutcomeWindow::Entry::network_due() const {
+std::size_t OutcomeWindow::Entry::others() const {
     std::size_t ours = chain.published;
     for (const auto& [reason, count] : missed) ours += count;
-    return judged() == 0 ? 0 : minus(chain.all_due, ours);
+    return minus(chain.all_due, ours);
 }
 
 std::size_t OutcomeWindow::Entry::network_included() const {
     return std::min(network_due(), minus(chain.all_included, chain.included));
+}
+
+bool OutcomeWindow::Entry::network_is_included() const {
+    return static_cast<double>(minus(chain.all_included, chain.included)) >=
+           kNetworkIncludedMin * static_cast<double>(others());
+}
+
+std::optional<double> OutcomeWindow::Entry::network_wrong_heads() const {
+    if (network_included() == 0) return std::nullopt;
+    const double share =
+        static_cast<double>(minus(chain.all_wrong_head, chain.wrong_head)) / static_cast<double>(network_included());
+    return share <= kNetworkWrongHeadsMax ? std::optional{share} : std::nullopt;
+}
+
+double OutcomeWindow::Entry::expected_loss() const {
+    if (network_due() == 0) return 0;
+    return static_cast<double>(judged() * (network_due() - network_included())) / static_cast<double>(network_due()) +
+           kWrongHeadWeight * static_cast<double>(chain.included) * network_wrong_heads().value_or(0);
 }
 
 // A floor covers the rest of an epoch, or the next one if it was set at the end of one.
@@ -116,7 +141,7 @@ void OutcomeWindow::evaluate() {
     if (figure_) {
         const Share all = lost_share(&Entry::losses);
         if (loss_.empty() && unexplained.excessive && unexplained.continues) {
-            loss_ = "only " + figure_->text();
+            loss_ = (figure_->included < figure_->due ? "only " : "") + figure_->text();
             last_loss_ = unexplained.last;
         }
         figure_->poor = !loss_.empty() || (all.excessive && all.continues);
@@ -139,6 +164,7 @@ std::optional<Outcome> OutcomeWindow::sum() const {
         const std::size_t included = entry.judged() - entry.not_included();
         sum.due += included;
         sum.included += included;
+        sum.wrong_head += entry.wrong_heads();
         sum.network_due += entry.network_due();
         sum.network_included += entry.network_included();
         if (before == 0) sum.first_slot = slot;
@@ -155,17 +181,15 @@ OutcomeWindow::Share OutcomeWindow::lost_share(std::size_t Entry::*unpublished) 
     double due = 0;
     double lost = 0;
     double expected = 0;
-    std::size_t lossy_slots = 0;
+    double lossy_slots = 0;
     std::size_t good_slots = 0;
     std::size_t longest_gap = 0;
     bool lost_after_publishing = false;
     for (const auto& [slot, entry] : entries_) {
         const auto due_here = static_cast<double>(entry.judged() + entry.*unpublished);
-        const auto lost_here = static_cast<double>(entry.not_included() + entry.*unpublished);
-        const std::size_t others = entry.network_due();
-        const double expected_here = others == 0 ? 0
-                                                 : static_cast<double>(entry.judged() * (others - entry.network_included())) /
-                                                       static_cast<double>(others);
+        const auto missed_here = static_cast<double>(entry.not_included() + entry.*unpublished);
+        const double lost_here = missed_here + kWrongHeadWeight * static_cast<double>(entry.wrong_heads());
+        const double expected_here = entry.expected_loss();
         due += due_here;
         lost += lost_here;
         expected += expected_here;
@@ -173,9 +197,10 @@ OutcomeWindow::Share OutcomeWindow::lost_share(std::size_t Entry::*unpublished) 
         const double all_here = due_here + (pending ? static_cast<double>(entry.accepted) : 0);
         if (pending) due += all_here - due_here;
         if (lost_here > 0 && lost_here - expected_here >= kExcessShareMin * all_here) {
-            if (lossy_slots++ > 0) longest_gap = std::max(longest_gap, good_slots);
+            if (lossy_slots > 0) longest_gap = std::max(longest_gap, good_slots);
+            lossy_slots += missed_here > 0 ? 1 : kWrongHeadWeight;
             good_slots = 0;
-            lost_after_publishing = entry.not_included() > 0;
+            lost_after_publishing = entry.not_included() + entry.wrong_heads() > 0;
             share.last = slot;
         } else if (pending ? !lost_after_publishing : due_here > 0) {
             ++good_slots;
@@ -197,11 +222,12 @@ std::string OutcomeWindow::total_loss(Slot& last) const {
     Slot newest;
     for (auto entry = entries_.rbegin(); entry != entries_.rend() && entry->second.chain.included == 0; ++entry) {
         const SlotInclusion& chain = entry->second.chain;
-        if (chain.published == 0 && !chain.block_lost) continue;
+        const std::size_t missing = entry->second.network_is_included() ? chain.published : 0;
+        if (missing == 0 && !chain.block_lost) continue;
         if (slots++ == 0) newest = entry->first;
-        attestations += chain.published;
+        attestations += missing;
         blocks += chain.block_lost ? 1 : 0;
-        score += std::min(chain.published, kCountedMax) * std::min(chain.later_blocks, kCountedMax);
+        score += std::min(missing, kCountedMax) * std::min(chain.later_blocks, kCountedMax);
         score += chain.block_lost ? kCountedMax : 0;
     }
     if (slots < kLossySlotsMin || score < kFailingScore) return {};

@@ -29,6 +29,9 @@ struct SlotInclusion {
     // Of all validators of the slot, including ours.
     std::size_t all_due{0};
     std::size_t all_included{0};
+    // Those of `included` and of `all_included` that vote for another head block than the chain has.
+    std::size_t wrong_head{0};
+    std::size_t all_wrong_head{0};
 };
 
 // The check that reports attestations missed for this reason. Empty if they are not this instance's to perform.
@@ -72,8 +75,16 @@ private:
         // The published attestations that are included, or that two blocks have left out.
         [[nodiscard]] std::size_t judged() const;
         [[nodiscard]] std::size_t not_included() const { return judged() == 0 ? 0 : chain.published - chain.included; }
-        [[nodiscard]] std::size_t network_due() const;
+        [[nodiscard]] std::size_t others() const;
+        [[nodiscard]] std::size_t network_due() const { return judged() == 0 ? 0 : others(); }
         [[nodiscard]] std::size_t network_included() const;
+        // Whether the blocks have enough of the others' attestations for the absence of ours to be evidence.
+        [[nodiscard]] bool network_is_included() const;
+        // The share of the others' head votes that are wrong. Empty if there are none, or if the block was late for many.
+        [[nodiscard]] std::optional<double> network_wrong_heads() const;
+        [[nodiscard]] std::size_t wrong_heads() const { return network_wrong_heads() ? chain.wrong_head : 0; }
+        // What we would have lost at the network's rates, in attestations.
+        [[nodiscard]] double expected_loss() const;
     };
     struct Share {
         bool excessive{false};

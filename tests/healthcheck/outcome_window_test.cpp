@@ -138,5 +138,29 @@ TEST(MissedReasonChecks, EveryReasonBelongsToAKnownCheck) {
     }
 }
 
+TEST_F(OutcomeWindowTest, TotalLoss_NeedsTheAttestationsOfOthersInTheBlock) {
+    window.update({{Slot{10}, 4, 1, 0, false, 104, 0}, {Slot{11}, 4, 1, 0, false, 104, 5}}, Slot{12});
+    EXPECT_FALSE(failing());
+    window.update({{Slot{10}, 4, 1, 0, false, 104, 40}, {Slot{11}, 4, 1, 0, false, 104, 40}}, Slot{12});
+    EXPECT_TRUE(failing());
+}
+
+TEST_F(OutcomeWindowTest, WrongHeadsBeyondTheNetworksAreALoss) {
+    for (int i = 0; i < 4; ++i, ++slot) {
+        EXPECT_FALSE(failing()) << i;
+        window.update({{slot, 4, 1, 4, false, 104, 104, 4, 5}}, slot + 1);
+    }
+    EXPECT_THAT(window.loss(), HasSubstr("16 with a wrong head vote"));
+    on_chain(4);
+    EXPECT_FALSE(failing());
+}
+
+TEST_F(OutcomeWindowTest, WrongHeadsThatDivideTheNetworkOrCannotBeComparedAreNoLoss) {
+    for (int i = 0; i < 16; ++i, ++slot) window.update({{slot, 4, 1, 4, false, 104, 104, 4, 44}}, slot + 1);
+    EXPECT_FALSE(failing());
+    for (int i = 0; i < 16; ++i, ++slot) window.update({{slot, 4, 1, 4, false, 4, 4, 4, 4}}, slot + 1);
+    EXPECT_FALSE(failing());
+}
+
 }  // namespace
 }  // namespace holdfast::validator
