@@ -24,6 +24,8 @@ constexpr int kConflictSlots = 2;
 constexpr std::uint64_t kRivalBranchEpochs = 2;
 // An instance that has just started needs several blocks to find out that it is impaired too.
 constexpr int kImpairedSlots = 10;
+// Of the 16 listed heads. Fewer may have been published close to the deadline.
+constexpr std::ptrdiff_t kLateBlocks = 3;
 
 bool has_block(const HeadList& heads, const Root& root) {
     return std::ranges::find(heads, root, &validator::RecentHead::root) != heads.end();
@@ -46,6 +48,18 @@ std::ptrdiff_t blocks_missing(const HeadList& leader, const HeadList& follower) 
     }
     return std::ranges::count_if(leader,
                                  [&](const auto& head) { return head.slot > since && !has_block(follower, head.root); });
+}
+
+std::ptrdiff_t blocks_late_only_at(const HeadList& one, const HeadList& other) {
+    return std::ranges::count_if(one, [&other](const validator::RecentHead& head) {
+        const auto there = std::ranges::find(other, head.root, &validator::RecentHead::root);
+        return head.late && there != other.end() && !there->late;
+    });
+}
+
+bool imports_later(const HeadList& peer, const HeadList& ours) {
+    return blocks_late_only_at(peer, ours) >= blocks_late_only_at(ours, peer) + kLateBlocks &&
+           in_force(FailoverRule::kNoFailbackToLateNodes);
 }
 
 // Each has recorded the slot of the other's head, or has not reached it yet, and neither has had the other's head.
@@ -141,6 +155,7 @@ Comparison Comparer::compare(const Performance& ours, const std::optional<Perfor
     result.conflict = conflict_;
     if (!peer) return result;
     result.peer_loses = peer->losing_duties;
+    result.peer_is_late = imports_later(peer->progress.heads, here);
     result.peer_included = peer->progress.included;
     result.we_are_behind = is_behind(peer->progress, ours.progress, our_lag_, slot, now) && !result.diverged;
     result.peer_is_behind = is_behind(ours.progress, peer->progress, peer_lag_, slot, now) && !result.diverged;

@@ -48,10 +48,12 @@ struct Comparison {
     bool by_heartbeats{false};
     // While the branches differ: the other instance's head, to be looked up in our chain (Progress::verified).
     std::optional<validator::RecentHead> unknown_head{};
+    // Its beacon nodes miss attestation deadlines that ours meet. A standby has no outcome that would show this.
+    bool peer_is_late{false};
 
     // If true, there is no reason to hand duty back to the other instance.
     [[nodiscard]] bool peer_is_worse() const {
-        return ours_is_better.exists() || !conflict.empty() || (!peer_loses.empty() && we_lose.empty());
+        return ours_is_better.exists() || peer_is_late || !conflict.empty() || (!peer_loses.empty() && we_lose.empty());
     }
 };
 

@@ -154,7 +154,11 @@ void Coordinator::compare_performance(const PolledAnswer& answer, SteadyTime now
     peer_compared_ = peer.has_value();
     if (peer) peer_heads_ = peer->progress.heads;
     const bool was_better = comparison_ && comparison_->ours_is_better.exists();
+    const bool was_late = comparison_ && comparison_->peer_is_late;
     comparison_ = comparer_.compare(ours, peer, duty_.slot_duration(), duty_.slots_per_epoch(), now);
+    if (comparison_->peer_is_late && !was_late) {
+        emit_log(false, "The beacon nodes of the primary import blocks late; there is no automatic failback while they do");
+    }
     if (role_.on_duty() && answer.health && !comparison_->ours_is_better.exists() &&
         answer.health->configuration.fee_recipients != options_.configuration.fee_recipients &&
         has_outdated_settings(answer.health->checks, checks_.all())) {

@@ -63,6 +63,7 @@ void append_performance(JsonWriter& text, const std::optional<Performance>& perf
                 text.member("slot", head.slot);
                 text.member("root", head.root);
                 text.member("own", head.own);
+                if (head.late) text.member("late", true);
             });
         });
     });
@@ -151,16 +152,19 @@ void read_checks(JsonReader& reader, std::vector<CheckState>& checks) {
 }
 
 void read_heads(JsonReader& reader, std::vector<validator::RecentHead>& heads) {
-    constexpr std::array<std::string_view, 3> kNames{"slot", "root", "own"};
+    constexpr std::array<std::string_view, 4> kNames{"slot", "root", "own", "late"};
+    constexpr std::size_t kRequiredNames = 3;
     reader.array([&] {
         validator::RecentHead& head = heads.emplace_back();
-        read_object(reader, "a head", kNames, [&](std::size_t member) {
+        const auto read = [&](std::size_t member) {
             switch (member) {
                 case 0: head.slot = Slot{reader.decimal()}; break;
                 case 1: head.root = reader.bytes<Root>(); break;
-                default: head.own = reader.boolean(); break;
+                case 2: head.own = reader.boolean(); break;
+                default: head.late = reader.boolean(); break;
             }
-        });
+        };
+        read_object(reader, "a head", kNames, read, kRequiredNames);
         if (heads.size() > kHeadsReadMax) reader.fail("more than " + std::to_string(kHeadsReadMax) + " heads");
     });
 }

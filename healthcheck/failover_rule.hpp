@@ -43,6 +43,7 @@ enum class FailoverRule : std::uint8_t {
     kAdvantageMustLast,
     kDivergenceMovesNoDuty,
     kRivalBranchExpires,
+    kNoFailbackToLateNodes,
     kPoorOutcomeStartsTrial,
     kTrialsBackOff,
     kLast = kTrialsBackOff,

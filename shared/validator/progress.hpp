@@ -13,7 +13,8 @@ namespace holdfast::validator {
 struct RecentHead {
     Slot slot;
     Root root;
-    bool own{false};  // proposed by this instance
+    bool own{false};   // proposed by this instance
+    bool late{false};  // a threshold of the nodes had announced it only after the attestation deadline
     friend bool operator==(const RecentHead&, const RecentHead&) = default;
 };
 

@@ -21,7 +21,12 @@ Task<void> RecentHeads::run() {
 
 void RecentHeads::on_head(std::size_t node, const beacon::HeadEvent& event) {
     std::deque<RecentHead>& events = events_[node];
-    events.push_front({event.slot, event.block});
+    const WallTime now = clock_.now();
+    const bool late =
+        event.slot <= slots_.slot_at(now) && now > slots_.start_of(event.slot) + nodes_.spec().attestation_due(event.slot);
+    // A block may be announced again, for example with its payload.
+    const auto earlier = std::ranges::find(events, event.block, &RecentHead::root);
+    events.push_front({event.slot, event.block, false, earlier == events.end() ? late : earlier->late});
     if (events.size() > kKept) events.pop_back();
 }
 
@@ -54,9 +59,19 @@ std::optional<Root> RecentHeads::announced(std::size_t node, Slot slot) const {
     return found == events->second.end() ? std::nullopt : std::optional{found->root};
 }
 
+bool RecentHeads::is_late(const Root& root) const {
+    std::size_t timely = 0;
+    std::size_t late = 0;
+    for (const auto& [node, events] : events_) {
+        const auto event = std::ranges::find(events, root, &RecentHead::root);
+        if (event != events.end()) ++(event->late ? late : timely);
+    }
+    return late > 0 && timely < nodes_.threshold();
+}
+
 void RecentHeads::record(Slot slot, const Root& root) {
     std::erase_if(heads_, [&root](const RecentHead& head) { return head.root == root; });
-    heads_.push_front({slot, root});
+    heads_.push_front({slot, root, false, is_late(root)});
     if (heads_.size() > kKept) heads_.pop_back();
 }
 

@@ -53,6 +53,7 @@ private:
     Task<void> look_up_block(std::size_t node);
     [[nodiscard]] std::vector<beacon::NodeState> usable_nodes() const;
     [[nodiscard]] std::optional<Root> announced(std::size_t node, Slot slot) const;
+    [[nodiscard]] bool is_late(const Root& root) const;
     void record(Slot slot, const Root& root);
 };
 

@@ -1,7 +1,7 @@
 """Failover by outcome. Each instance has one beacon node of its own, and the tests count what reaches the chain."""
 from harness.pair import moves
 from harness.processes import wait_until
-from harness.rig import NO_DETECTION, TIMEOUT, RigTest
+from harness.rig import FINALIZING, NO_DETECTION, TIMEOUT, RigTest
 
 
 def bad_checks(instance):
@@ -101,3 +101,34 @@ class Outcome(RigTest):
         # After a timeout, the last heartbeat would be more than a second old.
         self.assert_takes_over(self.primary, r"secondary was last seen 0\.\d s ago, on duty and healthy, and has since disconnected")
         wait_until(lambda: bad_checks(self.primary).get("standby") == "degraded", TIMEOUT, "the lost redundancy to be reported")
+
+
+class LateBlocks(RigTest):
+    nodes = 2
+    validators = 16
+    members = quorum = 1
+    primary_options = NO_DETECTION
+    sim_options = FINALIZING
+
+    def start_instances(self) -> None:
+        self.start_pair(primary_nodes=self.chain.nodes[:1], secondary_nodes=self.chain.nodes[1:])
+        self.chain.time.wait_slot(18)
+
+    def takeovers(self) -> int:
+        return sum(move.after == "on_duty" for move in moves(self.secondary.status()))
+
+    def test_a_late_node_loses_duty_until_it_is_prompt_again(self) -> None:
+        self.chain.faults(0, lag_ms=4000)
+        self.assert_all_right(range(26, 70), by=self.secondary)
+        self.assertEqual(self.takeovers(), 1)
+        self.chain.faults(0)
+        self.assert_all_right(range(73, 115))
+        self.assertTrue(self.primary.active())
+
+    def test_late_blocks_of_the_whole_network_move_nothing(self) -> None:
+        for slot in range(20, 50):
+            self.chain.command(late=slot, ms=5500 if slot < 35 else 8000)
+        self.assertEqual(self.after(30).right_head, 0)
+        self.assertEqual(bad_checks(self.primary), {})
+        self.chain.time.wait_slot(55)
+        self.assertEqual(self.takeovers(), 0)
