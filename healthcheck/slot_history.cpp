@@ -61,6 +61,7 @@ void SlotHistory::note(const duties::DutyReport& report) {
 
 void SlotHistory::awake(Slot slot) {
     // Discard slots that were recorded while the clock was ahead.
+    std::erase_if(slots_, [slot](const SlotOutcome& outcome) { return outcome.slot > slot + 1; });
     while (!awake_.empty() && awake_.back().first > slot) awake_.pop_back();
     if (!awake_.empty() && awake_.back().last + 1 >= slot) {
         awake_.back().last = slot;

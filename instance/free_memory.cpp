@@ -26,7 +26,7 @@ Task<void> give_back_memory(Clock& clock, const ethereum::SlotClock& slots, ethe
         const Slot slot = slots.slot_at(clock.now());
         co_await sleep_until(clock, slots.start_of(slot) + quiet_moment(spec.slot_duration()));
         co_await workers.run(trim, WorkerPool::kUrgencies - 1);
-        co_await sleep_until(clock, slots.start_of(slot + spec.slots_per_epoch()));
+        co_await sleep_until(clock, slots.start_of(slots.slot_at(clock.now()) + spec.slots_per_epoch()));
     }
 }
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "instance/earnings/report_figures.hpp"
+#include "shared/base/bounded_sleep.hpp"
 #include "shared/base/log.hpp"
 #include "shared/beacon/consensus_clients.hpp"
 
@@ -158,7 +159,7 @@ Task<void> Earnings::wait_for_idle_time() {
         const Slot next = slot + 1;
         const bool avoided = next.value % slots_per_epoch_ == 0 || (proposes_in(next) && !proposes_in(next + 1));
         if (!avoided && now() == slot) co_return;
-        co_await sleep_until(deps_.clock, slots_.start_of(next));
+        co_await sleep_until_at_most(deps_.clock, slots_.start_of(next), slot_duration_);
     }
 }
 
@@ -176,17 +177,24 @@ void Earnings::on_participation(const validator::EpochParticipation& participati
 }
 
 Task<void> Earnings::run() {
+    const FetchSchedule initial_schedule = schedule_;
     for (;;) {
         co_await wait_for_idle_time();
         const Slot slot = now();
         const Epoch epoch{slot.value / slots_per_epoch_};
+        const bool clock_set_back = !observed_.empty() && observed_.rbegin()->first > epoch;
+        if (clock_set_back) {
+            observed_.clear();
+            schedule_ = initial_schedule;
+            last_day_.reset();
+        }
         if (deps_.validators().known() && !observed_.contains(epoch)) co_await observe(epoch);
         co_await write_counts();
         const std::optional<FetchJob> job = observed_.empty() ? std::nullopt : schedule_.next(now());
         if (job) co_await perform(*job);
         const std::optional<Epoch> last = schedule_.last_epoch(now());
         if (job || (last && (!last_day_ || last_day_->last < *last))) co_await update_last_day();
-        co_await sleep_until(deps_.clock, slots_.start_of(slot + 1));
+        co_await sleep_until_at_most(deps_.clock, slots_.start_of(slot + 1), slot_duration_);
     }
 }
 

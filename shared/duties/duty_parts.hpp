@@ -1,6 +1,7 @@
 // What every duty stands on. Everything outlives the duties.
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <optional>
 #include <unordered_map>
@@ -48,6 +49,10 @@ struct DutyParts {
     // The fork in force at `slot`, if this version has no rules for it: nothing is signed then.
     [[nodiscard]] std::optional<ethereum::Fork> unknown_fork_at(Slot slot) const;
     [[nodiscard]] SteadyTime start_of(Slot slot) const { return clock.steady_at(slots.start_of(slot)); }
+    // Limits a wait to two slots. A clock that is before genesis may only be wrong, and be corrected meanwhile.
+    [[nodiscard]] SteadyTime soon(SteadyTime when) const {
+        return std::min(when, clock.steady() + 2 * nodes.spec().slot_duration());
+    }
     [[nodiscard]] Domain domain_at(DomainType type, Epoch epoch) const;
     [[nodiscard]] bool before_genesis() const { return clock.now() < slots.genesis(); }
     // The epochs whose duties are asked for ahead: this one and the next. Before genesis the first one alone: nodes refuse

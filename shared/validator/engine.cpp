@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "shared/base/assert.hpp"
+#include "shared/base/bounded_sleep.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/tick.hpp"
 #include "shared/distributed/node.hpp"
@@ -59,7 +60,7 @@ Engine::Engine(Executor executor, Clock& clock, beacon::BeaconNodes& nodes, sign
 Task<void> Engine::run() {
     HOLDFAST_ASSERT(duties_ != nullptr);
     state_ = State::kRunning;
-    running_since_ = clock_.now();
+    running_since_ = clock_.steady();
     checks_->on_turn();
     if (options_.covalidator != nullptr) background_.spawn("DV consensus", options_.covalidator->run());
     background_.spawn("events", follow_events());
@@ -153,7 +154,8 @@ void Engine::begin_slot(Slot slot) {
     safety_->begin_slot(slot);
     // What this node has said before this process ran, or went on duty, it doesn't know.
     if (options_.covalidator != nullptr)
-        options_.covalidator->begin_slot(slot, gate_open_now() && !fenced() && slots_->start_of(slot) >= running_since_);
+        options_.covalidator->begin_slot(
+            slot, gate_open_now() && !fenced() && clock_.steady_at(slots_->start_of(slot)) >= running_since_);
     if (validators_.begin_epoch(nodes_.spec().epoch_of(slot))) {
         duties_->on_validators_changed();
         tell_of_exits();
@@ -200,7 +202,19 @@ Slot Engine::next_slot() {
         if (SlotSequencer::too_early(slot, now)) tasks.cancel();
     }
     std::erase_if(slot_tasks_, [](const auto& of_slot) { return of_slot.second.size() == 0; });
+    if (turns_.has_begun(now + 2)) on_clock_set_back(now);
     return turns_.next(now);
+}
+
+void Engine::on_clock_set_back(Slot now) {
+    const auto in_future = [now](const auto& report) { return report.slot > now; };
+    std::erase_if(recent_, in_future);
+    std::erase_if(recent_duties_, in_future);
+    *outcomes_ = OutcomeChecks{nodes_.spec().slots_per_epoch()};
+    // A DV node has dropped its consensus state of the current slot, as in a restart.
+    running_since_ = clock_.steady();
+    // Activations and exits may have been applied too early.
+    look_at_keys();
 }
 
 Task<void> Engine::follow_events() {
@@ -232,9 +246,9 @@ Task<void> Engine::watch_quorum() {
             co_await quorum_.refresh(clock_.steady() + slot / 3);
         }
         // What the slot brings is urgent: by then every connection is open.
-        co_await sleep_until(clock_, next - slot / 12);
+        co_await sleep_until_at_most(clock_, next - slot / 12, slot / 2);
         co_await quorum_.warm(clock_.steady() + slot / 12);
-        co_await sleep_until(clock_, next);
+        co_await sleep_until_at_most(clock_, next, slot / 12);
     }
 }
 

@@ -167,7 +167,7 @@ private:
     EngineHooks hooks_;
     State state_{State::kStarting};
     bool stop_requested_{false};
-    WallTime running_since_{};
+    SteadyTime running_since_{};
     bool said_fenced_{false};
     Notifier stop_;
     duties::Gate gate_;
@@ -216,6 +216,7 @@ private:
     Task<void> perform(Task<void> duty);
     Task<std::optional<Slot>> wait_for_slot();
     Slot next_slot();
+    void on_clock_set_back(Slot now);
     Task<void> open_gate();
     Task<void> finish();
     void tell_protectors();

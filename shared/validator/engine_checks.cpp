@@ -44,6 +44,14 @@ EngineChecks::EngineChecks(Parts parts) : parts_{parts} {
     last_event_.assign(parts_.nodes.size(), parts_.slots.slot_at(parts_.clock.now()));
 }
 
+void EngineChecks::on_turn() {
+    last_turn_ = parts_.clock.steady();
+    const Slot now = parts_.slots.slot_at(parts_.clock.now());
+    // Left from a clock that was ahead.
+    std::ranges::replace_if(
+        last_event_, [now](Slot slot) { return slot > now + kSlotsAheadMax; }, now);
+}
+
 void EngineChecks::on_head(std::size_t node, const beacon::HeadEvent& event, SteadyTime received) {
     const WallTime now = parts_.clock.now();
     last_event_.resize(parts_.nodes.size(), parts_.slots.slot_at(now));

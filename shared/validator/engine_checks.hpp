@@ -43,7 +43,7 @@ public:
     explicit EngineChecks(Parts parts);
 
     // The duty loop has turned.
-    void on_turn() { last_turn_ = parts_.clock.steady(); }
+    void on_turn();
     void on_head(std::size_t node, const beacon::HeadEvent& event, SteadyTime received);
     void on_report(const duties::SlotReport& report);
 

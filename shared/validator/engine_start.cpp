@@ -3,6 +3,7 @@
 #include <iterator>
 #include <utility>
 
+#include "shared/base/bounded_sleep.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
 #include "shared/base/tick.hpp"
@@ -219,7 +220,7 @@ Task<void> Engine::keep_duties() {
             co_await cache_.store(std::move(duties), std::move(keys));
             written = std::move(state);
         }
-        co_await sleep_until(clock_, next);
+        co_await sleep_until_at_most(clock_, next, nodes_.spec().slot_duration());
     }
 }
 

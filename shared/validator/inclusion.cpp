@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "shared/base/bounded_sleep.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
 
@@ -67,13 +68,13 @@ Task<void> InclusionCheck::run() {
         const Slot slot = slots_.slot_at(clock_.now());
         co_await sleep_until(clock_, slots_.start_of(slot) + slot_duration * 3 / 4);
         co_await fetch_missing();
-        window_.update(book_.latest(window_.since()), slot);
+        window_.update(book_.latest(window_.since()), slots_.slot_at(clock_.now()));
         look_who_votes();
         look_for_first_vote();
         settle(slots_.slot_at(clock_.now()));
         count_votes(slots_.slot_at(clock_.now()));
         fetched_.notify_all();
-        co_await sleep_until(clock_, slots_.start_of(slot + 1));
+        co_await sleep_until_at_most(clock_, slots_.start_of(slot + 1), slot_duration / 4);
     }
 }
 

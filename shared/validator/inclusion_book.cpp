@@ -361,6 +361,7 @@ std::vector<SlotInclusion> InclusionBook::latest(Slot since) {
 
 // What nobody will ask for any more, and what no chain has.
 void InclusionBook::forget(Slot now) {
+    if (examine_from_ > now + 1) examine_from_ = now;  // the clock was set back
     const Slot first = std::min(first_slot_of(now), first_needed().value_or(now));
     const Slot oldest{first.value - std::min(first.value, slots_per_epoch_)};
     std::erase_if(blocks_,

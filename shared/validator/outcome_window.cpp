@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "shared/base/text.hpp"
+#include "shared/validator/slot_sequencer.hpp"
 
 namespace holdfast::validator {
 
@@ -113,9 +114,11 @@ void OutcomeWindow::on_suspended(Slot slot, std::size_t validators) {
 }
 
 void OutcomeWindow::update(const std::vector<SlotInclusion>& slots, Slot now) {
+    const Slot newest = entries_.empty() ? now_ : std::max(now_, entries_.rbegin()->first);
+    if (SlotSequencer::too_early(newest, now)) *this = OutcomeWindow{slots_per_epoch_, now};
     now_ = now;
     for (const SlotInclusion& slot : slots) {
-        if (slot.slot >= since_) entries_[slot.slot].chain = slot;
+        if (slot.slot >= since_ && !SlotSequencer::too_early(slot.slot, now)) entries_[slot.slot].chain = slot;
     }
     trim();
     evaluate();

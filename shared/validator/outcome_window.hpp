@@ -50,7 +50,7 @@ public:
     void on_report(const duties::SlotReport& report, const std::function<bool(std::string_view)>& fails);
     // Call at the start of each slot on duty. Suspended validators have no known duties, so theirs are spread over the epoch.
     void on_suspended(Slot slot, std::size_t validators);
-    // Call once a slot. A slot that is no longer reported keeps its last result.
+    // Call once a slot. A slot that is no longer reported keeps its last result. The window restarts if the clock was set back.
     void update(const std::vector<SlotInclusion>& slots, Slot now);
 
     [[nodiscard]] Slot since() const { return since_; }

@@ -162,5 +162,11 @@ TEST_F(OutcomeWindowTest, WrongHeadsThatDivideTheNetworkOrCannotBeComparedAreNoL
     EXPECT_FALSE(failing());
 }
 
+TEST_F(OutcomeWindowTest, RestartsWhenTheClockIsSetBack) {
+    window = OutcomeWindow{8, Slot{600}};
+    for (int i = 0; i < 4; ++i) on_chain(0);
+    EXPECT_TRUE(failing());
+}
+
 }  // namespace
 }  // namespace holdfast::validator

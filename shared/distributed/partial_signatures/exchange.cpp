@@ -50,7 +50,7 @@ PartialSignatureExchange::PartialSignatureExchange(Clock& clock, Transport& tran
       participation_{options.nodes, options.me} {}
 
 void PartialSignatureExchange::begin_slot(Slot slot) {
-    now_ = std::max(now_, slot);
+    now_ = slot;
     transport_.report_participation(participation_.settle(now_, store_));
     store_.begin_slot(slot);
     std::erase_if(suspected_, [this](const auto& entry) { return entry.second < now_; });

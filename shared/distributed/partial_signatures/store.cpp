@@ -9,7 +9,7 @@ Slot PartialSignatureStore::last_slot(Slot slot, const std::optional<ConsensusKi
 }
 
 void PartialSignatureStore::begin_slot(Slot now) {
-    now_ = std::max(now_, now);
+    now_ = now;
     std::erase_if(shares_, [this](const auto& entry) {
         if (entry.second.last >= now_) return false;
         for (const auto& [validator, of_nodes] : entry.second.validators) {

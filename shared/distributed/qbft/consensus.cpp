@@ -97,7 +97,7 @@ Consensus::Instance& Consensus::instance(const ConsensusId& id) {
 }
 
 void Consensus::begin_slot(Slot slot, bool participates) {
-    now_ = std::max(now_, slot);
+    now_ = slot;
     participates_.try_emplace(slot, participates);
     std::erase_if(participates_, [this](const auto& entry) { return !is_kept(entry.first); });
     // An instance with a subscription stays until the subscription ends.

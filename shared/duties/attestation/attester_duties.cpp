@@ -57,6 +57,7 @@ void AttesterDutiesService::forget_before(Epoch epoch) {
     book_.forget_before(keeps_last ? Epoch{epoch.value - 1} : epoch);
     again_.forget_before(epoch);
     unknown_.forget_before(epoch);
+    complete_.erase(complete_.begin(), complete_.lower_bound(epoch));
     fetched_.erase(fetched_.begin(), fetched_.lower_bound(epoch));
     left_out_.erase(left_out_.begin(), left_out_.lower_bound(epoch));
     asked_all_.erase(asked_all_.begin(), asked_all_.lower_bound(epoch));

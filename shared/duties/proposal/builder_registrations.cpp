@@ -18,6 +18,9 @@ using ethereum::ValidatorRegistration;
 
 namespace {
 
+// Relays reject timestamps that are further ahead.
+constexpr Duration kTimestampTolerance = std::chrono::seconds{10};
+
 bool same_settings(const ValidatorRegistration& a, const ValidatorRegistration& b) {
     return a.fee_recipient == b.fee_recipient && a.gas_limit == b.gas_limit;
 }
@@ -40,6 +43,11 @@ Task<void> BuilderRegistrations::send_due(Slot slot, Proposals proposals) {
         signed_.clear();
         start_over();
         co_return;
+    }
+    const Duration offset = parts_.clock.now().time_since_epoch() - parts_.clock.steady().time_since_epoch();
+    if (std::chrono::abs(offset - std::exchange(clock_offset_, offset)) > kTimestampTolerance) {
+        signed_.clear();
+        start_over();
     }
     if (on_duty_ != parts_.may_perform(slot)) {
         on_duty_ = !on_duty_;

@@ -1,6 +1,6 @@
 // Registers validators with builders through the beacon nodes, before Gloas. All validators are registered at startup, after a
 // failover and when validators are added; after that each is registered once per epoch, in a slot given by its index. A
-// registration is signed once and resent unchanged until its settings change or this instance goes on duty.
+// registration is signed once and resent unchanged until its settings change, this instance goes on duty or the clock is set.
 //
 // The standby registers too, because Prysm and Teku query builders only for validators registered through the same node. Relays
 // keep the registration with the latest timestamp, so the standby signs with the genesis time, the earliest that relays accept:
@@ -55,7 +55,8 @@ private:
     std::function<const Validators&()> validators_;
     std::function<std::uint64_t()> version_;
     std::size_t per_request_;
-    bool on_duty_{false};  // at the last send_due()
+    bool on_duty_{false};      // at the last send_due()
+    Duration clock_offset_{};  // wall time minus steady time, likewise
     std::optional<Slot> sent_at_;
     Inputs sent_for_;
     std::vector<std::vector<Turn>> turns_;  // all validators, by slot within the epoch

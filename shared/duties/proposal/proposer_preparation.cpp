@@ -58,9 +58,9 @@ Task<void> ProposerPreparation::run() {
         BuilderRegistrations::Proposals proposals = proposals_from(slot);
         co_await registrations_.send_due(slot, std::move(proposals));
         const Duration half = parts_.nodes.spec().slot_duration() / 2;
-        const WallTime next_turn = parts_.slots.start_of(parts_.slots.slot_at(parts_.clock.now() + half)) + half;
-        if (!withheld) co_await repeat_.wait_until(parts_.clock, parts_.clock.steady_at(next_turn));
-        while (withheld && parts_.clock.now() < next_turn && !parts_.may_perform(parts_.slots.slot_at(parts_.clock.now()))) {
+        const SteadyTime next_turn = parts_.soon(parts_.start_of(parts_.slots.slot_at(parts_.clock.now() + half)) + half);
+        if (!withheld) co_await repeat_.wait_until(parts_.clock, next_turn);
+        while (withheld && parts_.clock.steady() < next_turn && !parts_.may_perform(parts_.slots.slot_at(parts_.clock.now()))) {
             co_await sleep_for(parts_.clock, kWithheldCheckInterval);
         }
     }

@@ -58,7 +58,7 @@ Task<void> PayloadDutiesService::run() {
         SteadyTime next = middle_of(parts_.slots.slot_at(parts_.clock.now()) + 1);
         const std::optional<SteadyTime> due = refetching_.next();
         if (due && !validators_().empty()) next = std::min(next, std::max(*due, parts_.clock.steady() + kPtcWakeMin));
-        co_await wake_.wait_until(parts_.clock, next);
+        co_await wake_.wait_until(parts_.clock, parts_.soon(next));
     }
 }
 

@@ -49,7 +49,7 @@ Task<void> SyncDutiesService::run() {
             all = all && sent;
         }
         pause_ = all ? options_.retry_min : std::min<Duration>(pause_ * 2, options_.retry_max);
-        co_await wake_.wait_until(parts_.clock, next_wake(all));
+        co_await wake_.wait_until(parts_.clock, parts_.soon(next_wake(all)));
     }
 }
 

@@ -153,5 +153,20 @@ TEST_F(EngineChecksTest, AClockThatIsFarAhead) {
     EXPECT_FALSE(named("clock").ok) << named("clock").detail;
 }
 
+TEST_F(EngineChecksTest, AClockThatWasAheadAtTheStart_BlindsNoCheck) {
+    nodes_have_their_own_clock = true;
+    clock.set_wall_error(2h);
+    begin();
+    go_to(17, 1s);
+    clock.set_wall_error(0s);
+    go_to(32, 0s);
+    expect_all_attested(3, 1, controls[0]);
+    EXPECT_EQ(bad(), "");
+    EXPECT_THAT(named("clock").detail, ::testing::HasSubstr("the last block arrived"));
+    for (std::uint64_t index = 0; index < kKeys; ++index) door->missing.insert(key_of(index));
+    go_to(36, 0s);
+    EXPECT_FALSE(named("inclusion").ok);
+}
+
 }  // namespace
 }  // namespace holdfast::validator
