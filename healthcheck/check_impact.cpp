@@ -25,8 +25,8 @@ constexpr std::array kCheckRows{
 
     CheckRow{"last_duties", Impact::kLosesDuties, Impact::kLosesDuties},
     CheckRow{"inclusion", Impact::kLosesDuties, Impact::kLosesDuties},
-    CheckRow{"clock", Impact::kLosesDuties, Impact::kWarning},  // partial: duties use a corrected clock
-    CheckRow{"head_events", Impact::kImpaired, Impact::kImpaired},
+    CheckRow{"clock", Impact::kLosesDuties, Impact::kWarning},     // partial: duties use a corrected clock
+    CheckRow{"head_events", Impact::kImpaired, Impact::kWarning},  // partial: only spare nodes send none
     CheckRow{"proposals", Impact::kImpaired, Impact::kImpaired},
     // One instance cannot distinguish a stuck node from empty slots. The two instances' heads are compared instead.
     CheckRow{"chain_head", Impact::kWarning, Impact::kWarning, true},

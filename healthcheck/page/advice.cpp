@@ -29,8 +29,8 @@ constexpr std::array kTexts{
               "The detail shows the reason; the status page's table of missed duties says what to check."},
     CheckText{"clock", "the clock is wrong",
               "Check chronyc tracking or timedatectl. A clock that is off by half a second costs attestation rewards."},
-    CheckText{"head_events", "the beacon nodes announce no blocks",
-              "Attestations are late. Check whether a proxy in front of the beacon nodes buffers their events."},
+    CheckText{"head_events", "beacon nodes announce no blocks",
+              "Attestations may be late. Check whether a proxy in front of the beacon nodes buffers their events."},
     CheckText{
         "chain_head", "the beacon nodes have no recent block",
         "Compare their head with a block explorer's. If it is older, check the logs of the consensus and execution clients."},

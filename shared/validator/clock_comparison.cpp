@@ -25,8 +25,13 @@ std::string describe_offset(const char* direction, std::vector<std::pair<std::ui
 
 }  // namespace
 
-std::string compare_clocks(const std::vector<beacon::NodeState>& nodes, const ethereum::SlotClock& slots, WallTime now,
-                           std::optional<Slot> new_block) {
+std::size_t nodes_to_refute_clock(std::size_t nodes, std::size_t threshold) {
+    const std::size_t needed = std::min(nodes, threshold);
+    return std::max(needed, nodes - needed + 1);
+}
+
+std::string compare_clocks(const std::vector<beacon::NodeState>& nodes, std::size_t threshold, const ethereum::SlotClock& slots,
+                           WallTime now, std::optional<Slot> new_block) {
     const Duration slot = slots.start_of(Slot{1}) - slots.start_of(Slot{0});
     const std::uint64_t tolerance = 1 + static_cast<std::uint64_t>(kStateAge / slot);
     const Slot ours = slots.slot_at(now);
@@ -50,12 +55,13 @@ std::string compare_clocks(const std::vector<beacon::NodeState>& nodes, const et
         }
         if (theirs > latest) behind.emplace_back(theirs - ours, theirs);
     }
-    if (ahead.size() * 2 > synced) {
+    const std::size_t needed = nodes_to_refute_clock(synced, threshold);
+    if (ahead.size() >= needed) {
         // An old head with a sync distance of 0 does not reveal the node's clock.
-        const char* const other_causes = ahead_by_distance * 2 > synced ? "" : "the beacon nodes are importing old blocks, or ";
+        const char* const other_causes = ahead_by_distance >= needed ? "" : "the beacon nodes are importing old blocks, or ";
         return other_causes + describe_offset("ahead", std::move(ahead), synced, ours, slot);
     }
-    if (behind.size() * 2 > synced) return describe_offset("behind", std::move(behind), synced, ours, slot);
+    if (behind.size() >= needed) return describe_offset("behind", std::move(behind), synced, ours, slot);
     return {};
 }
 

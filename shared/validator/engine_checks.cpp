@@ -149,16 +149,15 @@ HealthCheck EngineChecks::check_last_duties() const {
     return {"last_duties", !bad, describe(last_reports_.front())};
 }
 
-// When more than half of the fit nodes had announced a slot's block, from the slot's start by the clock as it is set now.
+// When that many of the fit nodes had announced a slot's block, from the slot's start by the clock as it is set now.
 // Newest slot first.
-std::vector<Duration> EngineChecks::offsets() const {
-    const std::size_t half = parts_.nodes.fit_count() / 2;
+std::vector<Duration> EngineChecks::offsets(std::size_t nodes) const {
     const WallTime now = parts_.clock.now();
     const SteadyTime steady = parts_.clock.steady();
     std::vector<Duration> result;
     for (const Announced& entry : announced_) {
-        if (entry.received.size() > half)
-            result.push_back(now - (steady - entry.received[half]) - parts_.slots.start_of(entry.slot));
+        if (entry.received.size() >= nodes)
+            result.push_back(now - (steady - entry.received[nodes - 1]) - parts_.slots.start_of(entry.slot));
     }
     return result;
 }
@@ -173,12 +172,14 @@ HealthCheck EngineChecks::check_clock() const {
     const Duration slot = parts_.nodes.spec().slot_duration();
     const bool blocks_arrive = !announced_.empty() && parts_.clock.steady() - announced_.front().received.back() < 2 * slot;
     const std::optional<Slot> new_block = blocks_arrive ? std::optional{announced_.front().slot} : std::nullopt;
-    const std::string off = compare_clocks(parts_.nodes.states(), parts_.slots, parts_.clock.now(), new_block);
+    const std::string off =
+        compare_clocks(parts_.nodes.states(), parts_.nodes.threshold(), parts_.slots, parts_.clock.now(), new_block);
     if (!off.empty()) return {"clock", false, off};
-    const std::vector<Duration> came = offsets();
+    const std::vector<Duration> came = offsets(nodes_needed());
     if (came.empty()) return {"clock", true, "no block has been seen yet"};
-    const auto lately = static_cast<std::ptrdiff_t>(std::min(came.size(), kAnnouncedLately));
-    const Duration first = *std::min_element(came.begin(), came.begin() + lately);
+    std::vector<Duration> lately = offsets(nodes_to_refute_clock(nodes_with_events(), parts_.nodes.threshold()));
+    lately.resize(kAnnouncedLately);
+    const Duration first = std::ranges::min(lately);
     if (first < -kClockDisparityMax) {
         return {"clock", false, "the system clock is behind: a block arrived " + ms(-first) + " before its slot"};
     }
@@ -203,19 +204,29 @@ HealthCheck EngineChecks::check_forks() const {
     return check;
 }
 
-HealthCheck EngineChecks::check_head_events() const {
-    std::size_t fit = 0;
+// `beacon_nodes` reports it if fewer than the threshold are fit.
+std::size_t EngineChecks::nodes_needed() const {
+    return std::max<std::size_t>(1, std::min(parts_.nodes.threshold(), parts_.nodes.fit_count()));
+}
+
+std::size_t EngineChecks::nodes_with_events() const {
     std::size_t heard = 0;
     for (const beacon::NodeState& state : parts_.nodes.states()) {
         if (state.fitness != beacon::Fitness::kFit) continue;
-        ++fit;
         const bool is_new = state.index >= last_event_.size();
         if (is_new || state.head_slot.value <= last_event_[state.index].value + kEventLagMax) ++heard;
     }
+    return heard;
+}
+
+HealthCheck EngineChecks::check_head_events() const {
+    const std::size_t fit = parts_.nodes.fit_count();
+    const std::size_t heard = nodes_with_events();
     if (fit == 0) return {"head_events", false, "no head events arrive because no beacon node is synced"};
-    const bool ok = heard * 2 > fit;
+    const bool ok = heard == fit;
     const char* remedy = ok ? "" : "; a proxy may be buffering them (nginx: proxy_buffering off)";
-    return {"head_events", ok, "head events come from " + of(heard, fit) + " synced beacon nodes" + remedy};
+    return {"head_events", ok, "head events come from " + of(heard, fit) + " synced beacon nodes" + remedy,
+            ok || heard < nodes_needed()};
 }
 
 }  // namespace holdfast::validator

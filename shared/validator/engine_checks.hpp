@@ -8,7 +8,7 @@
 //   duty_loop     has turned lately
 //   last_duties   not every one of the last two slots with duties failed, for a reason that no other check shows
 //   clock         beside the nodes' heads: see what it can't see there. Moves no duty while duties go by a better one
-//   head_events   arrive from most fit nodes: a node whose head moves on without an event is deaf
+//   head_events   arrive from a threshold of the fit nodes. A spare node without events only warns
 //   forks         of the chain that come are known to every beacon node, and to this version
 #pragma once
 
@@ -75,7 +75,9 @@ private:
     [[nodiscard]] HealthCheck check_clock() const;
     [[nodiscard]] HealthCheck check_forks() const;
     [[nodiscard]] HealthCheck check_head_events() const;
-    [[nodiscard]] std::vector<Duration> offsets() const;
+    [[nodiscard]] std::vector<Duration> offsets(std::size_t nodes) const;
+    [[nodiscard]] std::size_t nodes_needed() const;
+    [[nodiscard]] std::size_t nodes_with_events() const;
 };
 
 }  // namespace holdfast::validator

@@ -23,7 +23,8 @@ class Checks(RigTest):
 
     def test_head_events(self):
         self.chain.faults(0, no_events=True)
-        self.assertEqual(self.failing(4), {})
+        self.assertEqual(self.failing(4).keys(), {"head_events"})
+        self.assertTrue(self.primary.health()["healthy"])
         self.chain.fault_all(no_events=True)
         self.chain.faults(2)
         self.assertEqual(self.failing(8), {"head_events": "head events come from 1 of 3 synced beacon nodes; a proxy may be buffering "

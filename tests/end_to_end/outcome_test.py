@@ -132,3 +132,32 @@ class LateBlocks(RigTest):
         self.assertEqual(bad_checks(self.primary), {})
         self.chain.time.wait_slot(55)
         self.assertEqual(self.takeovers(), 0)
+
+
+class FaultySpare(RigTest):
+    validators = 16
+    members = quorum = 1
+    primary_options = (*NO_DETECTION, "--attestation-threshold", 1)
+    sim_options = FINALIZING
+
+    def start_instances(self) -> None:
+        self.start_pair(primary_nodes=self.chain.nodes[:2], secondary_nodes=self.chain.nodes[2:])
+
+    def assert_costs_nothing(self, warnings: set[str], **faults: object) -> None:
+        for spare in (0, 1):
+            self.chain.faults(1 - spare)
+            first = self.next_slot() + 2
+            self.chain.time.wait_slot(first)
+            self.chain.faults(spare, **faults)
+            self.assert_all_right(range(first, first + 16))
+            self.assertEqual(bad_checks(self.primary).keys(), warnings)
+            self.assertTrue(self.primary.health()["healthy"] and self.primary.active())
+
+    def test_without_events(self) -> None:
+        self.assert_costs_nothing({"head_events"}, no_events=True)
+
+    def test_late(self) -> None:
+        self.assert_costs_nothing(set(), lag_ms=7000)
+
+    def test_stuck(self) -> None:
+        self.assert_costs_nothing(set(), stale_head=True)

@@ -16,6 +16,7 @@ using ::testing::HasSubstr;
 struct ClockComparisonTest : ::testing::Test {
     const testing::FakeChain chain{WallTime{1'000'000s}};
     const ethereum::SlotClock slots{chain.spec, chain.genesis.time};
+    std::size_t threshold{2};
 
     static beacon::NodeState node(std::uint64_t head, std::optional<std::uint64_t> distance) {
         beacon::NodeState state;
@@ -25,7 +26,7 @@ struct ClockComparisonTest : ::testing::Test {
     }
     [[nodiscard]] std::string at(std::uint64_t slot, const std::vector<beacon::NodeState>& nodes,
                                  std::optional<Slot> new_block = Slot{100}) const {
-        return compare_clocks(nodes, slots, slots.start_of(Slot{slot}) + 3s, new_block);
+        return compare_clocks(nodes, threshold, slots, slots.start_of(Slot{slot}) + 3s, new_block);
     }
 };
 
@@ -64,6 +65,13 @@ TEST_F(ClockComparisonTest, LongGap_IsNoWrongClock_WhileItLastsAndAtItsEnd) {
 
 TEST_F(ClockComparisonTest, SyncingNodes_AreIgnored) {
     EXPECT_EQ(at(200, {node(100, std::nullopt), node(100, std::nullopt), node(200, 0)}), "");
+}
+
+TEST_F(ClockComparisonTest, WrongSpares_AreIgnored) {
+    const std::vector nodes{node(100, 0), node(100, 20), node(100, 20)};
+    EXPECT_THAT(at(100, nodes), HasSubstr("behind"));
+    threshold = 1;
+    EXPECT_EQ(at(100, nodes), "");
 }
 
 }  // namespace
