@@ -387,6 +387,7 @@ Result<protection::QuorumClient*> Program::Impl::make_quorum() {
     protection::HttpQuorumOptions options;
     options.cluster = *settings_.cluster;
     options.instance = settings_.instance;
+    options.ordered = options.cluster.mode == protection::Mode::kShared;
     options.on_latency = [this](const std::string& member, Duration latency) {
         engine_metrics_.on_protector_latency(member, latency);
     };

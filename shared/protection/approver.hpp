@@ -27,6 +27,8 @@ struct Denial {
     std::variant<std::monostate, AttestationMark, BlockMark> record;
     // No record conflicts, but a protector's floor or a bound of missing history (bound.hpp) has not passed yet.
     bool bounded{false};
+    // Of ordered requests: another instance was first with a different message, and reports what becomes of the duty.
+    bool preceded{false};
 };
 
 struct Decision {

@@ -31,6 +31,10 @@ std::vector<PublicKey> without_repeats(std::vector<PublicKey> keys) {
     return keys;
 }
 
+bool names_rival(const Verdict& verdict) {
+    return verdict.reason == Reason::kOtherVoteForTarget || verdict.reason == Reason::kOtherBlockForSlot;
+}
+
 Result<void> check_cluster(const Cluster& cluster) {
     HOLDFAST_TRY(check_quorum(cluster.quorum, cluster.members.size()));
     std::set<std::string> seen;
@@ -57,6 +61,9 @@ struct HttpQuorumClient::Round {
     WallTime counted_until_wall{};
     std::vector<std::vector<std::size_t>> approved_groups{};
     Notifier changed{};
+    std::set<std::size_t> responded{};
+    // By the first response that approves the message or names a rival one.
+    enum class Place : std::uint8_t { kUnknown, kFirst, kSecond } place{Place::kUnknown};
 
     Round(std::vector<PublicKey> its_keys, const Root& its_root, QuorumTally::Explain its_explain, std::uint64_t its_id,
           QuorumTally its_tally)
@@ -67,6 +74,11 @@ struct HttpQuorumClient::Round {
           tally{std::move(its_tally)} {}
 
     void on_result(std::size_t member, const std::string& why_not, Result<VerdictAnswer> result) {
+        responded.insert(member);
+        if (result && place == Place::kUnknown) {
+            if (std::ranges::any_of(result.value().verdicts, &Verdict::yes)) place = Place::kFirst;
+            if (std::ranges::any_of(result.value().verdicts, names_rival)) place = Place::kSecond;
+        }
         take(result ? tally.on_answer(member, std::move(result.value().verdicts), result.value().head.tenure)
                     : tally.on_failure(member, why_not));
     }
@@ -158,12 +170,33 @@ Task<Decision> HttpQuorumClient::ask(std::shared_ptr<Round> round, std::string p
     promises_.reset();
     round->counted_until = clock_.steady() + options_.cluster.chain.slot_duration;
     round->counted_until_wall = clock_.now() + options_.cluster.chain.slot_duration;
-    for (std::size_t i = 0; i < members_.size(); ++i) {
+    std::size_t asked = 0;
+    if (options_.ordered) asked = co_await ask_in_order(round, path, body, deadline);
+    for (std::size_t i = asked; i < members_.size(); ++i) {
         requests_.spawn("ask protector " + members_[i]->status().name, ask_one(members_[i], i, round, path, body, deadline));
     }
     if (round->counted_until < deadline && in_force(Rule::kLateResponseIgnored)) deadline = round->counted_until;
     co_await wait(round, deadline);
     co_return conclude(*round);
+}
+
+// Asks the members one by one until a response shows which instance is first, and returns how many it has asked. The second
+// instance pauses, and then asks the rest too, because the first may have failed. Safety does not depend on the order.
+Task<std::size_t> HttpQuorumClient::ask_in_order(std::shared_ptr<Round> round, std::string path, Body body,
+                                                 SteadyTime deadline) {
+    const Duration patience = (std::min(deadline, round->counted_until) - clock_.steady()) / 4;
+    const std::vector<MemberStatus> states = members();
+    std::size_t asked = 0;
+    // Every quorum has one of the first N - Q + 1 members.
+    for (; asked + quorum() <= members_.size() && round->place == Round::Place::kUnknown; ++asked) {
+        const MemberStatus& state = states[asked];
+        requests_.spawn("ask protector " + state.name, ask_one(members_[asked], asked, round, path, body, deadline));
+        const SteadyTime until = clock_.steady() + patience;
+        bool waits = state.decides() && !state.unresponsive;
+        while (waits && !round->responded.contains(asked)) waits = co_await round->changed.wait_until(clock_, until);
+    }
+    if (round->place == Round::Place::kSecond && asked < members_.size()) co_await sleep_for(clock_, patience);
+    co_return asked;
 }
 
 Task<void> HttpQuorumClient::ask_one(MemberPtr member, std::size_t index, std::shared_ptr<Round> round, std::string path,
@@ -215,6 +248,7 @@ Decision HttpQuorumClient::conclude(Round& round) {
                                                    : Denial::Kind::kNoQuorum;
         decision.denials.push_back(
             {round.keys[i], kind, round.tally.explain(i, round.explain), round.tally.record(i), round.tally.bounded(i)});
+        decision.denials.back().preceded = options_.ordered && round.place == Round::Place::kSecond;
     }
     return decision;
 }

@@ -30,6 +30,8 @@ struct HttpQuorumOptions {
     Duration straggler_grace{std::chrono::milliseconds{100}};
     Duration heartbeat_every{std::chrono::milliseconds{500}};
     QuorumMember::OnLatency on_latency;  // of each answer with verdicts
+    // For active-active instances: one protector is asked before the others, so that two messages cannot split the quorum.
+    bool ordered{false};
 };
 
 class HttpQuorumClient final : public QuorumClient, public RecordSource {
@@ -108,6 +110,7 @@ private:
     [[nodiscard]] RequestHead make_head();
     [[nodiscard]] std::vector<std::string> names() const;
     Task<Decision> ask(std::shared_ptr<Round> round, std::string path, Body body, SteadyTime deadline);
+    Task<std::size_t> ask_in_order(std::shared_ptr<Round> round, std::string path, Body body, SteadyTime deadline);
     Task<void> wait(std::shared_ptr<Round> round, SteadyTime deadline);
     [[nodiscard]] Decision conclude(Round& round);
     Task<void> ask_one(MemberPtr member, std::size_t index, std::shared_ptr<Round> round, std::string path, Body body,

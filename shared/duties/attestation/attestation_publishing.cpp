@@ -27,6 +27,12 @@ bool is_superseded(const protection::Denial& denial, const ethereum::Attestation
     return denial.kind == protection::Denial::Kind::kRefused && record != nullptr && record->target > data.target.epoch;
 }
 
+// Another active-active instance attests for the validator in this epoch.
+bool is_left_to_peer(const protection::Denial& denial, const ethereum::AttestationData& data) {
+    const auto* record = std::get_if<protection::AttestationMark>(&denial.record);
+    return denial.preceded && record != nullptr && record->target == data.target.epoch && !record->signing_root.is_zero();
+}
+
 void report_refusal(SlotReport& report, const protection::Denial& denial, const ethereum::AttestationData& data,
                     ValidatorIndex index) {
     const ValidatorNames validator{index};
@@ -120,7 +126,7 @@ Task<void> AttestationDuty::attempt(SlotReport& report, Work& work) {
         if (denial.kind == protection::Denial::Kind::kNoQuorum) {
             work.no_quorum = denial.reason;
         } else if (const auto refused = work.pending.extract(denial.key)) {
-            if (report.adopted && is_superseded(denial, work.data)) {
+            if ((report.adopted && is_superseded(denial, work.data)) || is_left_to_peer(denial, work.data)) {
                 --report.due;
             } else {
                 report_refusal(report, denial, work.data, refused.mapped().validator_index);

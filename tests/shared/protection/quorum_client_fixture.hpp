@@ -63,10 +63,11 @@ struct QuorumClientFixture : ::testing::Test {
         }
         client = make_client("primary");
     }
-    std::unique_ptr<HttpQuorumClient> make_client(const std::string& instance) {
+    std::unique_ptr<HttpQuorumClient> make_client(const std::string& instance, bool ordered = false) {
         HttpQuorumOptions options;
         options.cluster = cluster;
         options.instance = instance;
+        options.ordered = ordered;
         return HttpQuorumClient::create(io.get_executor(), clock, random, network, std::move(options)).value();
     }
 

@@ -280,5 +280,38 @@ TEST_F(QuorumClientTest, UnusableClusters_AreRefused) {
     EXPECT_THAT(create(1, {}).error().message, HasSubstr("no protectors"));
 }
 
+// The protector that fails, and how.
+struct ActiveActive : QuorumClientFixture, ::testing::WithParamInterface<std::tuple<std::size_t, Fault>> {};
+
+TEST_P(ActiveActive, OneOfTwoRivalMessagesIsApproved) {
+    const auto [dead, fault] = GetParam();
+    make(3, 2, Mode::kShared);
+    const std::array clients{make_client("first", true), make_client("second", true)};
+    for (const auto& one : clients) group.spawn("status", one->refresh(clock.steady() + milliseconds{100}));
+    time.advance(milliseconds{100});
+    protector(dead).fault = fault;
+    std::array<std::optional<Decision>, 2> decisions;
+    SteadyTime ended;
+    for (std::size_t i = 0; i < 2; ++i) {
+        // Each is close to another of the two remaining protectors.
+        for (std::size_t n = 1; n <= 3; ++n) protector(n).delay = milliseconds{n == (dead + i) % 3 + 1 ? 1 : 15};
+        ethereum::AttestationData data = attestation_data(1, 2, 3);
+        data.beacon_block_root = i == 0 ? root(1) : root(2);
+        auto request =
+            clients.at(i)->approve_attestation(data, attester_domain(), keys(2), clock.steady() + milliseconds{2000});
+        group.spawn("request", store_result(std::move(request), clock, decisions.at(i), ended));
+        time.advance(milliseconds{1});
+    }
+    time.advance(milliseconds{3000});
+    ASSERT_EQ(decisions[0].value().approvals.size() + decisions[1].value().approvals.size(), 1U);
+    const Denial& denial = decisions.at(decisions[0].value().approvals.size()).value().denials.at(0);
+    EXPECT_EQ(denial.kind, Denial::Kind::kRefused);
+    EXPECT_TRUE(denial.preceded);
+}
+
+INSTANTIATE_TEST_SUITE_P(DeadProtector, ActiveActive,
+                         ::testing::Combine(::testing::Values<std::size_t>(1, 2, 3),
+                                            ::testing::Values(Fault::kDown, Fault::kHangs)));
+
 }  // namespace
 }  // namespace holdfast::protection
