@@ -39,20 +39,21 @@ from packager.base_tree import base_tree
 
 USER = "staker"
 HOME = "/home/" + USER
-TOOLS = ["apt", "sudo", "openssh-client", "openssh-server"]
+TOOLS = ["apt", "nftables", "sudo", "openssh-client", "openssh-server"]
 WAIT = 600.0
 
 
-def arguments(name: str, description: str | None) -> argparse.Namespace:
+def arguments(name: str, description: str | None, **defaults: object) -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="scripts/prove " + name, description=description,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--packages", metavar="DIR", default=os.path.join(ROOT, "build", "packages", own_release()),
                         help="test the packages in DIR (default: build them)")
     parser.add_argument("--archives", action="store_true", help="start as a pair instead of growing one machine")
-    parser.add_argument("--slot-ms", type=int, default=4000, metavar="MS", help="length of a slot (default 4000)")
+    parser.add_argument("--slot-ms", type=int, default=4000, metavar="MS", help="length of a slot (default %(default)s)")
     parser.add_argument("--validators", type=int, default=16, metavar="N", help="how many (default 16)")
     parser.add_argument("--keep-logs", action="store_true", help="keep the programs' logs")
     parser.add_argument("--prepare", action="store_true", help=argparse.SUPPRESS)
+    parser.set_defaults(**defaults)
     return parser.parse_args()
 
 
