@@ -105,7 +105,6 @@ class Outcome(RigTest):
 
 class LateBlocks(RigTest):
     nodes = 2
-    validators = 16
     members = quorum = 1
     primary_options = NO_DETECTION
     sim_options = FINALIZING
@@ -135,7 +134,6 @@ class LateBlocks(RigTest):
 
 
 class FaultySpare(RigTest):
-    validators = 16
     members = quorum = 1
     primary_options = (*NO_DETECTION, "--attestation-threshold", 1)
     sim_options = FINALIZING

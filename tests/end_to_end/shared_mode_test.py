@@ -23,7 +23,6 @@ class SharedMode(RigTest):
 class DifferentMessages(RigTest):
     """The instances have different graffiti, and each has its own beacon node."""
     nodes = 2
-    validators = 16
     members, quorum = 3, 2
     mode = "shared"
     proposals_of_ours = 2

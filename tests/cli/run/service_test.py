@@ -4,7 +4,7 @@ import os
 import shutil
 import signal
 
-from harness import http_json
+from harness import http_json, http_server
 from harness.cluster import program
 from harness.processes import Process, free_ports, run_program, wait_until
 from harness.rig import FEE_RECIPIENT, FINALIZING, RigTest
@@ -83,6 +83,18 @@ class ServiceTest(RigTest):
 
 
 class Service(ServiceTest):
+    def test_waits_until_it_can_listen(self) -> None:
+        args = ["--keystores", self.keystores, "--new-validators"]
+        service = self.start(*args)
+        self.wait_for_attestation(service)
+        service.stop()
+        occupant = http_server.Server(http_server.Handler, self.status_port)
+        service = self.start(*args)
+        self.chain.time.wait_slot(self.chain.time.slot() + 6)
+        self.assertGreater(service.printed().count("cannot listen"), 4)
+        occupant.close()
+        self.wait_for_attestation(service)
+
     def test_keys_from_outside_and_lost_data(self) -> None:
         args = ["--keystores", self.keystores, "--new-validators"]
         service = self.start(*args)

@@ -185,7 +185,7 @@ TEST(Problems, ConsequencesOfAnotherProblemAreHidden) {
                             {"head_events", false, status.now, "from 0 of 0 fit nodes", true, false}};
     EXPECT_EQ(only(status).what, "too few beacon nodes are synced");
     status.health.checks[0].ok = true;
-    EXPECT_EQ(only(status).what, "the beacon nodes announce no blocks");
+    EXPECT_EQ(only(status).what, "beacon nodes announce no blocks");
 }
 
 TEST(Problems, SuspendedProcess) {
