@@ -101,6 +101,18 @@ private:
         return epochs;
     }
 
+    // Active-active instances requested different attestations. The duty is in the figure of the one that signed.
+    [[nodiscard]] bool is_contested(const Recording::Duty& duty) const {
+        if (scenario_.shared == 0) return false;
+        const Recording::Attestation* first = nullptr;
+        for (const Recording::Attestation& asked : recording_.approval_requests) {
+            if (asked.key != duty.key || asked.slot != duty.slot) continue;
+            if (first == nullptr) first = &asked;
+            if (asked.instance != first->instance && asked.data != first->data) return true;
+        }
+        return false;
+    }
+
     // An attestation is pending until a block includes it, or two blocks have left it out.
     [[nodiscard]] ChainOutcome chain_outcome(const ReportedOutcome& outcome, const std::set<std::uint64_t>& reshuffled) const {
         const std::uint64_t now = slot_at(outcome.time);
@@ -119,7 +131,7 @@ private:
             const bool unknown =
                 stuck != nullptr && (epoch == epoch_of(slot_at(stuck->end())) || epoch == epoch_of(outcome.first_slot) ||
                                      epoch == epoch_of(outcome.last_slot));
-            if (unknown || reshuffled.contains(epoch)) continue;
+            if (unknown || reshuffled.contains(epoch) || (!own && is_contested(duty))) continue;
             if (duty.included_slot == 0 && timeline_.blocks_in(duty.slot + 1, now) >= 2) ++chain.missed;
         }
         return chain;
