@@ -100,9 +100,11 @@ void ProposerPreparation::on_gate_opening() {
 void ProposerPreparation::post_fee_recipients(Slot slot) {
     const Epoch epoch = parts_.epoch_of(slot);
     const std::uint64_t mark = options_.version ? options_.version() + settings_.version : mark_of_payees(payees_(), settings_);
-    if (prepared_in_ == epoch && prepared_mark_ == mark) return;
+    // The time before genesis counts as an epoch of its own.
+    const Epoch period = parts_.before_genesis() ? Epoch{~std::uint64_t{0}} : epoch;
+    if (prepared_in_ == period && prepared_mark_ == mark) return;
     // Nodes keep them for some epochs of their own clock, which counts on below zero: those of before genesis may be gone soon.
-    prepared_in_ = parts_.before_genesis() ? std::nullopt : std::optional{epoch};
+    prepared_in_ = period;
     prepared_mark_ = mark;
     counters_.prepared = 0;
     notices_.withdraw(PreparationKind::kFeeRecipients);
