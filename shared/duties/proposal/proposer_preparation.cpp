@@ -58,9 +58,9 @@ Task<void> ProposerPreparation::run() {
         BuilderRegistrations::Proposals proposals = proposals_from(slot);
         co_await registrations_.send_due(slot, std::move(proposals));
         const Duration half = parts_.nodes.spec().slot_duration() / 2;
-        const WallTime next_turn = parts_.slots.start_of(parts_.slots.slot_at(parts_.clock.now() + half)) + half;
-        if (!withheld) co_await repeat_.wait_until(parts_.clock, parts_.clock.steady_at(next_turn));
-        while (withheld && parts_.clock.now() < next_turn && !parts_.may_perform(parts_.slots.slot_at(parts_.clock.now()))) {
+        const SteadyTime next_turn = parts_.soon(parts_.start_of(parts_.slots.slot_at(parts_.clock.now() + half)) + half);
+        if (!withheld) co_await repeat_.wait_until(parts_.clock, next_turn);
+        while (withheld && parts_.clock.steady() < next_turn && !parts_.may_perform(parts_.slots.slot_at(parts_.clock.now()))) {
             co_await sleep_for(parts_.clock, kWithheldCheckInterval);
         }
     }
@@ -100,9 +100,11 @@ void ProposerPreparation::on_gate_opening() {
 void ProposerPreparation::post_fee_recipients(Slot slot) {
     const Epoch epoch = parts_.epoch_of(slot);
     const std::uint64_t mark = options_.version ? options_.version() + settings_.version : mark_of_payees(payees_(), settings_);
-    if (prepared_in_ == epoch && prepared_mark_ == mark) return;
+    // The time before genesis counts as an epoch of its own.
+    const Epoch period = parts_.before_genesis() ? Epoch{~std::uint64_t{0}} : epoch;
+    if (prepared_in_ == period && prepared_mark_ == mark) return;
     // Nodes keep them for some epochs of their own clock, which counts on below zero: those of before genesis may be gone soon.
-    prepared_in_ = parts_.before_genesis() ? std::nullopt : std::optional{epoch};
+    prepared_in_ = period;
     prepared_mark_ = mark;
     counters_.prepared = 0;
     notices_.withdraw(PreparationKind::kFeeRecipients);
