@@ -289,7 +289,10 @@ Task<void> set_api_extras(Installation& installation, std::size_t at, KeySet key
 Task<void> repair_instance(Installation& installation, std::size_t instance) {
     KeyPlan& plan = installation.plan;
     const auto all_run = [&installation] { return std::ranges::all_of(installation.hosts.instances, &Service::running); };
-    while (!all_run()) co_await installation.shell.wait(kSlotTime);
+    const auto disk_is_full = [&world = installation.world] {
+        return world.scenario.find(FaultKind::kDiskFull, world.now(), world.now() + 2 * kSlotTime) != nullptr;
+    };
+    while (!all_run() || disk_is_full()) co_await installation.shell.wait(kSlotTime);
     co_await installation.shell.wait(kSlotTime);
     if (!plan.paired) {
         co_await pair_again(installation, instance);

@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <csetjmp>
 #include <csignal>
 #include <deque>
 #include <map>
@@ -39,21 +40,55 @@ ino_t inode_of(int descriptor) {
     return ::fstat(descriptor, &status) == 0 ? status.st_ino : 0;
 }
 
+// A protector calls _Exit() when a write fails. That must end only the simulated process, and run no destructor.
+struct WriteInProgress {
+    std::jmp_buf on_exit{};
+    bool active{false};
+    int exit_code{0};
+};
+
+WriteInProgress& write_in_progress() {
+    static WriteInProgress state;
+    return state;
+}
+
 struct DiskWriter : std::enable_shared_from_this<DiskWriter> {
     std::shared_ptr<Loop> loop;
     std::function<void()> write;
+    std::function<void(int)> end_process;
     bool waiting{false};
+
+    void write_or_exit() const {
+        write_in_progress().active = true;
+        if (setjmp(write_in_progress().on_exit) == 0) {  // NOLINT(cert-err52-cpp)
+            write();
+        } else {
+            end_process(write_in_progress().exit_code);
+        }
+        write_in_progress().active = false;
+    }
 
     void wake(Duration delay) {
         if (std::exchange(waiting, true)) return;
         loop->post(delay, [self = shared_from_this()] {
             self->waiting = false;
-            self->loop->process().machine().disk_hangs ? self->wake(kHangingDiskPause) : self->write();
+            self->loop->process().machine().disk_hangs ? self->wake(kHangingDiskPause) : self->write_or_exit();
         });
     }
 };
 
 }  // namespace
+
+// The linker's option --wrap prescribes these names.
+// NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp,readability-identifier-naming)
+extern "C" [[noreturn]] void __real__Exit(int code);
+extern "C" [[noreturn]] void __wrap__Exit(int code);
+extern "C" void __wrap__Exit(int code) {
+    if (!write_in_progress().active) __real__Exit(code);
+    write_in_progress().exit_code = code;
+    std::longjmp(write_in_progress().on_exit, 1);  // NOLINT(cert-err52-cpp)
+}
+// NOLINTEND(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp,readability-identifier-naming)
 
 class Process::Impl::Driver final : public LoopDriver {
 public:
@@ -153,6 +188,7 @@ std::function<void()> Process::Impl::disk_writer(const Executor& executor, const
     const auto writer = std::make_shared<DiskWriter>();
     writer->loop = loop_of(executor);
     writer->write = write;
+    writer->end_process = [this](int code) { end(code); };
     return [writer] { writer->wake(kCommitTime); };
 }
 
