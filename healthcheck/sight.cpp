@@ -29,23 +29,11 @@ std::map<std::string, Heard, std::less<>> youngest(const Answers& answers, std::
     return last;
 }
 
-bool ready_by(const Answers& answers, std::string_view instance, Duration age_max, std::size_t quorum) {
-    const auto says_ready = [&](const Heard& heard) {
-        return heard.beat.instance == instance && !heard.beat.on_duty && heard.beat.well && heard.age <= age_max;
+bool is_connected(const Answers& answers, std::string_view instance, Duration age_max) {
+    const auto open = [&](const Heard& heard) {
+        return heard.beat.instance == instance && !heard.closed && heard.age <= age_max;
     };
-    const auto count =
-        std::ranges::count_if(answers, [&](const auto& answer) { return std::ranges::any_of(answer, says_ready); });
-    return static_cast<std::size_t>(count) >= quorum;
-}
-
-// For how long it will count as performing if it is not heard again; nothing if it doesn't. One that somebody hears this moment
-// lives: what was lost on its way to the others may still come, and they get twice as long.
-std::optional<Duration> performs_for(const Answers& answers, std::string_view instance, Duration age_max, std::size_t quorum) {
-    if (const auto lasts = protection::witnessed_for(answers, instance, age_max, quorum)) return lasts;
-    const auto lives = protection::witnessed_for(answers, instance, age_max / 2, 1, true);
-    const auto lasts = protection::witnessed_for(answers, instance, 2 * age_max, quorum);
-    if (!lives || !lasts) return std::nullopt;
-    return std::min(*lives, *lasts);
+    return std::ranges::any_of(answers, [&](const auto& answer) { return std::ranges::any_of(answer, open); });
 }
 
 // Older protectors don't pass it on.
@@ -104,20 +92,19 @@ Sight look(const Answers& answers, const protection::Tenure& highest, std::strin
     for (const auto& [name, heard] : last) {
         const bool on_duty = heard.beat.on_duty && heard.age <= times.vacancy;
         sight.other_on_duty = sight.other_on_duty || on_duty;
-        if (const auto lasts = performs_for(answers, name, times.witness_age, quorum)) {
+        // A healthy instance reaches a quorum, which may share only one protector with ours.
+        const bool healthy = heard.beat.well && heard.age <= times.witness_age;
+        if (healthy && heard.beat.on_duty) {
             sight.other_performs = true;
-            sight.performs_for = std::max(*lasts, sight.performs_for.value_or(Duration{}));
-            connected = connected || protection::witnessed_for(answers, name, 2 * times.witness_age, quorum, true);
+            sight.performs_for = std::max(times.witness_age - heard.age, sight.performs_for.value_or(Duration{}));
+            connected = connected || is_connected(answers, name, times.witness_age);
         }
-        sight.other_ready = sight.other_ready || ready_by(answers, name, times.witness_age, quorum);
+        sight.other_ready = sight.other_ready || (healthy && !heard.beat.on_duty);
         if (sight.other.empty() || on_duty) sight.other = name;
         if (heard.age > std::max(kToldOfFor, newest)) continue;
         // Omit an instance that stopped off duty while another runs.
         if (one_lives && heard.closed && !heard.beat.on_duty) continue;
         sight.sentence += (sight.sentence.empty() ? "" : "; ") + describe(heard);
-        const bool too_few = heard.beat.on_duty && heard.beat.well && heard.age <= times.witness_age &&
-                             !protection::witnessed(answers, name, times.witness_age, quorum);
-        if (too_few) sight.sentence += ", but by fewer than " + std::to_string(quorum) + " protectors";
     }
     const auto other = last.find(sight.other);
     sight.other_lives = other != last.end() && !other->second.closed && other->second.age <= times.witness_age;

@@ -23,13 +23,13 @@ struct Sight {
     bool vacant{false};
     // Another instance was on duty when it was last heard, by any protector within `vacancy`.
     bool other_on_duty{false};
-    // ... on duty and well within `witness_age`, by Q of them: it performs. Within twice that while one of them hears it now.
+    // ... on duty and well within `witness_age`, by its newest heartbeat: it performs.
     bool other_performs{false};
-    // Another instance is off duty and says that it could go on duty this second, by Q within `witness_age`.
+    // Another instance is off duty and says that it could go on duty this second, within `witness_age`.
     bool other_ready{false};
     std::string other;     // its name, if any was heard
     std::string sentence;  // what was seen, for people
-    // It was heard performing, but fewer than Q still have the connection over which they heard it: its process has ended, if
+    // It was heard performing, but no protector still has the connection over which it heard it: its process has ended, if
     // others say so, too.
     bool other_hung_up{false};
     // The highest generation was acquired under our name: by us, by this instance before its restart, or by another process

@@ -40,7 +40,7 @@ constexpr std::array kTransitions{
     Transition<State>{State::kSuspecting, State::kArmed, "the primary has recovered, or failover is paused"},
     Transition<State>{State::kSuspecting, State::kStandby, "no longer ready"},
     Transition<State>{State::kSuspecting, State::kTakingOver,
-                      "the primary has drained, performs worse, or no quorum reports it healthy"},
+                      "the primary has drained, performs worse, or no protector reports it healthy"},
     Transition<State>{State::kTakingOver, State::kOnDuty, "acquired a generation"},
     Transition<State>{State::kTakingOver, State::kStandby, "failed to acquire a generation"},
     Transition<State>{State::kOnDuty, State::kStandby, "fenced"},

@@ -65,25 +65,4 @@ std::vector<Heard> Heartbeats::heard(SteadyTime now) const {
     return all;
 }
 
-bool witnessed(const std::vector<std::vector<Heard>>& answers, std::string_view instance, Duration age_max,
-               std::size_t quorum) {
-    return witnessed_for(answers, instance, age_max, quorum).has_value();
-}
-
-std::optional<Duration> witnessed_for(const std::vector<std::vector<Heard>>& answers, std::string_view instance,
-                                      Duration age_max, std::size_t quorum, bool connected) {
-    const auto counts = [&](const Heard& heard) {
-        const bool performs = heard.beat.instance == instance && heard.beat.on_duty && heard.beat.well;
-        return performs && heard.age <= age_max && !(connected && heard.closed);
-    };
-    std::vector<Duration> ages;
-    for (const std::vector<Heard>& heard : answers) {
-        const auto found = std::ranges::find_if(heard, counts);
-        if (found != heard.end()) ages.push_back(found->age);
-    }
-    if (quorum == 0 || ages.size() < quorum) return std::nullopt;
-    std::ranges::sort(ages);
-    return age_max - ages[quorum - 1];
-}
-
 }  // namespace holdfast::protection

@@ -1,4 +1,4 @@
-// Heartbeats at a protector, and what a secondary concludes from those of a quorum. Pure; nothing of it is on disk.
+// Heartbeats at a protector. Pure; nothing of it is on disk.
 #pragma once
 
 #include <cstddef>
@@ -64,14 +64,5 @@ private:
     };
     std::map<std::string, Last, std::less<>> last_;
 };
-
-// Is `instance` on duty and well, as at least `quorum` protectors heard it within `age_max`? `answers`: one for each protector
-// that answered.
-[[nodiscard]] bool witnessed(const std::vector<std::vector<Heard>>& answers, std::string_view instance, Duration age_max,
-                             std::size_t quorum);
-// The same, and for how long that stays so if it is not heard again; nothing if it isn't. `connected`: closed connections don't
-// count.
-[[nodiscard]] std::optional<Duration> witnessed_for(const std::vector<std::vector<Heard>>& answers, std::string_view instance,
-                                                    Duration age_max, std::size_t quorum, bool connected = false);
 
 }  // namespace holdfast::protection

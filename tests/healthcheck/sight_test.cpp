@@ -39,15 +39,15 @@ TEST(Sight, HeadIsTheNewestThatAnyProtectorPassesOn) {
     EXPECT_EQ(see(answers).other_head, answers[1][0].beat.head);
 }
 
-TEST(Sight, PerformsIfAQuorumHearsItWell) {
+TEST(Sight, PerformsIfItsNewestHeartbeatIsHealthy) {
     EXPECT_TRUE(see(same(heard(true, true, 1s), 3)).other_performs);
     EXPECT_FALSE(see(same(heard(true, true, 1001ms), 4)).other_performs) << "too long ago";
     EXPECT_FALSE(see(same(heard(true, false, 100ms), 4)).other_performs) << "not well";
-    Answers two_hear = same(heard(true, true, 100ms), 2);
-    two_hear.resize(4);
-    EXPECT_FALSE(see(two_hear).other_performs);
-    EXPECT_TRUE(see(two_hear).other_on_duty);
-    EXPECT_THAT(see(two_hear).sentence, HasSubstr("on duty and healthy, but by fewer than 3 protectors"));
+    Answers one_hears = same(heard(true, true, 200ms), 1);
+    one_hears.resize(3);
+    EXPECT_TRUE(see(one_hears).other_performs);
+    one_hears[1] = {heard(true, false, 100ms)};
+    EXPECT_FALSE(see(one_hears).other_performs) << "it has lost its quorum since";
 }
 
 TEST(Sight, LivesWhateverItSaysOfItself) {
@@ -77,9 +77,9 @@ TEST(Sight, AStoppedStandbyIsOmittedWhileAnotherInstanceRuns) {
     EXPECT_THAT(see(same(stopped, 4)).sentence, HasSubstr("standby was last seen 2.0 s ago"));
 }
 
-TEST(Sight, HungUpIfNoQuorumHasAConnectionLeft) {
+TEST(Sight, HungUpIfNoProtectorHasAConnectionLeft) {
     Answers answers = same(heard(true, true, 100ms), 4);
-    answers[0][0].closed = true;
+    answers[0][0].closed = answers[2][0].closed = answers[3][0].closed = true;
     EXPECT_FALSE(see(answers).other_hung_up);
     answers[1][0].closed = true;
     EXPECT_TRUE(see(answers).other_hung_up);
@@ -87,24 +87,10 @@ TEST(Sight, HungUpIfNoQuorumHasAConnectionLeft) {
     EXPECT_FALSE(see(same(heard(true, false, 100ms), 4)).other_hung_up) << "it doesn't perform anyway";
 }
 
-TEST(Sight, WhileOneHearsItNow_OthersGetTwiceAsLong) {
-    const auto late = [](Duration youngest, Duration others) {
-        return Answers{{heard(true, true, youngest)}, {heard(true, true, others)}, {heard(true, true, others)}};
-    };
-    EXPECT_TRUE(see(late(100ms, 1900ms)).other_performs) << "two connections lost something";
-    EXPECT_EQ(see(late(100ms, 1900ms)).performs_for, 100ms);
-    EXPECT_EQ(see(late(300ms, 1100ms)).performs_for, 200ms) << "then nobody hears it now";
-    EXPECT_FALSE(see(late(100ms, 2001ms)).other_performs) << "cut off from a quorum";
-    EXPECT_FALSE(see(late(501ms, 1100ms)).other_performs) << "silent for all";
-    Answers gone = late(100ms, 1100ms);
-    for (auto& answer : gone) answer[0].closed = true;
-    EXPECT_FALSE(see(gone).other_performs) << "its process has ended";
-}
-
 TEST(Sight, SaysHowLongItHolds) {
     const Answers answers{
         {heard(true, true, 100ms)}, {heard(true, true, 900ms)}, {heard(true, true, 300ms)}, {heard(true, true, 600ms)}};
-    EXPECT_EQ(see(answers).performs_for, 400ms) << "then only two have heard it lately";
+    EXPECT_EQ(see(answers).performs_for, 900ms);
     EXPECT_FALSE(see(same(heard(true, true, 2s), 4)).performs_for);
 }
 
@@ -113,13 +99,13 @@ TEST(Sight, OnDutyUntilNotHeardForLong) {
     EXPECT_FALSE(see(same(heard(true, true, 3001ms), 3)).other_on_duty);
 }
 
-TEST(Sight, ReadyIfAQuorumHearsItSo) {
+TEST(Sight, ReadyIfItsNewestHeartbeatSaysSo) {
     EXPECT_TRUE(see(same(heard(false, true, 500ms), 3)).other_ready);
     EXPECT_FALSE(see(same(heard(false, false, 500ms), 3)).other_ready);
     EXPECT_FALSE(see(same(heard(true, true, 500ms), 3)).other_ready) << "it is on duty";
     Answers two = same(heard(false, true, 100ms), 2);
     two.resize(3);
-    EXPECT_FALSE(see(two).other_ready);
+    EXPECT_TRUE(see(two).other_ready);
 }
 
 TEST(Sight, VacantIfTheHolderSaysSoItself) {

@@ -14,6 +14,14 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::SizeIs;
 
+// The number of protectors with a heartbeat of the last second in which the primary is on duty and healthy.
+std::ptrdiff_t hear_primary(const std::vector<std::vector<Heard>>& lists) {
+    const auto fresh = [](const Heard& one) {
+        return one.beat.instance == "primary" && one.beat.on_duty && one.beat.well && one.age <= seconds{1};
+    };
+    return std::ranges::count_if(lists, [&](const auto& list) { return std::ranges::any_of(list, fresh); });
+}
+
 struct QuorumTakeoverTest : QuorumClientFixture {
     std::unique_ptr<HttpQuorumClient> second{make_client("secondary")};
 
@@ -205,7 +213,7 @@ TEST_F(QuorumTakeoverTest, Heartbeats_AreHeardWhileOn) {
     time.advance(seconds{2});
     const auto witness = [this] {
         const auto lists = run(second->heard(clock.steady() + milliseconds{50}), milliseconds{50});
-        return lists && witnessed(lists.value(), "primary", seconds{1}, 3);
+        return lists && hear_primary(lists.value()) >= 3;
     };
     EXPECT_TRUE(witness());
     protector(1).fault = Fault::kHangs;
@@ -228,7 +236,7 @@ TEST_F(QuorumTakeoverTest, Heartbeats_AreAnsweredWithWhoWasHeard) {
     EXPECT_TRUE(second->heard_with_beats().empty()) << "it has told nobody anything";
     second->start_heartbeats([] { return Beat{false, true}; });
     time.advance(seconds{1});
-    EXPECT_TRUE(witnessed(second->heard_with_beats(), "primary", seconds{1}, 4));
+    EXPECT_EQ(hear_primary(second->heard_with_beats()), 4);
     protector(1).fault = Fault::kHangs;
     time.advance(seconds{2});
     EXPECT_EQ(second->heard_with_beats().size(), 3U) << "what a member said before counts no longer";

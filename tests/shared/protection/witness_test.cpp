@@ -10,10 +10,6 @@ using std::chrono::milliseconds;
 
 SteadyTime at(int ms) { return SteadyTime{} + milliseconds{ms}; }
 
-std::vector<Heard> heard(const std::string& instance, bool on_duty, bool well, int age_ms) {
-    return {{{instance, 7, on_duty, well}, milliseconds{age_ms}}};
-}
-
 TEST(Heartbeats, TheLastOfEachInstance_YoungestFirst) {
     Heartbeats beats;
     beats.on_beat({"primary", 1, true, true}, at(0));
@@ -64,17 +60,6 @@ TEST(Heartbeats, ForgetsTheOldestOfTooMany) {
     const auto all = beats.heard(at(1000));
     EXPECT_EQ(all.size(), Heartbeats::kInstancesMax);
     EXPECT_EQ(all.back().beat.instance, "i1");
-}
-
-TEST(Witnessed, NeedsAQuorumThatHeardItLately_OnDutyAndWell) {
-    const auto young = heard("primary", true, true, 900);
-    const auto old = heard("primary", true, true, 1100);
-    EXPECT_TRUE(witnessed({young, young, young, old}, "primary", milliseconds{1000}, 3));
-    EXPECT_FALSE(witnessed({young, young, old, old}, "primary", milliseconds{1000}, 3));
-    EXPECT_FALSE(witnessed({young, young, {}}, "primary", milliseconds{1000}, 3));
-    EXPECT_FALSE(witnessed({young, young, heard("primary", false, true, 1)}, "primary", milliseconds{1000}, 3));
-    EXPECT_FALSE(witnessed({young, young, heard("primary", true, false, 1)}, "primary", milliseconds{1000}, 3));
-    EXPECT_FALSE(witnessed({young, young, heard("other", true, true, 1)}, "primary", milliseconds{1000}, 3));
 }
 
 }  // namespace
