@@ -16,7 +16,7 @@ struct CheckRow {
 
 constexpr std::array kCheckRows{
     CheckRow{"beacon_nodes", Impact::kUnable, Impact::kImpaired},
-    CheckRow{"protectors", Impact::kUnable, Impact::kWarning},  // partial: only blocks lack a quorum
+    CheckRow{"protectors", Impact::kUnable, Impact::kWarning, true},  // partial: only blocks lack a quorum
     CheckRow{"signer", Impact::kUnable, Impact::kUnable},
     CheckRow{"remote_signers", Impact::kUnable, Impact::kWarning},  // partial: some keys; their number is compared
     CheckRow{"duties", Impact::kUnable, Impact::kImpaired},         // partial: only the next epoch's are unknown
@@ -56,6 +56,7 @@ constexpr std::array kCheckRows{
 }  // namespace
 
 Impact impact_of(const validator::HealthCheck& check) {
+    if (check.safety_stop) return Impact::kSafetyStop;
     const auto* row = std::ranges::find(kCheckRows, check.name, &CheckRow::name);
     if (row == kCheckRows.end()) return check.moves_duty ? Impact::kUnable : Impact::kWarning;
     return check.moves_duty ? row->full : row->partial;
@@ -63,12 +64,12 @@ Impact impact_of(const validator::HealthCheck& check) {
 
 bool has_full_impact(std::string_view check, Impact impact) {
     const auto* row = std::ranges::find(kCheckRows, check, &CheckRow::name);
-    return row != kCheckRows.end() && row->full == impact;
+    return row != kCheckRows.end() && (row->full == impact || impact == Impact::kSafetyStop);
 }
 
 bool fails_health(std::string_view check, bool partial) {
     // A halted key that was moved elsewhere must not take the instance out of a load balancer.
-    if (partial && check == "halts") return false;
+    if (partial && (check == "halts" || check == "protectors")) return false;
     const auto* row = std::ranges::find(kCheckRows, check, &CheckRow::name);
     return row != kCheckRows.end() && row->fails_health;
 }

@@ -105,8 +105,14 @@ Performance Coordinator::performance() const {
         return check == nullptr ? std::string{} : check->name + ": " + check->detail;
     };
     const auto disputes = [](const CheckState& check) { return !check.ok && check.name == "checkpoints"; };
+    validator::Progress progress = duty_.progress();
+    // The protectors that this instance reaches refuse all attestations. The other instance may reach more of them.
+    const auto refused = [](const CheckState& check) {
+        return !check.ok && check.name == "protectors" && check.impact == Impact::kSafetyStop;
+    };
+    if (std::ranges::any_of(checks_.all(), refused)) progress.signable_keys = 0;
     return {checks_.able(), first_bad(Impact::kLosesDuties), first_bad(Impact::kImpaired),
-            std::ranges::any_of(checks_.all(), disputes), duty_.progress()};
+            std::ranges::any_of(checks_.all(), disputes), std::move(progress)};
 }
 
 // Heartbeats carry the head only, so the two instances count as equal in all else.

@@ -432,9 +432,13 @@ void Rules::think_suspecting(SteadyTime now) {
         return;
     }
     if (in_start_grace(now)) {
+        if (sight_ && sight_->vacant && sight_->under_our_name) {
+            start_is_over_ = true;
+            return take_over("this instance was on duty before its restart");
+        }
         reason_ = "waiting for the primary to start: " + last_poll_.sentence;
         sight_.reset();  // what is so when the grace is over counts
-        return;
+        return look_if_due(now);
     }
     if (!in_force(FailoverRule::kWitnessesAsked)) return take_over(suspicion());
     if (refuses() && now < hung_up_until_) return take_over(suspicion() + "; its connections to the protectors have closed");

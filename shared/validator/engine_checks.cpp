@@ -90,6 +90,8 @@ HealthCheck EngineChecks::check_protectors() const {
                       of(voting, members.size()) + " available, " + std::to_string(parts_.quorum.quorum()) + " needed"};
     // Where only blocks lack a quorum, for some slots after a rejoin, an instance is as fit as it can be.
     check.moves_duty = attesting < parts_.quorum.quorum();
+    const auto deciding = static_cast<std::size_t>(std::ranges::count_if(members, &protection::MemberStatus::decides));
+    check.safety_stop = check.moves_duty && deciding >= parts_.quorum.quorum();
     const bool locked_out = std::ranges::any_of(members, &protection::MemberStatus::locked_out);
     if (!check.ok && !check.moves_duty)
         check.detail += locked_out ? ": attestations are locked out" : ": no block can be signed";

@@ -12,6 +12,8 @@ struct HealthCheck {
     std::string detail;
     // False for a partial failure. healthcheck/check_impact.cpp has the effect of each check, in both cases.
     bool moves_duty{true};
+    // The failure is a deliberate refusal of some duties. The instance can be on duty, and performs the others.
+    bool safety_stop{false};
 };
 
 // Details of the checks `doppelganger` and `slashing` while they stop no key. `holdfast status` compares them.

@@ -271,11 +271,23 @@ TEST_F(SecondaryRulesTest, PrimaryNeverSeen_GetsItsGrace) {
     poll(refused());
     EXPECT_EQ(rules().state(), State::kSuspecting);
     wait(9s);
+    EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kLook));
+    rules().on_sight(nobody_heard(), now);
     EXPECT_THAT(take_actions(rules()), IsEmpty());
     EXPECT_THAT(rules().reason(), HasSubstr("waiting for the primary to start"));
     wait(1s);
     EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kLook));
     rules().on_sight(nobody_heard(), now);
+    EXPECT_EQ(rules().state(), State::kTakingOver);
+}
+
+TEST_F(SecondaryRulesTest, OnDutyBeforeItsRestart_ResumesWithoutTheGrace) {
+    rules().on_started(now);
+    rules().on_readiness(kReady, now);
+    poll(refused());
+    Sight still_ours = nobody_heard();
+    still_ours.vacant = still_ours.under_our_name = true;
+    rules().on_sight(still_ours, now);
     EXPECT_EQ(rules().state(), State::kTakingOver);
 }
 

@@ -43,6 +43,7 @@ TEST_F(EngineChecksTest, ProtectorsThatHaveRejoined_DoNotCount) {
     EXPECT_EQ(bad(), "protectors");
     EXPECT_EQ(named("protectors").detail, "2 of 4 available, 3 needed");
     EXPECT_TRUE(named("protectors").moves_duty);
+    EXPECT_TRUE(named("protectors").safety_stop) << "blocks and sync committee messages need an instance on duty";
     quorum.proposes_from = std::exchange(quorum.attests_from, std::nullopt);
     EXPECT_EQ(bad(), "protectors");
     EXPECT_EQ(named("protectors").detail, "2 of 4 available, 3 needed: no block can be signed");
