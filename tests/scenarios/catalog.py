@@ -142,6 +142,15 @@ def steps(figures: Figures) -> str:
                                     for name, step in figures.items() if isinstance(step, dict)])
 
 
+def fault_costs(figures: Figures) -> str:
+    def cell(run: Figures | None, who: str) -> str:
+        return "failed" if run is None else " / ".join(map(str, run[who])) if any(run[who]) else "0"
+
+    return table("Fault | Pair | Plain client | Pair, no finality | Plain client, no finality",
+                 [(row["fault"], *(cell(row[chain], who) for chain in ("with_finality", "without_finality") for who in ("pair", "plain")))
+                  for row in figures["faults"]])
+
+
 SEEDS = sentence("{failed} of {scenarios:,} scenarios failed.")
 LIMITS = ["holdfast_duty_limits"]
 
@@ -164,6 +173,8 @@ PROOFS = [
     Proof("signing-cost", signing_cost, benchmarks=["holdfast_ethereum_bench"]),
     Proof("distributed-speed", distributed_speed, namespaces=True, third_party="Charon (--charon COMMAND)"),
     Proof("scenarios", SEEDS, "--count 500"),
+    Proof("enumeration", SEEDS, command="scenarios --enumerate --keep-going"),
+    Proof("fault-costs", fault_costs, command="scenarios --costs"),
     Proof("cluster-scenarios", SEEDS, "--count 100", command="scenarios --clusters"),
     Proof("models", sentence("{wrong} of {cases} searches had an unexpected result."), "--short", own_build="Spin's verifiers"),
     Proof("durability", sentence("{kills:,} kills and {approved:,} approvals; {losses} lost."), "--kills 200"),
