@@ -92,7 +92,9 @@ protection::Position Membership::seen_of(const std::string& node) const {
 }
 
 void Membership::vouched_by(const std::string& name, const Bound& loss, const Bound& restart) {
-    if (succession_.known_in().member(name) != nullptr) continuity_.vouched_by(name, loss, restart);
+    // A restored database's own writes pass the position that its peers saw. After its bound's epoch, only their records count.
+    const bool late = pending_bound().is_set() && pending_bound().target < now().epoch;
+    if (!late && succession_.known_in().member(name) != nullptr) continuity_.vouched_by(name, loss, restart);
     peer_bounds_[name] = {std::max(loss, restart), clock_.steady()};
     look();
 }
@@ -145,7 +147,8 @@ std::string Membership::explain_lockout() const {
     return std::string{lost ? "a database was new" : "too few protectors confirmed a start"} + " in epoch " +
            to_string(last_request_.lockout.target) + ", so it refuses attestations with the current source epoch " +
            to_string(last_request_.source) + " until the chain justifies again" +
-           (lost ? "" : " or an instance follows a live chain: check the beacon nodes") +
+           (lost ? " (a bound from an earlier release counts as a new database)"
+                 : " or an instance follows a live chain: check the beacon nodes") +
            "; if you are certain that no record is missing, holdfast protection complete --all ends this";
 }
 

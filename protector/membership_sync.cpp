@@ -1,5 +1,6 @@
 #include "protector/membership_sync.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "protector/member_call.hpp"
@@ -62,6 +63,13 @@ Task<void> MembershipSync::replace_restart_bound(std::vector<std::string> peers)
     for (const MemberRecords& response : responses) sources.push_back(&response);
     MemberRecords merged = protection::merge_members(sources);
     if (merged.restart_bound >= replaced || membership.late_confirmers().empty()) co_return;
+    // A peer may have missed `holdfast protection complete`. Its bounds would lock keys out, and the restart bound does not.
+    if (const std::optional<Epoch> source = membership.lagging_source()) {
+        const auto locks_out = [&source](const MemberRecords::Entry& entry) {
+            return entry.record.bound.refuses_source(*source);
+        };
+        if (merged.bound.refuses_source(*source) || std::ranges::any_of(merged.entries, locks_out)) co_return;
+    }
     // Halts have their own exchange, which knows of lifts.
     for (MemberRecords::Entry& entry : merged.entries) entry.record.halted = false;
     Command loss = FloorCommand{{}, false, merged.bound};

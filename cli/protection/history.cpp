@@ -156,7 +156,8 @@ void warn_of_lockout(const Connection& connection) {
         std::fprintf(
             stderr,
             "warning: the chain has justified nothing since epoch %s. Keys that are not signing here now will be locked "
-            "out of attesting until it justifies again, or until you run `holdfast protection complete`\n",
+            "out of attesting until it justifies again, or until you run `holdfast protection complete`. That command "
+            "does not help a key whose imported record has a later source epoch, even if it is signing here now\n",
             to_string(*reply.value.lagging_source).c_str());
         return;
     }

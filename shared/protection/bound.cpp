@@ -34,6 +34,14 @@ ValidatorRecord with_bounds_as_record(ValidatorRecord record, const Bound& loss,
     const Bound counting = std::max(loss_bound_for(record, loss), restart_bound_for(record, restart));
     if (restart.is_set() && (!record.block || record.block->slot < restart.slot))
         record.block = BlockMark{restart.slot, Root{}};
+    // Receipts waive only the source.
+    if (loss > counting) {
+        ValidatorRecord missing;
+        missing.attestation = AttestationMark{record.attestation ? record.attestation->source : Epoch{}, loss.target, Root{}};
+        missing.block = BlockMark{loss.slot, Root{}};
+        if (record.attestation && record.attestation->target > loss.target) missing.attestation.reset();
+        merge_upwards(record, missing);
+    }
     return with_bound_as_record(std::move(record), counting);
 }
 

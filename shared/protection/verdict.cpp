@@ -34,9 +34,10 @@ Bound key_bound_of(const ValidatorRecord& record, const VotingTerms& terms) {
     return record.is_new() && in_force(Rule::kNewKeyBounded) ? terms.new_key_bound : record.bound;
 }
 
-// Limits targets and slots. An attestation above a restart bound says nothing about lost blocks.
+// Limits targets and slots. An attestation above a restart bound says nothing about lost blocks, and receipts say nothing
+// about what the new shares signed before a database was lost.
 Bound bound_of(const ValidatorRecord& record, const VotingTerms& terms) {
-    return std::max({key_bound_of(record, terms), loss_bound_for(record, terms.bound), terms.restart_bound});
+    return std::max({key_bound_of(record, terms), terms.bound, terms.restart_bound});
 }
 
 std::string describe(const AttestationMark& mark) {

@@ -80,7 +80,8 @@ class ReplacingTest(RunTest):
         for _ in range(2):
             output = self.distributed(cluster, "take", new[2], *receipts)
             self.assertIn(f"node 0, 1, 3 of 4. Their last attestation is for epoch {EPOCH}", output)
-        self.assertEqual(self.exported(cluster)[self.share(new, 2)], (EPOCH - 2, EPOCH, 30), "current receipts set no bound")
+        self.assertEqual(self.exported(cluster)[self.share(new, 2)][0], EPOCH - 2, "current receipts raise no source")
+        self.assertEqual(self.exported(cluster.declare_complete())[self.share(new, 2)], (EPOCH - 2, EPOCH, 30))
         self.assertIn("must destroy the old shares", output)
 
         # The node loses its protector's disk. However recent the receipts are, its new shares may have signed since.

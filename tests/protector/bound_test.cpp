@@ -393,19 +393,44 @@ TEST_F(BoundTest, OnePeersRecordDoesNotEndAnotherPeersRestartBound) {
     EXPECT_EQ(merged_bound(), Bound{});
 }
 
-TEST_F(BoundTest, CompleteImportEndsTheLossBoundForItsKeysOnly) {
+TEST_F(BoundTest, CompleteImportWaivesOnlyTheSourceOfTheLossBound) {
     use_cluster(1, 1);
     start("p1", Start::kRejoin, new_database_plan(cluster.chain, time.now()));
     const net::Headers headers{{std::string{kClusterHeader}, to_hex(cluster.id())}};
     const std::string other_key = render_interchange(std::vector{MemberRecords::Entry{key(1), {}}}, root(99));
     EXPECT_EQ(ask("p1", "instance/primary", "POST", "/v1/interchange?complete=true", other_key, headers).status, 403);
     call("POST", "/v1/interchange?complete=true", other_key);
-    EXPECT_EQ(attest(60, 100), Reason::kBelowFloor);
     import_old_export("?complete=true");
     stop("p1");
     start("p1", Start::kExisting);
-    EXPECT_EQ(attest(48, 100), Reason::kSourceBelowRecord);
-    EXPECT_EQ(attest(60, 100), Reason::kNone);
+    EXPECT_EQ(attest(60, 100), Reason::kBelowFloor) << "the share may have attested before the database was lost";
+    EXPECT_EQ(propose(3200), Reason::kBelowFloor);
+    const auto exported = parse_interchange(call("GET", "/v1/interchange").body, root(99)).value();
+    ASSERT_EQ(exported.size(), 2U);
+    for (const auto& entry : exported) EXPECT_EQ(entry.record.attestation.value().target, Epoch{100});
+    next_epoch();
+    EXPECT_EQ(attest(48, 101), Reason::kSourceBelowRecord);
+    EXPECT_EQ(attest(60, 101), Reason::kNone);
+}
+
+TEST_F(BoundTest, CompleteImportOfAnotherKeyWaivesNothing) {
+    use_cluster(1, 1);
+    start("p1", Start::kRejoin, new_database_plan(cluster.chain, time.now()));
+    call("POST", "/v1/interchange?complete=true", render_interchange(std::vector{MemberRecords::Entry{key(1), {}}}, root(99)));
+    next_epoch();
+    EXPECT_EQ(attest(60, 101), Reason::kSourceBelowRecord);
+}
+
+TEST_F(BoundTest, PositionsConfirmNoStartAfterItsEpoch) {
+    start_three();
+    maintain();
+    for (const char* name : {"p1", "p2", "p3"}) stop(name);
+    start("p1", Start::kExisting);
+    time.advance(2 * kEpochTime);
+    Membership& membership = nodes.at("p1")->membership;
+    ASSERT_TRUE(membership.restart_bound().is_set());
+    for (const char* peer : {"p2", "p3"}) membership.vouched_by(peer, {}, {});
+    EXPECT_TRUE(membership.restart_bound().is_set());
 }
 
 TEST_F(BoundTest, RejoinTakesTheBoundsOfKeysAndProtectors) {
