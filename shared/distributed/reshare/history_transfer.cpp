@@ -130,11 +130,18 @@ std::size_t cover_unknown_signatures(std::vector<protection::MemberRecords::Entr
 std::set<PublicKey> proved_complete(std::span<const protection::MemberRecords::Entry> history, const FloorInputs& inputs) {
     std::unordered_map<PublicKey, const ValidatorRecord*> recorded;
     for (const auto& entry : inputs.recorded) recorded.emplace(entry.key, &entry.record);
+    // The bound of a new database may have raised the target and the slot, but it has no signing root.
+    const auto has_only = [](const ValidatorRecord& record, const ValidatorRecord& imported) {
+        const protection::AttestationMark last = record.attestation.value_or(protection::AttestationMark{});
+        const protection::AttestationMark given = imported.attestation.value_or(protection::AttestationMark{});
+        const bool raised = last.source == given.source && last.target >= given.target && last.signing_root.is_zero();
+        return (last == given || raised) &&
+               (record.block == imported.block || (record.block && record.block->signing_root.is_zero()));
+    };
     std::set<PublicKey> shares;
     for (const auto& entry : history) {
         const auto known = recorded.find(entry.key);
-        const bool unchanged = known != recorded.end() && known->second->attestation == entry.record.attestation &&
-                               known->second->block == entry.record.block;
+        const bool unchanged = known != recorded.end() && has_only(*known->second, entry.record);
         if (!is_outdated(entry.record, inputs.now) && (!inputs.repeated || unchanged)) shares.insert(entry.key);
     }
     return shares;
