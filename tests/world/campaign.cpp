@@ -23,6 +23,16 @@ std::array<Rules, 2> halves(const Rules& rules, std::uint64_t seed) {
     return {Rules{names.begin(), middle}, Rules{middle, names.end()}};
 }
 
+// How long duties take to resume depends on the run, so it is not known in advance.
+Judgement run_until_recovered(Scenario& scenario, const Rules& without) {
+    constexpr int kExtensionsMax = 3;
+    for (int extensions = 0;; ++extensions, scenario.epochs += 2) {
+        Judgement judgement = run_and_judge(scenario, without).judgement;
+        if (!judgement.violation.empty() || !judgement.counts.contains(kEndsBeforeRecovery)) return judgement;
+        if (extensions == kExtensionsMax) return {"recovers: duties never resume: some are missed until the end", {}};
+    }
+}
+
 }  // namespace
 
 // The child process returns the violation, then each count as "\tNUMBER NAME" and each skipped rule as "\tNAME".
@@ -101,17 +111,20 @@ bool Campaign::run(const Rules& without) const {
     for (std::string line; std::getline(earlier, line);) held.insert(line);
     std::ofstream progress{progress_file, std::ios::app};
     for (std::uint64_t seed = first; seed - first < count; ++seed) {
-        const Scenario scenario = draw(seed);
-        if (held.contains(to_text(scenario))) {
+        Scenario scenario = draw(seed);
+        const std::string drawn = to_text(scenario);
+        if (held.contains(drawn)) {
             ++counts["scenarios held in an earlier run"];
             continue;
         }
         const std::string invalid = why_invalid(scenario);
-        const Judgement judgement =
-            invalid.empty() ? run_and_judge(scenario, without).judgement : Judgement{"world: invalid scenario: " + invalid, {}};
+        Judgement judgement{"world: invalid scenario: " + invalid, {}};
+        if (invalid.empty())
+            judgement =
+                judges_every_recovery ? run_until_recovered(scenario, without) : run_and_judge(scenario, without).judgement;
         for (const auto& [name, number] : judgement.counts) counts[name] += number;
         if (judgement.violation.empty()) {
-            progress << to_text(scenario) << std::endl;
+            progress << drawn << std::endl;
             continue;
         }
         std::cout << "FAILED " << to_text(scenario) << "\n    " << judgement.violation << std::endl;

@@ -29,6 +29,8 @@ struct Campaign {
     std::uint64_t first{1};
     std::uint64_t count{100};
     bool keep_going{false};
+    // A run that ends before its recovery can be judged is repeated with more epochs.
+    bool judges_every_recovery{false};
     // Each scenario that holds is appended to this file, and those that it lists are not run again. Empty: none.
     std::string progress_file;
 

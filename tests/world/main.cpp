@@ -131,6 +131,7 @@ int run(Options& options) {
             std::cerr << "holdfast-scenarios: --first must be from 1 to " << size << " with --enumerate\n";
             return kUsageError;
         }
+        options.campaign.judges_every_recovery = true;
         options.campaign.count = std::min(options.campaign.count, size + 1 - options.campaign.first);
     }
     options.campaign.draw = [&options](std::uint64_t seed) {

@@ -16,6 +16,8 @@ struct Judgement {
     std::map<std::string, std::uint64_t> counts;  // of duties, and of those that each rule of the reference client excused
 };
 
+constexpr const char* kEndsBeforeRecovery = "recoveries not judged: the run ends too soon";
+
 // For a pair or a single instance.
 [[nodiscard]] Judgement judge(const Scenario& scenario, const Recording& recording);
 

@@ -1,5 +1,6 @@
 // The property `recovers`: once its causes have ended, no problem is reported for longer than the outcome window.
 #include "tests/world/judge/facts.hpp"
+#include "tests/world/judge/judge.hpp"
 
 namespace holdfast::world {
 
@@ -43,7 +44,7 @@ std::string judge_recovery(const Facts& facts, std::map<std::string, std::uint64
         ++counts["recoveries not judged: a command may be needed"];
         return {};
     }
-    ++counts[from <= facts.scenario.end_slot() ? "recoveries judged" : "recoveries not judged: the run ends too soon"];
+    ++counts[from <= facts.scenario.end_slot() ? "recoveries judged" : kEndsBeforeRecovery];
     for (const Recording::Health& health : facts.recording.health) {
         if (slot_at(health.time) < from || health.problems.empty()) continue;
         return "recovers: unhealthy after the faults: the " + instance_name(health.instance) + " at " + time_text(health.time) +
