@@ -33,6 +33,26 @@ constexpr double kNetworkWrongHeadsMax = 1.0 / 3;
 
 std::size_t minus(std::size_t from, std::size_t amount) { return from - std::min(from, amount); }
 
+// Our losses beside those at the network's rates.
+struct Losses {
+    double misses{0};
+    double wrong_heads{0};
+    double expected_misses{0};
+    double expected_wrong_heads{0};
+
+    void add(const Losses& other) {
+        misses += other.misses;
+        wrong_heads += other.wrong_heads;
+        expected_misses += other.expected_misses;
+        expected_wrong_heads += other.expected_wrong_heads;
+    }
+    // Offline validators elsewhere may explain our misses, but never our wrong head votes.
+    [[nodiscard]] double explained() const {
+        return std::min(misses, expected_misses) + kWrongHeadWeight * expected_wrong_heads;
+    }
+    [[nodiscard]] double excess() const { return misses + kWrongHeadWeight * wrong_heads - explained(); }
+};
+
 }  // namespace
 
 std::string_view check_of(duties::MissedReason reason) {
@@ -77,10 +97,13 @@ std::optional<double> OutcomeWindow::Entry::network_wrong_heads() const {
     return share <= kNetworkWrongHeadsMax ? std::optional{share} : std::nullopt;
 }
 
-double OutcomeWindow::Entry::expected_loss() const {
+double OutcomeWindow::Entry::expected_misses() const {
     if (network_due() == 0) return 0;
-    return static_cast<double>(judged() * (network_due() - network_included())) / static_cast<double>(network_due()) +
-           kWrongHeadWeight * static_cast<double>(chain.included) * network_wrong_heads().value_or(0);
+    return static_cast<double>(judged() * (network_due() - network_included())) / static_cast<double>(network_due());
+}
+
+double OutcomeWindow::Entry::expected_wrong_heads() const {
+    return static_cast<double>(chain.included) * network_wrong_heads().value_or(0);
 }
 
 // A floor covers the rest of an epoch, or the next one if it was set at the end of one.
@@ -182,26 +205,23 @@ std::optional<Outcome> OutcomeWindow::sum() const {
 OutcomeWindow::Share OutcomeWindow::lost_share(std::size_t Entry::*unpublished) const {
     Share share;
     double due = 0;
-    double lost = 0;
-    double expected = 0;
+    Losses all;
     double lossy_slots = 0;
     std::size_t good_slots = 0;
     std::size_t longest_gap = 0;
     bool lost_after_publishing = false;
     for (const auto& [slot, entry] : entries_) {
         const auto due_here = static_cast<double>(entry.judged() + entry.*unpublished);
-        const auto missed_here = static_cast<double>(entry.not_included() + entry.*unpublished);
-        const double lost_here = missed_here + kWrongHeadWeight * static_cast<double>(entry.wrong_heads());
-        const double expected_here = entry.expected_loss();
+        const Losses here{static_cast<double>(entry.not_included() + entry.*unpublished),
+                          static_cast<double>(entry.wrong_heads()), entry.expected_misses(), entry.expected_wrong_heads()};
         due += due_here;
-        lost += lost_here;
-        expected += expected_here;
+        all.add(here);
         const bool pending = entry.judged() == 0 && entry.accepted > 0;
         const double all_here = due_here + (pending ? static_cast<double>(entry.accepted) : 0);
         if (pending) due += all_here - due_here;
-        if (lost_here > 0 && lost_here - expected_here >= kExcessShareMin * all_here) {
+        if (here.excess() > 0 && here.excess() >= kExcessShareMin * all_here) {
             if (lossy_slots > 0) longest_gap = std::max(longest_gap, good_slots);
-            lossy_slots += missed_here > 0 ? 1 : kWrongHeadWeight;
+            lossy_slots += here.misses > 0 ? 1 : kWrongHeadWeight;
             good_slots = 0;
             lost_after_publishing = entry.not_included() + entry.wrong_heads() > 0;
             share.last = slot;
@@ -209,9 +229,9 @@ OutcomeWindow::Share OutcomeWindow::lost_share(std::size_t Entry::*unpublished) 
             ++good_slots;
         }
     }
-    const double excess = lost - expected;
-    share.excessive =
-        lossy_slots >= kLossySlotsMin && excess >= kExcessShareMin * due && excess >= kExcessMin + 2 * std::sqrt(expected);
+    const double excess = all.excess();
+    share.excessive = lossy_slots >= kLossySlotsMin && excess >= kExcessShareMin * due &&
+                      excess >= kExcessMin + 2 * std::sqrt(all.explained());
     share.continues = good_slots <= 2 * longest_gap;
     return share;
 }

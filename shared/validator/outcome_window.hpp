@@ -83,8 +83,9 @@ private:
         // The share of the others' head votes that are wrong. Empty if there are none, or if the block was late for many.
         [[nodiscard]] std::optional<double> network_wrong_heads() const;
         [[nodiscard]] std::size_t wrong_heads() const { return network_wrong_heads() ? chain.wrong_head : 0; }
-        // What we would have lost at the network's rates, in attestations.
-        [[nodiscard]] double expected_loss() const;
+        // What we would have had at the network's rates.
+        [[nodiscard]] double expected_misses() const;
+        [[nodiscard]] double expected_wrong_heads() const;
     };
     struct Share {
         bool excessive{false};

@@ -155,6 +155,11 @@ TEST_F(OutcomeWindowTest, WrongHeadsBeyondTheNetworksAreALoss) {
     EXPECT_FALSE(failing());
 }
 
+TEST_F(OutcomeWindowTest, OfflineValidatorsElsewhereDoNotExplainWrongHeads) {
+    for (int i = 0; i < 4; ++i, ++slot) window.update({{slot, 4, 1, 4, false, 104, 49, 4, 4}}, slot + 1);
+    EXPECT_THAT(window.loss(), HasSubstr("16 with a wrong head vote"));
+}
+
 TEST_F(OutcomeWindowTest, WrongHeadsThatDivideTheNetworkOrCannotBeComparedAreNoLoss) {
     for (int i = 0; i < 16; ++i, ++slot) window.update({{slot, 4, 1, 4, false, 104, 104, 4, 44}}, slot + 1);
     EXPECT_FALSE(failing());
