@@ -38,6 +38,15 @@ std::string message_in(const net::HttpResponse& response) {
     return message.empty() ? "status " + std::to_string(response.status) : message;
 }
 
+Task<void> retry_key_sync(Clock& clock, keymanager::KeySync& key_sync, bool listens) {
+    for (;;) {
+        co_await sleep_for(clock, kKeySyncErrorPause);
+        const Result<void> started = co_await key_sync.begin(listens);
+        if (started) break;
+    }
+    log_info("Key sync is on");
+}
+
 }  // namespace
 
 // The number of threads is limited by the memory that decryption needs (signing/keystore_directory.hpp).
@@ -141,7 +150,10 @@ Task<Result<void>> ManagedKeys::begin() {
     if (settings_.check || (!listens && settings_.part == Part::kPrimary)) co_return success();
     // Duties do not depend on key sync.
     const Result<void> paired = co_await key_sync_.begin(listens);
-    if (!paired) log_warn("Key sync is off until the next start: {}", paired.error().message);
+    if (!paired) {
+        log_warn("Key sync is off until this is fixed: {}", paired.error().message);
+        background_.spawn("pairing key", retry_key_sync(clock_, key_sync_, listens));
+    }
     co_return success();
 }
 
