@@ -40,7 +40,9 @@ public:
         const auto kills = std::ranges::count_if(scenario_.actions, [](const Action& action) {
             return action.kind == ActionKind::kRestartAll && action.amount == 1;
         });
-        auto allowed = static_cast<std::size_t>(commands + kills);
+        // A failback into a fault that only the chain shows is followed by another takeover (A1).
+        const auto failbacks = std::ranges::count_if(moves_, [this](const Change& move) { return is_failback(move); });
+        auto allowed = static_cast<std::size_t>(commands + kills + 2 * failbacks);
         for (const Fault& fault : scenario_.faults) {
             if (fault.is_effect) continue;
             // These come and go in every slot.
@@ -94,7 +96,11 @@ public:
             const auto started = [&](std::size_t instance) {
                 return has_act({Act::Kind::kStart}, instance, move.time - kStartGrace / 2, move.time + kStartGrace / 2);
             };
-            if (is_requested(move)) continue;
+            const auto ends_start = [&](const Change& change) {
+                return change.on_duty && change.instance == 0 && change.time >= move.time - kStartGrace / 2 &&
+                       change.time < move.time;
+            };
+            if (is_requested(move) || std::ranges::any_of(facts_.recording.duty_changes, ends_start)) continue;
             if (move.instance != 1 || !has_act({Act::Kind::kStart}, 1, move.time - kStartGrace / 2, move.time) || !started(0))
                 continue;
             if (!timeline_.plainly_unable(0, slot_at(move.time) - 1) || !timeline_.plainly_unable(1, slot_at(move.time) - 1))
