@@ -96,8 +96,10 @@ private:
         const bool prompt = status && status.value().ok() && status.value().body.find(":true") == std::string::npos;
 
         const bool gloas = world_.scenario.gloas != 0 && slot / kSlotsPerEpoch >= world_.scenario.gloas;
-        co_await wait_until(start_of(slot) + kSlotTime / (gloas ? 4 : 3));
         // It believes its machine's clock, and nodes serve only the current slot.
+        const Time deadline = kSlotTime / (gloas ? 4 : 3);
+        const Time ahead = process_.machine().clock_error;
+        co_await wait_until(start_of(slot) + deadline - (ahead > Time{} && ahead < deadline ? ahead : Time{}));
         const Time by_clock = world_.now() + process_.machine().clock_error;
         if (by_clock < start_of(slot) || by_clock >= start_of(slot + 1)) co_return;
         const std::string path = "/eth/v1/validator/attestation_data?committee_index=0&slot=" + std::to_string(slot);
