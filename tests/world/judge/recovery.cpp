@@ -9,13 +9,15 @@ namespace {
 // Until the last attestations of a window are in a block, and that block has been read.
 constexpr std::uint64_t kInclusionSlots = 2;
 
-// Only a command ends what these leave behind: a halt, a pause, or a difference between the machines.
+// Only a command ends what these leave behind: a halt, a pause, a difference between the machines, or a new cluster's
+// lockout on a chain that never justifies again.
 bool waits_for_operator(const Facts& facts) {
     const std::uint64_t last = facts.scenario.end_slot();
     for (std::uint64_t index = 0; index < facts.scenario.keys; ++index) {
         const KeyHistory::State& key = facts.keys.at(index, last);
         if (key.may_be_halted || key.incident) return true;
     }
+    if (facts.scenario.finality == 0 && facts.timeline.any_act({Act::Kind::kProtectorNew}, Time{}, Time::max())) return true;
     return facts.timeline.may_be_paused(last) ||
            facts.timeline.any_act({Act::Kind::kMembers, Act::Kind::kRemoveKeys}, Time{}, Time::max());
 }
