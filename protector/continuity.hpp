@@ -43,6 +43,7 @@ public:
 
     // Another protector, with no doubt of its own and a correct clock, has seen no later position of ours than the current one.
     void vouched_by(const std::string& member, const protection::Bound& loss, const protection::Bound& restart = {});
+    [[nodiscard]] bool is_vouched_by(const std::string& member) const { return vouchers_.contains(member); }
     // Call when the bound has passed and is on disk, or when the operator states that the database was not restored.
     void settle() { vouched_ = true; }
     // Call when they are on disk, or the operator has lowered or ended the bounds.

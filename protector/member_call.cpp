@@ -33,6 +33,13 @@ net::HttpRequest member_request(const std::string& method, const std::string& ur
     return request;
 }
 
+net::HttpRequest records_request(const protection::ClusterMember& peer, const protection::ClusterId& cluster,
+                                 const protection::ClusterMember& self) {
+    net::HttpRequest request = member_request("GET", peer.url + "/v1/records?bounds=true&kinds=true", cluster, self);
+    request.headers.push_back({"accept", std::string{protection::kOctetType}});
+    return request;
+}
+
 std::string place_of(const net::HttpRequest& request, const std::string& address) {
     const auto url = net::find_header(request.headers, kMemberUrlHeader);
     if (!url || !net::check_url(*url)) return address;

@@ -27,6 +27,11 @@ inline constexpr std::string_view kMovedHeader = "holdfast-moved";
 [[nodiscard]] net::HttpRequest member_request(const std::string& method, const std::string& url,
                                               const protection::ClusterId& cluster, const protection::ClusterMember& self);
 
+inline constexpr Duration kRecordsTime = std::chrono::seconds{60};  // 100,000 validators are some 20 MB
+// For all records and bounds of `peer`.
+[[nodiscard]] net::HttpRequest records_request(const protection::ClusterMember& peer, const protection::ClusterId& cluster,
+                                               const protection::ClusterMember& self);
+
 // Where `request` comes from, for people: "10.0.0.12 (https://10.0.0.12:7701)".
 [[nodiscard]] std::string place_of(const net::HttpRequest& request, const std::string& address);
 

@@ -22,8 +22,15 @@ Membership::Membership(Identity identity, Store& store, const Clock& clock)
       succession_{identity_.node_id, store.clusters()},
       standing_{succession_.known_in().members.size(), succession_.known_in().quorum},
       continuity_{succession_.known_in(), store_.alive(), clock_.steady()},
+      interrupted_at_{store_.position()},
       started_{clock.steady()} {
     look();
+}
+
+void Membership::look() {
+    const bool before = interrupted();
+    continuity_.update(clock_.now(), clock_.steady());
+    if (interrupted() && !before) interrupted_at_ = position();
 }
 
 const protection::ClusterMember* Membership::member(std::string_view name) const {
@@ -91,10 +98,37 @@ protection::Position Membership::seen_of(const std::string& node) const {
     return std::max(store_.facts().seen.of(node), relayed_.of(node));
 }
 
-void Membership::vouched_by(const std::string& name, const Bound& loss, const Bound& restart) {
-    // A restored database's own writes pass the position that its peers saw. After its bound's epoch, only their records count.
+// After its epoch the bound is stored, and only late_confirmers() replace it.
+bool Membership::can_be_confirmed_by(const std::string& name) const {
     const bool late = pending_bound().is_set() && pending_bound().target < now().epoch;
-    if (!late && succession_.known_in().member(name) != nullptr) continuity_.vouched_by(name, loss, restart);
+    return interrupted() && !late && succession_.known_in().member(name) != nullptr;
+}
+
+// A restored database's own writes soon pass the position that its peers saw, so one beyond the start may belong to lost
+// writes. During a membership change, peers serve their records only for that change.
+bool Membership::needs_records_of(const std::string& name, protection::Position seen_of_us) const {
+    return seen_of_us > interrupted_at_ && can_be_confirmed_by(name) && !continuity_.is_vouched_by(name) &&
+           succession_.explain().empty();
+}
+
+Task<void> Membership::merge_records(protection::MemberRecords records) {
+    protection::MemberRecords own;
+    own.entries = co_await store_.all_records();
+    own.restart_bound = restart_bound();
+    // A halt or a key's bound may end before the merge is applied.
+    for (protection::MemberRecords::Entry& entry : own.entries) {
+        entry.record.halted = false;
+        entry.record.bound = {};
+    }
+    Command bounds = FloorCommand{{}, false, records.bound, records.restart_bound};
+    co_await store_.apply(std::move(bounds));
+    protection::MemberRecords merged = protection::merge_members({&own, &records});
+    Command merge = ImportCommand{std::move(merged.entries), false, records.tenure};
+    co_await store_.apply(std::move(merge));
+}
+
+void Membership::vouched_by(const std::string& name, const Bound& loss, const Bound& restart) {
+    if (can_be_confirmed_by(name)) continuity_.vouched_by(name, loss, restart);
     peer_bounds_[name] = {std::max(loss, restart), clock_.steady()};
     look();
 }

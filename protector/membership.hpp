@@ -75,6 +75,10 @@ public:
     [[nodiscard]] bool interrupted() const { return continuity_.interrupted(); }
     // Another member, without such a doubt of its own, has answered.
     void vouched_by(const std::string& name, const protection::Bound& loss, const protection::Bound& restart);
+    // Whether that member, which has seen this protector there, can confirm it only after merge_records().
+    [[nodiscard]] bool needs_records_of(const std::string& name, protection::Position seen_of_us) const;
+    // Stores another member's records, bounds and generation.
+    Task<void> merge_records(protection::MemberRecords records);
     // The peers whose records can replace the stored restart bound, because their own bounds are lower. Empty if they are too
     // few.
     [[nodiscard]] std::vector<std::string> late_confirmers() const;
@@ -98,7 +102,7 @@ public:
     void set_lost_file(const std::string& path) { lost_file_ = path; }
     [[nodiscard]] bool has_lost_file() const { return !lost_file_.empty(); }
     // Looks at the clocks. Before each verdict.
-    void look() { continuity_.update(clock_.now(), clock_.steady()); }
+    void look();
     // From the start on, once a second: the same, and what follows from it is written down. The store does what can wait when
     // the slot is quiet, or when it could not for two slots.
     Task<void> maintain();
@@ -143,6 +147,7 @@ private:
     protection::MembershipChange succession_;
     protection::Standing standing_;
     Continuity continuity_;
+    protection::Position interrupted_at_;  // the database's position at the start or gap
     std::string lost_file_;
     std::string twin_;
     SteadyTime twin_heard_;
@@ -157,6 +162,7 @@ private:
     std::optional<SteadyTime> maintained_;  // the store
 
     [[nodiscard]] protection::Bound pending_bound() const { return continuity_.pending(clock_.now(), clock_.steady()); }
+    [[nodiscard]] bool can_be_confirmed_by(const std::string& name) const;
     // A write has been pending for longer than a slot.
     [[nodiscard]] bool stalled() const;
     [[nodiscard]] bool is_ahead(const protection::Floor& floor) const;

@@ -17,7 +17,18 @@ using protection::MembershipChange;
 namespace {
 
 constexpr Duration kFollowPause = std::chrono::milliseconds{500};
-constexpr Duration kRecordsTime = std::chrono::seconds{60};  // 100,000 validators are some 20 MB
+
+// Whether a loss bound refuses the highest source that any key has signed. A record without a signing root may be a watermark.
+bool refuses_latest_source(const MemberRecords& records) {
+    Epoch source;
+    protection::Bound highest = records.bound;
+    for (const MemberRecords::Entry& entry : records.entries) {
+        const auto& last = entry.record.attestation;
+        if (last && !last->signing_root.is_zero()) source = std::max(source, last->source);
+        highest = std::max(highest, entry.record.bound);
+    }
+    return highest.refuses_source(source);
+}
 
 }  // namespace
 
@@ -64,12 +75,7 @@ Task<void> MembershipSync::replace_restart_bound(std::vector<std::string> peers)
     MemberRecords merged = protection::merge_members(sources);
     if (merged.restart_bound >= replaced || membership.late_confirmers().empty()) co_return;
     // A peer may have missed `holdfast protection complete`. Its bounds would lock keys out, and the restart bound does not.
-    if (const std::optional<Epoch> source = membership.lagging_source()) {
-        const auto locks_out = [&source](const MemberRecords::Entry& entry) {
-            return entry.record.bound.refuses_source(*source);
-        };
-        if (merged.bound.refuses_source(*source) || std::ranges::any_of(merged.entries, locks_out)) co_return;
-    }
+    if (refuses_latest_source(merged)) co_return;
     // Halts have their own exchange, which knows of lifts.
     for (MemberRecords::Entry& entry : merged.entries) entry.record.halted = false;
     Command loss = FloorCommand{{}, false, merged.bound};
@@ -102,20 +108,8 @@ Task<void> MembershipSync::fetch_records(protection::ClusterMember member) {
         last_error = records.error().message;
         co_return;
     }
-    MemberRecords own;
-    own.entries = co_await dependencies_.store.all_records();
-    own.restart_bound = dependencies_.membership.restart_bound();
-    // A halt or a key's bound may end before the merge is applied.
-    for (MemberRecords::Entry& entry : own.entries) {
-        entry.record.halted = false;
-        entry.record.bound = {};
-    }
-    Command bound = FloorCommand{{}, false, records.value().bound, records.value().restart_bound};
-    co_await dependencies_.store.apply(std::move(bound));
     if (!in_force(protection::Rule::kChangeTakesRecords)) records.value().entries.clear();
-    MemberRecords merged = protection::merge_members({&own, &records.value()});
-    Command merge = ImportCommand{std::move(merged.entries), false, records.value().tenure};
-    co_await dependencies_.store.apply(std::move(merge));
+    co_await dependencies_.membership.merge_records(std::move(records).value());
     co_await dependencies_.membership.on_told(member.name, stage);
 }
 
@@ -123,9 +117,7 @@ Task<Result<MemberRecords>> MembershipSync::fetch_records_in(const protection::C
                                                              protection::ClusterId cluster) {
     const MembershipChange& succession = dependencies_.membership.succession();
     const MembershipChange::Memory& memory = succession.memory();
-    net::HttpRequest request =
-        member_request("GET", member.url + "/v1/records?bounds=true&kinds=true", cluster, dependencies_.membership.member());
-    request.headers.push_back({"accept", std::string{protection::kOctetType}});
+    net::HttpRequest request = records_request(member, cluster, dependencies_.membership.member());
     const bool agreeing = memory.stage == MembershipChange::Stage::kAgreeing;
     if (agreeing) {
         request.headers.push_back({std::string{kNextHeader}, to_hex(succession.id())});

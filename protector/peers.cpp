@@ -6,6 +6,7 @@
 
 #include "protector/member_call.hpp"
 #include "shared/base/log.hpp"
+#include "shared/protection/wire.hpp"
 
 namespace holdfast::protector {
 
@@ -41,7 +42,7 @@ Task<void> Peers::follow(Peer& peer) {
     // Until it is none of ours any more.
     while (parts_.membership.member(peer.member.name) != nullptr) {
         const Result<PeerAnswer> answer = co_await exchange(peer);
-        take(peer, answer);
+        if (take(peer, answer)) co_await confirm(peer, answer.value());
         const protection::Position position = answer ? answer.value().position : parts_.membership.seen_of(peer.member.name);
         co_await parts_.membership.note_peer(peer.member.name, position);
         if (peer.heard) {
@@ -98,12 +99,12 @@ Task<Result<PeerAnswer>> Peers::exchange_in(const Peer& peer, protection::Cluste
     co_return answer;
 }
 
-void Peers::take(Peer& peer, const Result<PeerAnswer>& answer) {
+bool Peers::take(Peer& peer, const Result<PeerAnswer>& answer) {
     peer.up.set(answer ? 1 : 0);
     if (!answer) {
         if (!peer.failed) log_warn("Protector {} does not respond: {}", peer.member.name, answer.error().message);
         peer.failed = true;
-        return;
+        return false;
     }
     if (peer.failed || !peer.heard) log_info("Protector {} is reachable", peer.member.name);
     peer.failed = false;
@@ -115,8 +116,24 @@ void Peers::take(Peer& peer, const Result<PeerAnswer>& answer) {
     const std::uint64_t slot = self.now().slot.value;
     const bool same_time = !said.slot || std::max(said.slot->value, slot) - std::min(said.slot->value, slot) <= 1;
     self.on_twin(said.twin);
-    if (!said.rejoining && !said.interrupted && same_time && !self.stale())
-        self.vouched_by(peer.member.name, said.bound, said.restart_bound);
+    return !said.rejoining && !said.interrupted && same_time && !self.stale();
+}
+
+// After a failure, the next exchange tries again.
+Task<void> Peers::confirm(const Peer& peer, PeerAnswer answer) {
+    Membership& self = parts_.membership;
+    if (self.needs_records_of(peer.member.name, answer.seen_of_you)) {
+        if (!self.votes()) co_return;
+        net::HttpRequest request = records_request(peer.member, self.cluster_id(), self.member());
+        const auto sent = co_await parts_.http.send(std::move(request), parts_.clock.steady() + kRecordsTime);
+        if (!sent || !sent.value().ok()) co_return;
+        auto records = protection::wire::decode_all_records(sent.value().body);
+        if (!records || records.value().rejoining || !check_node(peer.member, records.value().node) || !self.votes()) co_return;
+        // Halts have their own exchange, which knows of lifts.
+        for (auto& entry : records.value().entries) entry.record.halted = false;
+        co_await self.merge_records(std::move(records).value());
+    }
+    self.vouched_by(peer.member.name, answer.bound, answer.restart_bound);
 }
 
 }  // namespace holdfast::protector

@@ -56,7 +56,9 @@ private:
     // In the newest cluster; or, while it does not vote there, in the one before.
     Task<Result<protection::PeerAnswer>> exchange(const Peer& peer);
     Task<Result<protection::PeerAnswer>> exchange_in(const Peer& peer, protection::ClusterId cluster);
-    void take(Peer& peer, const Result<protection::PeerAnswer>& answer);
+    // Returns whether the peer is fit to confirm this protector.
+    bool take(Peer& peer, const Result<protection::PeerAnswer>& answer);
+    Task<void> confirm(const Peer& peer, protection::PeerAnswer answer);
 };
 
 }  // namespace holdfast::protector

@@ -135,9 +135,7 @@ Task<Result<RejoinPlan>> Rejoining::try_once() {
     const auto executor = co_await boost::asio::this_coro::executor;
     TaskGroup group{executor};
     for (std::size_t i = 0; i < round->members.size(); ++i) {
-        net::HttpRequest request = member_request("GET", round->members[i].member.url + "/v1/records?bounds=true&kinds=true",
-                                                  cluster_.id(), *cluster_.member(node_id_));
-        request.headers.push_back({"accept", std::string{protection::kOctetType}});
+        net::HttpRequest request = records_request(round->members[i].member, cluster_.id(), *cluster_.member(node_id_));
         group.spawn("records of " + round->members[i].member.name,
                     ask(http_, std::move(request), clock_.steady() + kAnswerTime, round, i, clock_, chain_));
     }

@@ -364,6 +364,25 @@ TEST_F(BoundTest, LateConfirmationReplacesARestartBoundWithThePeersRecords) {
     stop("p1");
 }
 
+// p2 has missed `holdfast protection complete`, and p1 has had no request lately.
+TEST_F(BoundTest, LateConfirmationWaitsUntilThePeersBoundsLockNothingOut) {
+    start_three();
+    EXPECT_EQ(attest(70, 100, "p3"), Reason::kNone);
+    run(nodes.at("p2")->store->apply(FloorCommand{{}, false, {Epoch{90}, Slot{2881}}}));
+    TestNode& node = *nodes.at("p1");
+    run(node.store->apply(FloorCommand{{}, false, {}, kFirstBound}));
+    next_epoch();
+    MembershipSync sync{{time, node.http, node.membership, *node.store}};
+    sync.start(node.background);
+    // Each exchange with a peer is a commit, and takes as long as an attempt to confirm.
+    const Position later{node.store->position().incarnation, node.store->position().sequence + 20};
+    EXPECT_TRUE(run_until([&] { return node.store->position() >= later; }));
+    EXPECT_EQ(attest(70, 101, "p1", "?live_slot=3232"), Reason::kNone);
+    EXPECT_EQ(attest(100, 101, "p3"), Reason::kNone);
+    EXPECT_TRUE(run_until([&] { return !node.membership.restart_bound().is_set(); }));
+    stop("p1");
+}
+
 TEST_F(BoundTest, OlderPeersGetARestartBoundAsTheirOnlyBound) {
     start_three();
     run(nodes.at("p1")->store->apply(FloorCommand{{}, false, {}, kFirstBound}));
@@ -419,6 +438,28 @@ TEST_F(BoundTest, CompleteImportOfAnotherKeyWaivesNothing) {
     call("POST", "/v1/interchange?complete=true", render_interchange(std::vector{MemberRecords::Entry{key(1), {}}}, root(99)));
     next_epoch();
     EXPECT_EQ(attest(60, 101), Reason::kSourceBelowRecord);
+}
+
+TEST_F(BoundTest, RestoredProtectorThatHasPassedItsOldPositionGetsItsPeersRecords) {
+    start_three();
+    stop("p1");
+    copy("p1", "backup");
+    join("p1", Start::kExisting);
+    ASSERT_TRUE(becomes("p1", "voting"));
+    for (const char* name : {"p1", "p2"}) EXPECT_EQ(attest(99, 100, name), Reason::kNone);
+    const Position lost = nodes.at("p1")->store->position();
+    ASSERT_TRUE(run_until([&] { return nodes.at("p2")->membership.seen_of("p1") >= lost; }));
+    stop("p1");
+    copy("backup", "p1");
+
+    TestNode& restored = start("p1", Start::kExisting);
+    auto unreachable = std::exchange(hosts, {});
+    for (std::uint64_t slot = 1; slot <= lost.sequence + 100; ++slot)
+        run(restored.store->apply(FloorCommand{{Epoch{}, Slot{slot}}}));
+    hosts = std::move(unreachable);
+    restored.peers.start(restored.background);
+    ASSERT_TRUE(becomes("p1", "voting"));
+    EXPECT_EQ(attest(98, 100), Reason::kOtherVoteForTarget);
 }
 
 TEST_F(BoundTest, PositionsConfirmNoStartAfterItsEpoch) {
