@@ -103,7 +103,8 @@ void Rules::remember(const Sight& sight, SteadyTime now) {
         if (holds && !since) since = now;
     };
     follow(quiet_since_, sight.enough && !sight.other_on_duty);
-    follow(unserved_since_, sight.enough && !sight.other_performs);
+    // An outage that this instance shares may end for both, so it does not count against a running one.
+    follow(unserved_since_, sight.enough && !sight.other_performs && (readiness_.ready || !sight.other_lives));
 }
 
 void Rules::on_duty_begun(SteadyTime now) {
