@@ -549,7 +549,7 @@ void Program::Impl::make_driver() {
     });
     healthcheck::CoordinatorOptions options{
         times, configuration_, settings_.accept_drift, orders_file_.load(), settings_.expect_secondary, maybe_cloned_};
-    background_.spawn("operator overrides", orders_file_.run());
+    background_.spawn("operator overrides", orders_file_.run(clock_));
     DriverHooks hooks;
     hooks.keep = [this](const healthcheck::OperatorOverrides& orders) { orders_file_.save(orders); };
     hooks.tell_primary = [this](healthcheck::Command command) {
@@ -617,6 +617,8 @@ Task<Result<std::string>> Program::Impl::command(healthcheck::CommandRequest req
     if (!commands_) co_return failure(ErrorCode::kUnavailable, "starting: " + step_);
     Result<std::string> said = co_await commands_->run(std::move(request));
     co_await orders_file_.wait_until_saved();
+    if (said && !orders_file_.problem().empty())
+        said.value() += "; not saved yet, so a restart would undo it: " + orders_file_.problem();
     co_return said;
 }
 

@@ -10,6 +10,7 @@ namespace holdfast::instance {
 namespace {
 
 constexpr std::size_t kBytesMax = 64U << 10U;
+constexpr Duration kOverridesRetry = std::chrono::seconds{5};
 
 }  // namespace
 
@@ -40,17 +41,18 @@ void OperatorOverridesFile::save(const healthcheck::OperatorOverrides& orders) {
     changed_.notify_all();
 }
 
-Task<void> OperatorOverridesFile::run() {
-    for (;;) {
-        while (!wanted_) co_await changed_.wait();
+Task<void> OperatorOverridesFile::run(Clock& clock) {
+    for (std::string text;;) {
+        while (!wanted_ && problem_.empty()) co_await changed_.wait();
+        if (!wanted_) co_await changed_.wait_until(clock, clock.steady() + kOverridesRetry);
+        if (wanted_) text = render(*std::exchange(wanted_, std::nullopt));
         writing_ = true;
-        auto write = [path = path_, text = render(*std::exchange(wanted_, std::nullopt))] {
-            return std::optional<Result<void>>{write_private_file(path, text)};
-        };
-        const std::optional<Result<void>> written = co_await workers_.run(std::move(write), 0);
+        auto write = [path = path_, text] { return write_private_file(path, text); };
+        const Result<void> written = co_await workers_.run(std::move(write), 0);
         writing_ = false;
-        if (!*written)
-            log_warn("Cannot save the operator overrides, so a restart will lose them: {}", written->error().message);
+        if (!written && problem_.empty())
+            log_warn("Cannot save the operator overrides, so a restart will lose them: {}", written.error().message);
+        problem_ = written ? "" : written.error().message;
         changed_.notify_all();
     }
 }

@@ -24,16 +24,19 @@ public:
     // Reads the file at startup, and logs a warning if it is unreadable. Blocks on the disk.
     [[nodiscard]] std::optional<healthcheck::OperatorOverrides> load() const;
     void save(const healthcheck::OperatorOverrides& orders);
-    // Writes the overrides passed to save(). Ends by cancellation.
-    Task<void> run();
+    // Writes the overrides passed to save(), and repeats a failed write. Ends by cancellation.
+    Task<void> run(Clock& clock);
     // Waits until the pending write has succeeded or failed.
     Task<void> wait_until_saved();
+    // Why the last write failed; empty if it succeeded.
+    [[nodiscard]] const std::string& problem() const { return problem_; }
 
 private:
     std::string path_;
     WorkerPool& workers_;
     std::optional<healthcheck::OperatorOverrides> wanted_;  // not written yet
     bool writing_{false};
+    std::string problem_;
     Notifier changed_;
 };
 

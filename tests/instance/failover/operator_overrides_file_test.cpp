@@ -7,6 +7,7 @@
 #include <boost/asio/post.hpp>
 
 #include "shared/base/file.hpp"
+#include "shared/base/real_clock.hpp"
 #include "shared/base/task_group.hpp"
 #include "tests/protector/temporary_directory.hpp"
 
@@ -28,13 +29,14 @@ protected:
     }
     void keep(const OperatorOverrides& orders) {
         OperatorOverridesFile file{settings, workers};
-        tasks.spawn("writes", file.run());
+        tasks.spawn("writes", file.run(clock));
         tasks.spawn("test", write(file, orders));
         io.restart();
         io.run();
     }
 
     boost::asio::io_context io;
+    RealClock clock{io.get_executor()};
     TaskGroup tasks{io.get_executor()};
     WorkerPool workers{0};
     protector::TemporaryDirectory directory;
