@@ -190,10 +190,11 @@ std::vector<std::string> PreparationSender::problems() const {
     for (std::size_t node = 0; node < recipients_.size(); ++node) {
         if (!parts_.nodes.fit(node)) continue;
         for (const auto& [kind, delivery] : recipients_[node].deliveries) {
-            // A standby that withholds these sends no further request whose success would clear the problem.
-            const bool may_be_withheld = kind == PreparationKind::kFeeRecipients || kind == PreparationKind::kRegistrations;
-            const auto of_kind = [wanted = kind](const auto& posted) { return posted.first.kind == wanted; };
-            if (may_be_withheld && std::ranges::none_of(messages_, of_kind)) continue;
+            // Without a message of this kind there is no further request whose success would clear the problem.
+            const auto is_pending = [wanted = kind, now = parts_.clock.steady()](const auto& posted) {
+                return posted.first.kind == wanted && posted.second.message.until > now;
+            };
+            if (std::ranges::none_of(messages_, is_pending)) continue;
             const std::string& why = delivery.complaint.why();
             if (!why.empty()) all.push_back(std::string{to_string(kind)} + " not accepted: " + why);
         }
