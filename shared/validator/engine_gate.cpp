@@ -28,6 +28,7 @@ Task<Result<void>> Engine::take_over(SteadyTime deadline) {
     tell_protectors();
     HOLDFAST_CO_TRY(begun);
     safety_->inclusion().judge_from(slots_->slot_at(clock_.now()));
+    safety_->inclusion().window().on_suspended(slots_->slot_at(clock_.now()), validators_.held_back());
     co_await open_gate();
     if (gate_.closed()) co_return failure(ErrorCode::kCancelled, "ordered to stand down while going on duty");
     opening_.spawn("adoption", takeover_->publish());

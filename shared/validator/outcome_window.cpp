@@ -243,9 +243,12 @@ std::string OutcomeWindow::total_loss(Slot& last) const {
     std::size_t blocks = 0;
     std::size_t score = 0;
     Slot newest;
+    // However few of the others' attestations are included, a whole window without one of ours is no chance.
+    const bool none_in_window = figure_ && figure_->included == 0 && figure_->network_included > 0 && figure_->due >= kDueMin &&
+                                now_ >= since_ + kEpochs * slots_per_epoch_;
     for (auto entry = entries_.rbegin(); entry != entries_.rend() && entry->second.chain.included == 0; ++entry) {
         const SlotInclusion& chain = entry->second.chain;
-        const std::size_t missing = entry->second.network_is_included() ? chain.published : 0;
+        const std::size_t missing = none_in_window || entry->second.network_is_included() ? chain.published : 0;
         if (missing == 0 && !chain.block_lost) continue;
         if (slots++ == 0) newest = entry->first;
         attestations += missing;

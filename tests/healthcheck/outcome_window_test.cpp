@@ -145,6 +145,14 @@ TEST_F(OutcomeWindowTest, TotalLoss_NeedsTheAttestationsOfOthersInTheBlock) {
     EXPECT_TRUE(failing());
 }
 
+TEST_F(OutcomeWindowTest, TotalLoss_TakesAWindowWhileFewOthersAttest) {
+    on_chain(4, 10);
+    for (int i = 0; i < 8; ++i) on_chain(0, 10);
+    EXPECT_FALSE(failing());
+    for (int i = 0; i < 8; ++i) on_chain(0, 10);
+    EXPECT_THAT(window.loss(), HasSubstr("none of the 60 attestations"));
+}
+
 TEST_F(OutcomeWindowTest, WrongHeadsBeyondTheNetworksAreALoss) {
     for (int i = 0; i < 4; ++i, ++slot) {
         EXPECT_FALSE(failing()) << i;
