@@ -50,6 +50,8 @@ struct Comparison {
     std::optional<validator::RecentHead> unknown_head{};
     // Its beacon nodes miss attestation deadlines that ours meet. A standby has no outcome that would show this.
     bool peer_is_late{false};
+    // Neither instance has a recent head.
+    bool both_stuck{false};
 
     // If true, there is no reason to hand duty back to the other instance.
     [[nodiscard]] bool peer_is_worse() const {

@@ -172,6 +172,7 @@ void Coordinator::compare_performance(const PolledAnswer& answer, SteadyTime now
                                        "the primary has different fee recipients and cannot update its proposer settings"};
         if (!was_better) emit_log(true, "Automatic failback is suspended: " + comparison_->ours_is_better.why);
     }
+    comparison_->both_stuck = has_failing_check(checks_.all(), "chain_head") && !comparison_->we_are_behind;
     comparison_->by_heartbeats = peer && !answer.health && peer->able;
     role_.on_comparison(*comparison_);
 }
@@ -275,6 +276,7 @@ bool Coordinator::well() const {
 void Coordinator::describe(HealthDocument& document) const {
     healthcheck::describe(role_, document);
     document.since = since_;
+    document.paused_until = overrides_.paused_until;
     document.healthy = healthy();
     document.checks = checks_.all();
     if (!document.checks.empty()) document.performance = performance();
@@ -374,6 +376,8 @@ void Coordinator::sync_pause(const PolledAnswer& answer, Moment now) {
     if (primary_started && answer.health->paused && !overrides_known_ && !role_.paused()) {
         emit_log(true, "Paused because the primary is paused; holdfast resume ends the pause on both instances");
         static_cast<void>(role_.on_command(Command::kPause, now.steady));
+        overrides_.paused_since = now.wall;
+        overrides_.paused_until = answer.health->paused_until;
     }
     if (primary_started && !answer.health->paused && role_.paused() && primary_may_have_restarted_) order(What::kPause);
     if (primary_started && answer.health->paused && resume_pending_ && primary_may_have_restarted_) order(What::kResume);

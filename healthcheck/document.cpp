@@ -190,10 +190,10 @@ std::optional<Performance> read_performance(JsonReader& reader) {
 
 // Older versions send only these.
 constexpr std::size_t kHealthNamesRequired = 17;
-constexpr std::array<std::string_view, 22> kHealthNames{
-    "role",   "instance",      "state",   "rules_state",  "reason",        "since",       "healthy",    "on_duty",
-    "ready",  "why_not_ready", "drained", "wants_duty",   "asks_for_duty", "paused",      "generation", "configuration",
-    "checks", "performance",   "signing", "signing_text", "duties_text",   "has_evidence"};
+constexpr std::array<std::string_view, 23> kHealthNames{
+    "role",   "instance",      "state",   "rules_state",  "reason",        "since",        "healthy",     "on_duty",
+    "ready",  "why_not_ready", "drained", "wants_duty",   "asks_for_duty", "paused",       "generation",  "configuration",
+    "checks", "performance",   "signing", "signing_text", "duties_text",   "has_evidence", "paused_until"};
 
 void read_member(JsonReader& reader, std::size_t member, HealthDocument& document) {
     switch (member) {
@@ -218,7 +218,8 @@ void read_member(JsonReader& reader, std::size_t member, HealthDocument& documen
         case 18: document.signing = reader.boolean(); break;
         case 19: document.signing_text = reader.string(); break;
         case 20: document.duties_text = reader.string(); break;
-        default: document.has_evidence = reader.boolean(); break;
+        case 21: document.has_evidence = reader.boolean(); break;
+        default: document.paused_until = reader.null() ? std::nullopt : std::optional{read_time(reader)}; break;
     }
 }
 
@@ -252,6 +253,7 @@ void append_members(JsonWriter& text, const HealthDocument& document) {
     text.member("wants_duty", document.wants_duty);
     text.member("asks_for_duty", document.asks_for_duty);
     text.member("paused", document.paused);
+    text.member("paused_until", document.paused_until);
     text.decimal("generation", document.generation);
     append_configuration(text, document.configuration);
     text.array("checks", [&] {

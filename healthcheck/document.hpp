@@ -49,7 +49,8 @@ struct HealthDocument {
     bool signing{false};
     std::string signing_text{};
     std::string duties_text{};
-    bool has_evidence{false};  // for the other instance to check: POST /v1/evidence
+    bool has_evidence{false};                // for the other instance to check: POST /v1/evidence
+    std::optional<WallTime> paused_until{};  // the end of a timed pause
 };
 
 // What one poll brought.
@@ -109,7 +110,6 @@ struct StatusDocument {
     std::string seen;                    // what the protectors have heard of the other instance (Sight::sentence)
     std::string alarm;                   // nobody performs, and why that stays so; empty: none
     std::optional<WallTime> paused_since;
-    std::optional<WallTime> paused_until;  // it ends by itself then
     WallTime now;
     std::optional<Slot> slot;
     std::optional<Epoch> epoch;        // of that slot

@@ -404,7 +404,6 @@ std::string render(const StatusDocument& status) {
         append_diagnosis(text, status);
         text.member("alarm", status.alarm);
         text.member("paused_since", status.paused_since);
-        text.member("paused_until", status.paused_until);
         text.member("now", status.now);
         text.member("slot", status.slot);
         text.member("epoch", status.epoch);

@@ -44,7 +44,11 @@ private:
     bool impairment_accepted_{false};
     std::uint32_t trials_{0};  // since attestations last reached the chain
     SteadyTime next_trial_;
+    bool both_stuck_{false};
+    bool keys_differ_{false};
+    bool keys_differed_in_trial_{false};
 
+    [[nodiscard]] bool earns_new_trial(const healthcheck::Advantage& advantage, SteadyTime now) const;
     void count_trial(SteadyTime now);
 };
 

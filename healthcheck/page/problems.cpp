@@ -72,13 +72,13 @@ private:
         if (!status_.alarm.empty()) add({true, "operator action is needed", status_.alarm, {}, {}, "alarm", true});
         if (!status_.health.paused || !status_.alarm.empty()) return;
         const std::string until =
-            status_.paused_until ? "until " + clock(*status_.paused_until) : "until an operator resumes it";
+            status_.health.paused_until ? "until " + clock(*status_.health.paused_until) : "until an operator resumes it";
         add({false, "Paused", "No automatic failover or failback " + until + ".", "holdfast resume ends the pause.",
              status_.paused_since ? clock(*status_.paused_since) : "", "pause", false, in_maintenance()});
     }
 
     // A pause with a time limit announces maintenance: the other instance or a spare protector may be down meanwhile.
-    [[nodiscard]] bool in_maintenance() const { return status_.health.paused && status_.paused_until.has_value(); }
+    [[nodiscard]] bool in_maintenance() const { return status_.health.paused && status_.health.paused_until.has_value(); }
 
     void add_check_problems() {
         const HealthDocument& health = status_.health;

@@ -76,8 +76,9 @@ VerdictLine failover_line(const StatusDocument& status) {
         return {false, health.on_duty ? "none: no other instance is known" : "not known"};
     }
     if (health.paused)
-        return {false,
-                "PAUSED" + (status.paused_until ? " until " + clock_text(*status.paused_until, status.now) + " UTC" : "")};
+        return {false, "PAUSED" + (status.health.paused_until
+                                       ? " until " + clock_text(*status.health.paused_until, status.now) + " UTC"
+                                       : "")};
     const std::string other = status.other ? status.other->instance : "the other instance";
     if (health.on_duty && (standby_fails || !status.other || !status.other->ready))
         return {false, "NOT READY: " + other + " cannot take over"};

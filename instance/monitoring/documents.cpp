@@ -144,7 +144,6 @@ StatusDocument make_status(const Parts& parts) {
         document.seen = coordinator.sight().sentence;
         document.alarm = coordinator.alarm();
         document.paused_since = coordinator.operator_overrides().paused_since;
-        document.paused_until = coordinator.operator_overrides().paused_until;
         document.changes.assign(coordinator.changes().begin(), coordinator.changes().end());
         if (document.peer) document.peer->differences = coordinator.differences();
         document.other = find_other(coordinator.sight(), parts.peer);

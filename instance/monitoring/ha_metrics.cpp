@@ -78,7 +78,7 @@ void HaMetrics::read_plans(const healthcheck::StatusDocument& status) {
         .gauge("holdfast_restart_safe", "1 if this machine, including its protector, can restart now without missing a duty")
         .set(status.restart.safe_now ? 1 : 0);
     metrics_.gauge("holdfast_maintenance", "1 while maintenance is announced with `holdfast pause --for`")
-        .set(status.health.paused && status.paused_until ? 1 : 0);
+        .set(status.health.paused && status.health.paused_until ? 1 : 0);
 }
 
 void HaMetrics::read(const healthcheck::HealthDocument& health, const std::optional<Duration>& peer_silence) {

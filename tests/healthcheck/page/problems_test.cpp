@@ -80,7 +80,7 @@ TEST(Problems, PauseShowsItsEnd) {
     StatusDocument status = some_status();
     status.health.paused = true;
     EXPECT_THAT(only(status).detail, HasSubstr("until an operator resumes it"));
-    status.paused_until = status.now + seconds{3600};
+    status.health.paused_until = status.now + seconds{3600};
     EXPECT_THAT(only(status).detail, HasSubstr("until 11:30:00"));
     EXPECT_THAT(only(status).advice, HasSubstr("holdfast resume"));
 }

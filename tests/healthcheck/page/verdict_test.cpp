@@ -70,7 +70,7 @@ TEST(StatusVerdict, Failover_NeedsAStandbyAndASpareProtector) {
     EXPECT_EQ(verdict_for(status).failover_text, "NOT READY: beta cannot take over");
     status.health.paused = true;
     EXPECT_THAT(verdict_for(status).action, StartsWith("Paused"));
-    status.paused_until = status.now + std::chrono::hours{1};
+    status.health.paused_until = status.now + std::chrono::hours{1};
     EXPECT_EQ(verdict_for(status).action, "") << "announced maintenance";
     EXPECT_FALSE(verdict_for(status).failover_ready);
 }
