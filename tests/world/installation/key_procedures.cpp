@@ -164,13 +164,18 @@ Task<void> set_key_fee(Installation& installation, std::size_t at, std::uint64_t
 Task<void> pair_again(Installation& installation, std::size_t instance) {
     const std::string command = "keys pair --data-dir ";
     World& world = installation.world;
-    const Shell::Output shown = co_await installation.shell.run(world.instance_machine(instance),
-                                                                command + (installation.directory(instance) / "data").string());
+    const std::string show = command + (installation.directory(instance) / "data").string();
+    Shell::Output shown = co_await installation.shell.run(world.instance_machine(instance), show);
+    // An instance has no pairing key until it has started.
+    while (!shown.ok()) {
+        co_await installation.shell.wait(kSlotTime);
+        shown = co_await installation.shell.run(world.instance_machine(instance), show);
+    }
     const std::size_t key = shown.text.find("0x");
     if (key == std::string::npos) co_return world.recording.errors.push_back("holdfast keys pair shows no key: " + shown.text);
     const std::string word = shown.text.substr(key, shown.text.find_first_of(" \n", key) - key);
-    co_await installation.shell.must(world.instance_machine(1 - instance),
-                                     command + (installation.directory(1 - instance) / "data").string() + " " + word);
+    co_await installation.insist(world.instance_machine(1 - instance),
+                                 command + (installation.directory(1 - instance) / "data").string() + " " + word);
 }
 
 }  // namespace
