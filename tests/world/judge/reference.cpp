@@ -153,6 +153,12 @@ private:
             const bool always = std::chrono::milliseconds{late->amount} >= kSlotTime / 3;
             if (always && duty.slot > since + scenario_.outcome_window()) return false;
         }
+        // A clock that is ahead by less than half a slot shows only in wrong head votes.
+        const Time end = start_of(duty.slot + 1);
+        const Fault* early = scenario_.find(kBootAhead, holder, end - kSlotTime, end);
+        if (early != nullptr && std::chrono::milliseconds{early->amount} < kSlotTime / 2 &&
+            duty.slot <= slot_at(timeline_.last_move(end)) + scenario_.outcome_window())
+            return true;
         const bool partial = timeline_.node_fault({kPartialGossip, kNodeErrors, kLag}, holder, duty.slot) != nullptr ||
                              timeline_.recent({kLossy, kDelayed}, holder, duty.slot);
         if (!partial) return false;
