@@ -40,8 +40,11 @@ public:
         const auto kills = std::ranges::count_if(scenario_.actions, [](const Action& action) {
             return action.kind == ActionKind::kRestartAll && action.amount == 1;
         });
-        // A failback into a fault that only the chain shows is followed by another takeover (A1).
-        const auto failbacks = std::ranges::count_if(moves_, [this](const Change& move) { return is_failback(move); });
+        // A standby cannot see that its nodes lose gossip, so a failback is then followed by another takeover (A1).
+        const auto failbacks = std::ranges::count_if(moves_, [this](const Change& move) {
+            return is_failback(move) &&
+                   timeline_.node_fault({FaultKind::kNoGossip, FaultKind::kPartialGossip}, 0, slot_at(move.time)) != nullptr;
+        });
         auto allowed = static_cast<std::size_t>(commands + kills + 2 * failbacks);
         for (const Fault& fault : scenario_.faults) {
             if (fault.is_effect) continue;
