@@ -149,7 +149,7 @@ TEST(HealthDocument, EveryFieldIsNeeded) {
     const std::string whole = render(some_health());
     const Json::Value value = tree(whole);
     for (const std::string& name : value.getMemberNames()) {
-        if (name == "performance") continue;  // older versions don't send it
+        if (name == "performance" || name == "paused_until") continue;  // older versions don't send them
         EXPECT_THAT(why_malformed(changed(whole, '"' + name + "\":", "\"x\":")), HasSubstr("has no \"" + name + "\"")) << name;
     }
     for (const std::string& name : value["configuration"].getMemberNames()) {

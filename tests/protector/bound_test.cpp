@@ -374,9 +374,13 @@ TEST_F(BoundTest, LateConfirmationWaitsUntilThePeersBoundsLockNothingOut) {
     next_epoch();
     MembershipSync sync{{time, node.http, node.membership, *node.store}};
     sync.start(node.background);
-    // Each exchange with a peer is a commit, and takes as long as an attempt to confirm.
-    const Position later{node.store->position().incarnation, node.store->position().sequence + 20};
-    EXPECT_TRUE(run_until([&] { return node.store->position() >= later; }));
+    const auto attempts = std::make_shared<int>(0);
+    InProcessHttp::Handler& peer = hosts.at(cluster.member("p2")->url);
+    peer = [attempts, serve = peer](net::ServerRequest request) {
+        if (request.path == "/v1/records") ++*attempts;
+        return serve(std::move(request));
+    };
+    EXPECT_TRUE(run_until([&] { return *attempts > 1 || !node.membership.restart_bound().is_set(); }));
     EXPECT_EQ(attest(70, 101, "p1", "?live_slot=3232"), Reason::kNone);
     EXPECT_EQ(attest(100, 101, "p3"), Reason::kNone);
     EXPECT_TRUE(run_until([&] { return !node.membership.restart_bound().is_set(); }));
