@@ -80,6 +80,8 @@ void Desk::submit_preferences(std::vector<SignedPreferences> preferences, const 
         std::optional<std::string> fault = fault_at(ledger_.head());
         if (fault && !fault_at(node_head)) fault.reset();
         const bool first = first_time(fault ? "invalid preferences" : "preferences", bytes_of(one.signature));
+        // A restarted node has forgotten the first copy.
+        if (!first && !fault && preparation_.preferred_payee(slot, one.message.validator_index)) preparation_.take(one.message);
         if (!first && !judging_) continue;
         const Root root = domains_.signing_root(root_of(one.message), Purpose::kPreferences, epoch);
         const Claim claim{root, {static_cast<std::uint32_t>(one.message.validator_index.value), one.signature}};
