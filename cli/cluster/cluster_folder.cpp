@@ -33,11 +33,7 @@ Result<void> make_folder(const fs::path& folder) {
     return success();
 }
 
-Result<void> write_public(const fs::path& file, const std::string& text) {
-    HOLDFAST_TRY(write_private_file(file.string(), text));
-    if (::chmod(file.c_str(), kPublic) == 0) return success();
-    return failure(ErrorCode::kIo, "cannot make " + file.string() + " readable");
-}
+Result<void> write_public(const fs::path& file, const std::string& text) { return write_file(file.string(), text, {kPublic}); }
 
 Result<std::string> read(const fs::path& file) { return read_file(file.string(), kFileBytesMax); }
 

@@ -46,7 +46,7 @@ Result<signing::KeystoreLoad> open_keys(signing::KeyFolder& folder, Prompter& pr
 }
 
 Result<signing::StoredKeys> write_keys(const signing::KeystoreLoad& load, const std::string& folder) {
-    return signing::store_keys(load.loaded, load.settings, folder, make_progress_bar("writing keys"));
+    return signing::store_keys(load.loaded, load.settings, folder, make_progress_bar("writing keys"), load.disabled);
 }
 
 }  // namespace holdfast::cli

@@ -1,8 +1,5 @@
 #include "cli/setup/config_files.hpp"
 
-#include <sys/stat.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <cstdio>
 #include <sstream>
@@ -20,8 +17,6 @@ namespace fs = std::filesystem;
 
 namespace {
 
-constexpr std::size_t kPartBytesMax = 1U << 20U;
-
 std::string line_of(const char* key, const std::string& value) {
     return value.empty() ? "" : std::string{key} + " = " + toml_text(value) + "\n";
 }
@@ -31,43 +26,6 @@ Result<void> write_part(const fs::path& file, const std::string& content, Access
     std::printf("%s %s\n", is_new ? "Wrote" : "Found", file.c_str());
     std::fflush(stdout);
     return success();
-}
-
-// The offset of the line `key = ...`; npos if there is none before the first table.
-std::size_t find_line(const std::string& text, const std::string& key) {
-    for (std::size_t from = 0; from < text.size() && text[from] != '[';) {
-        const std::size_t end = from + key.size();
-        const std::size_t next = text.find_first_not_of(" \t", end);
-        std::string name = text.substr(from, key.size());
-        std::ranges::replace(name, '_', '-');
-        if (name == key && next != std::string::npos && text[next] == '=') return from;
-        const std::size_t newline = text.find('\n', from);
-        if (newline == std::string::npos) break;
-        from = newline + 1;
-    }
-    return std::string::npos;
-}
-
-// The end of the line on which the value that starts at `from` ends. A list may span several lines.
-std::size_t end_of_value(const std::string& text, std::size_t from) {
-    int depth = 0;
-    char quote = 0;
-    for (; from < text.size(); ++from) {
-        const char c = text[from];
-        if (quote != 0) {
-            if (c == '\\' && quote == '"') ++from;
-            if (c == quote) quote = 0;
-        } else if (c == '"' || c == '\'') {
-            quote = c;
-        } else if (c == '#') {
-            from = std::min(text.find('\n', from), text.size()) - 1;
-        } else if (c == '[' || c == ']') {
-            depth += c == '[' ? 1 : -1;
-        } else if (c == '\n' && depth == 0) {
-            return from;
-        }
-    }
-    return text.size();
 }
 
 }  // namespace
@@ -133,41 +91,12 @@ Result<OptionValues> read_instance_options(const fs::path& file) {
 }
 
 std::string value_in(const fs::path& file, const std::string& key) {
-    const auto text = read_file(file.string(), kPartBytesMax);
-    const std::size_t line = text ? find_line(text.value(), key) : std::string::npos;
-    if (line == std::string::npos) return {};
-    const std::string rest = text.value().substr(line, text.value().find('\n', line) - line);
-    const std::size_t open = rest.find('"');
-    if (open == std::string::npos) return {};
-    std::string value;
-    for (std::size_t at = open + 1; at < rest.size(); ++at) {
-        if (rest[at] == '"') return value;
-        if (rest.compare(at, 2, "\\\"") == 0 || rest.compare(at, 2, "\\\\") == 0) ++at;
-        value += rest[at];
-    }
-    return {};
+    const Result<OptionValues> options = read_options_file(file.string());
+    return options ? option_text(options.value(), key) : "";
 }
 
 Result<void> set_value_in(const fs::path& file, const std::string& key, const std::string& value) {
-    HOLDFAST_TRY(std::string text, read_file(file.string(), kPartBytesMax));
-    const std::string line = value.empty() ? "" : key + " = " + value;
-    const std::size_t from = find_line(text, key);
-    if (from == std::string::npos) {
-        if (value.empty()) return success();
-        if (!text.empty() && !text.ends_with('\n')) text += '\n';
-        // Insert before the first table; otherwise the key would belong to that table.
-        const std::size_t table = text.starts_with('[') ? 0 : text.find("\n[") + 1;
-        text.insert(table == 0 && !text.starts_with('[') ? text.size() : table, line + "\n");
-    } else {
-        text.replace(from, end_of_value(text, from) - from + (value.empty() ? 1 : 0), line);
-    }
-    struct stat before {};
-    const bool known = ::stat(file.c_str(), &before) == 0;
-    HOLDFAST_TRY(write_private_file(file.string(), text));
-    const bool kept = known && ::chown(file.c_str(), before.st_uid, before.st_gid) == 0 &&
-                      ::chmod(file.c_str(), before.st_mode & 07777U) == 0;
-    if (kept) return success();
-    return failure(ErrorCode::kIo, "cannot restore the owner and permissions of " + file.string());
+    return edit_options_file(file.string(), {{key, value}});
 }
 
 }  // namespace holdfast::cli

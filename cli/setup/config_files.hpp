@@ -41,10 +41,9 @@ struct InstancePlan {
 // An instance's options, with the beacon nodes that `holdfast set` has stored in place of the file's.
 [[nodiscard]] Result<OptionValues> read_instance_options(const std::filesystem::path& file);
 
-// The string value of a top-level key in a TOML file written by setup; empty if the key is missing.
+// Empty if the option is missing or the file is invalid.
 [[nodiscard]] std::string value_in(const std::filesystem::path& file, const std::string& key);
-// Replaces or adds the key's line, preserving all other lines, the permissions and the owner. `value` must be TOML syntax;
-// an empty one removes the key.
+// edit_options_file() for one option.
 [[nodiscard]] Result<void> set_value_in(const std::filesystem::path& file, const std::string& key, const std::string& value);
 
 }  // namespace holdfast::cli

@@ -12,10 +12,6 @@ namespace holdfast::cli {
 [[nodiscard]] Result<signing::KeystoreLoad> open_for_transfer(signing::KeyFolder& folder, Prompter& prompter,
                                                               bool with_absent_keys);
 
-// As write_keys(), and adds those disabled keys and settings to the folder's settings.toml.
-[[nodiscard]] Result<signing::StoredKeys> write_transferred(const signing::KeystoreLoad& load,
-                                                            const std::filesystem::path& folder);
-
 // Copies the default_config of the folder's proposer configuration to `keys`, which are elsewhere: the new folder has no
 // defaults.
 void apply_folder_defaults(signing::KeystoreLoad& load, const std::vector<PublicKey>& keys);

@@ -42,11 +42,7 @@ Result<void> make_folder_at(const fs::path& folder, Access access) {
 Result<bool> write_new_file(const fs::path& file, std::string_view content, Access access) {
     std::error_code error;
     if (fs::exists(fs::symlink_status(file, error))) return false;
-    HOLDFAST_TRY(write_private_file(file.string(), content));
-    if (access == Access::kPublic) {
-        fs::permissions(file, static_cast<fs::perms>(0644), error);
-        if (error) return file_failure("set the permissions of", file, error);
-    }
+    HOLDFAST_TRY(write_file(file.string(), content, {access == Access::kPublic ? 0644U : 0600U}));
     return true;
 }
 

@@ -50,10 +50,8 @@ Result<void> write_nodes(const Layout& layout, const LocalInstance& local, const
         std::filesystem::permissions(file, std::filesystem::perms::owner_read | std::filesystem::perms::owner_write, error);
         if (error) return failure(ErrorCode::kIo, "cannot make " + file.string() + " private: " + error.message());
     }
-    // The file is valid after each step.
-    HOLDFAST_TRY(set_value_in(file, kThresholdOption, ""));
-    HOLDFAST_TRY(set_value_in(file, "beacon-nodes", toml_list(wanted.urls)));
-    HOLDFAST_TRY(set_value_in(file, kThresholdOption, wanted.threshold > 0 ? std::to_string(wanted.threshold) : ""));
+    const std::string threshold = wanted.threshold > 0 ? std::to_string(wanted.threshold) : "";
+    HOLDFAST_TRY(edit_options_file(file.string(), {{"beacon-nodes", toml_list(wanted.urls)}, {kThresholdOption, threshold}}));
     const std::string data_dir = option_text(local.options, "data-dir");
     if (!data_dir.empty()) std::filesystem::remove(instance::stored_nodes_file(data_dir), error);
     if (error)

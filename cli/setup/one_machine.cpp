@@ -49,7 +49,7 @@ Result<void> install_cluster_files(const Layout& layout, const fs::path& folder,
 }
 
 Result<void> install_keys(const Layout& layout, const signing::KeystoreLoad& keys) {
-    HOLDFAST_TRY(const signing::StoredKeys stored, write_transferred(keys, layout.keystores()));
+    HOLDFAST_TRY(const signing::StoredKeys stored, write_keys(keys, layout.keystores()));
     if (stored.added > 0) std::printf("Copied %s to %s\n", count_text(stored.added, "key").c_str(), layout.keystores().c_str());
     return layout.is_system() ? change_owner(layout.keystores(), kInstanceUser) : success();
 }

@@ -35,7 +35,7 @@ Result<void> fill_bundle(const ClusterFolder& cluster, const fs::path& folder, c
         HOLDFAST_TRY(copy_identity(cluster.machine_path(who), folder / "cluster" / who));
     }
     if (bundle.keys != nullptr) {
-        HOLDFAST_TRY(write_transferred(*bundle.keys, folder / "keystores"));
+        HOLDFAST_TRY(write_keys(*bundle.keys, folder / "keystores"));
     }
     if (bundle.pairing_key != nullptr) {
         HOLDFAST_TRY(bundle.pairing_key->save(folder));

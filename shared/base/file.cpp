@@ -53,6 +53,17 @@ Result<void> fill(Descriptor& file, const std::string& path, std::string_view co
     return success();
 }
 
+Result<void> grant(const Descriptor& file, const std::string& path, const FileAccess& access) {
+    struct stat model {};
+    const bool transfers = !access.owner_of.empty() && ::geteuid() == 0 && ::stat(access.owner_of.c_str(), &model) == 0 &&
+                           (model.st_uid != 0 || (access.mode & S_IRWXG) != 0);
+    if (transfers && ::fchown(file.number(), model.st_uid, model.st_gid) != 0)
+        return system_failure("set the owner of " + path);
+    if (access.mode != FileAccess{}.mode && ::fchmod(file.number(), access.mode) != 0)
+        return system_failure("set the permissions of " + path);
+    return success();
+}
+
 // A renamed file is only safe once its directory is.
 Result<void> sync_directory_of(const std::string& path) {
     std::string directory = std::filesystem::path{path}.parent_path().string();
@@ -89,11 +100,22 @@ Result<std::string> read_text_file(const std::string& path, std::size_t bytes_ma
     return text;
 }
 
-Result<void> write_private_file(const std::string& path, std::string_view content) {
+Result<void> write_private_file(const std::string& path, std::string_view content) { return write_file(path, content, {}); }
+
+Result<void> rewrite_file(const std::string& path, std::string_view content) {
+    struct stat before {};
+    if (::stat(path.c_str(), &before) != 0) return system_failure("open " + path);
+    std::error_code error;
+    const std::string target = std::filesystem::canonical(path, error).string();
+    return write_file(error ? path : target, content, {before.st_mode & 07777U, path});
+}
+
+Result<void> write_file(const std::string& path, std::string_view content, const FileAccess& access) {
     std::string draft = path + ".XXXXXX";
     Descriptor file{::mkostemp(draft.data(), O_CLOEXEC)};  // made with 0600
     if (!file.open()) return system_failure("create " + draft);
-    Result<void> done = fill(file, draft, content);
+    Result<void> done = grant(file, draft, access);
+    if (done) done = fill(file, draft, content);
     if (done && ::rename(draft.c_str(), path.c_str()) != 0) done = system_failure("rename " + draft + " to " + path);
     if (!done) {
         ::unlink(draft.c_str());

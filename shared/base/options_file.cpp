@@ -5,6 +5,7 @@
 
 #include "shared/base/file.hpp"
 #include "shared/base/text.hpp"
+#include "shared/base/toml_editor.hpp"
 #include "shared/base/toml_error.hpp"
 #include "shared/base/toml_table.hpp"
 
@@ -36,6 +37,18 @@ std::string render_option_value(const OptionValue& value) {
     return value.form == OptionValue::Form::kList ? "[" + items + "]" : items;
 }
 
+Result<std::string> with_options(const std::string& text, const std::map<std::string, std::string>& values) {
+    HOLDFAST_TRY(TomlEditor editor, TomlEditor::open(text));
+    for (const auto& [name, value] : values) {
+        if (value.empty()) {
+            editor.remove({}, name);
+        } else {
+            HOLDFAST_TRY(editor.set({}, name, value));
+        }
+    }
+    return editor.text();
+}
+
 }  // namespace
 
 Result<OptionValues> read_options_file(const std::string& path) {
@@ -56,6 +69,13 @@ Result<OptionValues> read_options_file(const std::string& path) {
         options.insert_or_assign(std::move(name), std::move(*value));
     }
     return options;
+}
+
+Result<void> edit_options_file(const std::string& path, const std::map<std::string, std::string>& values) {
+    HOLDFAST_TRY(const std::string before, read_text_file(path, kOptionsFileBytesMax));
+    const Result<std::string> after = with_options(before, values);
+    if (!after) return with_context(path, after.error());
+    return after.value() == before ? success() : rewrite_file(path, after.value());
 }
 
 std::string render_options(const OptionValues& options) {

@@ -26,6 +26,8 @@ using OptionValues = std::map<std::string, OptionValue, std::less<>>;
 
 // The failure names the file, and shows no values.
 [[nodiscard]] Result<OptionValues> read_options_file(const std::string& path);
+// Sets options in one write, and keeps everything else. The values are in TOML syntax; an empty one removes its option.
+[[nodiscard]] Result<void> edit_options_file(const std::string& path, const std::map<std::string, std::string>& values);
 [[nodiscard]] std::string render_options(const OptionValues& options);
 // The option's first item; empty if there is none.
 [[nodiscard]] std::string option_text(const OptionValues& options, std::string_view name);

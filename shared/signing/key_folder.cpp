@@ -138,6 +138,10 @@ public:
         parallel_for(found_.keys.size(), std::min(options_.threads, found_.keys.size() / kFilesPerThreadMin),
                      [this](std::size_t i) { add_password_files(found_.keys[i]); });
         for (FoundKey& key : found_.keys) complete(key);
+        for (FoundKey& key : found_.disabled_files) {
+            add_password_files(key);
+            key.settings = key.own_settings = own_settings_of(*key.named, key.settings);
+        }
         if (!problems_.empty()) return failure(ErrorCode::kInvalidArgument, joined_lines());
         complete_remote_settings();
         report_settings_files();
@@ -389,7 +393,8 @@ private:
         for (const PublicKey& key : found_.disabled) {
             if (disabled.insert(key).second) skip("disabled", to_short_hex(key));
         }
-        std::erase_if(found_.keys, [&disabled](const FoundKey& key) { return key.named && disabled.contains(*key.named); });
+        for (FoundKey& key : std::exchange(found_.keys, {}))
+            (key.named && disabled.contains(*key.named) ? found_.disabled_files : found_.keys).push_back(std::move(key));
     }
 
     // Rocket Pool stores each key in every client's layout. Two files for one key in the same directory are probably a mistake;

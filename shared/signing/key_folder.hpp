@@ -71,6 +71,8 @@ struct KeyFolder {
     KeySettings defaults{};  // its default_config: `keys` and `remote_settings` include it, and it applies to all other keys
     SettingsTexts settings_files{};  // for save_settings_files()
     std::string settings_problem{};  // why the copy of a file that is read only at startup was used; also in `notes`
+    // The keystores of `disabled`, unless a client's own files disable them. For commands that move keys.
+    std::vector<FoundKey> disabled_files{};
 };
 
 // What the program that uses a directory knows beyond it (settings_files.hpp).

@@ -4,12 +4,10 @@
 #include <json/value.h>
 #include <openssl/crypto.h>
 #include <openssl/rand.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
+#include <functional>
 #include <limits>
 #include <system_error>
 #include <unordered_set>
@@ -17,6 +15,7 @@
 #include "shared/base/assert.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/text.hpp"
+#include "shared/base/toml_editor.hpp"
 #include "shared/signing/client_files.hpp"
 #include "shared/signing/key_folder.hpp"
 #include "shared/signing/keystore.hpp"
@@ -37,18 +36,8 @@ std::string random_password() {
 }
 
 // If root created the directory for another user, that user must be able to read its files.
-Result<void> chown_to_owner_of(const fs::path& folder, const fs::path& file) {
-    struct stat status {};
-    const bool ours = ::stat(folder.c_str(), &status) == 0 && (::geteuid() != 0 || status.st_uid == 0);
-    if (ours || ::chown(file.c_str(), status.st_uid, status.st_gid) == 0) return success();
-    return failure(ErrorCode::kIo,
-                   "cannot transfer " + file.string() + " to the directory's owner: " + std::system_category().message(errno));
-}
-
 Result<void> write_in(const fs::path& folder, const std::string& name, std::string_view content) {
-    const fs::path file = folder / name;
-    HOLDFAST_TRY(write_private_file(file.string(), content));
-    return chown_to_owner_of(folder, file);
+    return write_file((folder / name).string(), content, {.owner_of = folder.string()});
 }
 
 Result<std::unordered_set<PublicKey>> keys_in(const fs::path& folder) {
@@ -66,7 +55,8 @@ Result<std::unordered_set<PublicKey>> keys_in(const fs::path& folder) {
                        "cannot add keys to " + folder.string() + ": its keys use another layout (" + place.string() +
                            "), and layouts cannot be mixed. Specify another directory and import the existing keys there too");
     }
-    std::unordered_set<PublicKey> keys{found.disabled.begin(), found.disabled.end()};
+    std::unordered_set<PublicKey> keys;
+    for (const FoundKey& key : found.disabled_files) keys.insert(*key.named);
     for (const FoundKey& key : found.keys) {
         if (key.named) keys.insert(*key.named);
     }
@@ -82,14 +72,31 @@ Result<void> make_folder(const fs::path& folder) {
     return failure(ErrorCode::kIo, "cannot create the directory " + folder.string() + ": " + error.message());
 }
 
-// Appends the tables; existing entries are unchanged.
-Result<void> add_settings(const std::string& tables_before, const std::vector<std::string>& tables, const fs::path& folder) {
-    std::string text = tables_before;
-    if (text.empty())
-        text = "# Per-key settings (docs/reference/configuration.md). --proposer-settings takes precedence over this file.\n";
-    if (!text.ends_with('\n')) text += '\n';
-    for (const std::string& table : tables) text += "\n" + table;
-    return write_in(folder, kKeySettingsFile, text);
+// The name of each key's table, as the file spells it.
+using TableNames = std::map<PublicKey, std::string>;
+
+Result<void> edit_settings(const fs::path& folder, const std::function<Result<void>(TomlEditor&, const TableNames&)>& edit) {
+    const std::string file = (folder / kKeySettingsFile).string();
+    std::error_code error;
+    const bool exists = fs::exists(file, error);
+    std::string before =
+        "# Per-key settings (docs/reference/configuration.md). --proposer-settings takes precedence over this file.\n";
+    if (exists) {
+        HOLDFAST_TRY(before, read_text_file(file, kSettingsBytesMax));
+    }
+    Result<TomlEditor> editor = TomlEditor::open(before);
+    if (!editor) return with_context(file, editor.error());
+    TableNames names;
+    if (const toml::table* keys = editor.value().table({"keys"})) {
+        for (const auto& entry : *keys) {
+            if (const auto key = parse_hex<PublicKey>(entry.first.str())) names.emplace(key.value(), entry.first.str());
+        }
+    }
+    HOLDFAST_TRY(edit(editor.value(), names));
+    const Result<std::string> after = editor.value().text();
+    if (!after) return with_context(file, after.error());
+    if (after.value() == before) return success();
+    return exists ? rewrite_file(file, after.value()) : write_in(folder, kKeySettingsFile, after.value());
 }
 
 // False for a password file that all keys share.
@@ -117,35 +124,29 @@ std::string inline_toml(const Json::Value& value) {
     return value.isObject() ? "{" + text + "}" : "[" + text + "]";
 }
 
-// The text without the tables of these keys.
-std::string without_tables(std::string_view text, const std::unordered_set<PublicKey>& keys) {
-    constexpr std::string_view kHead = "[keys.\"";
-    std::string kept;
-    bool dropped = false;
-    for (std::size_t from = 0; from < text.size();) {
-        const std::size_t to = std::min(text.find('\n', from), text.size() - 1) + 1;
-        const std::string_view line = text.substr(from, to - from);
-        if (line.starts_with('[')) {
-            const std::size_t end = line.find('"', kHead.size());
-            const bool named = line.starts_with(kHead) && end != std::string_view::npos;
-            const auto key = parse_hex<PublicKey>(named ? line.substr(kHead.size(), end - kHead.size()) : "");
-            dropped = key && keys.contains(key.value());
-        }
-        if (!dropped) kept += line;
-        from = to;
-    }
-    return kept;
-}
+// Names, with values in TOML syntax.
+using TomlEntries = std::vector<std::pair<std::string, std::string>>;
 
-Result<void> remove_settings(const std::unordered_set<PublicKey>& keys, const fs::path& folder) {
-    const fs::path file = folder / kKeySettingsFile;
-    std::error_code error;
-    if (!fs::exists(file, error)) return success();
-    HOLDFAST_TRY(const std::string before, read_text_file(file.string(), kSettingsBytesMax));
-    const std::string after = without_tables(before, keys);
-    if (after == before) return success();
-    // An empty file would count as damaged.
-    return write_in(folder, kKeySettingsFile, after.find_first_not_of(" \t\r\n") == std::string::npos ? "[keys]\n" : after);
+TomlEntries toml_entries(const KeySettings& settings) {
+    TomlEntries entries;
+    if (settings.fee_recipient) entries.emplace_back("fee_recipient", toml_text(to_hex(*settings.fee_recipient)));
+    if (settings.gas_limit) entries.emplace_back("gas_limit", std::to_string(*settings.gas_limit));
+    if (settings.graffiti) {
+        std::string_view graffiti{reinterpret_cast<const char*>(settings.graffiti->data()), Root::kSize};
+        while (graffiti.ends_with('\0')) graffiti.remove_suffix(1);
+        // Nimbus accepts arbitrary bytes, which a text file cannot hold.
+        if (is_utf8(graffiti) && !graffiti.empty()) entries.emplace_back("graffiti", toml_text(graffiti));
+    }
+    if (settings.builder) entries.emplace_back("builder", *settings.builder ? "true" : "false");
+    if (const auto& factor = settings.builder_boost_factor) {
+        const bool always = *factor > static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max());
+        entries.emplace_back("builder_boost_factor", always ? toml_text("always") : std::to_string(*factor));
+    }
+    if (const auto& strict = settings.strict_fee_recipient)
+        entries.emplace_back("strict_fee_recipient_check", *strict ? "true" : "false");
+    if (settings.builder_config)
+        entries.emplace_back("builder_config", inline_toml(builder_settings_tree(*settings.builder_config)));
+    return entries;
 }
 
 }  // namespace
@@ -172,7 +173,7 @@ Result<void> check_removable(const FoundKey& key) {
 }
 
 Result<void> remove_keys(const std::vector<PublicKey>& keys, const KeyFolder& all, const fs::path& folder) {
-    const std::unordered_set<PublicKey> gone{keys.begin(), keys.end()};
+    std::unordered_set<PublicKey> gone{keys.begin(), keys.end()};
     const auto goes = [&gone](const FoundKey& key) { return key.named && gone.contains(*key.named); };
     for (const FoundKey& key : all.keys) {
         if (!goes(key)) continue;
@@ -188,7 +189,14 @@ Result<void> remove_keys(const std::vector<PublicKey>& keys, const KeyFolder& al
             HOLDFAST_TRY(remove_file(password));
         }
     }
-    return remove_settings(gone, folder);
+    // An entry that disables its key also stops it at the other instance.
+    for (const PublicKey& key : all.disabled) gone.erase(key);
+    return edit_settings(folder, [&gone](TomlEditor& editor, const TableNames& names) -> Result<void> {
+        for (const auto& [key, name] : names) {
+            if (gone.contains(key)) editor.remove({"keys"}, name);
+        }
+        return success();
+    });
 }
 
 Result<void> check_addable(const fs::path& folder) {
@@ -198,48 +206,33 @@ Result<void> check_addable(const fs::path& folder) {
 
 std::string render_key_settings(const PublicKey& key, const KeySettings& settings) {
     std::string text = "[keys.\"" + to_hex(key) + "\"]\n";
-    if (settings.fee_recipient) text += "fee_recipient = \"" + to_hex(*settings.fee_recipient) + "\"\n";
-    if (settings.gas_limit) text += "gas_limit = " + std::to_string(*settings.gas_limit) + "\n";
-    if (settings.graffiti) {
-        std::string_view graffiti{reinterpret_cast<const char*>(settings.graffiti->data()), Root::kSize};
-        while (graffiti.ends_with('\0')) graffiti.remove_suffix(1);
-        // Nimbus accepts arbitrary bytes, which a text file cannot hold.
-        if (is_utf8(graffiti) && !graffiti.empty()) text += "graffiti = " + toml_text(graffiti) + "\n";
-    }
-    if (settings.builder) text += std::string{"builder = "} + (*settings.builder ? "true" : "false") + "\n";
-    if (const auto& factor = settings.builder_boost_factor) {
-        const bool always = *factor > static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max());
-        text += "builder_boost_factor = " + (always ? "\"always\"" : std::to_string(*factor)) + "\n";
-    }
-    if (const auto& strict = settings.strict_fee_recipient)
-        text += std::string{"strict_fee_recipient_check = "} + (*strict ? "true" : "false") + "\n";
-    if (settings.builder_config)
-        text += "builder_config = " + inline_toml(builder_settings_tree(*settings.builder_config)) + "\n";
+    for (const auto& [name, value] : toml_entries(settings)) text.append(name).append(" = ").append(value).append("\n");
     return text;
 }
 
 Result<StoredKeys> store_keys(const LoadedKeys& loaded, const std::unordered_map<PublicKey, KeySettings>& settings,
-                              const fs::path& folder, const Progress& progress) {
+                              const fs::path& folder, const Progress& progress, const std::vector<PublicKey>& disabled) {
     HOLDFAST_TRY(make_folder(folder));
     HOLDFAST_TRY(const std::unordered_set<PublicKey> known, keys_in(folder));
-    const fs::path settings_file = folder / kKeySettingsFile;
-    std::error_code error;
-    std::string before;
-    if (fs::exists(settings_file, error)) {
-        HOLDFAST_TRY(before, read_text_file(settings_file.string(), kSettingsBytesMax));
+    std::map<PublicKey, TomlEntries> tables;
+    for (const auto& [key, own] : settings) {
+        if (!known.contains(key)) tables[key] = toml_entries(own);
     }
-    StoredKeys stored;
-    std::vector<std::string> tables;
-    for (const PublicKey& key : loaded.keys) {
-        const auto own = settings.find(key);
-        if (!known.contains(key) && own != settings.end() && before.find(to_hex(key)) == std::string::npos) {
-            tables.push_back(render_key_settings(key, own->second));
+    for (const PublicKey& key : std::set<PublicKey>{disabled.begin(), disabled.end()})
+        tables[key].emplace_back("enabled", "false");
+    const auto add_missing = [&tables](TomlEditor& editor, const TableNames& names) -> Result<void> {
+        for (const auto& [key, entries] : tables) {
+            const TomlEditor::Path path{"keys", names.contains(key) ? names.at(key) : to_hex(key)};
+            for (const auto& [name, value] : entries) {
+                if (!editor.find(path, name).empty()) continue;
+                HOLDFAST_TRY(editor.set(path, name, value));
+            }
         }
-    }
+        return success();
+    };
     // Write the settings first, so that no key proposes without its fee recipient.
-    if (!tables.empty()) {
-        HOLDFAST_TRY(add_settings(before, tables, folder));
-    }
+    HOLDFAST_TRY(edit_settings(folder, add_missing));
+    StoredKeys stored;
     for (std::size_t i = 0; i < loaded.keys.size(); ++i) {
         const bool is_new = !known.contains(loaded.keys[i]);
         if (is_new) {

@@ -29,10 +29,12 @@ struct StoredKeys {
 [[nodiscard]] Result<void> check_addable(const std::filesystem::path& folder);
 
 // Adds the keys, each re-encrypted with a long random password, which allows a fast key derivation and a fast start. Files
-// written before a failure remain and are harmless: repeating the call resumes the work.
+// written before a failure remain and are harmless: repeating the call resumes the work. `settings` and `disabled` may name
+// keys that are stored elsewhere. Values that kKeySettingsFile already has stay.
 [[nodiscard]] Result<StoredKeys> store_keys(const LoadedKeys& loaded,
                                             const std::unordered_map<PublicKey, KeySettings>& settings,
-                                            const std::filesystem::path& folder, const Progress& progress);
+                                            const std::filesystem::path& folder, const Progress& progress,
+                                            const std::vector<PublicKey>& disabled = {});
 
 // Stores one key regardless of the directory's contents, creating the directory if needed. Durable on return.
 [[nodiscard]] Result<void> store_key(SecretView secret, const PublicKey& key, const std::filesystem::path& folder);

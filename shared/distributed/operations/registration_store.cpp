@@ -85,11 +85,7 @@ Result<void> RegistrationStore::save_applied() {
 }
 
 Result<void> write_overrides(const Registrations& registrations, const fs::path& file) {
-    HOLDFAST_TRY(write_private_file(file.string(), render_overrides(registrations.overrides())));
-    std::error_code error;
-    fs::permissions(file, fs::perms::group_read | fs::perms::others_read, fs::perm_options::add, error);
-    if (error) return failure(ErrorCode::kIo, "cannot make " + file.string() + " readable: " + error.message());
-    return success();
+    return write_file(file.string(), render_overrides(registrations.overrides()), {0644});
 }
 
 Result<void> carry_over_registrations(const ClusterLock& old_lock, const fs::path& old_folder, const fs::path& new_folder) {
