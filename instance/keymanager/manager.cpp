@@ -444,6 +444,7 @@ struct Manager::DeleteRequest {
     Indices inactive{};  // not in use here
     std::string note{};
     std::vector<Record> history{};
+    std::set<PublicKey> exported{};  // the keys of the records that the protectors returned
 
     void set_status(const Indices& keys, const Status& status) {
         for (const auto& [key, indices] : keys) {
@@ -455,9 +456,7 @@ struct Manager::DeleteRequest {
         for (const auto& [key, where] : indices) keys.push_back(key);
         return keys;
     }
-    [[nodiscard]] bool recorded(const PublicKey& key) const {
-        return std::ranges::find(history, key, &Record::key) != history.end();
-    }
+    [[nodiscard]] bool recorded(const PublicKey& key) const { return exported.contains(key); }
 };
 
 Manager::DeleteRequest Manager::classify_keys(const std::vector<std::string>& keys, std::optional<bool> remote) const {
@@ -513,6 +512,7 @@ Task<void> Manager::export_requested_keys(std::shared_ptr<DeleteRequest> request
             return one.record.bound.is_set() && !request->leaving.contains(one.key) && key_registry_.find(one.key) == nullptr;
         });
         for (Record& one : request->history) one.record = protection::with_bound_as_record(std::move(one.record));
+        for (const Record& one : request->history) request->exported.insert(one.key);
         co_return;
     }
     const Status status{kError, "cannot read the slashing-protection data: " + read.error().message + "; repeat the request"};

@@ -219,11 +219,8 @@ RemoteSigners ManagedKeys::remote_signers() const {
 }
 
 bool ManagedKeys::has(const PublicKey& key) const {
-    if (backends_.local->has(key)) return true;
-    const std::vector<PublicKey> added = backends_.added->keys();
-    if (std::ranges::binary_search(added, key)) return true;
     const signing::RemoteSignerPool* listed = hooks_.remote();
-    return listed != nullptr && std::ranges::binary_search(listed->keys(), key);
+    return backends_.local->has(key) || backends_.added->has(key) || (listed != nullptr && listed->has(key));
 }
 
 std::vector<keymanager::ListedRemoteKey> ManagedKeys::remote_keys() const {

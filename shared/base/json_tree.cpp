@@ -36,7 +36,7 @@ std::string first_syntax_error(const std::string& errors) {
 }
 
 Result<Json::Value> parse_with(Json::CharReader& reader, std::string_view text) {
-    // A value takes up to 200 bytes in the tree. The Keymanager store of 100,000 keys with all settings has 1.8 million.
+    // A value takes up to 200 bytes in the tree.
     constexpr std::size_t kValuesMax = 2'000'000;
     if (text.size() > kValuesMax && count_json_values(text) > kValuesMax) {
         return failure(ErrorCode::kMalformed, "the JSON has more than " + std::to_string(kValuesMax) + " values");

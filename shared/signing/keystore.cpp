@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdlib>
+#include <functional>
 #include <memory>
 #include <vector>
 
@@ -40,22 +41,23 @@ struct DerivedKey {
 
 Error malformed(const std::string& why) { return failure(ErrorCode::kMalformed, "not a usable EIP-2335 keystore: " + why); }
 
-Result<Json::Value> member(const Json::Value& object, const std::string& name, Json::ValueType type) {
+Result<std::reference_wrapper<const Json::Value>> member(const Json::Value& object, const std::string& name,
+                                                         Json::ValueType type) {
     if (!object.isObject() || !object.isMember(name)) return malformed("'" + name + "' is missing");
     const Json::Value& value = object[name];
     const bool fits = type == Json::uintValue ? value.isUInt64() : value.type() == type;
     if (!fits) return malformed("'" + name + "' has the wrong type");
-    return value;
+    return std::cref(value);
 }
 
 Result<std::uint64_t> number_of(const Json::Value& object, const std::string& name) {
     HOLDFAST_TRY(const auto value, member(object, name, Json::uintValue));
-    return value.asUInt64();
+    return value.get().asUInt64();
 }
 
 Result<std::string> text_of(const Json::Value& object, const std::string& name) {
     HOLDFAST_TRY(const auto value, member(object, name, Json::stringValue));
-    return value.asString();
+    return value.get().asString();
 }
 
 Result<Bytes> bytes_of(const Json::Value& object, const std::string& name) {
@@ -125,7 +127,6 @@ Result<Json::Value> parse(std::string_view json) {
 }
 
 Result<void> check_public_key(const Json::Value& root, SecretView secret) {
-    HOLDFAST_TRY(ethereum::check_secret_key(secret));
     if (!root.isMember("pubkey")) return success();
     HOLDFAST_TRY(const auto text, text_of(root, "pubkey"));
     if (text.empty()) return success();
@@ -244,6 +245,15 @@ Result<Bytes> decrypt_text(const Json::Value& root, std::string_view password, s
     return plain;
 }
 
+Result<Secret> decrypt_secret(const Json::Value& root, std::string_view password) {
+    HOLDFAST_TRY(Bytes plain, decrypt_text(root, password, kSecretSize));
+    Secret secret;
+    std::copy_n(plain.begin(), kSecretSize, secret.writable().begin());
+    OPENSSL_cleanse(plain.data(), plain.size());
+    HOLDFAST_TRY(ethereum::check_secret_key(secret.view()));
+    return secret;
+}
+
 // 32 bytes in base64, as Go writes them.
 std::optional<Secret> secret_in_base64(std::string_view text) {
     Secret secret;
@@ -281,12 +291,15 @@ Result<Bytes> decrypt_text_file(std::string_view json, std::string_view password
 
 Result<Secret> decrypt_keystore(std::string_view json, std::string_view password) {
     HOLDFAST_TRY(const auto root, parse(json));
-    HOLDFAST_TRY(Bytes plain, decrypt_text(root, password, kSecretSize));
-    Secret secret;
-    std::copy_n(plain.begin(), kSecretSize, secret.writable().begin());
-    OPENSSL_cleanse(plain.data(), plain.size());
+    HOLDFAST_TRY(Secret secret, decrypt_secret(root, password));
     HOLDFAST_TRY(check_public_key(root, secret.view()));
     return secret;
+}
+
+Result<UnverifiedSecret> decrypt_unverified(std::string_view json, std::string_view password) {
+    HOLDFAST_TRY(const auto root, parse(json));
+    HOLDFAST_TRY(Secret secret, decrypt_secret(root, password));
+    return UnverifiedSecret{std::move(secret), has_ordinary_derivation(root["crypto"])};
 }
 
 Result<std::vector<Secret>> decrypt_wallet(std::string_view json, std::string_view password) {
@@ -303,7 +316,8 @@ std::string encrypt_keystore(SecretView secret, std::string_view password, KeyDe
     const Bytes salt{random.begin(), random.begin() + 32};
     const std::uint8_t* iv = random.data() + 32;
     const std::string normal = normalise_password(password).value();
-    const std::uint64_t rounds = light ? 1024 : 262144;
+    const std::uint64_t light_rounds = derivation == KeyDerivation::kPbkdf2 ? 1 : 1024;
+    const std::uint64_t rounds = light ? light_rounds : 262144;
     DerivedKey key;
     Json::Value root;
     Json::Value& kdf = root["crypto"]["kdf"];

@@ -18,6 +18,13 @@ namespace holdfast::signing {
 // secret is checked against the file's public key where it names one.
 [[nodiscard]] Result<Secret> decrypt_keystore(std::string_view json, std::string_view password);
 
+struct UnverifiedSecret {
+    Secret secret;
+    bool ordinary{false};  // see JsonFacts
+};
+// The same without the comparison with the public key, which is faster for many keys at once.
+[[nodiscard]] Result<UnverifiedSecret> decrypt_unverified(std::string_view json, std::string_view password);
+
 // The keys of a wallet as Prysm keeps it: EIP-2335's encryption over a list of them. Failures as above.
 [[nodiscard]] Result<std::vector<Secret>> decrypt_wallet(std::string_view json, std::string_view password);
 

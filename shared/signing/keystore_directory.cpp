@@ -100,9 +100,9 @@ std::string usual_reason(std::string_view password) {
 Result<Secret> open_keystore(std::string_view json, std::string_view password, KeystoreCache& opened) {
     std::optional<Secret> known = opened.find(json, password);
     if (known) return *std::move(known);
-    Result<Secret> secret = decrypt_keystore(json, password);
-    if (secret && look_at_json(json).ordinary) opened.keep(json, password, secret.value().view());
-    return secret;
+    HOLDFAST_TRY(UnverifiedSecret decrypted, decrypt_unverified(json, password));
+    if (decrypted.ordinary) opened.keep(json, password, decrypted.secret.view());
+    return std::move(decrypted.secret);
 }
 
 Result<std::vector<Secret>> open_with(const FoundKey& key, std::string_view json, std::string_view password,

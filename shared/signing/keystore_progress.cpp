@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "shared/base/environment.hpp"
 #include "shared/base/progress.hpp"
 #include "shared/base/systemd.hpp"
 #include "shared/base/task_group.hpp"
@@ -17,16 +18,26 @@ constexpr Duration kKeystoreTime = std::chrono::seconds{30};
 
 // Shows a progress bar on a terminal, and extends the startup timeout under systemd.
 Progress progress_of(std::shared_ptr<ProgressCount> count, bool start) {
-    return [bar = start ? make_progress_bar("keystores") : Progress{}, count = std::move(count), start](std::size_t done,
-                                                                                                        std::size_t of) {
+    return [bar = start ? make_progress_bar("keystores") : Progress{}, count = std::move(count),
+            extend = start ? startup_progress() : Progress{}](std::size_t done, std::size_t of) {
         count->of = of;
         count->done = done;
-        if (start) notify_starting(kKeystoreTime);
+        if (extend) extend(done, of);
         if (bar) bar(done, of);
     };
 }
 
 }  // namespace
+
+// A notification blocks while the service manager is busy.
+Progress startup_progress() {
+    return [last = std::make_shared<WallTime>()](std::size_t /*done*/, std::size_t /*of*/) {
+        const WallTime now = current_environment().now();
+        if (std::chrono::abs(now - *last) < std::chrono::seconds{1}) return;
+        *last = now;
+        notify_starting(kKeystoreTime);
+    };
+}
 
 Task<Result<KeystoreLoad>> load_with_progress(Clock& clock, WorkerPool& workers, KeystoreSource source, std::string what,
                                               std::function<void(std::string)> report) {

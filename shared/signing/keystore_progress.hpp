@@ -12,6 +12,9 @@
 
 namespace holdfast::signing {
 
+// Extends the startup timeout, at most once a second.
+[[nodiscard]] Progress startup_progress();
+
 // Runs load_keystores() on a worker thread. `report` receives `what` and the progress whenever that changes. Pass an empty
 // `report` outside startup: the timeout is then not extended and no progress bar is shown. All references must outlive the
 // task. Use `source.stop` to end the work; cancellation cannot.

@@ -10,9 +10,12 @@
 #include "shared/base/file.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/log.hpp"
+#include "shared/base/resource_limits.hpp"
+#include "shared/base/text.hpp"
 #include "shared/ethereum/bls.hpp"
 #include "shared/signing/key_storage.hpp"
 #include "shared/signing/keystore.hpp"
+#include "shared/signing/keystore_progress.hpp"
 #include "shared/signing/safety_rule.hpp"
 
 namespace holdfast::keymanager {
@@ -21,7 +24,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::size_t kRegistryBytesMax = 256U << 20U;
+// Whatever the instance has written, it must be able to read.
+constexpr std::size_t kRegistryBytesMax = SIZE_MAX;
 constexpr std::size_t kKeystoreBytesMax = 1U << 20U;
 constexpr const char* kRegistryFile = "book.json";
 constexpr const char* kRegistryCopyFile = "book.copy.json";
@@ -35,9 +39,9 @@ Result<void> remove_file(const fs::path& file) {
     return failure(ErrorCode::kIo, "cannot remove " + file.string() + ": " + error.message());
 }
 
-Result<KeyRegistry> read_registry(const fs::path& file, const std::string& owner) {
-    HOLDFAST_TRY(const std::string text, read_file(file.string(), kRegistryBytesMax));
-    Result<KeyRegistry> registry = KeyRegistry::parse(text, owner);
+Result<KeyRegistry> parse_registry(const fs::path& file, const Result<std::string>& text, const std::string& owner) {
+    if (!text) return text.error();
+    Result<KeyRegistry> registry = KeyRegistry::parse(text.value(), owner);
     if (!registry) return with_context(file.string() + " is unusable", registry.error());
     return registry;
 }
@@ -46,7 +50,6 @@ std::vector<fs::path> files_in(const fs::path& folder) {
     std::error_code error;
     std::vector<fs::path> files;
     for (fs::directory_iterator it{folder, error}, end; !error && it != end; it.increment(error)) files.push_back(it->path());
-    std::ranges::sort(files);
     return files;
 }
 
@@ -78,8 +81,11 @@ Result<DecryptedKey> open_key(const EncryptedKey& sealed) {
 }
 
 Result<KeyRegistry> KeyFiles::load_registry(const std::string& owner) const {
-    Result<KeyRegistry> registry = read_registry(folder_ / kRegistryFile, owner);
-    Result<KeyRegistry> copy = read_registry(folder_ / kRegistryCopyFile, owner);
+    const Result<std::string> text = read_file((folder_ / kRegistryFile).string(), kRegistryBytesMax);
+    const Result<std::string> copied = read_file((folder_ / kRegistryCopyFile).string(), kRegistryBytesMax);
+    Result<KeyRegistry> registry = parse_registry(folder_ / kRegistryFile, text, owner);
+    if (registry && copied && copied.value() == text.value()) return registry;
+    Result<KeyRegistry> copy = parse_registry(folder_ / kRegistryCopyFile, copied, owner);
     if (registry && copy) registry.value().merge(copy.value());
     if (registry) return registry;
     if (copy && in_force(SafetyRule::kKeyRegistryHasCopy)) {
@@ -141,6 +147,7 @@ void KeyFiles::remove_deleted(const KeyRegistry& registry) const {
         if (!key) continue;
         const KeyRow* row = registry.find(*key);
         const bool deleted = row != nullptr && row->state == KeyState::kGone;
+        if (!deleted && (file.native().ends_with(".json") || file.native().ends_with(".txt"))) continue;
         // A killed process leaves its temporary file behind.
         if (!deleted && !is_temporary_file_of(file, keystore_of(*key)) && !is_temporary_file_of(file, password_of(*key)))
             continue;
@@ -153,27 +160,30 @@ std::vector<PublicKey> KeyFiles::unlisted_keys(const KeyRegistry& registry) cons
     std::vector<PublicKey> unlisted;
     for (const fs::path& file : files_in(keys())) {
         const std::optional<PublicKey> key = key_of_file(file);
-        if (key && file == keystore_of(*key) && registry.find(*key) == nullptr) unlisted.push_back(*key);
+        if (key && registry.find(*key) == nullptr && file == keystore_of(*key)) unlisted.push_back(*key);
     }
+    std::ranges::sort(unlisted);
     return unlisted;
 }
 
+signing::FoundKey KeyFiles::files_of(const PublicKey& key) const {
+    return {keystore_of(key), signing::KeyForm::kKeystore, "Keymanager API", key, {password_of(key)}, {}, {}};
+}
+
 Result<signing::LoadedKeys> KeyFiles::load_keys(const KeyRegistry& registry) const {
-    signing::LoadedKeys loaded;
+    constexpr std::size_t kMessageBytesMax = 2000;
+    signing::KeyFolder folder;
     for (const PublicKey& key : registry.in_state(KeyState::kUsed)) {
-        if (registry.find(key)->remote) continue;
-        const Result<EncryptedKey> sealed = read(key);
-        if (!sealed) return with_context("cannot read a key that was imported through the Keymanager API", sealed.error());
-        const Result<DecryptedKey> opened = open_key(sealed.value());
-        if (!opened) return with_context(keystore_of(key).string(), opened.error());
-        if (opened.value().key != key) {
-            return failure(ErrorCode::kMalformed,
-                           keystore_of(key).string() + " contains a different key than its name indicates");
-        }
-        loaded.vault.add(opened.value().secret.view());
-        loaded.keys.push_back(key);
+        if (!registry.find(key)->remote) folder.keys.push_back(files_of(key));
     }
-    return loaded;
+    if (folder.keys.empty()) return signing::LoadedKeys{};
+    signing::KeystoreSource source;
+    source.threads = usable_cpus();
+    source.beside_others = true;
+    Result<signing::KeystoreLoad> load = signing::open_keys(folder, source, signing::startup_progress());
+    if (load) return std::move(load.value().loaded);
+    return failure(ErrorCode::kMalformed, "cannot read a key that was imported through the Keymanager API: " +
+                                              shortened(load.error().message, kMessageBytesMax));
 }
 
 }  // namespace holdfast::keymanager

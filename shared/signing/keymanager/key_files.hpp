@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "shared/base/result.hpp"
+#include "shared/signing/key_folder.hpp"
 #include "shared/signing/keymanager/key_registry.hpp"
 #include "shared/signing/local_door.hpp"
 
@@ -56,7 +57,7 @@ public:
     [[nodiscard]] Result<void> store(const signing::Secret& secret, const PublicKey& key) const;
     [[nodiscard]] Result<EncryptedKey> read(const PublicKey& key) const;
     [[nodiscard]] Result<void> remove(const PublicKey& key) const;
-    // Loads the local keys that the registry marks as used. Returns kMalformed or kNotFound if one cannot be decrypted.
+    // Loads the local keys that the registry marks as used. Returns kMalformed if one cannot be decrypted.
     [[nodiscard]] Result<signing::LoadedKeys> load_keys(const KeyRegistry& registry) const;
     // Removes the files of keys that the registry records as deleted, and temporary files.
     void remove_deleted(const KeyRegistry& registry) const;
@@ -64,6 +65,7 @@ public:
     [[nodiscard]] std::vector<PublicKey> unlisted_keys(const KeyRegistry& registry) const;
 
     [[nodiscard]] const std::filesystem::path& folder() const { return folder_; }
+    [[nodiscard]] signing::FoundKey files_of(const PublicKey& key) const;
     [[nodiscard]] std::filesystem::path keystore_of(const PublicKey& key) const { return keys() / (to_hex(key) + ".json"); }
     [[nodiscard]] std::filesystem::path password_of(const PublicKey& key) const { return keys() / (to_hex(key) + ".txt"); }
 

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <optional>
 
+#include "shared/base/json_reader.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/signing/builder_settings_json.hpp"
@@ -87,6 +88,34 @@ Result<PairingRecord> read_pairing(const Json::Value& object) {
     for (const Json::Value& name : items(part(object, "older"))) pairing.older.insert(text_of(name));
     HOLDFAST_TRY(pairing.open_until, required_number(object, "open_until"));
     return pairing;
+}
+
+// The stored rows stay text until each is read, because a tree of all of them would take ten times the file's size.
+struct StoredParts {
+    Json::Value head{};  // with empty lists of rows
+    std::vector<std::string_view> keys{};
+    std::vector<std::string_view> settings{};
+};
+
+Result<StoredParts> split_stored(std::string_view text) {
+    StoredParts parts;
+    std::string head;
+    JsonReader reader{text};
+    const auto next_value = [&] {
+        const std::size_t from = reader.at();
+        reader.skip();
+        return text.substr(from, reader.at() - from);
+    };
+    reader.object([&](std::string_view name) {
+        const bool has_rows = name == "keys" || name == "settings";
+        if (has_rows) reader.array([&] { (name == "keys" ? parts.keys : parts.settings).push_back(next_value()); });
+        head.append(head.empty() ? "\"" : ",\"").append(name).append("\":").append(has_rows ? "[]" : next_value());
+    });
+    reader.end();
+    // The reader's own message could quote a signer's credentials.
+    if (reader.failed()) return failure(ErrorCode::kMalformed, "expected a JSON object");
+    HOLDFAST_TRY(parts.head, parse_object("{" + head + "}"));
+    return parts;
 }
 
 }  // namespace
@@ -357,7 +386,8 @@ std::string KeyRegistry::render() const {
 }
 
 Result<KeyRegistry> KeyRegistry::parse(std::string_view text, const std::string& owner) {
-    HOLDFAST_TRY(const Json::Value file, parse_object(text));
+    HOLDFAST_TRY(const StoredParts parts, split_stored(text));
+    const Json::Value& file = parts.head;
     HOLDFAST_TRY(const std::uint64_t version, required_number(file, "version"));
     const bool whole = file["partners"].isArray() && file["keys"].isArray() && file["settings"].isArray();
     if (version != 1 || !whole)
@@ -372,11 +402,13 @@ Result<KeyRegistry> KeyRegistry::parse(std::string_view text, const std::string&
     if (file.isMember("options")) {
         HOLDFAST_TRY(registry.options_, read_settings(file["options"]));
     }
-    for (const Json::Value& one : file["keys"]) {
+    for (const std::string_view stored : parts.keys) {
+        HOLDFAST_TRY(const Json::Value one, parse_object(stored));
         HOLDFAST_TRY(const auto row, read_key_row(one));
         registry.merge(row.first, row.second, {});
     }
-    for (const Json::Value& one : file["settings"]) {
+    for (const std::string_view stored : parts.settings) {
+        HOLDFAST_TRY(const Json::Value one, parse_object(stored));
         HOLDFAST_TRY(const auto row, read_choice_row(one));
         registry.merge(row.first, row.second, {});
     }

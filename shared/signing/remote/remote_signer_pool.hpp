@@ -5,6 +5,7 @@
 // As with every SigningDoor, a slashable message needs the quorum's approval, which here must include the object.
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <map>
 #include <memory>
@@ -53,6 +54,7 @@ public:
     RemoteSignerPool(Clock& clock, WorkerPool& workers, Signers signers, RemoteSignerPoolOptions options);
 
     [[nodiscard]] std::vector<PublicKey> keys() const override { return keys_; }
+    [[nodiscard]] bool has(const PublicKey& key) const { return std::ranges::binary_search(keys_, key); }
     [[nodiscard]] std::size_t key_count() const override { return keys_.size(); }
     [[nodiscard]] std::vector<std::vector<PublicKey>> by_place(std::vector<PublicKey> keys) const override;
     // Keys without a signature are omitted. If no key was signed, returns the first key's failure: kRefused if a signer
