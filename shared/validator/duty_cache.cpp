@@ -6,6 +6,7 @@
 #include <array>
 #include <memory>
 #include <unordered_map>
+#include <unordered_set>
 #include <utility>
 
 #include "shared/base/file.hpp"
@@ -114,9 +115,6 @@ Result<KeptDuties> take_duties(Element root, const Root& chain, const std::vecto
     if (root["chain"].get_string().value() != to_hex(chain)) {
         return failure(ErrorCode::kInvalidArgument, "it belongs to a different chain");
     }
-    if (root["keys"].get_string().value() != digest(keys)) {
-        return failure(ErrorCode::kInvalidArgument, "it belongs to a different set of keys");
-    }
     KeptDuties duties;
     duties.chain = chain;
     KeyOf key_of;
@@ -125,12 +123,20 @@ Result<KeptDuties> take_duties(Element root, const Root& chain, const std::vecto
         HOLDFAST_TRY(key_of[index], parse_hex<PublicKey>(row.at(1).get_string().value()));
         duties.validators.push_back({index, key_of[index], std::string{row.at(2).get_string().value()}});
     }
+    const std::unordered_set<PublicKey> held{keys.begin(), keys.end()};
+    const auto is_gone = [&held](const auto& one) { return !held.contains(one.key); };
+    std::erase_if(duties.validators, is_gone);
+    if (duties.validators.empty() && root["keys"].get_string().value() != digest(keys)) {
+        return failure(ErrorCode::kInvalidArgument, "it belongs to a different set of keys");
+    }
     for (const Element value : root["attesters"].get_array()) {
         HOLDFAST_TRY(AttesterDuties of, take_attesters(value, key_of));
+        std::erase_if(of.duties, is_gone);
         duties.attesters.push_back(std::move(of));
     }
     for (const Element value : root["proposers"].get_array()) {
         HOLDFAST_TRY(ProposerDuties of, take_proposers(value, key_of));
+        std::erase_if(of.duties, is_gone);
         duties.proposers.push_back(std::move(of));
     }
     return duties;

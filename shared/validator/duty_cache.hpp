@@ -27,7 +27,7 @@ struct KeptDuties {
 
 // As the file has it: JSON, duties as rows of numbers.
 [[nodiscard]] std::string encode(const KeptDuties& duties, const std::vector<PublicKey>& keys);
-// kMalformed with a sentence; kInvalidArgument if it is of another chain, or of other keys.
+// kMalformed with a sentence; kInvalidArgument if it is of another chain, or has none of these keys.
 [[nodiscard]] Result<KeptDuties> decode_duties(std::string_view text, const Root& chain, const std::vector<PublicKey>& keys);
 
 class DutyCache {
