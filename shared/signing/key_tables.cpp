@@ -123,6 +123,7 @@ void read_key_tables(const toml::table& keys, const std::string& where, KeyTable
                                (key ? "a table of settings" : "a public key, 0x and 96 hexadecimal digits"));
             continue;
         }
+        into.has_values = into.has_values || !table->empty();
         ChoiceReader reader{*table, place + ": ", problems};
         if (!into.by_key.try_emplace(key.value(), reader.read()).second)
             problems.push_back(place + ": this key is listed twice");

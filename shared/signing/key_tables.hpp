@@ -19,6 +19,7 @@ namespace holdfast::signing {
 struct KeyTables {
     std::map<PublicKey, KeySettings> by_key{};
     std::vector<PublicKey> disabled{};  // keys that must not sign
+    bool has_values{false};             // also if they equal the defaults
 };
 
 // Dates and floating-point numbers become empty strings.

@@ -59,7 +59,12 @@ public:
 
     KeySettings read(Fields entry) {
         KeySettings settings;
-        settings.fee_recipient = entry.parsed<Address>("fee_recipient", parse_fee_recipient);
+        // Prysm reads an empty address as "not set".
+        if (entry.is_empty_text("fee_recipient")) {
+            ignored_.insert("an empty fee_recipient");
+        } else {
+            settings.fee_recipient = entry.parsed<Address>("fee_recipient", parse_fee_recipient);
+        }
         settings.graffiti = entry.parsed<Root>("graffiti", parse_graffiti);
         settings.gas_limit = entry.gas_limit("gas_limit");  // Prysm, version 2
         settings.strict_fee_recipient = switch_in(entry, "strict_fee_recipient_check");

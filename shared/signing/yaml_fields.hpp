@@ -23,6 +23,7 @@ public:
     // A null field counts as absent.
     [[nodiscard]] bool has(const char* name) const { return object_.isObject() && !object_[name].isNull(); }
     [[nodiscard]] bool is_object(const char* name) const { return has(name) && object_[name].isObject(); }
+    [[nodiscard]] bool is_empty_text(const char* name) const { return has(name) && object_[name] == Json::Value{""}; }
     [[nodiscard]] std::string text(const char* name) const {
         return has(name) && object_[name].isString() ? object_[name].asString() : "";
     }

@@ -119,6 +119,7 @@ ProposerFile parse_proposer_file(std::string_view text, const std::string& where
     }
     file.by_key = std::move(of_keys.by_key);
     file.disabled = std::move(of_keys.disabled);
+    file.has_values = of_keys.has_values;
     return file;
 }
 

@@ -76,6 +76,7 @@ struct ProposerFile {
     std::vector<ExternalBuilder> builders{};
     ProposerChoice defaults{};            // only a proposer configuration has any
     std::vector<std::string> warnings{};  // settings in it that are ignored
+    bool has_values{false};               // see signing::KeyTables
 };
 // What a TOML file says of single keys, and of builders; `where` names it in sentences. All that is wrong is added to
 // `problems`.

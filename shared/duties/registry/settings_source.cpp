@@ -30,7 +30,7 @@ bool is_blank_source(std::string_view text) {
 
 // As when the file is cut off.
 bool has_only_empty_entries(const ProposerFile& file) {
-    return !file.by_key.empty() && file.disabled.empty() && file.builders.empty() && file.defaults.empty() &&
+    return !file.by_key.empty() && !file.has_values && file.builders.empty() && file.defaults.empty() &&
            std::ranges::all_of(file.by_key, [](const auto& entry) { return entry.second.empty(); });
 }
 
