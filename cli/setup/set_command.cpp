@@ -4,7 +4,6 @@
 #include <cstdio>
 
 #include "cli/keys.hpp"
-#include "cli/keys/installed_keys.hpp"
 #include "cli/screen.hpp"
 #include "cli/setup/check_deployment.hpp"
 #include "cli/setup/config_files.hpp"
@@ -33,8 +32,8 @@ constexpr const char* kSetExamples =
     "Changes reach both instances without a restart. Only --beacon-nodes, and --attestation-threshold on its own, apply to\n"
     "this machine's instance alone.\n"
     "\n"
-    "Exit codes: 0 done, 3 stored, but not confirmed by the other instance, overridden for all validators, or about to be\n"
-    "replaced by an edited file, 1 failed, 2 usage error.\n";
+    "Exit codes: 0 done, 3 stored, but not confirmed by the other instance, or overridden for all validators,\n"
+    "1 failed, 2 usage error.\n";
 // The settings that this command changes, by the names of their options.
 constexpr std::uint64_t kPlausibleGasLimitMin = 1'000'000;
 constexpr std::array<std::string_view, 5> kSettable{"fee-recipient", "builder", "builder-boost-factor", "gas-limit",
@@ -145,26 +144,6 @@ void print_defaults(const Json::Value& response) {
     std::fputs(screen.text(false).c_str(), stdout);
 }
 
-// An option that was edited since the instance started replaces the stored default at the next start.
-std::vector<std::string> pending_edits(const SetOptions& options, const LocalInstance& instance, const Json::Value& response) {
-    const Result<duties::ProposerOptions> in_file = proposer_options_in(instance.options);
-    const Result<signing::KeySettings> running = keymanager::read_settings(part(response, "options"));
-    std::vector<std::string> warnings;
-    if (!in_file || !running || !options.keys.empty()) return warnings;
-    for (const keymanager::Setting setting : keymanager::kSettings) {
-        std::string name{to_string(setting)};
-        std::ranges::replace(name, '_', '-');
-        const signing::KeySettings edited = only(setting, in_file.value().defaults);
-        if (!options.given.contains(name) || !instance.options.contains(name) || edited == only(setting, running.value()) ||
-            edited == only(setting, options.values))
-            continue;
-        warnings.push_back(
-            name + " in " + instance.part +
-            ".toml was edited since the last start, and replaces this value at the next one. Give it the new value too");
-    }
-    return warnings;
-}
-
 int change_settings(const SetOptions& options, const LocalInstance& instance) {
     JsonWriter json;
     json.object([&] {
@@ -183,10 +162,8 @@ int change_settings(const SetOptions& options, const LocalInstance& instance) {
         report_error(kSetProgram, "warning: " + text_of(note));
     const std::string unconfirmed = instance.unconfirmed(response.value());
     if (!unconfirmed.empty()) report_error(kSetProgram, "warning: " + unconfirmed);
-    const std::vector<std::string> edits = pending_edits(options, instance, response.value());
-    for (const std::string& edit : edits) report_error(kSetProgram, "warning: " + edit);
     print_result(bool_in(response.value(), "changed"));
-    return unconfirmed.empty() && edits.empty() && bool_in(response.value(), "effective") ? kExitDone : kExitPartly;
+    return unconfirmed.empty() && bool_in(response.value(), "effective") ? kExitDone : kExitPartly;
 }
 
 Result<bool> change_other_nodes(const Layout& layout, const LocalInstance& local, const instance::NodeChange& change) {

@@ -271,6 +271,7 @@ OptionSet make_options(Settings& settings) {
     options.set_common({"config", "keystores", "password-file", "remote-signer", "data-dir", "fee-recipient", "graffiti",
                         "builder", "attestation-threshold", "listen", "control-listen", "keymanager-listen", "notify",
                         "log-level", "check"});
+    options.record_sources_in(settings.option_sources);
     options.check_with([&settings](Problems& problems) {
         while (settings.primary_url.ends_with('/')) settings.primary_url.pop_back();
         std::ranges::move(read_cluster(settings), std::back_inserter(problems));

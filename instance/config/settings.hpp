@@ -15,11 +15,13 @@
 #include "instance/config/node_access.hpp"
 #include "instance/config/node_list.hpp"
 #include "instance/notify/receiver.hpp"
+#include "shared/base/config.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/result.hpp"
 #include "shared/duties/registry/validator_registry.hpp"
 #include "shared/net/http.hpp"
 #include "shared/protection/cluster.hpp"
+#include "shared/signing/keymanager/key_registry.hpp"
 #include "shared/validator/slashing_detection.hpp"
 
 namespace holdfast::instance {
@@ -113,6 +115,7 @@ struct Settings {
 
     // Of a primary.
     healthcheck::ExpectSecondary expect_secondary{healthcheck::ExpectSecondary::kAuto};
+    OptionSet::Sources option_sources;
 
     // Of a secondary.
     std::string primary_url;
@@ -156,6 +159,8 @@ struct Settings {
 // Puts together what blocks are to be like, and reads the files with what single keys want; what is wrong, one sentence each.
 [[nodiscard]] std::vector<std::string> read_proposers(Settings& settings);
 
+// When each proposer option that is given was last changed, at the latest: its file's modification time, or else `now`.
+[[nodiscard]] keymanager::OptionDates date_options(const Settings& settings, WallTime now);
 // Why the options do not allow so many builders in --proposer-settings; empty if they do.
 [[nodiscard]] std::string builders_problem(const Settings& settings, std::size_t builders_in_file);
 

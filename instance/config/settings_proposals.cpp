@@ -85,11 +85,25 @@ void check_source_url(const std::string& option, const std::string& source, std:
 
 }  // namespace
 
+keymanager::OptionDates date_options(const Settings& settings, WallTime now) {
+    keymanager::OptionDates dates;
+    for (const keymanager::Setting setting : keymanager::kSettings) {
+        std::string name{to_string(setting)};
+        std::ranges::replace(name, '_', '-');
+        const auto source = settings.option_sources.find(name);
+        if (source == settings.option_sources.end()) continue;
+        std::error_code error;
+        const auto modified = std::filesystem::last_write_time(source->second, error);
+        dates[setting] =
+            error ? now
+                  : std::min<WallTime>(now, std::chrono::time_point_cast<Duration>(std::chrono::file_clock::to_sys(modified)));
+    }
+    return dates;
+}
+
 std::string builders_problem(const Settings& settings, std::size_t builders_in_file) {
     const std::size_t count = builders_in_file + settings.builder_urls.size();
     if (count > signing::kBuildersMax) return "builder-urls: at most 64 builders are allowed";
-    if (count > 0 && !settings.builder)
-        return "builder: builders are configured but not enabled; add --builder, or remove them";
     return {};
 }
 

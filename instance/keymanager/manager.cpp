@@ -64,11 +64,18 @@ struct Manager::CancelGuard {
 Manager::Manager(ManagerDependencies deps, KeyFiles files, ManagerHooks hooks)
     : deps_{std::move(deps)}, files_{std::move(files)}, hooks_{std::move(hooks)}, key_registry_{deps_.instance} {}
 
-Result<signing::LoadedKeys> Manager::begin(bool read_only, WallTime now) {
-    HOLDFAST_TRY(key_registry_, files_.load_registry(deps_.instance));
-    for (const Setting setting : key_registry_.adopt_options(deps_.options, now))
+bool Manager::apply_edited_options(bool synchronized) {
+    const std::vector<Setting> applied = key_registry_.apply_edits(synchronized);
+    for (const Setting setting : applied)
         log_warn("The edited option for {} replaces the value from `holdfast set`, at both instances of a pair",
                  to_string(setting));
+    return !applied.empty();
+}
+
+Result<signing::LoadedKeys> Manager::begin(bool read_only) {
+    HOLDFAST_TRY(key_registry_, files_.load_registry(deps_.instance));
+    key_registry_.record_options(deps_.options, deps_.option_dates);
+    apply_edited_options(false);
     for (const Setting setting : kSettings) {
         const signing::KeySettings stored = only(setting, key_registry_.choice(kDefaultsKey));
         if (!stored.empty() && stored != only(setting, deps_.options))

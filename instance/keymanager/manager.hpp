@@ -69,6 +69,7 @@ struct ManagerDependencies {
     // Instances that the operator has retired. Their confirmation is not awaited, unless they turn out to be alive.
     std::set<std::string> retired{};
     signing::KeySettings options{};  // the defaults in this instance's configuration
+    OptionDates option_dates{};
 };
 
 class Manager {
@@ -80,7 +81,7 @@ public:
 
     // Loads the stored local keys; call it first. `read_only` leaves the folder unchanged, because another process may be
     // using it. Blocks, so it runs on a worker thread, which must not read the clock.
-    [[nodiscard]] Result<signing::LoadedKeys> begin(bool read_only, WallTime now);
+    [[nodiscard]] Result<signing::LoadedKeys> begin(bool read_only);
 
     // "imported", "duplicate" or "error" for each. `history`: EIP-3076, or empty. `settings`: from the keys' folder.
     using ImportedSettings = std::map<PublicKey, signing::KeySettings>;
@@ -168,6 +169,8 @@ private:
     [[nodiscard]] bool disabled(const PublicKey& key) const { return hooks_.disabled && hooks_.disabled(key); }
     // Calls the hooks and wakes waiting tasks after a change.
     void notify_changed(bool keys, bool choices);
+    // Returns whether a default has changed.
+    bool apply_edited_options(bool synchronized);
     Task<Result<void>> save();
 
     static Task<void> decrypt_one(WorkerPool& workers, std::shared_ptr<Decryption> decryption, std::size_t which);

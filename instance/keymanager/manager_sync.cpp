@@ -149,7 +149,7 @@ Task<std::map<std::string, bool>> Manager::wait_for_partners() {
 Task<Result<bool>> Manager::apply_keys(std::shared_ptr<SyncMessage> update) {
     std::erase_if(update->keys, [this](const auto& row) {
         const KeyRow* known = key_registry_.find(row.first);
-        return known != nullptr && row.second.stamp <= known->stamp;
+        return known != nullptr && !row.second.replaces(*known);
     });
     if (update->keys.empty()) co_return false;
     // Some tools import the same keys on both instances. A keystore in use is never rewritten, because a crash between writing
@@ -215,6 +215,9 @@ Task<Result<Manager::SyncResult>> Manager::read_sync_message(std::string text) {
     if (!keys) co_return keys.error();
     bool choices = false;
     for (const auto& [key, row] : update->choices) choices = key_registry_.merge(key, row, update->from) || choices;
+    // Only a message that knows this run has all rows that a restart may have lost.
+    const bool synchronized = update->known_run == deps_.run && !restarted && !update->more;
+    choices = apply_edited_options(synchronized) || choices;
     const bool is_new = key_registry_.add_partner(update->from);
     if (keys.value() || choices || is_new || unsaved_) {
         const Result<void> saved = co_await save();

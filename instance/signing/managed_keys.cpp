@@ -72,6 +72,7 @@ keymanager::ManagerDependencies ManagedKeys::manager_dependencies() {
                                          new_run()};
     deps.retired = {settings_.keymanager_retired.begin(), settings_.keymanager_retired.end()};
     deps.options = settings_.registry.options().defaults;
+    deps.option_dates = date_options(settings_, clock_.now());
     return deps;
 }
 
@@ -136,9 +137,7 @@ keymanager::ApiSources ManagedKeys::api_sources() {
 }
 
 Task<Result<void>> ManagedKeys::begin() {
-    auto load = [this, now = clock_.now()] {
-        return std::make_unique<Result<signing::LoadedKeys>>(manager_.begin(settings_.check, now));
-    };
+    auto load = [this] { return std::make_unique<Result<signing::LoadedKeys>>(manager_.begin(settings_.check)); };
     const std::unique_ptr<Result<signing::LoadedKeys>> loaded = co_await decryption_pool_.run(std::move(load));
     if (!*loaded) co_return loaded->error();
     loaded_ = std::move(*loaded).value();

@@ -86,6 +86,9 @@ public:
     void use_variables(Variables variables) { variables_ = std::move(variables); }
     // parse() adds each valid value that was given to `given`, before the checks run.
     void record_in(OptionValues& given) { given_ = &given; }
+    // For each option that is given: the configuration file that it comes from, or empty for a flag or variable.
+    using Sources = std::map<std::string, std::string>;
+    void record_sources_in(Sources& sources) { sources_ = &sources; }
 
     // Called when all values are taken, to add what only the program can see. A problem that starts with the name of an option
     // whose value could not be taken is left out: that option has its sentence already.
@@ -126,6 +129,7 @@ private:
     std::vector<std::string> common_;
     Variables variables_;
     OptionValues* given_{nullptr};
+    Sources* sources_{nullptr};
 };
 
 // "500ms", "12s", "5m", "2h"; kMalformed for anything else.

@@ -201,7 +201,8 @@ void OptionReader::read_key(const std::string& where, const std::string& key, co
     }
     if (!in_file_.insert(name).second) return blame(name, where + "appears twice");
     if (auto parts = parts_of(*option, node)) {
-        values_.try_emplace(name, *std::move(parts));
+        const bool applies = values_.try_emplace(name, *std::move(parts)).second;
+        if (applies && set_.sources_ != nullptr) set_.sources_->insert_or_assign(name, file_);
     } else {
         blame(name, where + "must be " + form_of(*option));
     }
@@ -269,6 +270,7 @@ void OptionReader::take() {
         }
         const Result<void> taken = take_value(option, given->second);
         if (!taken) blame(name, name + ": " + taken.error().message + origins_[name]);
+        if (set_.sources_ != nullptr) set_.sources_->try_emplace(name);
         if (taken && set_.given_ != nullptr) set_.given_->insert_or_assign(name, recorded(option, given->second));
     }
 }

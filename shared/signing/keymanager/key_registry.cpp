@@ -148,6 +148,7 @@ void KeyRegistry::choose(const PublicKey& key, const signing::KeySettings& choic
 }
 
 void KeyRegistry::choose(const PublicKey& key, Setting setting, const signing::KeySettings& choice, WallTime now) {
+    if (key == kDefaultsKey) edits_.erase(setting);
     Entry<ChoiceRow>& entry = choices_[key];
     copy_setting(setting, choice, entry.row.choice);
     entry.row.stamp = stamp_after(entry.row.stamp, now);
@@ -157,7 +158,7 @@ void KeyRegistry::choose(const PublicKey& key, Setting setting, const signing::K
 
 bool KeyRegistry::merge(const PublicKey& key, const KeyRow& row, const std::string& from) {
     const KeyRow* known = find(key);
-    if (known != nullptr && (row.stamp <= known->stamp || !in_force(SafetyRule::kLaterChangeWins))) return false;
+    if (known != nullptr && (!row.replaces(*known) || !in_force(SafetyRule::kLaterChangeWins))) return false;
     keys_[key] = {row, {++changes_, from}};
     return true;
 }
@@ -178,18 +179,32 @@ bool KeyRegistry::merge(const PublicKey& key, const ChoiceRow& row, const std::s
     return true;
 }
 
-std::vector<Setting> KeyRegistry::adopt_options(const signing::KeySettings& options, WallTime now) {
+void KeyRegistry::record_options(const signing::KeySettings& options, const OptionDates& dates) {
     const std::optional<signing::KeySettings> before = std::exchange(options_, options);
-    std::vector<Setting> edited;
+    const std::set<Setting> absent_before = std::exchange(absent_options_, {});
     for (const Setting setting : kSettings) {
-        const signing::KeySettings wanted = only(setting, options);
         // A missing option is no instruction.
-        if (!before || wanted.empty() || wanted == only(setting, *before) || only(setting, choice(kDefaultsKey)).empty())
-            continue;
-        choose(kDefaultsKey, setting, options, now);
-        edited.push_back(setting);
+        if (!dates.contains(setting) || only(setting, options).empty()) {
+            absent_options_.insert(setting);
+            edits_.erase(setting);
+        } else if (before && (absent_before.contains(setting) || only(setting, options) != only(setting, *before))) {
+            edits_[setting] = stamp_after({}, dates.at(setting)).number;
+        }
     }
-    return edited;
+}
+
+std::vector<Setting> KeyRegistry::apply_edits(bool synchronized) {
+    std::vector<Setting> applied;
+    for (const auto& [setting, time] : std::map{edits_}) {
+        if (!options_ || only(setting, choice(kDefaultsKey)).empty()) continue;
+        std::uint64_t& changed = choices_.at(kDefaultsKey).row.changed.at(static_cast<std::size_t>(setting));
+        if (time <= changed) continue;
+        choose(kDefaultsKey, setting, *options_, WallTime{std::chrono::microseconds{time}});
+        changed = time;  // the row's stamp may be that of a later change to another setting
+        applied.push_back(setting);
+    }
+    if (synchronized) edits_.clear();
+    return applied;
 }
 
 void KeyRegistry::forget_origin(const std::string& partner) {
@@ -372,7 +387,15 @@ std::string KeyRegistry::render() const {
             for (const std::string& partner : partners_) text.value(partner);
         });
         text.object("pairing", [&] { write_pairing(text, pairing_); });
-        if (options_ && choices_.contains(kDefaultsKey)) text.object("options", [&] { write_settings(text, *options_); });
+        if (options_) {
+            text.object("options", [&] { write_settings(text, *options_); });
+            text.object("absent_options", [&] {
+                for (const Setting setting : absent_options_) text.member(to_string(setting), true);
+            });
+            text.object("edits", [&] {
+                for (const auto& [setting, time] : edits_) text.decimal(to_string(setting), time);
+            });
+        }
         text.array("keys", [&] {
             for (const auto& [key, entry] : keys_) text.object([&, &of = key, &row = entry.row] { write_row(text, of, row); });
         });
@@ -401,6 +424,11 @@ Result<KeyRegistry> KeyRegistry::parse(std::string_view text, const std::string&
     }
     if (file.isMember("options")) {
         HOLDFAST_TRY(registry.options_, read_settings(file["options"]));
+    }
+    for (const Setting setting : kSettings) {
+        const std::string name{to_string(setting)};
+        if (bool_in(file["absent_options"], name.c_str())) registry.absent_options_.insert(setting);
+        if (const std::uint64_t time = number_in(file["edits"], name.c_str())) registry.edits_[setting] = time;
     }
     for (const std::string_view stored : parts.keys) {
         HOLDFAST_TRY(const Json::Value one, parse_object(stored));

@@ -45,8 +45,12 @@ struct KeyRow {
     std::string url{};   // of that signer; empty: the signers of --remote-signer
     std::string path{};  // derivation path from the keystore; may be empty
     Stamp stamp{};
-    // Only after `holdfast keys add`: the settings of the folder that it read. They replace those of the instance's key folder.
+    // Only after `holdfast keys add`: the settings of the folder that it read.
     std::optional<signing::KeySettings> imported{};
+    // Release 5114cf6 drops `imported` from a row, but keeps its stamp.
+    [[nodiscard]] bool replaces(const KeyRow& other) const {
+        return stamp > other.stamp || (stamp == other.stamp && imported && !other.imported);
+    }
     friend bool operator==(const KeyRow&, const KeyRow&) = default;
 };
 
@@ -57,6 +61,9 @@ inline constexpr std::array kSettings{Setting::kFeeRecipient,  Setting::kGasLimi
 [[nodiscard]] std::string_view to_string(Setting setting);
 // `settings` with only this one.
 [[nodiscard]] signing::KeySettings only(Setting setting, const signing::KeySettings& settings);
+
+// The options that the operator has given, each with the time of its last possible edit.
+using OptionDates = std::map<Setting, WallTime>;
 
 // The row of this key, which is no valid public key, holds the defaults from `holdfast set`.
 inline constexpr PublicKey kDefaultsKey{};
@@ -96,9 +103,12 @@ public:
     void forget_origin(const std::string& partner);
     // Merges another copy of this instance's registry.
     void merge(const KeyRegistry& copy);
-    // Records this instance's options at startup. One that has changed since the previous start is the later change, and
-    // replaces the default from `holdfast set` at both instances. Returns those.
-    std::vector<Setting> adopt_options(const signing::KeySettings& options, WallTime now);
+    // Records this instance's options at startup; those without a date are built-in defaults. One that has changed since the
+    // previous start is an edit.
+    void record_options(const signing::KeySettings& options, const OptionDates& dates);
+    // Each edit replaces an earlier default from `holdfast set`, at both instances. Returns those that do. Until the instances
+    // are `synchronized`, such a default may still arrive, so the other edits are kept.
+    std::vector<Setting> apply_edits(bool synchronized);
     void set_pairing(PairingRecord pairing) { pairing_ = std::move(pairing); }
     // Adds a replication partner. Returns false if it was already known.
     bool add_partner(const std::string& partner) { return partners_.insert(partner).second; }
@@ -148,7 +158,9 @@ private:
     std::map<PublicKey, Entry<ChoiceRow>> choices_;
     std::set<std::string> partners_;
     PairingRecord pairing_;
-    std::optional<signing::KeySettings> options_;  // stored only while there are defaults
+    std::optional<signing::KeySettings> options_;
+    std::set<Setting> absent_options_;        // built-in defaults in options_
+    std::map<Setting, std::uint64_t> edits_;  // as stamp numbers
     std::uint64_t changes_{0};
 
     [[nodiscard]] Stamp stamp_after(const Stamp& replaced, WallTime now) const;

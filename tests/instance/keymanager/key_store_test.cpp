@@ -64,7 +64,9 @@ TEST(StoredDefaults, OnlyAnOptionThatWasEditedSinceTheLastStartReplacesThem) {
     KeyRegistry registry{"primary"};
     const auto restart = [&registry](const signing::KeySettings& options) {
         registry = KeyRegistry::parse(registry.render(), "primary").value();
-        registry.adopt_options(options, {});
+        const WallTime edited{std::chrono::seconds{1}};
+        registry.record_options(options, {{Setting::kFeeRecipient, edited}, {Setting::kBuilder, edited}});
+        registry.apply_edits(false);
         return registry.choice(kDefaultsKey);
     };
     restart({kFirst});
@@ -91,7 +93,7 @@ TEST_F(KeyStoreTest, EitherFileRestoresTheOther) {
 TEST_F(KeyStoreTest, WithoutBothFiles_TheStartIsRefused_AndKeystoresStay) {
     std::filesystem::remove(book);
     std::filesystem::remove(copy);
-    const Result<signing::LoadedKeys> loaded = instance.manager->begin(false, env.clock.now());
+    const Result<signing::LoadedKeys> loaded = instance.manager->begin(false);
     ASSERT_FALSE(loaded);
     EXPECT_THAT(loaded.error().message, ::testing::HasSubstr("unknown which keys were deleted"));
     EXPECT_TRUE(files.read(key_of(0)));

@@ -161,7 +161,7 @@ public:
         ManagerDependencies deps{env_.clock, workers_, env_.protectors, test_chain(), name_, name_ + std::to_string(++runs_)};
         deps.retired = retired;
         manager = std::make_unique<Manager>(std::move(deps), KeyFiles{folder_}, std::move(hooks));
-        const signing::LoadedKeys loaded = manager->begin(false, env_.clock.now()).value();
+        const signing::LoadedKeys loaded = manager->begin(false).value();
         local_keys_ = {loaded.keys.begin(), loaded.keys.end()};
         remote = manager->remote_keys();
     }
