@@ -81,7 +81,7 @@ constexpr std::array kTexts{
               "The detail shows the node's error. If you use a builder, check that the node has one configured and that the "
               "relay is reachable."},
     CheckText{"proposer_settings", "the proposer settings cannot be updated",
-              "The last valid version stays in use. Correct the file or the server that the detail names."},
+              "The previous settings stay in use. Correct the file, server or stored value that the detail names."},
     CheckText{"validators", "the beacon nodes do not know all validators",
               "The beacon nodes' validator lists are incomplete: check their logs. Duties continue."},
 };

@@ -187,6 +187,12 @@ Task<Result<void>> SettingsFollower::load_source(Source& source) {
 }
 
 Task<Result<void>> SettingsFollower::load() {
+    if (!settings_.data_dir.empty()) {
+        if (!disk_) disk_ = std::make_unique<WorkerPool>(1);
+        auto work = [path = settings_.data_dir + "/" + OverriddenEdits::kFileName] { return read_file(path, SIZE_MAX); };
+        const Result<std::string> accepted = co_await disk_->run(std::move(work));
+        if (accepted) edits_ = OverriddenEdits{accepted.value()};
+    }
     add_sources();
     for (Source& source : sources_) {
         const Result<void> loaded = co_await load_source(source);
@@ -258,7 +264,9 @@ Task<void> SettingsFollower::update_cluster(const std::function<void()>& on_chan
 Task<void> SettingsFollower::run(std::function<void()> on_change) {
     add_sources();
     const Duration period = settings_.cluster->chain.slot_duration;
-    while (!sources_.empty() || cluster_) {
+    scan_edits();
+    co_await review_edits();
+    while (!sources_.empty() || cluster_ || edits_unsaved_ || !edits_.problem().empty()) {
         // By the wall clock, so that both instances of a pair see a change at the same time.
         co_await sleep_for(clock_, period - std::chrono::duration_cast<Duration>(clock_.now().time_since_epoch()) % period);
         if (cluster_) co_await update_cluster(on_change);
@@ -271,8 +279,30 @@ Task<void> SettingsFollower::run(std::function<void()> on_change) {
             if (source.applied == before) continue;
             on_change();
             if (!source.has_one_address) report_unknown_keys();
+            scan_edits();
         }
+        co_await review_edits();
     }
+}
+
+void SettingsFollower::scan_edits() {
+    edits_.scan(settings_.registry, date_options(settings_, clock_.now()));
+    edits_unsaved_ = !settings_.data_dir.empty();
+    if (!edits_.problem().empty()) log_warn("Proposer settings: {}", edits_.problem());
+    const duties::ProposerSettings& proposers = settings_.registry.proposers();
+    if (!proposers.builders.empty() && !proposers.use_builder)
+        log_warn("Builders are configured but not enabled by default; run `holdfast set --builder on`, or add --builder");
+}
+
+// The check `data_dir` reports a directory that cannot be written.
+Task<void> SettingsFollower::review_edits() {
+    const bool changed = edits_.review(settings_.registry);
+    if (settings_.data_dir.empty() || !(changed || edits_unsaved_)) co_return;
+    auto work = [path = settings_.data_dir + "/" + OverriddenEdits::kFileName, text = edits_.render()] {
+        return write_private_file(path, text);
+    };
+    const Result<void> written = co_await disk_->run(std::move(work));
+    edits_unsaved_ = !written;
 }
 
 void SettingsFollower::report_unknown_keys() const {
@@ -299,7 +329,6 @@ std::vector<validator::HealthCheck> SettingsFollower::checks() const {
     for (const Source& source : sources_) followed.push_back(&source);
     const std::string& of_folder = settings_.registry.folder_problem();
     if (!of_folder.empty()) return {{"proposer_settings", false, of_folder, false}};
-    if (followed.empty()) return {};
     std::string names;
     std::string problems;
     for (const Source* one : followed) {
@@ -314,6 +343,8 @@ std::vector<validator::HealthCheck> SettingsFollower::checks() const {
     if (const std::optional<PublicKey> key = settings_.registry.key_enabled_again()) {
         return {{"proposer_settings", false, to_hex(*key) + " is enabled again, but signs only after a restart", false}};
     }
+    if (!edits_.problem().empty()) return {{"proposer_settings", false, edits_.problem(), false}};
+    if (followed.empty()) return {};
     return {{"proposer_settings", true, "following " + names, false}};
 }
 

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "instance/config/overridden_edits.hpp"
 #include "instance/config/settings.hpp"
 #include "shared/base/log_throttle.hpp"
 #include "shared/base/worker_pool.hpp"
@@ -31,7 +32,7 @@ public:
     // Before the keys are loaded: reads the sources that the options name, or else their copies in the data directory. Fails if
     // a source has neither, because blocks would pay the wrong address.
     Task<Result<void>> load();
-    // After the keys are loaded: reads all sources once per slot. Ends by cancellation, or at once if there are none.
+    // After the keys are loaded: reads all sources once per slot. Ends by cancellation, or when there is nothing to follow.
     Task<void> run(std::function<void()> on_change);
     // The check "proposer_settings"; empty if nothing is followed.
     [[nodiscard]] std::vector<validator::HealthCheck> checks() const;
@@ -64,6 +65,8 @@ private:
     std::unique_ptr<Cluster> cluster_;  // null without --dv-node-dir
     std::unique_ptr<WorkerPool> disk_;
     std::unique_ptr<net::HttpClient> http_;
+    OverriddenEdits edits_;
+    bool edits_unsaved_{false};
 
     void add_sources();
     [[nodiscard]] duties::FeeRecipients fee_recipients(const std::vector<PublicKey>& keys) const;
@@ -75,6 +78,8 @@ private:
     void apply_cluster();
     Task<void> save_and_report_cluster();
     Task<void> update_cluster(const std::function<void()>& on_change);
+    void scan_edits();
+    Task<void> review_edits();
     void report_unknown_keys() const;
     void report(Source& source, const Result<void>& outcome);
 };

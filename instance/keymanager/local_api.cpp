@@ -17,22 +17,6 @@
 
 namespace holdfast::keymanager {
 
-namespace {
-
-duties::SettingOrigin origin_of(Setting setting, const duties::SettingOrigins& origins) {
-    switch (setting) {
-        case Setting::kFeeRecipient: return origins.fee_recipient;
-        case Setting::kGasLimit: return origins.gas_limit;
-        case Setting::kGraffiti: return origins.graffiti;
-        case Setting::kBuilder: return origins.builder;
-        case Setting::kBoostFactor: return origins.builder_boost_factor;
-        case Setting::kBuilderConfig: break;
-    }
-    return origins.builder_config;
-}
-
-}  // namespace
-
 struct LocalApi::Report {
     bool changed{false};
     bool effective{true};  // false: other sources override a new value for every validator
@@ -135,7 +119,7 @@ void LocalApi::check_effect(const SettingsChange& change, Report& report) const 
         for (const PublicKey& key : keys) {
             const duties::RegistryEntry entry = registry_.find(key);
             if (only(setting, entry.settings) == wanted) continue;
-            ++others[origin_of(setting, entry.origins)];
+            ++others[entry.origins.of(setting)];
             ++count;
         }
         for (const auto& [origin, keeping] : others) {

@@ -383,6 +383,7 @@ Result<KeystoreLoad> load_keystores(const KeystoreSource& source, const Progress
         HOLDFAST_TRY(load, open_all(folder, source, progress, Doubles::kRefuse));
     }
     load.settings.insert(folder.remote_settings.begin(), folder.remote_settings.end());
+    for (const FoundKey& key : folder.disabled_files) load.unused_keystores.push_back(*key.named);
     load.defaults = folder.defaults;
     load.settings_problem = folder.settings_problem;
     for (const auto& [file, text] : folder.settings_files) load.settings_files.insert(file);

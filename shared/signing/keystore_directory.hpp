@@ -44,6 +44,7 @@ struct KeystoreLoad {
     KeySettings defaults{};                                            // see KeyFolder::defaults
     std::set<std::filesystem::path> settings_files{};                  // see SettingsHistory::used_before
     std::string settings_problem{};                                    // see KeyFolder::settings_problem
+    std::vector<PublicKey> unused_keystores{};                         // see KeyFolder::disabled_files
 };
 
 // Says in the log what was loaded, and the warnings.

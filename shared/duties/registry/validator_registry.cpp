@@ -57,6 +57,19 @@ std::string_view to_string(SettingOrigin origin) {
     return kNames.at(static_cast<std::size_t>(origin));
 }
 
+SettingOrigin SettingOrigins::of(keymanager::Setting setting) const {
+    using keymanager::Setting;
+    switch (setting) {
+        case Setting::kFeeRecipient: return fee_recipient;
+        case Setting::kGasLimit: return gas_limit;
+        case Setting::kGraffiti: return graffiti;
+        case Setting::kBuilder: return builder;
+        case Setting::kBoostFactor: return builder_boost_factor;
+        case Setting::kBuilderConfig: break;
+    }
+    return builder_config;
+}
+
 ProposerChoice RegistryEntry::above_key_folder() const {
     ProposerChoice own = settings;
     for_each_setting([&](auto value, auto origin) {
@@ -99,6 +112,9 @@ void ValidatorRegistry::add_folder(const signing::KeyFolder& folder) {
         folder_keys_.insert(*key.named);
         add_folder_key(*key.named, key.settings, key.fee_recipient_file);
     }
+    for (const signing::FoundKey& key : folder.disabled_files) {
+        if (key.named) unused_keystores_.insert(*key.named);
+    }
     folder_defaults_.fill_up(folder.defaults);
     add_folder_settings(folder.remote_settings, folder.disabled);
 }
@@ -109,6 +125,7 @@ void ValidatorRegistry::add_folder(const signing::KeystoreLoad& load) {
         const auto file = load.fee_recipient_files.find(key);
         add_folder_key(key, settings, file == load.fee_recipient_files.end() ? std::string{} : file->second);
     }
+    unused_keystores_.insert(load.unused_keystores.begin(), load.unused_keystores.end());
     folder_defaults_.fill_up(load.defaults);
     folder_problem_ = load.settings_problem;
     add_folder_settings({}, load.disabled);
@@ -257,6 +274,35 @@ ProposerChoice ValidatorRegistry::file_settings(const PublicKey& key) const {
     return entry.settings;
 }
 
+ProposerChoice ValidatorRegistry::folder_settings(const PublicKey& key) const {
+    ProposerChoice settings = choice_of(folder_settings_, key);
+    const keymanager::KeyRow* row = book_ == nullptr ? nullptr : book_->find(key);
+    if (row == nullptr || !row->imported) return settings;
+    // The keystore and its entry are left over from before the key was deleted and added again.
+    if (folder_keys_.contains(key) || unused_keystores_.contains(key)) return *row->imported;
+    for_each_setting([&](auto value, auto /*origin*/) {
+        if (settings.*value == folder_defaults_.*value) (settings.*value).reset();
+    });
+    settings.fill_up(*row->imported);
+    return settings;
+}
+
+ProposerChoice ValidatorRegistry::stored_defaults() const {
+    return book_ == nullptr ? ProposerChoice{} : book_->choice(keymanager::kDefaultsKey);
+}
+
+std::vector<ConfiguredValues> ValidatorRegistry::configured_values() const {
+    using enum SettingOrigin;
+    std::vector<ConfiguredValues> all{{kOptions, {}, options_.defaults},
+                                      {kProposerDefaults, {}, proposer_file_.defaults},
+                                      {kFeeRecipientFile, {}, choice_in_file(options_.fee_recipient_file)},
+                                      {kKeyFolder, {}, folder_defaults_}};
+    for (const auto& [key, file] : file_of_key_) all.push_back({kFeeRecipientFile, key, choice_in_file(file)});
+    for (const auto& [key, values] : folder_settings_) all.push_back({kKeyFolder, key, values});
+    for (const auto& [key, values] : proposer_file_.by_key) all.push_back({kProposerSettings, key, values});
+    return all;
+}
+
 std::set<std::string> ValidatorRegistry::fee_recipient_files() const {
     std::set<std::string> files;
     for (const auto& [file, address] : file_addresses_) files.insert(file);
@@ -283,9 +329,7 @@ void ValidatorRegistry::apply_own_of_both_keys(const PublicKey& key, RegistryEnt
 
 void ValidatorRegistry::apply_files(const PublicKey& key, RegistryEntry& entry) const {
     apply_source(choice_of(proposer_file_.by_key, key), SettingOrigin::kProposerSettings, entry);
-    const keymanager::KeyRow* row = book_ == nullptr ? nullptr : book_->find(key);
-    apply_source(row != nullptr && row->imported ? *row->imported : choice_of(folder_settings_, key), SettingOrigin::kKeyFolder,
-                 entry);
+    apply_source(folder_settings(key), SettingOrigin::kKeyFolder, entry);
     const auto file = file_of_key_.find(key);
     if (file != file_of_key_.end()) apply_source(choice_in_file(file->second), SettingOrigin::kFeeRecipientFile, entry);
 }
@@ -294,7 +338,7 @@ void ValidatorRegistry::apply_defaults(RegistryEntry& entry) const {
     apply_source(folder_defaults_, SettingOrigin::kKeyFolder, entry);
     apply_source(choice_in_file(options_.fee_recipient_file), SettingOrigin::kFeeRecipientFile, entry);
     apply_source(proposer_file_.defaults, SettingOrigin::kProposerDefaults, entry);
-    if (book_ != nullptr) apply_source(book_->choice(keymanager::kDefaultsKey), SettingOrigin::kCommand, entry);
+    apply_source(stored_defaults(), SettingOrigin::kCommand, entry);
     apply_source(options_.defaults, SettingOrigin::kOptions, entry);
 }
 

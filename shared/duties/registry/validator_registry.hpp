@@ -17,7 +17,8 @@
 
 namespace holdfast::keymanager {
 class KeyRegistry;
-}
+enum class Setting : std::uint8_t;
+}  // namespace holdfast::keymanager
 namespace holdfast::signing {
 struct KeyFolder;
 struct KeystoreLoad;
@@ -56,6 +57,8 @@ struct SettingOrigins {
     SettingOrigin builder_boost_factor{SettingOrigin::kNone};
     SettingOrigin builder_config{SettingOrigin::kNone};
     SettingOrigin strict_fee_recipient{SettingOrigin::kNone};
+
+    [[nodiscard]] SettingOrigin of(keymanager::Setting setting) const;
 };
 
 struct RegistryEntry {
@@ -76,6 +79,13 @@ struct ProposerOptions {
     std::vector<ExternalBuilder> builders{};
     std::uint64_t builder_min_bid{0};  // Gwei
     bool behind_middleware{false};
+};
+
+// What one file or the options say, whether or not it applies.
+struct ConfiguredValues {
+    SettingOrigin origin{SettingOrigin::kNone};
+    std::optional<PublicKey> key{};  // none for defaults
+    ProposerChoice values{};
 };
 
 // A validator of this instance's DV cluster.
@@ -141,6 +151,11 @@ public:
                                               std::size_t count_max = SIZE_MAX) const;
     // The key-specific settings from files. The Keymanager API cannot delete them.
     [[nodiscard]] ProposerChoice file_settings(const PublicKey& key) const;
+    // The key's entry in the key folder, completed by the settings that `holdfast keys add` brought with it.
+    [[nodiscard]] ProposerChoice folder_settings(const PublicKey& key) const;
+    [[nodiscard]] std::vector<ConfiguredValues> configured_values() const;
+    // The defaults from `holdfast set`.
+    [[nodiscard]] ProposerChoice stored_defaults() const;
     [[nodiscard]] std::set<std::string> fee_recipient_files() const;
     // See KeyFolder::settings_problem.
     [[nodiscard]] const std::string& folder_problem() const { return folder_problem_; }
@@ -156,6 +171,7 @@ private:
     std::unordered_map<PublicKey, std::string> file_of_key_;
     std::map<std::string, Address> file_addresses_;
     std::set<PublicKey> folder_keys_;
+    std::set<PublicKey> unused_keystores_;
     std::set<PublicKey> remote_keys_;
     std::set<PublicKey> disabled_;
     std::set<PublicKey> disabled_by_folder_;
