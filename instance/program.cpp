@@ -561,6 +561,7 @@ void Program::Impl::make_driver() {
     };
     driver_ = std::make_unique<Driver>(executor_, clock_, *role_, *duty_, std::move(options), std::move(hooks));
     if (settings_.part == Part::kSecondary) make_peer();
+    background_.spawn("excluded keys", exclusions_.run());
     auto on_change = [this] { on_sources_changed(); };
     background_.spawn("followed settings", follower_.run(std::move(on_change)));
     commands_ = std::make_unique<Commands>(settings_.part, *driver_, peer_.get());
@@ -578,7 +579,6 @@ void Program::Impl::make_peer() {
     };
     background_.spawn("comparison with the primary", comparison_.run(configuration_, *peer_, std::move(on_examples)));
     background_.spawn("evidence exchange", evidence_.run(settings_.primary_url));
-    background_.spawn("keys excluded at the primary", exclusions_.run());
     if (managed() != nullptr) background_.spawn("key sync", managed()->sync_with_primary());
 }
 

@@ -343,6 +343,14 @@ std::vector<validator::HealthCheck> SettingsFollower::checks() const {
     if (const std::optional<PublicKey> key = settings_.registry.key_enabled_again()) {
         return {{"proposer_settings", false, to_hex(*key) + " is enabled again, but signs only after a restart", false}};
     }
+    if (const std::set<PublicKey>& keys = settings_.registry.peer_exclusions().forgotten; !keys.empty()) {
+        return {{"proposer_settings", false,
+                 "the other instance has lost the setting that disabled " + count_text(keys.size(), "key") + ", first " +
+                     to_hex(*keys.begin()) +
+                     ". It still applies. Set `enabled = false` again at either instance and restart that; removing it "
+                     "afterwards enables the key",
+                 false}};
+    }
     if (!edits_.problem().empty()) return {{"proposer_settings", false, edits_.problem(), false}};
     if (followed.empty()) return {};
     return {{"proposer_settings", true, "following " + names, false}};

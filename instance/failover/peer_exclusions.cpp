@@ -8,9 +8,8 @@
 #include "healthcheck/endpoint.hpp"
 #include "instance/failover/operator_overrides_file.hpp"
 #include "shared/base/file.hpp"
-#include "shared/base/json_reader.hpp"
-#include "shared/base/json_writer.hpp"
 #include "shared/base/log.hpp"
+#include "shared/duties/registry/registry_json.hpp"
 #include "shared/ethereum/hash.hpp"
 #include "shared/signing/safety_rule.hpp"
 
@@ -22,41 +21,22 @@ constexpr Duration kExclusionsTimeout = std::chrono::seconds{5};
 constexpr Duration kExclusionsPause = std::chrono::seconds{1};
 constexpr Duration kExclusionsResendPause = std::chrono::seconds{10};
 
-std::string digest_of_list(const std::string& json) {
+std::string digest_of_list(const duties::ExcludedKeys& keys) {
+    const std::string json = duties::render_excluded_keys({keys.disabled, keys.deleted});
     return to_hex(ethereum::sha256(std::span{reinterpret_cast<const std::uint8_t*>(json.data()), json.size()}));
 }
 
-}  // namespace
-
-std::string render_excluded_keys(const duties::ExcludedKeys& keys) {
-    JsonWriter json;
-    const auto write = [&json](const char* name, const std::set<PublicKey>& list) {
-        json.array(name, [&] {
-            for (const PublicKey& key : list) json.value(to_hex(key));
-        });
-    };
-    json.object([&] {
-        write("disabled", keys.disabled);
-        write("deleted", keys.deleted);
-    });
-    return json.take_line();
-}
-
-Result<duties::ExcludedKeys> parse_excluded_keys(std::string_view json) {
-    duties::ExcludedKeys keys;
-    std::set<std::string> lists;
-    JsonReader reader{json};
-    reader.object([&](std::string_view name) {
-        if (name != "disabled" && name != "deleted") return reader.skip();
-        lists.emplace(name);
-        std::set<PublicKey>& list = name == "disabled" ? keys.disabled : keys.deleted;
-        reader.array([&] { list.insert(reader.bytes<PublicKey>()); });
-    });
-    reader.end();
-    HOLDFAST_TRY(reader.result());
-    if (lists.size() != 2) return failure(ErrorCode::kMalformed, R"(expected the lists "disabled" and "deleted")");
+// A lost file is no instruction: only the operator enables a key.
+duties::ExcludedKeys updated_copy(const duties::ExcludedKeys& before, const duties::ExcludedKeys& received) {
+    duties::ExcludedKeys keys{received.disabled, received.deleted, std::nullopt, before.forgotten};
+    for (const PublicKey& key : before.disabled) {
+        if (received.enabled && !received.enabled->contains(key)) keys.forgotten.insert(key);
+    }
+    for (const PublicKey& key : received.disabled) keys.forgotten.erase(key);
     return keys;
 }
+
+}  // namespace
 
 PeerExclusions::PeerExclusions(Clock& clock, net::HttpClient& http, WorkerPool& workers, Settings& settings,
                                std::function<void()> on_change)
@@ -65,52 +45,76 @@ PeerExclusions::PeerExclusions(Clock& clock, net::HttpClient& http, WorkerPool& 
       workers_{workers},
       settings_{settings},
       on_change_{std::move(on_change)},
-      path_{state_file(settings, ".peer-keys.json")} {}
+      path_{state_file(settings, duties::kPeerKeysSuffix)} {}
 
 Result<void> PeerExclusions::load() {
     if (path_.empty()) return success();
     const Result<std::string> text = read_file(path_, healthcheck::kExcludedKeysBytesMax);
     if (!text && text.error().code == ErrorCode::kNotFound) return success();
-    Result<duties::ExcludedKeys> keys = text ? parse_excluded_keys(text.value()) : text.error();
+    Result<duties::ExcludedKeys> keys = text ? duties::parse_excluded_keys(text.value()) : text.error();
     if (!keys) {
         return failure(keys.error().code, "cannot read which keys are disabled at the other instance from " + path_ + ": " +
                                               keys.error().message +
                                               "; remove the file, and start this instance while the other one is running");
     }
+    saved_ = keys.value();
+    ever_disabled_ = std::exchange(keys.value().enabled, std::nullopt).value_or(std::set<PublicKey>{});
     settings_.registry.set_peer_exclusions(std::move(keys).value());
     return success();
 }
 
 void PeerExclusions::update(healthcheck::Configuration& configuration) {
-    const duties::ValidatorRegistry& registry = settings_.registry;
-    duties::ExcludedKeys ours;
+    duties::ValidatorRegistry& registry = settings_.registry;
+    duties::ExcludedKeys theirs = registry.peer_exclusions();
+    std::erase_if(theirs.forgotten, [&registry](const PublicKey& key) {
+        return registry.is_disabled(key) || registry.status(key) == duties::KeyStatus::kDeleted;
+    });
+    registry.set_peer_exclusions(theirs);
+    duties::ExcludedKeys ours{theirs.forgotten};
     for (const PublicKey& key : registry.excluded_keys())
         (registry.is_disabled(key) ? ours.disabled : ours.deleted).insert(key);
+    ever_disabled_.insert(ours.disabled.begin(), ours.disabled.end());
+    if (!settings_.data_dir.empty())
+        std::erase_if(ours.enabled.emplace(ever_disabled_),
+                      [&ours](const PublicKey& key) { return ours.disabled.contains(key); });
     own_ = render_excluded_keys(ours);
-    configuration.excluded = digest_of_list(own_);
+    configuration.excluded = digest_of_list(ours);
     configuration.excluded_count = ours.disabled.size() + ours.deleted.size();
-    configuration.peer_excluded = digest_of_list(render_excluded_keys(registry.peer_exclusions()));
+    configuration.peer_excluded = digest_of_list(theirs);
+    outdated_.notify_all();
 }
 
 Task<Result<void>> PeerExclusions::take(std::string json) {
-    Result<duties::ExcludedKeys> keys = parse_excluded_keys(json);
-    if (!keys) co_return keys.error();
-    if (keys.value() == settings_.registry.peer_exclusions() || !in_force(SafetyRule::kPeerExclusionsApply))
-        co_return success();
-    log_info("The other instance has {} disabled and {} deleted keys; they do not sign here either",
-             keys.value().disabled.size(), keys.value().deleted.size());
-    auto write = [path = path_, text = render_excluded_keys(keys.value())] {
-        return std::optional<Result<void>>{write_private_file(path, text)};
-    };
-    settings_.registry.set_peer_exclusions(std::move(keys).value());
+    const Result<duties::ExcludedKeys> received = duties::parse_excluded_keys(json);
+    if (!received) co_return received.error();
+    duties::ExcludedKeys keys = updated_copy(settings_.registry.peer_exclusions(), received.value());
+    if (keys == settings_.registry.peer_exclusions() || !in_force(SafetyRule::kPeerExclusionsApply)) co_return success();
+    log_info("The other instance has {} disabled and {} deleted keys; they do not sign here either", keys.disabled.size(),
+             keys.deleted.size());
+    settings_.registry.set_peer_exclusions(std::move(keys));
     on_change_();
-    if (path_.empty()) co_return success();
-    const std::optional<Result<void>> written = co_await workers_.run(std::move(write));
-    if (written && !*written) {
-        log_warn("Cannot save which keys are disabled at the other instance, so a restart will lose that: {}",
-                 written->error().message);
-    }
+    co_await save();
     co_return success();
+}
+
+duties::ExcludedKeys PeerExclusions::stored_form() const {
+    duties::ExcludedKeys keys = settings_.registry.peer_exclusions();
+    if (!ever_disabled_.empty()) keys.enabled = ever_disabled_;
+    return keys;
+}
+
+Task<void> PeerExclusions::save() {
+    if (saving_ || is_saved()) co_return;
+    duties::ExcludedKeys keys = stored_form();
+    auto write = [path = path_, text = render_excluded_keys(keys)] { return write_private_file(path, text); };
+    saving_ = true;
+    const Result<void> written = co_await workers_.run(std::move(write));
+    saving_ = false;
+    if (written) {
+        saved_ = std::move(keys);
+    } else {
+        report("Cannot save which keys are disabled at the other instance in " + path_ + " yet, so a restart would lose that");
+    }
 }
 
 void PeerExclusions::on_primary(const healthcheck::Configuration& ours, const healthcheck::Configuration& primary) {
@@ -141,7 +145,8 @@ void PeerExclusions::report(const std::string& problem) {
 
 Task<void> PeerExclusions::run() {
     for (;;) {
-        while (!must_fetch_ && !must_send_) co_await outdated_.wait();
+        while (!must_fetch_ && !must_send_ && is_saved()) co_await outdated_.wait();
+        co_await save();
         if (std::exchange(must_fetch_, false)) {
             std::string none;
             Result<std::string> list = co_await request(std::move(none));

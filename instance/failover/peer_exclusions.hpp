@@ -15,11 +15,6 @@
 
 namespace holdfast::instance {
 
-// {"disabled":["0x..."],"deleted":[]}: the body of /v1/excluded-keys, and the content of the stored copy.
-[[nodiscard]] std::string render_excluded_keys(const duties::ExcludedKeys& keys);
-// kMalformed unless both lists are present and valid.
-[[nodiscard]] Result<duties::ExcludedKeys> parse_excluded_keys(std::string_view json);
-
 class PeerExclusions {
 public:
     // All references must outlive the object and its tasks. `on_change` is called when the registry has a new list.
@@ -38,7 +33,7 @@ public:
 
     // Secondary only: call with each response of the primary, while run() is active.
     void on_primary(const healthcheck::Configuration& ours, const healthcheck::Configuration& primary);
-    // Ends by cancellation.
+    // Exchanges the lists, and repeats a failed write. Ends by cancellation.
     [[nodiscard]] Task<void> run();
 
 private:
@@ -49,6 +44,9 @@ private:
     std::function<void()> on_change_;
     std::string path_;
     std::string own_;
+    std::set<PublicKey> ever_disabled_;  // here; stored as the copy's `enabled`
+    duties::ExcludedKeys saved_;
+    bool saving_{false};
     bool must_fetch_{false};
     bool must_send_{false};
     SteadyTime send_at_{};
@@ -56,6 +54,9 @@ private:
     Notifier outdated_;
 
     [[nodiscard]] Task<Result<std::string>> request(std::string body);
+    [[nodiscard]] duties::ExcludedKeys stored_form() const;
+    [[nodiscard]] bool is_saved() const { return path_.empty() || stored_form() == saved_; }
+    [[nodiscard]] Task<void> save();
     void report(const std::string& problem);
 };
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "shared/base/json_reader.hpp"
 #include "shared/base/text.hpp"
 
 namespace holdfast::duties {
@@ -43,6 +44,40 @@ void write_entry(JsonWriter& json, const RegistryEntry& entry) {
         write("builder_boost_factor", entry.origins.builder_boost_factor);
         write("builder_config", entry.origins.builder_config);  // its value may hold credentials
     });
+}
+
+std::string render_excluded_keys(const ExcludedKeys& keys) {
+    JsonWriter json;
+    const auto write = [&json](const char* name, const std::set<PublicKey>& list) {
+        json.array(name, [&] {
+            for (const PublicKey& key : list) json.value(to_hex(key));
+        });
+    };
+    json.object([&] {
+        write("disabled", keys.disabled);
+        write("deleted", keys.deleted);
+        if (keys.enabled) write("enabled", *keys.enabled);
+        if (!keys.forgotten.empty()) write("forgotten", keys.forgotten);
+    });
+    return json.take_line();
+}
+
+Result<ExcludedKeys> parse_excluded_keys(std::string_view json) {
+    ExcludedKeys keys;
+    std::set<std::string> lists;
+    JsonReader reader{json};
+    const auto read = [&reader](std::set<PublicKey>& list) { reader.array([&] { list.insert(reader.bytes<PublicKey>()); }); };
+    reader.object([&](std::string_view name) {
+        if (name == "enabled") return read(keys.enabled.emplace());
+        if (name == "forgotten") return read(keys.forgotten);
+        if (name != "disabled" && name != "deleted") return reader.skip();
+        lists.emplace(name);
+        read(name == "disabled" ? keys.disabled : keys.deleted);
+    });
+    reader.end();
+    HOLDFAST_TRY(reader.result());
+    if (lists.size() != 2) return failure(ErrorCode::kMalformed, R"(expected the lists "disabled" and "deleted")");
+    return keys;
 }
 
 }  // namespace holdfast::duties

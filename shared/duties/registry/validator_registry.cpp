@@ -229,7 +229,7 @@ KeyStatus ValidatorRegistry::status(const PublicKey& key) const {
 
 // For a key in the Keymanager store, key sync decides whether the deletion or an import came last.
 bool ValidatorRegistry::is_excluded_by_peer(const PublicKey& key) const {
-    if (peer_exclusions_.disabled.contains(key)) return true;
+    if (peer_exclusions_.disabled.contains(key) || peer_exclusions_.forgotten.contains(key)) return true;
     return peer_exclusions_.deleted.contains(key) && (book_ == nullptr || book_->find(key) == nullptr);
 }
 

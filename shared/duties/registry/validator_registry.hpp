@@ -99,6 +99,11 @@ struct ClusterValidator {
 struct ExcludedKeys {
     std::set<PublicKey> disabled{};
     std::set<PublicKey> deleted{};
+    // Disabled there earlier, and enabled again by the operator. Unknown for releases up to 2644558, and without a data
+    // directory.
+    std::optional<std::set<PublicKey>> enabled{};
+    // Only in the other instance's copy: missing from `disabled` without having been enabled, as after a lost disk.
+    std::set<PublicKey> forgotten{};
     friend bool operator==(const ExcludedKeys&, const ExcludedKeys&) = default;
 };
 
