@@ -564,7 +564,7 @@ void Program::Impl::make_driver() {
     background_.spawn("excluded keys", exclusions_.run());
     auto on_change = [this] { on_sources_changed(); };
     background_.spawn("followed settings", follower_.run(std::move(on_change)));
-    commands_ = std::make_unique<Commands>(settings_.part, *driver_, peer_.get());
+    commands_ = std::make_unique<Commands>(settings_.part, *driver_, peer_.get(), managed());
 }
 
 void Program::Impl::make_peer() {

@@ -65,8 +65,9 @@ constexpr std::array kTexts{
     CheckText{"missing_keys", "some of the primary's keys are missing",
               "Those validators miss their duties. Restore the primary, or give this instance the keys."},
     CheckText{"alarm", "operator action is needed", "The detail says what to do."},
-    CheckText{"keymanager", "some Keymanager API keys are not synchronised or not in use",
-              "After a machine was reinstalled, run holdfast keys pair on it. Otherwise import the key again."},
+    CheckText{"keymanager", "some keys or settings are not synchronized or not in use",
+              "Both instances must run and reach each other. After a machine was reinstalled, run holdfast keys pair on it. "
+              "Repeat an interrupted import."},
     CheckText{"data_dir", "the data directory is not writable",
               "Duties continue, but changes are lost in a restart. Free space, or repair the file system or its permissions."},
     CheckText{"forks", "an upgrade is due", "Upgrade the software before that epoch."},

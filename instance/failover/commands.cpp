@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "instance/signing/managed_keys.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/time_text.hpp"
 
@@ -21,13 +22,18 @@ constexpr Duration kAskAgain = std::chrono::milliseconds{100};
 Task<Result<std::string>> Commands::run(healthcheck::CommandRequest request) {
     const Command command = request.command;
     log_info("Command from {}: {}", request.by, to_string(command));
+    bool synchronized = true;
+    if (keys_ != nullptr && (command == Command::kFailover || command == Command::kFailback))
+        synchronized = co_await keys_->synchronize();
     const Result<void> taken = co_await obey(command, request.limit);
     if (!taken) {
         log_info("Refused the command {}: {}", to_string(command), taken.error().message);
         co_return taken.error();
     }
-    if (peer_ == nullptr) co_return answer(command);
-    co_return co_await pass_on(command);
+    Result<std::string> response = answer(command);
+    if (peer_ != nullptr) response = co_await pass_on(command);
+    if (response && !synchronized) response.value() += "; warning: the instances have not synchronized their keys and settings";
+    co_return response;
 }
 
 Task<Result<void>> Commands::obey(Command command, std::optional<Duration> limit) {

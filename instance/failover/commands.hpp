@@ -11,10 +11,13 @@
 
 namespace holdfast::instance {
 
+class ManagedKeys;
+
 class Commands {
 public:
-    // `peer`: of a secondary, else null. All must outlive the object.
-    Commands(Part part, Driver& driver, Peer* peer) : part_{part}, driver_{driver}, peer_{peer} {}
+    // `peer`: of a secondary, else null. `keys`: null without a data directory. All must outlive the object.
+    Commands(Part part, Driver& driver, Peer* peer, ManagedKeys* keys = nullptr)
+        : part_{part}, driver_{driver}, peer_{peer}, keys_{keys} {}
 
     // A sentence for the operator; kRefused or kUnavailable with one.
     Task<Result<std::string>> run(healthcheck::CommandRequest request);
@@ -25,6 +28,7 @@ private:
     Part part_;
     Driver& driver_;
     Peer* peer_;
+    ManagedKeys* keys_;
 
     Task<Result<void>> obey(healthcheck::Command command, std::optional<Duration> limit);
     Task<Result<std::string>> pass_on(healthcheck::Command command);

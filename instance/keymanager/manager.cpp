@@ -617,7 +617,8 @@ Task<Result<bool>> Manager::set_settings(std::vector<PublicKey> keys, std::vecto
     }
     notify_changed(false, true);
     const Result<void> saved = co_await save();
-    HOLDFAST_CO_TRY(saved);
+    if (!saved)
+        co_return with_context("the change applies, but a restart would undo it; repeat it after fixing this", saved.error());
     co_return changed;
 }
 

@@ -99,6 +99,12 @@ public:
     Task<Result<bool>> set_settings(std::vector<PublicKey> keys, std::vector<Setting> settings, signing::KeySettings choice);
     // Whether each other instance has confirmed all changes made so far. Waits for them, up to `confirmation_timeout`.
     Task<std::map<std::string, bool>> wait_for_partners();
+    // Whether another instance has ever synchronized, and is not retired.
+    [[nodiscard]] bool has_partner() const;
+    // For how long changes have waited without progress for another instance; zero if one has them all.
+    [[nodiscard]] Duration unconfirmed_for() const;
+    // Waits until both instances have each other's changes. Returns false at the deadline.
+    Task<bool> wait_until_synchronized(SteadyTime deadline);
     Task<Result<void>> set_pairing(PairingRecord pairing);
     // Stops the keys that were deleted after their import, which a restored backup does not know. Returns once a quorum of
     // protectors has responded; the keys are in their doppelganger wait meanwhile.
@@ -134,6 +140,7 @@ private:
         std::uint64_t seen{0};       // we have all its changes up to this one
         std::uint64_t confirmed{0};  // it has all of ours up to this one
         std::uint64_t messages{0};   // received from it
+        bool synchronized{false};    // no more of its changes follow
     };
     // A mutex for tasks. Usage: while (mutex.locked) co_await mutex.released.wait(); const TaskLock lock{mutex};
     struct TaskMutex {
@@ -163,10 +170,12 @@ private:
     TaskMutex changing_;  // serialises requests that change keys
     TaskMutex saving_;
     bool unsaved_{false};
+    mutable std::optional<SteadyTime> unconfirmed_since_;
     Notifier changed_;  // a row has changed, or a partner has confirmed changes
 
     [[nodiscard]] bool uses(const PublicKey& key) const { return hooks_.has(key) && key_registry_.allows(key); }
     [[nodiscard]] bool disabled(const PublicKey& key) const { return hooks_.disabled && hooks_.disabled(key); }
+    [[nodiscard]] bool is_synchronized() const;
     // Calls the hooks and wakes waiting tasks after a change.
     void notify_changed(bool keys, bool choices);
     // Returns whether a default has changed.

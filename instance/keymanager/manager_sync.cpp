@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "healthcheck/sight.hpp"
 #include "instance/keymanager/manager.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
@@ -145,6 +146,30 @@ Task<std::map<std::string, bool>> Manager::wait_for_partners() {
     }
 }
 
+bool Manager::has_partner() const {
+    return std::ranges::any_of(key_registry_.partners(), [this](const std::string& name) {
+        return !deps_.retired.contains(name) && name != healthcheck::kTemporaryStandby;
+    });
+}
+
+bool Manager::is_synchronized() const {
+    return std::ranges::any_of(partners_, [this](const auto& one) {
+        return one.second.synchronized && one.second.confirmed >= key_registry_.changes();
+    });
+}
+
+Duration Manager::unconfirmed_for() const {
+    if (key_registry_.changes() == 0 || is_synchronized()) return {};
+    if (!unconfirmed_since_) unconfirmed_since_ = deps_.clock.steady();
+    return deps_.clock.steady() - *unconfirmed_since_;
+}
+
+Task<bool> Manager::wait_until_synchronized(SteadyTime deadline) {
+    bool in_time = true;
+    while (!is_synchronized() && in_time) in_time = co_await changed_.wait_until(deps_.clock, deadline);
+    co_return is_synchronized();
+}
+
 // Keystores are written before their rows are applied, and removed afterwards.
 Task<Result<bool>> Manager::apply_keys(std::shared_ptr<SyncMessage> update) {
     std::erase_if(update->keys, [this](const auto& row) {
@@ -225,9 +250,13 @@ Task<Result<Manager::SyncResult>> Manager::read_sync_message(std::string text) {
     }
     Partner& partner = partners_[update->from];
     ++partner.messages;
+    partner.synchronized = synchronized;
     partner.run = update->run;
     partner.seen = update->upto;
-    partner.confirmed = update->known_run == deps_.run && !restarted ? update->known : 0;
+    const std::uint64_t before =
+        std::exchange(partner.confirmed, update->known_run == deps_.run && !restarted ? update->known : 0);
+    // A large import takes many messages.
+    if (partner.confirmed > before || is_synchronized()) unconfirmed_since_.reset();
     notify_changed(keys.value(), keys.value() || choices);
     co_return SyncResult{update->from, keys.value() || choices || update->more || restarted};
 }

@@ -21,12 +21,13 @@ namespace {
 
 constexpr Duration kKeySyncTimeout = std::chrono::seconds{10};
 constexpr Duration kKeySyncPause = std::chrono::seconds{1};
-constexpr Duration kKeySyncErrorPause = std::chrono::seconds{30};
+constexpr Duration kKeySyncPatience = 4 * kKeySyncPause;
 // On a refusal: the primary has keys or settings to synchronize.
 constexpr const char* kHasChangesHeader = "holdfast-has-changes";
 constexpr int kOk = 200;
 constexpr int kForbidden = 403;
 constexpr int kNotFound = 404;
+constexpr int kStarting = 503;
 
 std::string new_run() {
     SystemRandom random;
@@ -40,7 +41,7 @@ std::string message_in(const net::HttpResponse& response) {
 
 Task<void> retry_key_sync(Clock& clock, keymanager::KeySync& key_sync, bool listens) {
     for (;;) {
-        co_await sleep_for(clock, kKeySyncErrorPause);
+        co_await sleep_for(clock, kKeySyncPause);
         const Result<void> started = co_await key_sync.begin(listens);
         if (started) break;
     }
@@ -158,6 +159,17 @@ Task<Result<void>> ManagedKeys::begin() {
 
 bool ManagedKeys::in_use() const { return !settings_.keymanager_listen.empty() || manager_.key_registry().changes() > 0; }
 
+bool ManagedKeys::in_pair() const {
+    using healthcheck::ExpectSecondary;
+    return settings_.expect_secondary == ExpectSecondary::kYes ||
+           (settings_.expect_secondary != ExpectSecondary::kNo && manager_.has_partner());
+}
+
+Task<bool> ManagedKeys::synchronize() {
+    if (!manager_.has_partner() || settings_.instance == healthcheck::kTemporaryStandby) co_return true;
+    co_return co_await manager_.wait_until_synchronized(clock_.steady() + kKeySyncPatience);
+}
+
 void ManagedKeys::add_check(std::vector<validator::HealthCheck>& checks) const {
     std::string problem = manager_.unlisted_keystores();
     if (key_sync_.is_refused() || lacks_changes_of_primary_) {
@@ -168,6 +180,11 @@ void ManagedKeys::add_check(std::vector<validator::HealthCheck>& checks) const {
     if (problem.empty() && !in_use()) return;
     if (problem.empty()) problem = key_sync_.refusal();
     if (problem.empty() && refused_by_primary_) problem = sync_problem_.why();
+    if (problem.empty() && in_pair() && manager_.unconfirmed_for() > kKeySyncPatience) {
+        problem =
+            "the other instance has not confirmed the keys and settings of this one, and may use older ones after a takeover. "
+            "Start it, and check that the secondary reaches the primary's control port";
+    }
     checks.push_back({"keymanager", problem.empty(), problem.empty() ? "no problems" : problem, false});
 }
 
@@ -335,6 +352,7 @@ Task<Result<bool>> ManagedKeys::exchange() {
                           "the primary does not serve key sync at " + net::redact(settings_.primary_url) +
                               "; set --data-dir and --control-listen on the primary, and use that address as --primary");
     }
+    if (response.value().status == kStarting) co_return failure(ErrorCode::kUnavailable, message_in(response.value()));
     if (response.value().status != kOk) co_return failure(ErrorCode::kRefused, message_in(response.value()));
     co_return co_await key_sync_.read_response(std::move(response.value().body), !settings_.cluster->tls());
 }
@@ -342,20 +360,18 @@ Task<Result<bool>> ManagedKeys::exchange() {
 Task<void> ManagedKeys::sync_with_primary() {
     for (;;) {
         const Result<bool> read = co_await exchange();
-        Duration pause = kKeySyncPause;
         if (read) {
             if (sync_problem_.on_success())
                 log_info("Keymanager API keys and settings are synchronised with the primary again");
             if (read.value()) continue;
         } else {
             const bool unreachable = is_unavailable(read.error().code) || read.error().code == ErrorCode::kTimeout;
-            if (!unreachable) pause = kKeySyncErrorPause;
             // Warn only if the API is in use. An unreachable primary is reported elsewhere.
             if (in_use() && !unreachable && sync_problem_.on_failure(read.error().message, clock_.steady())) {
                 log_warn("Cannot synchronise Keymanager API keys and settings with the primary: {}", read.error().message);
             }
         }
-        co_await manager_.wait_for_changes(clock_.steady() + pause);
+        co_await manager_.wait_for_changes(clock_.steady() + kKeySyncPause);
     }
 }
 

@@ -69,6 +69,9 @@ public:
     // Adds the check "keymanager" if the API is in use.
     void add_check(std::vector<validator::HealthCheck>& checks) const;
 
+    // Before a planned handover: waits briefly for key sync. Returns false if one instance may lack changes.
+    Task<bool> synchronize();
+
     // Handles a Keymanager API request.
     Task<net::Reply> answer(net::ServerRequest request);
     // Handles a request for keymanager::LocalApi, on the control socket.
@@ -104,6 +107,7 @@ private:
     [[nodiscard]] keymanager::ApiSources api_sources();
     void update_joints() const;
     [[nodiscard]] std::vector<keymanager::ListedRemoteKey> remote_keys() const;
+    [[nodiscard]] bool in_pair() const;
     [[nodiscard]] bool in_use() const;
     [[nodiscard]] bool has(const PublicKey& key) const;
     // Disabled keys are left out of the backend.
