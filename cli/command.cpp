@@ -2,17 +2,17 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <filesystem>
 #include <map>
 
 #include "cli/typed_path.hpp"
 #include "shared/base/log_format.hpp"
 #include "shared/base/program.hpp"
+#include "shared/base/text.hpp"
 
 namespace holdfast::cli {
 
 namespace {
-
-void print(const std::string& text) { std::fputs(text.c_str(), stdout); }
 
 bool asks_for_all(const Words& words) { return std::ranges::find(words, "--all") != words.end(); }
 
@@ -101,15 +101,19 @@ int dispatch(const CommandGroup& group, const Words& words) {
         return complain(group.program, {"missing command; expected one of: " + names_of(group) + "; see --help"});
     const std::string& first = words.front();
     if (first == "--help" || first == "-h" || first == "help") {
-        print(help(group, asks_for_all(words)));
+        print_text(help(group, asks_for_all(words)));
         return kExitDone;
     }
     if (first == "--version") {
-        print("holdfast " + std::string{version()} + "\n");
+        print_text("holdfast " + std::string{version()} + "\n");
         return kExitDone;
     }
     const auto found = std::ranges::find(group.commands, first, &Command::name);
-    if (found != group.commands.end()) return found->run({words.begin() + 1, words.end()});
+    try {
+        if (found != group.commands.end()) return found->run({words.begin() + 1, words.end()});
+    } catch (const std::filesystem::filesystem_error& error) {
+        return fail(group.program + " " + first, error.path1().string() + ": " + error.code().message());
+    }
     return complain(group.program, {"unknown command '" + first + "'; expected one of: " + names_of(group) + "; see --help"});
 }
 
@@ -123,7 +127,14 @@ int fail(const std::string& program, const std::string& sentence) {
     return kExitFailed;
 }
 
-void print_result(bool changed) { print(changed ? "Result: changed\n" : "Result: unchanged\n"); }
+void print_text(const std::string& text) {
+    std::fputs(without_controls(text).c_str(), stdout);
+    std::fflush(stdout);
+}
+
+void print_warning(const std::string& text) { std::fprintf(stderr, "warning: %s\n", without_controls(text).c_str()); }
+
+void print_result(bool changed) { print_text(changed ? "Result: changed\n" : "Result: unchanged\n"); }
 
 std::optional<int> read_words(const OptionSet& options, const Form& form, const Words& words, Words& operands) {
     Sorter sorter{options, form};
@@ -131,7 +142,8 @@ std::optional<int> read_words(const OptionSet& options, const Form& form, const 
     const OptionSet::Outcome outcome = options.parse(sorter.flags);
     if (const auto* answer = std::get_if<OptionSet::Answer>(&outcome)) {
         const bool everything = asks_for_all(words);
-        print(answer->text == options.help({}, everything) ? options.help(usage_of_operands(form), everything) : answer->text);
+        print_text(answer->text == options.help({}, everything) ? options.help(usage_of_operands(form), everything)
+                                                                : answer->text);
         return kExitDone;
     }
     Problems problems;

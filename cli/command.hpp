@@ -40,6 +40,9 @@ int fail(const std::string& program, const std::string& sentence);
 
 // The last line of a command that makes a machine match its input. Automation tools look for it.
 void print_result(bool changed);
+// To standard output and standard error. The text may quote files, so control characters are replaced.
+void print_text(const std::string& text);
+void print_warning(const std::string& text);
 
 // How the words of one command are read.
 struct Form {

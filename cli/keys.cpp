@@ -1,16 +1,8 @@
 #include "cli/keys.hpp"
 
-#include <algorithm>
-
-#include "shared/base/file.hpp"
+#include "shared/signing/remote/key_list.hpp"
 
 namespace holdfast::cli {
-
-namespace {
-
-constexpr std::size_t kKeysFileBytesMax = 64U << 20U;
-
-}  // namespace
 
 void add_key(const std::string& text, std::vector<PublicKey>& keys, Problems& problems) {
     const auto key = parse_hex<PublicKey>(text);
@@ -27,19 +19,9 @@ void add_key(const std::string& text, std::vector<PublicKey>& keys, Problems& pr
 }
 
 void add_keys_of(const std::string& file, std::vector<PublicKey>& keys, Problems& problems) {
-    const auto content = read_text_file(file, kKeysFileBytesMax);
-    if (!content) return problems.push_back("keys: " + content.error().message);
-    const std::string& text = content.value();
-    std::size_t number = 0;
-    for (std::size_t from = 0; from < text.size() && problems.empty();) {
-        ++number;
-        const std::size_t to = std::min(text.find('\n', from), text.size());
-        std::string line = text.substr(from, to - from);
-        while (!line.empty() && (line.back() == '\r' || line.back() == ' ')) line.pop_back();
-        if (!line.empty()) add_key(line, keys, problems);
-        if (!problems.empty()) problems.back() = "keys: " + file + " line " + std::to_string(number) + ": " + problems.back();
-        from = to + 1;
-    }
+    const Result<std::vector<PublicKey>> listed = signing::read_key_file(file);
+    if (!listed) return problems.push_back("keys: " + listed.error().message);
+    keys.insert(keys.end(), listed.value().begin(), listed.value().end());
 }
 
 }  // namespace holdfast::cli

@@ -10,7 +10,7 @@
 namespace holdfast::cli {
 
 void add_key(const std::string& text, std::vector<PublicKey>& keys, Problems& problems);
-// Reads one key per line. Stops at the first problem.
+// Reads a file as signing::read_key_file() does. Stops at the first problem.
 void add_keys_of(const std::string& file, std::vector<PublicKey>& keys, Problems& problems);
 
 }  // namespace holdfast::cli

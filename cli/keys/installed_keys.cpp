@@ -312,7 +312,7 @@ Result<Installation> find_installation(const KeyChoice& choice, const std::strin
 }
 
 void warn_not_included(const std::vector<std::string>& parts) {
-    for (const std::string& what : parts) std::fprintf(stderr, "warning: not included: %s\n", what.c_str());
+    for (const std::string& what : parts) print_warning("not included: " + what);
 }
 
 Result<signing::KeyFolder> find_installed_keys(const KeyChoice& choice, const std::string& data_dir) {

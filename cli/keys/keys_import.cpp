@@ -32,7 +32,7 @@ std::vector<MemberOutcome> enrol(const Connection& connection, std::vector<Publi
 
 // Prints nothing with --json, which prints one object at the end.
 void print_import_text(const KeyImportOptions& options, const std::string& text) {
-    if (!options.connection.json) std::fputs(text.c_str(), stdout);
+    if (!options.connection.json) print_text(text);
 }
 
 // Sends the records and enrolments that the protectors need before these keys may sign. Returns each protector's outcome; empty

@@ -119,7 +119,7 @@ int run_keys_list(const Words& words) {
     const Result<void> added = add_cluster_settings(choice.keystores, data_dir, installation.value());
     if (!added) return fail(kListProgram, added.error().message);
     warn_not_included(installation.value().unknown);
-    std::fputs((json ? json_of(installation.value()) : table_of(installation.value())).c_str(), stdout);
+    std::fputs((json ? json_of(installation.value()) : without_controls(table_of(installation.value()))).c_str(), stdout);
     return kExitDone;
 }
 

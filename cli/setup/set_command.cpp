@@ -204,6 +204,8 @@ int change_nodes(const SetOptions& options, const LocalInstance& local) {
         report_error(kSetProgram, "warning: the other instance keeps its beacon nodes: " + there.error().message +
                                       ". Repeat this command, or use --beacon-nodes on its machine");
     }
+    if (!change.remove.empty() && !here.value() && there && !there.value())
+        report_error(kSetProgram, "warning: nothing was removed: no instance has that beacon node");
     print_result(here.value() || (there && there.value()));
     return there ? kExitDone : kExitPartly;
 }

@@ -266,7 +266,7 @@ Result<void> InputCollector::accept_keys(const std::string& folder) {
                  signing::read_key_folder({folder, flags_.keys.passwords, flags_.keys.password_file, {}, remote}));
     HOLDFAST_TRY(signing::check_keys_not_in_use(folder, found.keys));
     HOLDFAST_TRY(inputs_.keys, open_for_transfer(found, prompter_, remote));
-    for (const std::string& warning : inputs_.keys.warnings) print_setup_line(warning);
+    for (const std::string& warning : inputs_.keys.warnings) print_setup_line(without_controls(warning));
     inputs_.proposer_config = found.proposer_config;
     if (inputs_.keys.fee_recipient_files.empty()) return success();
     print_setup_line(smartnode_warning(folder));

@@ -57,8 +57,11 @@ bool same_node(std::string_view url, std::string_view other) {
 Result<NodeList> changed_list(const NodeList& list, const NodeChange& change) {
     NodeList result{change.nodes.empty() ? list.urls : change.nodes, change.threshold};
     for (const std::string& gone : change.remove) {
-        std::erase_if(result.urls,
-                      [&](const std::string& url) { return same_node(url, gone) || same_node(net::origin(url), gone); });
+        // Status and checks show only HOST:PORT.
+        std::erase_if(result.urls, [&](const std::string& url) {
+            const std::string origin = net::origin(url);
+            return same_node(url, gone) || same_node(origin, gone) || origin.ends_with("://" + gone);
+        });
     }
     for (const std::string& added : change.add) {
         const auto same = [&added](const std::string& url) { return same_node(url, added); };

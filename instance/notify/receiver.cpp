@@ -148,7 +148,7 @@ void write_ntfy(const Sender& sender, const Notification& notification, net::Htt
                        {"tags", bad                                           ? "rotating_light"
                                 : notification.severity == Severity::kWarning ? "warning"
                                                                               : "white_check_mark"}};
-    request.body = shortened(notification.text, kTextMax);
+    request.body = shortened(without_controls(notification.text), kTextMax);
 }
 
 }  // namespace
@@ -185,8 +185,9 @@ net::HttpRequest make_post(const Receiver& receiver, const Sender& sender, const
     request.method = "POST";
     request.url = receiver.url;
     request.headers = {{"content-type", "application/json"}};
-    const std::string line =
-        shortened(std::string{emoji_of(notification.severity)} + " " + subject(sender) + ": " + notification.text, kTextMax);
+    const std::string line = shortened(
+        std::string{emoji_of(notification.severity)} + " " + subject(sender) + ": " + without_controls(notification.text),
+        kTextMax);
     JsonWriter json;
     switch (receiver.format) {
         case MessageFormat::kJson: request.body = json_document(sender, notification, when); break;

@@ -16,6 +16,7 @@
 #include "shared/base/json_writer.hpp"
 #include "shared/base/log_format.hpp"
 #include "shared/base/log_lines.hpp"
+#include "shared/base/text.hpp"
 
 namespace holdfast {
 namespace {
@@ -88,7 +89,7 @@ LogFormat& log_format() { return current_environment().log_format(); }
 
 void report_error(std::string_view program, std::string_view message) {
     if (log_format() == LogFormat::kText) {
-        std::fprintf(stderr, "%s: %s\n", std::string{program}.c_str(), std::string{message}.c_str());
+        std::fprintf(stderr, "%s: %s\n", std::string{program}.c_str(), without_controls(message).c_str());
         return;
     }
     std::istringstream lines{std::string{message}};

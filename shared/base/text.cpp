@@ -84,6 +84,18 @@ std::string count_text(std::uint64_t count, std::string_view singular, std::stri
     return number + (plural.empty() ? std::string{singular} + "s" : std::string{plural});
 }
 
+std::string without_controls(std::string_view text) {
+    std::string shown;
+    for (std::size_t i = 0; i < text.size(); ++i) {
+        const auto byte = static_cast<unsigned char>(text[i]);
+        const bool c1 = byte == 0xC2 && i + 1 < text.size() && (static_cast<unsigned char>(text[i + 1]) & 0xE0U) == 0x80;
+        const bool c0 = (byte < 0x20 && byte != '\n' && byte != '\t') || byte == 0x7F;
+        shown += c0 || c1 ? '?' : text[i];
+        if (c1) ++i;
+    }
+    return shown;
+}
+
 std::string toml_text(std::string_view text) {
     std::string all{"\""};
     for (const char c : text) {

@@ -19,6 +19,9 @@ namespace holdfast {
 // Truncates `text` to at most `bytes_max` bytes at a character boundary, and appends an ellipsis if anything was cut.
 [[nodiscard]] std::string shortened(std::string_view text, std::size_t bytes_max);
 
+// Replaces control characters other than line feed and tab with "?", so that quoted input cannot control a terminal.
+[[nodiscard]] std::string without_controls(std::string_view text);
+
 // Quotes and escapes UTF-8 text as a TOML string.
 [[nodiscard]] std::string toml_text(std::string_view text);
 

@@ -9,7 +9,7 @@ namespace holdfast::signing {
 
 namespace {
 
-constexpr std::size_t kKeyFileMax = 32U << 20U;
+constexpr std::size_t kKeyFileMax = 64U << 20U;
 
 Result<void> take_key(const std::string& text, std::set<PublicKey>& keys) {
     HOLDFAST_TRY(const PublicKey key, parse_hex<PublicKey>(text));
@@ -18,10 +18,21 @@ Result<void> take_key(const std::string& text, std::set<PublicKey>& keys) {
 }
 
 Result<void> take_keys_of(const std::string& file, std::set<PublicKey>& keys) {
+    HOLDFAST_TRY(const std::vector<PublicKey> listed, read_key_file(file));
+    keys.insert(listed.begin(), listed.end());
+    if (!listed.empty()) return success();
+    return failure(
+        ErrorCode::kInvalidArgument,
+        file + " lists no public key; add the keys of this instance, or remove the option to use all keys of the signer");
+}
+
+}  // namespace
+
+Result<std::vector<PublicKey>> read_key_file(const std::string& file) {
     HOLDFAST_TRY(const std::string text, read_text_file(file, kKeyFileMax));
     std::istringstream lines{text};
     std::size_t number = 0;
-    bool any = false;
+    std::vector<PublicKey> keys;
     for (std::string line; std::getline(lines, line);) {
         ++number;
         line.erase(std::min(line.find('#'), line.size()));
@@ -29,18 +40,14 @@ Result<void> take_keys_of(const std::string& file, std::set<PublicKey>& keys) {
         std::ranges::replace_if(
             line, [](char c) { return c == '[' || c == ']' || c == '"' || c == ','; }, ' ');
         std::istringstream words{line};
-        for (std::string word; words >> word; any = true) {
-            const Result<void> taken = take_key(word, keys);
-            if (!taken) return with_context(file + " line " + std::to_string(number), taken.error());
+        for (std::string word; words >> word;) {
+            const Result<PublicKey> key = parse_hex<PublicKey>(word);
+            if (!key) return with_context(file + " line " + std::to_string(number), key.error());
+            keys.push_back(key.value());
         }
     }
-    if (any) return success();
-    return failure(
-        ErrorCode::kInvalidArgument,
-        file + " lists no public key; add the keys of this instance, or remove the option to use all keys of the signer");
+    return keys;
 }
-
-}  // namespace
 
 std::set<PublicKey> read_key_list(const std::vector<std::string>& items, std::vector<std::string>& problems) {
     std::set<PublicKey> keys;

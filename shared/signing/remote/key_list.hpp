@@ -9,6 +9,9 @@
 
 namespace holdfast::signing {
 
+// One key per line, or a JSON array. "#" begins a comment.
+[[nodiscard]] Result<std::vector<PublicKey>> read_key_file(const std::string& file);
+
 // Each item is a public key, or a file of them (one per line, or a JSON array). A file without keys is an error. Adds every
 // error to `problems`. Blocks on the disk.
 [[nodiscard]] std::set<PublicKey> read_key_list(const std::vector<std::string>& items, std::vector<std::string>& problems);
