@@ -108,6 +108,18 @@ std::string describe_found(const signing::KeyFolder& folder, const signing::Keys
     return text;
 }
 
+std::string describe_recipients(const std::vector<duties::RegistryEntry>& entries) {
+    std::map<std::string, std::size_t> counts;
+    for (const duties::RegistryEntry& entry : entries) {
+        const auto& address = entry.settings.fee_recipient;
+        ++counts[address ? to_hex(*address) + " (" + std::string{to_string(entry.origins.fee_recipient)} + ")" : "NONE"];
+    }
+    std::string text;
+    for (const auto& [address, count] : counts)
+        text.append("Fee recipient of ").append(count_text(count, "key")).append(": ").append(address).append("\n");
+    return text;
+}
+
 std::string drop_followed_addresses(const duties::ValidatorRegistry& target, signing::KeystoreLoad& load) {
     const std::size_t count = std::erase_if(load.fee_recipient_files, [&](const auto& entry) {
         signing::KeySettings& settings = load.settings.at(entry.first);

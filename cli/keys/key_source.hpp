@@ -34,6 +34,8 @@ struct CheckedHistory {
 
 // "3 keys from Lighthouse", and the folder's warnings, each on a line.
 [[nodiscard]] std::string describe_found(const signing::KeyFolder& folder, const signing::KeystoreLoad& load);
+// "Fee recipient of 3 keys: 0x.. (key_folder)", one line for each address and origin.
+[[nodiscard]] std::string describe_recipients(const std::vector<duties::RegistryEntry>& entries);
 // A copy of Rocket Pool's address would override the file that the instance follows, so it is dropped. Returns a line that
 // reports how many keys this affects.
 [[nodiscard]] std::string drop_followed_addresses(const duties::ValidatorRegistry& target, signing::KeystoreLoad& load);

@@ -1,7 +1,6 @@
 // `holdfast keys add`: gives keys to the running instance, which passes them on to the other one.
 #include <algorithm>
 #include <cstdio>
-#include <map>
 #include <set>
 
 #include "cli/keys/installed_keys.hpp"
@@ -25,8 +24,12 @@ constexpr std::size_t kKeysPerRequest = 1000;
 // The request goes through the control socket, so the password protects nothing. The instance chooses its own.
 constexpr const char* kTransferPassword = "control socket";
 
+struct AddOptions : KeySource {
+    std::optional<Address> fee_recipient;
+};
+
 struct Addition {
-    std::size_t added{0};
+    std::vector<PublicKey> added{};
     std::size_t known{0};
     Problems errors{};
     Json::Value last_response{};
@@ -71,8 +74,10 @@ Result<Addition> send_keys(const LocalInstance& instance, const signing::Keystor
         for (std::size_t i = first; i < end; ++i) {
             const Json::Value& result = items(addition.last_response["keys"])[static_cast<Json::ArrayIndex>(i - first)];
             const std::string status = text_in(result, "status");
-            if (status == "imported" || status == "duplicate") {
-                ++(status == "imported" ? addition.added : addition.known);
+            if (status == "imported") {
+                addition.added.push_back(keys[i]);
+            } else if (status == "duplicate") {
+                ++addition.known;
             } else {
                 addition.errors.push_back(to_hex(keys[i]) + " was not added: " + text_in(result, "message"));
             }
@@ -81,20 +86,66 @@ Result<Addition> send_keys(const LocalInstance& instance, const signing::Keystor
     return addition;
 }
 
+Result<Installation> installation_of(const LocalInstance& instance) {
+    return read_installation(key_choice_of(instance.options), instance.options, "", true);
+}
+
 // Shows whom the blocks of these keys will pay.
-void print_recipients(const duties::ValidatorRegistry& target, const signing::KeystoreLoad& load) {
-    std::map<std::string, std::size_t> counts;
-    for (const PublicKey& key : load.loaded.keys) {
-        duties::RegistryEntry entry = target.find(key);
-        const auto own = load.settings.find(key);
-        const bool is_new = entry.location == duties::KeyLocation::kUnknown || entry.status == duties::KeyStatus::kDeleted;
-        if (is_new && !entry.above_key_folder().fee_recipient)
-            entry = target.find_unnamed(own != load.settings.end() ? own->second : signing::KeySettings{});
-        const auto& address = entry.settings.fee_recipient;
-        ++counts[address ? to_hex(*address) + " (" + std::string{to_string(entry.origins.fee_recipient)} + ")" : "NONE"];
+void print_recipients(const AddOptions& options, const LocalInstance& instance, const std::vector<PublicKey>& keys) {
+    const Result<Installation> installed = installation_of(instance);
+    if (!installed) return print_warning("cannot show the fee recipients: " + installed.error().message);
+    std::vector<duties::RegistryEntry> entries;
+    std::size_t others = 0;
+    for (const PublicKey& key : keys) {
+        entries.push_back(installed.value().registry.find(key));
+        if (options.fee_recipient && entries.back().settings.fee_recipient != options.fee_recipient) ++others;
     }
-    for (const auto& [address, count] : counts)
-        std::printf("Fee recipient of %s: %s\n", count_text(count, "key").c_str(), address.c_str());
+    if (!options.connection.json) print_text(describe_recipients(entries));
+    if (others > 0)
+        print_warning("--fee-recipient does not apply to " + count_text(others, "key") +
+                      " that the instance already had; use `holdfast set --validators`");
+}
+
+// The address travels with the keys, so that they never pay another one.
+Result<void> use_fee_recipient(const Address& address, signing::KeystoreLoad& load) {
+    if (!load.fee_recipient_files.empty()) {
+        return failure(ErrorCode::kRefused, "fee-recipient: these keys follow " + load.fee_recipient_files.begin()->second +
+                                                ", and Rocket Pool penalizes blocks that pay another address");
+    }
+    std::size_t replaced = 0;
+    for (const PublicKey& key : load.loaded.keys) {
+        if (std::exchange(load.settings[key].fee_recipient, address).value_or(address) != address) ++replaced;
+    }
+    if (replaced > 0) print_warning("--fee-recipient replaces the folder's address of " + count_text(replaced, "key"));
+    return success();
+}
+
+// Stores --fee-recipient as `holdfast set` does, so that it outranks older entries in the instances' files. Without keys, the
+// response only tells whether the other instance has confirmed everything.
+Result<Json::Value> store_fee_recipient(const AddOptions& options, const LocalInstance& instance,
+                                        const std::vector<PublicKey>& keys) {
+    JsonWriter json;
+    json.object([&] {
+        json.object("set", [&] {
+            if (!keys.empty()) keymanager::write_settings(json, {options.fee_recipient});
+        });
+        json.list("validators", keys, [&](const PublicKey& key) { json.value(key); });
+    });
+    return instance.call("POST", "/v1/settings", json.take_line());
+}
+
+// An operator who forgot the file repeats the command with it. Records never go down.
+Result<void> import_records_of(const std::set<PublicKey>& present, History history, const Connection& connection) {
+    std::erase_if(history.entries, [&present](const auto& record) { return !present.contains(record.key); });
+    if (history.entries.empty()) return success();
+    const std::vector<MemberOutcome> outcomes = send_records(connection, history.entries);
+    if (exit_code(outcomes, connection.cluster.quorum) == kExitFailed)
+        return failure(ErrorCode::kUnavailable,
+                       render_table(outcomes) + "the slashing-protection data did not reach a quorum of protectors");
+    if (!connection.json)
+        print_text("Imported the slashing-protection data of " + count_text(history.entries.size(), "key") +
+                   " that the instance already had.\n");
+    return success();
 }
 
 int report_addition(const KeySource& options, const LocalInstance& instance, const Addition& addition) {
@@ -104,64 +155,76 @@ int report_addition(const KeySource& options, const LocalInstance& instance, con
     if (options.connection.json) {
         JsonWriter json;
         json.object([&] {
-            json.count("added", addition.added);
+            json.count("added", addition.added.size());
             json.count("known", addition.known);
             json.count("failed", addition.errors.size());
         });
         std::fputs(json.take_line().c_str(), stdout);
     } else {
-        std::printf("Added %s at %s; %zu already present.\n", count_text(addition.added, "key").c_str(),
+        std::printf("Added %s at %s; %zu already present.\n", count_text(addition.added.size(), "key").c_str(),
                     LocalInstance::confirmed(addition.last_response).c_str(), addition.known);
-        if (addition.added > 0) {
+        if (!addition.added.empty()) {
             std::printf(
                 "New keys sign after the doppelganger check of two to three epochs. No other client may ever run with them.\n");
         }
-        print_result(addition.added > 0);
+        print_result(!addition.added.empty());
     }
     if (!addition.errors.empty()) return kExitFailed;
     return unconfirmed.empty() ? kExitDone : kExitPartly;
 }
 
-int add_keys(const KeySource& options, const LocalInstance& instance) {
-    const Result<Installation> installed = read_installation(key_choice_of(instance.options), instance.options, "", true);
-    if (!installed) return fail(kAddProgram, installed.error().message);
-    const duties::ValidatorRegistry& target = installed.value().registry;
+// Returns the exit code, or the reason for exit code 1.
+Result<int> add_keys(const AddOptions& options, const LocalInstance& instance) {
+    HOLDFAST_TRY(const Installation installed, installation_of(instance));
+    HOLDFAST_TRY(const std::set<PublicKey> enabled, instance.enabled_keys());
+    const duties::ValidatorRegistry& target = installed.registry;
     Result<signing::KeyFolder> folder = options.from.look();
     if (!folder) return fail(kAddProgram, folder.error().message + "; nothing was changed");
-    // The instance itself uses the keys that it already has.
-    std::vector<signing::FoundKey> fresh = folder.value().keys;
-    std::erase_if(fresh, [&target](const signing::FoundKey& key) {
+    const std::string missing_history = missing_history_message(folder.value());
+    // The keys that the instance already has need no password.
+    std::set<PublicKey> present;
+    std::erase_if(folder.value().keys, [&](const signing::FoundKey& key) {
+        if (!key.named || !enabled.contains(*key.named)) return false;
+        present.insert(*key.named);
+        return true;
+    });
+    std::vector<signing::FoundKey> foreign = folder.value().keys;
+    std::erase_if(foreign, [&target](const signing::FoundKey& key) {
         return key.named && target.location(*key.named) != duties::KeyLocation::kUnknown;
     });
-    const Result<void> unused = signing::check_keys_not_in_use(options.from.keystores, fresh);
-    if (!unused) return fail(kAddProgram, unused.error().message);
-    if (options.history.empty() && !options.new_validators)
-        return complain(kAddProgram, {missing_history_message(folder.value())});
+    HOLDFAST_TRY(signing::check_keys_not_in_use(options.from.keystores, foreign));
+    if (options.history.empty() && !options.new_validators) return complain(kAddProgram, {missing_history});
     Prompter prompter{true};
     Result<signing::KeystoreLoad> load = open_keys(folder.value(), prompter);
     if (!load) return fail(kAddProgram, load.error().message + "\nnothing was changed");
-    const std::string followed = drop_followed_addresses(target, load.value());
-    if (!options.connection.json) {
-        std::fputs((describe_found(folder.value(), load.value()) + followed).c_str(), stdout);
-        print_recipients(target, load.value());
+    if (options.fee_recipient) {
+        HOLDFAST_TRY(use_fee_recipient(*options.fee_recipient, load.value()));
     }
+    const std::string followed = drop_followed_addresses(target, load.value());
+    if (!options.connection.json && !folder.value().keys.empty())
+        print_text(describe_found(folder.value(), load.value()) + followed);
     warn_of_fee_recipient_files(target, load.value());
     std::vector<PublicKey> keys = load.value().loaded.keys;
-    std::erase_if(keys, [&target](const PublicKey& key) {
-        return target.location(key) != duties::KeyLocation::kUnknown && target.may_sign(key);
-    });
+    std::erase_if(keys, [&enabled](const PublicKey& key) { return enabled.contains(key); });
     CheckedHistory checked;
-    const Problems problems = keys.empty() ? Problems{} : check_history(options, keys, checked);
+    const Problems problems = check_history(options, keys, checked);
     if (!problems.empty()) return complain(kAddProgram, problems);
-    const Result<Addition> addition =
-        send_keys(instance, load.value(), checked.history, options.connection.cluster.chain.genesis_validators_root);
-    return addition ? report_addition(options, instance, addition.value()) : fail(kAddProgram, addition.error().message);
+    HOLDFAST_TRY(import_records_of(present, checked.history, options.connection));
+    HOLDFAST_TRY(Addition addition,
+                 send_keys(instance, load.value(), checked.history, options.connection.cluster.chain.genesis_validators_root));
+    if (options.fee_recipient || addition.last_response.isNull()) {
+        HOLDFAST_TRY(addition.last_response, store_fee_recipient(options, instance, addition.added));
+    }
+    addition.known += present.size();
+    present.insert(addition.added.begin(), addition.added.end());
+    print_recipients(options, instance, {present.begin(), present.end()});
+    return report_addition(options, instance, addition);
 }
 
 }  // namespace
 
 int run_keys_add(const Words& words) {
-    KeySource options;
+    AddOptions options;
     OptionSet set{kAddProgram, "add keys, with their settings and slashing-protection data, to both running instances",
                   "Examples:\n"
                   "  sudo holdfast keys add --from validator_keys --new-validators\n"
@@ -170,7 +233,19 @@ int run_keys_add(const Words& words) {
                   "Exit codes: 0 done, 3 done but the other instance has not confirmed it, 1 a key was not added,\n"
                   "2 usage error or invalid slashing-protection file.\n"};
     declare_key_source(set, options, Identity::Need::kCluster);
-    set.set_common({"password-file", "slashing-protection-file", "new-validators"});
+    std::string fee_recipient;
+    set.text({.name = "fee-recipient",
+              .value = "ADDRESS",
+              .help = "fee recipient of the added keys",
+              .standard = "their folder's, or else the instance's default"},
+             fee_recipient);
+    set.check_with([&](Problems& problems) {
+        if (fee_recipient.empty()) return;
+        const Result<Address> address = signing::parse_fee_recipient(fee_recipient);
+        if (!address) return problems.push_back("fee-recipient: " + address.error().message);
+        options.fee_recipient = address.value();
+    });
+    set.set_common({"fee-recipient", "password-file", "slashing-protection-file", "new-validators"});
     Words none;
     if (const auto code = read_words(set, {.program = kAddProgram}, words, none)) return *code;
     const Result<LocalInstance> instance =
@@ -178,7 +253,8 @@ int run_keys_add(const Words& words) {
     if (!instance) return fail(kAddProgram, instance.error().message);
     const Result<Json::Value> running = instance.value().call("GET", "/v1/settings");
     if (!running) return fail(kAddProgram, running.error().message + "; nothing was changed");
-    return add_keys(options, instance.value());
+    const Result<int> code = add_keys(options, instance.value());
+    return code ? code.value() : fail(kAddProgram, code.error().message);
 }
 
 }  // namespace holdfast::cli

@@ -37,6 +37,19 @@ Result<Json::Value> LocalInstance::call(const std::string& method, const std::st
     return failure(ErrorCode::kRefused, "the running " + part + " is of an earlier version; restart it first");
 }
 
+Result<std::set<PublicKey>> LocalInstance::enabled_keys() const {
+    std::set<PublicKey> keys;
+    for (std::string query;;) {
+        HOLDFAST_TRY(const Json::Value listed, call("GET", "/v1/validators" + query));
+        if (items(listed["validators"]).empty()) return keys;
+        for (const Json::Value& entry : listed["validators"]) {
+            HOLDFAST_TRY(const PublicKey key, parse_hex<PublicKey>(text_in(entry, "pubkey")));
+            if (text_in(entry, "status") == "enabled") keys.insert(key);
+            query = "?after=" + to_hex(key);
+        }
+    }
+}
+
 std::string LocalInstance::unconfirmed(const Json::Value& response) const {
     const Json::Value& partners = holdfast::part(response, "confirmed");
     const std::string expected = option_text(options, "expect-secondary");

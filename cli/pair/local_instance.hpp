@@ -2,12 +2,14 @@
 #pragma once
 
 #include <filesystem>
+#include <set>
 #include <string>
 
 #include "cli/layout.hpp"
 #include "cli/pair/instance_options.hpp"
 #include "cli/pair/status_text.hpp"
 #include "shared/base/options_file.hpp"
+#include "shared/base/types.hpp"
 
 namespace holdfast::cli {
 
@@ -20,6 +22,8 @@ struct LocalInstance {
     [[nodiscard]] static Result<LocalInstance> find(const std::filesystem::path& settings);
     // Calls a route of instance/keymanager/local_api.hpp.
     [[nodiscard]] Result<Json::Value> call(const std::string& method, const std::string& path, std::string body = {}) const;
+    // The keys that the running instance has, from any source, and that are neither disabled nor deleted.
+    [[nodiscard]] Result<std::set<PublicKey>> enabled_keys() const;
     // Why the other instance of a pair lacks the change in that response; empty if it has it, or if there is none.
     [[nodiscard]] std::string unconfirmed(const Json::Value& response) const;
     // "this instance" or "this instance and secondary".

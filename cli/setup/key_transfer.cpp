@@ -3,12 +3,7 @@
 namespace holdfast::cli {
 
 Result<signing::KeystoreLoad> open_for_transfer(signing::KeyFolder& folder, Prompter& prompter, bool with_absent_keys) {
-    signing::KeystoreLoad load;
-    if (folder.keys.empty()) {
-        load.warnings = folder.notes;
-    } else {
-        HOLDFAST_TRY(load, open_keys(folder, prompter));
-    }
+    HOLDFAST_TRY(signing::KeystoreLoad load, open_keys(folder, prompter));
     if (with_absent_keys) {
         load.disabled = folder.disabled;
         load.settings.insert(folder.remote_settings.begin(), folder.remote_settings.end());

@@ -232,6 +232,7 @@ Task<std::vector<Status>> Manager::import_keystores(std::vector<EncryptedKey> ke
     co_await group.join();
 
     std::map<PublicKey, std::size_t> fresh;  // with their index in the request
+    std::map<PublicKey, std::size_t> present;
     std::vector<PublicKey> fresh_keys;
     for (std::size_t i = 0; i < statuses.size(); ++i) {
         const Result<DecryptedKey>& opened = *decryption->opened[i];
@@ -241,13 +242,21 @@ Task<std::vector<Status>> Manager::import_keystores(std::vector<EncryptedKey> ke
             statuses[i] = {kError, kDisabled};
         } else if (uses(opened.value().key) || !fresh.emplace(opened.value().key, i).second) {
             statuses[i] = {kDuplicate, {}};
+            if (uses(opened.value().key)) present.emplace(opened.value().key, i);
         } else {
             fresh_keys.push_back(opened.value().key);
         }
     }
-    if (fresh.empty()) co_return statuses;
+    // The slashing-protection data of a duplicate is imported too: the first request may have lacked it.
+    for (const Record& one : records.value()) {
+        if (present.contains(one.key) && (one.record.attestation || one.record.block)) fresh_keys.push_back(one.key);
+    }
+    if (fresh_keys.empty()) co_return statuses;
     const Enrolment enrolment = co_await enrol(std::move(fresh_keys), std::move(records).value());
     const Problems& problems = enrolment.problems;
+    for (const auto& [key, index] : present) {
+        if (problems.contains(key)) statuses[index] = {kError, problems.at(key)};
+    }
     std::vector<std::size_t> which;
     for (const auto& [key, index] : fresh) {
         const auto problem = problems.find(key);

@@ -328,8 +328,10 @@ private:
         if (was_proposer_config(file) || is_followed(file)) return proposer_files_.push_back(file);
         const Result<std::string> content = read_text_file(file.string(), kWalletBytesMax);
         if (content && is_proposer_config(content.value())) return proposer_files_.push_back(file);
-        if (content && content.value().find_first_not_of(" \t\r\n") == std::string::npos)
+        if (content && content.value().find_first_not_of(" \t\r\n") == std::string::npos) {
+            if (file.filename().string().starts_with("proposer")) found_.empty_proposer_config = file.string();
             return skip("empty file", shown(file));
+        }
         SignerKeys all = read_web3signer_file(file);
         std::ranges::move(all.problems, std::back_inserter(problems_));
         for (const std::string& why : all.unusable) skip(why, shown(file));
@@ -359,6 +361,7 @@ private:
         if (text && is_proposer_config(text.value())) return {Kind::kProposerConfig};
         if (!text) return {Kind::kJson};
         const JsonFacts facts = look_at_json(text.value());
+        if (!facts.named && name.starts_with("deposit_data")) return {Kind::kUnrelated};
         return {Kind::kJson, facts, facts.named && size <= kKeyFileBytesMax ? std::move(text).value() : std::string{}};
     }
 

@@ -58,6 +58,7 @@ struct FoundKey {
     std::string fee_recipient_file{};  // Rocket Pool's file, if the fee recipient in `settings` comes from it
     KeySettings own_settings{};        // `settings` without what comes from that file or from KeyFolder::defaults
     std::string keystore{};            // the text of `file`, if the directory scan has read it; saves a second disk access
+    std::string password_source{};     // of `own_password`, for messages; empty: the client's key list
 };
 
 struct KeyFolder {
@@ -73,6 +74,7 @@ struct KeyFolder {
     std::string settings_problem{};  // why the copy of a file that is read only at startup was used; also in `notes`
     // The keystores of `disabled`, unless a client's own files disable them. For commands that move keys.
     std::vector<FoundKey> disabled_files{};
+    std::string empty_proposer_config{};  // an empty file whose name suggests one
 };
 
 // What the program that uses a directory knows beyond it (settings_files.hpp).

@@ -67,7 +67,8 @@ struct Password {
 };
 
 Result<Password> password_of(const FoundKey& key, const std::string& file) {
-    if (key.own_password) return Password{key.own_password->text(), "the client's key list"};
+    if (key.own_password)
+        return Password{key.own_password->text(), key.password_source.empty() ? "the client's key list" : key.password_source};
     const std::string where = key.file.string();
     if (file.empty()) {
         const std::string place = key.passwords.empty() ? "" : "put it in " + key.passwords.front() + ", or ";
@@ -134,6 +135,7 @@ Result<std::string> json_of(const FoundKey& key) {
 Result<std::vector<Secret>> secrets_of(const FoundKey& key, const std::string& password_file, KeystoreCache& opened) {
     if (key.form == KeyForm::kPlain) return plain_secret(key);
     HOLDFAST_TRY(const std::string json, json_of(key));
+    if (json.empty()) return failure(ErrorCode::kMalformed, key.file.string() + " is empty: restore or remove it");
     HOLDFAST_TRY(Password password, password_of(key, password_file));
     Result<std::vector<Secret>> secrets = open_with(key, json, password.text, opened);
     const bool refused = !secrets && secrets.error().code == ErrorCode::kRefused;
@@ -338,6 +340,10 @@ Result<KeystoreLoad> open_all(const KeyFolder& folder, const KeystoreSource& sou
         if (key.form == KeyForm::kWallet && !source.stop.stop_requested()) open_wallet(key, items, vault, opened);
     }
     if (source.stop.stop_requested()) return failure(ErrorCode::kCancelled, "stopped before all keystores were decrypted");
+    for (const Item& item : items) {
+        if (source.on_wrong_password && !item.decrypted && item.decrypted.error().code == ErrorCode::kRefused)
+            source.on_wrong_password(*item.found);
+    }
     problems = find_problems(items, doubles == Doubles::kRefuse);
     const auto wrong = std::ranges::find_if(
         problems, [](const std::string& problem) { return problem.find(": wrong password (") != std::string::npos; });

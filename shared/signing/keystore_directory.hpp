@@ -31,6 +31,7 @@ struct KeystoreSource {
     bool only_read{false};                // that file stays as it is
     bool may_be_empty{false};             // that there is no key, or none that is enabled, is no failure
     SettingsHistory history{};            // its copies are brought up to date, unless `only_read`
+    std::function<void(const FoundKey&)> on_wrong_password{};  // may be empty
 };
 
 struct KeystoreLoad {
