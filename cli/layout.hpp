@@ -22,6 +22,8 @@ struct Layout {
     [[nodiscard]] std::filesystem::path keystores() const { return settings() / "keystores"; }
     // The --dir of `holdfast cluster`. It contains the CA's key.
     [[nodiscard]] std::filesystem::path cluster_folder() const { return settings() / "cluster"; }
+    // For the archives of `holdfast setup replace`.
+    [[nodiscard]] std::filesystem::path archives() const { return settings() / "archives"; }
     // The part's data directory.
     [[nodiscard]] std::filesystem::path data_of(const std::string& part) const { return root / "var/lib/holdfast" / part; }
     [[nodiscard]] std::filesystem::path database() const { return data_of("protector") / "protection.sqlite"; }

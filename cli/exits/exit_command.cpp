@@ -39,6 +39,12 @@ std::string distributed_exit_advice(const std::string& folder) {
            " FILE... --publish --beacon-nodes URL";
 }
 
+Result<signing::KeyFolder> keys_to_exit(const ExitOptions& options) {
+    HOLDFAST_TRY(Installation installation, find_installed_keys(options.keys, options.data_dir));
+    warn_not_included(installation);
+    return std::move(installation.folder);
+}
+
 // An exit cannot be slashed, so a running client keeps using these keys, as it must until the exit epoch.
 Result<signing::KeystoreLoad> open_for_exit(signing::KeyFolder& folder) {
     Prompter prompter{true};
@@ -194,7 +200,7 @@ int exit_selected(const ExitOptions& options, const NamedValidators& named, sign
 }
 
 int exit_validators(const ExitOptions& options, const NamedValidators& named) {
-    Result<signing::KeyFolder> folder = find_installed_keys(options.keys, options.data_dir);
+    Result<signing::KeyFolder> folder = keys_to_exit(options);
     if (!folder) return fail(kExitProgram, folder.error().message);
     std::optional<signing::KeystoreLoad> opened;
     const Result<std::vector<PublicKey>> keys = keys_of(folder.value(), opened);

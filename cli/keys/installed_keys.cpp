@@ -9,6 +9,7 @@
 #include "cli/setup/config_files.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/text.hpp"
+#include "shared/duties/registry/registry_json.hpp"
 #include "shared/duties/registry/settings_source.hpp"
 #include "shared/signing/fee_recipient_file.hpp"
 #include "shared/signing/keymanager/key_files.hpp"
@@ -45,6 +46,7 @@ Result<void> use_run_installation(KeyChoice& choice, std::string& data_dir) {
 
 // Empty if no configuration file next to the key folder refers to it.
 Result<OptionValues> options_of_instance(const KeyChoice& choice) {
+    if (!choice.instance_file.empty()) return read_instance_options(choice.instance_file);
     if (!choice.run_data_dir.empty()) return read_options_file(Layout{choice.run_data_dir}.file_of("primary").string());
     const std::string& keystores = choice.keystores;
     std::error_code error;
@@ -122,6 +124,7 @@ void add_signer_keys(const OptionValues& options, Installation& installation) {
 
 // What the folder's files say about a key that is stored elsewhere. A default stays a default.
 signing::KeySettings own_settings_in(const signing::KeyFolder& folder, const PublicKey& key) {
+    if (folder.disabled_settings.contains(key)) return folder.disabled_settings.at(key);
     const auto found = folder.remote_settings.find(key);
     if (found == folder.remote_settings.end()) return {};
     const auto own = [&](auto field) {
@@ -137,25 +140,55 @@ signing::KeySettings own_settings_in(const signing::KeyFolder& folder, const Pub
             own(&KeySettings::strict_fee_recipient)};
 }
 
-// Adds the keystores of the Keymanager API, and removes the keys that may not sign.
-void select_keystores(const keymanager::KeyFiles& files, Installation& installation) {
-    const duties::ValidatorRegistry& registry = installation.registry;
-    std::vector<signing::FoundKey>& keys = installation.folder.keys;
-    for (const PublicKey& key : registry.keys()) {
-        if (registry.location(key) != duties::KeyLocation::kKeymanager) continue;
-        keys.push_back(
-            {files.keystore_of(key), signing::KeyForm::kKeystore, "Keymanager API", key, {files.password_of(key)}, {}, {}});
-        keys.back().own_settings = own_settings_in(installation.folder, key);
+Result<void> add_peer_exclusions(const std::string& data_dir, duties::ValidatorRegistry& registry) {
+    std::error_code error;
+    for (const fs::directory_entry& entry : fs::directory_iterator{data_dir, error}) {
+        if (!entry.path().string().ends_with(duties::kPeerKeysSuffix)) continue;
+        HOLDFAST_TRY(const std::string text, read_file(entry.path().string(), SIZE_MAX));
+        Result<duties::ExcludedKeys> keys = duties::parse_excluded_keys(text);
+        if (!keys) return with_context(entry.path().string(), keys.error());
+        keys.value().disabled.merge(keys.value().forgotten);
+        registry.add_folder_settings({}, {keys.value().disabled.begin(), keys.value().disabled.end()});
     }
-    for (signing::FoundKey& key : keys) {
-        const keymanager::KeyRow* row = key.named ? installation.book->find(*key.named) : nullptr;
-        if (row != nullptr && row->imported) key.own_settings = *row->imported;
-        if (!key.named || registry.status(*key.named) != duties::KeyStatus::kDeleted) continue;
-        installation.unknown.push_back(to_hex(*key.named) +
-                                       ", which was deleted through the Keymanager API or `holdfast keys delete`, and signs "
-                                       "only after `holdfast keys add`");
+    return success();
+}
+
+// An interrupted deletion also leaves its keystore in the store.
+void add_stored_keystores(const keymanager::KeyFiles& files, Installation& installation) {
+    std::error_code error;
+    for (const keymanager::KeyState state : {keymanager::KeyState::kUsed, keymanager::KeyState::kLeaving}) {
+        for (const PublicKey& key : installation.book->in_state(state)) {
+            if (installation.book->find(key)->remote || installation.registry.location(key) == duties::KeyLocation::kFolder)
+                continue;
+            if (state != keymanager::KeyState::kUsed && !fs::exists(files.keystore_of(key), error)) continue;
+            installation.folder.keys.emplace_back(files.files_of(key)).own_settings = own_settings_in(installation.folder, key);
+        }
     }
-    std::erase_if(keys, [&registry](const signing::FoundKey& key) { return key.named && !registry.may_sign(*key.named); });
+}
+
+void set_unused_keystores_apart(Installation& installation) {
+    signing::KeyFolder& folder = installation.folder;
+    for (signing::FoundKey& key : std::exchange(folder.keys, {})) {
+        const duties::KeyStatus status = installation.entry_of(key).status;
+        (status == duties::KeyStatus::kEnabled ? folder.keys : folder.disabled_files).push_back(std::move(key));
+    }
+}
+
+// The entry for one key of a decrypted file. It holds the secret, so that a wallet is decrypted only once.
+signing::FoundKey identified(signing::FoundKey file, const PublicKey& key, signing::SecretView secret,
+                             const signing::KeyFolder& folder) {
+    file.named = key;
+    if (file.form == signing::KeyForm::kWallet) {
+        file.form = signing::KeyForm::kPlain;
+        file.own_password = std::make_shared<const signing::WipedText>(to_hex(secret.data(), secret.size()));
+    }
+    const signing::KeySettings own = own_settings_in(folder, key);
+    if (own.fee_recipient) file.fee_recipient_file.clear();
+    for (signing::KeySettings* settings : {&file.settings, &file.own_settings}) {
+        const signing::KeySettings weaker = std::exchange(*settings, own);
+        settings->fill_up(weaker);
+    }
+    return file;
 }
 
 template <class T>
@@ -189,11 +222,13 @@ Result<Installation> load_installation(const KeyChoice& choice, const OptionValu
     HOLDFAST_TRY(add_proposer_settings(option_text(options, "proposer-settings"), data, on_invalid, installation));
     add_fee_recipient_file(general.fee_recipient_file, data, installation);
     add_signer_keys(options, installation);
+    HOLDFAST_TRY(add_peer_exclusions(data, registry));
 
     // An instance that gets all keys through the API needs no key folder.
     const bool has_api_keys = !installation.book->in_state(keymanager::KeyState::kUsed).empty();
     installation.folder.disabled.assign(registry.disabled_keys().begin(), registry.disabled_keys().end());
-    if (!choice.keystores.empty() && (!has_api_keys || fs::exists(choice.keystores, error))) {
+    if (!choice.keystores.empty() &&
+        ((!has_api_keys && !options.contains("remote-signer")) || fs::exists(choice.keystores, error))) {
         HOLDFAST_TRY(installation.folder, signing::read_key_folder({choice.keystores,
                                                                     choice.passwords,
                                                                     choice.password_file,
@@ -203,7 +238,9 @@ Result<Installation> load_installation(const KeyChoice& choice, const OptionValu
                                                                     {data, {}, option_text(options, "proposer-settings")}}));
     }
     registry.add_folder(installation.folder);
-    select_keystores(files, installation);
+    registry.add_folder_settings(installation.folder.disabled_settings, {});
+    add_stored_keystores(files, installation);
+    set_unused_keystores_apart(installation);
     return installation;
 }
 
@@ -225,12 +262,59 @@ duties::RegistryEntry Installation::entry_of(const signing::FoundKey& key) const
     return key.named ? registry.find(*key.named) : registry.find_unnamed(key.settings);
 }
 
-void Installation::prepare_copy(signing::FoundKey& key) const {
+Result<void> Installation::identify(const std::vector<PublicKey>& wanted, Prompter& prompter) {
+    std::set<std::optional<PublicKey>> known;
+    for (const auto* files : {&folder.keys, &folder.disabled_files}) {
+        for (const signing::FoundKey& file : *files) known.insert(file.named);
+    }
+    const auto is_known = [&known](const PublicKey& key) { return known.contains(key); };
+    if (!known.contains(std::nullopt) || (!wanted.empty() && std::ranges::all_of(wanted, is_known))) return success();
+    signing::KeyFolder found;
+    for (const signing::FoundKey& file : folder.keys) {
+        if (file.named) continue;
+        signing::KeyFolder one;
+        one.keys = {file};
+        HOLDFAST_TRY(const signing::KeystoreLoad load, open_keys(one, prompter, KeyUse::kBesideOthers));
+        for (std::size_t i = 0; i < load.loaded.keys.size(); ++i) {
+            const PublicKey& key = load.loaded.keys[i];
+            if (known.insert(key).second)
+                found.keys.push_back(identified(one.keys.front(), key, load.loaded.vault.at(i), folder));
+        }
+    }
+    registry.add_folder(found);
+    std::erase_if(folder.keys, [](const signing::FoundKey& file) { return !file.named; });
+    std::ranges::move(found.keys, std::back_inserter(folder.keys));
+    set_unused_keystores_apart(*this);
+    return success();
+}
+
+void Installation::prepare_copy(signing::FoundKey& key, bool with_folder_defaults) const {
+    const keymanager::KeyRow* row = key.named ? book->find(*key.named) : nullptr;
+    if (row != nullptr && row->imported) key.own_settings = registry.folder_settings(*key.named);
     const std::optional<Address> in_folder = key.settings.fee_recipient;
     key.settings = entry_of(key).above_key_folder();
     key.settings.fill_up(key.own_settings);
     if (key.settings.fee_recipient) key.fee_recipient_file.clear();
     if (!key.fee_recipient_file.empty()) key.settings.fee_recipient = in_folder;
+    if (with_folder_defaults) key.settings.fill_up(folder.defaults);
+}
+
+std::vector<PublicKey> Installation::deleted_keystores() const {
+    std::vector<PublicKey> keys;
+    for (const signing::FoundKey& file : folder.disabled_files) {
+        if (file.named && !book->allows(*file.named)) keys.push_back(*file.named);
+    }
+    return keys;
+}
+
+std::vector<std::string> Installation::omissions() const {
+    std::vector<std::string> parts = unknown;
+    for (const PublicKey& key : deleted_keystores()) {
+        parts.push_back(to_hex(key) +
+                        ", which was deleted through the Keymanager API or `holdfast keys delete`, and signs only after "
+                        "`holdfast keys add`");
+    }
+    return parts;
 }
 
 std::vector<duties::RegistryEntry> Installation::remote_entries() const {
@@ -315,21 +399,20 @@ void warn_not_included(const std::vector<std::string>& parts) {
     for (const std::string& what : parts) print_warning("not included: " + what);
 }
 
-Result<signing::KeyFolder> find_installed_keys(const KeyChoice& choice, const std::string& data_dir) {
-    HOLDFAST_TRY(Installation installation, locate_installation(choice, data_dir, false, InvalidSettings::kWarn));
-    for (signing::FoundKey& key : installation.folder.keys) installation.prepare_copy(key);
-    if (!installation.folder.settings_problem.empty()) installation.unknown.push_back(installation.folder.settings_problem);
+Result<Installation> find_installed_keys(const KeyChoice& choice, const std::string& data_dir, bool may_be_empty) {
+    return locate_installation(choice, data_dir, may_be_empty, InvalidSettings::kWarn);
+}
+
+void warn_not_included(const Installation& installation) {
+    std::vector<std::string> parts = installation.omissions();
+    if (!installation.folder.settings_problem.empty()) parts.push_back(installation.folder.settings_problem);
     const std::vector<duties::RegistryEntry> remote = installation.remote_entries();
     const auto of_api = static_cast<std::size_t>(
         std::ranges::count(remote, duties::KeyLocation::kKeymanagerRemote, &duties::RegistryEntry::location));
-    if (of_api > 0) installation.unknown.push_back(std::to_string(of_api) + " remote keys of the Keymanager API");
-    if (remote.size() > of_api)
-        installation.unknown.push_back(count_text(remote.size() - of_api, "key") + " at --remote-signer");
-    for (const PublicKey& key : installation.registry.disabled_keys()) {
-        installation.unknown.push_back(to_hex(key) + ", which is disabled");
-    }
-    warn_not_included(installation.unknown);
-    return std::move(installation.folder);
+    if (of_api > 0) parts.push_back(std::to_string(of_api) + " remote keys of the Keymanager API");
+    if (remote.size() > of_api) parts.push_back(count_text(remote.size() - of_api, "key") + " at --remote-signer");
+    for (const PublicKey& key : installation.registry.disabled_keys()) parts.push_back(to_hex(key) + ", which is disabled");
+    warn_not_included(parts);
 }
 
 }  // namespace holdfast::cli

@@ -15,13 +15,22 @@ namespace holdfast::cli {
 struct Installation {
     std::unique_ptr<keymanager::KeyRegistry> book;  // the registry refers to it
     duties::ValidatorRegistry registry;
-    // The keystores that may sign, from the key folder and the Keymanager API, with only their folder's settings.
+    // The keystores that may sign, from the key folder and the Keymanager API, with only their folder's settings. Its
+    // `disabled_files` are the keystores of keys that are deleted, or disabled at either instance.
     signing::KeyFolder folder;
     std::vector<std::string> unknown;  // keys and settings that cannot be determined from the files
 
     [[nodiscard]] duties::RegistryEntry entry_of(const signing::FoundKey& key) const;
-    // Gives a keystore the settings that a copy of it must have: those chosen for the key, and no default.
-    void prepare_copy(signing::FoundKey& key) const;
+    // Decrypts the wallets and keystores that do not name their keys, and replaces each with one entry per key. Does nothing if
+    // `wanted` has keys, and all are already named.
+    [[nodiscard]] Result<void> identify(const std::vector<PublicKey>& wanted, Prompter& prompter);
+    // Gives a keystore the settings that a copy of it must have: those chosen for the key, and none of the instance's defaults.
+    // The caller copies the file with the folder's defaults, or else sets `with_folder_defaults`.
+    void prepare_copy(signing::FoundKey& key, bool with_folder_defaults) const;
+    // The deleted keys that still have a file.
+    [[nodiscard]] std::vector<PublicKey> deleted_keystores() const;
+    // `unknown`, and those keys.
+    [[nodiscard]] std::vector<std::string> omissions() const;
     // The remote-signer keys that may sign.
     [[nodiscard]] std::vector<duties::RegistryEntry> remote_entries() const;
 };
@@ -53,9 +62,10 @@ void declare_data_dir(OptionSet& set, KeyChoice& choice, std::string& data_dir);
 [[nodiscard]] std::vector<PublicKey> keystore_keys_of(const std::string& cluster_file, std::string run_data_dir);
 void warn_not_included(const std::vector<std::string>& parts);
 
-// The keystores of find_installation(), each with the settings that were chosen for it, and Rocket Pool's address where that
-// applies; no default is copied into them. Warns on standard error about keys that are not included. Invalid proposer settings
-// are also only a warning.
-[[nodiscard]] Result<signing::KeyFolder> find_installed_keys(const KeyChoice& choice, const std::string& data_dir);
+// find_installation() for commands that must work with invalid proposer settings, which are then listed in `unknown`.
+[[nodiscard]] Result<Installation> find_installed_keys(const KeyChoice& choice, const std::string& data_dir,
+                                                       bool may_be_empty = false);
+// Warns on standard error about all that `folder.keys` lacks.
+void warn_not_included(const Installation& installation);
 
 }  // namespace holdfast::cli

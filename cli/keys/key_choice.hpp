@@ -16,7 +16,8 @@ struct KeyChoice {
     std::string keystores{};
     std::string passwords{};
     std::string password_file{};
-    std::string run_data_dir{};  // of the `holdfast run` installation that owns these keys; empty: none
+    std::string run_data_dir{};   // of the `holdfast run` installation that owns these keys; empty: none
+    std::string instance_file{};  // the configuration of the instance that uses them, if it is known
 
     void check(Problems& problems) const;
     // Reads the folder without decrypting anything.

@@ -15,6 +15,10 @@ namespace holdfast::cli {
 
 // The EIP-3076 file in a folder of copies.
 inline constexpr const char* kCopiedHistoryFile = "slashing_protection.json";
+// Marks a backup until it is complete.
+inline constexpr const char* kIncompleteFile = "INCOMPLETE";
+// Exists briefly during check_destination().
+inline constexpr const char* kWriteTestFile = ".write-test";
 
 // Selects the `wanted` keys of `folder`, and adds a problem for each missing one.
 [[nodiscard]] signing::KeyFolder choose_keys(const signing::KeyFolder& folder, const std::vector<PublicKey>& wanted,
@@ -24,7 +28,14 @@ inline constexpr const char* kCopiedHistoryFile = "slashing_protection.json";
 // kUnavailable if too few protectors respond.
 [[nodiscard]] Result<void> add_history(const Connection& connection, const std::vector<PublicKey>& keys, RecordUnion& into);
 
-// Writes the keystores, passwords and settings, then the EIP-3076 file. An existing one is merged, keeping the higher records.
+// Whether `folder` is a key folder that can take the keys. Keys that it already has are not written again, so their copies must
+// open, and pay the same address. Creates the folder.
+[[nodiscard]] Result<void> check_destination(const signing::KeystoreLoad& load, const std::filesystem::path& folder);
+// The keystores that `folder` has of `keys`, also disabled ones.
+[[nodiscard]] Result<signing::KeyFolder> copies_in(const std::filesystem::path& folder, const std::vector<PublicKey>& keys);
+
+// Writes the EIP-3076 file, then the settings, passwords and keystores, and decrypts each copy. An existing EIP-3076 file is
+// merged, keeping the higher records.
 [[nodiscard]] Result<void> write_copies(const signing::KeystoreLoad& load, const RecordUnion& history,
                                         const Root& genesis_validators_root, const std::filesystem::path& folder);
 

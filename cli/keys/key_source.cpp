@@ -54,6 +54,8 @@ void declare_key_source(OptionSet& set, KeySource& options, Identity::Need need)
         std::error_code error;
         const std::filesystem::path beside = std::filesystem::path{options.from.keystores} / kCopiedHistoryFile;
         if (options.history.empty() && std::filesystem::exists(beside, error)) options.history = beside.string();
+        if (std::filesystem::exists(beside.parent_path() / kIncompleteFile, error))
+            print_warning(options.from.keystores + " is an interrupted backup, and may lack keys");
         const bool file = !options.history.empty() && options.history != kNoHistory;
         if (file && options.connection.cluster.members.empty() && options.connection.cluster_file.empty()) {
             problems.emplace_back("cluster: is required to send the slashing-protection data to the protectors");

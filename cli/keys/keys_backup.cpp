@@ -6,7 +6,9 @@
 #include "cli/keys.hpp"
 #include "cli/keys/installed_keys.hpp"
 #include "cli/keys/key_copies.hpp"
+#include "cli/keys/key_source.hpp"
 #include "cli/keys/keys_commands.hpp"
+#include "cli/protector_probe.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/program.hpp"
@@ -58,20 +60,47 @@ Result<std::size_t> back_up(const BackupOptions& options, signing::KeyFolder cho
     if (!options.without_history) {
         HOLDFAST_TRY(add_history(options.connection, load.loaded.keys, history));
     }
-    HOLDFAST_TRY(write_copies(load, history, options.connection.cluster.chain.genesis_validators_root, options.to));
+    HOLDFAST_TRY(check_destination(load, options.to));
+    const std::filesystem::path marker = std::filesystem::path{options.to} / kIncompleteFile;
+    HOLDFAST_TRY(write_private_file(marker.string(), "This backup was interrupted. Repeat `holdfast keys backup`.\n"));
     for (const auto& [file, text] : defaults) {
         HOLDFAST_TRY(write_private_file((std::filesystem::path{options.to} / file.filename()).string(), text));
     }
+    HOLDFAST_TRY(write_copies(load, history, options.connection.cluster.chain.genesis_validators_root, options.to));
+    std::filesystem::remove(marker);
     return load.loaded.keys.size();
 }
 
+// Stopping one instance of a pair only moves the duties to the other.
+std::string describe_signer(Connection connection) {
+    connection.wait = {};
+    protection::Tenure latest;
+    for (const ProtectorProbe& probe : probe_protectors(connection)) {
+        if (probe.answer && probe.answer->tenure.generation > latest.generation) latest = probe.answer->tenure;
+    }
+    return latest.holder.empty()
+               ? ""
+               : " The instance `" + latest.holder + "` took duty last, and signs with them for as long as it runs.";
+}
+
 int back_up_some(const BackupOptions& options, const std::vector<PublicKey>& keys) {
-    Result<signing::KeyFolder> folder = find_installed_keys(options.from, options.data_dir);
-    if (!folder) return fail(kBackupProgram, folder.error().message);
+    Result<Installation> found = find_installed_keys(options.from, options.data_dir);
+    if (!found) return fail(kBackupProgram, found.error().message);
+    Installation& installation = found.value();
+    Prompter prompter{true};
+    if (const Result<void> named = installation.identify(keys, prompter); !named)
+        return fail(kBackupProgram, named.error().message);
+    warn_not_included(installation);
     Problems problems;
-    signing::KeyFolder chosen = options.all ? folder.value() : choose_keys(folder.value(), keys, problems);
+    signing::KeyFolder chosen = options.all ? installation.folder : choose_keys(installation.folder, keys, problems);
     if (!problems.empty()) return complain(kBackupProgram, problems);
-    const signing::SettingsTexts defaults = take_default_files(folder.value(), chosen.keys);
+    if (chosen.keys.empty()) return fail(kBackupProgram, "there is no keystore of an enabled key");
+    std::vector<duties::RegistryEntry> entries;
+    for (signing::FoundKey& key : chosen.keys) {
+        entries.push_back(installation.entry_of(key));
+        installation.prepare_copy(key, false);
+    }
+    const signing::SettingsTexts defaults = take_default_files(installation.folder, chosen.keys);
     const Result<std::size_t> count = back_up(options, std::move(chosen), defaults);
     if (!count) return fail(kBackupProgram, count.error().message + "\nthe backup is incomplete");
     if (options.connection.json) {
@@ -93,7 +122,20 @@ int back_up_some(const BackupOptions& options, const std::vector<PublicKey>& key
             "The backup does not cover anything signed from now on. If the current protectors are lost too, wait two\n"
             "epochs after the last attestation before signing with the copies.\n");
     }
+    print_text(describe_recipients(entries) + "\nA backup does NOT stop the keys." +
+               (options.without_history ? "" : describe_signer(options.connection)) +
+               "\nTo move them to another client, use `holdfast keys delete`; otherwise they can be slashed.\n");
     return kExitDone;
+}
+
+// An interrupted backup is resumed. Before its marker exists, it has only temporary files.
+bool has_other_content(const std::filesystem::path& folder) {
+    std::error_code error;
+    if (std::filesystem::exists(folder / kIncompleteFile, error)) return false;
+    return std::ranges::any_of(std::filesystem::directory_iterator{folder, error}, [](const auto& entry) {
+        const std::string name = entry.path().filename().string();
+        return !name.starts_with(kWriteTestFile) && !name.starts_with(kIncompleteFile);
+    });
 }
 
 void declare_backup(OptionSet& set, BackupOptions& options) {
@@ -114,8 +156,7 @@ void declare_backup(OptionSet& set, BackupOptions& options) {
                options.without_history);
     options.connection.declare(set, Identity::Need::kIfThere);
     set.check_with([&options](Problems& problems) {
-        std::error_code error;
-        if (std::filesystem::exists(options.to, error) && !std::filesystem::is_empty(options.to, error)) {
+        if (has_other_content(options.to)) {
             problems.push_back("to: " + options.to + " already exists and is not empty; choose a new folder");
         }
         if (!options.without_history && options.connection.cluster.members.empty() && options.connection.cluster_file.empty()) {

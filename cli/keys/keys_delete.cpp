@@ -6,6 +6,8 @@
 #include "cli/keys/installed_keys.hpp"
 #include "cli/keys/key_choice.hpp"
 #include "cli/keys/key_copies.hpp"
+#include "cli/keys/key_removal.hpp"
+#include "cli/keys/key_source.hpp"
 #include "cli/keys/keys_commands.hpp"
 #include "cli/pair/local_instance.hpp"
 #include "cli/protection/halts.hpp"
@@ -28,258 +30,213 @@ struct DeleteOptions {
     KeyChoice from{.keystores = default_key_folder().string()};
     std::string to;
     bool while_running{false};
+    bool all{false};
+    bool yes{false};
 };
 
-// The command that undoes halt(), with the same cluster and identity.
-std::string lift_command(const Connection& connection, const std::vector<PublicKey>& keys) {
-    std::string command = "holdfast protection lift";
-    for (const PublicKey& key : keys) command += " " + to_hex(key);
-    const auto add = [&command](const char* option, const std::string& value) {
-        if (!value.empty()) command += std::string{" --"} + option + " " + shell_word(value);
-    };
-    add("cluster", connection.cluster_file);
-    add("operator", connection.person);
-    add("ca", connection.ca);
-    add("certificate", connection.certificate);
-    add("key", connection.key);
-    return command;
-}
-
-// After this the protectors approve nothing for these keys, even for another instance that still has them, so the exported
-// records are final.
-Result<void> halt(const Connection& connection, const std::vector<PublicKey>& keys) {
-    const auto outcomes = send_halt(connection, protection::HaltReason::kMoved, keys, "newly halted");
-    if (exit_code(outcomes, connection.cluster.quorum) != kExitFailed) return success();
-    return failure(ErrorCode::kUnavailable,
-                   render_table(outcomes) +
-                       "no keys were moved: fewer than a quorum of protectors halted them. Retry when the protectors are "
-                       "available, or undo the halt with `" +
-                       lift_command(connection, keys) + "`");
-}
-
-// Before this epoch, a new client without the slashing-protection data could conflict with the last attestations of these keys.
-std::uint64_t first_safe_epoch(const RecordUnion& history) {
-    std::uint64_t last = 0;
-    for (const RecordUnion::Entry& entry : history.all()) {
-        if (entry.record.attestation) last = std::max(last, entry.record.attestation->target.value);
-    }
-    return last + 2;
-}
-
-// The keys to delete, and the files that go with them.
-struct Departure {
-    std::vector<PublicKey> keys{};
-    signing::KeyFolder folder{};             // everything in the key folder
-    std::vector<PublicKey> in_folder{};      // those of `keys` that have a file there
-    signing::KeyFolder copied{};             // the keystores for the target folder
-    std::optional<LocalInstance> running{};  // the instance that uses the folder, and can delete keys
-};
-
-std::optional<LocalInstance> instance_using(const DeleteOptions& options) {
+// The instance of this machine, if the key folder is its own.
+std::optional<LocalInstance> instance_of_folder(const DeleteOptions& options) {
     Result<LocalInstance> instance = LocalInstance::find(std::filesystem::path{options.connection.cluster_file}.parent_path());
+    if (!instance) return std::nullopt;
+    const std::string folder = option_text(instance.value().options, "keystores");
     std::error_code error;
-    const bool usable =
-        instance && !options.while_running &&
-        std::filesystem::equivalent(option_text(instance.value().options, "keystores"), options.from.keystores, error) &&
-        instance.value().call("GET", "/v1/settings");
-    return usable ? std::optional{std::move(instance).value()} : std::nullopt;
+    const bool is_own = folder.empty() ? options.from.keystores == default_key_folder()
+                                       : std::filesystem::equivalent(folder, options.from.keystores, error);
+    return is_own ? std::optional{std::move(instance).value()} : std::nullopt;
 }
 
-const signing::FoundKey* find_keystore(const signing::KeyFolder& folder, const PublicKey& key) {
-    const auto found = std::ranges::find(folder.keys, std::optional{key}, &signing::FoundKey::named);
-    return found == folder.keys.end() ? nullptr : &*found;
-}
-
-// A running instance also has keys outside its folder, and a deleted key's file may be left in it.
-Result<void> choose_of_instance(const DeleteOptions& options, const LocalInstance& instance, Departure& departure,
-                                Problems& problems) {
+Result<Installation> installation_to_change(const DeleteOptions& options, RemovalPlan& plan) {
     KeyChoice choice = options.from;
-    if (choice.passwords.empty() && choice.password_file.empty()) choice = key_choice_of(instance.options);
-    HOLDFAST_TRY(const Installation installation, read_installation(choice, instance.options, "", true));
-    HOLDFAST_TRY(departure.folder,
-                 signing::read_key_folder({choice.keystores, choice.passwords, choice.password_file, {}, true}));
-    for (const PublicKey& key : departure.keys) {
-        const signing::FoundKey* file = find_keystore(departure.folder, key);
-        const signing::FoundKey* used = find_keystore(installation.folder, key);
-        // A file in another client's list stays; the instance never uses it again.
-        if (file != nullptr && signing::check_removable(*file)) departure.in_folder.push_back(key);
-        const keymanager::KeyRow* row = installation.book->find(key);
-        if (used != nullptr || file != nullptr) {
-            installation.prepare_copy(departure.copied.keys.emplace_back(used != nullptr ? *used : *file));
-        } else if (installation.registry.location(key) == duties::KeyLocation::kKeymanager) {
-            problems.push_back("key " + to_hex(key) + " is disabled; enable it first, so that it can be copied");
-        } else if (row == nullptr) {
-            problems.push_back(
-                "key " + to_hex(key) + " is not installed here, or is disabled" +
-                (instance.options.contains("remote-signer")
-                     ? ". For a key at --remote-signer, run `holdfast protection halt`, and remove it from that signer"
-                     : ""));
-        }
+    if (std::optional<LocalInstance> instance = instance_of_folder(options)) {
+        if (choice.passwords.empty() && choice.password_file.empty()) choice = key_choice_of(instance->options);
+        choice.instance_file =
+            std::filesystem::path{options.connection.cluster_file}.replace_filename(instance->part + ".toml");
+        if (!options.while_running && instance->call("GET", "/v1/settings")) plan.running = std::move(instance);
     }
-    return success();
-}
-
-Result<void> choose_of_folder(const DeleteOptions& options, Departure& departure, Problems& problems) {
-    if (!options.while_running && signing::folder_in_use(options.from.keystores)) {
+    if (!plan.running && !options.while_running && signing::folder_in_use(options.from.keystores)) {
         return failure(ErrorCode::kRefused,
                        "an instance or a signer on this machine is using the keys in " + options.from.keystores +
                            ": stop it first. With --while-running the keys are deleted anyway; it then gets no "
                            "approvals for them, and misses their duties until it is restarted");
     }
-    HOLDFAST_TRY(departure.folder, options.from.look());
-    departure.copied = choose_keys(departure.folder, departure.keys, problems);
-    departure.in_folder = departure.keys;
-    for (const signing::FoundKey& key : departure.copied.keys) {
-        const Result<void> removable = signing::check_removable(key);
-        if (!removable) problems.push_back(removable.error().message);
-    }
-    return success();
+    return find_installed_keys(choice, "", true);
 }
 
-Result<Json::Value> delete_at_instance(const LocalInstance& instance, const std::vector<PublicKey>& keys) {
-    JsonWriter json;
-    json.object([&] { json.list("pubkeys", keys, [&](const PublicKey& key) { json.value(key); }); });
-    Result<Json::Value> response = instance.call("DELETE", "/v1/keys", json.take_line());
-    std::string problem = response ? "" : response.error().message;
-    for (const Json::Value& key : response ? items(response.value()["keys"]) : Json::Value::nullSingleton()) {
-        if (text_in(key, "status") == "error") problem = text_in(key, "message");
+// The keys that the files or the running instance have.
+Result<std::set<PublicKey>> installed_keys(const Installation& installation, const RemovalPlan& plan) {
+    std::set<PublicKey> keys;
+    if (plan.running) {
+        HOLDFAST_TRY(keys, plan.running->enabled_keys());
     }
-    if (problem.empty()) return response;
-    return failure(ErrorCode::kRefused, "the instance has not deleted the keys: " + problem);
+    for (const PublicKey& key : installation.registry.keys()) keys.insert(key);
+    for (const PublicKey& key : installation.book->in_state(keymanager::KeyState::kLeaving)) keys.insert(key);
+    for (const signing::FoundKey& file : installation.folder.disabled_files) {
+        if (file.named) keys.insert(*file.named);
+    }
+    return keys;
 }
 
-struct Departed {
-    RecordUnion history{};
-    Json::Value response{};  // of the running instance
-};
-
-// Keys that the target already has are not written again, so their copies must be usable and pay the same address.
-Result<void> check_target(const std::string& to, const signing::KeystoreLoad& load) {
-    std::error_code error;
-    if (!std::filesystem::is_directory(to, error)) return success();
-    HOLDFAST_TRY(signing::check_addable(to));
-    HOLDFAST_TRY(const signing::KeyFolder present, signing::read_key_folder({to, {}, {}, {}, true}));
-    Problems absent;
-    signing::KeyFolder copies = choose_keys(present, load.loaded.keys, absent);
-    if (copies.keys.empty()) return success();
-    const auto refuse = [&to](const std::string& why) {
-        return failure(ErrorCode::kRefused, "nothing was changed: " + to + " already has a copy of a key, " + why +
-                                                ". Choose another folder with --to");
-    };
-    Prompter no_prompts{false};
-    const Result<signing::KeystoreLoad> opened = open_keys(copies, no_prompts, KeyUse::kBesideOthers);
-    if (!opened) return refuse("which cannot be opened: " + opened.error().message);
-    const auto recipient = [](const signing::KeystoreLoad& of, const PublicKey& key) {
-        return of.settings.contains(key) ? of.settings.at(key).fee_recipient : std::nullopt;
-    };
-    for (const PublicKey& key : opened.value().loaded.keys) {
-        if (recipient(opened.value(), key) != recipient(load, key)) return refuse("with another fee recipient: " + to_hex(key));
+// `holdfast validators` shows indices and abbreviated keys.
+std::string full_key(const std::string& text, const std::set<PublicKey>& installed, const RemovalPlan& plan) {
+    if (plan.running && parse_decimal(text)) {
+        const Result<Json::Value> listed = plan.running->call("GET", "/validators?form=json&q=" + text);
+        for (const Json::Value& one : listed ? items(listed.value()["validators"]) : Json::Value::nullSingleton()) {
+            if (text_in(one, "index") == text) return text_in(one, "pubkey");
+        }
     }
-    return success();
+    const auto matches = [&text](const PublicKey& key) { return to_short_hex(key) == text; };
+    if (text.find("..") == std::string::npos || std::ranges::count_if(installed, matches) != 1) return text;
+    return to_hex(*std::ranges::find_if(installed, matches));
 }
 
-Result<Departed> move_halted_keys(const DeleteOptions& options, const Departure& departure, const signing::KeystoreLoad& load) {
-    Departed departed;
-    HOLDFAST_TRY(add_history(options.connection, departure.keys, departed.history));
-    HOLDFAST_TRY(write_copies(load, departed.history, options.connection.cluster.chain.genesis_validators_root, options.to));
-    if (departure.running) {
-        HOLDFAST_TRY(departed.response, delete_at_instance(*departure.running, departure.keys));
-    }
-    if (!departure.in_folder.empty()) {
-        HOLDFAST_TRY(signing::remove_keys(departure.in_folder, departure.folder, options.from.keystores));
-    }
-    return departed;
-}
-
-Result<Departed> move_out(const DeleteOptions& options, Departure& departure) {
+Result<void> choose_named_keys(const Words& operands, Installation& installation, RemovalPlan& plan, Problems& problems) {
+    HOLDFAST_TRY(std::set<PublicKey> known, installed_keys(installation, plan));
+    std::vector<PublicKey> keys;
+    for (const std::string& text : operands) add_key(full_key(text, known, plan), keys, problems);
+    if (!problems.empty()) return success();
     Prompter prompter{true};
-    signing::KeystoreLoad load;
-    if (!departure.copied.keys.empty()) {
-        HOLDFAST_TRY(load, open_keys(departure.copied, prompter));
+    HOLDFAST_TRY(installation.identify(keys, prompter));
+    // An earlier run may have moved them.
+    HOLDFAST_TRY(const signing::KeyFolder moved, copies_in(plan.to, keys));
+    for (const signing::FoundKey& file : moved.keys) known.insert(file.named.value_or(PublicKey{}));
+    plan.keys = {keys.begin(), keys.end()};
+    for (const PublicKey& key : plan.keys) {
+        if (known.contains(key) || installation.book->find(key) != nullptr ||
+            installation.registry.location(key) != duties::KeyLocation::kUnknown)
+            continue;
+        problems.push_back("key " + to_hex(key) + " is not installed here, or another client's files disable it");
     }
-    HOLDFAST_TRY(check_target(options.to, load));
-    HOLDFAST_TRY(halt(options.connection, departure.keys));
-    Result<Departed> departed = move_halted_keys(options, departure, load);
-    if (departed) return departed;
-    return failure(
-        departed.error().code,
-        departed.error().message +
-            "\nThe keys are halted, and miss their duties. Fix this and run the command again, or undo the halt with `" +
-            lift_command(options.connection, departure.keys) + "`");
+    for (const signing::FoundKey& file : installation.folder.keys) {
+        const Result<void> removable = signing::check_removable(file);
+        if (!removable && !plan.running && file.named && plan.keys.contains(*file.named))
+            problems.push_back(removable.error().message);
+    }
+    return success();
 }
 
-// One folder may hold the same key in the formats of several clients.
-std::vector<std::string> remaining_files(const DeleteOptions& options, const std::vector<PublicKey>& keys) {
-    std::vector<std::string> files;
-    const Result<signing::KeyFolder> folder = options.from.look();
-    if (!folder) return files;  // it is empty now
-    for (const signing::FoundKey& key : folder.value().keys) {
-        if (key.named && std::ranges::find(keys, *key.named) != keys.end()) files.push_back(key.file.string());
+// The other instance may have more keys than this one. Only in shared mode do the protectors also serve other installations.
+Result<void> choose_all_keys(const DeleteOptions& options, Installation& installation, RemovalPlan& plan) {
+    Prompter prompter{true};
+    HOLDFAST_TRY(installation.identify({}, prompter));
+    HOLDFAST_TRY(plan.keys, installed_keys(installation, plan));
+    const protection::Cluster& cluster = options.connection.cluster;
+    const RecordedHistory recorded = read_recorded_history(options.connection);
+    if (exit_code(recorded.outcomes, cluster.quorum) == kExitFailed)
+        return failure(
+            ErrorCode::kUnavailable,
+            render_table(recorded.outcomes) + "nothing was changed: a quorum of protectors must be running to halt the keys");
+    std::set<PublicKey> others;
+    for (const RecordUnion::Entry& entry : recorded.records.all()) {
+        if (!plan.keys.contains(entry.key)) others.insert(entry.key);
     }
-    return files;
+    if (cluster.mode == protection::Mode::kFenced) plan.keys.merge(others);
+    if (!others.empty())
+        print_warning("the protectors know " + count_text(others.size(), "other key") + ", which this command does NOT halt");
+    if (plan.keys.empty()) return failure(ErrorCode::kNotFound, "there are no keys in " + plan.keystores);
+    return confirm_by_typing("delete", options.yes || !prompter.possible(),
+                             "stop all " + count_text(plan.keys.size(), "validator"));
 }
 
-void print_delete_advice(const DeleteOptions& options, const Departure& departure, const Departed& departed) {
-    const char* const to = options.to.c_str();
-    if (departure.copied.keys.empty()) {
-        std::printf(
-            "The protectors refuse these keys. No keystore was found here, so %s is NOT a backup of them.\n"
-            "Before another client uses them, import %s/%s into it. Start it no earlier than epoch %s.\n",
-            to, to, kCopiedHistoryFile, std::to_string(first_safe_epoch(departed.history)).c_str());
-        return;
+// With --all, a key that was disabled, deleted or halted earlier may be running elsewhere, and must not reach the new client
+// unnoticed. The halts of an interrupted run to the same folder do not count.
+void choose_keystores(const DeleteOptions& options, const Installation& installation, RemovalPlan& plan) {
+    const Halts halts = options.all ? query_halts(options.connection, {}) : Halts{};
+    const std::set<PublicKey> begun = keys_of_earlier_run(plan.to);
+    for (const auto* files : {&installation.folder.keys, &installation.folder.disabled_files}) {
+        for (signing::FoundKey file : *files) {
+            if (!file.named || !plan.keys.contains(*file.named)) continue;
+            const PublicKey key = *file.named;
+            const bool stopped = !installation.registry.may_sign(key) || halts.validators.contains(key);
+            const bool unused = installation.registry.is_disabled(key) || (options.all && stopped && !begun.contains(key));
+            installation.prepare_copy(file, true);
+            (unused ? plan.unused : plan.used).keys.push_back(std::move(file));
+        }
     }
-    std::printf("Moved %s to %s, with passwords and slashing-protection data.\n",
-                count_text(departure.copied.keys.size(), "key").c_str(), to);
-    if (departure.running) {
-        std::printf(
-            "Deleted %s at %s. The protectors now refuse these keys for every instance.\n"
-            "If the other machine has a file of one in its key folder, it is never used again; this command removes it "
-            "there.\n\n",
-            count_text(departure.keys.size(), "key").c_str(), LocalInstance::confirmed(departed.response).c_str());
-    } else {
-        std::printf(
-            "The protectors now refuse these keys for every instance. Remove them from any other instance too,\n"
-            "and restart each instance that had them.\n\n");
+    for (const PublicKey& key : plan.keys) {
+        if (!halts.validators.contains(key) || begun.contains(key)) plan.newly_halted.insert(key);
     }
+}
+
+std::string describe_removal(const Installation& installation, const RemovalPlan& plan, const Removal& removal) {
+    const std::string to = plan.to.string();
+    std::vector<duties::RegistryEntry> entries;
+    std::set<PublicKey> absent = plan.keys;
+    for (const signing::FoundKey& file : plan.used.keys) {
+        if (installation.entry_of(file).status == duties::KeyStatus::kEnabled) entries.push_back(installation.entry_of(file));
+    }
+    for (const std::filesystem::path& folder : {plan.to, plan.to / kUnusedKeysFolder}) {
+        const Result<signing::KeyFolder> copies = copies_in(folder, {plan.keys.begin(), plan.keys.end()});
+        if (!copies) continue;
+        for (const signing::FoundKey& file : copies.value().keys) absent.erase(file.named.value_or(PublicKey{}));
+    }
+    std::string text = "Moved " + count_text(plan.used.keys.size(), "key") + " to " + to +
+                       ", with passwords and slashing-protection data.\n" + describe_recipients(entries);
+    if (!plan.unused.keys.empty()) {
+        text += "Moved " + count_text(plan.unused.keys.size(), "key") + " to " + (plan.to / kUnusedKeysFolder).string() +
+                ": disabled, deleted or halted earlier. Use those only if no other client has them.\n";
+    }
+    if (!absent.empty()) {
+        text += "No keystore was found here for " + count_text(absent.size(), "key") + ", first " + to_hex(*absent.begin()) +
+                ", so " + to +
+                " is NOT a backup of them.\nThey are at a remote signer or on the other machine, or were moved earlier.\n";
+    }
+    if (removal.deleted_at_instance > 0)
+        text += "Deleted " + count_text(removal.deleted_at_instance, "key") + " at " +
+                LocalInstance::confirmed(removal.response) + ".\n";
+    return text + "The protectors now refuse these keys for every instance.\n" +
+           (plan.running ? "In a pair, repeat this command on the other machine: its key folder may still have their files.\n"
+                         : "Remove them from any other instance too, and restart each instance that had them.\n");
+}
+
+void print_delete_advice(const DeleteOptions& options, const RemovalPlan& plan, const Removal& removal) {
     std::printf(
-        "To use them with another client:\n"
+        "\nTo use them with another client:\n"
         "  1. Import %s/%s into it.\n"
-        "  2. Import the keys.\n"
-        "  3. Start it no earlier than epoch %s.\n"
+        "  2. Import the keys, and set their fee recipients.\n"
+        "  3. Start it no earlier than epoch %s.\n",
+        plan.to.c_str(), kCopiedHistoryFile, std::to_string(removal.first_safe_epoch).c_str());
+    if (plan.used.keys.empty()) return;
+    std::printf(
         "To restore them here, first stop every other client that has used them, remove them from it, and import its\n"
         "slashing-protection data with `holdfast protection import`. Otherwise the validators can be slashed. Then run:\n"
         "  %s\n"
         "  holdfast keys %s --from %s\n",
-        to, kCopiedHistoryFile, std::to_string(first_safe_epoch(departed.history)).c_str(),
-        lift_command(options.connection, departure.keys).c_str(), departure.running ? "add" : "import", to);
+        lift_command(options.connection, plan).c_str(), plan.running ? "add" : "import", shell_word(options.to).c_str());
 }
 
-int delete_keys(const DeleteOptions& options, const std::vector<PublicKey>& keys) {
-    Departure departure{.keys = keys, .running = instance_using(options)};
+// Returns the exit code, or the reason for exit code 1.
+Result<int> delete_keys(const DeleteOptions& options, const Words& operands) {
+    RemovalPlan plan{options.from.keystores, options.to, options.all};
+    HOLDFAST_TRY(Installation installation, installation_to_change(options, plan));
     Problems problems;
-    const Result<void> chosen = departure.running ? choose_of_instance(options, *departure.running, departure, problems)
-                                                  : choose_of_folder(options, departure, problems);
-    if (!chosen) return fail(kDeleteProgram, chosen.error().message);
+    HOLDFAST_TRY(options.all ? choose_all_keys(options, installation, plan)
+                             : choose_named_keys(operands, installation, plan, problems));
     if (!problems.empty()) return complain(kDeleteProgram, problems);
-    const Result<Departed> departed = move_out(options, departure);
-    if (!departed) return fail(kDeleteProgram, departed.error().message);
-    const std::vector<std::string> left = remaining_files(options, keys);
-    for (const std::string& file : left) std::fprintf(stderr, "%s also contains one of these keys: remove it\n", file.c_str());
-    const std::string unconfirmed = departure.running ? departure.running->unconfirmed(departed.value().response) : "";
-    if (!unconfirmed.empty())
+    warn_not_included(installation.unknown);
+    choose_keystores(options, installation, plan);
+    HOLDFAST_TRY(const Removal removal, remove_installed_keys(options.connection, installation, plan));
+    for (const std::string& file : removal.files_left)
+        print_warning(file + " also contains one of these keys: remove it with the client that wrote it");
+    if (removal.left_in_store > 0)
+        print_warning("the instance's data directory still has " + count_text(removal.left_in_store, "halted key") +
+                      ": start the instance and repeat this command");
+    const bool unconfirmed =
+        plan.running && removal.deleted_at_instance > 0 && !plan.running->unconfirmed(removal.response).empty();
+    if (unconfirmed)
         report_error(kDeleteProgram,
                      "warning: the other instance has not confirmed the deletion; the halt stops the keys there");
     if (options.connection.json) {
         JsonWriter json;
         json.object([&] {
-            json.count("deleted", keys.size());
-            json.count("first_safe_epoch", first_safe_epoch(departed.value().history));
+            json.count("deleted", plan.keys.size());
+            json.count("first_safe_epoch", removal.first_safe_epoch);
         });
         std::fputs(json.take_line().c_str(), stdout);
     } else {
-        print_delete_advice(options, departure, departed.value());
+        print_text(describe_removal(installation, plan, removal));
+        print_delete_advice(options, plan, removal);
     }
-    return left.empty() && unconfirmed.empty() ? kExitDone : kExitPartly;
+    return removal.files_left.empty() && removal.left_in_store == 0 && !unconfirmed ? kExitDone : kExitPartly;
 }
 
 void declare_delete(OptionSet& set, DeleteOptions& options) {
@@ -298,8 +255,10 @@ void declare_delete(OptionSet& set, DeleteOptions& options) {
                 .help = "only move the files, even if a program is using the folder, without telling the instance",
                 .in_file = false},
                options.while_running);
+    set.toggle({.name = "all", .help = "stop and move all keys, to leave Holdfast", .in_file = false}, options.all);
+    set.toggle({.name = "yes", .help = "with --all: skip the confirmation on a terminal", .in_file = false}, options.yes);
     options.connection.declare(set);
-    set.set_common({"to"});
+    set.set_common({"to", "all"});
     set.check_with([&options](Problems& problems) {
         // The key folder of `holdfast run`, or of an installation below another root.
         std::error_code error;
@@ -324,21 +283,17 @@ int run_keys_delete(const Words& words) {
     OptionSet set{
         kDeleteProgram,
         "stop keys at both instances, and move them with their slashing-protection data to a folder for another client",
-        "Example:\n  holdfast keys delete 0x8f.. --to /mnt/usb/leaving\n"
+        "Examples:\n  holdfast keys delete 0x8f.. --to /mnt/usb/leaving\n  holdfast keys delete --all --to /mnt/usb/leaving\n"
+        "\nKEY is a public key, or an index or abbreviated key from `holdfast validators`.\n"
         "\nExit codes: 0 done, 3 done but the other instance has not confirmed it, or another file in the folder also has\none "
         "of the keys, 1 failed, 2 usage error.\n"};
     declare_delete(set, options);
     Words operands;
-    const Form form{
-        .program = kDeleteProgram, .operands = "KEY...", .operands_min = 1, .operands_max = protection::kRequestKeysMax};
+    const Form form{.program = kDeleteProgram, .operands = "KEY...", .operands_max = protection::kRequestKeysMax};
     if (const auto code = read_words(set, form, words, operands)) return *code;
-    std::vector<PublicKey> keys;
-    Problems problems;
-    for (const std::string& text : operands) add_key(text, keys, problems);
-    if (!problems.empty()) return complain(kDeleteProgram, problems);
-    std::ranges::sort(keys);
-    keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
-    return delete_keys(options, keys);
+    if (operands.empty() != options.all) return complain(kDeleteProgram, {"give either public keys or --all"});
+    const Result<int> code = delete_keys(options, operands);
+    return code ? code.value() : fail(kDeleteProgram, code.error().message);
 }
 
 }  // namespace holdfast::cli

@@ -118,7 +118,7 @@ int run_keys_list(const Words& words) {
     if (!installation) return fail(kListProgram, installation.error().message);
     const Result<void> added = add_cluster_settings(choice.keystores, data_dir, installation.value());
     if (!added) return fail(kListProgram, added.error().message);
-    warn_not_included(installation.value().unknown);
+    warn_not_included(installation.value().omissions());
     std::fputs((json ? json_of(installation.value()) : without_controls(table_of(installation.value()))).c_str(), stdout);
     return kExitDone;
 }

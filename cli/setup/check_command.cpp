@@ -45,6 +45,7 @@ void check_machine(const Layout& layout, const std::vector<std::string>& parts, 
     const std::string own = has_protector ? value_in(layout.file_of("protector"), "node-id") : "";
     Services services{layout, starting};
     check_secrets(layout, findings);
+    check_leftover_secrets(layout, findings);
     check_certificates(layout, wall_now(), findings);
     std::error_code error;
     if (Growth{layout, services}.has_begun()) {

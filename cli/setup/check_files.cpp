@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "cli/certificates.hpp"
+#include "cli/keys/installed_keys.hpp"
 #include "cli/setup/machine_files.hpp"
 #include "cli/shell_word.hpp"
 #include "shared/base/file.hpp"
@@ -128,6 +129,26 @@ void check_secrets(const Layout& layout, Findings& findings) {
     if (fs::exists(keystores) && (keystores.permissions() & fs::perms::others_write) != fs::perms::none) {
         findings.fail(layout.keystores().string() + " can be changed by other users",
                       "chmod 700 " + shell_word(layout.keystores().string()));
+    }
+}
+
+void check_leftover_secrets(const Layout& layout, Findings& findings) {
+    for (const fs::path& folder : {layout.cluster_folder() / "archives", layout.archives()}) {
+        for (const fs::path& archive : files_in(folder, ".gz")) {
+            findings.note(archive.string() + " holds keys and their passwords",
+                          "once its machine is installed: rm " + shell_word(archive.string()));
+        }
+    }
+    for (const char* part : {"primary", "secondary"}) {
+        const Result<OptionValues> options = read_options_file(layout.file_of(part).string());
+        if (!options) continue;
+        const Result<Installation> installation = read_installation(key_choice_of(options.value()), options.value(), "", true);
+        const std::vector<PublicKey> keys = installation ? installation.value().deleted_keystores() : std::vector<PublicKey>{};
+        if (keys.empty()) continue;
+        std::string named;
+        for (std::size_t i = 0; i < std::min(keys.size(), kExposedFilesListedMax); ++i) named += " " + to_hex(keys[i]);
+        findings.note("this machine still has the keystore and password of " + count_text(keys.size(), "deleted key"),
+                      "holdfast keys delete" + named + " --to DIR");
     }
 }
 

@@ -10,4 +10,7 @@ namespace holdfast::cli {
 void check_secrets(const Layout& layout, Findings& findings);
 void check_certificates(const Layout& layout, WallTime now, Findings& findings);
 
+// Names setup archives, and the files of deleted keys.
+void check_leftover_secrets(const Layout& layout, Findings& findings);
+
 }  // namespace holdfast::cli

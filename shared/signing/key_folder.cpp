@@ -471,7 +471,9 @@ private:
                                                                &settings_.of_teku()}) {
             for (const auto& [key, settings] : *source) remote.try_emplace(key);
         }
-        for (const PublicKey& key : found_.disabled) remote.erase(key);
+        for (const PublicKey& key : found_.disabled) {
+            if (const auto entry = remote.extract(key)) found_.disabled_settings[key] = own_settings_of(key, entry.mapped());
+        }
         for (const FoundKey& key : found_.keys) {
             if (key.named) remote.erase(*key.named);
         }

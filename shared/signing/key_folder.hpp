@@ -74,7 +74,8 @@ struct KeyFolder {
     std::string settings_problem{};  // why the copy of a file that is read only at startup was used; also in `notes`
     // The keystores of `disabled`, unless a client's own files disable them. For commands that move keys.
     std::vector<FoundKey> disabled_files{};
-    std::string empty_proposer_config{};  // an empty file whose name suggests one
+    std::map<PublicKey, KeySettings> disabled_settings{};  // without `defaults`
+    std::string empty_proposer_config{};                   // an empty file whose name suggests one
 };
 
 // What the program that uses a directory knows beyond it (settings_files.hpp).

@@ -167,7 +167,7 @@ std::vector<PublicKey> KeyFiles::unlisted_keys(const KeyRegistry& registry) cons
 }
 
 signing::FoundKey KeyFiles::files_of(const PublicKey& key) const {
-    return {keystore_of(key), signing::KeyForm::kKeystore, "Keymanager API", key, {password_of(key)}, {}, {}};
+    return {keystore_of(key), signing::KeyForm::kKeystore, kStoreOrigin, key, {password_of(key)}, {}, {}};
 }
 
 Result<signing::LoadedKeys> KeyFiles::load_keys(const KeyRegistry& registry) const {

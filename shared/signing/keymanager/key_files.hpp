@@ -41,6 +41,8 @@ struct DecryptedKey {
 
 // The store's name within an instance's data directory.
 inline constexpr const char* kStoreFolder = "keymanager";
+// FoundKey::origin of its keystores.
+inline constexpr const char* kStoreOrigin = "Keymanager API";
 
 class KeyFiles {
 public:
