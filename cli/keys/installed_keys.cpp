@@ -140,7 +140,7 @@ signing::KeySettings own_settings_in(const signing::KeyFolder& folder, const Pub
             own(&KeySettings::strict_fee_recipient)};
 }
 
-Result<void> add_peer_exclusions(const std::string& data_dir, duties::ValidatorRegistry& registry) {
+Result<void> add_peer_exclusions(const std::string& data_dir, std::vector<PublicKey>& disabled) {
     std::error_code error;
     for (const fs::directory_entry& entry : fs::directory_iterator{data_dir, error}) {
         if (!entry.path().string().ends_with(duties::kPeerKeysSuffix)) continue;
@@ -148,7 +148,8 @@ Result<void> add_peer_exclusions(const std::string& data_dir, duties::ValidatorR
         Result<duties::ExcludedKeys> keys = duties::parse_excluded_keys(text);
         if (!keys) return with_context(entry.path().string(), keys.error());
         keys.value().disabled.merge(keys.value().forgotten);
-        registry.add_folder_settings({}, {keys.value().disabled.begin(), keys.value().disabled.end()});
+        for (const PublicKey& key : disabled) keys.value().disabled.erase(key);
+        disabled.insert(disabled.end(), keys.value().disabled.begin(), keys.value().disabled.end());
     }
     return success();
 }
@@ -222,11 +223,11 @@ Result<Installation> load_installation(const KeyChoice& choice, const OptionValu
     HOLDFAST_TRY(add_proposer_settings(option_text(options, "proposer-settings"), data, on_invalid, installation));
     add_fee_recipient_file(general.fee_recipient_file, data, installation);
     add_signer_keys(options, installation);
-    HOLDFAST_TRY(add_peer_exclusions(data, registry));
 
     // An instance that gets all keys through the API needs no key folder.
     const bool has_api_keys = !installation.book->in_state(keymanager::KeyState::kUsed).empty();
     installation.folder.disabled.assign(registry.disabled_keys().begin(), registry.disabled_keys().end());
+    installation.disabled_by_proposer_settings = installation.folder.disabled.size();
     if (!choice.keystores.empty() &&
         ((!has_api_keys && !options.contains("remote-signer")) || fs::exists(choice.keystores, error))) {
         HOLDFAST_TRY(installation.folder, signing::read_key_folder({choice.keystores,
@@ -237,6 +238,7 @@ Result<Installation> load_installation(const KeyChoice& choice, const OptionValu
                                                                     1,
                                                                     {data, {}, option_text(options, "proposer-settings")}}));
     }
+    HOLDFAST_TRY(add_peer_exclusions(data, installation.folder.disabled));
     registry.add_folder(installation.folder);
     registry.add_folder_settings(installation.folder.disabled_settings, {});
     add_stored_keystores(files, installation);

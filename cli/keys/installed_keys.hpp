@@ -18,7 +18,8 @@ struct Installation {
     // The keystores that may sign, from the key folder and the Keymanager API, with only their folder's settings. Its
     // `disabled_files` are the keystores of keys that are deleted, or disabled at either instance.
     signing::KeyFolder folder;
-    std::vector<std::string> unknown;  // keys and settings that cannot be determined from the files
+    std::vector<std::string> unknown;              // keys and settings that cannot be determined from the files
+    std::size_t disabled_by_proposer_settings{0};  // the first so many of `folder.disabled`
 
     [[nodiscard]] duties::RegistryEntry entry_of(const signing::FoundKey& key) const;
     // Decrypts the wallets and keystores that do not name their keys, and replaces each with one entry per key. Does nothing if

@@ -48,9 +48,11 @@ void check_machine(const Layout& layout, const std::vector<std::string>& parts, 
     check_leftover_secrets(layout, findings);
     check_certificates(layout, wall_now(), findings);
     std::error_code error;
-    if (Growth{layout, services}.has_begun()) {
+    if (const Growth growth{layout, services}; growth.has_begun()) {
         const std::string next_step = next_growth_step(layout, starting);
         findings.note("`holdfast setup grow` is in progress", next_step);
+        if (!MachineLock::is_held(layout) && growth.has_changed_cluster())
+            findings.fail("the growth is unfinished", growth.describe_unfinished());
         // During a growth, a secondary on this machine is the temporary standby.
         if (parts.back() == "secondary") return check_duty_during_switch(layout, next_step, findings);
     } else if (fs::exists(layout.settings() / kFirstClusterFile, error)) {

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <system_error>
 #include <variant>
@@ -13,13 +14,16 @@
 #include "cli/setup/config_files.hpp"
 #include "cli/setup/derived_options.hpp"
 #include "cli/setup/key_transfer.hpp"
+#include "cli/setup/local_address.hpp"
 #include "cli/setup/machine_files.hpp"
 #include "cli/setup/member_change.hpp"
 #include "cli/setup/one_machine.hpp"
 #include "cli/setup/protector_cluster_view.hpp"
 #include "healthcheck/times.hpp"
 #include "instance/config/options.hpp"
+#include "shared/base/file.hpp"
 #include "shared/net/browser_guard.hpp"
+#include "shared/signing/keymanager/key_files.hpp"
 
 namespace holdfast::cli {
 
@@ -51,41 +55,42 @@ std::string quorum_text(const Cluster& cluster) {
     return std::to_string(cluster.quorum) + " of " + std::to_string(cluster.members.size());
 }
 
-// Replaces the installed certificate and key. The key keeps its owner.
-Result<void> replace_credential(const Layout& layout, const fs::path& folder, const std::string& name, const char* user) {
-    std::error_code error;
-    for (const char* extension : {".pem", ".key"}) {
-        fs::remove(layout.settings() / (name + extension), error);
+// Replaces the installed certificate and key, which keep their owners. Both are written before either is renamed, because a
+// mixed pair would stop the next start.
+Result<void> replace_credential(const Layout& layout, const fs::path& folder, const std::string& name) {
+    constexpr std::size_t kCredentialBytesMax = 1U << 20U;
+    const std::string stem = (layout.settings() / name).string();
+    for (const auto& [extension, mode] : {std::pair{".pem", 0644U}, std::pair{".key", 0600U}}) {
+        HOLDFAST_TRY(const std::string text, read_file((folder / (name + extension)).string(), kCredentialBytesMax));
+        HOLDFAST_TRY(write_file(stem + extension + ".new", text, {mode, stem + extension}));
     }
-    return install_cluster_files(layout, folder, user);
+    for (const char* extension : {".pem", ".key"}) fs::rename(stem + extension + ".new", stem + extension);
+    return success();
 }
 
 Result<void> write_cluster_file(const fs::path& file, const Cluster& cluster) {
-    std::error_code error;
-    fs::remove(file, error);
-    HOLDFAST_TRY(write_new_file(file, protection::render_cluster(cluster), Access::kPublic));
-    return success();
+    return write_file(file.string(), protection::render_cluster(cluster), {0644});
 }
+
+bool is_installed(const ProtectorState& member) { return member.status || member.elsewhere || member.waits_to_rejoin; }
 
 }  // namespace
 
 Result<signing::KeystoreLoad> open_folder_keys(const OptionValues& primary) {
     const KeyChoice choice = key_choice_of(primary);
-    if (choice.keystores.empty()) return signing::KeystoreLoad{};
-    HOLDFAST_TRY(const Installation installation, read_installation(choice, primary, {}, true));
-    HOLDFAST_TRY(signing::KeyFolder found,
-                 signing::read_key_folder({choice.keystores,
-                                           choice.passwords,
-                                           choice.password_file,
-                                           {},
-                                           true,
-                                           1,
-                                           {option_text(primary, "data-dir"), {}, option_text(primary, "proposer-settings")}}));
-    std::erase_if(found.keys, [&installation](const signing::FoundKey& key) {
-        return installation.entry_of(key).status == duties::KeyStatus::kDeleted;
-    });
+    HOLDFAST_TRY(Installation installation, read_installation(choice, primary, {}, true));
     Prompter no_prompts{false};
-    HOLDFAST_TRY(signing::KeystoreLoad keys, open_for_transfer(found, no_prompts, true));
+    HOLDFAST_TRY(installation.identify({}, no_prompts));
+    signing::KeyFolder& found = installation.folder;
+    for (auto* files : {&found.keys, &found.disabled_files}) {
+        std::erase_if(*files, [&installation](const signing::FoundKey& key) {
+            return key.origin == keymanager::kStoreOrigin || installation.entry_of(key).status == duties::KeyStatus::kDeleted;
+        });
+    }
+    // The other instance follows proposer-settings itself.
+    found.disabled.erase(found.disabled.begin(),
+                         found.disabled.begin() + static_cast<std::ptrdiff_t>(installation.disabled_by_proposer_settings));
+    HOLDFAST_TRY(signing::KeystoreLoad keys, open_with_disabled(found));
     if (!keys.fee_recipient_files.empty()) {
         print_step("Warning: the secondary gets the current address from " + keys.fee_recipient_files.begin()->second +
                    " in its settings.toml, and does not follow that file; see \"Rocket Pool\" in docs/operate/keys.md");
@@ -163,8 +168,8 @@ Result<void> Growth::renew_own(const GrowthPlan& plan) const {
     // Until the primary has switched clusters, it reaches its protector through the loopback address.
     HOLDFAST_TRY(folder_.equip({kFirstMember, Role::kMember, {}, kLoopback}, now, kSetupDays, false));
     HOLDFAST_TRY(folder_.equip({kFirstInstance, Role::kInstance, plan.hosts.primary}, now, kSetupDays, false));
-    HOLDFAST_TRY(replace_credential(layout_, folder_.machine_path(kFirstMember), kFirstMember, kProtectorUser));
-    return replace_credential(layout_, folder_.machine_path(kFirstInstance), kFirstInstance, kInstanceUser);
+    HOLDFAST_TRY(replace_credential(layout_, folder_.machine_path(kFirstMember), kFirstMember));
+    return replace_credential(layout_, folder_.machine_path(kFirstInstance), kFirstInstance);
 }
 
 Result<std::vector<SetupBundle>> Growth::pack(const GrowthPlan& plan, const std::string& middle) const {
@@ -199,7 +204,16 @@ Result<std::vector<SetupBundle>> Growth::pack(const GrowthPlan& plan, const std:
 }
 
 Result<std::string> Growth::begin(const GrowthPlan& plan) {
-    HOLDFAST_TRY(const Cluster first, cluster_in(layout_.cluster_file()));
+    if (!may_be_local(https_url(plan.hosts.primary, plan.control_port))) {
+        return failure(ErrorCode::kInvalidArgument,
+                       "address: " + plan.hosts.primary + " is not an address of this machine; nothing was changed");
+    }
+    HOLDFAST_TRY(Cluster first, cluster_in(layout_.cluster_file()));
+    if (has_changed_cluster()) {
+        HOLDFAST_TRY(check_correction(plan));
+        first.members.resize(1);
+        first.quorum = 1;
+    }
     HOLDFAST_TRY(const GrowthClusters clusters, plan_growth(first, plan));
     HOLDFAST_TRY(const OptionValues primary, read_instance_options(layout_.file_of("primary")));
     HOLDFAST_TRY(check_option_files(options_for_secondary(primary)));
@@ -221,8 +235,77 @@ Result<std::string> Growth::begin(const GrowthPlan& plan) {
                               toml_text(listen_text(plan.hosts.primary, plan.control_port))));
     HOLDFAST_TRY(write_cluster_file(middle_file(), clusters.middle));
     HOLDFAST_TRY(write_cluster_file(last_file(), clusters.last));
+    if (has_changed_cluster()) {
+        HOLDFAST_TRY(services_.restart("protector"));
+    }
     return describe_fault_tolerance(clusters.last.members.size()) + "\n" + bundle_table(bundles_folder(), bundles) + "\n" +
            copy_commands(bundles_folder(), bundles, ::geteuid() == 0);
+}
+
+bool Growth::has_changed_cluster() const {
+    const std::string file = value_in(layout_.file_of("protector"), "cluster");
+    const Result<Cluster> cluster = cluster_in(file);
+    return has_begun() && (!cluster || cluster.value().members.size() > 1);
+}
+
+// A protector that may have approved something keeps its address.
+Result<void> Growth::check_correction(const GrowthPlan& plan) const {
+    HOLDFAST_TRY(const ProtectorClusterView view, ProtectorClusterView::open(layout_, last_file(), kFirstMember));
+    const std::vector<ProtectorState> members = view.query();
+    const std::vector<std::string> hosts = plan.hosts.all();
+    if (hosts.size() != members.size())
+        return failure(ErrorCode::kRefused,
+                       "the growth to " + quorum_text(view.cluster()) + " has begun, so the number of machines cannot change");
+    HOLDFAST_TRY(const Cluster followed, cluster_in(value_in(layout_.file_of("primary"), "cluster")));
+    for (std::size_t i = 0; i < hosts.size(); ++i) {
+        const std::string host = host_of(view.cluster().members[i].url);
+        const bool joined = followed.members.size() > 1 && i < followed.members.size();
+        if (host == hosts[i] || !(joined || members[i].status)) continue;
+        return failure(ErrorCode::kRefused,
+                       members[i].name + " at " + host +
+                           " has already joined; finish the growth, and then use `holdfast setup replace --address`");
+    }
+    return success();
+}
+
+Result<void> Growth::cancel() const {
+    if (has_changed_cluster())
+        return failure(ErrorCode::kRefused, "the protector cluster has already changed, so the growth cannot be cancelled");
+    HOLDFAST_TRY(const Cluster first, cluster_in(layout_.cluster_file()));
+    HOLDFAST_TRY(folder_.write_cluster(first));
+    HOLDFAST_TRY(const std::vector<Machine> machines, folder_.machines());
+    for (const Machine& machine : machines) {
+        const bool is_new = machine.name == kSecondInstance || (machine.role == Role::kMember && machine.name != kFirstMember);
+        HOLDFAST_TRY(is_new ? folder_.forget(machine.name) : folder_.refresh(machine.name));
+    }
+    HOLDFAST_TRY(set_value_in(layout_.file_of("protector"), "listen", ""));
+    HOLDFAST_TRY(set_value_in(layout_.file_of("primary"), "control-listen", ""));
+    for (const fs::path& path : {bundles_folder(), middle_file(), last_file()}) fs::remove_all(path);
+    return success();
+}
+
+std::string Growth::describe_unfinished() const {
+    if (!has_changed_cluster()) {
+        return "This machine still signs alone. Repeat `holdfast setup grow` with the right addresses, or end it with --cancel";
+    }
+    return "Until the growth is finished, duties may need both of the first two machines, and there is no failover. Repeat "
+           "`holdfast setup grow`; a machine that has not joined may get another address";
+}
+
+// 2 of 2 is less available than one machine, so the growth enters it only when it can also leave it.
+Result<void> Growth::wait_for_machines(Duration limit) const {
+    HOLDFAST_TRY(const ProtectorClusterView view, ProtectorClusterView::open(layout_, last_file(), kFirstMember));
+    const WallTime give_up = wall_now() + limit;
+    for (std::string shown;; pause_for(std::chrono::seconds{1})) {
+        std::string missing;
+        for (const ProtectorState& member : view.query()) {
+            if (member.name == kFirstMember || is_installed(member)) continue;
+            missing += (missing.empty() ? "" : ", ") + member.name + " at " + view.cluster().member(member.name)->url;
+        }
+        if (missing.empty()) return success();
+        if (std::exchange(shown, missing) != missing) print_step("Waiting for `holdfast setup install` of " + missing);
+        if (wall_now() >= give_up) return failure(ErrorCode::kTimeout, "timed out waiting for " + missing);
+    }
 }
 
 Result<void> Growth::check_same_machines(const GrowthPlan& plan) const {
@@ -240,10 +323,11 @@ Result<void> Growth::check_same_machines(const GrowthPlan& plan) const {
     if (!has_begun()) {
         return failure(ErrorCode::kInvalidArgument,
                        "the addresses were not applied: this is already a pair on other machines (" + begun +
-                           "); see `holdfast cluster --help` for changing them");
+                           "); see `holdfast setup replace --help` for changing them");
     }
-    return failure(ErrorCode::kInvalidArgument, "a growth to " + quorum_text(last) + " with other machines is in progress (" +
-                                                    begun + "); run this without addresses to finish it");
+    return failure(ErrorCode::kInvalidArgument,
+                   "a growth to " + quorum_text(last) + " with other machines is in progress (" + begun +
+                       "); run this without addresses to finish it, or with all addresses to correct them");
 }
 
 Result<void> Growth::run(Duration limit) {
@@ -274,6 +358,7 @@ Result<bool> Growth::step(Duration limit) {
     } else if (in_middle.own_status()) {
         HOLDFAST_TRY(follow(middle_file(), limit));
     } else {
+        HOLDFAST_TRY(wait_for_machines(limit));
         print_step("Step 1 of 2: changing the protector cluster to 2 of 2. Keep both machines running until step 2 is done");
         HOLDFAST_TRY(change_protector_cluster(layout_, services_, kFirstMember, middle_file()));
     }

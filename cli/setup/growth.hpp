@@ -52,9 +52,16 @@ public:
     // Whether this machine's cluster has several protectors, and no growth is in progress.
     [[nodiscard]] bool is_complete() const;
     // Writes both cluster files, this machine's new certificates, and the other machines' archives. Returns the instructions.
+    // A later call corrects the addresses of machines that have not joined.
     [[nodiscard]] Result<std::string> begin(const GrowthPlan& plan);
     // After begin(): fails if `plan` names machines other than those of the growth, in progress or complete.
     [[nodiscard]] Result<void> check_same_machines(const GrowthPlan& plan) const;
+    // Whether this machine's protector has left the cluster of one.
+    [[nodiscard]] bool has_changed_cluster() const;
+    // Undoes begin(), unless the cluster has changed.
+    [[nodiscard]] Result<void> cancel() const;
+    // What an unfinished growth means for duties, and how to go on or back.
+    [[nodiscard]] std::string describe_unfinished() const;
     // Runs until the primary is on duty in the last cluster. Waits for the other machines.
     Result<void> run(Duration limit);
 
@@ -69,6 +76,8 @@ private:
     [[nodiscard]] std::filesystem::path last_file() const { return layout_.settings() / kLastClusterFile; }
     [[nodiscard]] std::filesystem::path bundles_folder() const { return layout_.cluster_folder() / "archives"; }
 
+    [[nodiscard]] Result<void> check_correction(const GrowthPlan& plan) const;
+    [[nodiscard]] Result<void> wait_for_machines(Duration limit) const;
     Result<void> renew_own(const GrowthPlan& plan) const;
     Result<std::vector<SetupBundle>> pack(const GrowthPlan& plan, const std::string& middle) const;
     // Performs the next step. Returns true if none is left.

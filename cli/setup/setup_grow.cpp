@@ -21,12 +21,13 @@ constexpr const char* kGrowExamples =
     "\n"
     "Run it on the machine where you ran `holdfast setup`, and leave it running. It prints a command for each other machine,\n"
     "and adds their protectors as they come up. This takes about six epochs, and no duty is missed.\n"
-    "After an interruption, run it again without options to resume.\n";
+    "After an interruption, run it again without options to resume, or with all addresses to correct one.\n";
 
 struct GrowOptions {
     SetupTarget target;
     GrowthPlan plan;
     Duration wait{std::chrono::hours{24}};
+    bool cancel{false};
 
     void declare(OptionSet& set) {
         set.text({.name = "address", .value = "HOST", .help = "this machine's address or name, as the others reach it"},
@@ -40,6 +41,8 @@ struct GrowOptions {
                    plan.protector_port, {1, 65'535});
         set.number({.name = "control-port", .value = "PORT", .help = "control port of the instances"}, plan.control_port,
                    {1, 65'535});
+        set.toggle({.name = "cancel", .help = "stay one machine; possible until all archives are installed", .in_file = false},
+                   cancel);
         target.declare(set);
         set.duration({.name = "wait", .help = "how long to wait for the other machines"}, wait, Duration{},
                      std::chrono::hours{24 * 30});
@@ -47,8 +50,13 @@ struct GrowOptions {
 };
 
 Result<void> grow(const GrowOptions& options, Growth& growth) {
-    if (!growth.has_begun()) {
+    const bool corrects = growth.has_begun() && !growth.check_same_machines(options.plan);
+    if (!growth.has_begun() || corrects) {
         HOLDFAST_TRY(const std::string table, growth.begin(options.plan));
+        if (corrects)
+            print_text(
+                "The addresses have changed. Where an earlier archive is being installed, interrupt that and install the new "
+                "one.\n");
         std::printf(
             "%s\nIn any order, on machines that have the package holdfast; holdfast-protector is enough where only a\n"
             "protector runs. Leave this command running: it continues automatically when those machines are ready.\n\n",
@@ -79,13 +87,19 @@ int run_setup_grow(const Words& words) {
         problems.push_back(layout.file_of("primary").string() + " does not exist: run `holdfast setup` first");
     } else if (services.starting() == StartMethod::kPrint) {
         problems.emplace_back("start: growing restarts the services, which needs systemd or --start background");
+    } else if (options.cancel) {
+        if (!growth.has_begun()) problems.emplace_back("cancel: no growth is in progress");
     } else if (!growth.has_begun() && !growth.is_complete()) {
         if (options.plan.hosts.primary.empty())
             problems.emplace_back("address: is required: the address at which the other machines reach this one");
         if (options.plan.hosts.secondary.empty()) problems.emplace_back("secondary: is required");
         options.plan.hosts.check(problems);
     } else if (const auto same = growth.check_same_machines(options.plan); !same) {
-        problems.push_back(same.error().message);
+        const PairHosts& hosts = options.plan.hosts;
+        const bool corrects =
+            growth.has_begun() && !hosts.primary.empty() && !hosts.secondary.empty() && hosts.all().size() > 2;
+        if (corrects) hosts.check(problems);
+        if (!corrects) problems.push_back(same.error().message);
     }
     if (!problems.empty()) return complain(kGrowProgram, problems);
     if (growth.is_complete()) {
@@ -95,11 +109,20 @@ int run_setup_grow(const Words& words) {
     }
     const auto lock = MachineLock::take(layout);
     if (!lock) return fail(kGrowProgram, lock.error().message);
-    if (const auto done = grow(options, growth); !done) return fail(kGrowProgram, done.error().message);
+    if (const auto done = options.cancel ? growth.cancel() : grow(options, growth); !done)
+        return fail(kGrowProgram, done.error().message + (growth.has_begun() ? "\n" + growth.describe_unfinished() : ""));
+    if (options.cancel) {
+        print_text(
+            "This machine stays alone. On the others, stop `holdfast setup install`, and delete the archives and "
+            "/etc/holdfast.\n");
+        print_result(true);
+        return kExitDone;
+    }
     const auto view = ProtectorClusterView::open(layout, layout.cluster_file(), kFirstMember);
     if (!view) return fail(kGrowProgram, view.error().message);
     std::printf(
         "\nDone: a pair, and %zu of %zu protectors must agree. Delete the archives on all machines.\n"
+        "Delete all earlier snapshots and images of this machine: a restored one signs alone, and gets you slashed.\n"
         "Back up %s to a safe place: replacing a machine needs its certificate authority.\n\n%s",
         view.value().cluster().quorum, view.value().cluster().members.size(), layout.cluster_folder().c_str(),
         next_steps(layout, kFirstInstance).c_str());

@@ -104,10 +104,12 @@ public:
     Result<void> run() {
         unchanged_ = is_complete();
         HOLDFAST_TRY(check_machine());
+        if (!plan_.instance.empty() && !unchanged_) warn_of_silent_nodes();
         std::error_code error;
         was_installed_ = fs::exists(started_mark(), error) ||
                          (!plan_.instance.empty() && fs::exists(layout_.file_of(plan_.instance), error));
         HOLDFAST_TRY(install_files());
+        HOLDFAST_TRY(take_corrected_addresses());
         HOLDFAST_TRY(write_protector_file(layout_, {plan_.protector}));
         HOLDFAST_TRY(begin_protector());
         std::printf("Protector %s: %s\n", plan_.protector.c_str(), started("protector").c_str());
@@ -209,6 +211,27 @@ private:
         }
         return success();
     }
+    // Until this machine is installed completely, a corrected `setup grow` or `setup replace` may bring other addresses. Later,
+    // an old archive must not undo a change.
+    Result<void> take_corrected_addresses() {
+        std::error_code error;
+        const fs::path first = layout_.settings() / kFirstClusterFile;
+        // During a growth, the secondary's data directory stays empty until the primary uses the final cluster.
+        const bool waits = fs::exists(bundle_ / "first.toml", error) && fs::exists(layout_.database(), error) &&
+                           fs::is_empty(layout_.data_of(plan_.instance), error);
+        if (!plan_.rejoin || (was_installed_ && !waits && !fs::exists(first, error))) return success();
+        bool changed = false;
+        for (const auto& [from, to] :
+             {std::pair{bundle_ / "cluster" / plan_.protector / "cluster.toml", layout_.cluster_file()},
+              std::pair{bundle_ / "first.toml", first}}) {
+            const Result<std::string> wanted = read_file(from.string(), kFirstBytesMax);
+            const Result<std::string> installed = read_file(to.string(), kFirstBytesMax);
+            if (!wanted || !installed || wanted.value() == installed.value()) continue;
+            HOLDFAST_TRY(rewrite_file(to.string(), wanted.value()));
+            changed = true;
+        }
+        return changed && services_.runs("protector") ? services_.restart("protector") : success();
+    }
     Result<void> begin_protector() {
         std::error_code error;
         if (options_.rejoin && fs::exists(layout_.database(), error)) {
@@ -259,6 +282,15 @@ private:
             ErrorCode::kNotFound,
             "no beacon node responds on this machine; start one and run this again, or give its URL with --beacon-nodes");
     }
+    void warn_of_silent_nodes() const {
+        for (const ProbedNode& node :
+             probe_nodes(options_.beacon_nodes.empty() ? plan_.beacon_nodes : options_.beacon_nodes, kLocalNodesLimit)) {
+            if (node.responds()) continue;
+            print_warning("the beacon node " + net::redact(node.url) + " does not respond (" + node.problem +
+                          "). If its address is wrong, interrupt this command and repeat it with --beacon-nodes; once the "
+                          "instance is configured, use `holdfast set --beacon-nodes`");
+        }
+    }
     Result<OptionValues> install_options() const {
         std::error_code error;
         if (!fs::exists(bundle_ / "instance.toml", error)) return OptionValues{};
@@ -278,8 +310,7 @@ private:
         instance.more.erase(kThresholdOption);
         if (threshold > 0) instance.more.emplace(kThresholdOption, threshold_value(threshold));
         HOLDFAST_TRY(signing::KeyFolder found, signing::read_key_folder({bundle_ / "keystores", {}, {}, {}, true}));
-        Prompter no_prompts{false};
-        HOLDFAST_TRY(const signing::KeystoreLoad keys, open_for_transfer(found, no_prompts, true));
+        HOLDFAST_TRY(const signing::KeystoreLoad keys, open_with_disabled(std::move(found)));
         HOLDFAST_TRY(install_keys(layout_, keys));
         if (const Result<keymanager::PairingKey> key = keymanager::PairingKey::load(bundle_)) {
             const fs::path store = layout_.data_of(plan_.instance) / keymanager::kStoreFolder;
