@@ -190,7 +190,9 @@ Result<void> ClusterFolder::forget(const std::string& name) const {
 Result<void> ClusterFolder::fill_common(const std::string& name) const {
     const fs::path folder = machine_path(name);
     HOLDFAST_TRY(make_folder(folder));
-    fs::permissions(folder, fs::perms::owner_all);
+    std::error_code error;
+    fs::permissions(folder, fs::perms::owner_all, error);
+    if (error) return io_failure("set the permissions of " + folder.string(), error);
     HOLDFAST_TRY(const std::string cluster, read(folder_ / "cluster.toml"));
     HOLDFAST_TRY(const std::string authority, authority_certificates());
     HOLDFAST_TRY(write_public(folder / "cluster.toml", cluster));

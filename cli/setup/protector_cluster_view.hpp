@@ -31,6 +31,7 @@ public:
                                              const std::string& who);
 
     [[nodiscard]] const protection::Cluster& cluster() const { return cluster_; }
+    void use_addresses_of(const protection::Cluster& cluster) { cluster_.members = cluster.members; }
     [[nodiscard]] std::vector<ProtectorState> query() const;
     // Whether any responding protector has seen an instance on duty or approved a message.
     [[nodiscard]] bool is_in_use() const;

@@ -87,6 +87,7 @@ int run_setup(const Words& words) {
     if (first == "rejoin") return run_setup_rejoin(rest);
     if (first == "renew") return run_setup_renew(rest);
     if (first == "replace") return run_setup_replace(rest);
+    if (first == "address") return run_setup_address(rest);
     return run_setup_one(words);
 }
 

@@ -19,6 +19,7 @@ int run_setup_install(const Words& words);
 int run_setup_rejoin(const Words& words);
 int run_setup_renew(const Words& words);
 int run_setup_replace(const Words& words);
+int run_setup_address(const Words& words);
 int run_set(const Words& words);
 int run_check(const Words& words);
 

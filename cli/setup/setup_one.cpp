@@ -31,6 +31,7 @@ constexpr const char* kSetupExamples =
     "  rejoin   rebuild this machine's protector from the others, after its database was lost or restored\n"
     "  renew    renew the certificates that expire within 90 days, on all machines\n"
     "  replace  create the archive for a new machine that replaces a lost one\n"
+    "  address  tell this machine the address of a replaced machine\n"
     "\n"
     "Examples:\n"
     "  sudo holdfast setup                                      prompts for the required options\n"
