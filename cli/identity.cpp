@@ -29,7 +29,7 @@ Result<std::string> standard_cluster(const std::string& run_data_dir) {
 }
 
 // Those whose certificates and keys are in the folder.
-std::vector<std::string> operators_in(const fs::path& folder) {
+std::vector<std::string> identities_in(const fs::path& folder, protection::Role role) {
     std::vector<std::string> names;
     std::error_code error;
     for (const fs::directory_entry& entry : fs::directory_iterator{folder.empty() ? fs::path{"."} : folder, error}) {
@@ -40,7 +40,7 @@ std::vector<std::string> operators_in(const fs::path& folder) {
         if (!facts) continue;
         const std::string name = entry.path().stem().string();
         const protection::Caller caller = protection::parse_common_name(facts.value().front().common_name);
-        if (caller.role == protection::Role::kOperator && caller.name == name) names.push_back(name);
+        if (caller.role == role && caller.name == name) names.push_back(name);
     }
     std::ranges::sort(names);
     return names;
@@ -48,7 +48,8 @@ std::vector<std::string> operators_in(const fs::path& folder) {
 
 // The only one there is.
 void find_person(Identity& identity, const fs::path& folder, bool take_it, Problems& problems) {
-    const std::vector<std::string> names = operators_in(folder);
+    std::vector<std::string> names = identities_in(folder, protection::Role::kOperator);
+    if (names.empty() && identity.reads_only_status) names = identities_in(folder, protection::Role::kMember);
     if (names.size() == 1 && take_it) {
         identity.person = names.front();
         return;

@@ -17,6 +17,8 @@ struct Identity {
     std::string certificate;
     std::string key;
     std::string run_data_dir;  // of a `holdfast run`; not an option with Need::kIfThere
+    // If so, a machine without an operator, such as a witness, uses its protector's certificate.
+    bool reads_only_status{false};
 
     // Of the cluster file, if one was named.
     protection::Cluster cluster;

@@ -93,9 +93,9 @@ Result<DataDirectory> DataDirectory::lock(const std::string& path, bool create) 
     }
     struct stat status {};
     if (::stat(path.c_str(), &status) != 0 || !S_ISDIR(status.st_mode)) {
-        return failure(ErrorCode::kNotFound,
-                       "the data directory " + path +
-                           " does not exist; use --rejoin if the disk was lost, or --init only for a new protector");
+        return failure(ErrorCode::kNotFound, "the data directory " + path +
+                                                 " does not exist; use --rejoin if the disk was lost (`holdfast setup rejoin` "
+                                                 "does), or --init only for a new protector");
     }
     // A database that is already on a volume of our group stays there.
     const bool group_volume = !create && (status.st_mode & S_IWOTH) == 0 && is_own_group(status.st_gid);

@@ -126,9 +126,9 @@ Result<Database> Database::open(DataDirectory directory, const Identity& identit
                                 int wal_pages) {
     const std::string file = directory.database_file();
     if (!exists(file)) {
-        return failure(
-            ErrorCode::kNotFound,
-            "the database " + file + " does not exist; use --rejoin if it was lost, or --init only for a new protector");
+        return failure(ErrorCode::kNotFound, "the database " + file +
+                                                 " does not exist; use --rejoin if it was lost (`holdfast setup rejoin` does), "
+                                                 "or --init only for a new protector");
     }
     HOLDFAST_TRY(renew_wal(file + "-wal", vfs, wal_pages));
     HOLDFAST_TRY(auto handle, open_file(file, vfs));

@@ -122,7 +122,8 @@ Result<Memory> check_cluster(sqlite3* database, const std::string& file, const C
 Error corrupt(const std::string& file, const std::string& why) {
     return failure(ErrorCode::kMalformed,
                    "the database " + file + " is damaged (" + why +
-                       "); do not use it or replace it with an empty one: move it away and start with --rejoin "
+                       "); do not use it or replace it with an empty one: run `holdfast setup rejoin`, or move it away and "
+                       "start with --rejoin "
                        "(`holdfast run` has no such option and prints the required steps at its next start)");
 }
 

@@ -37,6 +37,7 @@ std::string describe_missing(const std::vector<ProtectorProbe>& members, const W
 int run_protection_wait(const Words& words) {
     Connection connection;
     connection.wait = std::chrono::minutes{30};
+    connection.reads_only_status = true;
     OptionSet set{kWaitProgram, "wait until all protectors, or the named ones, are available",
                   "Example:\n  systemctl restart holdfast-protector@p1 && holdfast protection wait\n"
                   "\nExit codes: 0 they are available, 1 timed out, 2 usage error.\n"};

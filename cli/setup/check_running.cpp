@@ -51,6 +51,9 @@ void report_protector(const Layout& layout, const ProtectorState& member, const 
             name + ": " + member.problem,
             "copy the newest cluster.toml to every machine; `holdfast cluster steps` shows which ones lack it");
     }
+    if (std::error_code error; member.name == own && !member.status && !member.waits_to_rejoin && cluster.members.size() > 1 &&
+                               !std::filesystem::exists(layout.database(), error))
+        return findings.fail(name + " has no database", "sudo holdfast setup rejoin");
     if (!member.status) return findings.fail(name + ": " + member.problem, unreachable_advice(layout, member, own, services));
     if (!member.available()) {
         const std::string why = member.status->detail.empty() ? "" : ": " + member.status->detail;

@@ -88,7 +88,8 @@ int configure(const SetupOptions& options, OneMachine& machine) {
     if (prompter.possible()) {
         const Result<bool> agreed = prompter.agree(
             "Run this on one machine only; `holdfast setup grow` adds a second.\n"
-            "Stop every other client that has these keys now: running two gets you slashed. Start validating");
+            "Stop every other client that has these keys now: running two gets you slashed. Start validating",
+            false);
         if (!agreed) return fail(kSetupProgram, agreed.error().message);
         if (!agreed.value()) return fail(kSetupProgram, "nothing was written");
     }

@@ -344,7 +344,7 @@ std::vector<std::string> find_risks(const Settings& settings) {
     if (settings.cluster) {
         const protection::Cluster& cluster = *settings.cluster;
         const std::string quorum = protection::quorum_warning(cluster.quorum, cluster.members.size());
-        if (!quorum.empty()) risks.push_back(quorum);
+        if (cluster.quorum == cluster.members.size()) risks.push_back(quorum);
     }
     if (settings.beacon_nodes.size() == 2 && settings.attestation_threshold == 0) {
         risks.emplace_back(

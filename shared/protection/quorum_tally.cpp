@@ -48,7 +48,8 @@ std::string quorum_warning(std::size_t quorum, std::size_t members) {
     const bool survives_failure = quorum < members;
     const bool survives_amnesia = 2 * quorum > members + 1;
     if (!survives_failure) return head + "nothing is signed while any protector is down";
-    if (!survives_amnesia) return head + "safe only while no protector loses its database; 3 of 4 stays safe when one does";
+    if (!survives_amnesia)
+        return head + "a protector that loses its database must rejoin; 3 of 4 stays safe even if one starts empty";
     return {};
 }
 

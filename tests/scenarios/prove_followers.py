@@ -45,7 +45,7 @@ def start_haproxy(run: Run, pair: Pair) -> Callable[[], str | None]:
     """Returns a function that names the instance behind its port."""
     address = f"127.0.0.1:{free_port()}"
     servers = {f"10.0.0.{number}:7770": f"127.0.0.1:{instance.port}" for number, instance in enumerate(pair.both, 1)}
-    run.start("haproxy", ["haproxy", "-db", "-f", configure(run, "haproxy.cfg", "haproxy/holdfast.cfg", {"bind :7770": f"bind {address}", **servers})])
+    run.start("haproxy", ["haproxy", "-db", "-f", configure(run, "haproxy.cfg", "haproxy/holdfast.cfg", {"bind :7780": f"bind {address}", **servers})])
 
     def reached() -> str | None:
         try:
