@@ -6,12 +6,15 @@
 #include "cli/ask.hpp"
 #include "cli/distributed/cluster_terms.hpp"
 #include "cli/distributed/distributed_commands.hpp"
+#include "cli/distributed/handover.hpp"
 #include "cli/distributed/node_link.hpp"
 #include "cli/distributed/partial_signing.hpp"
+#include "cli/keys/installed_keys.hpp"
 #include "cli/keys/key_choice.hpp"
 #include "cli/shell_word.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/program.hpp"
+#include "shared/base/text.hpp"
 #include "shared/distributed/dkg/added_validators.hpp"
 #include "shared/distributed/lock/node_folder.hpp"
 #include "shared/distributed/partial_signatures/share_keys.hpp"
@@ -37,6 +40,7 @@ struct CreateOptions {
     std::vector<std::string> urls;
     std::string fault_model;
     std::string old_lock;
+    DroppedValidators dropped;
 
     distributed::ClusterPlan plan;
     [[nodiscard]] bool splits() const { return !split.keystores.empty(); }
@@ -76,11 +80,14 @@ void declare(OptionSet& set, CreateOptions& options) {
               .value = "FILE",
               .help = "with --split: lock of the DV cluster that the new one replaces, whose addresses are the default"},
              options.old_lock);
+    options.dropped.declare(set);
 }
 
 void validate_create_options(CreateOptions& options, Problems& problems) {
     if (const auto good = check_fault_model(options.fault_model); !good) problems.push_back(good.error().message);
-    auto addresses = parse_validator_addresses(options.terms, std::max<std::size_t>(1, options.validators), problems);
+    const std::size_t listed = std::max(options.terms.fee_recipient.size(), options.terms.withdrawal.size());
+    auto addresses = parse_validator_addresses(
+        options.terms, std::max<std::size_t>(1, options.splits() ? listed : options.validators), problems);
     options.plan = parse_cluster_terms(options.terms, !options.splits(), wall_now(), problems);
     options.plan.addresses = std::move(addresses);
     options.plan.nodes = options.nodes;
@@ -105,15 +112,45 @@ void validate_create_options(CreateOptions& options, Problems& problems) {
         problems.push_back("dir: " + options.folder + " already exists and is not empty");
 }
 
-Result<std::vector<SecretKey>> find_keys(const CreateOptions& options, Random& random) {
+// One --fee-recipient is the default, as for an instance. A list has an address for each key, in the order of `keys list`.
+Result<void> choose_split_addresses(CreateOptions& options, const signing::KeystoreLoad& load) {
+    const std::vector<PublicKey>& keys = load.loaded.keys;
+    auto& addresses = options.plan.addresses;
+    if (addresses.size() == 1) addresses = std::vector(keys.size(), addresses.front());
+    if (addresses.size() != keys.size()) {
+        return failure(ErrorCode::kInvalidArgument, "fee-recipient, withdrawal: got " + std::to_string(addresses.size()) +
+                                                        " addresses for " + count_text(keys.size(), "key") +
+                                                        "; give one, or one for each key");
+    }
+    if (!options.old_lock.empty() || options.terms.fee_recipient.size() > 1) return success();
+    std::size_t with_others = 0;
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+        signing::KeySettings own = load.settings.contains(keys[i]) ? load.settings.at(keys[i]) : signing::KeySettings{};
+        addresses[i].fee_recipient = std::exchange(own.fee_recipient, std::nullopt).value_or(addresses[i].fee_recipient);
+        if (!own.empty()) ++with_others;
+    }
+    if (with_others > 0)
+        print_warning("not included: the gas limit, graffiti and builder settings of " + count_text(with_others, "key"));
+    if (!load.fee_recipient_files.empty())
+        print_warning(load.fee_recipient_files.begin()->second + " is NOT followed: the lock gets its current address");
+    return success();
+}
+
+Result<std::vector<SecretKey>> find_keys(CreateOptions& options, Random& random) {
     std::vector<SecretKey> keys;
     if (!options.splits()) {
         for (std::uint64_t i = 0; i < options.validators; ++i) keys.push_back(ethereum::make_key(random));
         return keys;
     }
-    HOLDFAST_TRY(signing::KeyFolder folder, options.split.look());
+    HOLDFAST_TRY(Installation installation, find_installed_keys(options.split, ""));
     Prompter prompter{true};
-    HOLDFAST_TRY(const signing::KeystoreLoad load, open_keys(folder, prompter, KeyUse::kBesideOthers));
+    HOLDFAST_TRY(installation.identify({}, prompter));
+    warn_not_included(installation);
+    if (installation.folder.keys.empty()) return failure(ErrorCode::kNotFound, "there is no keystore of an enabled key");
+    for (signing::FoundKey& key : installation.folder.keys) installation.prepare_copy(key, true);
+    HOLDFAST_TRY(const signing::KeystoreLoad load, open_keys(installation.folder, prompter, KeyUse::kBesideOthers));
+    for (const std::string& note : installation.folder.notes) print_text(note + "\n");
+    HOLDFAST_TRY(choose_split_addresses(options, load));
     for (std::size_t i = 0; i < load.loaded.keys.size(); ++i)
         std::ranges::copy(load.loaded.vault.at(i), keys.emplace_back().writable().begin());
     if (keys.size() > kValidatorsMax)
@@ -126,6 +163,10 @@ Result<void> keep_old_addresses(CreateOptions& options, const std::vector<Secret
     HOLDFAST_TRY(const distributed::ClusterLock old, read_verified_lock(options.old_lock));
     const fs::path folder = folder_of_lock(options.old_lock);
     HOLDFAST_TRY(distributed::check_not_superseded(folder));
+    std::vector<PublicKey> kept;
+    kept.reserve(keys.size());
+    for (const SecretKey& key : keys) kept.push_back(ethereum::derive_public_key(key.view()));
+    HOLDFAST_TRY(distributed::check_keeps_validators(old, kept, options.dropped.keys));
     HOLDFAST_TRY(const auto addresses, read_addresses(old, folder));
     const ClusterTerms& terms = options.terms;
     const auto differs = [&addresses](const auto& one) { return one.withdrawal != addresses.front().withdrawal; };
@@ -134,7 +175,7 @@ Result<void> keep_old_addresses(CreateOptions& options, const std::vector<Secret
     options.plan.compounding = options.plan.compounding || old.definition.compounding;
     const distributed::ShareKeys old_keys{old, 0};
     for (std::size_t i = 0; i < keys.size() && (terms.withdrawal.empty() || terms.fee_recipient.empty()); ++i) {
-        const PublicKey key = ethereum::derive_public_key(keys[i].view());
+        const PublicKey& key = kept[i];
         const std::optional<std::size_t> position = old_keys.index_of(key);
         if (!position)
             return failure(ErrorCode::kNotFound,
@@ -182,13 +223,15 @@ void print_next_steps(const CreateOptions& options, const distributed::ClusterLo
         text += "Consensus still needs " + std::to_string(distributed::safe_threshold(options.nodes)) +
                 " nodes online. With --fault-model crash, which assumes that no node is malicious, a majority is enough.\n";
     }
+    for (std::size_t i = 0; options.splits() && i < keys; ++i)
+        text += "  " + to_short_hex(lock.validators[i].key) + " pays " + to_hex(options.plan.addresses[i].fee_recipient) + "\n";
     text += "\nVerify the cluster:\n  holdfast distributed check " + folder +
             "\nThen move each node folder to its own machine and delete " + options.folder + " here: any " +
             std::to_string(threshold) + " folders together reveal the keys.\n";
     if (!options.old_lock.empty()) {
         text +=
             "\nBefore any new node signs, stop the old nodes and import their slashing-protection data on each new one:\n"
-            "  holdfast distributed stop OLDFOLDER\n  holdfast distributed take NEWFOLDER stopped-node*.json\n"
+            "  holdfast distributed stop OLDFOLDER --new NEWFOLDER\n  holdfast distributed take NEWFOLDER stopped-node*.json\n"
             "Once the new cluster attests, destroy the old shares, the combined keys and all their backups.\n";
     } else if (options.splits()) {
         text +=
@@ -223,7 +266,6 @@ int run_distributed_create(const Words& words) {
     const auto keys = find_keys(options, random);
     if (!keys) return fail(kCreateProgram, keys.error().message);
     distributed::ClusterPlan& plan = options.plan;
-    if (options.splits()) plan.addresses = std::vector(keys.value().size(), plan.addresses.front());
     if (const auto kept = options.old_lock.empty() ? success() : keep_old_addresses(options, keys.value()); !kept)
         return fail(kCreateProgram, kept.error().message);
     const distributed::DealtCluster cluster =

@@ -271,6 +271,9 @@ Result<int> generate(const GenerateOptions& options, const fs::path& folder) {
                         (folder / distributed::kOverridesFile).c_str());
         }
     }
+    // Validators that are added while this resharing waits would be missing from its result. A failure is reported at the end.
+    if (std::error_code error; plan.reshares() && !finished && fs::is_directory(options.old, error))
+        static_cast<void>(distributed::mark_reshared(options.old));
     secrets.old_shares = std::move(old.shares);
     return run_generation({plan, old.lock ? &*old.lock : nullptr, me, folder, finished ? "" : options.old, messages},
                           std::move(secrets));

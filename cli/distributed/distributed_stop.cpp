@@ -3,11 +3,13 @@
 
 #include "cli/distributed/distributed_commands.hpp"
 #include "cli/distributed/handover.hpp"
+#include "cli/distributed/partial_signing.hpp"
 #include "cli/prompter.hpp"
 #include "cli/shell_word.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/program.hpp"
 #include "shared/distributed/dkg/added_validators.hpp"
+#include "shared/distributed/reshare/past_shares.hpp"
 
 namespace holdfast::cli {
 
@@ -20,6 +22,19 @@ Result<void> agree_to_stop(const std::string& folder, bool yes) {
                  "This stops the shares in %s permanently. First make sure that the new shares are complete on all machines.\n",
                  folder.c_str());
     return confirm_by_typing("stop", yes);
+}
+
+// The receipts are for the lock that the successor was made from.
+Result<void> verify_successor(const distributed::NodeFolder& old, const std::string& path, const DroppedValidators& dropped) {
+    if (path.empty()) {
+        print_warning("without --new, nothing verifies that the new cluster has all validators");
+        return success();
+    }
+    HOLDFAST_TRY(const distributed::ClusterLock fresh, read_verified_lock(path));
+    HOLDFAST_TRY(dropped.check_successor(old.lock, fresh));
+    const auto origin = distributed::read_lock((folder_of_lock(path) / distributed::kOldLockFile).string());
+    if (!origin || origin.value().lock_hash == old.lock.lock_hash) return success();
+    return failure(ErrorCode::kRefused, path + " was made from another lock than that of " + old.path.string());
 }
 
 int report_stop(const Stop& stop, const distributed::NodeFolder& folder, const Connection& connection) {
@@ -48,10 +63,18 @@ int run_distributed_stop(const Words& words) {
         kStopProgram,
         "permanently stop a node's shares after a resharing, and write a stop receipt for the new nodes. A running instance "
         "signs nothing afterwards",
-        "Example:\n  holdfast distributed stop /etc/holdfast/node0\n"
+        "Example:\n  holdfast distributed stop /etc/holdfast/node0 --new new/node0\n"
         "\nExit codes: 0 all protectors halted the shares, 3 a quorum did, 1 fewer did and the node has not stopped, 2 usage "
         "error.\n"};
     connection.declare(set);
+    std::string successor;
+    set.text({.name = "new",
+              .value = "PATH",
+              .help = "a node folder or the lock of the new cluster, to verify before anything stops",
+              .in_file = false},
+             successor);
+    DroppedValidators dropped;
+    dropped.declare(set);
     set.toggle({.name = "never-signed",
                 .help = "confirm that the shares never signed, if the protectors have no record of them",
                 .in_file = false},
@@ -64,6 +87,8 @@ int run_distributed_stop(const Words& words) {
     if (!folder) return fail(kStopProgram, folder.error().message);
     if (const auto newest = distributed::check_not_superseded(operands.front()); !newest)
         return fail(kStopProgram, newest.error().message);
+    if (const auto usable = verify_successor(folder.value(), successor, dropped); !usable)
+        return fail(kStopProgram, usable.error().message + ". Nothing was stopped");
     if (const auto agreed = agree_to_stop(operands.front(), yes); !agreed) return fail(kStopProgram, agreed.error().message);
     const auto stop = stop_node(connection, folder.value(), options);
     if (!stop) return fail(kStopProgram, stop.error().message);

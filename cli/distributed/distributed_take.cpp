@@ -37,6 +37,7 @@ Result<std::vector<ReceiptFile>> read_receipts(const Words& files) {
 struct TakeArguments {
     Connection connection;
     TakeOptions options;
+    DroppedValidators dropped;
     std::string old_lock;
     bool no_receipts{false};
     bool yes{false};
@@ -44,6 +45,7 @@ struct TakeArguments {
 
 void declare(OptionSet& set, TakeArguments& arguments) {
     arguments.connection.declare(set);
+    arguments.dropped.declare(set);
     set.text({.name = "old-lock",
               .value = "FILE",
               .help = "the lock of the old shares",
@@ -78,6 +80,9 @@ Result<HistoryImport> take(const TakeArguments& arguments, const std::string& pa
         return import_safe_floor(arguments.connection, folder);
     }
     HOLDFAST_TRY(take_old_lock(folder, arguments.old_lock));
+    if (const auto old = distributed::read_lock((folder.path / distributed::kOldLockFile).string())) {
+        HOLDFAST_TRY(arguments.dropped.check_successor(old.value(), folder.lock));
+    }
     HOLDFAST_TRY(const std::vector<ReceiptFile> receipts, read_receipts(files));
     return take_history(arguments.connection, folder, receipts, arguments.options);
 }
@@ -113,7 +118,9 @@ int run_distributed_take(const Words& words) {
     if (connection.json || code == kExitFailed) return code;
     std::printf("\n%s\nYou can now start this node's instance: --dv-node-dir %s\n", taken.value().summary.c_str(),
                 shell_word(folder).c_str());
-    if (!operands.empty()) {
+    if (!arguments.dropped.keys.empty()) {
+        print_text("Keep the old shares until the dropped validators have exited, or their keys are safe elsewhere.\n");
+    } else if (!operands.empty()) {
         std::printf(
             "Once the new cluster attests, every old operator must destroy the old shares: %s in the old folder, and its "
             "backups.\nA threshold of old shares still reveals the validator keys.\n",

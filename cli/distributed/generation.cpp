@@ -215,6 +215,11 @@ private:
         if (!settings_.plan.reshares()) {
             HOLDFAST_TRY(distributed::store_deposits(lock, settings_.folder, first));
         }
+        // Another ceremony may have used the old folder meanwhile.
+        if (std::error_code error; std::filesystem::is_directory(settings_.old_folder, error)) {
+            HOLDFAST_TRY(adds ? distributed::check_not_reshared(settings_.old_folder)
+                              : distributed::check_not_superseded(settings_.old_folder));
+        }
         HOLDFAST_TRY(distributed::delete_ceremony_key(settings_.folder));
         // A new operator has only the old lock file.
         if (std::error_code error; std::filesystem::is_directory(settings_.old_folder, error)) {
@@ -236,8 +241,8 @@ private:
         } else {
             text +=
                 "The new shares cannot sign until the old ones have stopped. On each old node, then on each new one:\n"
-                "  holdfast distributed stop OLDFOLDER\n  holdfast distributed take " +
-                folder + " stopped-node*.json\n";
+                "  holdfast distributed stop OLDFOLDER --new " +
+                folder + "\n  holdfast distributed take " + folder + " stopped-node*.json\n";
         }
         print_status_line(text + "Waiting for the other nodes to receive the last messages.");
         return success();

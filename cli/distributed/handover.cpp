@@ -6,6 +6,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "cli/keys.hpp"
 #include "cli/protection/halts.hpp"
 #include "cli/protection/history.hpp"
 #include "cli/protection/recorded_history.hpp"
@@ -99,6 +100,25 @@ Error unknown_shares(const distributed::NodeFolder& folder) {
 }
 
 }  // namespace
+
+void DroppedValidators::declare(OptionSet& set) {
+    set.list({.name = "drop",
+              .value = "KEY,..",
+              .help = "validators of the old cluster that the new one omits on purpose",
+              .in_file = false},
+             texts);
+    set.check_with([this](Problems& problems) {
+        for (const std::string& text : texts) add_key(text, keys, problems);
+    });
+}
+
+Result<void> DroppedValidators::check_successor(const ClusterLock& old, const ClusterLock& fresh) const {
+    HOLDFAST_TRY(distributed::check_shares_replaced(old, fresh));
+    std::vector<PublicKey> kept;
+    kept.reserve(fresh.validators.size());
+    for (const auto& validator : fresh.validators) kept.push_back(validator.key);
+    return distributed::check_keeps_validators(old, kept, keys);
+}
 
 Result<Stop> stop_node(const Connection& connection, const distributed::NodeFolder& old, const StopOptions& options) {
     // The wrong folder or the wrong protectors must be refused before anything is halted.

@@ -43,4 +43,16 @@ struct HistoryImport {
 // signer of these validators must have stopped. Blocks.
 [[nodiscard]] Result<HistoryImport> import_safe_floor(const Connection& connection, const distributed::NodeFolder& fresh);
 
+// The validators that the operator leaves out of a new cluster on purpose.
+struct DroppedValidators {
+    std::vector<std::string> texts;
+    std::vector<PublicKey> keys;
+
+    // Declares --drop. The object must outlive set.parse().
+    void declare(OptionSet& set);
+    // Fails unless `fresh` has new shares of all other validators of `old`.
+    [[nodiscard]] Result<void> check_successor(const distributed::ClusterLock& old,
+                                               const distributed::ClusterLock& fresh) const;
+};
+
 }  // namespace holdfast::cli

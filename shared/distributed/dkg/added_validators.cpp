@@ -77,9 +77,10 @@ Result<void> mark_reshared(const std::filesystem::path& old_folder) {
 Result<void> check_not_reshared(const std::filesystem::path& folder) {
     const std::filesystem::path file = folder / kResharedFile;
     if (std::error_code error; !std::filesystem::exists(file, error)) return success();
-    return failure(ErrorCode::kRefused, "the shares beside " + file.string() +
-                                            " were reshared, and the new cluster would lack the added validators: add them to "
-                                            "the new folders. If all operators have deleted those, delete that file");
+    return failure(ErrorCode::kRefused,
+                   "the shares beside " + file.string() +
+                       " were reshared or are being reshared, and the new cluster would lack the added validators: add them to "
+                       "the new folders. If all operators have deleted those, delete that file");
 }
 
 }  // namespace holdfast::distributed

@@ -22,6 +22,21 @@ Result<bool> has_stopped(const NodeFolder& folder) {
     return cluster.value() == folder.lock.lock_hash;
 }
 
+Result<void> check_keeps_validators(const ClusterLock& old, const std::vector<PublicKey>& kept,
+                                    const std::vector<PublicKey>& dropped) {
+    std::unordered_set<PublicKey> named{kept.begin(), kept.end()};
+    named.insert(dropped.begin(), dropped.end());
+    std::string missing;
+    for (const DistributedValidator& validator : old.validators) {
+        if (!named.contains(validator.key)) missing += "\n  " + to_hex(validator.key);
+    }
+    if (missing.empty()) return success();
+    return failure(ErrorCode::kRefused,
+                   "the new cluster lacks these validators of the old one:" + missing +
+                       "\nThe old shares may be the only copy of their keys: keep them. Create the new cluster with all keys, "
+                       "or name these with --drop if they have exited or run elsewhere");
+}
+
 Result<void> keep_old_lock(const NodeFolder& folder, const ClusterLock& old) {
     if (old.lock_hash == folder.lock.lock_hash)
         return failure(ErrorCode::kRefused, "the old lock is the current lock of " + folder.path.string());

@@ -22,6 +22,10 @@ inline constexpr const char* kHistoryTakenFile = "history-taken";
 // Whether this folder's shares were stopped. A receipt of another cluster is ignored; an unreadable one is an error.
 [[nodiscard]] Result<bool> has_stopped(const NodeFolder& folder);
 
+// kRefused unless the successor has every validator of `old`, except those that the operator names in `dropped`.
+[[nodiscard]] Result<void> check_keeps_validators(const ClusterLock& old, const std::vector<PublicKey>& kept,
+                                                  const std::vector<PublicKey>& dropped);
+
 // Writes kOldLockFile. kRefused if a different one exists, or if `old` is this folder's own lock.
 [[nodiscard]] Result<void> keep_old_lock(const NodeFolder& folder, const ClusterLock& old);
 // This node's shares of the validators in kOldLockFile; empty if that file does not exist.
