@@ -303,7 +303,7 @@ Task<Result<void>> Program::Impl::open_cluster_node() {
         co_await DistributedRuntime::open(settings_.cluster_node, std::move(with));
     if (!opened) co_return with_context("dv-node-dir", opened.error());
     covalidation_ = std::move(opened).value();
-    const Result<void> loaded = co_await follower_.load_cluster(covalidation_->folder());
+    const Result<void> loaded = co_await follower_.load_cluster(covalidation_->folder(), covalidation_->transport());
     if (!loaded) co_return with_context("dv-node-dir", loaded.error());
     co_return success();
 }

@@ -9,6 +9,7 @@
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
 #include "shared/distributed/duties/cluster_validators.hpp"
+#include "shared/distributed/operations/operation_files.hpp"
 #include "shared/duties/registry/settings_source.hpp"
 #include "shared/ethereum/hash.hpp"
 #include "shared/net/url.hpp"
@@ -201,7 +202,7 @@ Task<Result<void>> SettingsFollower::load() {
     co_return success();
 }
 
-Task<Result<void>> SettingsFollower::load_cluster(const distributed::NodeFolder& folder) {
+Task<Result<void>> SettingsFollower::load_cluster(const distributed::NodeFolder& folder, distributed::HttpTransport& peers) {
     if (!disk_) disk_ = std::make_unique<WorkerPool>(1);
     auto work = [&folder, data_dir = settings_.data_dir] {
         return distributed::RegistrationStore::open(folder.lock, folder.path, data_dir);
@@ -209,7 +210,7 @@ Task<Result<void>> SettingsFollower::load_cluster(const distributed::NodeFolder&
     Result<distributed::RegistrationStore> store = co_await disk_->run(std::move(work));
     if (!store) co_return store.error();
     Source source{(folder.path / distributed::kOverridesFile).string()};
-    cluster_ = std::make_unique<Cluster>(Cluster{folder, std::move(store).value(), std::move(source)});
+    cluster_ = std::make_unique<Cluster>(Cluster{folder, peers, std::move(store).value(), std::move(source)});
     apply_cluster();
     const std::size_t count = cluster_->store.registrations().overrides().size();
     if (count > 0) {
@@ -221,6 +222,7 @@ Task<Result<void>> SettingsFollower::load_cluster(const distributed::NodeFolder&
 
 void SettingsFollower::apply_cluster() {
     const distributed::NodeFolder& folder = cluster_->folder;
+    cluster_->peers.set_registrations(distributed::render_overrides(cluster_->store.registrations().overrides()));
     settings_.registry.set_cluster(distributed::cluster_validators(folder.lock, folder.node, cluster_->store.registrations()));
 }
 
@@ -244,9 +246,14 @@ Task<void> SettingsFollower::save_and_report_cluster() {
     report(cluster_->source, outcome);
 }
 
-Task<void> SettingsFollower::update_cluster(const std::function<void()>& on_change) {
+Task<void> SettingsFollower::update_cluster(const std::function<void()>& on_change, std::string of_peer) {
     cluster_->source.busy_since = clock_.steady();
-    auto work = [store = &cluster_->store] { return store->reload(); };
+    auto work = [store = &cluster_->store, of_peer = std::move(of_peer)] {
+        const Result<bool> adopted = of_peer.empty() ? Result<bool>{false} : store->adopt(of_peer);
+        if (!adopted) log_warn("Rejected the builder registrations of a peer: {}", adopted.error().message);
+        if (adopted && adopted.value()) log_info("Received newer builder registrations from a peer");
+        return store->reload() || (adopted && adopted.value());
+    };
     const bool changed = co_await disk_->run(std::move(work));
     if (changed) {
         std::vector<PublicKey> keys;
@@ -269,7 +276,8 @@ Task<void> SettingsFollower::run(std::function<void()> on_change) {
     while (!sources_.empty() || cluster_ || edits_unsaved_ || !edits_.problem().empty()) {
         // By the wall clock, so that both instances of a pair see a change at the same time.
         co_await sleep_for(clock_, period - std::chrono::duration_cast<Duration>(clock_.now().time_since_epoch()) % period);
-        if (cluster_) co_await update_cluster(on_change);
+        std::string of_peer;
+        if (cluster_) co_await update_cluster(on_change, of_peer);
         for (Source& source : sources_) {
             const std::optional<Root> before = source.applied;
             source.busy_since = clock_.steady();
@@ -282,6 +290,8 @@ Task<void> SettingsFollower::run(std::function<void()> on_change) {
             scan_edits();
         }
         co_await review_edits();
+        if (cluster_) of_peer = co_await cluster_->peers.fetch_registrations();
+        if (!of_peer.empty()) co_await update_cluster(on_change, std::move(of_peer));
     }
 }
 

@@ -15,6 +15,7 @@
 #include "shared/base/worker_pool.hpp"
 #include "shared/distributed/lock/node_folder.hpp"
 #include "shared/distributed/operations/registration_store.hpp"
+#include "shared/distributed/p2p/http_transport.hpp"
 #include "shared/duties/registry/settings_source.hpp"
 #include "shared/net/http_client.hpp"
 #include "shared/validator/health.hpp"
@@ -27,8 +28,8 @@ public:
     SettingsFollower(Executor executor, Clock& clock, Settings& settings)
         : executor_{std::move(executor)}, clock_{clock}, settings_{settings} {}
 
-    // On a DV node, before load(): reads the registrations in force. Fails if they are unknown. `folder` must outlive run().
-    Task<Result<void>> load_cluster(const distributed::NodeFolder& folder);
+    // On a DV node, before load(): reads the registrations in force. Fails if they are unknown. Both must outlive run().
+    Task<Result<void>> load_cluster(const distributed::NodeFolder& folder, distributed::HttpTransport& peers);
     // Before the keys are loaded: reads the sources that the options name, or else their copies in the data directory. Fails if
     // a source has neither, because blocks would pay the wrong address.
     Task<Result<void>> load();
@@ -53,6 +54,7 @@ private:
 
     struct Cluster {
         const distributed::NodeFolder& folder;
+        distributed::HttpTransport& peers;
         distributed::RegistrationStore store;  // in use by disk_ while source.busy_since is set
         Source source;
         LogThrottle save_problem{};
@@ -77,7 +79,7 @@ private:
     Task<Result<void>> load_source(Source& source);
     void apply_cluster();
     Task<void> save_and_report_cluster();
-    Task<void> update_cluster(const std::function<void()>& on_change);
+    Task<void> update_cluster(const std::function<void()>& on_change, std::string of_peer);
     void scan_edits();
     Task<void> review_edits();
     void report_unknown_keys() const;

@@ -53,6 +53,7 @@ public:
     DistributedRuntime(DistributedDependencies deps, Files files);
 
     [[nodiscard]] const distributed::NodeFolder& folder() const { return folder_; }
+    [[nodiscard]] distributed::HttpTransport& transport() { return transport_; }
     [[nodiscard]] const distributed::ShareKeys& keys() const { return keys_; }
     // Checks that the protectors hold slashing-protection data for the reshared keys, if any (share_history.hpp).
     Task<Result<void>> check_reshared_history(SteadyTime deadline);

@@ -1,5 +1,6 @@
 #include "shared/distributed/operations/registration_store.hpp"
 
+#include <set>
 #include <system_error>
 #include <utility>
 
@@ -74,6 +75,22 @@ bool RegistrationStore::reload() {
     const std::string mismatch = registrations_.mismatch(merged.value());
     problem_ = mismatch.empty() ? "" : file_.string() + ": " + mismatch;
     return registrations_.overrides() != before;
+}
+
+Result<bool> RegistrationStore::adopt(std::string_view text) {
+    HOLDFAST_TRY(std::vector<SignedRegistration> newer, parse_overrides(text));
+    std::set<PublicKey> seen;
+    std::erase_if(newer, [&](const SignedRegistration& one) {
+        const SignedRegistration* current = registrations_.find(one.message.pubkey);
+        return current == nullptr || one.message.timestamp <= current->message.timestamp ||
+               !seen.insert(one.message.pubkey).second;
+    });
+    if (newer.empty()) return false;
+    HOLDFAST_TRY(registrations_.merge(newer));
+    reload();
+    if (!file_is_invalid_) static_cast<void>(write_overrides(registrations_, file_));
+    text_.reset();
+    return true;
 }
 
 Result<void> RegistrationStore::save_applied() {

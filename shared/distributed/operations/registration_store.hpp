@@ -26,6 +26,10 @@ public:
 
     // Reads kOverridesFile again. Returns whether a registration has changed.
     bool reload();
+    // Adopts the newer registrations of a peer's overrides file, which carry their validators' signatures. Returns whether
+    // there were any. Updates kOverridesFile if it can, because a resharing reads that; otherwise reload() reports it as
+    // outdated.
+    Result<bool> adopt(std::string_view text);
     // Writes kAppliedOverridesFile, unless it is up to date.
     Result<void> save_applied();
 

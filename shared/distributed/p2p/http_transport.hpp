@@ -44,6 +44,7 @@ inline constexpr const char* kMessagesPath = "/v1/messages";
 inline constexpr const char* kNodesPath = "/v1/nodes";
 inline constexpr const char* kPollPath = "/v1/poll";
 inline constexpr const char* kTestPath = "/v1/test";
+inline constexpr const char* kRegistrationsPath = "/v1/registrations";
 
 // Headers of POST /v1/messages. In the response: the server's time in nanoseconds since 1970.
 inline constexpr const char* kTimeHeader = "x-holdfast-time";
@@ -102,6 +103,11 @@ public:
     using TestHandler = std::function<Task<Result<std::string>>()>;
     void on_test(TestHandler handler) { test_handler_ = std::move(handler); }
     void set_fee_recipients(const Root& hash) { settings_.configuration.fee_recipients = short_hash(hash); }
+    // Serves this overrides file at GET /v1/registrations.
+    void set_registrations(std::string json);
+    // Asks the next peer in turn for its overrides file. Empty if that is unavailable, or equals this node's or the peer's last
+    // one.
+    Task<std::string> fetch_registrations();
     // The response to GET /v1/nodes.
     [[nodiscard]] NodesView view() const;
     [[nodiscard]] std::uint16_t port() const { return server_->port(); }
@@ -159,6 +165,7 @@ private:
         std::map<std::uint64_t, Unacknowledged> unacknowledged{};
         PeerClock clock{};
         LogThrottle complaint{};
+        std::string registrations_digest{};  // of the last file that it returned
 
         [[nodiscard]] LaneState& lane(Lane which) { return lanes[static_cast<std::size_t>(which)]; }
     };
@@ -185,6 +192,9 @@ private:
     std::size_t validators_in_use_{0};
     Handler handler_;
     TestHandler test_handler_;
+    std::string registrations_;
+    std::string registrations_digest_;
+    std::size_t registration_requests_{0};
     std::shared_ptr<bool> running_{std::make_shared<bool>(false)};  // shared with waiting polls, which may outlive this object
 
     FrameFilter filter_;

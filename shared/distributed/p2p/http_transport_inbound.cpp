@@ -4,6 +4,7 @@
 
 #include "shared/base/log.hpp"
 #include "shared/distributed/p2p/http_transport.hpp"
+#include "shared/ethereum/hash.hpp"
 #include "shared/net/browser_guard.hpp"
 
 namespace holdfast::distributed {
@@ -12,6 +13,10 @@ namespace {
 // Duties share the thread, so reading yields after this time.
 constexpr Duration kTimeSlice = std::chrono::milliseconds{2};
 constexpr Duration kYieldPause = std::chrono::microseconds{100};
+
+std::string digest_of_file(const std::string& text) {
+    return to_hex(ethereum::sha256({reinterpret_cast<const std::uint8_t*>(text.data()), text.size()}));
+}
 
 }  // namespace
 
@@ -23,6 +28,10 @@ Task<net::Reply> HttpTransport::respond(net::ServerRequest request) {
     if (request.path == kNodesPath) {
         if (request.message.method != "GET") co_return net::make_error(405, request.path + " requires GET");
         co_return net::make_response(200, "application/json", render_nodes_view(view()));
+    }
+    if (request.path == kRegistrationsPath && request.message.method == "GET") {
+        const bool is_known = request.parameter("except").value_or("").find(registrations_digest_) != std::string::npos;
+        co_return net::make_response(200, "application/json", is_known ? std::string{} : registrations_);
     }
     if (request.path == kTestPath && request.message.method == "POST" && test_handler_) {
         if (generation_ == 0) co_return net::make_error(503, "this process is not on duty");
@@ -36,6 +45,25 @@ Task<net::Reply> HttpTransport::respond(net::ServerRequest request) {
     if (request.path == kMessagesPath) co_return receive(std::move(request));
     net::HttpResponse response = co_await serve_poll(std::move(request));
     co_return response;
+}
+
+void HttpTransport::set_registrations(std::string json) {
+    registrations_digest_ = digest_of_file(json);
+    registrations_ = std::move(json);
+}
+
+Task<std::string> HttpTransport::fetch_registrations() {
+    constexpr Duration kFetchLimit = std::chrono::seconds{5};
+    if (!*running_ || links_.empty()) co_return std::string{};
+    Link& link = links_[registration_requests_++ % links_.size()];
+    if (!link.is_up) co_return std::string{};
+    const std::shared_ptr<net::HttpClient> http = poll_http_;  // keeps the client alive during the wait
+    net::HttpRequest request;
+    request.url = link.url + kRegistrationsPath + "?except=" + registrations_digest_ + "," + link.registrations_digest;
+    Result<net::HttpResponse> response = co_await http->send(std::move(request), clock_.steady() + kFetchLimit);
+    if (!response || !response.value().ok() || response.value().body.empty()) co_return std::string{};
+    link.registrations_digest = digest_of_file(response.value().body);
+    co_return std::move(response.value().body);
 }
 
 // The certificate identifies the sender. Plain HTTP (loopback only) has none, so the first frame's author is used.
