@@ -8,6 +8,7 @@
 #include "shared/base/file.hpp"
 #include "shared/distributed/lock/lock.hpp"
 #include "shared/distributed/lock/lock_check.hpp"
+#include "shared/distributed/operations/registration_store.hpp"
 #include "shared/ethereum/address.hpp"
 #include "shared/stakewise/ssv.hpp"
 
@@ -50,12 +51,16 @@ Result<std::vector<KnownValidator>> read_clusters(const std::vector<std::string>
             return failure(ErrorCode::kInvalidArgument, file + " is not for the chain " + std::string{network.name});
         const Result<void> verified = distributed::verify_lock(lock);
         if (!verified) return with_context(file, verified.error());
+        const auto overrides = distributed::RegistrationStore::open(lock, std::filesystem::path{file}.parent_path());
         for (std::size_t i = 0; i < lock.validators.size(); ++i) {
             const distributed::DistributedValidator& one = lock.validators[i];
             if (!known.insert(one.key).second)
                 return failure(ErrorCode::kInvalidArgument, file + ": the validator " + to_hex(one.key) + " is listed twice");
             all.push_back({one.key, definition.validators[i].withdrawal, definition.name,
-                           static_cast<std::size_t>(definition.threshold), one.indexed_shares()});
+                           static_cast<std::size_t>(definition.threshold), one.indexed_shares(), file,
+                           definition.validators[i].fee_recipient});
+            if (overrides && overrides.value().registrations().is_overridden(one.key))
+                all.back().fee_recipient = overrides.value().registrations().find(one.key)->message.fee_recipient;
         }
     }
     return all;

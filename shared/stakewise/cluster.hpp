@@ -18,6 +18,8 @@ struct KnownValidator {
     std::string cluster;                           // the cluster's name
     std::size_t threshold{0};                      // number of shares needed to sign
     std::vector<ethereum::PublicKeyShare> shares;  // one per node; Obol numbers them from 1
+    std::string lock_file{};                       // empty for other sources
+    std::optional<Address> fee_recipient{};        // from the lock and the overrides file beside it
 
     // Returns nullopt if no node has this index.
     [[nodiscard]] std::optional<PublicKey> share(std::uint64_t index) const;

@@ -18,6 +18,7 @@ from .http_server import Handler, Server
 from .processes import Process, Run, free_ports, run_program
 
 VAULT = "0x5aaeb6053f3e94c9b9a09f33669435e7ef1beaed"
+ESCROW = "0x" + "55" * 20  # as in mock_vault_cluster
 ETHER = 10**9  # in Gwei
 FIRST_INDEX = 100  # the next validator index, which is the chain's validator count
 _DEPOSIT_EVENT = "0x649bbc62d0e31342afea4e5cd82d4049e7e1ee912fc0889aa790803be39038c5"
@@ -130,6 +131,8 @@ class VaultWorld:
 
     def __init__(self, manager: str, oracles: int = 5, first_index: int = FIRST_INDEX, chain: Chain = HOODI) -> None:
         self.manager, self.nonce, self._first, self.chain = manager, 0, first_index, chain
+        self.escrow = ESCROW
+        self.accounts: set[str] = set()  # addresses without code
         self.deposits: list[str] = []
         self._signatures: dict[str, str] = {}
         self._deposited: list[float] = []  # when
@@ -208,7 +211,10 @@ class VaultWorld:
             with self._lock:
                 count = sum(topic == _DEPOSIT_EVENT and block <= int(parameters[1], 16) for block, _, topic, _ in self._events)
             return "0x" + _event_data([count.to_bytes(8, "little")]).hex()
-        answers = {"0xc5f2892f": self.root(), "0x24a14b14": _word(self.nonce), "0xb1f0e7c7": bytes(12) + bytes.fromhex(self.manager[2:])}
+        if parameters[0]["to"].lower() in self.accounts:
+            return "0x"
+        answers = {"0xc5f2892f": self.root(), "0x24a14b14": _word(self.nonce), "0xb1f0e7c7": bytes(12) + bytes.fromhex(self.manager[2:]),
+                   "0x" + curve.keccak256(b"mevEscrow()")[:4].hex(): bytes(12) + bytes.fromhex(self.escrow[2:])}
         return "0x" + answers[parameters[0]["data"]].hex()
 
     def beacon(self, path: str, body: dict[str, Any]) -> Any:

@@ -1,4 +1,3 @@
-holdfast_local_names(program.cpp kNotFound)
 holdfast_local_names(service.cpp kOk)
 holdfast_module(relayer
     SOURCES account_keystore.cpp body.cpp registry.cpp chain.cpp claims.cpp intake.cpp ipfs.cpp listing.cpp manager.cpp node_names.cpp options.cpp

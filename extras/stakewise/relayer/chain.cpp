@@ -20,6 +20,7 @@ constexpr std::string_view kDepositEvent = "0x649bbc62d0e31342afea4e5cd82d4049e7
 constexpr std::uint32_t kGetDepositRoot = 0xc5f2892f;
 constexpr std::uint32_t kGetDepositCount = 0x621fd130;
 constexpr std::uint32_t kValidatorsManager = 0xb1f0e7c7;
+constexpr std::uint32_t kMevEscrow = 0x3229fa95;
 constexpr std::uint32_t kValidatorsManagerNonce = 0x24a14b14;
 
 // A chain this young may have no finalized block.
@@ -465,15 +466,20 @@ Task<Result<stakewise::Octets>> Chain::call_at_head(Address contract, std::uint3
     co_return result;
 }
 
-Task<Result<Address>> Chain::manager_of(Address vault) {
-    const Result<stakewise::Octets> output = co_await call_at_head(vault, kValidatorsManager);
-    if (!output) co_return output.error();
-    Address manager;
-    if (output.value().size() != Root::size())
-        co_return failure(ErrorCode::kMalformed, to_hex(vault) + " is not a vault with a validators manager");
-    std::copy(output.value().end() - Address::size(), output.value().end(), manager.bytes.begin());
-    co_return manager;
+Task<Result<Address>> Chain::address_from(Address vault, std::uint32_t selector) {
+    const Result<stakewise::Octets> output = co_await call_at_head(vault, selector);
+    // An account returns nothing, and another contract reverts.
+    if (!output && output.error().message.find("revert") == std::string::npos) co_return output.error();
+    if (!output || output.value().size() != Root::size())
+        co_return failure(ErrorCode::kNotFound, to_hex(vault) + " is not a vault with a validators manager");
+    Address address;
+    std::copy(output.value().end() - Address::size(), output.value().end(), address.bytes.begin());
+    co_return address;
 }
+
+Task<Result<Address>> Chain::manager_of(Address vault) { return address_from(vault, kValidatorsManager); }
+
+Task<Result<Address>> Chain::escrow_of(Address vault) { return address_from(vault, kMevEscrow); }
 
 Task<Result<std::uint64_t>> Chain::nonce_of(Address vault) {
     const Result<stakewise::Octets> output = co_await call_at_head(vault, kValidatorsManagerNonce);

@@ -85,7 +85,9 @@ public:
     // The index of the chain's next new validator, for first-generation operators. Cached for a slot.
     Task<Result<ValidatorIndex>> next_index();
     // Both read the vault at the current head.
+    // Both return kNotFound for an address that is not a vault.
     Task<Result<Address>> manager_of(Address vault);
+    Task<Result<Address>> escrow_of(Address vault);
     Task<Result<std::uint64_t>> nonce_of(Address vault);
 
     [[nodiscard]] stakewise::ExecutionNodes& execution() { return execution_; }
@@ -152,6 +154,7 @@ private:
     Task<void> save_progress(Update& update);
     Task<Result<std::string>> fetch(std::string gateway, std::string cid);
     Task<Result<stakewise::Octets>> call_at_head(Address contract, std::uint32_t function);
+    Task<Result<Address>> address_from(Address vault, std::uint32_t selector);
     void on_failure(std::string_view what) const {
         if (deps_.on_failure) deps_.on_failure(what);
     }

@@ -15,6 +15,7 @@
 #include "shared/base/parallel.hpp"
 #include "shared/base/resource_limits.hpp"
 #include "shared/base/systemd.hpp"
+#include "shared/base/text.hpp"
 #include "shared/net/listener_limits.hpp"
 
 namespace holdfast::relayer {
@@ -24,7 +25,6 @@ namespace {
 constexpr Duration kStopTime = std::chrono::seconds{2};
 constexpr std::size_t kKeystoreMax = 100'000;
 constexpr std::size_t kBodyMax = 16U << 20U;
-constexpr int kNotFound = 404;
 
 // Without a client CA, only the server certificate can expire.
 std::optional<net::TlsFiles> watched(const Options& options) {
@@ -218,28 +218,59 @@ Task<std::vector<std::string>> Program::compare_managers() {
     std::set<Address> vaults;
     for (const KnownValidator& one : options_.validators) vaults.insert(one.vault);
     std::vector<std::string> problems;
-    std::string mismatch;
+    std::vector<std::string> other_owners;
     for (const Address& vault : vaults) {
         const Result<Address> manager = co_await chain_->manager_of(vault);
+        // A failed request leaves the vault's previous result unchanged.
         if (!manager) {
-            problems.push_back(manager.error().message);
-        } else if (manager.value() != manager_->address()) {
+            (manager.error().code == ErrorCode::kNotFound ? other_owners : problems).push_back(manager.error().message);
+            continue;
+        }
+        if (manager.value() == manager_->address()) {
+            manager_problems_.erase(vault);
+        } else {
             problems.push_back("the vault " + to_hex(vault) + " has the validators manager " + to_hex(manager.value()) +
                                ", not this relayer's " + to_hex(manager_->address()) +
                                ": its admin can set that in StakeWise's interface");
-            mismatch = problems.back();
+            if (std::exchange(manager_problems_[vault], problems.back()) != problems.back() && !options_.check)
+                log_warn("{}", problems.back());
         }
+        std::string unpaid = co_await compare_fee_recipients(vault);
+        if (!unpaid.empty()) problems.push_back(std::move(unpaid));
     }
-    // A failed request leaves the previous result unchanged.
-    if (!mismatch.empty() || problems.empty()) manager_problem_ = std::move(mismatch);
+    // A lock may also have validators of other owners.
+    if (other_owners.size() == vaults.size()) co_return other_owners;
+    for (const std::string& owner : other_owners) {
+        if (options_.check) log_info("{}; its validators are not registered", owner);
+    }
     co_return problems;
+}
+
+Task<std::string> Program::compare_fee_recipients(Address vault) {
+    if (checked_escrows_.contains(vault)) co_return std::string{};
+    const Result<Address> escrow = co_await chain_->escrow_of(vault);
+    if (!escrow) co_return "cannot read the MEV escrow of " + to_hex(vault) + ": " + escrow.error().message;
+    checked_escrows_.insert(vault);
+    std::vector<PublicKey> keys;
+    for (const KnownValidator& one : options_.validators) {
+        if (one.vault == vault && one.fee_recipient && one.fee_recipient != escrow.value()) keys.push_back(one.key);
+    }
+    metrics_
+        .gauge("holdfast_relayer_wrong_fee_recipients", "Validators whose fee recipient is not their vault's MEV escrow",
+               {{"vault", to_hex(vault)}})
+        .set(static_cast<double>(keys.size()));
+    if (keys.empty()) co_return std::string{};
+    std::string problem =
+        "the vault " + to_hex(vault) + " must be paid at its MEV escrow " + to_hex(escrow.value()) + ", but " +
+        count_text(keys.size(), "validator has", "validators have") + " another fee recipient, first " + to_hex(keys.front()) +
+        ". Change it with `holdfast distributed fee-recipient`, and put the resulting file beside this relayer's lock too";
+    if (!options_.check) log_error("{}", problem);
+    co_return problem;
 }
 
 Task<void> Program::warn_of_managers() {
     for (;;) {
-        const std::string before = manager_problem_;
         co_await compare_managers();
-        if (!manager_problem_.empty() && manager_problem_ != before) log_warn("{}", manager_problem_);
         co_await sleep_for(clock_, options_.network->slot_duration);
     }
 }
@@ -310,7 +341,8 @@ StatusSnapshot Program::snapshot() const {
     snapshot.manager = manager_->address();
     snapshot.stopping = life_.stopping();
     if (!chain_) return snapshot;
-    snapshot.chain_problem = chain_->problem().empty() ? manager_problem_ : chain_->problem();
+    snapshot.chain_problem =
+        chain_->problem().empty() && !manager_problems_.empty() ? manager_problems_.begin()->second : chain_->problem();
     snapshot.oracles_problem = chain_->oracles_problem();
     snapshot.beacon_problem = chain_->beacon().problem();
     snapshot.block = chain_->block();
@@ -334,7 +366,7 @@ Task<net::Reply> Program::handle_health(net::ServerRequest request) {
     if (request.path == "/healthz") co_return json(problems_of(snapshot()).empty() ? 200 : 503, health_value(snapshot()));
     if (request.path == "/status") co_return json(200, status_value(snapshot(), registry_, reports_, clock_.now()));
     if (request.path == "/" && page_) co_return page_->answer(request);
-    co_return net::make_error(kNotFound, "this listener serves /, /healthz, /livez, /status and /metrics");
+    co_return net::make_error(404, "this listener serves /, /healthz, /livez, /status and /metrics");
 }
 
 void Program::add_metrics() {

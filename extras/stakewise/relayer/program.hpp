@@ -1,8 +1,10 @@
 // Wires up holdfast-relayer.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -48,7 +50,8 @@ private:
     std::unique_ptr<net::HttpClient> http_;
     net::CertificateWatch certificates_;
     std::optional<Chain> chain_;
-    std::string manager_problem_;  // a vault has another validators manager
+    std::map<Address, std::string> manager_problems_;  // of vaults that have another validators manager
+    std::set<Address> checked_escrows_;                // by vault
     std::optional<Service> service_;
     std::optional<page::SharedPage> page_;
     std::optional<net::HttpServer> server_;
@@ -68,6 +71,8 @@ private:
     Result<void> reload_tls();
     // Checks that each vault's validators manager is ours. Returns one message per mismatch or failed request.
     Task<std::vector<std::string>> compare_managers();
+    // Describes the validators that do not pay the vault's MEV escrow, once; otherwise empty.
+    Task<std::string> compare_fee_recipients(Address vault);
     Task<void> warn_of_managers();
     Task<void> reload_on_signal();
     Task<void> close();

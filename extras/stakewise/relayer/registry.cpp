@@ -178,14 +178,25 @@ void Registry::set_public_shares(const PublicKey& key, std::vector<ethereum::Pub
 
 std::vector<PublicKey> Registry::request_registration(const Address& vault, ValidatorIndex start, stakewise::ValidatorType type,
                                                       std::span<const Gwei> amounts, WallTime now) {
+    const auto is_stuck = [now](const Validator& one) {
+        return one.requested && !one.is_signed() && one.waiting_since && *one.waiting_since + kStuckAfter < now;
+    };
+    // Two locks may have the same name.
+    const auto cluster_of = [](const Validator& one) { return std::pair{one.known.lock_file, one.known.cluster}; };
+    std::set<std::pair<std::string, std::string>> stuck_clusters;
+    for (const Validator& one : validators_) {
+        if (is_stuck(one)) stuck_clusters.insert(cluster_of(one));
+    }
     std::vector<PublicKey> keys;
+    std::vector<PublicKey> doubtful;
     std::vector<PublicKey> stuck;
     for (const Validator& one : validators_) {
         if (keys.size() == amounts.size()) break;
         if (one.known.vault != vault || one.deposited) continue;
-        const bool waits = one.requested && !one.is_signed() && one.waiting_since && *one.waiting_since + kStuckAfter < now;
-        (waits ? stuck : keys).push_back(one.known.key);
+        std::vector<PublicKey>& untried = stuck_clusters.contains(cluster_of(one)) ? doubtful : keys;
+        (is_stuck(one) ? stuck : untried).push_back(one.known.key);
     }
+    keys.insert(keys.end(), doubtful.begin(), doubtful.end());
     keys.insert(keys.end(), stuck.begin(), stuck.end());
     keys.resize(std::min(keys.size(), amounts.size()));
     for (std::size_t i = 0; i < keys.size(); ++i) {

@@ -121,8 +121,8 @@ public:
     void set_public_shares(const PublicKey& key, std::vector<ethereum::PublicKeyShare> shares);
 
     // Requests a registration: assigns indexes from `start` to the vault's next keys without a deposit, at most one key per
-    // amount, and returns the keys in that order. Keys that have lacked signatures for kStuckAfter come last, so that they do
-    // not block the others.
+    // amount, and returns the keys in that order. Keys that have lacked signatures for kStuckAfter come last, and the other
+    // keys of their clusters just before them, so that they do not block the others.
     std::vector<PublicKey> request_registration(const Address& vault, ValidatorIndex start, stakewise::ValidatorType type,
                                                 std::span<const Gwei> amounts, WallTime now);
     // Requests signatures for one key. Returns false if the key is unknown or has a deposit.

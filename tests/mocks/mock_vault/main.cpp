@@ -36,7 +36,9 @@ Result<void> deal(const std::vector<std::string>& arguments) {
     plan.nodes = nodes;
     plan.threshold = threshold;
     plan.fork_version = network->genesis_fork_version;
-    plan.addresses.assign(validators, {vault, vault});
+    Address escrow;
+    escrow.bytes.fill(0x55);
+    plan.addresses.assign(validators, {.fee_recipient = escrow, .withdrawal = vault});
     plan.registration_time = 1'742'213'400;
     plan.now = WallTime{std::chrono::seconds{std::time(nullptr)}};
     SystemRandom random;
