@@ -137,6 +137,7 @@ public:
             if (one->second.signer == kForeignSigner) see_foreign(keys_.at(one->second.key), slot);
         }
         for (std::size_t instance = 0; instance < scenario_.instances(); ++instance) check_keys(instance, slot);
+        if (all_halted_ && !incident_since_) incident_since_ = slot;
         std::vector<KeyHistory::State> states;
         for (Key& key : keys_) {
             key.state.incident = all_halted_ || key.slashed || key.second_signer;
@@ -165,6 +166,7 @@ private:
     std::vector<Key> keys_;
     std::multimap<std::uint64_t, Message> messages_;  // by slot
     bool all_halted_{false};
+    std::optional<std::uint64_t> incident_since_;
     std::uint64_t lost_protectors_{0};
 
     void import(Key& key, std::uint64_t slot) {
@@ -204,7 +206,7 @@ private:
 
     void finish(const Act& act) {
         using enum Act::Kind;
-        if (!act.confirmed) return;
+        if (!act.confirmed || (act.kind == kLift && act.value == 1 && precedes_halt(act))) return;
         for (const std::uint64_t index : act.keys) {
             Key& key = keys_.at(index);
             for (std::size_t instance = 0; instance < kInstances; ++instance) {
@@ -217,9 +219,27 @@ private:
             if (act.kind == kLift) key.second_signer = false;
             if (act.kind == kLift && act.value == 0) key.state.may_be_halted = is_undone(act, index, kHalt);
         }
-        if (act.kind == kLift && act.value == 1) all_halted_ = false;
+        if (act.kind == kLift && act.value == 1) {
+            all_halted_ = false;
+            incident_since_.reset();
+        }
         if (act.kind != kComplete) return;
         for (Key& key : keys_) key.state.bound = {};
+    }
+
+    // A lift ends only halts that exist. Proof needs an instance that runs, with nodes and a quorum, until a denial is overdue.
+    [[nodiscard]] bool precedes_halt(const Act& lift) const {
+        if (!incident_since_) return false;
+        for (std::size_t instance = 0; instance < scenario_.instances(); ++instance) {
+            const auto observes = [&](std::uint64_t at) {
+                return timeline_.runs(instance, at) && !timeline_.nodes(instance, at).empty() &&
+                       protectors_.has_quorum(instance, at);
+            };
+            for (std::uint64_t from = *incident_since_; from + kDenialSlots <= slot_at(lift.begin); ++from) {
+                if (in_all_slots(from, from + kDenialSlots, observes)) return false;
+            }
+        }
+        return true;
     }
 
     // A later act of the opposite kind began in the same slot.
