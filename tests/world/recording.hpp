@@ -81,6 +81,7 @@ struct Recording : Observations {
 
     std::vector<Attestation> attestations;
     std::vector<Attestation> approval_requests;  // that reached a protector: they bind the key, signed or not
+    std::vector<std::pair<std::uint64_t, Time>> conflicts_recorded;  // a minority approved a forbidden request for this key
     std::array<std::vector<Time>, kPeersMax>
         publications;  // by instance: when an attestation reached a node, also a repeated one
     std::vector<Block> blocks;

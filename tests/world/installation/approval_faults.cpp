@@ -113,6 +113,7 @@ private:
                 approvals[forbidden.keys.at(i)] += answer.verdicts[i].yes() ? 1U : 0U;
         }
         for (const auto& [key, count] : approvals) {
+            if (count > 0) world_.recording.conflicts_recorded.emplace_back(key, world_.now());
             if (count < installation_.quorum) continue;
             world_.recording.forbidden_approvals.push_back(
                 fmt::format("{} of validator {} at {}", forbidden.what, key, time_text(world_.now())));

@@ -107,6 +107,7 @@ struct Key {
     std::uint64_t entered{0};      // the epoch of its import
     std::uint64_t reported_until{0};
     bool has_left{false};
+    std::optional<std::uint64_t> contested;  // the protectors hold two messages for this target
     bool slashed{false};
     bool second_signer{false};
 };
@@ -131,6 +132,9 @@ public:
         }
         for (const Act& act : timeline_.recording.acts) {
             if (slot_at(act.begin) <= slot && slot <= slot_at(act.end)) apply(act, slot);
+        }
+        for (const auto& [index, time] : timeline_.recording.conflicts_recorded) {
+            if (slot_at(time) == slot) keys_.at(index).contested = keys_.at(index).last_target;
         }
         apply_lies(slot);
         for (auto [one, end] = messages_.equal_range(slot); one != end; ++one) {
@@ -303,7 +307,7 @@ private:
         for (Key& key : keys_) {
             Check& check = key.checks.at(instance);
             const bool present = runs && key.state.loaded.at(instance);
-            if (!present && (key.state.is_new || check.full_wait)) check.restart_wait(slot);
+            if (!present && (key.state.is_new || check.full_wait || key.contested == key.last_target)) check.restart_wait(slot);
             key.state.cleared.at(instance) = !check.full_wait && !check.quick;
             check.quick = (check.quick || !present || timeline_.nodes(instance, slot).empty() || key.last_target + 1 < epoch) &&
                           !recent_head;
