@@ -147,6 +147,15 @@ private:
         using enum FaultKind;
         const Fault* silent = timeline_.node_fault({kNoGossip}, holder, duty.slot);
         if (silent != nullptr && timeline_.blocks_in(slot_at(silent->start) + 1, duty.slot + 1) < 2) return true;
+        // Its nodes follow rival branches with the same checkpoints. Only the chain shows which head is right.
+        for (const View::Node& one : timeline_.nodes(holder, duty.slot)) {
+            const auto is_rival = [&](const View::Node& other) {
+                return one.target_root == other.target_root && one.head != other.head &&
+                       timeline_.are_rivals(one, other, duty.slot);
+            };
+            if (std::ranges::any_of(timeline_.nodes(holder, duty.slot), is_rival) && !has_nodes(holder, duty, nullptr))
+                return true;
+        }
         // A node that imports every block after the deadline shows in every slot of the window.
         if (const Fault* late = timeline_.node_fault({kLag}, holder, duty.slot)) {
             const std::uint64_t since = slot_at(std::max(late->start, timeline_.last_move(start_of(duty.slot + 1))));
