@@ -226,3 +226,11 @@ class SimulatedChild:
     def send_signal(self, number: int) -> None:
         if self.poll() is None:
             self.simulation.call("signal", id=self.number, number=int(number))
+
+    def begin_write_fault(self, after: int, errno: int) -> None:
+        """After so many changes to files, all further ones fail. With `errno` 0, the program is killed instead."""
+        self.simulation.call("write_fault", id=self.number, after=after, errno=errno)
+
+    def end_write_fault(self) -> bool:
+        """Returns whether the program has reached the fault."""
+        return bool(self.simulation.call("write_fault", id=self.number)["had_begun"])

@@ -36,6 +36,11 @@ Result<void> Host::dispatch(const Json::Value& command, Json::Value& reply) {
     if (op == "start") return start(command);
     if (op == "signal") {
         processes_.at(command["id"].asUInt64())->signal(command["number"].asInt());
+    } else if (op == "write_fault") {
+        std::optional<Process::WriteFault>& fault = processes_.at(command["id"].asUInt64())->write_fault;
+        reply["had_begun"] = fault && fault->has_begun;
+        fault.reset();
+        if (command.isMember("after")) fault = {command["after"].asUInt64(), command["errno"].asInt()};
     } else if (op == "run") {
         system_.scheduler().run_until(Time{command["until"].asInt64()}, [this] { return !events_.empty(); });
     } else if (op == "request") {

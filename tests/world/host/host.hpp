@@ -4,6 +4,7 @@
 //   start     id, argv, variables, directory, input, out, log     starts a program, which appends to the files `out` and `log`
 //   signal    id, number                                          as kill(2)
 //   run       until                                               advances the time until then, or until there is an event
+//   write_fault  id, after, errno                                 sets Process::write_fault, or clears it; returns had_begun
 //   request, listen, close, respond                               see HttpBridge
 //
 // Every reply has `now` and `events`, and `error` if the command failed. Times are in nanoseconds. The end of a program causes

@@ -1,7 +1,9 @@
 holdfast_module(world_os
     SOURCES client.cpp databases.cpp globals.cpp loop.cpp network.cpp process.cpp scheduler.cpp server.cpp system.cpp
     LINKS base net SQLite::SQLite3)
-target_link_options(holdfast_world_os INTERFACE LINKER:--wrap=mkostemp LINKER:--wrap=_Exit)
+set(remove_symbol _ZNSt10filesystem6removeERKNS_7__cxx114pathERSt10error_code)
+target_compile_definitions(holdfast_world_os PRIVATE HOLDFAST_REMOVE_SYMBOL="${remove_symbol}")
+target_link_options(holdfast_world_os INTERFACE LINKER:--wrap=${remove_symbol} LINKER:--wrap=mkostemp LINKER:--wrap=_Exit)
 holdfast_module(world_programs
     SOURCES programs.cpp
     LINKS world_os cli_commands cli primary secondary protector signer relayer sidecar

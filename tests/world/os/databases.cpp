@@ -3,6 +3,7 @@
 #include <sqlite3.h>
 
 #include <cerrno>
+#include <filesystem>
 #include <map>
 
 #include "tests/world/os/system.hpp"
@@ -58,9 +59,22 @@ int open_file(sqlite3_vfs* /*vfs*/, const char* name, sqlite3_file* file, int fl
 extern "C" int __real_mkostemp(char* name, int flags);
 extern "C" int __wrap_mkostemp(char* name, int flags);
 extern "C" int __wrap_mkostemp(char* name, int flags) {
-    if (!is_disk_full()) return __real_mkostemp(name, flags);
-    errno = ENOSPC;
+    const int fault = System::current() == nullptr ? 0 : System::current()->before_write();
+    if (fault == 0 && !is_disk_full()) return __real_mkostemp(name, flags);
+    errno = fault == 0 ? ENOSPC : fault;
     return -1;
+}
+
+// std::filesystem::remove(path, error). A full disk does not prevent it.
+bool real_remove(const std::filesystem::path& path, std::error_code& error) __asm__("__real_" HOLDFAST_REMOVE_SYMBOL);
+bool wrap_remove(const std::filesystem::path& path, std::error_code& error) __asm__("__wrap_" HOLDFAST_REMOVE_SYMBOL);
+bool wrap_remove(const std::filesystem::path& path, std::error_code& error) {
+    Process* const process = System::current();
+    const int fault =
+        process != nullptr && process->write_fault && std::filesystem::exists(path, error) ? process->before_write() : 0;
+    if (fault == 0 || fault == ENOSPC) return real_remove(path, error);
+    error.assign(fault, std::generic_category());
+    return false;
 }
 // NOLINTEND(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp,readability-identifier-naming)
 

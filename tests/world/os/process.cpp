@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <csetjmp>
 #include <csignal>
 #include <deque>
@@ -292,6 +293,20 @@ void Process::signal(int number) {
 
 // NOLINTNEXTLINE(readability-make-member-function-const)
 void Process::kill() { impl_->end(-SIGKILL); }
+
+int Process::before_write() {
+    if (!write_fault) return 0;
+    if (write_fault->writes_before > 0) {
+        --write_fault->writes_before;
+        return 0;
+    }
+    write_fault->has_begun = true;
+    if (write_fault->error != 0) return write_fault->error;
+    kill();
+    if (impl_->mains_turn_) impl_->pass_turn(false);
+    // An event runs to its end, without any further effect on files.
+    return EIO;
+}
 
 void Process::set_frozen(bool frozen) {
     impl_->frozen_ = frozen;

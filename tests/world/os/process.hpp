@@ -64,6 +64,16 @@ public:
     // The same after `delay`: later if it is frozen then, never if it has ended.
     void post(Duration delay, std::function<void()> action);
 
+    // A fault that begins at one of its next changes to a file: the creation of a temporary file, or a removal.
+    struct WriteFault {
+        std::uint64_t writes_before{0};
+        int error{0};  // of each creation from then on; 0: the process is killed
+        bool has_begun{false};
+    };
+    std::optional<WriteFault> write_fault;
+    // Called before each such change. Returns its errno, or 0. A killed main() does not return from it.
+    [[nodiscard]] int before_write();
+
     // What it has allocated with operator new and not freed, if the program links heap.cpp.
     std::size_t heap_bytes{0};
 
