@@ -160,6 +160,9 @@ PROOFS = [
     Proof("footprint", footprint),
     Proof("proposal-speed", proposal_speed, benchmarks=LIMITS),
     Proof("start-speed", start_speed, "--restarts 6"),
+    Proof("key-stores", sentence("With {keys:,} keys, a start took {cpu_s[standard]} s of processor time from cached standard keystores, {cpu_s[setup]} s "
+                                 "from the store of `setup`, and {cpu_s[keys add]} s from that of `keys add`. Adding them took {import_s} s, and "
+                                 "cost {missed} of {due} attestations.")),
     Proof("takeover-speed", takeover_speed, "--rounds 4"),
     Proof("quorum-speed", quorum_speed, "--passes 3", benchmarks=["holdfast_quorum_bench"]),
     Proof("quorum-overload", quorum_overload, "--passes 3", benchmarks=["holdfast_quorum_bench"]),
