@@ -1,8 +1,11 @@
 """A simulated machine: the files that `holdfast setup` creates below --root, and the programs that it starts there."""
 import glob
+import json
 import os
 import signal
+import tomllib
 
+from harness import clock
 from harness.cluster import program
 from harness.processes import ProcessError, free_ports, run_program, wait_until
 from harness.rig import RigTest
@@ -30,6 +33,26 @@ class Machine:
         with open(self.settings(*names), encoding="utf-8") as file:
             return file.read()
 
+    def write(self, name, text, encoding="utf-8"):
+        """The file's modification time is that of the programs' clock."""
+        with open(self.settings(name), "w", encoding=encoding) as file:
+            file.write(text)
+        os.utime(self.settings(name), (clock.now(),) * 2)
+
+    def set_option(self, part, name, value):
+        """None removes it."""
+        lines = [line for line in self.read(part + ".toml").splitlines(True) if not line.startswith(name + " =")]
+        self.write(part + ".toml", "".join(lines) + ("" if value is None else f"{name} = {json.dumps(value)}\n"))
+
+    def set_entry(self, key, name, value):
+        """Changes a key's setting in settings.toml, which is written with indentation. None removes it."""
+        file = "keystores/settings.toml"
+        entries = tomllib.loads(self.read(file) if os.path.exists(self.settings(file)) else "").get("keys", {})
+        entries.setdefault(key, {})[name] = value
+        self.write(file, "[keys]\n" + "".join(
+            f"  [keys.'{one}']\n" + "".join(f"  {field} = {json.dumps(text)}\n" for field, text in entry.items() if text is not None)
+            for one, entry in entries.items()))
+
     def socket(self, part="primary"):
         return self.path("run", "holdfast", part + ".sock")
 
@@ -55,10 +78,10 @@ class Machine:
         return self._run.start("holdfast", self.argv(*args))
 
     def interrupt(self, command):
-        """Kills a command in virtual time. A temporary protector gets SIGTERM, as it would from the kernel."""
+        """Kills a command in virtual time. A temporary protector, which has a further option, gets SIGTERM, as it would from the kernel."""
         command.kill()
         for process, child in list(self._run.children.running.items()):
-            if self.settings("protector.toml") in child.program.args and process not in self.pids().values():
+            if self.settings("protector.toml") in child.program.args[:-1] and process not in self.pids().values():
                 self.send_signal(process, signal.SIGTERM)
 
     def ports(self):

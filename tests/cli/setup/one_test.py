@@ -262,7 +262,7 @@ class AtATerminal(OneMachineTest):
         typist.answer("connected to it [no]: ", "yes")
         typist.answer("Fallback or agreement: ", "both")
         typist.answer("Fallback or agreement: ", "fallback")
-        typist.answer("Start validating [yes]: ", "")
+        typist.answer("Start validating [no]: ", "yes")
         code, output = typist.finish()
         self.assertEqual(code, 0, output)
         self.assertNotIn(password, output)

@@ -12,68 +12,8 @@ from harness import clock, http_json
 from harness.processes import wait_until
 from harness.rig import FINALIZING
 from harness.webhook import Receiver
+from installed_pair import HOSTS, NEW, POOL, PairTest
 from machine import FEE_RECIPIENT, LONG, Machine, SetupTest
-
-HOSTS = {"witness": "127.0.0.4", "secondary": "127.0.0.3", "primary": "127.0.0.2"}
-POOL, NEW = "0x" + "22" * 20, "0x" + "33" * 20
-
-
-class PairTest(SetupTest):
-    nodes = 3
-    proposals_of_ours = 1
-    sim_options = FINALIZING
-
-    def pair_words(self, *more):
-        return ["setup", "pair", "--yes", "--dir", self.run_.path("pair"), *(f"--{name}={host}" for name, host in HOSTS.items()),
-                "--primary-beacon-nodes", self.chain.nodes[0], "--secondary-beacon-nodes", self.chain.nodes[1], "--keystores", self.keystores,
-                "--slashing-protection-file", "none", *more]
-
-    def install_words(self, name):
-        port = [] if name == "witness" else ["--status-port", self.machines[name].status_port]
-        return ["setup", "install", self.run_.path(f"pair/{name}.tar.gz"), "--yes", *port]
-
-    def install(self):
-        self.machines = {name: self.make_machine(name) for name in HOSTS}
-        self.made = self.holdfast(*self.pair_words("--fee-recipient", FEE_RECIPIENT))
-        installs = []
-        for name, machine in self.machines.items():
-            installs.append(machine.begin(*self.install_words(name)))
-            installs[-1].wait_line(r"^Protector p\d: started", LONG)
-        for process in installs:
-            self.assertEqual(process.wait(LONG), 0, process.printed())
-            self.assertTrue(process.out().endswith("Result: changed\n"), process.printed())
-
-    def begin_epoch(self):
-        epoch = self.next_epoch()
-        self.chain.time.wait_slot(self.chain.time.first_slot(epoch))
-        return epoch
-
-    def keys(self, name, *words, code=0):
-        return self.holdfast("keys", *words, "--cluster", self.machines[name].settings("cluster.toml"), code=code)
-
-    def instance(self, name, *words):
-        return self.holdfast(*words, "--socket", self.machines[name].socket(name))
-
-    def recipients(self, name):
-        self.next_slot()  # the instance caches the list briefly
-        listed = json.loads(self.instance(name, "validators", "--json"))
-        return {one["pubkey"]: one["fee_recipient"] for one in listed["validators"]}
-
-    def verdict(self, name):
-        return dict(map(str.strip, line.split(":", 1)) for line in self.instance(name, "status").splitlines()[:4])
-
-    def wait_verdict(self, name, line, start):
-        wait_until(lambda: self.verdict(name)[line].startswith(start), LONG, f"{line}: {start}", describe=lambda: self.instance(name, "status"))
-        return self.verdict(name)
-
-    def start(self, name):
-        self.machines[name].holdfast(*self.install_words(name))
-
-    def assert_blocks_pay(self, address):
-        """Beacon nodes learn a change within a slot."""
-        for slot in range(self.next_slot() + 2, self.chain.time.slot() + 5):
-            self.chain.time.wait_slot(slot, 0.6)
-            self.assertEqual(self.head_fee_recipient(), address)
 
 
 class Recipe(PairTest):
@@ -156,9 +96,6 @@ class Mistakes(PairTest):
     proposals_of_ours = 0  # the chain must go on while no key signs
     validators = 8
 
-    def pubkeys(self):
-        return ["0x" + json.loads(file.read_text())["pubkey"] for file in sorted(pathlib.Path(self.keystores).glob("*.json"))]
-
     def test_keys_return_with_the_settings_of_their_new_folder(self):
         keys = self.pubkeys()
         pathlib.Path(self.keystores, "settings.toml").write_text("".join(f'[keys."{key}"]\nfee_recipient = "{POOL}"\n' for key in keys))
@@ -190,9 +127,9 @@ class Mistakes(PairTest):
         self.assertIn("cannot be opened", self.keys("primary", "delete", key, "--to", without_password, code=1))
         self.machines["primary"].holdfast("set", "--fee-recipient", NEW, "--validators", key)
         self.assertIn("another fee recipient", self.keys("primary", "delete", key, "--to", self.keystores, code=1))
-        self.assert_all_included(begun)
         below_a_file = os.path.join(without_password, "keystore-0000.json", "to")
-        self.assertIn("The keys are halted", self.keys("primary", "delete", key, "--to", below_a_file, code=1))
+        self.assertIn("nothing was changed", self.keys("primary", "delete", key, "--to", below_a_file, code=1))
+        self.assert_all_included(begun)
         self.keys("primary", "delete", key, "--to", self.run_.path("first"))
         self.assertRegex(self.keys("primary", "delete", key, "--to", self.run_.path("second")), r"(?s)is NOT a backup.*no earlier than epoch \d")
         self.assertIn(key, pathlib.Path(self.run_.path("second/slashing_protection.json")).read_text())
@@ -243,9 +180,7 @@ class Settings(PairTest):
         self.assert_blocks_pay(POOL)
 
         self.machines["secondary"].stop("secondary")
-        text = secondary.read("secondary.toml")
-        with open(secondary.settings("secondary.toml"), "w", encoding="utf-8") as file:
-            file.write(text.replace(FEE_RECIPIENT, NEW))
+        secondary.set_option("secondary", "fee-recipient", NEW)
         self.start("secondary")
         self.assert_blocks_pay(NEW)
         self.assertIn("No problems found.", primary.check())
@@ -260,9 +195,6 @@ class Settings(PairTest):
         self.assertIn("1 of 16 validators keeps another fee_recipient", primary.holdfast("set", "--unset", "fee-recipient"))
         self.assertNotIn("warning", secondary.holdfast("set", "--builder", "off"))
         self.assertIn("not in millions", secondary.holdfast("set", "--gas-limit", 60))
-        with open(primary.settings("primary.toml"), "a", encoding="utf-8") as file:
-            file.write("graffiti = 'edited'\n")
-        self.assertIn("graffiti in primary.toml was edited", primary.holdfast("set", "--graffiti", "later", code=3))
         self.assertIn("does not have the key", primary.holdfast("set", "--graffiti", "x", "--validators", "0x" + "ab" * 48, code=1))
         self.assert_all_included(begun)
 

@@ -1,0 +1,186 @@
+"""Goal: an operator's ordinary mistakes with keys, settings and machines are prevented, reported or correctable. Method: an
+installed pair in virtual time, judged by the simulated chain."""
+import json
+import pathlib
+import shutil
+import signal
+
+from harness import clock
+from installed_pair import BOTH, HOSTS, NEW, POOL, PairTest
+from intent import can_decrypt
+from machine import FEE_RECIPIENT, LONG
+
+
+class SmallPair(PairTest):
+    nodes = 2
+    validators = 8
+    proposals_of_ours = 0
+
+    def values(self, setting):
+        clock.sleep(3)
+        return {one[setting] for name in BOTH for one in self.enabled(name).values()}
+
+
+class Keys(SmallPair):
+    def test_leaving_stops_the_instance_that_was_forgotten(self):
+        keys, source = self.pubkeys(), self.set_aside(0)
+        self.install()
+        primary, leaving = self.machines["primary"], pathlib.Path(self.run_.path("leaving"))
+        self.keys("primary", "add", "--from", source, "--new-validators", "--fee-recipient", NEW)
+        self.assertEqual(self.enabled("secondary")[keys[0]]["fee_recipient"], NEW)
+        self.keys("secondary", "delete", 1, f"{keys[2][:8]}..{keys[2][-4:]}", "--to", self.run_.path("earlier"))
+        self.assertRegex(primary.check(code=None), "still has the keystore and password of 2 deleted keys\n.*" + keys[1])
+        self.machines["secondary"].set_entry(keys[3], "enabled", False)
+        self.restart("secondary")
+        clock.sleep(3)
+        primary.stop("primary")
+        self.assertIn("`secondary` took duty last", self.keys("primary", "backup", "--all", "--to", self.run_.path("backup"), "--keystores",
+                                                              primary.settings("keystores")))
+        self.assertIn("start the instance and repeat", self.keys("primary", "delete", "--all", "--to", leaving, code=3))
+        self.assertEqual(self.attested(self.next_epoch()), set())
+        self.assertTrue(all(can_decrypt(key, index, leaving) for index, key in enumerate(keys)))
+        listed = {one["pubkey"]: one.get("fee_recipient") for one in self.holdfast_json("keys", "list", "--keystores", leaving)["keys"]}
+        self.assertEqual(listed, {keys[0]: NEW, **dict.fromkeys(keys[4:])})
+
+    def test_a_destination_that_disables_the_key_gets_its_keystore(self):
+        key, target = self.pubkeys()[0], pathlib.Path(self.make_directory("target"))
+        self.install()
+        (target / "settings.toml").write_text(f'[keys."{key}"]\nenabled = false\n')
+        self.machines["primary"].holdfast("set", "--fee-recipient", NEW, "--validators", key)
+        self.keys("primary", "delete", key, "--to", target)
+        self.assertTrue(can_decrypt(key, 0, target))
+        self.assertEqual((target / "settings.toml").read_text(), f'[keys."{key}"]\nfee_recipient = "{NEW}"\nenabled = false\n')
+
+    def test_present_keys_need_no_password_and_get_their_history(self):
+        keys, source = self.pubkeys(), self.set_aside(0)
+        self.install()
+        shutil.copy(self.keystores + "/keystore-0001.json", source)
+        pathlib.Path(source, "deposit_data-1.json").touch()
+        slot, history = str(self.next_slot()), pathlib.Path(self.run_.path("history.json"))
+        history.write_text(json.dumps({
+            "metadata": {"interchange_format_version": "5", "genesis_validators_root": self.chain.info["genesis_validators_root"]},
+            "data": [{"pubkey": keys[0], "signed_blocks": [{"slot": slot}], "signed_attestations": []}]}))
+        self.assertIn("1 already present", self.keys("primary", "add", "--from", source, "--new-validators"))
+        self.assertIn("missing.json", self.keys("primary", "add", "--from", source, "--slashing-protection-file", "missing.json", code=2))
+        self.keys("primary", "add", "--from", source, "--slashing-protection-file", history)
+        self.cluster_command("primary", "export", self.run_.path("after.json"))
+        exported = json.loads(pathlib.Path(self.run_.path("after.json")).read_text())["data"]
+        self.assertEqual([block["slot"] for one in exported if one["pubkey"] == keys[0] for block in one["signed_blocks"]], [slot])
+
+
+class Settings(SmallPair):
+    def test_an_edit_counts_from_when_it_was_made(self):
+        self.install()
+        primary, secondary = (self.machines[name] for name in BOTH)
+        secondary.set_option("secondary", "builder-boost-factor", 80)
+        self.restart("secondary")
+        secondary.set_option("secondary", "fee-recipient", POOL)
+        clock.sleep(1)
+        primary.holdfast("set", "--fee-recipient", NEW, "--builder", "on", "--builder-boost-factor", 100)
+        for _ in range(2):
+            self.restart("secondary")
+            self.assertEqual(self.values("fee_recipient"), {NEW})
+            self.assertIn("is overridden by the default from `holdfast set`", self.failing("secondary")["proposer_settings"])
+        for name, value in {"fee-recipient": NEW, "builder": False, "builder-boost-factor": None, "builder-urls": ["http://127.0.0.1:1"]}.items():
+            secondary.set_option("secondary", name, value)
+        self.restart("secondary")
+        self.assertEqual((self.values("builder"), self.values("builder_boost_factor")), ({False}, {"100"}))
+        self.assertNotIn("proposer_settings", self.failing("secondary"))
+
+    def test_a_followed_file_that_a_command_overrides_is_reported(self):
+        self.install()
+        file = pathlib.Path(self.run_.path("proposer.json"))
+        file.write_text(json.dumps({"proposer_config": {}, "default_config": {"fee_recipient": FEE_RECIPIENT}}))
+        for name in BOTH:
+            self.machines[name].set_option(name, "proposer-settings", str(file))
+        self.restart(*BOTH)
+        self.machines["primary"].holdfast("set", "--fee-recipient", NEW, "--validators", "all")
+        self.assertEqual((self.values("fee_recipient"), self.failing("primary")), ({NEW}, {}))
+        file.write_text(file.read_text().replace(FEE_RECIPIENT, POOL))
+        clock.sleep(6)
+        self.assertIn("default_config of proposer-settings is overridden", self.failing("primary")["proposer_settings"])
+        self.machines["primary"].holdfast("set", "--unset", "fee-recipient", "--validators", "all")
+        clock.sleep(6)
+        self.assertEqual((self.values("fee_recipient"), self.failing("primary")), ({POOL}, {}))
+
+    def test_an_unconfirmed_change_fails_a_check_and_precedes_a_failback(self):
+        self.install()
+        clock.sleep(3)
+        primary = self.machines["primary"]
+        primary.stop("primary")
+        self.machines["secondary"].holdfast("set", "--fee-recipient", NEW, code=3)
+        self.assertIn("has not confirmed", self.failing("secondary")["keymanager"])
+        primary.write("primary.toml", "".join("  " + line.replace('"', "'") for line in primary.read("primary.toml").splitlines(True)), "utf-16")
+        primary.holdfast("set", "--beacon-nodes", self.chain.nodes[1])
+        self.restart("primary")
+        self.instance("primary", "failback")
+        self.assertEqual({one["fee_recipient"] for one in self.enabled("primary").values()}, {NEW})
+        clock.sleep(3)
+        self.assertNotIn("keymanager", self.failing("secondary"))
+
+    def test_a_key_stays_disabled_when_its_machine_is_reinstalled_or_replaced(self):
+        key = self.pubkeys()[0]
+        self.install()
+        self.machines["secondary"].set_entry(key, "enabled", False)
+        self.restart("secondary")
+        clock.sleep(3)
+        self.machines["secondary"].end(signal.SIGKILL)
+        shutil.rmtree(self.machines["secondary"].root)
+        self.start("secondary")
+        self.restart("primary")
+        clock.sleep(3)
+        self.assertFalse(any(key in self.enabled(name) for name in BOTH))
+        self.assertIn(key, self.failing("primary")["proposer_settings"])
+        self.replace("secondary")
+        self.assertFalse(any(key in self.enabled(name) for name in BOTH))
+        self.machines["secondary"].set_entry(key, "enabled", None)
+        self.restart("secondary")
+        clock.sleep(3)
+        self.assertTrue(all(key in self.enabled(name) for name in BOTH))
+
+
+class Machines(SmallPair):
+    def test_the_primary_is_replaced_at_another_address(self):
+        self.install()
+        self.machines["primary"].holdfast("set", "--fee-recipient", NEW)
+        printed = self.replace("primary", "--address", "127.0.0.9")
+        self.assertIn(f"  beacon-nodes: {self.chain.nodes[1]}\n  listen: ", printed)
+        self.assertEqual(self.values("fee_recipient"), {NEW})
+        begun = self.begin_epoch()
+        witness = self.machines["witness"]
+        self.assertIn("127.0.0.99", witness.holdfast("setup", "address", "primary", "127.0.0.99", "--wait", "2s", code=1))
+        self.assertNotIn("127.0.0.99", witness.read("cluster.toml"))
+        for name in ("secondary", "witness"):
+            self.assertIn(f"{HOSTS[name]}:  sudo holdfast setup address primary 127.0.0.9\n", printed)
+            self.machines[name].holdfast("setup", "address", "primary", "127.0.0.9")
+        self.assertIn("No problems found.", self.machines["secondary"].check())
+        self.machines["secondary"].end()
+        self.begin_epoch()
+        self.assert_all_included(begun)
+
+    def test_a_mistyped_growth_is_corrected(self):
+        first, secondary, witness = (self.make_machine(name) for name in ("first", "secondary", "witness"))
+        first.holdfast("setup", *self.inputs(), *first.ports())
+        begun = self.begin_epoch()
+
+        def grow(own, third):
+            return ["setup", "grow", "--address", own, "--secondary", HOSTS["secondary"], "--witness", third]
+
+        self.assertIn("is not an address of this machine", first.holdfast(*grow("192.0.2.1", HOSTS["witness"]), "--wait", "1s", code=1))
+        growing = first.begin(*grow(HOSTS["primary"], "127.0.0.44"), "--wait", "10s")
+        growing.wait_line("continues automatically", 60)
+        install = ["setup", "install", first.settings("cluster/archives/secondary.tar.gz"), "--status-port", secondary.status_port,
+                   "--beacon-nodes", self.chain.nodes[1]]
+        installing = secondary.begin(*install)
+        self.assertEqual(growing.wait(LONG), 1)
+        self.assertRegex(growing.printed(), r"timed out waiting for p3 at \S+127.0.0.44.*\nThis machine still signs alone")
+        secondary.interrupt(installing)
+        growing = first.begin(*grow(HOSTS["primary"], HOSTS["witness"]))
+        growing.wait_line("continues automatically", 60)
+        clock.sleep(1)
+        for command in (growing, secondary.begin(*install), witness.begin("setup", "install", first.settings("cluster/archives/witness.tar.gz"))):
+            self.assertEqual(command.wait(LONG), 0, command.printed())
+        self.assertIn("Delete all earlier snapshots", growing.out())
+        self.assertIn("3 of 3 protectors are available", secondary.check())
+        self.assertIn("secondary.tar.gz holds keys", first.check())
+        self.assert_all_included(begun)

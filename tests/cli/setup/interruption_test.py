@@ -1,0 +1,268 @@
+"""Goal: no command loses a key, a setting or an installation. Method: each row of a table runs in virtual time with a kill, a full
+disk and a read-only disk at each of its writes in turn, in the command and in the instance; and with the other machine down. The
+message must name the cause, nothing may be lost, and the repeated command must succeed, twice."""
+import dataclasses
+import errno
+import itertools
+import json
+import os
+import pathlib
+import shutil
+import signal
+import ssl
+import tomllib
+from collections.abc import Callable
+
+from harness import clock
+from harness.cluster import program
+from installed_pair import BOTH, HOSTS, POOL, PairTest
+from intent import can_decrypt
+from machine import FEE_RECIPIENT, LONG, Machine
+
+KILL = 0
+FAULTS = (KILL, errno.ENOSPC, errno.EROFS)
+
+
+@dataclasses.dataclass
+class Attempt:
+    words: list
+    done: Callable[[], object]  # asserts the result, and may undo it
+    intact: Callable[[], object] = lambda: None  # asserts what must hold at every moment
+    codes: tuple = (0,)
+    repeats: bool = True  # False: it refuses to overwrite its result
+
+
+class InterruptionTest(PairTest):
+    nodes = 2
+    validators = 2
+    proposals_of_ours = 0
+    slot_ms = 12000
+
+    def setUp(self):
+        super().setUp()
+        self.numbers = itertools.count(1)
+        self.all_keys = self.pubkeys()
+
+    def new_path(self):
+        return self.run_.path(f"folder-{next(self.numbers)}")
+
+    def on(self, name, *words):
+        return self.machines[name].argv(*words)[1:]
+
+    def run_command(self, attempt, after=None, fault=KILL, instance=None):
+        """Returns the exit code, the output, and whether the fault was reached."""
+        command = self.run_.start("holdfast", [program("holdfast"), *attempt.words])
+        victim = self.run_.children.running[self.machines[instance].pids()[instance]].program if instance else self.run_.simulation.started[-1]
+        if after is not None:
+            victim.begin_write_fault(after, fault)
+        code = command.wait(LONG)
+        reached = victim.end_write_fault()
+        if reached and fault == KILL:
+            clock.sleep(0.3)  # until the processes that it has started are known
+            for machine in self.machines.values():
+                machine.interrupt(command)
+        return code, command.printed(), reached
+
+    def complete(self, attempt, finished=False):
+        for _ in range(2 if attempt.repeats else 0 if finished else 1):
+            code, printed, _ = self.run_command(attempt)
+            self.assertIn(code, attempt.codes, printed)
+        attempt.intact()
+        attempt.done()
+
+    def interrupt_each_write(self, row, instance=None):
+        for fault in FAULTS:
+            for after in itertools.count():
+                attempt = row()
+                code, printed, reached = self.run_command(attempt, after, fault, instance)
+                try:
+                    if fault != KILL and code not in attempt.codes:
+                        self.assertIn(os.strerror(fault), printed)
+                    attempt.intact()
+                    if instance and reached and fault == KILL:
+                        self.restart(instance)
+                    self.complete(attempt, code in attempt.codes)
+                except AssertionError as error:
+                    self.fail(f"{row.__name__}, errno {fault} after {after} writes of the {instance or 'command'}:\n{printed}\n{error}")
+                if not reached:
+                    break
+            self.assertGreater(after, 0, row.__name__)
+
+    def assert_can_start(self, machine):
+        """Every file that a start reads is whole, and each certificate matches its key."""
+        for file in pathlib.Path(machine.settings()).glob("*.toml"):
+            cluster = tomllib.loads(file.read_text()).get("cluster")
+            self.assertTrue(cluster is None or os.path.exists(cluster), file)
+        for name in {"p1", "p2", "primary", "secondary"} & {file.stem for file in pathlib.Path(machine.settings()).glob("*.key")}:
+            ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_cert_chain(machine.settings(name + ".pem"), machine.settings(name + ".key"))
+
+
+class KeysAndSettings(InterruptionTest):
+    validators = 48  # a deletion from the key folder cannot be undone, so each attempt takes another key
+
+    def setUp(self):
+        super().setUp()
+        self.key = self.all_keys[0]
+        self.source = self.set_aside(0)
+        for folder, keys in ((self.source, [self.key]), (self.keystores, self.all_keys[1:])):
+            pathlib.Path(folder, "settings.toml").write_text("".join(f'[keys."{key}"]\nfee_recipient = "{POOL}"\n' for key in keys))
+        self.unused = self.all_keys[2:]
+        self.install()
+        self.cluster_file = ["--cluster", self.machines["primary"].settings("cluster.toml")]
+
+    def assert_copied(self, key, folder):
+        self.assertTrue(can_decrypt(key, self.all_keys.index(key), folder))
+        self.assertEqual(tomllib.loads(pathlib.Path(folder, "settings.toml").read_text())["keys"][key]["fee_recipient"], POOL)
+
+    def deletion(self, key, *selection):
+        folder, root = self.new_path(), self.machines["primary"].root
+
+        def done():
+            self.assert_copied(key, folder)
+            self.assertIn(key, pathlib.Path(folder, "slashing_protection.json").read_text())
+            self.assertFalse(can_decrypt(key, self.all_keys.index(key), root))
+            self.assertFalse(any(key in self.enabled(name) for name in BOTH))
+
+        return Attempt(["keys", "delete", *selection, "--to", folder, *self.cluster_file], done,
+                       lambda: self.assertTrue(can_decrypt(key, self.all_keys.index(key), root, folder)))
+
+    def delete_from_the_folder(self):
+        key = self.unused.pop()
+        return self.deletion(key, key)
+
+    def delete_an_added_key(self):
+        self.complete(self.add())
+        return self.deletion(self.key, self.key)
+
+    def delete_all(self):
+        self.complete(self.add())
+        return self.deletion(self.key, "--all")
+
+    def add(self):
+        if self.key in self.enabled("primary"):
+            self.keys("primary", "delete", self.key, "--to", self.new_path())
+        self.cluster_command("primary", "lift", self.key)
+
+        def done():
+            for name in BOTH:
+                self.assertEqual(self.enabled(name)[self.key]["fee_recipient"], POOL)
+                self.assertTrue(can_decrypt(self.key, 0, self.machines[name].root))
+
+        return Attempt(["keys", "add", "--from", self.source, "--new-validators", *self.cluster_file], done)
+
+    def import_into_a_folder(self):
+        folder = self.new_path()
+        return Attempt(["keys", "import", "--from", self.source, "--to", folder, "--new-validators", *self.cluster_file],
+                       lambda: self.assert_copied(self.key, folder))
+
+    def back_up(self):
+        folder, key = self.new_path(), self.all_keys[1]
+        return Attempt(["keys", "backup", key, "--to", folder, "--keystores", self.machines["primary"].settings("keystores"), *self.cluster_file],
+                       lambda: self.assert_copied(key, folder), repeats=False)
+
+    def set_graffiti(self):
+        text = f"number {next(self.numbers)}"
+        return Attempt(self.on("primary", "set", "--graffiti", text),
+                       lambda: self.assertEqual({one["graffiti"] for name in BOTH for one in self.enabled(name).values()}, {text}))
+
+    def set_nodes(self):
+        before = self.get("primary", "/status")["beacon_nodes"]["nodes"][0]["url"]
+        node = next(url for url in self.chain.nodes if url != before)
+
+        def done():
+            self.restart("primary")
+            self.assertEqual([one["url"] for one in self.get("primary", "/status")["beacon_nodes"]["nodes"]], [node])
+
+        return Attempt(self.on("primary", "set", "--beacon-nodes", node), done, lambda: self.assert_can_start(self.machines["primary"]))
+
+    def set_nodes_while_stopped(self):
+        attempt = self.set_nodes()
+        self.machines["primary"].stop("primary")
+        return attempt
+
+    def test_each_command(self):
+        for row in (self.delete_from_the_folder, self.import_into_a_folder, self.back_up, self.set_nodes_while_stopped):
+            self.interrupt_each_write(row)
+        for row in (self.add, self.delete_an_added_key, self.set_graffiti, self.set_nodes):
+            self.interrupt_each_write(row, "primary")
+        self.restart(*BOTH)
+        self.assertEqual({self.enabled(name)[key]["fee_recipient"] for name in BOTH for key in self.unused}, {POOL})
+        for row in (self.add, self.delete_from_the_folder, self.set_graffiti, self.delete_all):
+            attempt = row()
+            self.machines["secondary"].end(signal.SIGKILL)
+            code, printed, _ = self.run_command(attempt)
+            self.assertEqual((code, "the other instance has not confirmed" in printed), (3, True), printed)
+            attempt.intact()
+            self.machines["secondary"].holdfast(*self.install_words("secondary"), "--wait", "3s", code=None)
+            self.complete(attempt)
+        self.interrupt_each_write(self.delete_all)
+
+
+class Machines(InterruptionTest):
+    slot_ms = 3000
+
+    def pair(self):
+        shutil.rmtree(self.run_.path("pair"), ignore_errors=True)
+        return Attempt(self.pair_words("--fee-recipient", FEE_RECIPIENT), lambda: self.assert_archive(self.run_.path("pair/secondary.tar.gz")))
+
+    def assert_archive(self, archive):
+        folder = self.new_path()
+        shutil.unpack_archive(archive, folder)
+        self.assertTrue(all(can_decrypt(key, index, folder) for index, key in enumerate(self.all_keys)))
+        for key in pathlib.Path(folder).rglob("*.key"):
+            ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_cert_chain(key.with_suffix(".pem"), key)
+
+    def replace_the_secondary(self):
+        primary = self.machines["primary"]
+        return Attempt(self.on("primary", "setup", "replace", "secondary", "--dir", self.run_.path("pair/cluster"), "--address", "127.0.0.9"),
+                       lambda: self.assert_archive(primary.settings("archives", "secondary.tar.gz")), lambda: self.assert_can_start(primary))
+
+    def change_an_address(self):
+        witness = self.machines["witness"]
+        witness.write("cluster.toml", witness.read("cluster.toml").replace("127.0.0.9", HOSTS["secondary"]))
+        return Attempt(self.on("witness", "setup", "address", "secondary", "127.0.0.9"),
+                       lambda: self.assertIn("127.0.0.9", witness.read("cluster.toml")), lambda: self.assert_can_start(witness))
+
+    def test_each_command_of_a_pair(self):
+        self.machines = {}
+        self.interrupt_each_write(self.pair)
+        self.install()
+        begun = self.begin_epoch()
+        self.machines["secondary"].end(signal.SIGKILL)
+        self.interrupt_each_write(self.replace_the_secondary)
+        self.replace("secondary", "--address", "127.0.0.9")
+        self.machines["primary"].holdfast("setup", "address", "secondary", "127.0.0.9")
+        self.interrupt_each_write(self.change_an_address)
+        self.assert_all_included(begun)
+
+    def set_up_one(self):
+        machine = self.machines["primary"] = Machine(self.run_, os.path.basename(self.new_path()))
+
+        def done():
+            self.assert_can_start(machine)
+            self.assertTrue(all(can_decrypt(key, index, machine.root) for index, key in enumerate(self.all_keys)))
+            self.assertIn(json.dumps(FEE_RECIPIENT), machine.read("primary.toml"))
+
+        return Attempt(machine.argv("setup", *self.inputs(), *machine.ports(), start="print")[1:], done)
+
+    def begin_to_grow(self):
+        """The other machines never come, so the command ends with 1."""
+        machine = self.machines["primary"]
+
+        def done():
+            self.assert_archive(machine.settings("cluster", "archives", "secondary.tar.gz"))
+            machine.holdfast("setup", "grow", "--cancel")
+
+        return Attempt(self.on("primary", "setup", "grow", "--address", HOSTS["primary"], "--secondary", HOSTS["secondary"], "--witness",
+                               HOSTS["witness"], "--wait", "0s"), done, lambda: self.assert_can_start(machine), codes=(1,))
+
+    def test_each_command_of_one_machine(self):
+        self.machines = {}
+        self.interrupt_each_write(self.set_up_one)
+        machine = self.machines["primary"]
+        machine.holdfast("setup", *self.inputs(), *machine.ports())
+        begun = self.begin_epoch()
+        self.interrupt_each_write(self.begin_to_grow)
+        self.assert_all_included(begun)
+        machine.end()
+        machine.holdfast("setup", *self.inputs(), *machine.ports())
