@@ -76,6 +76,28 @@ class DistributedTest(unittest.TestCase):
                  for key, one in zip(self.keys(new), self.lock(new)["cluster_definition"]["validators"], strict=True)}
         self.assertEqual(found, dict(zip(self.keys(nodes[0]), [("1", "1"), ("2", "7"), ("3", "3")], strict=True)))
 
+    def test_a_split_keeps_own_fee_recipients_and_drops_no_validator_unasked(self):
+        nodes, folder, own = self.create("old", "--validators", 3), self.path("keys"), "0x" + "77" * 20
+        keys = self.keys(nodes[0])
+        holdfast("distributed", "combine", *nodes[:3], "--out", folder, "--yes")
+        with open(os.path.join(folder, "settings.toml"), "w", encoding="utf-8") as file:
+            file.write(f'[keys."{keys[0]}"]\nfee_recipient = "{own}"\n[keys."{keys[2]}"]\nenabled = false\n')
+        split = ["distributed", "create", "--split", folder, "--chain", "hoodi"]
+        self.assertIn(keys[2] + ", which is disabled",
+                      holdfast(*split, "--dir", self.path("plain"), "--fee-recipient", FEE_RECIPIENT, "--withdrawal", FEE_RECIPIENT, code=None))
+        new = self.path("plain", "node0")
+        paid = [one["fee_recipient_address"].lower() for one in self.lock(new)["cluster_definition"]["validators"]]
+        self.assertEqual(dict(zip(self.keys(new), paid, strict=True)), {keys[0]: own, keys[1]: FEE_RECIPIENT.lower()})
+
+        split += ["--dir", self.path("new"), "--old-lock", os.path.join(nodes[0], "cluster-lock.json")]
+        lacks = "lacks these validators of the old one:\n  " + keys[2]
+        self.assertIn(lacks, holdfast(*split, code=1))
+        holdfast(*split, "--drop", keys[2])
+        holdfast("cluster", "create", "--dir", self.path("protectors"), "--name", "one", "--chain", "hoodi", "--quorum", 1, "--member", "p1=http://127.0.0.1:1")
+        new, cluster = self.path("new", "node0"), ["--cluster", self.path("protectors", "cluster.toml")]
+        self.assertIn(lacks, holdfast("distributed", "stop", nodes[0], "--new", new, "--yes", *cluster, code=1))
+        self.assertIn(lacks, holdfast("distributed", "take", new, "receipt.json", *cluster, code=1))
+
     def test_check_fails_until_the_ceremony_has_finished(self):
         node = self.create("new", "--validators", 1)[0]
         write_json(os.path.join(node, "ceremony-key"), "")

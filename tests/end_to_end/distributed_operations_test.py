@@ -103,8 +103,8 @@ class DistributedOperationsTest(RigTest):
         self.assertFalse((self.folders[0] / OVERRIDES).exists())
 
         files.append(self.sign_change(3, now))
-        for folder in self.folders:
-            self.holdfast("distributed", "fee-recipient", "combine", folder, *files)
+        self.holdfast("distributed", "fee-recipient", "combine", self.folders[0], *files)
+        clock.sleep(5 * self.slot_ms / 1000)  # each node asks its three peers in turn
         self.wait_for_block_paying(NEW)
         self.wait_for_registrations(NEW, GAS_LIMIT)
         for node in range(4):

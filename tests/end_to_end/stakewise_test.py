@@ -316,6 +316,19 @@ class Checks(Case):
         self.assertEqual(1, check.wait(60))
         self.assertIn("has the validators manager 0x2222", check.printed())
 
+    def test_check_compares_the_fee_recipient_and_ignores_other_owners(self):
+        owner, folder = "0x" + "33" * 20, self.run_.path("mixed")
+        self.world.accounts.add(owner)
+        self.holdfast("distributed", "create", "--dir", folder, "--validators", 2, "--chain", "hoodi", "--fee-recipient", self.world.escrow,
+                      "--withdrawal", f"{VAULT},{owner}")
+        relayer = Relayer(self.run_, self.world, self.cluster, keys=("--cluster-lock", folder + "/node0/cluster-lock.json"))
+        check = relayer.check()
+        self.assertEqual(0, check.wait(60), check.printed())
+        self.world.escrow = "0x" + "66" * 20
+        check = relayer.check()
+        self.assertEqual(1, check.wait(60))
+        self.assertIn(f"MEV escrow {self.world.escrow}, but 1 validator has another", check.printed())
+
     def test_a_sidecar_without_beacon_nodes(self):
         """It warns once at startup and once in --check."""
         run, cluster, world = self.run_, self.cluster, self.world

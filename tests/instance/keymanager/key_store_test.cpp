@@ -77,6 +77,33 @@ TEST(StoredDefaults, OnlyAnOptionThatWasEditedSinceTheLastStartReplacesThem) {
     EXPECT_THAT(registry.chosen(), ::testing::IsEmpty());
 }
 
+TEST(StoredDefaults, AnEditReplacesAnEarlierCommandThatArrivesAfterIt) {
+    constexpr Address kSet{{2}};
+    constexpr Address kEdited{{3}};
+    const auto at = [](int second) { return WallTime{std::chrono::seconds{second}}; };
+    for (const int command_time : {1, 3}) {
+        KeyRegistry primary{"primary"};
+        primary.choose(kDefaultsKey, Setting::kFeeRecipient, {kSet}, at(command_time));
+        KeyRegistry secondary{"secondary"};
+        secondary.record_options({}, {});
+        secondary.record_options({kEdited}, {{Setting::kFeeRecipient, at(2)}});
+        secondary.apply_edits(false);
+        secondary = KeyRegistry::parse(secondary.render(), "secondary").value();
+        secondary.merge(kDefaultsKey, primary.since(0, "", 1).choices.front().second, "primary");
+        secondary.apply_edits(true);
+        EXPECT_EQ(secondary.choice(kDefaultsKey).fee_recipient, command_time < 2 ? kEdited : kSet);
+    }
+}
+
+TEST(StoredRows, ImportedSettingsReturnAfterADowngrade) {
+    const KeyRow stripped{.stamp = {1, "primary"}};
+    KeyRow full = stripped;
+    full.imported = signing::KeySettings{Address{{1}}};
+    KeyRegistry registry{"secondary"};
+    for (const KeyRow& row : {stripped, full, stripped}) registry.merge(key_of(0), row, "primary");
+    EXPECT_EQ(*registry.find(key_of(0)), full);
+}
+
 TEST_F(KeyStoreTest, EitherFileRestoresTheOther) {
     for (const std::string& file : {book, copy, book}) {
         std::filesystem::remove(file);

@@ -80,6 +80,15 @@ TEST_F(RegistryTest, ReportedPublicShares_AreDroppedWhenTooFewNodesSignWithThem)
     EXPECT_TRUE(registry.find(key(2))->has_share(1));  // its shares come from a lock
 }
 
+TEST_F(RegistryTest, AClusterThatDoesNotSignIsSkippedAsAWhole) {
+    validators[2].known.lock_file = "another lock with the same name";
+    registry = Registry{{validators[0].known, validators[1].known, validators[2].known}};
+    const std::vector<Gwei> amounts{kOne};
+    EXPECT_THAT(registry.request_registration(kVault, ValidatorIndex{100}, kType, amounts, now), ElementsAre(key(0)));
+    EXPECT_THAT(registry.request_registration(kVault, ValidatorIndex{100}, kType, amounts, now + 2 * kStuckAfter),
+                ElementsAre(key(2)));
+}
+
 TEST_F(RegistryTest, RepeatedRequestIsStoredPeriodically) {
     request_registration(100, 3);
     const auto keep = [this] { registry.set_stored(key(0), *registry.find(key(0))->requested); };
