@@ -4,3 +4,5 @@ holdfast_python_test(upgrade_protectors MODULE protectors_5114cf6_test LABELS pr
 holdfast_python_test(upgrade_bounds MODULE bounds_2644558_test LABELS process upgrade PROGRAMS holdfast-protector)
 holdfast_python_test(upgrade_halts MODULE halts_5114cf6_test LABELS process upgrade)
 holdfast_python_test(upgrade_instances MODULE instances_5114cf6_test LABELS process upgrade)
+holdfast_python_test(upgrade_keys MODULE keys_2644558_test LABELS process upgrade)
+holdfast_python_test(upgrade_settings_files MODULE settings_files_test LABELS process upgrade)
