@@ -17,6 +17,8 @@ namespace holdfast::cli {
 
 namespace {
 
+namespace fs = std::filesystem;
+
 constexpr std::size_t kKeysPerDeletion = 5000;
 // In the destination, when all keys are removed.
 constexpr const char* kHaltedKeysFile = "halted-keys.list";
@@ -39,14 +41,79 @@ Result<signing::KeystoreLoad> open_for_destination(const Installation& installat
     return load;
 }
 
+// The first component of `path` below `folder`: "." if they are the same, and empty if `path` is elsewhere.
+fs::path entry_below(const fs::path& folder, const fs::path& path) {
+    std::error_code error;
+    if (folder.empty()) return {};
+    if (fs::equivalent(folder, path, error)) return ".";
+    const fs::path relative = fs::relative(fs::absolute(path, error), fs::absolute(folder, error), error);
+    return relative.empty() || *relative.begin() == ".." ? fs::path{} : *relative.begin();
+}
+
+// A copy that the installation can read would be loaded again, or be removed as an original.
+Result<void> check_outside_installation(const RemovalPlan& plan) {
+    const fs::path entry = entry_below(plan.keystores, plan.to);
+    bool inside = (!entry.empty() && !signing::is_retired(entry)) || !entry_below(plan.store, plan.to).empty();
+    for (const signing::KeyFolder* files : {&plan.used, &plan.unused}) {
+        for (const signing::FoundKey& file : files->keys) inside = inside || !entry_below(plan.to, file.file).empty();
+    }
+    if (!inside) return success();
+    return failure(ErrorCode::kRefused,
+                   plan.to.string() + " overlaps the installation's own key folders. Choose another folder with --to");
+}
+
+// Subfolders are skipped only while the key folder itself has a keystore.
+Result<void> check_subfolders_stay_unused(const Installation& installation, const RemovalPlan& plan) {
+    std::error_code error;
+    bool removes_last = false;
+    for (const auto* files : {&installation.folder.keys, &installation.folder.disabled_files}) {
+        for (const signing::FoundKey& file : *files) {
+            if (!fs::equivalent(file.file.parent_path(), plan.keystores, error)) continue;
+            if (!file.named || !plan.keys.contains(*file.named)) return success();
+            removes_last = true;
+        }
+    }
+    if (!removes_last) return success();
+    for (const fs::directory_entry& entry : fs::directory_iterator{plan.keystores, error}) {
+        if (!entry.is_directory(error) || signing::is_retired(entry.path())) continue;
+        const Result<signing::KeyFolder> below = signing::read_key_folder({entry.path(), {}, {}, {}, true});
+        if (below && below.value().keys.empty()) continue;
+        return failure(ErrorCode::kRefused, "without these keystores, the next start would load the keys in " +
+                                                entry.path().string() + ". Move that folder out of the key folder first");
+    }
+    return success();
+}
+
+// The whole folder goes to the new client, so it must have no key that left earlier.
+Result<void> check_no_other_keys(const RemovalPlan& plan) {
+    HOLDFAST_TRY(const signing::KeyFolder present, signing::read_key_folder({plan.to, {}, {}, {}, true}));
+    for (const signing::FoundKey& file : present.keys) {
+        if (file.named && plan.newly_halted.contains(*file.named)) continue;
+        return failure(
+            ErrorCode::kRefused,
+            file.file.string() +
+                " is not one of the keys that this command stops, and may be running elsewhere. Choose a new folder with --to");
+    }
+    return success();
+}
+
 Result<OpenedKeys> prepare_removal(const Installation& installation, RemovalPlan& plan) {
+    HOLDFAST_TRY(check_outside_installation(plan));
+    HOLDFAST_TRY(check_subfolders_stay_unused(installation, plan));
     OpenedKeys opened;
     HOLDFAST_TRY(opened.used, open_for_destination(installation, plan.used, plan.to));
+    // Keys at a remote signer have settings, but no keystore.
+    for (const PublicKey& key : plan.keys) {
+        signing::KeySettings settings = installation.registry.find(key).above_key_folder();
+        settings.fill_up(installation.registry.folder_settings(key));
+        if (!settings.empty() && installation.book->allows(key)) opened.used.settings.try_emplace(key, std::move(settings));
+    }
     if (!plan.unused.keys.empty()) {
         HOLDFAST_TRY(opened.unused, open_for_destination(installation, plan.unused, plan.to / kUnusedKeysFolder));
         opened.unused.disabled = opened.unused.loaded.keys;
     }
     if (plan.all) {
+        HOLDFAST_TRY(check_no_other_keys(plan));
         std::string list;
         for (const PublicKey& key : plan.newly_halted) list.append(to_hex(key)).append("\n");
         HOLDFAST_TRY(write_private_file((plan.to / kHaltedKeysFile).string(), list));

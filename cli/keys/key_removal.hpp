@@ -21,6 +21,7 @@ struct RemovalPlan {
     std::string keystores{};  // the key folder
     std::filesystem::path to{};
     bool all{false};
+    std::filesystem::path store{};           // the Keymanager store
     std::optional<LocalInstance> running{};  // the instance that uses the folder
     std::set<PublicKey> keys{};              // to halt; some may have no keystore here
     std::set<PublicKey> newly_halted{};      // those of `keys` whose halt the way back lifts

@@ -173,6 +173,16 @@ int report_addition(const KeySource& options, const LocalInstance& instance, con
     return unconfirmed.empty() ? kExitDone : kExitPartly;
 }
 
+// Returns whether there are any.
+bool warn_of_disabled_keys(const LocalInstance& instance, std::vector<PublicKey> added) {
+    const Result<std::set<PublicKey>> enabled = instance.enabled_keys();
+    std::erase_if(added, [&enabled](const PublicKey& key) { return !enabled || enabled.value().contains(key); });
+    if (added.empty()) return false;
+    print_warning(count_text(added.size(), "added key") + " will NOT sign, first " + to_hex(added.front()) +
+                  ": a settings file of either instance has `enabled = false`");
+    return true;
+}
+
 // Returns the exit code, or the reason for exit code 1.
 Result<int> add_keys(const AddOptions& options, const LocalInstance& instance) {
     HOLDFAST_TRY(const Installation installed, installation_of(instance));
@@ -218,7 +228,8 @@ Result<int> add_keys(const AddOptions& options, const LocalInstance& instance) {
     addition.known += present.size();
     present.insert(addition.added.begin(), addition.added.end());
     print_recipients(options, instance, {present.begin(), present.end()});
-    return report_addition(options, instance, addition);
+    const int code = report_addition(options, instance, addition);
+    return warn_of_disabled_keys(instance, addition.added) && code == kExitDone ? kExitPartly : code;
 }
 
 }  // namespace
@@ -230,8 +241,8 @@ int run_keys_add(const Words& words) {
                   "  sudo holdfast keys add --from validator_keys --new-validators\n"
                   "  sudo holdfast keys add --from /var/lib/lighthouse/validators --slashing-protection-file export.json\n\n"
                   "Run it on the machine of either instance. Stop and disable the previous client first.\n\n"
-                  "Exit codes: 0 done, 3 done but the other instance has not confirmed it, 1 a key was not added,\n"
-                  "2 usage error or invalid slashing-protection file.\n"};
+                  "Exit codes: 0 done, 3 done but the other instance has not confirmed it or a key is disabled,\n"
+                  "1 a key was not added, 2 usage error or invalid slashing-protection file.\n"};
     declare_key_source(set, options, Identity::Need::kCluster);
     std::string fee_recipient;
     set.text({.name = "fee-recipient",

@@ -18,6 +18,7 @@
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
 #include "shared/signing/folder_use.hpp"
+#include "shared/signing/keymanager/key_files.hpp"
 
 namespace holdfast::cli {
 
@@ -47,6 +48,10 @@ std::optional<LocalInstance> instance_of_folder(const DeleteOptions& options) {
 
 Result<Installation> installation_to_change(const DeleteOptions& options, RemovalPlan& plan) {
     KeyChoice choice = options.from;
+    const auto local = LocalInstance::find(std::filesystem::path{options.connection.cluster_file}.parent_path());
+    if (!local && local.error().code == ErrorCode::kRefused && !options.while_running) return local.error();
+    if (local && local.value().options.contains("data-dir"))
+        plan.store = std::filesystem::path{option_text(local.value().options, "data-dir")} / keymanager::kStoreFolder;
     if (std::optional<LocalInstance> instance = instance_of_folder(options)) {
         if (choice.passwords.empty() && choice.password_file.empty()) choice = key_choice_of(instance->options);
         choice.instance_file =
@@ -129,7 +134,7 @@ Result<void> choose_all_keys(const DeleteOptions& options, Installation& install
     for (const RecordUnion::Entry& entry : recorded.records.all()) {
         if (!plan.keys.contains(entry.key)) others.insert(entry.key);
     }
-    if (cluster.mode == protection::Mode::kFenced) plan.keys.merge(others);
+    if (cluster.mode == protection::Mode::kFenced && instance_of_folder(options)) plan.keys.merge(others);
     if (!others.empty())
         print_warning("the protectors know " + count_text(others.size(), "other key") + ", which this command does NOT halt");
     if (plan.keys.empty()) return failure(ErrorCode::kNotFound, "there are no keys in " + plan.keystores);
@@ -141,7 +146,10 @@ Result<void> choose_all_keys(const DeleteOptions& options, Installation& install
 // unnoticed. The halts of an interrupted run to the same folder do not count.
 void choose_keystores(const DeleteOptions& options, const Installation& installation, RemovalPlan& plan) {
     const Halts halts = options.all ? query_halts(options.connection, {}) : Halts{};
-    const std::set<PublicKey> begun = keys_of_earlier_run(plan.to);
+    std::set<PublicKey> begun = keys_of_earlier_run(plan.to);
+    const bool undone = !std::ranges::all_of(begun, [&halts](const PublicKey& key) { return halts.validators.contains(key); });
+    if (undone) begun.clear();
+    plan.newly_halted = begun;
     for (const auto* files : {&installation.folder.keys, &installation.folder.disabled_files}) {
         for (signing::FoundKey file : *files) {
             if (!file.named || !plan.keys.contains(*file.named)) continue;
@@ -153,7 +161,7 @@ void choose_keystores(const DeleteOptions& options, const Installation& installa
         }
     }
     for (const PublicKey& key : plan.keys) {
-        if (!halts.validators.contains(key) || begun.contains(key)) plan.newly_halted.insert(key);
+        if (!halts.validators.contains(key)) plan.newly_halted.insert(key);
     }
 }
 
@@ -169,16 +177,30 @@ std::string describe_removal(const Installation& installation, const RemovalPlan
         if (!copies) continue;
         for (const signing::FoundKey& file : copies.value().keys) absent.erase(file.named.value_or(PublicKey{}));
     }
+    for (const PublicKey& key : absent) {
+        if (installation.book->allows(key) && plan.newly_halted.contains(key))
+            entries.push_back(installation.registry.find(key));
+    }
     std::string text = "Moved " + count_text(plan.used.keys.size(), "key") + " to " + to +
                        ", with passwords and slashing-protection data.\n" + describe_recipients(entries);
     if (!plan.unused.keys.empty()) {
         text += "Moved " + count_text(plan.unused.keys.size(), "key") + " to " + (plan.to / kUnusedKeysFolder).string() +
-                ": disabled, deleted or halted earlier. Use those only if no other client has them.\n";
+                ": disabled, deleted or halted earlier. Use those only if no other client has them,\nafter removing their "
+                "`enabled = false` from its settings.toml.\n";
+    }
+    const auto was_deleted = [&installation](const signing::FoundKey& file) {
+        return file.named && !installation.book->allows(*file.named);
+    };
+    if (std::ranges::any_of(plan.used.keys, was_deleted)) {
+        text +=
+            "An earlier command had deleted some of these keys. Use the folder of THAT command: a later copy lacks the "
+            "fee\nrecipients from `holdfast set` and the Keymanager API.\n";
     }
     if (!absent.empty()) {
         text += "No keystore was found here for " + count_text(absent.size(), "key") + ", first " + to_hex(*absent.begin()) +
                 ", so " + to +
-                " is NOT a backup of them.\nThey are at a remote signer or on the other machine, or were moved earlier.\n";
+                " is NOT a backup of them.\nThey are at a remote signer or on the other machine, or were moved earlier.\n"
+                "If a remote signer has one, remove it from that signer or from remote-signer-keys.\n";
     }
     if (removal.deleted_at_instance > 0)
         text += "Deleted " + count_text(removal.deleted_at_instance, "key") + " at " +
@@ -244,7 +266,7 @@ void declare_delete(OptionSet& set, DeleteOptions& options) {
     set.text({.name = "to",
               .value = "DIR",
               .help = "folder to move the keys to",
-              .standard = "the key folder's path with -deleted appended"},
+              .standard = "the key folder's path with -deleted appended, or -leaving for --all"},
              options.to);
     set.text(
         {.name = "passwords", .value = "DIR", .help = "folder of password files", .standard = "the client's usual location"},
@@ -268,7 +290,7 @@ void declare_delete(OptionSet& set, DeleteOptions& options) {
                 options.from.keystores = option_text(instance.value().options, "keystores");
         }
         while (options.from.keystores.size() > 1 && options.from.keystores.ends_with('/')) options.from.keystores.pop_back();
-        if (options.to.empty()) options.to = options.from.keystores + "-deleted";
+        if (options.to.empty()) options.to = options.from.keystores + (options.all ? "-leaving" : "-deleted");
         if (std::filesystem::equivalent(options.to, options.from.keystores, error)) {
             problems.emplace_back("to: must differ from the key folder");
         }

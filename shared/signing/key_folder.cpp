@@ -84,12 +84,6 @@ Listing list(const fs::path& folder) {
     return all;
 }
 
-bool is_retired(const fs::path& folder) {
-    std::string name = folder.filename().string();
-    std::ranges::transform(name, name.begin(), [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
-    return name.starts_with('.') || std::ranges::find(kRetiredNames, name) != kRetiredNames.end();
-}
-
 // For a directory or file that is named after its key, as in Lighthouse, Lodestar and Nimbus.
 std::optional<PublicKey> key_in_name(const fs::path& path) {
     const auto key = parse_hex<PublicKey>(path.filename().string());
@@ -522,6 +516,12 @@ private:
 }  // namespace
 
 WipedText::~WipedText() { OPENSSL_cleanse(text_.data(), text_.size()); }
+
+bool is_retired(const fs::path& folder) {
+    std::string name = folder.filename().string();
+    std::ranges::transform(name, name.begin(), [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
+    return name.starts_with('.') || std::ranges::find(kRetiredNames, name) != kRetiredNames.end();
+}
 
 Result<KeyFolder> read_key_folder(const KeyFolderOptions& options) { return FolderReader{options}.read(); }
 

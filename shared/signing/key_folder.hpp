@@ -100,6 +100,9 @@ struct KeyFolderOptions {
 // subdirectories are skipped.
 [[nodiscard]] Result<KeyFolder> read_key_folder(const KeyFolderOptions& options);
 
+// Whether a subdirectory is never loaded because of its name.
+[[nodiscard]] bool is_retired(const std::filesystem::path& folder);
+
 // An error message if another client is using this key; otherwise empty. `now` is the system time, for locks that are refreshed
 // periodically.
 [[nodiscard]] std::string held_by_another(const FoundKey& key, WallTime now);
