@@ -316,7 +316,9 @@ Result<void> Growth::check_same_machines(const GrowthPlan& plan) const {
     std::string begun;
     for (std::size_t i = 0; i < last.members.size(); ++i) {
         const std::string& url = last.members[i].url;
-        if (i < hosts.size() && !hosts[i].empty() && https_url(hosts[i], port_of(url)) != url) same = false;
+        const bool names_port = i > 0 && plan.protector_port != GrowthPlan{}.protector_port;
+        const std::uint64_t port = names_port ? plan.protector_port : port_of(url);
+        if (i < hosts.size() && !hosts[i].empty() && https_url(hosts[i], port) != url) same = false;
         begun += (i == 0 ? "" : ", ") + url;
     }
     if (same) return success();

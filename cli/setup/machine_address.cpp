@@ -20,8 +20,8 @@ namespace {
 
 constexpr const char* kAddressProgram = "holdfast setup address";
 
-// Nothing changes before all protectors are available at their new addresses, so each restart leaves a quorum. The instance
-// restarts first, because it needs the new protector for that.
+// Nothing changes before a quorum with the new machine is available. The protector restarts last, and only when the others
+// are a quorum without it.
 Result<void> change_address(const SetupTarget& target, const std::string& name, const std::string& host, Duration limit) {
     const Layout layout = target.layout();
     HOLDFAST_TRY(const auto lock, MachineLock::take(layout));
@@ -35,12 +35,14 @@ Result<void> change_address(const SetupTarget& target, const std::string& name, 
     Services services{layout, target.how()};
     // An interrupted run may have stopped it.
     HOLDFAST_TRY(services.start("protector"));
-    HOLDFAST_TRY(view.wait_until_available(cluster.members.size(), limit));
+    HOLDFAST_TRY(view.wait_until_available(cluster.quorum, limit, machine.plan.protector));
     HOLDFAST_TRY(store_address(layout, cluster, machine));
     for (const char* part : {"primary", "secondary"}) {
         if (std::error_code error; !std::filesystem::exists(layout.file_of(part), error)) continue;
         HOLDFAST_TRY(restart_instance(layout, services, part, limit));
     }
+    print_text("The address is stored. This machine's protector restarts with it when all protectors are available.\n");
+    HOLDFAST_TRY(view.wait_until_available(cluster.members.size(), limit));
     if (services.starting() == StartMethod::kPrint) {
         print_text("Restart the protector: " + services.restart_instruction("protector") + "\n");
         return success();

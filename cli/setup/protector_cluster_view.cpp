@@ -63,15 +63,20 @@ std::string ProtectorClusterView::describe_unavailable(const std::vector<Protect
     return text;
 }
 
-Result<void> ProtectorClusterView::wait_until_available(std::size_t needed, Duration limit) const {
+Result<void> ProtectorClusterView::wait_until_available(std::size_t needed, Duration limit,
+                                                        const std::string& including) const {
     const WallTime give_up = wall_now() + limit;
     for (std::string last_message; true; pause_for(std::chrono::seconds{1})) {
         const std::vector<ProtectorState> members = query();
         const auto voting = static_cast<std::size_t>(std::ranges::count_if(members, &ProtectorState::available));
-        if (voting >= needed) return success();
+        const auto is_missed = [&including](const ProtectorState& member) {
+            return member.name == including && !member.available();
+        };
+        if (voting >= needed && std::ranges::none_of(members, is_missed)) return success();
         std::string missing = describe_unavailable(members);
         if (missing != last_message) {
-            std::printf("Waiting for %s%s\n", needed == members.size() ? "" : "a quorum; not yet available: ", missing.c_str());
+            std::printf("Waiting for %s%s\n",
+                        needed == members.size() || voting >= needed ? "" : "a quorum; not yet available: ", missing.c_str());
             std::fflush(stdout);
         }
         last_message = std::move(missing);

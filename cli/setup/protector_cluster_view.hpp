@@ -38,7 +38,8 @@ public:
     // "p2 at URL (syncing slashing protection), p3 at URL (no response)"
     [[nodiscard]] std::string describe_unavailable(const std::vector<ProtectorState>& members) const;
     // Waits until `needed` protectors are available, printing the missing ones. Fails with kTimeout after `limit`.
-    [[nodiscard]] Result<void> wait_until_available(std::size_t needed, Duration limit) const;
+    [[nodiscard]] Result<void> wait_until_available(std::size_t needed, Duration limit,
+                                                    const std::string& including = {}) const;
     // Waits until a protector other than `who` belongs to this cluster. Fails with kTimeout after `limit`.
     [[nodiscard]] Result<void> wait_for_other_protector(Duration limit) const;
     // The status of the protector named `who`.

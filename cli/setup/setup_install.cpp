@@ -211,6 +211,19 @@ private:
         }
         return success();
     }
+    Result<void> check_same_address() const {
+        const auto address_in = [this](const fs::path& file) {
+            const auto view = ProtectorClusterView::open(layout_, file, plan_.protector);
+            const protection::ClusterMember* own = view ? view.value().cluster().member(plan_.protector) : nullptr;
+            return own == nullptr ? std::string{} : own->url;
+        };
+        const std::string installed = address_in(layout_.cluster_file());
+        const std::string wanted = address_in(bundle_ / "cluster" / plan_.protector / "cluster.toml");
+        if (installed == wanted) return success();
+        return failure(ErrorCode::kRefused, "this machine is installed as " + installed + ", but the archive is for " + wanted +
+                                                ". To change the address, stop the services, move " +
+                                                layout_.settings().string() + " aside, and install the archive again");
+    }
     // Until this machine is installed completely, a corrected `setup grow` or `setup replace` may bring other addresses. Later,
     // an old archive must not undo a change.
     Result<void> take_corrected_addresses() {
@@ -219,7 +232,8 @@ private:
         // During a growth, the secondary's data directory stays empty until the primary uses the final cluster.
         const bool waits = fs::exists(bundle_ / "first.toml", error) && fs::exists(layout_.database(), error) &&
                            fs::is_empty(layout_.data_of(plan_.instance), error);
-        if (!plan_.rejoin || (was_installed_ && !waits && !fs::exists(first, error))) return success();
+        if (!plan_.rejoin) return success();
+        if (was_installed_ && !waits && !fs::exists(first, error)) return check_same_address();
         bool changed = false;
         for (const auto& [from, to] :
              {std::pair{bundle_ / "cluster" / plan_.protector / "cluster.toml", layout_.cluster_file()},

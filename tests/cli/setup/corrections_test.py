@@ -51,6 +51,32 @@ class Keys(SmallPair):
         self.assertTrue(can_decrypt(key, 0, target))
         self.assertEqual((target / "settings.toml").read_text(), f'[keys."{key}"]\nfee_recipient = "{NEW}"\nenabled = false\n')
 
+    def test_a_deletion_neither_destroys_nor_revives_a_key(self):
+        keys, source = self.pubkeys(), self.set_aside(0)
+        self.install()
+        primary, leaving = self.machines["primary"], self.run_.path("leaving")
+        self.keys("primary", "add", "--from", source, "--new-validators")
+        for inside in (primary.settings("keystores/leaving"), primary.path("var/lib/holdfast/primary/keymanager/keys")):
+            self.assertIn("overlaps the installation", self.keys("primary", "delete", keys[0], "--to", inside, code=1))
+        unused = shutil.copytree(source, primary.settings("keystores/moved"))
+        self.assertIn("would load the keys in " + unused, self.keys("primary", "delete", *keys[1:], code=1))
+        shutil.rmtree(unused)
+        self.keys("primary", "delete", "--all", "--to", leaving)
+        self.cluster_command("primary", "lift", "--keys", leaving + "/halted-keys.list")
+        self.keys("primary", "add", "--from", leaving)
+        self.keys("primary", "delete", keys[1])
+        self.assertIn("Use the folder of THAT command", self.keys("secondary", "delete", keys[1]))
+        self.assertIn(keys[1] + ".json is not one of", self.keys("primary", "delete", "--all", "--to", leaving, code=1))
+        self.assertIn("does NOT halt", self.keys("primary", "delete", "--all", "--keystores", source))
+
+    def test_adding_a_disabled_key_is_reported(self):
+        key, source = self.pubkeys()[0], self.set_aside(0)
+        self.install()
+        self.machines["secondary"].set_entry(key, "enabled", False)
+        self.restart("secondary")
+        clock.sleep(3)
+        self.assertIn("will NOT sign, first " + key, self.keys("primary", "add", "--from", source, "--new-validators", code=3))
+
     def test_present_keys_need_no_password_and_get_their_history(self):
         keys, source = self.pubkeys(), self.set_aside(0)
         self.install()
@@ -157,6 +183,28 @@ class Machines(SmallPair):
         self.machines["secondary"].end()
         self.begin_epoch()
         self.assert_all_included(begun)
+
+    def test_a_new_address_ends_an_outage(self):
+        self.install()
+        self.replace("witness", "--address", "127.0.0.9")
+        self.begin_epoch()
+        self.machines["secondary"].end()
+        self.assertRegex(self.machines["primary"].holdfast("setup", "address", "witness", "127.0.0.9", "--wait", "60s", code=1),
+                         "(?s)The address is stored.*waiting for p2")
+        self.assertEqual(len(self.attested(self.next_epoch())), self.validators)
+
+    def test_a_mistyped_replacement_is_corrected(self):
+        self.install()
+        self.replace("primary", "--address", "127.0.0.99")
+        primary = self.machines["primary"]
+        primary.end()
+        printed = self.machines["secondary"].holdfast("setup", "replace", "primary", "--dir", self.run_.path("pair/cluster"), "--address",
+                                                      "127.0.0.9")
+        shutil.copy(self.machines["secondary"].settings("archives/primary.tar.gz"), self.run_.path("pair"))
+        self.assertIn("is installed as https://127.0.0.99", primary.holdfast(*self.install_words("primary"), code=1))
+        shutil.rmtree(primary.settings())
+        self.install_replacement("primary", printed)
+        self.assertIn("https://127.0.0.9:", primary.read("cluster.toml"))
 
     def test_a_mistyped_growth_is_corrected(self):
         first, secondary, witness = (self.make_machine(name) for name in ("first", "secondary", "witness"))
