@@ -5,6 +5,7 @@
 #include <cctype>
 #include <optional>
 #include <set>
+#include <utility>
 
 #include "shared/base/text.hpp"
 #include "shared/signing/builder_settings_json.hpp"
@@ -128,21 +129,24 @@ private:
 // Reports every fee recipient and public key that EntryReader does not use: the operator expects it to have an effect.
 class UnusedValues {
 public:
-    UnusedValues(const std::string& file, const ProposerConfig& config, std::vector<std::string>& problems)
+    UnusedValues(const std::string& file, ProposerConfig& config, std::vector<std::string>& problems)
         : file_{file}, config_{config}, problems_{problems} {}
 
     void check(const Json::Value& root) {
         check_entry(root[kDefaults]);
         for (const Json::Value& entry : root[kByKey]) check_entry(entry);
         for (const std::string& name : root.getMemberNames()) {
+            in_anchor_ = has_anchor(root[name]);
             if (name != kByKey && name != kDefaults) visit(name, root[name], true);
         }
     }
 
 private:
     const std::string& file_;
-    const ProposerConfig& config_;
+    ProposerConfig& config_;
     std::vector<std::string>& problems_;
+    bool in_anchor_{false};  // a merge may override its values, or it is kept for later
+    bool warned_{false};
     std::set<std::ptrdiff_t> used_;  // the positions of the fee recipients that are used
 
     void check_entry(const Json::Value& entry) {
@@ -175,6 +179,7 @@ private:
             return blame(name, value, "this public key has no effect; list keys directly under proposer_config");
         }
         if ((named_so || is_address(text) || is_address(name)) && !(is_outside && used_.contains(value.getOffsetLimit()))) {
+            if (in_anchor_) return warn_of_unused(value);
             return blame(
                 name, value,
                 "this fee recipient has no effect; use fee_recipient directly under a public key in proposer_config, or "
@@ -183,6 +188,12 @@ private:
         for (auto below = value.begin(); below != value.end(); ++below) {
             visit(value.isObject() ? below.name() : name, *below, is_outside, allows_keys);
         }
+    }
+
+    void warn_of_unused(const Json::Value& value) {
+        if (std::exchange(warned_, true)) return;
+        config_.warnings.push_back(file_ + " line " + std::to_string(value.getOffsetStart()) +
+                                   ": no key uses this anchor's fee recipient");
     }
 
     static std::optional<PublicKey> key_in(const std::string& text) {
@@ -213,6 +224,10 @@ void check_top_level(Fields& root) {
         }
     }
     if (!root.has(kByKey) && !root.has(kDefaults)) root.blame(kByKey, "is empty, and so is default_config");
+}
+
+bool has_value(const Json::Value& tree) {
+    return tree.isObject() ? std::any_of(tree.begin(), tree.end(), has_value) : tree.isString() && !tree.asString().empty();
 }
 
 bool is_json(std::string_view text) {
@@ -272,8 +287,9 @@ ProposerConfig parse_proposer_config(std::string_view text, const std::string& f
             entries.blame(name.c_str(), "this key is listed twice");
         }
     }
-    if (problems.empty()) UnusedValues{file, config, problems}.check(root);
     config.warnings = reader.warnings(file);
+    if (problems.empty()) UnusedValues{file, config, problems}.check(root);
+    config.has_values = has_value(root[kByKey]);
     return config;
 }
 

@@ -16,6 +16,7 @@ struct ProposerConfig {
     std::map<PublicKey, KeySettings> by_key;
     KeySettings defaults;
     std::vector<std::string> warnings{};  // settings in it that are ignored
+    bool has_values{false};               // for a key, also if they mean "not set"
 
     // The key's own settings, completed by the defaults.
     [[nodiscard]] KeySettings of(const PublicKey& key) const;

@@ -209,7 +209,10 @@ private:
         }
         to.setOffsetStart(static_cast<std::ptrdiff_t>(line));
         to.setOffsetLimit(static_cast<std::ptrdiff_t>(position));
-        if (!anchor.empty()) anchors_[anchor] = &to;
+        if (!anchor.empty()) {
+            anchors_[anchor] = &to;
+            to.setComment(std::string{"//"}, Json::commentBefore);  // for has_anchor()
+        }
         return success();
     }
 

@@ -16,4 +16,6 @@ namespace holdfast::signing {
 // in syntax errors, since JSON is read by the same parser.
 [[nodiscard]] Result<std::vector<Json::Value>> parse_yaml(std::string_view text, const char* format = "YAML");
 
+[[nodiscard]] inline bool has_anchor(const Json::Value& value) { return value.hasComment(Json::commentBefore); }
+
 }  // namespace holdfast::signing

@@ -43,7 +43,10 @@ std::string shown_source(const std::string& source) { return is_url(source) ? ne
 ProposerFile parse_proposer_settings(std::string_view text, const std::string& name, Problems& problems) {
     if (signing::is_proposer_config(text)) {
         signing::ProposerConfig config = signing::parse_proposer_config(text, name, problems);
-        return {.by_key = std::move(config.by_key), .defaults = config.defaults, .warnings = std::move(config.warnings)};
+        return {.by_key = std::move(config.by_key),
+                .defaults = config.defaults,
+                .warnings = std::move(config.warnings),
+                .has_values = config.has_values};
     }
     if (without_leading_space(text).starts_with('{')) {
         problems.push_back(name + ": the JSON has neither proposer_config nor default_config");

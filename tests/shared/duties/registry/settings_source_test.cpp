@@ -90,9 +90,11 @@ TEST_F(SettingsSourceTest, AnUnusedFeeRecipientOrPublicKeyAnywhereIsRejected) {
           "proposer_config: {$KEY: {address: $POOL}}", "proposer_config: {$KEY: {builder: {fee_recipient: *own}}}",
           "proposer_config: {$KEY: {builder: {feeRecipient: '0x1'}}}",
           "proposer_config: {$KEY: {builder: {builders: [{fee_recipient: $POOL}]}}}", "fee_recipient: $OWN",
-          "unused: &a {fee_recipient: $POOL}", "a: {b: [$POOL]}"}) {
+          "unused: {fee_recipient: $POOL}", "a: {b: [$POOL]}"}) {
         expect_rejected(defaults + text, "this fee recipient has no effect");
     }
+    EXPECT_THAT(parsed(defaults + "unused: &a {fee_recipient: $POOL}").warnings,
+                ::testing::Contains(::testing::HasSubstr("line 2: no key uses")));
     for (const char* text : {"default_config: {$KEY: {gas_limit: 1}}", "proposer_config: {$KEY: {$KEY: {gas_limit: 1}}}",
                              "default_config: {pubkey: $KEY}", "default_config: {}\na: {b: {$KEY: {gas_limit: 1}}}",
                              R"({"default_config": {}, "keys": [$KEY]})"}) {
