@@ -72,7 +72,20 @@ std::string host_of(const std::string& url) {
 
 bool ClusterFolder::is_archived(const std::string& name) const { return fs::exists(folder_ / (name + kArchiveEnd)); }
 
+ClusterFolder ClusterFolder::with_cluster(Cluster cluster) const {
+    ClusterFolder next = *this;
+    next.next_cluster_ = std::move(cluster);
+    return next;
+}
+
+ClusterFolder ClusterFolder::with_authority_certificates(std::string certificates) const {
+    ClusterFolder next = *this;
+    next.next_certificates_ = std::move(certificates);
+    return next;
+}
+
 Result<Cluster> ClusterFolder::cluster() const {
+    if (next_cluster_) return *next_cluster_;
     auto loaded = protection::load_cluster((folder_ / "cluster.toml").string());
     if (auto* cluster = std::get_if<Cluster>(&loaded)) return std::move(*cluster);
     std::string all;
@@ -100,6 +113,7 @@ Result<std::vector<Machine>> ClusterFolder::machines() const {
 }
 
 Result<std::string> ClusterFolder::authority_certificates() const {
+    if (next_certificates_) return *next_certificates_;
     const fs::path file = folder_ / "ca" / "ca.pem";
     if (std::error_code error; !fs::exists(file, error) && !error) return missing_authority(folder_, file);
     return read(file);
@@ -195,7 +209,7 @@ Result<void> ClusterFolder::fill_common(const std::string& name) const {
     if (error) return io_failure("set the permissions of " + folder.string(), error);
     HOLDFAST_TRY(const std::string cluster, read(folder_ / "cluster.toml"));
     HOLDFAST_TRY(const std::string authority, authority_certificates());
-    HOLDFAST_TRY(write_public(folder / "cluster.toml", cluster));
+    HOLDFAST_TRY(write_public(folder / "cluster.toml", next_cluster_ ? protection::render_cluster(*next_cluster_) : cluster));
     return write_public(folder / "ca.pem", authority);
 }
 

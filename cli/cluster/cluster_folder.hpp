@@ -8,6 +8,7 @@
 #pragma once
 
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -43,6 +44,11 @@ public:
     [[nodiscard]] Result<Credential> authority() const;
     [[nodiscard]] Result<std::string> issued(const std::string& name) const;
 
+    // The same folder as it will be after write_cluster() or write_authority(). A change updates the machines' files through it
+    // first, so that an interrupted command can be repeated.
+    [[nodiscard]] ClusterFolder with_cluster(protection::Cluster cluster) const;
+    [[nodiscard]] ClusterFolder with_authority_certificates(std::string certificates) const;
+
     // With a key: a new CA. Without: the certificates only.
     Result<void> write_authority(const std::string& certificates, const std::string& key) const;
     Result<void> write_cluster(const protection::Cluster& cluster) const;
@@ -58,6 +64,8 @@ public:
 
 private:
     std::filesystem::path folder_;
+    std::optional<protection::Cluster> next_cluster_;
+    std::optional<std::string> next_certificates_;
 
     Result<void> fill_common(const std::string& name) const;
     Result<void> pack(const std::string& name) const;

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "cli/ask.hpp"
 #include "cli/cluster/cluster_changes.hpp"
 #include "cli/shell_word.hpp"
 #include "shared/protection/quorum_tally.hpp"
@@ -69,12 +70,15 @@ Result<std::string> carry_out(const ChangeOptions& options, const Change& change
         HOLDFAST_TRY(folder.keep_step(change.before));
         HOLDFAST_TRY(folder.keep_step(change.after));
     }
+    if (change.after.tls()) {
+        const ClusterFolder next = folder.with_cluster(change.after);
+        for (const Machine& machine : added) {
+            HOLDFAST_TRY(next.equip(machine, wall_now(), static_cast<int>(options.days), options.archive));
+        }
+        HOLDFAST_TRY(refresh_all(next));
+    }
     HOLDFAST_TRY(folder.write_cluster(change.after));
     if (!change.after.tls()) return std::string{};
-    for (const Machine& machine : added) {
-        HOLDFAST_TRY(options.equip(machine));
-    }
-    HOLDFAST_TRY(refresh_all(folder));
     return copy_table(folder, change.after, added) + "\n";
 }
 
@@ -91,13 +95,21 @@ Result<std::string> add_members(const ChangeOptions& options, const std::vector<
     return table + change_steps(options, change);
 }
 
+// An interrupted removal leaves it behind.
+bool has_member_certificate(const ClusterFolder& folder, const std::string& name) {
+    const Result<std::vector<Machine>> machines = folder.machines();
+    const auto is_it = [&name](const Machine& machine) { return machine.name == name && machine.role == Role::kMember; };
+    return machines && std::ranges::any_of(machines.value(), is_it);
+}
+
 Result<std::string> remove_members(const ChangeOptions& options, const std::vector<std::string>& names, std::uint64_t quorum) {
     const ClusterFolder folder{options.folder};
     HOLDFAST_TRY(const Cluster before, folder.cluster());
     Change change{before, before};
     if (quorum != 0) change.after.quorum = quorum;
     for (const std::string& name : names) {
-        if (std::erase_if(change.after.members, [&](const ClusterMember& each) { return each.name == name; }) == 0) {
+        if (std::erase_if(change.after.members, [&](const ClusterMember& each) { return each.name == name; }) == 0 &&
+            !has_member_certificate(folder, name)) {
             return failure(ErrorCode::kNotFound, "the cluster has no protector named '" + name + "'");
         }
     }

@@ -55,8 +55,8 @@ Result<std::string> begin_new_ca(const ClusterFolder& folder, const Cluster& clu
         return failure(ErrorCode::kInvalidArgument, "a CA replacement is already in progress; complete it with --finish");
     }
     HOLDFAST_TRY(const Credential authority, new_authority(cluster.name, wall_now()));
+    HOLDFAST_TRY(refresh_all(folder.with_authority_certificates(authority.certificate + before)));
     HOLDFAST_TRY(folder.write_authority(authority.certificate + before, authority.key));
-    HOLDFAST_TRY(refresh_all(folder));
     const std::string dir = shell_word(folder.path().string());
     return "ca.pem now contains the new CA and the old one. Finish each step on all machines before the next:\n"
            "  1. Copy " +
@@ -133,8 +133,8 @@ Result<std::string> finish_new_ca(const ClusterFolder& folder) {
                                " is still signed by the old CA; first run `holdfast cluster renew` and copy the new files");
         }
     }
+    HOLDFAST_TRY(refresh_all(folder.with_authority_certificates(newest)));
     HOLDFAST_TRY(folder.write_authority(newest, ""));
-    HOLDFAST_TRY(refresh_all(folder));
     std::string names;
     for (const Machine& machine : machines) names += (names.empty() ? "" : ", ") + machine.name;
     return "ca.pem now contains only the new CA. Copy " + folder.path().string() +
