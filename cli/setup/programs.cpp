@@ -14,6 +14,7 @@
 
 #include "cli/ask.hpp"
 #include "cli/setup/machine_files.hpp"
+#include "shared/base/types.hpp"
 
 namespace holdfast::cli {
 
@@ -123,6 +124,19 @@ bool is_running(pid_t process, const std::string& word) {
     std::ifstream file{"/proc/" + std::to_string(process) + "/cmdline", std::ios::binary};
     const std::string words{std::istreambuf_iterator<char>{file}, {}};
     return words.find(word) != std::string::npos;
+}
+
+pid_t find_program(const std::string& config) {
+    const std::string arguments = std::string{"--config"} + '\0' + config + '\0';
+    std::error_code error;
+    for (fs::directory_iterator entry{"/proc", error}, end; !error && entry != end; entry.increment(error)) {
+        const Result<std::uint64_t> number = parse_decimal(entry->path().filename().string());
+        std::string words;
+        if (number) std::getline(std::ifstream{entry->path() / "cmdline", std::ios::binary}, words);
+        if (words.find(arguments) != std::string::npos && words.find("--check") == std::string::npos)
+            return static_cast<pid_t>(number.value());
+    }
+    return 0;
 }
 
 Result<void> end_program(pid_t process, const std::string& word, Duration limit) {

@@ -33,4 +33,7 @@ struct ProgramResult {
 // Sends SIGTERM and waits. Fails with kTimeout if the process is still running after `limit`.
 [[nodiscard]] Result<void> end_program(pid_t process, const std::string& word, Duration limit);
 
+// The process that runs with this configuration file; 0 if there is none.
+[[nodiscard]] pid_t find_program(const std::string& config);
+
 }  // namespace holdfast::cli

@@ -121,7 +121,10 @@ Result<void> Services::restart_supervised(const std::string& part, const std::st
 pid_t Services::process_of(const std::string& part) const {
     std::ifstream file{layout_.pid_file(part)};
     pid_t process = 0;
-    file >> process;
+    if (!(file >> process) || process != 0) return process;
+    // launch() was interrupted before it could record the process.
+    process = find_program(layout_.file_of(part).string());
+    if (process != 0) static_cast<void>(write_private_file(layout_.pid_file(part).string(), std::to_string(process) + "\n"));
     return process;
 }
 
@@ -134,6 +137,7 @@ bool Services::runs(const std::string& part) const {
 Result<void> Services::launch(const std::string& part, const std::string& once) {
     Argv argv = command(part);
     if (!once.empty()) argv.push_back(once);
+    HOLDFAST_TRY(write_private_file(layout_.pid_file(part).string(), "0\n"));
     HOLDFAST_TRY(const pid_t process, start_program(argv, layout_.logs() / (part + ".log")));
     return write_private_file(layout_.pid_file(part).string(), std::to_string(process) + "\n");
 }
