@@ -1,9 +1,6 @@
 """Goal: no command loses a key, a setting or an installation. Method: each row of a table runs in virtual time with a kill, a full
 disk and a read-only disk at each of its writes in turn, in the command and in the instance; and with the other machine down. The
 message must name the cause, nothing may be lost, and the repeated command must succeed, twice."""
-import dataclasses
-import errno
-import itertools
 import json
 import os
 import pathlib
@@ -11,90 +8,12 @@ import shutil
 import signal
 import ssl
 import tomllib
-from collections.abc import Callable
 
 from harness import clock
-from harness.cluster import program
-from installed_pair import BOTH, HOSTS, POOL, PairTest
+from installed_pair import BOTH, HOSTS, POOL
 from intent import can_decrypt
+from interruption import Attempt, InterruptionTest
 from machine import FEE_RECIPIENT, LONG, Machine
-
-KILL = 0
-FAULTS = (KILL, errno.ENOSPC, errno.EROFS)
-
-
-@dataclasses.dataclass
-class Attempt:
-    words: list
-    done: Callable[[], object]  # asserts the result, and may undo it
-    intact: Callable[[], object] = lambda: None  # asserts what must hold at every moment
-    codes: tuple = (0,)
-    repeats: bool = True  # False: it refuses to overwrite its result
-
-
-class InterruptionTest(PairTest):
-    nodes = 2
-    validators = 2
-    proposals_of_ours = 0
-    slot_ms = 12000
-
-    def setUp(self):
-        super().setUp()
-        self.numbers = itertools.count(1)
-        self.all_keys = self.pubkeys()
-
-    def new_path(self):
-        return self.run_.path(f"folder-{next(self.numbers)}")
-
-    def on(self, name, *words):
-        return self.machines[name].argv(*words)[1:]
-
-    def run_command(self, attempt, after=None, fault=KILL, instance=None):
-        """Returns the exit code, the output, and whether the fault was reached."""
-        command = self.run_.start("holdfast", [program("holdfast"), *attempt.words])
-        victim = self.run_.children.running[self.machines[instance].pids()[instance]].program if instance else self.run_.simulation.started[-1]
-        if after is not None:
-            victim.begin_write_fault(after, fault)
-        code = command.wait(LONG)
-        reached = victim.end_write_fault()
-        if reached and fault == KILL:
-            clock.sleep(0.3)  # until the processes that it has started are known
-            for machine in self.machines.values():
-                machine.interrupt(command)
-        return code, command.printed(), reached
-
-    def complete(self, attempt, finished=False):
-        for _ in range(2 if attempt.repeats else 0 if finished else 1):
-            code, printed, _ = self.run_command(attempt)
-            self.assertIn(code, attempt.codes, printed)
-        attempt.intact()
-        attempt.done()
-
-    def interrupt_each_write(self, row, instance=None):
-        for fault in FAULTS:
-            for after in itertools.count():
-                attempt = row()
-                code, printed, reached = self.run_command(attempt, after, fault, instance)
-                try:
-                    if fault != KILL and code not in attempt.codes:
-                        self.assertIn(os.strerror(fault), printed)
-                    attempt.intact()
-                    if instance and reached and fault == KILL:
-                        self.restart(instance)
-                    self.complete(attempt, code in attempt.codes)
-                except AssertionError as error:
-                    self.fail(f"{row.__name__}, errno {fault} after {after} writes of the {instance or 'command'}:\n{printed}\n{error}")
-                if not reached:
-                    break
-            self.assertGreater(after, 0, row.__name__)
-
-    def assert_can_start(self, machine):
-        """Every file that a start reads is whole, and each certificate matches its key."""
-        for file in pathlib.Path(machine.settings()).glob("*.toml"):
-            cluster = tomllib.loads(file.read_text()).get("cluster")
-            self.assertTrue(cluster is None or os.path.exists(cluster), file)
-        for name in {"p1", "p2", "primary", "secondary"} & {file.stem for file in pathlib.Path(machine.settings()).glob("*.key")}:
-            ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_cert_chain(machine.settings(name + ".pem"), machine.settings(name + ".key"))
 
 
 class KeysAndSettings(InterruptionTest):
@@ -235,6 +154,71 @@ class Machines(InterruptionTest):
         self.interrupt_each_write(self.change_an_address)
         self.assert_all_included(begun)
 
+    def install_a_replacement(self):
+        self.machines["secondary"].end(signal.SIGKILL)
+        machine = self.machines["secondary"] = Machine(self.run_, os.path.basename(self.new_path()))
+
+        def done():
+            self.assert_can_start(machine)
+            self.assertEqual({key: one["fee_recipient"] for key, one in self.enabled("secondary").items()},
+                             dict.fromkeys(self.all_keys, FEE_RECIPIENT))
+            self.cluster_command("primary", "wait")
+
+        return Attempt(self.on("secondary", *self.install_words("secondary"), "--beacon-nodes", self.chain.nodes[1]), done)
+
+    def rejoin(self):
+        witness = self.machines["witness"]
+        witness.end(signal.SIGKILL)
+        return Attempt(self.on("witness", "setup", "rejoin"), lambda: self.assertIn("3 of 3 protectors", witness.check(code=None)))
+
+    def renew(self):
+        clock.sleep(2)
+        primary = self.machines["primary"]
+        before = primary.read("p1.pem")
+        return Attempt(self.on("primary", "setup", "renew", "--force", "--dir", self.run_.path("pair/cluster")),
+                       lambda: self.assertNotEqual(primary.read("p1.pem"), before), lambda: self.assert_can_start(primary))
+
+    def approve_a_pairing_key(self):
+        folders = {name: ["--keystores", self.machines[name].settings("keystores")] for name in BOTH}
+        key = self.holdfast("keys", "pair", *folders["secondary"]).split()[-1]
+        return Attempt(["keys", "pair", key, *folders["primary"]],
+                       lambda: self.machines["primary"].holdfast("set", "--graffiti", next(self.numbers)))
+
+    def test_each_repair_of_a_pair(self):
+        self.install()
+        begun = self.begin_epoch()
+        self.replace("secondary")
+        for row in (self.approve_a_pairing_key, self.install_a_replacement, self.rejoin, self.renew):
+            self.interrupt_each_write(row)
+        self.assert_all_included(begun)
+
+    def finish_a_growth(self):
+        for machine in self.machines.values():
+            machine.end(signal.SIGKILL)
+        self.begin_epoch()
+        self.machines = {name: Machine(self.run_, os.path.basename(self.new_path())) for name in HOSTS}
+        first, secondary = self.machines["primary"], self.machines["secondary"]
+        first.holdfast("setup", *self.inputs(), *first.ports())
+        first.holdfast(*self.growth(), code=1)
+        options = {"secondary": ["--status-port", secondary.status_port, "--beacon-nodes", self.chain.nodes[1]], "witness": []}
+        installs = [self.machines[name].begin("setup", "install", first.settings(f"cluster/archives/{name}.tar.gz"), *more)
+                    for name, more in options.items()]
+
+        def done():
+            self.assertEqual([one.wait(LONG) for one in installs], [0, 0])
+            self.assertIn("3 of 3 protectors are available", secondary.check(code=None))
+            self.assertEqual(len(self.attested(self.next_epoch())), self.validators)
+
+        return Attempt(self.on("primary", "setup", "grow"), done, lambda: self.assert_can_start(first), machine=first)
+
+    def test_the_steps_of_a_growth(self):
+        self.machines = {}
+        self.interrupt_each_write(self.finish_a_growth)
+
+    @staticmethod
+    def growth():
+        return ["setup", "grow", "--address", HOSTS["primary"], "--secondary", HOSTS["secondary"], "--witness", HOSTS["witness"], "--wait", "0s"]
+
     def set_up_one(self):
         machine = self.machines["primary"] = Machine(self.run_, os.path.basename(self.new_path()))
 
@@ -253,8 +237,7 @@ class Machines(InterruptionTest):
             self.assert_archive(machine.settings("cluster", "archives", "secondary.tar.gz"))
             machine.holdfast("setup", "grow", "--cancel")
 
-        return Attempt(self.on("primary", "setup", "grow", "--address", HOSTS["primary"], "--secondary", HOSTS["secondary"], "--witness",
-                               HOSTS["witness"], "--wait", "0s"), done, lambda: self.assert_can_start(machine), codes=(1,))
+        return Attempt(self.on("primary", *self.growth()), done, lambda: self.assert_can_start(machine), codes=(1,))
 
     def test_each_command_of_one_machine(self):
         self.machines = {}

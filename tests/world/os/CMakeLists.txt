@@ -3,7 +3,8 @@ holdfast_module(world_os
     LINKS base net SQLite::SQLite3)
 set(remove_symbol _ZNSt10filesystem6removeERKNS_7__cxx114pathERSt10error_code)
 target_compile_definitions(holdfast_world_os PRIVATE HOLDFAST_REMOVE_SYMBOL="${remove_symbol}")
-target_link_options(holdfast_world_os INTERFACE LINKER:--wrap=${remove_symbol} LINKER:--wrap=mkostemp LINKER:--wrap=_Exit)
+target_link_options(holdfast_world_os INTERFACE LINKER:--wrap=${remove_symbol} LINKER:--wrap=mkostemp LINKER:--wrap=open
+    LINKER:--wrap=_Exit)
 holdfast_module(world_programs
     SOURCES programs.cpp
     LINKS world_os cli_commands cli primary secondary protector signer relayer sidecar

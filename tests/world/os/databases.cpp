@@ -1,5 +1,6 @@
 #include "tests/world/os/databases.hpp"
 
+#include <fcntl.h>
 #include <sqlite3.h>
 
 #include <cerrno>
@@ -62,6 +63,16 @@ extern "C" int __wrap_mkostemp(char* name, int flags) {
     const int fault = System::current() == nullptr ? 0 : System::current()->before_write();
     if (fault == 0 && !is_disk_full()) return __real_mkostemp(name, flags);
     errno = fault == 0 ? ENOSPC : fault;
+    return -1;
+}
+
+// Only the files of a new folder are created directly.
+extern "C" int __real_open(const char* path, int flags, mode_t mode);
+extern "C" int __wrap_open(const char* path, int flags, mode_t mode);
+extern "C" int __wrap_open(const char* path, int flags, mode_t mode) {
+    const int fault = (flags & O_EXCL) == 0 || System::current() == nullptr ? 0 : System::current()->before_write();
+    if (fault == 0) return __real_open(path, flags, mode);
+    errno = fault;
     return -1;
 }
 
