@@ -179,6 +179,8 @@ PROOFS = [
     Proof("enumeration", SEEDS, command="scenarios --enumerate --keep-going"),
     Proof("fault-costs", fault_costs, command="scenarios --costs"),
     Proof("cluster-scenarios", SEEDS, "--count 100", command="scenarios --clusters"),
+    Proof("quorum-mutations", SEEDS, command="scenarios --list tests/world/mutations/quorum.txt"),
+    Proof("failover-mutations", SEEDS, command="scenarios --list tests/world/mutations/failover.txt"),
     Proof("models", sentence("{wrong} of {cases} searches had an unexpected result."), "--short", own_build="Spin's verifiers"),
     Proof("durability", sentence("{kills:,} kills and {approved:,} approvals; {losses} lost."), "--kills 200"),
     Proof("key-changes", sentence("{kills} kills interrupted {interrupted[import]} imports and {interrupted[delete]} deletions; {votes} "

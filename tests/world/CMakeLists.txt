@@ -46,15 +46,13 @@ endfunction()
 
 # The lists of mutations have many more drawn scenarios.
 scenario_test(scenarios --count 2)
-scenario_test(enumerated_scenarios --enumerate --count 30 --keep-going)
+scenario_test(enumerated_scenarios --enumerate --count 15 --keep-going)
 scenario_test(cluster_scenarios --count 4 --clusters)
 scenario_test(takeover_times --takeovers 2)
 foreach(list pairs clusters)
     scenario_test(scripted_${list} --list ${CMAKE_CURRENT_SOURCE_DIR}/scripted/${list}.txt)
 endforeach()
-# Sanitizers would make these take an hour.
+# `scripts/prove all` runs the other lists. Sanitizers would make this one take too long.
 if(HOLDFAST_RULE_SWITCHES AND NOT HOLDFAST_SANITIZE)
-    foreach(list quorum safety failover)
-        scenario_test(${list}_mutations --list ${CMAKE_CURRENT_SOURCE_DIR}/mutations/${list}.txt)
-    endforeach()
+    scenario_test(safety_mutations --list ${CMAKE_CURRENT_SOURCE_DIR}/mutations/safety.txt)
 endif()

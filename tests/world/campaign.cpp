@@ -81,7 +81,7 @@ void print_shrunk(const Scenario& scenario, const Rules& without, const std::str
 bool run_list(std::istream& lines) {
     constexpr std::string_view kSeparator = " | ";
     std::set<std::string> seen;
-    bool passed = true;
+    std::size_t failed = 0;
     for (std::string line; std::getline(lines, line);) {
         if (line.empty() || line.starts_with('#')) continue;
         const std::size_t last = line.rfind(kSeparator);
@@ -96,10 +96,10 @@ bool run_list(std::istream& lines) {
                 problem = "without the rule: " + (found.empty() ? "all properties hold" : found);
         }
         if (!problem.empty()) std::cout << "FAILED " << line << "\n    " << problem << std::endl;
-        passed = passed && problem.empty();
+        failed += problem.empty() ? 0U : 1U;
     }
-    std::cout << seen.size() << " scenarios\n";
-    return passed && !seen.empty();
+    std::cout << R"({"scenarios": )" << seen.size() << R"(, "failed": )" << failed << "}\n";
+    return failed == 0 && !seen.empty();
 }
 
 bool Campaign::run(const Rules& without) const {
