@@ -17,7 +17,7 @@ add_subdirectory(cluster)
 # The backend of the Python tests that run in virtual time.
 add_subdirectory(host)
 
-holdfast_module(world_run SOURCES campaign.cpp child_process.cpp endurance.cpp fault_costs.cpp mutations.cpp run.cpp takeovers.cpp
+holdfast_module(world_run SOURCES campaign.cpp child_process.cpp claims.cpp endurance.cpp fault_costs.cpp mutations.cpp run.cpp takeovers.cpp
     LINKS world_cluster world_cluster_judge world_installation world_observers)
 holdfast_rule_switches(holdfast_world_run)
 holdfast_program(holdfast-scenarios SOURCES main.cpp LINKS world_run insecure_blst insecure_ecdsa)

@@ -7,6 +7,7 @@
 #include <optional>
 #include <sstream>
 
+#include "tests/world/claims.hpp"
 #include "tests/world/cluster/cluster_judge.hpp"
 #include "tests/world/generator.hpp"
 #include "tests/world/run.hpp"
@@ -119,9 +120,12 @@ bool Campaign::run(const Rules& without) const {
         }
         const std::string invalid = why_invalid(scenario);
         Judgement judgement{"world: invalid scenario: " + invalid, {}};
-        if (invalid.empty())
+        if (invalid.empty() && judges_claims) {
+            judgement = judge_claim(scenario, false);
+        } else if (invalid.empty()) {
             judgement =
                 judges_every_recovery ? run_until_recovered(scenario, without) : run_and_judge(scenario, without).judgement;
+        }
         for (const auto& [name, number] : judgement.counts) counts[name] += number;
         if (judgement.violation.empty()) {
             progress << drawn << std::endl;
@@ -129,7 +133,7 @@ bool Campaign::run(const Rules& without) const {
         }
         std::cout << "FAILED " << to_text(scenario) << "\n    " << judgement.violation << std::endl;
         if (!keep_going) {
-            if (invalid.empty()) print_shrunk(scenario, without, judgement.violation);
+            if (invalid.empty() && !judges_claims) print_shrunk(scenario, without, judgement.violation);
             return false;
         }
         ++failures[kind_of(judgement.violation)];

@@ -31,6 +31,7 @@ struct Campaign {
     bool keep_going{false};
     // A run that ends before its recovery can be judged is repeated with more epochs.
     bool judges_every_recovery{false};
+    bool judges_claims{false};  // instead of the properties
     // Each scenario that holds is appended to this file, and those that it lists are not run again. Empty: none.
     std::string progress_file;
 

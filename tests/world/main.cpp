@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "tests/world/campaign.hpp"
+#include "tests/world/claims.hpp"
 #include "tests/world/endurance.hpp"
 #include "tests/world/enumeration.hpp"
 #include "tests/world/fault_costs.hpp"
@@ -25,6 +26,7 @@ Usage: holdfast-scenarios [OPTIONS]
 
   --clusters         generate distributed validator clusters instead of pairs
   --enumerate        take the enumerated faults of a pair with a witness instead; a seed is a place in that list
+  --claims           act on what the status says at a drawn instant, instead of judging the properties
   --costs            count what each single fault costs that pair and a plain client
   --progress FILE    record the scenarios that hold, and skip those that FILE already lists
   --first SEED       the first seed (default 1)
@@ -113,7 +115,9 @@ int run_one(const Scenario& scenario, const Options& options) {
         return kUsageError;
     }
     std::cout << to_text(scenario) << '\n';
-    const Judgement judgement = run_and_judge(scenario, options.without, options.replay.has_value()).judgement;
+    const Judgement judgement = options.campaign.judges_claims
+                                    ? judge_claim(scenario, true)
+                                    : run_and_judge(scenario, options.without, options.replay.has_value()).judgement;
     print_counts(judgement.counts);
     std::cout << (judgement.violation.empty() ? "all properties hold" : judgement.violation) << '\n';
     if (options.shrink && !judgement.violation.empty()) print_shrunk(scenario, options.without, judgement.violation);
@@ -151,13 +155,14 @@ int run(std::span<char*> arguments) {
     options.clusters = given("--clusters");
     if (given("--enumerate")) options.enumerated = enumerate_scenarios();
     options.costs = given("--costs");
+    options.campaign.judges_claims = given("--claims");
     for (std::size_t i = 1; i < arguments.size(); ++i) {
         const std::string_view name = arguments[i];
         if (name == "--help") {
             std::cout << kUsage;
             return 0;
         }
-        if (name == "--clusters" || name == "--enumerate" || name == "--costs") continue;
+        if (name == "--clusters" || name == "--enumerate" || name == "--costs" || name == "--claims") continue;
         if (name == "--keep-going") {
             options.campaign.keep_going = true;
         } else if (++i == arguments.size() || !parse_option(name, arguments[i], options)) {
