@@ -25,6 +25,7 @@ constexpr Duration kForkDriftGrace = std::chrono::minutes{15};
 constexpr Duration kStandbyGrace = std::chrono::seconds{10};
 constexpr Duration kDrainStep = std::chrono::milliseconds{50};
 constexpr std::size_t kPeerHeadsMax = 16;
+constexpr Duration kPauseResend = std::chrono::seconds{2};
 constexpr Duration kAlarmRepeat = std::chrono::seconds{30};
 
 // "2026-11-21 10:30:00 UTC"
@@ -71,6 +72,8 @@ Coordinator::Coordinator(Role& role, const DutyView& duty, CoordinatorOptions op
     if (!options_.orders) return;
     overrides_known_ = true;
     overrides_ = *options_.orders;
+    // A pause that an earlier release stored.
+    if (overrides_.paused_since && overrides_.pause_version == PauseVersion{}) own_pause_number() = 1;
     role_.restore(overrides_.paused_since.has_value(), overrides_.held);
 }
 
@@ -221,12 +224,35 @@ void Coordinator::on_duty_failed(const std::string& why, Moment now) {
 Result<void> Coordinator::command(Command command, Moment now, std::optional<Duration> limit) {
     overrides_known_ = true;
     Result<void> taken = role_.on_command(command, now.steady);
-    if (command == Command::kPause || command == Command::kResume) resume_pending_ = command == Command::kResume;
     process_role_output(now);
-    if (command != Command::kPause || !taken) return taken;
-    const auto until = limit ? std::optional{now.wall + *limit} : std::nullopt;
-    if (std::exchange(overrides_.paused_until, until) != until) order(What::kPersist);
+    if ((command != Command::kPause && command != Command::kResume) || !taken) return taken;
+    resume_pending_ = command == Command::kResume;
+    overrides_.paused_until = limit ? std::optional{now.wall + *limit} : std::nullopt;
+    // The time keeps the number new after a lost or restored data directory.
+    const auto time = static_cast<std::uint64_t>(now.wall.time_since_epoch() / std::chrono::milliseconds{1});
+    own_pause_number() = std::max(own_pause_number() + 1, time);
+    send_pause_at_ = now.steady + kPauseResend;  // the command itself is forwarded first
+    order(What::kPersist);
     return taken;
+}
+
+std::uint64_t& Coordinator::own_pause_number() {
+    return role_.compares() ? overrides_.pause_version.secondary : overrides_.pause_version.primary;
+}
+
+void Coordinator::on_peer_pause(const Pause& theirs, Moment now) {
+    const Pause ours{role_.paused(), overrides_.paused_until, overrides_.pause_version};
+    const Pause merged = merge(ours, theirs);
+    if (merged == ours) return;
+    if (merged.active != ours.active)
+        emit_log(false, merged.active ? "Paused at the other instance" : "The pause has ended at the other instance");
+    // Unlike an expiry, `resume` also ends a manual failover.
+    const bool resumed = !theirs.active && merged.version == theirs.version && merged.version != ours.version;
+    role_.restore(merged.active, role_.held() && !resumed);
+    process_role_output(now);
+    overrides_.paused_until = merged.until;
+    overrides_.pause_version = merged.version;
+    order(What::kPersist);
 }
 
 void Coordinator::request_stop(Moment now) {
@@ -277,6 +303,7 @@ void Coordinator::describe(HealthDocument& document) const {
     healthcheck::describe(role_, document);
     document.since = since_;
     document.paused_until = overrides_.paused_until;
+    document.pause_version = overrides_.pause_version;
     document.healthy = healthy();
     document.checks = checks_.all();
     if (!document.checks.empty()) document.performance = performance();
@@ -370,8 +397,17 @@ void Coordinator::sample(Moment now) {
     process_role_output(now);
 }
 
-// A pause applies to both instances. One that restarted without its stored state learns it from the other.
 void Coordinator::sync_pause(const PolledAnswer& answer, Moment now) {
+    if (!answer.health || !answer.health->pause_version) return sync_unversioned_pause(answer, now);
+    const Pause theirs{answer.health->paused, answer.health->paused_until, *answer.health->pause_version};
+    on_peer_pause(theirs, now);
+    if ((theirs.version == overrides_.pause_version && theirs.active == role_.paused()) || now.steady < send_pause_at_) return;
+    send_pause_at_ = now.steady + kPauseResend;
+    order(role_.paused() ? What::kPause : What::kResume);
+}
+
+// With a primary of 0.2.0 or earlier, only an instance that has restarted learns the pause from the other.
+void Coordinator::sync_unversioned_pause(const PolledAnswer& answer, Moment now) {
     const bool primary_started = answer.health && answer.health->state != state::kStarting;
     if (primary_started && answer.health->paused && !overrides_known_ && !role_.paused()) {
         emit_log(true, "Paused because the primary is paused; holdfast resume ends the pause on both instances");

@@ -59,8 +59,8 @@ struct Order {
         kReopen,         // reopen the gate in the generation that we still hold, and catch up
         kSendHeartbeat,  // send a heartbeat now
         kPersist,        // persist operator_overrides()
-        kPause,          // pause the primary, which lost the pause in a restart
-        kResume,         // resume the primary, which was down when the pause ended
+        kPause,          // pause the primary, which lacks the current pause
+        kResume,         // resume the primary, which lacks the end of the pause
         kLog,            // log `text`
         kAlarm,          // log `text` as an error
         kChanged,        // report the state change in `change`
@@ -103,6 +103,8 @@ public:
     void on_duty_failed(const std::string& why, Moment now);
     // With `limit`, a pause ends automatically after that time.
     Result<void> command(Command command, Moment now, std::optional<Duration> limit = {});
+    // Merges the other instance's state of the pause into ours.
+    void on_peer_pause(const Pause& theirs, Moment now);
     // Begins a shutdown. The process may exit once Role::may_stop() is true.
     void request_stop(Moment now);
 
@@ -159,6 +161,7 @@ private:
     bool overrides_known_{false};
     bool primary_may_have_restarted_{false};  // it may have been restarted since its last valid response
     bool resume_pending_{false};              // the pause has ended, but the primary has not been seen unpaused since
+    SteadyTime send_pause_at_{SteadyTime::min()};
     std::optional<Moment> unserved_since_;
     std::string alarm_;
     std::optional<SteadyTime> alarmed_at_;
@@ -197,6 +200,8 @@ private:
     void expire_pause(Moment now);
     void raise_alarm(std::string text, Moment now);
     void sync_pause(const PolledAnswer& answer, Moment now);
+    void sync_unversioned_pause(const PolledAnswer& answer, Moment now);
+    [[nodiscard]] std::uint64_t& own_pause_number();
     void step_drain(Moment now);
     // Call after every call into the role.
     void process_role_output(Moment now);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "healthcheck/document_forms.hpp"
+#include "healthcheck/operator_overrides.hpp"
 #include "shared/base/json_reader.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/time_text.hpp"
@@ -190,10 +191,10 @@ std::optional<Performance> read_performance(JsonReader& reader) {
 
 // Older versions send only these.
 constexpr std::size_t kHealthNamesRequired = 17;
-constexpr std::array<std::string_view, 23> kHealthNames{
-    "role",   "instance",      "state",   "rules_state",  "reason",        "since",        "healthy",     "on_duty",
-    "ready",  "why_not_ready", "drained", "wants_duty",   "asks_for_duty", "paused",       "generation",  "configuration",
-    "checks", "performance",   "signing", "signing_text", "duties_text",   "has_evidence", "paused_until"};
+constexpr std::array<std::string_view, 24> kHealthNames{
+    "role",   "instance",      "state",   "rules_state",  "reason",        "since",        "healthy",      "on_duty",
+    "ready",  "why_not_ready", "drained", "wants_duty",   "asks_for_duty", "paused",       "generation",   "configuration",
+    "checks", "performance",   "signing", "signing_text", "duties_text",   "has_evidence", "paused_until", "pause_version"};
 
 void read_member(JsonReader& reader, std::size_t member, HealthDocument& document) {
     switch (member) {
@@ -219,6 +220,7 @@ void read_member(JsonReader& reader, std::size_t member, HealthDocument& documen
         case 19: document.signing_text = reader.string(); break;
         case 20: document.duties_text = reader.string(); break;
         case 21: document.has_evidence = reader.boolean(); break;
+        case 23: document.pause_version = read_pause_version(reader); break;
         default: document.paused_until = reader.null() ? std::nullopt : std::optional{read_time(reader)}; break;
     }
 }
@@ -254,6 +256,7 @@ void append_members(JsonWriter& text, const HealthDocument& document) {
     text.member("asks_for_duty", document.asks_for_duty);
     text.member("paused", document.paused);
     text.member("paused_until", document.paused_until);
+    if (document.pause_version) text.member("pause_version", to_string(*document.pause_version));
     text.decimal("generation", document.generation);
     append_configuration(text, document.configuration);
     text.array("checks", [&] {

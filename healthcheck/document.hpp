@@ -49,8 +49,9 @@ struct HealthDocument {
     bool signing{false};
     std::string signing_text{};
     std::string duties_text{};
-    bool has_evidence{false};                // for the other instance to check: POST /v1/evidence
-    std::optional<WallTime> paused_until{};  // the end of a timed pause
+    bool has_evidence{false};                     // for the other instance to check: POST /v1/evidence
+    std::optional<WallTime> paused_until{};       // the end of a timed pause
+    std::optional<PauseVersion> pause_version{};  // nothing from 0.2.0 and earlier
 };
 
 // What one poll brought.

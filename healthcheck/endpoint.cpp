@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "healthcheck/operator_overrides.hpp"
 #include "shared/base/json_reader.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/net/browser_guard.hpp"
@@ -144,7 +145,7 @@ Task<HttpResponse> command(const EndpointSources& sources, const ServerRequest& 
     if (auto refused = refuse_command(request)) co_return std::move(*refused);
     const Result<CommandText> wanted = parse_command(request.message.body);
     if (!wanted) co_return net::make_error(400, wanted.error().message);
-    CommandRequest asked{wanted.value().command, asker(sources, request), wanted.value().limit};
+    CommandRequest asked{wanted.value().command, asker(sources, request), wanted.value().limit, wanted.value().version};
     const Result<std::string> done = co_await sources.command(std::move(asked));
     if (!done) co_return net::make_error(status_of(done.error().code), done.error().message);
     JsonWriter text;
@@ -318,6 +319,7 @@ Result<CommandText> parse_command(std::string_view json) {
     if (json.size() > kCommandBytesMax) return failure(ErrorCode::kMalformed, "the command exceeds 1024 bytes");
     std::optional<Command> command;
     std::optional<Duration> limit;
+    std::optional<PauseVersion> version;
     JsonReader reader{json};
     reader.object([&](std::string_view name) {
         if (name == "seconds" && !limit) {
@@ -326,6 +328,10 @@ Result<CommandText> parse_command(std::string_view json) {
             const bool good = count > 0 && count <= static_cast<std::uint64_t>(kMost);
             if (!good) return reader.fail("seconds: expected a number from 1 to " + std::to_string(kMost));
             limit = std::chrono::seconds{count};
+            return;
+        }
+        if (name == "pause_version" && !version) {
+            version = read_pause_version(reader);
             return;
         }
         if (name != "command") return reader.fail("unknown field \"" + std::string{name} + "\" in the command");
@@ -339,13 +345,16 @@ Result<CommandText> parse_command(std::string_view json) {
     if (!command) return failure(ErrorCode::kMalformed, "expected {\"command\": ...} with one of " + all_commands());
     if (limit && *command != Command::kPause)
         return failure(ErrorCode::kMalformed, "\"seconds\" applies only to the pause command");
-    return CommandText{*command, limit};
+    if (version && *command != Command::kPause && *command != Command::kResume)
+        return failure(ErrorCode::kMalformed, "\"pause_version\" applies only to pause and resume");
+    return CommandText{*command, limit, version};
 }
 
 std::string render_command(const CommandText& asked) {
     JsonWriter text;
     text.object([&] {
         text.member("command", to_string(asked.command));
+        if (asked.version) text.member("pause_version", to_string(*asked.version));
         if (asked.limit) text.count("seconds", static_cast<std::uint64_t>(*asked.limit / std::chrono::seconds{1}));
     });
     return text.take_line();

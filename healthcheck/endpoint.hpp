@@ -35,6 +35,7 @@ struct CommandRequest {
     Command command{};
     std::string by;  // "operator/anna", "instance/secondary", "the local socket"
     std::optional<Duration> limit{};
+    std::optional<PauseVersion> version{};
 };
 
 struct EndpointSources {

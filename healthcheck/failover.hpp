@@ -44,10 +44,22 @@ enum class Command : std::uint8_t {
 
 inline constexpr Duration kPauseMax = std::chrono::hours{24 * 365};
 
+// A version vector of the pair's pause: each number identifies the last `pause` or `resume` that was given at that instance.
+struct PauseVersion {
+    std::uint64_t primary{0};
+    std::uint64_t secondary{0};
+    friend bool operator==(const PauseVersion&, const PauseVersion&) = default;
+
+    [[nodiscard]] bool includes(const PauseVersion& other) const {
+        return primary >= other.primary && secondary >= other.secondary;
+    }
+};
+
 // A command as it is sent.
 struct CommandText {
     Command command{};
-    std::optional<Duration> limit{};  // of a pause, in whole seconds: it ends by itself
+    std::optional<Duration> limit{};        // of a pause, in whole seconds: it ends by itself
+    std::optional<PauseVersion> version{};  // if this is no new command, but the secondary's state of the pause
     friend bool operator==(const CommandText&, const CommandText&) = default;
 };
 

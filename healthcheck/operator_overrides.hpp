@@ -6,6 +6,8 @@
 #include <string>
 #include <string_view>
 
+#include "healthcheck/failover.hpp"
+#include "shared/base/json_reader.hpp"
 #include "shared/base/result.hpp"
 #include "shared/base/time.hpp"
 
@@ -21,8 +23,22 @@ struct OperatorOverrides {
     std::optional<WallTime> paused_until{};  // when the pause expires
     // Of a primary: a secondary has run beside it. Only ExpectSecondary::kNo clears this.
     bool secondary_seen{false};
+    PauseVersion pause_version{};
     friend bool operator==(const OperatorOverrides&, const OperatorOverrides&) = default;
 };
+
+struct Pause {
+    bool active{false};
+    std::optional<WallTime> until{};
+    PauseVersion version{};
+    friend bool operator==(const Pause&, const Pause&) = default;
+};
+// A command supersedes those that its instance had seen. Of two concurrent ones, `resume` or the shorter pause wins.
+[[nodiscard]] Pause merge(const Pause& ours, const Pause& theirs);
+
+// "PRIMARY.SECONDARY"
+[[nodiscard]] std::string to_string(const PauseVersion& version);
+[[nodiscard]] PauseVersion read_pause_version(JsonReader& reader);
 
 // {"paused_since":"2026-11-21T10:30:00.125Z","held":false,"paused_until":""}
 [[nodiscard]] std::string render(const OperatorOverrides& orders);

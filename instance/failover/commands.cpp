@@ -22,6 +22,11 @@ constexpr Duration kAskAgain = std::chrono::milliseconds{100};
 Task<Result<std::string>> Commands::run(healthcheck::CommandRequest request) {
     const Command command = request.command;
     log_info("Command from {}: {}", request.by, to_string(command));
+    if (request.version) {
+        const auto until = request.limit ? std::optional{driver_.clock().now() + *request.limit} : std::nullopt;
+        driver_.on_peer_pause({command == Command::kPause, until, *request.version});
+        co_return std::string{driver_.coordinator().role().paused() ? "paused" : "resumed"};
+    }
     bool synchronized = true;
     if (keys_ != nullptr && (command == Command::kFailover || command == Command::kFailback))
         synchronized = co_await keys_->synchronize();
@@ -52,7 +57,7 @@ Task<void> Commands::tell_primary(Command command) {
     const Result<std::string> said = co_await peer_->relay(for_primary(command));
     if (said) {
         log_info("Forwarded the command {} to the primary, which had missed it", to_string(command));
-    } else {
+    } else if (forwarding_.on_failure(said.error().message, driver_.clock().steady())) {
         log_warn("Cannot forward the command {} to the primary, which had missed it: {}", to_string(command),
                  said.error().message);
     }
@@ -68,21 +73,27 @@ Task<Result<std::string>> Commands::pass_on(Command command) {
                           said.error().message + "; run holdfast failover --force to take over without the primary");
     }
     // What was asked for holds here in any case.
-    if (!said) co_return answer(command) + "; applied on the secondary only: " + said.error().message;
+    if (!said)
+        co_return answer(command) + "; applied on the secondary only, until it reaches the primary: " + said.error().message;
     co_return answer(command) + "; also applied on the primary";
 }
 
 healthcheck::CommandText Commands::for_primary(Command command) const {
-    const auto& until = driver_.coordinator().operator_overrides().paused_until;
-    if (command != Command::kPause || !until) return {command};
-    const auto left = std::chrono::ceil<std::chrono::seconds>(*until - driver_.clock().now());
-    return {command, std::max(left, std::chrono::seconds{1})};
+    if (command == Command::kFailover) return {command};
+    // The state may have changed since the command, and must match its version.
+    const healthcheck::OperatorOverrides& state = driver_.coordinator().operator_overrides();
+    healthcheck::CommandText text{state.paused_since ? Command::kPause : Command::kResume};
+    if (state.paused_until)
+        text.limit = std::max(std::chrono::ceil<std::chrono::seconds>(*state.paused_until - driver_.clock().now()),
+                              std::chrono::seconds{1});
+    // Earlier releases reject the field.
+    if (peer_->document().health && peer_->document().health->pause_version) text.version = state.pause_version;
+    return text;
 }
 
 std::string Commands::answer(Command command) const {
     const bool primary = part_ == Part::kPrimary;
-    const std::string alone =
-        primary ? "; applied on the primary only; send the command to the secondary to apply it on both" : "";
+    const std::string alone = primary ? "; a secondary applies it at its next poll" : "";
     switch (command) {
         case Command::kFailover: return "the primary drains, then the secondary takes duty";
         case Command::kForceFailover: return "the secondary takes duty now";

@@ -8,6 +8,7 @@
 #include "instance/config/settings.hpp"
 #include "instance/failover/driver.hpp"
 #include "instance/failover/peer.hpp"
+#include "shared/base/log_throttle.hpp"
 
 namespace holdfast::instance {
 
@@ -29,6 +30,7 @@ private:
     Driver& driver_;
     Peer* peer_;
     ManagedKeys* keys_;
+    LogThrottle forwarding_;
 
     Task<Result<void>> obey(healthcheck::Command command, std::optional<Duration> limit);
     Task<Result<std::string>> pass_on(healthcheck::Command command);

@@ -45,6 +45,11 @@ Result<void> Driver::command(healthcheck::Command command, std::optional<Duratio
     return taken;
 }
 
+void Driver::on_peer_pause(const healthcheck::Pause& theirs) {
+    coordinator_.on_peer_pause(theirs, now());
+    follow_up();
+}
+
 void Driver::request_stop() {
     coordinator_.request_stop(now());
     follow_up();

@@ -46,6 +46,7 @@ public:
     void on_peer_disconnected();
     // `limit`: of a pause, which then ends by itself.
     Result<void> command(healthcheck::Command command, std::optional<Duration> limit = {});
+    void on_peer_pause(const healthcheck::Pause& theirs);
     // What protectors hear is asked for now, so that a command is not judged by what was so half a second ago.
     Task<void> look();
     // The process is to end: until_it_may_stop() ends when duty is handed over, or nobody takes it.

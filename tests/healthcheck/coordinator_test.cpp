@@ -281,7 +281,7 @@ TEST_F(CoordinatorTest, OperatorOverrides_ArePersisted) {
     ASSERT_TRUE(coordinator->command(Command::kPause, now));
     EXPECT_TRUE(ordered(What::kPersist));
     const OperatorOverrides kept = parse_operator_overrides(render(coordinator->operator_overrides())).value();
-    EXPECT_EQ(kept, (OperatorOverrides{now.wall, false}));
+    EXPECT_EQ(kept, (OperatorOverrides{now.wall, false, {}, false, coordinator->operator_overrides().pause_version}));
     now = {now.steady + 1h, now.wall + 1h};
     make_secondary(kept);
     EXPECT_TRUE(role->paused());
@@ -289,7 +289,8 @@ TEST_F(CoordinatorTest, OperatorOverrides_ArePersisted) {
     EXPECT_EQ(coordinator->operator_overrides(), kept) << "the pause keeps its original start time";
     ASSERT_TRUE(coordinator->command(Command::kResume, now));
     EXPECT_TRUE(ordered(What::kPersist));
-    EXPECT_EQ(coordinator->operator_overrides(), OperatorOverrides{});
+    EXPECT_FALSE(coordinator->operator_overrides().paused_since);
+    EXPECT_FALSE(kept.pause_version.includes(coordinator->operator_overrides().pause_version));
 }
 
 TEST_F(CoordinatorTest, TimedPause_Expires_EvenAfterARestart) {
@@ -298,7 +299,8 @@ TEST_F(CoordinatorTest, TimedPause_Expires_EvenAfterARestart) {
     ASSERT_TRUE(coordinator->command(Command::kPause, now, 1h));
     EXPECT_TRUE(ordered(What::kPersist));
     const OperatorOverrides kept = parse_operator_overrides(render(coordinator->operator_overrides())).value();
-    EXPECT_EQ(kept, (OperatorOverrides{now.wall, false, now.wall + 1h}));
+    EXPECT_EQ(kept,
+              (OperatorOverrides{now.wall, false, now.wall + 1h, false, coordinator->operator_overrides().pause_version}));
     make_secondary(kept);
     poll(performing());
     pass(1s);
@@ -308,7 +310,7 @@ TEST_F(CoordinatorTest, TimedPause_Expires_EvenAfterARestart) {
     EXPECT_THAT(coordinator->alarm(), HasSubstr(" until 2027-01-15 09:00:00 UTC; holdfast resume"));
     pass(2min);
     EXPECT_FALSE(role->paused());
-    EXPECT_EQ(coordinator->operator_overrides(), OperatorOverrides{});
+    EXPECT_EQ(coordinator->operator_overrides(), (OperatorOverrides{{}, false, {}, false, kept.pause_version}));
     // A new pause without a limit replaces the timed one.
     ASSERT_TRUE(coordinator->command(Command::kPause, now, 1h));
     ASSERT_TRUE(coordinator->command(Command::kPause, now));
@@ -330,6 +332,27 @@ TEST_F(CoordinatorTest, PauseLostInARestart_IsRestoredFromTheOtherInstance) {
     make_secondary(OperatorOverrides{});
     poll(performing("us", true));
     EXPECT_FALSE(role->paused());
+}
+
+TEST_F(CoordinatorTest, OfTwoPauses_TheLaterWins_OrElseResumeOrTheShorter) {
+    const std::vector<std::array<Pause, 3>> cases{
+        {Pause{true, {}, {1, 9}}, Pause{false, {}, {0, 9}}, Pause{true, {}, {1, 9}}},
+        {Pause{true, {}, {9, 0}}, Pause{false, {}, {9, 1}}, Pause{false, {}, {9, 1}}},
+        {Pause{true, {}, {9, 0}}, Pause{false, {}, {0, 1}}, Pause{false, {}, {9, 1}}},
+        {Pause{true, {}, {9, 0}}, Pause{true, now.wall, {0, 1}}, Pause{true, now.wall, {9, 1}}}};
+    for (const auto& [one, other, merged] : cases) {
+        EXPECT_EQ(merge(one, other), merged);
+        EXPECT_EQ(merge(other, one), merged);
+    }
+}
+
+TEST_F(CoordinatorTest, PauseStoredByAnEarlierRelease_ReachesThePrimary) {
+    make_secondary(parse_operator_overrides(R"({"paused_since":"2026-11-21T10:30:00.125Z","held":false})").value());
+    PolledAnswer answer = performing();
+    answer.health->pause_version = PauseVersion{};
+    coordinator->on_poll(answer, now);
+    EXPECT_TRUE(role->paused());
+    EXPECT_TRUE(ordered(What::kPause));
 }
 
 TEST_F(CoordinatorTest, PauseEndedWhileThePrimaryWasDown_EndsThereToo) {

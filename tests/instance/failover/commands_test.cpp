@@ -76,7 +76,7 @@ TEST_F(CommandsTest, AFailoverIsJudgedByWhatIsSoNow) {
 TEST_F(CommandsTest, APauseTellsNobodyElse) {
     const Result<std::string> done = command(Command::kPause);
     ASSERT_TRUE(done);
-    EXPECT_THAT(done.value(), HasSubstr("applied on the primary only"));
+    EXPECT_THAT(done.value(), HasSubstr("a secondary applies it"));
     EXPECT_TRUE(role->paused());
 }
 
