@@ -191,10 +191,11 @@ std::optional<Performance> read_performance(JsonReader& reader) {
 
 // Older versions send only these.
 constexpr std::size_t kHealthNamesRequired = 17;
-constexpr std::array<std::string_view, 24> kHealthNames{
-    "role",   "instance",      "state",   "rules_state",  "reason",        "since",        "healthy",      "on_duty",
-    "ready",  "why_not_ready", "drained", "wants_duty",   "asks_for_duty", "paused",       "generation",   "configuration",
-    "checks", "performance",   "signing", "signing_text", "duties_text",   "has_evidence", "paused_until", "pause_version"};
+constexpr std::array<std::string_view, 25> kHealthNames{
+    "role",         "instance",      "state",         "rules_state", "reason",     "since",         "healthy",
+    "on_duty",      "ready",         "why_not_ready", "drained",     "wants_duty", "asks_for_duty", "paused",
+    "generation",   "configuration", "checks",        "performance", "signing",    "signing_text",  "duties_text",
+    "has_evidence", "paused_until",  "pause_version", "redundancy"};
 
 void read_member(JsonReader& reader, std::size_t member, HealthDocument& document) {
     switch (member) {
@@ -221,6 +222,7 @@ void read_member(JsonReader& reader, std::size_t member, HealthDocument& documen
         case 20: document.duties_text = reader.string(); break;
         case 21: document.has_evidence = reader.boolean(); break;
         case 23: document.pause_version = read_pause_version(reader); break;
+        case 24: document.redundancy = parse_redundancy(reader.string()); break;
         default: document.paused_until = reader.null() ? std::nullopt : std::optional{read_time(reader)}; break;
     }
 }
@@ -257,6 +259,7 @@ void append_members(JsonWriter& text, const HealthDocument& document) {
     text.member("paused", document.paused);
     text.member("paused_until", document.paused_until);
     if (document.pause_version) text.member("pause_version", to_string(*document.pause_version));
+    if (document.redundancy != Redundancy::kUnknown) text.member("redundancy", name_of(document.redundancy));
     text.decimal("generation", document.generation);
     append_configuration(text, document.configuration);
     text.array("checks", [&] {

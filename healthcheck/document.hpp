@@ -11,6 +11,7 @@
 #include "healthcheck/drift.hpp"
 #include "healthcheck/failover.hpp"
 #include "healthcheck/poll.hpp"
+#include "healthcheck/redundancy.hpp"
 #include "healthcheck/restart_advice.hpp"
 #include "healthcheck/slot_history.hpp"
 #include "healthcheck/stake.hpp"
@@ -52,6 +53,7 @@ struct HealthDocument {
     bool has_evidence{false};                     // for the other instance to check: POST /v1/evidence
     std::optional<WallTime> paused_until{};       // the end of a timed pause
     std::optional<PauseVersion> pause_version{};  // nothing from 0.2.0 and earlier
+    Redundancy redundancy{Redundancy::kUnknown};
 };
 
 // What one poll brought.
@@ -84,6 +86,7 @@ struct OtherInstance {
     bool answers{false};   // the last poll, or was heard lately
     bool on_duty{false};
     bool ready{false};  // on duty and well, or could be this second
+    Redundancy redundancy{Redundancy::kUnknown};
 };
 
 // Of an instance in a cluster with TLS; nothing and empty without.

@@ -257,6 +257,11 @@ HttpResponse options_of(HttpResponse response) {
     return response;
 }
 
+void take_redundancy(const EndpointSources& sources, const ServerRequest& request) {
+    const auto reported = net::find_header(request.message.headers, kRedundancyHeader);
+    if (reported && sources.on_peer_redundancy) sources.on_peer_redundancy(parse_redundancy(*reported));
+}
+
 Task<net::Reply> find_answer(std::shared_ptr<const EndpointSources> sources, std::shared_ptr<const net::LongPolls> reports,
                              ServerRequest request) {
     if (auto refused = refuse_caller(*sources, request)) co_return std::move(*refused);
@@ -288,6 +293,7 @@ Task<net::Reply> find_answer(std::shared_ptr<const EndpointSources> sources, std
     if (request.path == "/v1/presence" && sources->presence) co_return presence(sources, request);
     if (request.path == "/v1/aggregators" && sources->aggregators) co_return aggregators(*sources, request);
     if (request.path == "/v1/validators" && sources->validators) co_return validators_page(*sources, request);
+    take_redundancy(*sources, request);
     std::optional<HttpResponse> response = document(*sources, request.path);
     if (!response) co_return net::make_error(404, what_there_is(*sources));
     const std::string& method = request.message.method;

@@ -70,6 +70,8 @@ struct EndpointSources {
     std::function<Task<Result<std::string>>(std::string)> change_nodes{};
     // The same for POST /v1/evidence.
     std::function<Result<std::string>(std::string_view)> exchange_evidence{};
+    // Takes the report in a secondary's poll. Empty where commands are not accepted.
+    std::function<void(Redundancy)> on_peer_redundancy{};
 };
 
 inline constexpr std::string_view kExcludedKeysPath = "/v1/excluded-keys";

@@ -100,6 +100,7 @@ Task<void> Poller::poll_once() {
     const Duration timeout = next_timeout();
     net::HttpRequest request;
     request.url = url_;
+    if (redundancy_ != Redundancy::kUnknown) request.headers.push_back({kRedundancyHeader, std::string{name_of(redundancy_)}});
     auto response = co_await http_.send(std::move(request), begun + timeout);
     const Duration round_trip = clock_.steady() - begun;
     if (response && round_trip > timeout) {

@@ -26,6 +26,8 @@ public:
     void set_interval(Duration interval);
     // Once, as soon as the one that is under way has ended.
     void poll_now();
+    // For the following polls.
+    void report(Redundancy own) { redundancy_ = own; }
 
 private:
     Clock& clock_;
@@ -37,6 +39,7 @@ private:
     std::uint32_t silent_polls_{0};  // in a row
     OnPoll on_poll_;
     Notifier changed_;
+    Redundancy redundancy_{Redundancy::kUnknown};
 
     // The last document, and its text: most polls bring the same once more, and reading it costs more than asking for it.
     PolledAnswer known_;

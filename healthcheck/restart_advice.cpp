@@ -109,6 +109,13 @@ void mind_protectors(RestartAdvice& advice, const std::vector<protection::Member
     advice.safe_now = false;
 }
 
+void consider_other_instance(RestartAdvice& advice, Redundancy other) {
+    if (!advice.safe_now || other != Redundancy::kNoSpareProtector) return;
+    advice.safe_now = false;
+    advice.sentence = std::string{kRestartUnsafe} +
+                      "the other instance reaches no spare protector; restarting only this instance: " + advice.sentence;
+}
+
 void note_never_attested(RestartAdvice& advice, std::size_t count) {
     if (count == 0) return;
     advice.sentence += "; " + count_text(count, "validator has", "validators have") +

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "healthcheck/redundancy.hpp"
 #include "shared/base/time.hpp"
 #include "shared/protection/member_status.hpp"
 #include "shared/validator/upcoming.hpp"
@@ -42,6 +43,9 @@ void reckon_safe_time(RestartAdvice& advice, Slot now, Duration into_slot, Durat
 // the sentence says until when.
 void mind_protectors(RestartAdvice& advice, const std::vector<protection::MemberStatus>& members, std::size_t quorum,
                      WallTime now);
+
+// The other instance may depend on this machine's protector.
+void consider_other_instance(RestartAdvice& advice, Redundancy other);
 
 // Adds to the message that `count` validators would repeat the doppelganger wait. The verdict does not change.
 void note_never_attested(RestartAdvice& advice, std::size_t count);

@@ -46,6 +46,7 @@ net::HttpHandler Listeners::plain() const {
     sources.change_nodes = {};
     sources.drill = {};
     sources.exchange_evidence = {};
+    sources.on_peer_redundancy = {};
     sources.take_excluded_keys = {};
     return make_handler(std::move(sources));
 }

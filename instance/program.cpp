@@ -73,7 +73,7 @@ public:
           cluster_http_{net::make_http_client(executor_, clock_, client_options(settings_))},
           configuration_{make_configuration(settings_, {})},
           certificates_{certificate_files(settings_), metrics_, "holdfast", [this] { return reload_tls(); }},
-          service_manager_{clock_, {[this] { return status_line(); }, [this] { return ready_to_say(); }}},
+          service_manager_{clock_, {[this] { return status_line(parts()); }, [this] { return has_started(parts()); }}},
           main_{executor_},
           background_{executor_} {}
 
@@ -130,6 +130,7 @@ private:
     std::unique_ptr<Duty> duty_;
     std::unique_ptr<Driver> driver_;
     std::unique_ptr<Peer> peer_;
+    PeerReport peer_report_;
     std::unique_ptr<Commands> commands_;
     ServiceManager service_manager_;
     TaskGroup main_;
@@ -179,8 +180,6 @@ private:
     [[nodiscard]] RemoteSigners signers() const { return signer_ ? signer_->remote_signers() : RemoteSigners{}; }
     [[nodiscard]] std::vector<signing::RemoteSignerState> remote_signers() const { return signers().states(); }
     [[nodiscard]] Parts parts();
-    [[nodiscard]] std::string status_line() const;
-    [[nodiscard]] bool ready_to_say() const;
     [[nodiscard]] std::string render_metrics();
     [[nodiscard]] Duration start_limit() const {
         return std::chrono::seconds{static_cast<std::int64_t>(settings_.start_timeout)};
@@ -269,6 +268,7 @@ Result<void> Program::Impl::listen() {
     };
     if (settings_.part == Part::kPrimary) {
         all.sources.exchange_evidence = [this](std::string_view body) { return evidence_.respond(body); };
+        all.sources.on_peer_redundancy = [this](healthcheck::Redundancy its) { peer_report_ = {its, clock_.steady()}; };
         all.sources.excluded_keys = [this] { return exclusions_.own(); };
         all.sources.take_excluded_keys = [this](std::string json) { return exclusions_.take(std::move(json)); };
     }
@@ -380,6 +380,8 @@ void Program::Impl::on_primary_polled(const healthcheck::PolledAnswer& answer) {
     if (answer.health) exclusions_.on_primary(configuration_, answer.health->configuration);
     if (engine_ && update_last_fork(configuration_, nodes_->spec())) driver_->use_configuration(configuration_);
     driver_->on_poll(answer);
+    if (answer.health) peer_report_ = {answer.health->redundancy, clock_.steady()};
+    peer_->report(own_redundancy(driver_->coordinator(), *quorum_));
 }
 
 Result<protection::QuorumClient*> Program::Impl::make_quorum() {
@@ -663,20 +665,8 @@ Parts Program::Impl::parts() {
               step_,         history_,    coming_,          driver_.get(),         nodes_.get(),   quorum_.get(),
               engine_.get(), peer_.get(), remote_signers(), std::move(certificate)};
     all.income = recent_income(earnings_.get());
+    all.peer_report = peer_report_;
     return all;
-}
-
-std::string Program::Impl::status_line() const {
-    if (!driver_) return step_;
-    if (role_->on_duty() && !role_->draining() && engine_->last_report()) {
-        return "on duty: " + duties::describe(*engine_->last_report());
-    }
-    return std::string{role_->rules_state()} + ": " + role_->reason();
-}
-
-bool Program::Impl::ready_to_say() const {
-    if (!driver_ || role_->word() == healthcheck::state::kStarting) return false;
-    return std::ranges::any_of(engine_->checks(), [](const auto& check) { return check.name == "duties" && check.ok; });
 }
 
 std::string Program::Impl::render_metrics() {

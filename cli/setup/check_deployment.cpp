@@ -104,8 +104,12 @@ void check_deployment(const Layout& layout, const std::string& part, Findings& f
                                                                                     : "with `holdfast set`, ";
         findings.fail("the " + part + " has " + kTwoNodesProblem, std::string{command} + kTwoNodesChoice);
     }
-    if (single_points_of_failure(found.value().deployment).empty()) return findings.pass(found.value().text());
-    findings.note(found.value().text());
+    if (!single_points_of_failure(found.value().deployment).empty()) return findings.note(found.value().text());
+    const Result<InstanceStatus> status = local_status(layout, part);
+    const Json::Value verdict = status ? holdfast::part(status.value().all, "verdict") : Json::Value{};
+    if (bool_in(verdict, "failover_ready")) return findings.pass(found.value().text());
+    findings.note("a single failure may stop the duties now; failover: " +
+                  (verdict.isObject() ? text_in(verdict, "failover_text") : "not known"));
 }
 
 }  // namespace holdfast::cli

@@ -160,6 +160,17 @@ private:
     }
 
     void add_protector_problems() {
+        if (status_.other && status_.other->answers && status_.other->redundancy == Redundancy::kNoSpareProtector &&
+            status_.health.redundancy != Redundancy::kNoSpareProtector) {
+            add({false,
+                 status_.other->instance + " reaches no spare protector",
+                 "This instance reaches more of them.",
+                 "Run holdfast check on its machine. After a replacement at another address, run holdfast setup address there.",
+                 {},
+                 "peer_protectors",
+                 false,
+                 in_maintenance()});
+        }
         for (Problem& problem : find_protector_problems(status_.protectors, status_.now)) {
             problem.id = "protector";
             problem.planned = !problem.urgent && !check_is_bad("protectors") && (problem.planned || in_maintenance());

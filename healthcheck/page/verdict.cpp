@@ -68,6 +68,17 @@ std::string duties_line(const StatusDocument& status) {
     return status.other && status.other->on_duty ? "run holdfast status at " + status.other->instance : "not known";
 }
 
+// Empty if nothing is known against a failover.
+std::string redundancy_problem(Redundancy redundancy, const std::string& instance) {
+    switch (redundancy) {
+        case Redundancy::kPaused: return "PAUSED at " + instance;
+        case Redundancy::kUnsuited: return "NOT READY: " + instance + " is behind, short of keys or on another branch";
+        case Redundancy::kNoSpareProtector: return "AT RISK: " + instance + " reaches no spare protector";
+        case Redundancy::kUnconfirmed: return "NOT CONFIRMED: there is no connection to " + instance;
+        default: return {};
+    }
+}
+
 VerdictLine failover_line(const StatusDocument& status) {
     const HealthDocument& health = status.health;
     const bool standby_fails =
@@ -88,6 +99,9 @@ VerdictLine failover_line(const StatusDocument& status) {
         return {false, "AT RISK: only " + std::to_string(available) + " of " + std::to_string(status.protectors.size()) +
                            " protectors are available, so one more failure stops signing"};
     }
+    std::string problem = redundancy_problem(health.redundancy, "this instance");
+    if (problem.empty() && status.other) problem = redundancy_problem(status.other->redundancy, other);
+    if (!problem.empty()) return {false, std::move(problem)};
     return {true, "ready: " + (health.on_duty ? other : "this instance") + " can take over"};
 }
 

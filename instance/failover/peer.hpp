@@ -26,6 +26,7 @@ public:
     // long before the next poll is due. `on_closed`, if any, is called first. Ends by cancellation.
     Task<void> stay_connected(std::function<void()> on_closed = {});
     [[nodiscard]] const healthcheck::PeerDocument& document() const { return document_; }
+    void report(healthcheck::Redundancy own) { poller_.report(own); }
     // Since its last answer; nothing if it never answered.
     [[nodiscard]] std::optional<Duration> silence() const;
 

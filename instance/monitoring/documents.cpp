@@ -10,9 +10,17 @@
 namespace holdfast::instance {
 
 using healthcheck::HealthDocument;
+using healthcheck::Redundancy;
 using healthcheck::StatusDocument;
 
 namespace {
+
+Redundancy peer_redundancy(const Parts& parts) {
+    const Duration age_max = std::max<Duration>(std::chrono::seconds{10}, 4 * parts.settings.failover_times().poll_interval);
+    const PeerReport& report = parts.peer_report;
+    const bool is_old = report.redundancy != Redundancy::kUnknown && parts.clock.steady() - report.received > age_max;
+    return is_old ? Redundancy::kUnconfirmed : report.redundancy;
+}
 
 void fill_chain(const Parts& parts, StatusDocument& document) {
     const ethereum::SlotClock* slots = parts.engine->slots();
@@ -35,9 +43,14 @@ void fill_chain(const Parts& parts, StatusDocument& document) {
     document.slot_duration = parts.nodes->spec().slot_duration();
     // Off duty nothing is lost by a restart.
     const bool covered = !parts.role.on_duty() || parts.role.other_ready();
-    document.restart =
-        healthcheck::advise(parts.engine->upcoming(), slot, into_slot, parts.nodes->spec().slot_duration(), covered);
+    const bool other_performs = !parts.role.on_duty() && document.other && document.other->on_duty && document.other->ready;
+    validator::Upcoming upcoming = parts.engine->upcoming();
+    const std::optional<Slot> next_proposal = upcoming.next_proposal;
+    if (other_performs) upcoming.next_proposal.reset();
+    document.restart = healthcheck::advise(upcoming, slot, into_slot, parts.nodes->spec().slot_duration(), covered);
     healthcheck::mind_protectors(document.restart, document.protectors, document.quorum, now);
+    if (document.other && document.other->answers)
+        healthcheck::consider_other_instance(document.restart, document.other->redundancy);
     if (parts.engine->safety() != nullptr) {
         healthcheck::note_never_attested(document.restart, parts.engine->safety()->doppelganger().never_attested());
     }
@@ -45,6 +58,7 @@ void fill_chain(const Parts& parts, StatusDocument& document) {
     UpcomingSlots coming = parts.coming.update(*parts.engine->duties(), parts.nodes->spec(), slot);
     document.coming = std::move(coming.slots);
     healthcheck::reckon_safe_time(document.restart, slot, into_slot, document.slot_duration, covered, coming.known_until);
+    document.restart.next_proposal = next_proposal;
 }
 
 // A secondary polls the primary; a primary hears of the secondary from the protectors alone.
@@ -101,6 +115,27 @@ bool update_last_fork(healthcheck::Configuration& configuration, const ethereum:
     return std::exchange(configuration.last_fork, fork) != fork;
 }
 
+Redundancy own_redundancy(const healthcheck::Coordinator& coordinator, const protection::QuorumClient& quorum) {
+    const std::vector<protection::MemberStatus> members = quorum.members();
+    if (members.size() > quorum.quorum() && !protection::find_spare(members, quorum.quorum()).one_may_stop)
+        return Redundancy::kNoSpareProtector;
+    if (coordinator.role().paused()) return Redundancy::kPaused;
+    return coordinator.role().on_duty() || coordinator.well() ? Redundancy::kReady : Redundancy::kUnsuited;
+}
+
+std::string status_line(const Parts& parts) {
+    if (parts.driver == nullptr) return parts.step;
+    if (parts.role.on_duty() && !parts.role.draining() && parts.engine->last_report()) {
+        return "on duty: " + duties::describe(*parts.engine->last_report());
+    }
+    return std::string{parts.role.rules_state()} + ": " + parts.role.reason();
+}
+
+bool has_started(const Parts& parts) {
+    if (parts.driver == nullptr || parts.role.word() == healthcheck::state::kStarting) return false;
+    return std::ranges::any_of(parts.engine->checks(), [](const auto& check) { return check.name == "duties" && check.ok; });
+}
+
 HealthDocument make_health(const Parts& parts) {
     HealthDocument document;
     document.role = to_string(parts.settings.part);
@@ -110,6 +145,7 @@ HealthDocument make_health(const Parts& parts) {
     if (parts.quorum != nullptr) document.generation = parts.quorum->generation();
     if (parts.driver != nullptr) {
         parts.driver->coordinator().describe(document);
+        document.redundancy = own_redundancy(parts.driver->coordinator(), *parts.quorum);
         document.has_evidence = parts.engine->evidence()->has_claims();
         const validator::ValidatorSet& validators = parts.engine->validators();
         healthcheck::describe_signing(document, validators.active().size(), validators.held_back());
@@ -137,7 +173,6 @@ StatusDocument make_status(const Parts& parts) {
     document.remote_signers = parts.remote_signers;
     document.certificate = parts.certificate;
     if (parts.quorum != nullptr) document.protectors = parts.quorum->members();
-    if (parts.engine != nullptr) fill_chain(parts, document);
     document.stake = make_stake(parts);
     if (parts.driver != nullptr) {
         const healthcheck::Coordinator& coordinator = parts.driver->coordinator();
@@ -147,7 +182,9 @@ StatusDocument make_status(const Parts& parts) {
         document.changes.assign(coordinator.changes().begin(), coordinator.changes().end());
         if (document.peer) document.peer->differences = coordinator.differences();
         document.other = find_other(coordinator.sight(), parts.peer);
+        if (document.other) document.other->redundancy = peer_redundancy(parts);
     }
+    if (parts.engine != nullptr) fill_chain(parts, document);
     if (const auto at = parts.role.failback_at()) document.failback_at = document.now + (*at - document.steady_now);
     document.problems = healthcheck::find_problems(document);
     document.verdict = healthcheck::verdict_of(document);

@@ -13,6 +13,11 @@
 
 namespace holdfast::instance {
 
+struct PeerReport {
+    healthcheck::Redundancy redundancy{healthcheck::Redundancy::kUnknown};
+    SteadyTime received{};
+};
+
 // Pointers are null until the start has come so far.
 struct Parts {
     const Settings& settings;
@@ -32,12 +37,19 @@ struct Parts {
     std::vector<signing::RemoteSignerState> remote_signers{};
     healthcheck::CertificateState certificate{};
     std::optional<healthcheck::RecentIncome> income{};
+    PeerReport peer_report{};
 };
 
 // What must be the same at both; of the keys only once they are known (not empty).
 [[nodiscard]] healthcheck::Configuration make_configuration(const Settings& settings, const std::vector<PublicKey>& keys);
 // Returns whether it changed.
 bool update_last_fork(healthcheck::Configuration& configuration, const ethereum::ChainSpec& spec);
+
+[[nodiscard]] healthcheck::Redundancy own_redundancy(const healthcheck::Coordinator& coordinator,
+                                                     const protection::QuorumClient& quorum);
+// For the service manager.
+[[nodiscard]] std::string status_line(const Parts& parts);
+[[nodiscard]] bool has_started(const Parts& parts);
 
 [[nodiscard]] healthcheck::HealthDocument make_health(const Parts& parts);
 [[nodiscard]] healthcheck::StatusDocument make_status(const Parts& parts);
