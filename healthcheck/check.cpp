@@ -27,14 +27,25 @@ void Checks::sample(const std::vector<validator::HealthCheck>& raw, WallTime now
         const auto before = std::ranges::find(states_, check.name, &CheckState::name);
         if (before == states_.end()) {
             const Impact impact = impact_of(check);
-            states.push_back(
-                {check.name, check.ok, now, check.detail, moves_duty(impact), check.ok, impact, !check.moves_duty});
+            states.push_back({check.name,
+                              check.ok,
+                              now,
+                              check.detail,
+                              moves_duty(impact),
+                              check.ok,
+                              impact,
+                              !check.moves_duty,
+                              {},
+                              check.planned_until});
             against.push_back(0);
             continue;
         }
         CheckState state = std::move(*before);
         // While the verdict is still bad, the detail keeps saying why.
-        if (state.ok || !check.ok) state.detail = check.detail;
+        if (state.ok || !check.ok) {
+            state.detail = check.detail;
+            state.planned_until = check.planned_until;
+        }
         state.last_sample_good = check.ok;
         // A good sample doesn't say whether the trouble that may still count was one to move for.
         if (!check.ok) state.impact = impact_of(check);
@@ -44,6 +55,7 @@ void Checks::sample(const std::vector<validator::HealthCheck>& raw, WallTime now
         if (count > 0 && count >= needed(state.ok, rise_, fall_)) {
             state.ok = check.ok;
             state.detail = check.detail;
+            state.planned_until = check.planned_until;
             state.since = now;
             count = 0;
         }

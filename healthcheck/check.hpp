@@ -16,13 +16,14 @@ namespace holdfast::healthcheck {
 struct CheckState {
     std::string name;
     bool ok{false};
-    WallTime since;                  // the verdict's
-    std::string detail;              // of the last sample; while the verdict is bad, of the last bad one
-    bool moves_duty{true};           // by its impact
-    bool last_sample_good{false};    // whatever the verdict
-    Impact impact{Impact::kUnable};  // while it is bad
-    bool partial{false};             // the last bad sample was a partial failure
-    std::string remedy{};            // while it reports a stop: how to end that (stops.hpp)
+    WallTime since;                           // the verdict's
+    std::string detail;                       // of the last sample; while the verdict is bad, of the last bad one
+    bool moves_duty{true};                    // by its impact
+    bool last_sample_good{false};             // whatever the verdict
+    Impact impact{Impact::kUnable};           // while it is bad
+    bool partial{false};                      // the last bad sample was a partial failure
+    std::string remedy{};                     // while it reports a stop: how to end that (stops.hpp)
+    std::optional<WallTime> planned_until{};  // of the same sample as `detail`
 };
 
 // All checks of a process. A check that was never seen before starts with its first sample's verdict.

@@ -103,7 +103,8 @@ struct Verdict {
     std::string signing_text{};
     std::string duties_text{};
     std::string failover_text{};
-    std::string action{};  // empty: none is needed
+    std::string action{};                    // empty: none is needed
+    std::optional<WallTime> signing_from{};  // the end of all planned waits
 };
 
 // /status: /healthz, and everything else that helps somebody who looks after the pair.

@@ -380,6 +380,7 @@ void append_diagnosis(JsonWriter& text, const StatusDocument& status) {
         text.member("duties_text", status.verdict.duties_text);
         text.member("failover_text", status.verdict.failover_text);
         text.member("action", status.verdict.action);
+        if (status.verdict.signing_from) text.member("signing_from", *status.verdict.signing_from);
     });
     text.list("problems", status.problems, [&](const page::Problem& problem) {
         text.object([&] {

@@ -88,7 +88,7 @@ constexpr std::array kStops{
 std::span<const Stop> stops() { return kStops; }
 
 const Stop* stop_of(const CheckState& check) {
-    if (check.ok || !has_full_impact(check.name, check.impact)) return nullptr;
+    if (check.ok || check.planned_until || !has_full_impact(check.name, check.impact)) return nullptr;
     const auto* found = std::ranges::find_if(kStops, [&check](const Stop& stop) {
         return stop.check == check.name && (stop.end == StopEnd::kCause || stop.end == StopEnd::kOperator);
     });

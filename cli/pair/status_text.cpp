@@ -42,7 +42,7 @@ bool has_role(const std::vector<SeenInstance>& instances, std::string_view role)
 }
 
 // The instance on duty knows most.
-void show_verdict(Screen& screen, const std::vector<SeenInstance>& instances) {
+void show_verdict(Screen& screen, const std::vector<SeenInstance>& instances, WallTime now) {
     const InstanceStatus* source = nullptr;
     for (const SeenInstance& each : instances) {
         const bool current = each.status && each.problem.empty();
@@ -60,7 +60,9 @@ void show_verdict(Screen& screen, const std::vector<SeenInstance>& instances) {
     screen.line("On chain:  " + text_in(verdict, "duties_text"));
     screen.line("Failover:  " + text_in(verdict, "failover_text"),
                 bool_in(verdict, "failover_ready") ? Tone::kGood : Tone::kPlain);
-    screen.line("Action:    " + (action.empty() ? "none" : action), action.empty() ? Tone::kGood : Tone::kBad);
+    const Result<WallTime> from = parse_time(text_in(verdict, "signing_from"));
+    const std::string none = from ? "none; signing starts by " + clock_text(from.value(), now) + " UTC" : "none";
+    screen.line("Action:    " + (action.empty() ? none : action), action.empty() ? Tone::kGood : Tone::kBad);
 }
 
 std::string poll_text(const std::string& outcome) {
@@ -163,7 +165,7 @@ std::vector<page::Problem> problems_of(const InstanceStatus& status) {
 
 Screen show(const std::vector<SeenInstance>& instances, WallTime now, bool verbose) {
     Screen screen;
-    show_verdict(screen, instances);
+    show_verdict(screen, instances, now);
     screen.gap();
     const auto first = std::ranges::find_if(instances, [](const SeenInstance& each) { return each.status.has_value(); });
     std::string title = clock_text(now, WallTime{}) + " UTC";

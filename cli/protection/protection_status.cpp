@@ -3,6 +3,7 @@
 #include <cstdio>
 #include <set>
 
+#include "cli/protection/halts.hpp"
 #include "cli/protection/protection_commands.hpp"
 #include "cli/protection/protection_disputes.hpp"
 #include "cli/protector_probe.hpp"
@@ -83,7 +84,7 @@ void look_at_certificates(const ProtectorProbe& seen, WallTime now, Problems& pr
 }
 
 // What the members say of each other's differences.
-void compare(const std::vector<ProtectorProbe>& all, Problems& problems) {
+void compare(const std::vector<ProtectorProbe>& all, bool halts_are_final, Problems& problems) {
     std::set<std::string> versions;
     std::uint64_t first_slot = ~std::uint64_t{0};
     std::uint64_t last_slot = 0;
@@ -102,7 +103,7 @@ void compare(const std::vector<ProtectorProbe>& all, Problems& problems) {
         problems.push_back("the protectors' clocks differ: they report slots " + std::to_string(first_slot) + " to " +
                            std::to_string(last_slot));
     }
-    if (versions.empty() || halted_most == 0) return;
+    if (versions.empty() || halted_most == 0 || (halts_are_final && halted_most == halted_least)) return;
     problems.push_back(halted_most == halted_least
                            ? count_text(halted_most, "validator is", "validators are") + " halted"
                            : "from " + std::to_string(halted_least) + " to " + std::to_string(halted_most) +
@@ -145,7 +146,19 @@ void compare_votes(const Cluster& cluster, const std::vector<protection::MemberS
     }
 }
 
-Problems find_problems(const Cluster& cluster, const std::vector<ProtectorProbe>& all, WallTime now) {
+// Keys that were moved or replaced are meant to stay halted.
+bool has_only_final_halts(const Connection& connection, const std::vector<ProtectorProbe>& all) {
+    if (std::ranges::none_of(all, [](const ProtectorProbe& seen) { return seen.answer && seen.answer->halted > 0; }))
+        return true;
+    const Halts halts = query_halts(connection, {});
+    std::vector<PublicKey> keys;
+    for (const auto& [key, where] : halts.validators) keys.push_back(key);
+    return !keys.empty() && std::ranges::all_of(halts_of(halts, keys), [](const protection::HaltRecord& halt) {
+        return halt.reason == protection::HaltReason::kMoved || halt.reason == protection::HaltReason::kReplaced;
+    });
+}
+
+Problems find_problems(const Cluster& cluster, const std::vector<ProtectorProbe>& all, bool halts_are_final, WallTime now) {
     Problems problems;
     for (const ProtectorProbe& seen : all) {
         if (!seen.answer) problems.push_back(seen.member + ": " + seen.problem);
@@ -159,7 +172,7 @@ Problems find_problems(const Cluster& cluster, const std::vector<ProtectorProbe>
                                ", is running under the same name; permanently stop the one that was replaced");
         }
     }
-    compare(all, problems);
+    compare(all, halts_are_final, problems);
     compare_validators(all, problems);
     if (std::ranges::any_of(all, &ProtectorProbe::tls_failed)) {
         problems.emplace_back(
@@ -219,7 +232,7 @@ int run_protection_status(const Words& words) {
     if (const auto code = read_words(set, {.program = kProgram}, words, none)) return *code;
     const std::vector<ProtectorProbe> all = probe_protectors(connection);
     const WallTime now = wall_now();
-    Problems problems = find_problems(connection.cluster, all, now);
+    Problems problems = find_problems(connection.cluster, all, has_only_final_halts(connection, all), now);
     for (const std::string& dispute : find_open_disputes(connection)) problems.push_back(dispute);
     if (connection.json) {
         print_json(all, problems);

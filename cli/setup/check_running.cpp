@@ -195,6 +195,13 @@ void check_members(const Layout& layout, const std::string& part, const std::str
         return findings.fail(text + "; the state of those with certificate errors is unknown",
                              "renew the certificates listed above");
     }
+    const auto needs_no_action = [](const ProtectorState& member) {
+        return member.available() || (member.status && member.status->state == "rejoining" && !member.status->locked_out);
+    };
+    if (std::ranges::all_of(members, needs_no_action)) {
+        findings.note(text + "; signing starts by itself");
+        return findings.explain_missing_quorum();
+    }
     // A protector that is syncing is only a note, so this may be the first failure.
     if (findings.failure_count() > failures_before) findings.explain_missing_quorum();
     findings.fail_without_quorum(text + ": nothing can be signed",

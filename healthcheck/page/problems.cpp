@@ -21,7 +21,8 @@ using page::code_text;
 using page::Problem;
 
 bool fails(const HealthDocument& health, std::string_view name) {
-    return std::ranges::any_of(health.checks, [name](const auto& check) { return check.name == name && !check.ok; });
+    return std::ranges::any_of(health.checks,
+                               [name](const auto& check) { return check.name == name && !check.ok && !check.planned_until; });
 }
 
 // Whether another failing check names the cause of this one.
@@ -87,7 +88,7 @@ private:
             if (problem.id == "alarm" || (problem.id == "configuration" && status_.peer)) continue;
             if (problem.id == "standby" && status_.other && !status_.other->ready) continue;
             problem.since = clock(std::ranges::find(health.checks, problem.id, &CheckState::name)->since);
-            problem.planned = problem.id == "standby" && in_maintenance();
+            problem.planned = problem.planned || (problem.id == "standby" && in_maintenance());
             add(std::move(problem));
         }
         const bool explained =
@@ -124,7 +125,8 @@ private:
             if (problem.id == "standby") continue;  // it concerns this instance
             const CheckState& check = *std::ranges::find(primary.checks, problem.id, &CheckState::name);
             add({!check.remedy.empty(), "At the primary: " + problem.what, problem.detail,
-                 "On the primary's machine: " + problem.advice, clock(check.since), "primary/" + problem.id, true});
+                 "On the primary's machine: " + problem.advice, clock(check.since), "primary/" + problem.id, true,
+                 problem.planned});
         }
     }
 
@@ -251,7 +253,16 @@ private:
                 (first == last ? "" : "the last ") + ago(last);
         std::string why = why_text(worst.reason, reasons.size() == 1 ? worst.detail : "");
         if (reasons.size() > 1) why += "; the status page's table of missed duties lists the other reasons";
-        add({false, std::move(what), std::move(why), std::string{text_of(worst.reason).advice}, {}, "missed_duties"});
+        // The check `inclusion` fails if this wait lasts too long.
+        const bool planned = reasons == std::vector{duties::MissedReason::kBelowFloor};
+        add({false,
+             std::move(what),
+             std::move(why),
+             std::string{text_of(worst.reason).advice},
+             {},
+             "missed_duties",
+             false,
+             planned});
     }
 
     void add_suspensions() {
@@ -288,6 +299,11 @@ std::vector<Problem> find_check_problems(const HealthDocument& health) {
         if (!check.remedy.empty()) problem.advice = check.remedy;
         problem.id = check.name;
         problem.failing = true;
+        if (!check.planned_until) continue;
+        problem.urgent = false;
+        problem.planned = true;
+        problem.what = "Planned wait until " + clock_text(*check.planned_until, check.since) + " UTC";
+        problem.advice = "No action needed.";
     }
     return problems;
 }

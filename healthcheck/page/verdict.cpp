@@ -23,6 +23,12 @@ const HealthDocument* health_on_duty(const StatusDocument& status) {
     return polled && status.peer->health->on_duty ? &*status.peer->health : nullptr;
 }
 
+std::optional<WallTime> end_of_planned_waits(const HealthDocument& health) {
+    std::optional<WallTime> end;
+    for (const CheckState& check : health.checks) end = std::max(end, check.planned_until);
+    return end;
+}
+
 std::string check_summary(const CheckState& check) {
     const CheckText* text = text_for(check.name);
     return text != nullptr ? std::string{text->what} : check.name;
@@ -47,6 +53,7 @@ VerdictLine own_signing_line(const HealthDocument& health, std::size_t signers, 
                            all + " in the doppelganger check"};
     }
     if (signers == 0) return {false, "NOT YET: no validator is active on the chain"};
+    if (end_of_planned_waits(health)) return {false, "NOT YET: the protectors wait after their start"};
     return {true, "yes, by " + health.instance + ", for " + all};
 }
 
@@ -123,10 +130,16 @@ void describe_signing(HealthDocument& health, std::size_t signers, std::size_t h
 }
 
 Verdict verdict_of(const StatusDocument& status) {
+    const HealthDocument* on_duty = health_on_duty(status);
     VerdictLine signing = signing_line(status);
     VerdictLine failover = failover_line(status);
-    return {signing.good,       failover.good, std::move(signing.text), duties_line(status), std::move(failover.text),
-            action_line(status)};
+    return {signing.good,
+            failover.good,
+            std::move(signing.text),
+            duties_line(status),
+            std::move(failover.text),
+            action_line(status),
+            end_of_planned_waits(on_duty != nullptr ? *on_duty : status.health)};
 }
 
 }  // namespace holdfast::healthcheck

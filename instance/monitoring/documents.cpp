@@ -215,6 +215,8 @@ Condition make_condition(const Parts& parts) {
     const HealthDocument health = make_health(parts);
     now.trouble = trouble_of(health, find_other(coordinator.sight(), parts.peer));
     now.warnings = warnings_of(health);
+    now.quorum_waits =
+        std::ranges::any_of(health.checks, [](const auto& check) { return check.name == "protectors" && check.planned_until; });
     now.maintenance = health.paused && coordinator.operator_overrides().paused_until.has_value();
     return now;
 }

@@ -69,7 +69,7 @@ std::vector<healthcheck::CheckState> warnings_of(const healthcheck::HealthDocume
     for (page::Problem& problem : healthcheck::find_check_problems(health)) {
         healthcheck::CheckState check = *std::ranges::find(health.checks, problem.id, &healthcheck::CheckState::name);
         check.remedy = std::move(problem.advice);
-        if (check.name == "protectors" || check.name == "alarm") continue;
+        if (problem.planned || check.name == "protectors" || check.name == "alarm") continue;
         if (no_nodes && check.impact != healthcheck::Impact::kSafetyStop && check.name != "standby") continue;
         const bool of_standby = std::ranges::find(kStandbyReports, check.name) != kStandbyReports.end();
         if (health.on_duty ? !check.moves_duty : of_standby) warnings.push_back(std::move(check));
@@ -129,6 +129,7 @@ void NotableEvents::check_quorum(const Condition& now, SteadyTime steady, std::v
         seen_since_.reset();
         return;
     }
+    if (now.quorum_waits) return seen_since_.reset();
     const bool none = now.available < now.quorum;
     const bool minimum = now.available == now.quorum && now.protectors > now.quorum;
     const Quorum found = none ? Quorum::kNone : minimum ? Quorum::kMinimum : Quorum::kSpare;

@@ -396,11 +396,13 @@ Epoch DoppelgangerWatch::expected_end() const {
     return last->second + Doppelganger::kSilentEpochs;
 }
 
-bool DoppelgangerWatch::overdue() const {
+bool DoppelgangerWatch::overdue() const { return slots_.slot_at(clock_.now()) > expected_first_slot(); }
+
+Slot DoppelgangerWatch::expected_first_slot() const {
     const ethereum::ChainSpec& spec = nodes_.spec();
     // Blocks give the result a quarter of an epoch later. Allow a slot or two for the responses.
     const std::uint64_t slots = by_blocks_.value_or(false) ? std::max<std::uint64_t>(2, spec.slots_per_epoch() / 4) + 2 : 1;
-    return slots_.slot_at(clock_.now()) > spec.first_slot(expected_end() + 1) + slots;
+    return spec.first_slot(expected_end() + 1) + slots;
 }
 
 std::string DoppelgangerWatch::waiting() const {
@@ -447,6 +449,7 @@ HealthCheck DoppelgangerWatch::check() const {
         check.ok = false;
         check.detail = rule_.watched().empty() ? halt : halt + "; " + check.detail;
     }
+    if (check.ok && !rule_.watched().empty() && !cannot_check()) check.planned_until = slots_.start_of(expected_first_slot());
     return check;
 }
 

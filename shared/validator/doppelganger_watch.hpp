@@ -174,6 +174,7 @@ private:
     void renew_inactive(Epoch epoch);
     [[nodiscard]] std::string waiting() const;
     [[nodiscard]] bool overdue() const;
+    [[nodiscard]] Slot expected_first_slot() const;
     [[nodiscard]] Epoch expected_end() const;
 };
 

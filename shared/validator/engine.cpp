@@ -323,9 +323,12 @@ std::vector<HealthCheck> Engine::checks() const {
     };
     if (now.on_duty && std::ranges::any_of(safety_->doppelganger().rule().watched(), waits)) {
         HealthCheck& missed = *std::ranges::find(all, "missed_attestations", &HealthCheck::name);
-        missed.ok = false;
-        missed.detail = safety_->doppelganger().check().detail;
+        HealthCheck wait = safety_->doppelganger().check();
+        if (std::exchange(missed.ok, false)) missed.planned_until = wait.planned_until;
+        missed.detail = std::move(wait.detail);
     }
+    // The end of a wait starts no validator that is still pending.
+    if (validators_.held_back() == 0) std::ranges::find(all, "doppelganger", &HealthCheck::name)->planned_until.reset();
     all.push_back(check_preparation());
     all.push_back(lookup_.check(validators_));
     all.push_back(check_checkpoints(duties_->disputes()));

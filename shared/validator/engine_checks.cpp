@@ -95,6 +95,13 @@ HealthCheck EngineChecks::check_protectors() const {
     const bool locked_out = std::ranges::any_of(members, &protection::MemberStatus::locked_out);
     if (!check.ok && !check.moves_duty)
         check.detail += locked_out ? ": attestations are locked out" : ": no block can be signed";
+    // A new database or an unconfirmed start costs at most the rest of this epoch and the next.
+    if (!check.ok && deciding == members.size()) {
+        const ethereum::ChainSpec spec = parts_.nodes.spec();
+        const Epoch epoch = spec.epoch_of(parts_.slots.slot_at(parts_.clock.now()));
+        const std::optional<WallTime> end = protection::find_spare(members, parts_.quorum.quorum() - 1).from;
+        if (end && *end <= parts_.slots.start_of(spec.first_slot(epoch + 2))) check.planned_until = end;
+    }
     return check;
 }
 

@@ -4,6 +4,9 @@
 
 #include <string>
 
+#include <optional>
+#include "shared/base/time.hpp"
+
 namespace holdfast::validator {
 
 struct HealthCheck {
@@ -14,6 +17,8 @@ struct HealthCheck {
     bool moves_duty{true};
     // The failure is a deliberate refusal of some duties. The instance can be on duty, and performs the others.
     bool safety_stop{false};
+    // Validators wait as planned, and sign from this time on. A failure then needs no action. Never set for an overdue wait.
+    std::optional<WallTime> planned_until{};
 };
 
 // Details of the checks `doppelganger` and `slashing` while they stop no key. `holdfast status` compares them.
