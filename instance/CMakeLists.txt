@@ -5,7 +5,7 @@ holdfast_module(instance_services
         earnings/fetch_schedule.cpp earnings/report_figures.cpp earnings/rewards_fetcher.cpp keymanager/access.cpp
         keymanager/api.cpp keymanager/key_sync.cpp keymanager/local_api.cpp keymanager/manager.cpp keymanager/manager_sync.cpp
         keymanager/pairing.cpp keymanager/protectors.cpp keymanager/requests.cpp notify/events.cpp notify/dispatcher.cpp
-        notify/notifications.cpp notify/receiver.cpp validator_api/block_calls.cpp validator_api/client_api.cpp
+        notify/notifications.cpp notify/ping.cpp notify/receiver.cpp validator_api/block_calls.cpp validator_api/client_api.cpp
         validator_api/client_calls.cpp validator_api/delegating_signer.cpp validator_api/returned_block.cpp
         validators/detail_page.cpp validators/list_builder.cpp validators/list_page.cpp validators/validator_json.cpp
         validators/validator_list.cpp validators/validator_pages.cpp validators/validator_text.cpp

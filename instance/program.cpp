@@ -436,7 +436,8 @@ Task<Result<void>> Program::Impl::warm_up() {
     background_.spawn("service manager", service_manager_.run());
     background_.spawn("event loop lag", process_metrics_.watch_loop(clock_));
     begin_step("waiting for beacon nodes");
-    news_.start(background_, [this] { return make_condition(parts()); });
+    news_.start(
+        background_, [this] { return make_condition(parts()); }, settings_.ping_url);
     const Result<void> connected = co_await nodes_->connect(settings_.threshold(), deadline);
     HOLDFAST_CO_TRY(connected);
     HOLDFAST_CO_TRY(make_quorum());

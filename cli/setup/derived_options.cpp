@@ -131,8 +131,8 @@ std::vector<std::string> notes_on_followed(const OptionValues& options) {
 }
 
 bool may_hold_secrets(const OptionValues& options) {
-    constexpr std::array<std::string_view, 5> kWithUrls{"notify", "remote-signer", "remote-signer-headers", "builder-urls",
-                                                        "stakewise-relayer"};
+    constexpr std::array<std::string_view, 6> kWithUrls{
+        "notify", "ping-url", "remote-signer", "remote-signer-headers", "builder-urls", "stakewise-relayer"};
     return std::ranges::any_of(kWithUrls, [&options](std::string_view name) { return options.contains(name); }) ||
            std::ranges::any_of(kFollowed,
                                [&options](std::string_view name) { return duties::is_url(option_text(options, name)); });

@@ -242,6 +242,11 @@ void add_process(OptionSet& options, Settings& settings) {
                  "identify the service, put ntfy, telegram, discord or slack before the URL, as in `ntfy URL`",
          .standard = "none"},
         settings.notify);
+    options.text({.name = "ping-url",
+                  .value = "URL",
+                  .help = "requested once an epoch while duties are being done, for Healthchecks or Uptime Kuma",
+                  .standard = "none"},
+                 settings.ping_url);
     options.toggle({.name = "validator-metrics", .help = "add each validator's balance to /metrics; two series per validator"},
                    settings.validator_metrics);
     options.toggle({.name = "check",

@@ -290,6 +290,8 @@ std::vector<std::string> read_cluster(Settings& settings) {
 
 std::vector<std::string> read_receivers(Settings& settings) {
     Problems problems;
+    if (const Result<void> valid = net::check_url(settings.ping_url); !valid && !settings.ping_url.empty())
+        problems.push_back("ping-url: " + valid.error().message);
     for (const std::string& text : settings.notify) {
         Result<Receiver> receiver = parse_receiver(text);
         if (receiver) {

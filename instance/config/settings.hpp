@@ -68,6 +68,7 @@ struct Settings {
     std::uint64_t start_timeout{300};  // seconds
     LogLevel log_level{LogLevel::kInfo};
     std::vector<std::string> notify;  // who is told what an operator should know, as parse_receiver() takes them
+    std::string ping_url;
     bool check{false};
     bool test_notifications{false};  // with `check`
     bool validator_metrics{false};

@@ -5,6 +5,7 @@
 #include "healthcheck/page/problems.hpp"
 #include "healthcheck/page/verdict.hpp"
 #include "instance/failover/registry_comparison.hpp"
+#include "instance/notify/ping.hpp"
 #include "shared/base/program.hpp"
 
 namespace holdfast::instance {
@@ -217,6 +218,8 @@ Condition make_condition(const Parts& parts) {
     now.warnings = warnings_of(health);
     now.quorum_waits =
         std::ranges::any_of(health.checks, [](const auto& check) { return check.name == "protectors" && check.planned_until; });
+    if (performs_duties(health) && !parts.engine->validators().active().empty())
+        now.working_epoch = parts.nodes->spec().epoch_of(parts.engine->slots()->slot_at(parts.clock.now()));
     now.maintenance = health.paused && coordinator.operator_overrides().paused_until.has_value();
     return now;
 }

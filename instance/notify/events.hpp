@@ -31,6 +31,7 @@ struct Condition {
     std::vector<healthcheck::CheckState> warnings{};  // warnings_of()
     bool maintenance{false};                          // paused with a time limit: the standby and a spare protector may be down
     bool quorum_waits{false};                         // as planned
+    std::optional<Epoch> working_epoch{};             // the current one, while duties are being done
 };
 
 // Why duties are being lost without a takeover (for any cause but the protectors), or why no instance may be on duty. Empty if

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "instance/notify/ping.hpp"
 #include "shared/base/check_lines.hpp"
 
 namespace holdfast::instance {
@@ -26,7 +27,9 @@ Notifications::Notifications(Executor executor, Clock& clock, Metrics& metrics, 
       http_{net::make_http_client(std::move(executor), clock, client_options())},
       dispatcher_{clock, *http_, metrics, receivers_, std::move(sender)} {}
 
-void Notifications::start(TaskGroup& tasks, std::function<Condition()> condition) {
+void Notifications::start(TaskGroup& tasks, std::function<Condition()> condition, const std::string& ping_url) {
+    if (!ping_url.empty())
+        tasks.spawn("pings", send_pings(clock_, *http_, ping_url, [condition] { return condition().working_epoch; }));
     if (receivers_.empty()) return;
     dispatcher_.start(tasks);
     tasks.spawn("notification events", watch(std::move(condition)));

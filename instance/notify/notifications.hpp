@@ -15,8 +15,8 @@ public:
     // Everything passed must outlive the tasks of start().
     Notifications(Executor executor, Clock& clock, Metrics& metrics, std::vector<Receiver> receivers, Sender sender);
 
-    // `condition` returns the current state. Does nothing without receivers.
-    void start(TaskGroup& tasks, std::function<Condition()> condition);
+    // `condition` returns the current state. `ping_url` may be empty.
+    void start(TaskGroup& tasks, std::function<Condition()> condition, const std::string& ping_url = {});
     void on_change(const healthcheck::Change& change) { enqueue(NotableEvents::on_change(change)); }
     void on_duty(const duties::DutyReport& report) { enqueue(NotableEvents::on_duty(report)); }
     void on_orphaned_block(Slot slot) { enqueue(NotableEvents::on_orphaned_block(slot)); }

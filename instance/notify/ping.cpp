@@ -1,0 +1,54 @@
+#include "instance/notify/ping.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "shared/base/log.hpp"
+#include "shared/base/log_throttle.hpp"
+#include "shared/net/url.hpp"
+
+namespace holdfast::instance {
+
+namespace {
+
+constexpr Duration kPingTimeout = std::chrono::seconds{10};
+constexpr Duration kPingPollInterval = std::chrono::seconds{1};
+
+// Returns the reason for a failure. The response's body is left out, because it may repeat the secret.
+Task<std::string> send_ping(Clock& clock, net::HttpClient& http, std::string url) {
+    net::HttpRequest request;
+    request.url = url;
+    const Result<net::HttpResponse> response = co_await http.send(std::move(request), clock.steady() + kPingTimeout);
+    if (!response) co_return net::strike_out(response.error().message, net::secrets_of(url));
+    co_return response.value().ok() ? "" : "status " + std::to_string(response.value().status);
+}
+
+}  // namespace
+
+bool performs_duties(const healthcheck::HealthDocument& health) {
+    if (!health.on_duty || !health.performance) return false;
+    const healthcheck::Performance& performance = *health.performance;
+    const std::optional<validator::Outcome>& outcome = performance.progress.outcome;
+    const auto stops_duties = [](const healthcheck::CheckState& check) {
+        return !check.ok && healthcheck::fails_health(check.name, check.partial);
+    };
+    return performance.able && performance.losing_duties.empty() && std::ranges::none_of(health.checks, stops_duties) &&
+           outcome && 2 * outcome->included > outcome->due && !outcome->poor;
+}
+
+Task<void> send_pings(Clock& clock, net::HttpClient& http, std::string url, std::function<std::optional<Epoch>()> epoch) {
+    LogThrottle throttle;
+    for (std::optional<Epoch> last;;) {
+        co_await sleep_for(clock, kPingPollInterval);
+        const std::optional<Epoch> current = epoch();
+        if (!current || std::exchange(last, current) == current) continue;
+        const std::string problem = co_await send_ping(clock, http, url);
+        if (problem.empty()) {
+            if (throttle.on_success()) log_info("Pings to {} are being delivered again", net::redact(url));
+        } else if (throttle.on_failure(problem, clock.steady())) {
+            log_warn("Cannot ping {}: {}; check ping-url", net::redact(url), problem);
+        }
+    }
+}
+
+}  // namespace holdfast::instance
