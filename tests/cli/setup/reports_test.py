@@ -1,0 +1,104 @@
+"""Goal: what an installed pair reports is true. Method: virtual time; a claim is tested by acting on it."""
+import datetime
+import signal
+
+from harness import clock
+from harness.http_server import Handler, Server
+from harness.processes import wait_until
+from harness.webhook import Receiver
+from installed_pair import BOTH, PairTest
+from machine import LONG
+
+PING_PATH = "/api/push/a-secret-token?status=up&msg=OK&ping="
+
+
+class PingHandler(Handler):
+    def do_GET(self):
+        self.server.paths.append(self.path)
+        clock.sleep(self.server.delay)
+        self.respond(self.server.status, self.path)
+
+
+class Reports(PairTest):
+    nodes = 2
+    validators = 8
+    proposals_of_ours = 0
+
+    def paused(self):
+        clock.sleep(3)
+        return [self.get(name, "/healthz")["paused"] for name in BOTH]
+
+    def test_either_machine_pauses_and_resumes_both(self):
+        self.install()
+        for pausing, resuming in (BOTH, BOTH[::-1]):
+            self.instance(pausing, "pause")
+            self.assertEqual(self.paused(), [True, True])
+            self.instance(resuming, "resume")
+            self.assertEqual(self.paused(), [False, False])
+        self.instance("secondary", "pause")
+        self.machines["primary"].stop("primary", signal.SIGKILL)
+        self.instance("secondary", "resume")
+        self.restart("secondary", "primary")
+        self.assertEqual(self.paused(), [False, False])
+        self.machines["secondary"].end(signal.SIGKILL)
+        self.assertEqual(len(self.attested(self.next_epoch() + 3)), self.validators)
+
+    def test_a_standby_without_a_spare_protector_is_reported(self):
+        self.install()
+        primary = self.machines["primary"]
+        self.replace("witness", "--address", "127.0.0.9")
+        primary.holdfast("setup", "address", "witness", "127.0.0.9")
+        self.instance("primary", "failback")
+        self.begin_epoch()
+        verdict = self.verdict("primary")
+        self.assertEqual(verdict["Failover"], "AT RISK: secondary reaches no spare protector")
+        self.assertIn("holdfast setup address", verdict["Action"])
+        self.assertFalse(self.get("primary", "/status")["restart"]["safe_now"])
+        self.assertNotIn("no single failure", primary.check(code=None))
+        self.machines["secondary"].holdfast("setup", "address", "witness", "127.0.0.9")
+        self.wait_verdict("primary", "Failover", "ready")
+
+    def test_a_first_start_needs_no_action_and_ends_at_the_stated_time(self):
+        machine, receiver = self.make_machine(), Receiver()
+        self.machines = {"primary": machine}
+        self.chain.time.wait_slot(self.chain.time.first_slot(3))
+        machine.holdfast("setup", *self.inputs(), *machine.ports(), start="print")
+        machine.set_option("primary", "notify", [receiver.url])
+        machine.holdfast("setup", *self.inputs(), *machine.ports(), "--wait", "3s", code=1)
+        stated = datetime.datetime.fromisoformat(self.get("primary", "/status")["verdict"]["signing_from"])
+        for _ in range(4):
+            self.assertEqual(self.verdict("primary")["Action"], f"none; signing starts by {stated:%H:%M:%S} UTC")
+            self.assertNotIn("WRONG", machine.check())
+            clock.sleep(12)
+        clock.sleep(stated.timestamp() - clock.now())
+        self.assertRegex(self.verdict("primary")["Signing"], "^yes")
+        self.assertEqual(len(self.attested(self.next_epoch())), self.validators)
+        self.assertEqual({one["severity"] for one in receiver.received}, {"info"})
+        self.keys("primary", "delete", self.pubkeys()[0])
+        self.cluster_command("primary", "status")
+
+    def test_pings_follow_the_duties(self):
+        self.install()
+        server = Server(PingHandler)
+        server.paths, server.delay, server.status = [], 0, 200
+
+        def pings_in_two_epochs():
+            self.chain.time.wait_slot(self.chain.time.first_slot(self.next_epoch()) + 4)
+            server.paths.clear()
+            self.chain.time.wait_slot(self.chain.time.slot() + 16)
+            return server.paths
+
+        for name in BOTH:
+            self.machines[name].set_option(name, "ping-url", server.url + PING_PATH)
+        self.begin_epoch()
+        self.restart("secondary", "primary")
+        wait_until(lambda: server.paths, LONG, "the first ping")
+        begun = self.begin_epoch()
+        for server.delay, server.status in ((0, 200), (60, 200), (0, 404)):
+            self.assertEqual(pings_in_two_epochs(), [PING_PATH] * 2)
+        self.assert_all_included(begun)
+        shown = "".join(self.machines[name].logs(10_000) + self.machines[name].check(code=None) + str(self.get(name, "/status")) for name in BOTH)
+        self.assertIn("Cannot ping", shown)
+        self.assertNotIn("a-secret-token", shown)
+        self.cluster_command("primary", "halt", *self.pubkeys())
+        self.assertEqual(pings_in_two_epochs(), [])
