@@ -75,8 +75,10 @@ Task<void> check_restart(Installation& installation, bool kill) {
     for (Service& instance : installation.hosts.instances) instance.start();
     co_await installation.shell.wait(2 * kSlotTime + std::chrono::seconds{1});
     check.after = co_await describe(installation);
-    const auto expires = [&](const Act& act) { return act.kind == Act::Kind::kResume && act.end >= check.time; };
-    if (installation.quiet_since(check.time) && std::ranges::none_of(world.recording.acts, expires)) {
+    const auto changes_state = [&](const Act& act) {
+        return (act.kind == Act::Kind::kResume || act.kind == Act::Kind::kSlashed) && act.end >= check.time;
+    };
+    if (installation.quiet_since(check.time) && std::ranges::none_of(world.recording.acts, changes_state)) {
         world.recording.restart_checks.push_back(std::move(check));
     }
 }
