@@ -73,10 +73,14 @@ Result<void> StandbyRestart::copy_keymanager_store(const std::string& primary_da
 
 Result<void> StandbyRestart::prepare_standby(const fs::path& cluster_file) {
     std::error_code error;
-    if (!fs::exists(layout_.settings() / (std::string{kStandbyInstance} + ".pem"), error)) {
-        HOLDFAST_TRY(folder_.equip({kStandbyInstance, protection::Role::kInstance}, wall_now(), kSetupDays, false));
-        HOLDFAST_TRY(install_cluster_files(layout_, folder_.machine_path(kStandbyInstance), kInstanceUser));
+    // An interrupted run may have installed only one of them.
+    for (const char* extension : {".pem", ".key"}) {
+        const fs::path file = layout_.settings() / (std::string{kStandbyInstance} + extension);
+        fs::remove(file, error);
+        if (error) return failure(ErrorCode::kIo, "cannot remove " + file.string() + ": " + error.message());
     }
+    HOLDFAST_TRY(folder_.equip({kStandbyInstance, protection::Role::kInstance}, wall_now(), kSetupDays, false));
+    HOLDFAST_TRY(install_cluster_files(layout_, folder_.machine_path(kStandbyInstance), kInstanceUser));
     HOLDFAST_TRY(const OptionValues primary, read_instance_options(layout_.file_of("primary")));
     HOLDFAST_TRY(copy_keymanager_store(option_text(primary, "data-dir")));
     const std::string status = option_text(primary, "listen");
