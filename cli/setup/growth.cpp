@@ -347,7 +347,10 @@ Result<bool> Growth::step(Duration limit) {
     const auto health = restart_.health_of("primary");
     const std::string follows = health ? health.value().configuration.cluster : std::string{};
     const bool standby_running = services_.runs("secondary");
-    if (follows == to_hex(last.id()) && !standby_running) return true;
+    if (follows == to_hex(last.id()) && !standby_running) {
+        HOLDFAST_TRY(restart_.end_standby());
+        return true;
+    }
     if (in_last.own_status()) {
         HOLDFAST_TRY(follow(last_file(), limit));
         return true;
@@ -388,8 +391,10 @@ Result<void> Growth::finish() const {
     for (const char* extension : {".pem", ".key"}) {
         fs::remove(layout_.settings() / (std::string{kStandbyInstance} + extension), error);
     }
-    fs::remove(middle_file(), error);
+    // The final cluster's file marks the growth as unfinished, and resuming needs the intermediate one.
     fs::remove(last_file(), error);
+    if (error) return failure(ErrorCode::kIo, "cannot remove " + last_file().string() + ": " + error.message());
+    fs::remove(middle_file(), error);
     return success();
 }
 

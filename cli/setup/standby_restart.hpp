@@ -25,6 +25,8 @@ public:
     // Sets `cluster_file` in primary.toml, and ends with the primary on duty with that configuration. After a failure, another
     // call resumes.
     Result<void> run(const std::filesystem::path& cluster_file);
+    // Also removes what an interrupted run() has left.
+    Result<void> end_standby();
 
     // Fails if the instance does not respond.
     [[nodiscard]] Result<healthcheck::HealthDocument> health_of(const std::string& part) const;
@@ -40,7 +42,6 @@ private:
     Result<void> copy_keymanager_store(const std::string& primary_data_dir) const;
     Result<void> wait_for(const std::string& part) const;
     Result<void> restart_primary(const std::filesystem::path& cluster_file);
-    Result<void> end_standby();
 };
 
 }  // namespace holdfast::cli

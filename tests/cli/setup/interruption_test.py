@@ -206,6 +206,7 @@ class Machines(InterruptionTest):
 
         def done():
             self.assertEqual([one.wait(LONG) for one in installs], [0, 0])
+            self.assertFalse(os.path.exists(first.settings("secondary.toml")))
             self.assertIn("3 of 3 protectors are available", secondary.check(code=None))
             self.assertEqual(len(self.attested(self.next_epoch())), self.validators)
 
