@@ -96,7 +96,7 @@ class Create(ClusterTest):
     def test_the_risk_of_a_quorum_is_said(self):
         self.assertNotIn("Risk", self.create())
         out = self.create(folder="three", quorum=2, members=FOUR[:6])
-        self.assertIn("safe only while no protector loses its database", out)
+        self.assertIn("a protector that loses its database must rejoin", out)
 
     def test_settings_reach_the_file(self):
         self.create("--genesis-time", 1700000000, "--genesis-validators-root", CHAIN_ROOT, "--slot-duration-ms", 5000, "--slots-per-epoch",

@@ -189,7 +189,8 @@ class Delete(KeysTest):
         with open(os.path.join(gone, "slashing_protection.json"), encoding="utf-8") as file:
             self.assertEqual(marks_of(file.read()), {self.keys[0]: (10, 20, 30)})
         self.assertIn(self.keys[0], cluster.protection("halts"), "the key must be halted for all instances")
-        self.assertIn("is not in the folder", self.delete(cluster, self.keys[0], code=2))
+        self.assertIn("Moved 0 keys", self.delete(cluster, self.keys[0]))
+        self.assertIn("is not installed here", self.delete(cluster, self.keys[0], "--to", gone + "-again", code=2))
         self.folder = gone
         self.assertIn(f"warning: the protectors have halted 1 of these keys, including {self.keys[0]}",
                       self.import_(cluster, "--dry-run", code=None))
@@ -213,7 +214,7 @@ class Delete(KeysTest):
         self.take_down(cluster, "p1", "p2")
         self.assertIn("no keys were moved", self.delete(cluster, self.keys[0], code=1))
         self.assertEqual(self.listed(self.ours), sorted(self.keys[:2]))
-        self.assertFalse(os.path.exists(self.ours + "-deleted"))
+        self.assertEqual(os.listdir(self.ours + "-deleted"), [])
 
     def test_refused_while_an_instance_uses_the_folder(self):
         cluster = Cluster(self.run_, members=1, quorum=1, tls=False).start().wait_voting()

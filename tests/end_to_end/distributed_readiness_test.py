@@ -70,10 +70,8 @@ class ReadinessTest(RigTest):
                           "--output", file, "--yes")
         for node in self.peers[:2]:
             self.holdfast("distributed", "fee-recipient", "combine", node.folder, *files)
-        self.wait_status("node 2 has other fee recipients than node 0")
-        self.assertIn("WRONG  node 3: lock and fee recipients", self.holdfast("distributed", "test", self.peers[0].folder, code=1))
-        for node in self.peers[2:]:
-            self.holdfast("distributed", "fee-recipient", "combine", node.folder, *files)
+        wait_until(lambda: all(other in self.holdfast("distributed", "fee-recipient", "show", node.folder) for node in self.peers), TIMEOUT,
+                   "the other nodes to fetch the signed change")
         self.wait_status("^(?!.*other fee recipients).*4 can sign")
         self.assertIn("fee recipient       " + other, self.holdfast("distributed", "test", self.peers[0].folder))
 

@@ -28,7 +28,7 @@ class Completion(unittest.TestCase):
         self.assertEqual(self.offered(tool, "protection", "ha"), {"halt", "halts"})
         self.assertIn("replace-member", self.offered(tool, "cluster", ""))
         self.assertEqual(self.offered(tool, "nonsense", ""), set())
-        self.assertEqual(self.offered(tool, "setup", ""), {"grow", "pair", "install", "rejoin", "renew", "replace"})
+        self.assertEqual(self.offered(tool, "setup", ""), {"grow", "pair", "install", "rejoin", "renew", "replace", "address"})
 
     def test_options(self):
         self.assertEqual(self.offered(program("holdfast"), "failover", "--fo"), {"--force"})

@@ -183,7 +183,7 @@ def protector_routes(path, text):
         return
     for number, line in enumerate(text.splitlines(), 1):
         # Instances have a route /v1/validators too.
-        if PROTECTOR_ROUTE.search(line.replace('primary_url + "/v1/validators"', "")):
+        if PROTECTOR_ROUTE.search(re.sub(r'(primary_url \+|call\("GET",) "/v1/validators"', "", line)):
             yield number, "a protector route: use a call of shared/protection/admin_calls.hpp"
 
 

@@ -64,7 +64,7 @@ class Grow(SetupTest):
             "setup", "grow", "--address", "127.0.0.2", "--secondary", HOSTS["secondary"], "--protector", HOSTS["p3"], "--protector",
             HOSTS["p4"], "--protector-port", ports[0], "--control-port", ports[1]))
         growing.wait_line("continues automatically", 60)
-        growing.wait_line("^Waiting for p2", LONG)
+        growing.wait_line("^Waiting for `holdfast setup install` of p2", LONG)
         self.assertIn("note   `holdfast setup grow` is in progress\n       -> leave it running, and install each archive in",
                       self.first.check())
         installs = self.install_archives(growing.out())

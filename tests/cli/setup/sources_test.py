@@ -177,8 +177,10 @@ class KeySources(SetupTest):
         self.start(self.machine)
         self.assertEqual(wait_until(self.fee_recipients, TIMEOUT, "the keys"), {own: A, other: FEE_RECIPIENT})
         deleted = run_program([program("holdfast"), "keys", "delete", own, "--cluster", self.machine.settings("cluster.toml")])
-        self.assertEqual(deleted.returncode, 2, deleted.stdout)
-        self.assertIn("remove it from that signer", deleted.stderr)
+        self.assertEqual(deleted.returncode, 0, deleted.stderr)
+        self.assertIn("remove it from that signer", deleted.stdout)
+        self.assertIn(own, self.holdfast("protection", "halts", "--cluster", self.machine.settings("cluster.toml")))
+        self.assertIn(A.lower(), self.machine.read("keystores-deleted", "settings.toml"))
 
     def test_the_archives_of_a_pair_have_the_signer_and_those_settings(self) -> None:
         signer = RemoteSigner(self.run_, "signer", mock_signer_argv(self.chain, 0, 3))

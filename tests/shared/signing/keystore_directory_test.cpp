@@ -323,7 +323,7 @@ TEST_F(KeystoreDirectory, CacheWithSecretOfAnotherKey_Refused) {
     for (std::uint64_t i = 0; i < kCount; ++i) {
         // Only slow keystores are cached. These are never decrypted, so it is enough to change their parameter.
         std::string json = encrypt_keystore(ethereum::interop_secret(i), "pw", KeyDerivation::kPbkdf2, true);
-        json.replace(json.find("1024", json.find("\"c\"")), 4, "262144");
+        json.replace(json.find('1', json.find("\"c\"")), 1, "262144");
         write(std::to_string(i) + ".json", json);
         cache.keep(json, "pw", ethereum::interop_secret(i == 3 ? kCount : i));
     }

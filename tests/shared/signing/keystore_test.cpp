@@ -92,11 +92,11 @@ TEST(Keystore, BrokenFiles_Refused) {
     expect_malformed(replaced(light_keystore(), "pbkdf2", "argon2"));
     expect_malformed(replaced(light_keystore(), "aes-128-ctr", "aes-128-cbc"));
     expect_malformed(replaced(light_keystore(), "\"dklen\" : 32", "\"dklen\" : 64"));
-    expect_malformed(replaced(light_keystore(), "\"c\" : 1024", "\"c\" : \"1024\""));
+    expect_malformed(replaced(light_keystore(), "\"c\" : 1", "\"c\" : \"1024\""));
 }
 
 TEST(Keystore, ParametersThatWouldTakeAllMemoryOrTime_Refused) {
-    expect_malformed(replaced(light_keystore(), "\"c\" : 1024", "\"c\" : 99999999999"));
+    expect_malformed(replaced(light_keystore(), "\"c\" : 1", "\"c\" : 99999999999"));
     const std::string json = encrypt_keystore(ethereum::interop_secret(0), "password", KeyDerivation::kScrypt, true);
     expect_malformed(replaced(json, "\"n\" : 1024", "\"n\" : 1073741824"));
     expect_malformed(replaced(json, "\"n\" : 1024", "\"n\" : 1023"));

@@ -82,7 +82,10 @@ TEST_F(DutyCacheTest, OtherChainsAndOtherKeysAreNotOurs) {
     EXPECT_EQ(decode_duties(text(), other, keys()).error().code, ErrorCode::kInvalidArgument);
     std::vector<PublicKey> fewer = keys();
     fewer.pop_back();
-    EXPECT_EQ(decode_duties(text(), chain.genesis.validators_root, fewer).error().code, ErrorCode::kInvalidArgument);
+    const KeptDuties kept = decode_duties(text(), chain.genesis.validators_root, fewer).value();
+    EXPECT_EQ(kept.validators.size(), fewer.size());
+    EXPECT_EQ(kept.attesters.at(0).duties.size(), some().attesters.at(0).duties.size() - 1);
+    EXPECT_EQ(decode_duties(text(), chain.genesis.validators_root, {}).error().code, ErrorCode::kInvalidArgument);
 }
 
 TEST_F(DutyCacheTest, BrokenFilesAreRefusedWithASentence) {
