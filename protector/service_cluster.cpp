@@ -126,7 +126,8 @@ Service::Answer Service::peers(Question& question) {
     answer.seen_of_you = membership.seen_of(name);
     answer.rejoining = membership.rejoining();
     membership.look();
-    answer.interrupted = membership.interrupted();
+    // A database that is known to be old confirms nobody, and must not pass its bounds on.
+    answer.interrupted = membership.interrupted() || membership.stale();
     answer.bound = membership.loss_bound();
     answer.restart_bound = membership.restart_bound();
     answer.slot = membership.now().slot;
