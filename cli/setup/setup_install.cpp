@@ -117,7 +117,9 @@ public:
         if (!fs::exists(layout_.file_of(plan_.instance), error)) {
             HOLDFAST_TRY(prepare_instance());
         }
-        if (plan_.rejoin && !plan_.primary.empty() && !unchanged_) {
+        const fs::path data = layout_.data_of(plan_.instance);
+        const bool has_run = fs::exists(data, error) && !fs::is_empty(data, error);
+        if (plan_.rejoin && !plan_.primary.empty() && !unchanged_ && !has_run) {
             HOLDFAST_TRY(wait_for_primary());
         }
         HOLDFAST_TRY(services_.start(plan_.instance));

@@ -184,6 +184,13 @@ class Machines(SmallPair):
         self.begin_epoch()
         self.assert_all_included(begun)
 
+    def test_a_replaced_secondary_is_started_again_without_the_primary(self):
+        self.install()
+        self.replace("secondary")
+        self.machines["primary"].end()
+        self.restart("secondary")
+        self.assertEqual(len(self.attested(self.next_epoch() + 3)), self.validators)
+
     def test_a_new_address_ends_an_outage(self):
         self.install()
         self.replace("witness", "--address", "127.0.0.9")
