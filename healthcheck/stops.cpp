@@ -18,7 +18,8 @@ constexpr std::array kStops{
          "Fewer beacon nodes than the threshold are reachable, synced and on the right chain.",
          "Start the beacon nodes, let them sync, or repair the network."},
     Stop{"No keys", StopEnd::kCause, "signer", "HoldfastCannotSign", "No key is loaded and enabled.",
-         "Import or enable keys. The startup log says what was loaded."},
+         "If the keys were moved to another client, stop Holdfast. Otherwise import or enable keys. The startup log says what "
+         "was loaded."},
     Stop{"No remote signer", StopEnd::kCause, "remote_signers", "HoldfastCannotSign", "No key has a working remote signer.",
          "Start or repair the remote signers."},
     Stop{"Unknown duties", StopEnd::kCause, "duties", "HoldfastCannotSign",

@@ -61,6 +61,9 @@ VerdictLine signing_line(const StatusDocument& status) {
     const HealthDocument* health = health_on_duty(status);
     if (health != nullptr && !health->signing_text.empty()) return {health->signing, health->signing_text};
     if (status.other && status.other->on_duty) {
+        const auto lacks_quorum = [](const CheckState& check) { return !check.ok && check.name == "protectors"; };
+        if (std::ranges::any_of(status.health.checks, lacks_quorum))
+            return {false, "NOT CONFIRMED: " + status.other->instance + " is on duty, but this instance sees no quorum"};
         if (status.other->ready) return {true, "yes, by " + status.other->instance + ", which reports that it is healthy"};
         return {false, "NOT CONFIRMED: " + status.other->instance + " is on duty, but not healthy"};
     }
@@ -104,7 +107,8 @@ VerdictLine failover_line(const StatusDocument& status) {
     const auto available = static_cast<std::size_t>(std::ranges::count_if(status.protectors, &protection::MemberStatus::votes));
     if (available <= status.quorum && status.protectors.size() > status.quorum) {
         return {false, "AT RISK: only " + std::to_string(available) + " of " + std::to_string(status.protectors.size()) +
-                           " protectors are available, so one more failure stops signing"};
+                           " protectors are available" +
+                           (available < status.quorum ? "" : ", so one more failure stops signing")};
     }
     std::string problem = redundancy_problem(health.redundancy, "this instance");
     if (problem.empty() && status.other) problem = redundancy_problem(status.other->redundancy, other);

@@ -47,6 +47,12 @@ EngineChecks::EngineChecks(Parts parts) : parts_{parts} {
 void EngineChecks::on_turn() {
     last_turn_ = parts_.clock.steady();
     const Slot now = parts_.slots.slot_at(parts_.clock.now());
+    const Epoch epoch = parts_.nodes.spec().epoch_of(now);
+    if (epoch > last_wait_ + 1 || epoch < last_wait_) first_wait_.reset();
+    if (end_of_protectors_wait()) {
+        last_wait_ = epoch;
+        if (!first_wait_) first_wait_ = epoch;
+    }
     // Left from a clock that was ahead.
     std::ranges::replace_if(
         last_event_, [now](Slot slot) { return slot > now + kSlotsAheadMax; }, now);
@@ -82,6 +88,14 @@ HealthCheck EngineChecks::check_nodes() const {
             of(fit, parts_.nodes.count()) + " synced, " + std::to_string(parts_.nodes.threshold()) + " needed"};
 }
 
+std::optional<WallTime> EngineChecks::end_of_protectors_wait() const {
+    const std::vector<protection::MemberStatus> members = parts_.quorum.members();
+    const auto voting = static_cast<std::size_t>(std::ranges::count_if(members, &protection::MemberStatus::votes));
+    if (voting >= parts_.quorum.quorum() || !std::ranges::all_of(members, &protection::MemberStatus::decides))
+        return std::nullopt;
+    return protection::find_spare(members, parts_.quorum.quorum() - 1).from;
+}
+
 HealthCheck EngineChecks::check_protectors() const {
     const std::vector<protection::MemberStatus> members = parts_.quorum.members();
     const auto voting = static_cast<std::size_t>(std::ranges::count_if(members, &protection::MemberStatus::votes));
@@ -95,12 +109,11 @@ HealthCheck EngineChecks::check_protectors() const {
     const bool locked_out = std::ranges::any_of(members, &protection::MemberStatus::locked_out);
     if (!check.ok && !check.moves_duty)
         check.detail += locked_out ? ": attestations are locked out" : ": no block can be signed";
-    // A new database or an unconfirmed start costs at most the rest of this epoch and the next.
-    if (!check.ok && deciding == members.size()) {
+    // A new database or an unconfirmed start costs at most the rest of its epoch and the next. Repeated starts are a fault.
+    if (const std::optional<WallTime> end = end_of_protectors_wait()) {
         const ethereum::ChainSpec spec = parts_.nodes.spec();
-        const Epoch epoch = spec.epoch_of(parts_.slots.slot_at(parts_.clock.now()));
-        const std::optional<WallTime> end = protection::find_spare(members, parts_.quorum.quorum() - 1).from;
-        if (end && *end <= parts_.slots.start_of(spec.first_slot(epoch + 2))) check.planned_until = end;
+        const Epoch first = first_wait_.value_or(spec.epoch_of(parts_.slots.slot_at(parts_.clock.now())));
+        if (*end <= parts_.slots.start_of(spec.first_slot(first + 2))) check.planned_until = end;
     }
     return check;
 }

@@ -59,11 +59,16 @@ private:
 
     Parts parts_;
     std::optional<SteadyTime> last_turn_;
+    // Of the protectors' waits that follow each other without a whole epoch between them.
+    std::optional<Epoch> first_wait_;
+    Epoch last_wait_;
     std::deque<duties::SlotReport> last_reports_;  // newest first, of two slots
     std::deque<Announced> announced_;              // newest first
     std::vector<Slot> last_event_;                 // of each node
 
     [[nodiscard]] HealthCheck check_nodes() const;
+    // If all protectors run, and a quorum is only a matter of time.
+    [[nodiscard]] std::optional<WallTime> end_of_protectors_wait() const;
     [[nodiscard]] HealthCheck check_protectors() const;
     [[nodiscard]] HealthCheck check_signer() const;
     [[nodiscard]] HealthCheck check_duties() const;

@@ -77,6 +77,21 @@ class Reports(PairTest):
         self.keys("primary", "delete", self.pubkeys()[0])
         self.cluster_command("primary", "status")
 
+    def test_repeated_waits_of_the_protectors_are_a_fault(self):
+        self.install()
+        self.begin_epoch()
+        planned = []
+        for _ in range(3):
+            self.begin_epoch()
+            for machine in self.machines.values():
+                machine.stop("protector", signal.SIGKILL)
+            for name, machine in self.machines.items():
+                machine.holdfast(*self.install_words(name), "--wait", "0s", code=None)
+            clock.sleep(9)
+            check = next(one for one in self.get("primary", "/healthz")["checks"] if one["name"] == "protectors")
+            planned.append((check["ok"], "planned_until" in check))
+        self.assertEqual(planned, [(False, True), (False, True), (False, False)])
+
     def test_pings_follow_the_duties(self):
         self.install()
         server = Server(PingHandler)
