@@ -11,6 +11,7 @@ namespace holdfast::instance {
 namespace {
 
 constexpr std::string_view kAcceptedHeader = "accepted-settings 1\n";
+constexpr std::size_t kEditsShownMax = 5;
 
 std::uint64_t digest_of_values(const duties::ConfiguredValues& source) {
     JsonWriter json;
@@ -53,10 +54,12 @@ std::optional<duties::SettingOrigin> overriding_origin(const duties::ValidatorRe
         const duties::RegistryEntry entry = registry.find(key);
         if (entry.location == duties::KeyLocation::kUnknown || entry.status != duties::KeyStatus::kEnabled) continue;
         const signing::KeySettings used = only(setting, entry.settings);
-        winner = entry.origins.of(setting);
-        if (used != source.values && used == stored && winner == kKeymanager) return winner;
+        const duties::SettingOrigin origin = entry.origins.of(setting);
+        if (used != source.values && used == stored && origin == kKeymanager) return origin;
+        // Another default explains more than one key's own value.
+        if (!winner || origin == kCommand || origin == kProposerDefaults || origin == kFeeRecipientFile) winner = origin;
         const bool same_file =
-            !source.key && winner == (source.origin == kProposerDefaults ? kProposerSettings : source.origin);
+            !source.key && origin == (source.origin == kProposerDefaults ? kProposerSettings : source.origin);
         applies = applies || used == source.values || same_file;
     }
     return applies ? std::nullopt : winner;
@@ -92,17 +95,19 @@ void OverriddenEdits::scan(const duties::ValidatorRegistry& registry, const keym
 
 bool OverriddenEdits::review(const duties::ValidatorRegistry& registry) {
     problem_.clear();
+    std::size_t shown = 0;
     const std::size_t applied = std::erase_if(edits_, [&](const Edit& edit) {
         const std::optional<duties::SettingOrigin> winner = overriding_origin(registry, edit.source, edit.setting);
         if (!winner) accepted_.insert(edit.digest);
-        if (winner && problem_.empty()) {
-            problem_ = "the edited " + std::string{to_string(edit.setting)} +
-                       (edit.source.key ? " of " + to_hex(*edit.source.key) : "") + " in " +
-                       describe_origin(edit.source.origin) + " is overridden by " + describe_origin(*winner);
+        if (winner && shown < kEditsShownMax) {
+            if (shown++ > 0) problem_ += "; ";
+            problem_ += "the edited " + std::string{to_string(edit.setting)} +
+                        (edit.source.key ? " of " + to_hex(*edit.source.key) : "") + " in " +
+                        describe_origin(edit.source.origin) + " is overridden by " + describe_origin(*winner);
         }
         return !winner;
     });
-    if (edits_.size() > 1) problem_ += " (and " + std::to_string(edits_.size() - 1) + " more)";
+    if (edits_.size() > shown) problem_ += " (and " + std::to_string(edits_.size() - shown) + " more)";
     if (!edits_.empty()) problem_ += ". Give both the same value, or remove one; `holdfast set --unset` removes a stored value";
     // Until then the earlier values stay accepted, so that an edit can be undone.
     if (applied > 0 && edits_.empty()) accepted_ = current_;

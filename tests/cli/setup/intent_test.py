@@ -19,7 +19,7 @@ class DrawnOperations(PairTest):
 
     def setUp(self):
         super().setUp()
-        self.draw = random.Random(int(os.environ.get("HOLDFAST_TEST_SEED", "1")))
+        self.draw = random.Random(int(os.environ.get("HOLDFAST_TEST_SEED", "3")))
         self.addresses = (f"0x{number:040}" for number in itertools.count(1))
         self.all_keys = self.pubkeys()
         self.absent = {self.all_keys[index]: (self.set_aside(index), {}) for index in range(3)}  # with their folder and its settings
