@@ -104,6 +104,10 @@ bool OverriddenEdits::review(const duties::ValidatorRegistry& registry) {
             problem_ += "the edited " + std::string{to_string(edit.setting)} +
                         (edit.source.key ? " of " + to_hex(*edit.source.key) : "") + " in " +
                         describe_origin(edit.source.origin) + " is overridden by " + describe_origin(*winner);
+            using enum duties::SettingOrigin;
+            if (edit.source.key && edit.source.origin == kKeyFolder && winner != kKeymanager && winner != kProposerSettings)
+                problem_ +=
+                    " (the entry of a key that was deleted and added again is ignored: use `holdfast set --validators`)";
         }
         return !winner;
     });
