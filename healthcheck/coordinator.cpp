@@ -228,9 +228,9 @@ Result<void> Coordinator::command(Command command, Moment now, std::optional<Dur
     if ((command != Command::kPause && command != Command::kResume) || !taken) return taken;
     resume_pending_ = command == Command::kResume;
     overrides_.paused_until = limit ? std::optional{now.wall + *limit} : std::nullopt;
-    // The time keeps the number new after a lost or restored data directory.
+    // The time keeps the number new after a lost or restored data directory. It is odd for `pause`, even for `resume`.
     const auto time = static_cast<std::uint64_t>(now.wall.time_since_epoch() / std::chrono::milliseconds{1});
-    own_pause_number() = std::max(own_pause_number() + 1, time);
+    own_pause_number() = 2 * std::max(own_pause_number() / 2 + 1, time) + (command == Command::kPause ? 1 : 0);
     send_pause_at_ = now.steady + kPauseResend;  // the command itself is forwarded first
     order(What::kPersist);
     return taken;
@@ -247,7 +247,9 @@ void Coordinator::on_peer_pause(const Pause& theirs, Moment now) {
     if (merged.active != ours.active)
         emit_log(false, merged.active ? "Paused at the other instance" : "The pause has ended at the other instance");
     // Unlike an expiry, `resume` also ends a manual failover.
-    const bool resumed = !theirs.active && merged.version == theirs.version && merged.version != ours.version;
+    const auto is_new_resume = [](std::uint64_t number, std::uint64_t known) { return number > known && number % 2 == 0; };
+    const bool resumed = is_new_resume(theirs.version.primary, ours.version.primary) ||
+                         is_new_resume(theirs.version.secondary, ours.version.secondary);
     role_.restore(merged.active, role_.held() && !resumed);
     process_role_output(now);
     overrides_.paused_until = merged.until;

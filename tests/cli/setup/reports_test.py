@@ -43,6 +43,19 @@ class Reports(PairTest):
         self.machines["secondary"].end(signal.SIGKILL)
         self.assertEqual(len(self.attested(self.next_epoch() + 3)), self.validators)
 
+    def test_only_resume_ends_a_manual_failover(self):
+        self.install()
+        self.begin_epoch()
+        self.instance("primary", "failover")
+        self.machines["primary"].stop("primary")
+        self.instance("secondary", "pause", "--for", "10s")
+        clock.sleep(20)
+        self.restart("primary")
+        clock.sleep(5)
+        self.assertFalse(self.get("primary", "/healthz")["wants_duty"])
+        self.instance("secondary", "resume")
+        self.assertTrue(self.get("primary", "/healthz")["wants_duty"])
+
     def test_a_standby_without_a_spare_protector_is_reported(self):
         self.install()
         primary = self.machines["primary"]
