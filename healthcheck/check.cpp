@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "healthcheck/failover_rule.hpp"
-#include "healthcheck/stops.hpp"
 
 namespace holdfast::healthcheck {
 
@@ -16,7 +15,29 @@ std::uint32_t needed(bool verdict, std::uint32_t rise, std::uint32_t fall) {
     return in_force(verdict ? FailoverRule::kFallNeedsSeveral : FailoverRule::kRiseNeedsSeveral) ? count : 1;
 }
 
+void take_detail(CheckState& state, const validator::HealthCheck& check) {
+    state.detail = check.detail;
+    state.planned_until = check.planned_until;
+    state.cause = check.cause ? health::row_of(*check.cause).name : "";
+}
+
 }  // namespace
+
+bool CheckState::fails_health() const {
+    // A halted key that was moved elsewhere must not take the instance out of a load balancer.
+    const health::CheckRow* row = ok || partial ? nullptr : health::find_row(name);
+    return row != nullptr && row->fails_health;
+}
+
+bool CheckState::reports_stop() const {
+    const health::CheckRow* row = ok || planned_until ? nullptr : health::find_row(name);
+    return row != nullptr && row->stop && (impact == row->impact || impact == Impact::kSafetyStop);
+}
+
+const CheckState* find_failing(std::span<const CheckState> checks, Check id) {
+    const auto found = std::ranges::find_if(checks, [id](const CheckState& check) { return !check.ok && check.is(id); });
+    return found == checks.end() ? nullptr : &*found;
+}
 
 void Checks::sample(const std::vector<validator::HealthCheck>& raw, WallTime now) {
     std::vector<CheckState> states;
@@ -24,47 +45,28 @@ void Checks::sample(const std::vector<validator::HealthCheck>& raw, WallTime now
     states.reserve(raw.size());
     against.reserve(raw.size());
     for (const validator::HealthCheck& check : raw) {
-        const auto before = std::ranges::find(states_, check.name, &CheckState::name);
-        if (before == states_.end()) {
-            const Impact impact = impact_of(check);
-            states.push_back({check.name,
-                              check.ok,
-                              now,
-                              check.detail,
-                              moves_duty(impact),
-                              check.ok,
-                              impact,
-                              !check.moves_duty,
-                              {},
-                              check.planned_until});
-            against.push_back(0);
-            continue;
-        }
-        CheckState state = std::move(*before);
-        // While the verdict is still bad, the detail keeps saying why.
-        if (state.ok || !check.ok) {
-            state.detail = check.detail;
-            state.planned_until = check.planned_until;
-        }
-        state.last_sample_good = check.ok;
-        // A good sample doesn't say whether the trouble that may still count was one to move for.
-        if (!check.ok) state.impact = impact_of(check);
-        if (!check.ok) state.partial = !check.moves_duty;
-        state.moves_duty = moves_duty(state.impact);
+        const health::CheckRow& row = health::row_of(check.id);
+        const auto before = std::ranges::find(states_, row.name, &CheckState::name);
+        const bool is_new = before == states_.end();
+        CheckState state = is_new ? CheckState{std::string{row.name}, check.ok, now, {}} : std::move(*before);
         std::uint32_t count = check.ok == state.ok ? 0 : against_[static_cast<std::size_t>(before - states_.begin())] + 1;
         if (count > 0 && count >= needed(state.ok, rise_, fall_)) {
             state.ok = check.ok;
-            state.detail = check.detail;
-            state.planned_until = check.planned_until;
             state.since = now;
             count = 0;
         }
+        // While the verdict is still bad, the detail keeps saying why.
+        if (state.ok || !check.ok) take_detail(state, check);
+        state.last_sample_good = check.ok;
+        // A good sample doesn't say whether the trouble that may still count was one to move for.
+        if (is_new || !check.ok) {
+            state.impact = check.impact();
+            state.partial = check.extent == validator::Extent::kPartial;
+        }
+        state.moves_duty = moves_duty(state.impact);
+        state.remedy = state.reports_stop() ? row.advice : "";
         states.push_back(std::move(state));
         against.push_back(count);
-    }
-    for (CheckState& state : states) {
-        const Stop* stop = stop_of(state);
-        state.remedy = stop == nullptr ? std::string_view{} : stop->exit;
     }
     states_ = std::move(states);
     against_ = std::move(against);
@@ -81,10 +83,8 @@ const CheckState* Checks::first_bad(Impact impact) const {
     return found == states_.end() ? nullptr : &*found;
 }
 
-bool Checks::healthy(std::string_view except) const {
-    const auto fails = [except](const CheckState& state) {
-        return !state.ok && state.name != except && fails_health(state.name, state.partial);
-    };
+bool Checks::healthy(std::optional<Check> except) const {
+    const auto fails = [except](const CheckState& state) { return state.fails_health() && !(except && state.is(*except)); };
     return ok() && std::ranges::none_of(states_, fails);
 }
 

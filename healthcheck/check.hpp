@@ -2,15 +2,18 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "healthcheck/check_impact.hpp"
 #include "healthcheck/times.hpp"
 #include "shared/validator/health.hpp"
 
 namespace holdfast::healthcheck {
+
+using health::Check;
+using health::Impact;
 
 // One check with its verdict.
 struct CheckState {
@@ -22,9 +25,20 @@ struct CheckState {
     bool last_sample_good{false};             // whatever the verdict
     Impact impact{Impact::kUnable};           // while it is bad
     bool partial{false};                      // the last bad sample was a partial failure
-    std::string remedy{};                     // while it reports a stop: how to end that (stops.hpp)
+    std::string remedy{};                     // while it reports a stop: how to end that
     std::optional<WallTime> planned_until{};  // of the same sample as `detail`
+    std::string cause{};                      // likewise: HealthCheck::cause
+
+    // The name is a string because the state may come from another release.
+    [[nodiscard]] bool is(Check id) const { return name == health::row_of(id).name; }
+    // It fails, and /healthz must not return 200 even if no duty moves.
+    [[nodiscard]] bool fails_health() const;
+    // It fails, and that stops signing.
+    [[nodiscard]] bool reports_stop() const;
 };
+
+// Null if it passes or is absent.
+[[nodiscard]] const CheckState* find_failing(std::span<const CheckState> checks, Check id);
 
 // All checks of a process. A check that was never seen before starts with its first sample's verdict.
 class Checks {
@@ -41,8 +55,8 @@ public:
     [[nodiscard]] bool able() const { return !states_.empty() && first_bad(Impact::kUnable) == nullptr; }
     // Null if no check with that impact is bad.
     [[nodiscard]] const CheckState* first_bad(Impact impact) const;
-    // ok(), and no other check, apart from the one named `except`, says that duties are being lost.
-    [[nodiscard]] bool healthy(std::string_view except = {}) const;
+    // ok(), and no other check, apart from `except`, says that duties are being lost.
+    [[nodiscard]] bool healthy(std::optional<Check> except = {}) const;
     // ok() of the last samples, whatever the verdicts.
     [[nodiscard]] bool last_samples_good() const;
     // "beacon_nodes: 0 of 3 fit, 2 needed; protectors: ..."; empty if it is able.

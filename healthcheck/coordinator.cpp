@@ -36,15 +36,13 @@ std::string format_utc(WallTime when) {
     return text + " UTC";
 }
 
-bool has_failing_check(const std::vector<CheckState>& checks, std::string_view name) {
-    return std::ranges::any_of(checks, [name](const CheckState& check) { return !check.ok && check.name == name; });
-}
+bool has_failing_check(const std::vector<CheckState>& checks, Check id) { return find_failing(checks, id) != nullptr; }
 
 // Which of two fee recipients is right is known only if exactly one instance cannot read its source. The primary's Keymanager
 // settings are outdated while the instance on duty refuses to synchronize with it.
 bool has_outdated_settings(const std::vector<CheckState>& primary, const std::vector<CheckState>& ours) {
-    return (has_failing_check(primary, "proposer_settings") && !has_failing_check(ours, "proposer_settings")) ||
-           has_failing_check(ours, "keymanager");
+    return (has_failing_check(primary, Check::kProposerSettings) && !has_failing_check(ours, Check::kProposerSettings)) ||
+           has_failing_check(ours, Check::kKeymanager);
 }
 
 }  // namespace
@@ -107,11 +105,11 @@ Performance Coordinator::performance() const {
         const CheckState* check = checks_.first_bad(impact);
         return check == nullptr ? std::string{} : check->name + ": " + check->detail;
     };
-    const auto disputes = [](const CheckState& check) { return !check.ok && check.name == "checkpoints"; };
+    const auto disputes = [](const CheckState& check) { return !check.ok && check.is(Check::kCheckpoints); };
     validator::Progress progress = duty_.progress();
     // The protectors that this instance reaches refuse all attestations. The other instance may reach more of them.
     const auto refused = [](const CheckState& check) {
-        return !check.ok && check.name == "protectors" && check.impact == Impact::kSafetyStop;
+        return !check.ok && check.is(Check::kProtectors) && check.impact == Impact::kSafetyStop;
     };
     if (std::ranges::any_of(checks_.all(), refused)) progress.signable_keys = 0;
     return {checks_.able(), first_bad(Impact::kLosesDuties), first_bad(Impact::kImpaired),
@@ -153,9 +151,10 @@ void Coordinator::compare_performance(const PolledAnswer& answer, SteadyTime now
     if (answer.health && answer.poll.on_duty && !answer.poll.healthy) {
         for (const validator::HealthCheck& check : duty_.checks()) {
             if (check.ok) continue;
-            const Impact impact = impact_of(check);
+            const Impact impact = check.impact();
             ours.able = ours.able && impact != Impact::kUnable;
-            if (impact == Impact::kLosesDuties) ours.losing_duties = check.name + ": " + check.detail;
+            if (impact == Impact::kLosesDuties)
+                ours.losing_duties = std::string{health::row_of(check.id).name} + ": " + check.detail;
         }
     }
     std::optional<Performance> peer = answer.health ? answer.health->performance : peer_by_heartbeats(ours);
@@ -175,7 +174,7 @@ void Coordinator::compare_performance(const PolledAnswer& answer, SteadyTime now
                                        "the primary has different fee recipients and cannot update its proposer settings"};
         if (!was_better) emit_log(true, "Automatic failback is suspended: " + comparison_->ours_is_better.why);
     }
-    comparison_->both_stuck = has_failing_check(checks_.all(), "chain_head") && !comparison_->we_are_behind;
+    comparison_->both_stuck = has_failing_check(checks_.all(), Check::kChainHead) && !comparison_->we_are_behind;
     comparison_->by_heartbeats = peer && !answer.health && peer->able;
     role_.on_comparison(*comparison_);
 }
@@ -287,7 +286,7 @@ std::optional<Order> Coordinator::next() {
 bool Coordinator::healthy() const {
     // A secondary of a release without heads in its heartbeats replaces any unhealthy primary, and a halt binds it too.
     const bool older_secondary = !role_.compares() && sight_.other_lives && !sight_.other_head;
-    if (!checks_.healthy(older_secondary ? "halts" : "")) return false;
+    if (!checks_.healthy(older_secondary ? std::optional{Check::kHalts} : std::nullopt)) return false;
     if (role_.on_duty() || role_.drained()) return true;
     return role_.word() != state::kStarting && readiness_.ready;
 }
@@ -339,22 +338,21 @@ validator::HealthCheck Coordinator::check_standby(SteadyTime now) {
     if (!missing) no_standby_since_.reset();
     if (missing && !no_standby_since_) no_standby_since_ = now;
     if (!missing || now - *no_standby_since_ < kStandbyGrace) {
-        return {"standby", true, other_.empty() ? "no other instance is known" : "the other instance is " + other_, false};
+        return {Check::kStandby, true, other_.empty() ? "no other instance is known" : "the other instance is " + other_};
     }
     if (other_.empty() && !role_.compares()) {
-        return {"standby", false,
+        return {Check::kStandby, false,
                 "the secondary has not reported to the protectors, so a failure of this instance is not covered; if it was "
-                "removed on purpose, set expect-secondary to no",
-                false};
+                "removed on purpose, set expect-secondary to no"};
     }
     if (comparison_ && comparison_->by_heartbeats && !comparison_->peer_is_worse()) {
-        return {"standby", false,
-                other_ + " does not respond: it would take over after a failure, but commands cannot reach it", false};
+        return {Check::kStandby, false,
+                other_ + " does not respond: it would take over after a failure, but commands cannot reach it"};
     }
-    return {"standby", false,
-            (other_.empty() ? "the primary" : other_) +
-                " is down, not ready, behind, short of keys or on another branch, so a failure of this instance is not covered",
-            false};
+    return {
+        Check::kStandby, false,
+        (other_.empty() ? "the primary" : other_) +
+            " is down, not ready, behind, short of keys or on another branch, so a failure of this instance is not covered"};
 }
 
 validator::HealthCheck Coordinator::check_configuration() const {
@@ -362,29 +360,29 @@ validator::HealthCheck Coordinator::check_configuration() const {
     for (const Difference& difference : differences_) {
         if (!difference.is_tolerated()) detail += (detail.empty() ? "" : "; ") + difference.sentence;
     }
-    if (detail.empty()) return {"configuration", true, "no difference from the primary needs attention", false};
-    return {"configuration", false, detail, std::ranges::any_of(differences_, &Difference::blocks)};
+    if (detail.empty())
+        return {Check::kConfiguration, true, "no difference from the primary needs attention", validator::Extent::kPartial};
+    return {Check::kConfiguration, false, detail, validator::total_if(std::ranges::any_of(differences_, &Difference::blocks))};
 }
 
 validator::HealthCheck Coordinator::check_missing_keys() const {
     const bool differs = role_.on_duty() && !std::ranges::all_of(differences_, &Difference::is_tolerated);
     const std::size_t missing =
         differs ? keys_missing_here(options_.configuration, *primary_configuration_, options_.accepted_drift) : 0;
-    if (missing == 0) return {"missing_keys", true, "no key of the primary is known to be left without duties", false};
-    return {"missing_keys", false,
+    if (missing == 0) return {Check::kMissingKeys, true, "no key of the primary is known to be left without duties"};
+    return {Check::kMissingKeys, false,
             "this instance is on duty without " + std::to_string(missing) + " of the primary's " +
-                std::to_string(primary_configuration_->key_count) + " keys",
-            false};
+                std::to_string(primary_configuration_->key_count) + " keys"};
 }
 
 void Coordinator::sample(Moment now) {
     std::vector<validator::HealthCheck> raw = duty_.checks();
     raw.push_back(check_standby(now.steady));
-    raw.push_back({"alarm", alarm_.empty(), alarm_.empty() ? "no alarm is raised" : alarm_, false});
+    raw.push_back({Check::kAlarm, alarm_.empty(), alarm_.empty() ? "no alarm is raised" : alarm_});
     if (role_.compares()) {
         const std::string conflict = comparison_ ? comparison_->conflict : "";
         raw.push_back(
-            {"pair_chain", conflict.empty(), conflict.empty() ? "no conflict with the primary's chain" : conflict, false});
+            {Check::kPairChain, conflict.empty(), conflict.empty() ? "no conflict with the primary's chain" : conflict});
         compare(now.steady);
         raw.push_back(check_configuration());
         raw.push_back(check_missing_keys());

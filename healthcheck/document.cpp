@@ -48,6 +48,7 @@ void append_check(JsonWriter& text, const CheckState& check) {
         text.member("class", class_of(check.impact));
         if (!check.remedy.empty()) text.member("remedy", check.remedy);
         if (check.planned_until) text.member("planned_until", *check.planned_until);
+        if (!check.cause.empty()) text.member("cause", check.cause);
     });
 }
 
@@ -130,7 +131,7 @@ Configuration read_configuration(JsonReader& reader) {
 }
 
 CheckState read_check(JsonReader& reader) {
-    constexpr std::array<std::string_view, 6> kNames{"name", "ok", "since", "detail", "planned_until", "remedy"};
+    constexpr std::array<std::string_view, 7> kNames{"name", "ok", "since", "detail", "planned_until", "cause", "remedy"};
     constexpr std::size_t kRequiredNames = 4;
     CheckState check;
     const auto read = [&](std::size_t member) {
@@ -140,6 +141,7 @@ CheckState read_check(JsonReader& reader) {
             case 2: check.since = read_time(reader); break;
             case 3: check.detail = reader.string(); break;
             case 4: check.planned_until = read_time(reader); break;
+            case 5: check.cause = reader.string(); break;
             default: check.remedy = reader.string(); break;
         }
     };

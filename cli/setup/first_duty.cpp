@@ -23,8 +23,8 @@ struct InstanceProgress {
     bool done{false};
 };
 
-std::string check_detail(const InstanceStatus& status, const char* name) {
-    const auto found = std::ranges::find(status.health.checks, name, &healthcheck::CheckState::name);
+std::string check_detail(const InstanceStatus& status, health::Check id) {
+    const auto found = std::ranges::find(status.health.checks, health::row_of(id).name, &healthcheck::CheckState::name);
     return found == status.health.checks.end() ? std::string{} : found->detail;
 }
 
@@ -51,7 +51,7 @@ InstanceProgress first_duty_progress(const InstanceStatus& status) {
     if (silent && text_in(validators, "held_back") == "0") {
         return {"running; none of your validators is active on the chain yet. Duties start automatically", true};
     }
-    if (silent) return {check_detail(status, "doppelganger")};
+    if (silent) return {check_detail(status, health::Check::kDoppelganger)};
     return {"attesting; waiting for the first attestation to be included"};
 }
 
@@ -64,7 +64,7 @@ void print_timestamped(Clock& clock, const std::string& message) {
 InstanceProgress readiness_of(const InstanceStatus& status) {
     const healthcheck::HealthDocument& health = status.health;
     if (health.ready && text_in(part(status.all, "validators"), "held_back") != "0") {
-        return {check_detail(status, "doppelganger")};
+        return {check_detail(status, health::Check::kDoppelganger)};
     }
     if (health.on_duty) return {"active since " + clock_text(health.since, health.since), true};
     if (health.ready) {

@@ -50,7 +50,7 @@ Result<void> StandbyRestart::check_no_doppelganger() const {
     const auto health = health_of("primary");
     if (!health) return success();
     for (const healthcheck::CheckState& check : health.value().checks) {
-        if (check.name != "doppelganger" || check.ok) continue;
+        if (!check.is(health::Check::kDoppelganger) || check.ok) continue;
         return failure(ErrorCode::kRefused, "the primary's doppelganger check fails: " + check.detail +
                                                 ". Resolve that, and run this again once the primary attests with all keys");
     }

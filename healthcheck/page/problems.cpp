@@ -5,10 +5,8 @@
 #include <functional>
 #include <utility>
 
-#include "healthcheck/page/advice.hpp"
 #include "healthcheck/page/missed.hpp"
 #include "healthcheck/page/protectors_section.hpp"
-#include "healthcheck/stops.hpp"
 #include "shared/base/time_text.hpp"
 #include "shared/net/url.hpp"
 #include "shared/page/number_text.hpp"
@@ -20,28 +18,20 @@ namespace {
 using page::code_text;
 using page::Problem;
 
-bool fails(const HealthDocument& health, std::string_view name) {
-    return std::ranges::any_of(health.checks,
-                               [name](const auto& check) { return check.name == name && !check.ok && !check.planned_until; });
+bool fails(const HealthDocument& health, Check id) {
+    const CheckState* check = find_failing(health.checks, id);
+    return check != nullptr && !check->planned_until;
 }
 
 // Whether another failing check names the cause of this one.
 bool is_effect(const CheckState& check, const HealthDocument& health) {
-    constexpr std::array<std::string_view, 7> kNeedBeaconNodes{"duties",      "all_duties", "head_events",   "chain_head",
-                                                               "preparation", "validators", "sync_committee"};
-    if (std::ranges::find(kNeedBeaconNodes, check.name) != kNeedBeaconNodes.end()) return fails(health, "beacon_nodes");
-    // After proof of a second signer, `doppelganger` begins with the reason that `halts` gives.
-    if (check.name == "doppelganger") {
-        return std::ranges::any_of(health.checks, [&check](const CheckState& other) {
-            return !other.ok && other.name == "halts" &&
-                   other.detail.find(check.detail.substr(0, check.detail.find("; "))) != std::string::npos;
-        });
-    }
-    if (check.name != "missed_attestations") return false;
-    return std::ranges::any_of(health.checks, [&check](const CheckState& other) {
-        return !other.ok && other.name != check.name && other.detail == check.detail;
-    });
+    const health::CheckRow* row = health::find_row(check.name);
+    if (row != nullptr && row->needs_beacon_nodes) return fails(health, Check::kBeaconNodes);
+    const health::CheckRow* cause = health::find_row(check.cause);
+    return cause != nullptr && find_failing(health.checks, cause->id) != nullptr;
 }
+
+bool concerns(const Problem& problem, Check id) { return problem.id == health::row_of(id).name; }
 
 class ProblemFinder {
 public:
@@ -67,7 +57,7 @@ private:
 
     void add(Problem problem) { problems_.push_back(std::move(problem)); }
     [[nodiscard]] std::string clock(WallTime when) const { return clock_text(when, status_.now); }
-    [[nodiscard]] bool check_is_bad(std::string_view name) const { return fails(status_.health, name); }
+    [[nodiscard]] bool check_is_bad(Check id) const { return fails(status_.health, id); }
 
     void add_override_problems() {
         if (!status_.alarm.empty()) add({true, "operator action is needed", status_.alarm, {}, {}, "alarm", true});
@@ -85,10 +75,10 @@ private:
         const HealthDocument& health = status_.health;
         for (Problem& problem : find_check_problems(health)) {
             // These have entries of their own, with more detail.
-            if (problem.id == "alarm" || (problem.id == "configuration" && status_.peer)) continue;
-            if (problem.id == "standby" && status_.other && !status_.other->ready) continue;
+            if (concerns(problem, Check::kAlarm) || (concerns(problem, Check::kConfiguration) && status_.peer)) continue;
+            if (concerns(problem, Check::kStandby) && status_.other && !status_.other->ready) continue;
             problem.since = clock(std::ranges::find(health.checks, problem.id, &CheckState::name)->since);
-            problem.planned = problem.planned || (problem.id == "standby" && in_maintenance());
+            problem.planned = problem.planned || (concerns(problem, Check::kStandby) && in_maintenance());
             add(std::move(problem));
         }
         const bool explained =
@@ -122,7 +112,7 @@ private:
         }
         if (!primary.on_duty) return;
         for (Problem& problem : find_check_problems(primary)) {
-            if (problem.id == "standby") continue;  // it concerns this instance
+            if (concerns(problem, Check::kStandby)) continue;  // it concerns this instance
             const CheckState& check = *std::ranges::find(primary.checks, problem.id, &CheckState::name);
             add({!check.remedy.empty(), "At the primary: " + problem.what, problem.detail,
                  "On the primary's machine: " + problem.advice, clock(check.since), "primary/" + problem.id, true,
@@ -142,7 +132,7 @@ private:
                      advice,
                      {},
                      "configuration",
-                     !difference.warning && check_is_bad("configuration"),
+                     !difference.warning && check_is_bad(Check::kConfiguration),
                      difference.warning});
             }
         }
@@ -157,7 +147,7 @@ private:
              "the instance is not running.",
              {},
              "standby",
-             check_is_bad("standby"),
+             check_is_bad(Check::kStandby),
              in_maintenance()});
     }
 
@@ -175,14 +165,14 @@ private:
         }
         for (Problem& problem : find_protector_problems(status_.protectors, status_.now)) {
             problem.id = "protector";
-            problem.planned = !problem.urgent && !check_is_bad("protectors") && (problem.planned || in_maintenance());
+            problem.planned = !problem.urgent && !check_is_bad(Check::kProtectors) && (problem.planned || in_maintenance());
             add(std::move(problem));
         }
     }
 
     void add_node_problems() {
         // The failing check already gives the reason for each node.
-        if (check_is_bad("beacon_nodes")) return;
+        if (check_is_bad(Check::kBeaconNodes)) return;
         for (const beacon::NodeState& node : status_.beacon_nodes) {
             if (node.fitness == beacon::Fitness::kFit) continue;
             add({false,
@@ -289,9 +279,9 @@ std::vector<Problem> find_check_problems(const HealthDocument& health) {
     std::vector<Problem> problems;
     for (const CheckState& check : health.checks) {
         if (check.ok || is_effect(check, health)) continue;
-        const CheckText* text = text_for(check.name);
+        const health::CheckRow* text = health::find_row(check.name);
         Problem& problem = problems.emplace_back();
-        problem.urgent = check.moves_duty || fails_health(check.name) || stop_of(check) != nullptr;
+        problem.urgent = check.moves_duty || (text != nullptr && text->fails_health) || check.reports_stop();
         problem.what = text != nullptr ? std::string{text->what} : code_text(check.name) + " is failing";
         // A check keeps failing until several consecutive samples have passed.
         problem.detail = check.detail + (check.last_sample_good ? ": recovered, awaiting confirmation" : "");

@@ -4,7 +4,6 @@
 #include <string>
 #include <utility>
 
-#include "healthcheck/page/advice.hpp"
 #include "shared/base/time_text.hpp"
 
 namespace holdfast::healthcheck {
@@ -30,7 +29,7 @@ std::optional<WallTime> end_of_planned_waits(const HealthDocument& health) {
 }
 
 std::string check_summary(const CheckState& check) {
-    const CheckText* text = text_for(check.name);
+    const health::CheckRow* text = health::find_row(check.name);
     return text != nullptr ? std::string{text->what} : check.name;
 }
 
@@ -41,7 +40,7 @@ VerdictLine own_signing_line(const HealthDocument& health, std::size_t signers, 
         std::ranges::find_if(health.checks, [](const CheckState& check) { return !check.ok && !check.remedy.empty(); });
     if (stop != health.checks.end()) {
         const bool all_halted = std::ranges::any_of(health.checks, [](const CheckState& check) {
-            return !check.ok && !check.partial && (check.name == "halts" || check.name == "cluster_nodes");
+            return !check.ok && !check.partial && (check.is(Check::kHalts) || check.is(Check::kClusterNodes));
         });
         const bool some_sign = performance.able && !performance.disputed && signers > 0 && !all_halted;
         return {false, (some_sign ? "NOT FOR ALL VALIDATORS: " : "NO: ") + check_summary(*stop)};
@@ -61,7 +60,7 @@ VerdictLine signing_line(const StatusDocument& status) {
     const HealthDocument* health = health_on_duty(status);
     if (health != nullptr && !health->signing_text.empty()) return {health->signing, health->signing_text};
     if (status.other && status.other->on_duty) {
-        const auto lacks_quorum = [](const CheckState& check) { return !check.ok && check.name == "protectors"; };
+        const auto lacks_quorum = [](const CheckState& check) { return !check.ok && check.is(Check::kProtectors); };
         if (std::ranges::any_of(status.health.checks, lacks_quorum))
             return {false, "NOT CONFIRMED: " + status.other->instance + " is on duty, but this instance sees no quorum"};
         if (status.other->ready) return {true, "yes, by " + status.other->instance + ", which reports that it is healthy"};
@@ -92,7 +91,7 @@ std::string redundancy_problem(Redundancy redundancy, const std::string& instanc
 VerdictLine failover_line(const StatusDocument& status) {
     const HealthDocument& health = status.health;
     const bool standby_fails =
-        std::ranges::any_of(health.checks, [](const auto& check) { return check.name == "standby" && !check.ok; });
+        std::ranges::any_of(health.checks, [](const auto& check) { return check.is(Check::kStandby) && !check.ok; });
     if (!status.other && !status.peer && !standby_fails) {
         return {false, health.on_duty ? "none: no other instance is known" : "not known"};
     }

@@ -13,13 +13,12 @@
 namespace holdfast::instance {
 
 [[nodiscard]] inline validator::HealthCheck data_dir_check(const std::string& data_dir) {
-    if (::access(data_dir.c_str(), W_OK) == 0) return {"data_dir", true, "the data-dir is writable", false};
+    if (::access(data_dir.c_str(), W_OK) == 0) return {health::Check::kDataDir, true, "the data-dir is writable"};
     const std::string why = std::generic_category().message(errno);
     return {
-        "data_dir", false,
+        health::Check::kDataDir, false,
         "cannot write to the data-dir " + data_dir + " (" + why +
-            "): duties continue, but Keymanager API changes fail and a restart forgets a pause; check its owner and its mount",
-        false};
+            "): duties continue, but Keymanager API changes fail and a restart forgets a pause; check its owner and its mount"};
 }
 
 }  // namespace holdfast::instance

@@ -338,7 +338,7 @@ std::vector<validator::HealthCheck> SettingsFollower::checks() const {
     if (cluster_) followed.push_back(&cluster_->source);
     for (const Source& source : sources_) followed.push_back(&source);
     const std::string& of_folder = settings_.registry.folder_problem();
-    if (!of_folder.empty()) return {{"proposer_settings", false, of_folder, false}};
+    if (!of_folder.empty()) return {{health::Check::kProposerSettings, false, of_folder}};
     std::string names;
     std::string problems;
     for (const Source* one : followed) {
@@ -349,21 +349,20 @@ std::vector<validator::HealthCheck> SettingsFollower::checks() const {
             problems.append("reading ").append(duties::shown_source(source.location)).append(" has timed out; ");
         }
     }
-    if (!problems.empty()) return {{"proposer_settings", false, problems + "the last valid version stays in use", false}};
+    if (!problems.empty()) return {{health::Check::kProposerSettings, false, problems + "the last valid version stays in use"}};
     if (const std::optional<PublicKey> key = settings_.registry.key_enabled_again()) {
-        return {{"proposer_settings", false, to_hex(*key) + " is enabled again, but signs only after a restart", false}};
+        return {{health::Check::kProposerSettings, false, to_hex(*key) + " is enabled again, but signs only after a restart"}};
     }
     if (const std::set<PublicKey>& keys = settings_.registry.peer_exclusions().forgotten; !keys.empty()) {
-        return {{"proposer_settings", false,
+        return {{health::Check::kProposerSettings, false,
                  "the other instance has lost the setting that disabled " + count_text(keys.size(), "key") + ", first " +
                      to_hex(*keys.begin()) +
                      ". It still applies. Set `enabled = false` again at either instance and restart that; removing it "
-                     "afterwards enables the key",
-                 false}};
+                     "afterwards enables the key"}};
     }
-    if (!edits_.problem().empty()) return {{"proposer_settings", false, edits_.problem(), false}};
+    if (!edits_.problem().empty()) return {{health::Check::kProposerSettings, false, edits_.problem()}};
     if (followed.empty()) return {};
-    return {{"proposer_settings", true, "following " + names, false}};
+    return {{health::Check::kProposerSettings, true, "following " + names}};
 }
 
 }  // namespace holdfast::instance

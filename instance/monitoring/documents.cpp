@@ -134,7 +134,8 @@ std::string status_line(const Parts& parts) {
 
 bool has_started(const Parts& parts) {
     if (parts.driver == nullptr || parts.role.word() == healthcheck::state::kStarting) return false;
-    return std::ranges::any_of(parts.engine->checks(), [](const auto& check) { return check.name == "duties" && check.ok; });
+    return std::ranges::any_of(parts.engine->checks(),
+                               [](const auto& check) { return check.id == health::Check::kDuties && check.ok; });
 }
 
 HealthDocument make_health(const Parts& parts) {
@@ -216,8 +217,8 @@ Condition make_condition(const Parts& parts) {
     const HealthDocument health = make_health(parts);
     now.trouble = trouble_of(health, find_other(coordinator.sight(), parts.peer));
     now.warnings = warnings_of(health);
-    now.quorum_waits =
-        std::ranges::any_of(health.checks, [](const auto& check) { return check.name == "protectors" && check.planned_until; });
+    now.quorum_waits = std::ranges::any_of(
+        health.checks, [](const auto& check) { return check.is(health::Check::kProtectors) && check.planned_until; });
     if (performs_duties(health) && !parts.engine->validators().active().empty())
         now.working_epoch = parts.nodes->spec().epoch_of(parts.engine->slots()->slot_at(parts.clock.now()));
     now.maintenance = health.paused && coordinator.operator_overrides().paused_until.has_value();

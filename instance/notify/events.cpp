@@ -7,7 +7,6 @@
 
 #include "healthcheck/page/problems.hpp"
 #include "healthcheck/role.hpp"
-#include "healthcheck/stops.hpp"
 
 namespace holdfast::instance {
 
@@ -19,12 +18,13 @@ constexpr Duration kQuorumDebounce = std::chrono::seconds{20};
 constexpr Duration kTroubleDebounce = std::chrono::seconds{60};
 // A safety stop waits for the operator, so it is reported sooner.
 constexpr Duration kSafetyStopDebounce = std::chrono::seconds{10};
-// The instance on duty cannot see these faults of a standby.
-constexpr std::array<std::string_view, 9> kStandbyReports{"chain_head",    "clock",          "head_events",
-                                                          "pair_chain",    "remote_signers", "proposer_settings",
-                                                          "configuration", "keymanager",     "data_dir"};
 constexpr std::string_view kPoorOutcome = "attestations are being lost: ";
 constexpr std::array<std::int64_t, 3> kDaysLeft{1, 7, 30};  // each is reported once
+
+bool standby_reports(std::string_view check) {
+    const health::CheckRow* row = health::find_row(check);
+    return row != nullptr && row->standby_reports;
+}
 
 std::string joined(const std::vector<std::string>& names) {
     std::string all;
@@ -52,7 +52,8 @@ std::string trouble_of(const healthcheck::HealthDocument& health, const std::opt
         return "no instance is known to be on duty, and this instance is not ready: " + why;
     }
     // The `quorum` event covers unavailable protectors.
-    if (known && cause->name != "protectors") return "duties are missed or late, and no other instance is taking over: " + why;
+    if (known && !cause->is(health::Check::kProtectors))
+        return "duties are missed or late, and no other instance is taking over: " + why;
     // A cause that comes and goes, such as a quorum that is lost every minute, shows only in the outcome.
     const bool stopped = std::ranges::any_of(
         health.checks, [](const auto& check) { return !check.ok && check.impact == healthcheck::Impact::kSafetyStop; });
@@ -64,14 +65,14 @@ std::string trouble_of(const healthcheck::HealthDocument& health, const std::opt
 std::vector<healthcheck::CheckState> warnings_of(const healthcheck::HealthDocument& health) {
     std::vector<healthcheck::CheckState> warnings;
     // Without beacon nodes most checks fail, and `outage` names the cause.
-    const bool no_nodes =
-        std::ranges::any_of(health.checks, [](const auto& check) { return !check.ok && check.name == "beacon_nodes"; });
+    const bool no_nodes = std::ranges::any_of(
+        health.checks, [](const auto& check) { return !check.ok && check.is(health::Check::kBeaconNodes); });
     for (page::Problem& problem : healthcheck::find_check_problems(health)) {
         healthcheck::CheckState check = *std::ranges::find(health.checks, problem.id, &healthcheck::CheckState::name);
         check.remedy = std::move(problem.advice);
-        if (problem.planned || check.name == "protectors" || check.name == "alarm") continue;
-        if (no_nodes && check.impact != healthcheck::Impact::kSafetyStop && check.name != "standby") continue;
-        const bool of_standby = std::ranges::find(kStandbyReports, check.name) != kStandbyReports.end();
+        if (problem.planned || check.is(health::Check::kProtectors) || check.is(health::Check::kAlarm)) continue;
+        if (no_nodes && check.impact != healthcheck::Impact::kSafetyStop && !check.is(health::Check::kStandby)) continue;
+        const bool of_standby = standby_reports(check.name);
         if (health.on_duty ? !check.moves_duty : of_standby) warnings.push_back(std::move(check));
     }
     return warnings;
@@ -83,19 +84,19 @@ void NotableEvents::check_warnings(const Condition& now, SteadyTime steady, std:
         // Another check may only have taken its place as the cause.
         if (entry.second.sent && !now.trouble.empty()) return false;
         // After a handover the check may still fail, and the other instance reports it.
-        const bool watched = now.on_duty || std::ranges::find(kStandbyReports, entry.first) != kStandbyReports.end();
+        const bool watched = now.on_duty || standby_reports(entry.first);
         if (entry.second.sent && watched) notifications.push_back({"check", Severity::kInfo, entry.first + " has recovered"});
         return true;
     });
     for (const healthcheck::CheckState& check : now.warnings) {
         Warning& warning = warnings_.try_emplace(check.name, Warning{steady}).first->second;
-        if (now.maintenance && check.name == "standby") continue;
+        if (now.maintenance && check.is(health::Check::kStandby)) continue;
         // A confirmed slashing has its own event. An unconfirmed report stops keys too.
-        if (now.slashed > 0 && check.name == "slashing") continue;
+        if (now.slashed > 0 && check.is(health::Check::kSlashing)) continue;
         const bool stop = check.impact == healthcheck::Impact::kSafetyStop;
         if (warning.sent || steady - warning.since < (stop ? kSafetyStopDebounce : kTroubleDebounce)) continue;
         warning.sent = true;
-        const bool loses = healthcheck::stop_of(check) != nullptr || healthcheck::fails_health(check.name);
+        const bool loses = check.reports_stop() || check.fails_health();
         const bool critical = stop || (now.on_duty && loses);
         const std::string remedy = check.remedy.empty() ? "" : ". " + check.remedy.substr(0, check.remedy.size() - 1);
         notifications.push_back(

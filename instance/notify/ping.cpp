@@ -29,11 +29,9 @@ bool performs_duties(const healthcheck::HealthDocument& health) {
     if (!health.on_duty || !health.performance) return false;
     const healthcheck::Performance& performance = *health.performance;
     const std::optional<validator::Outcome>& outcome = performance.progress.outcome;
-    const auto stops_duties = [](const healthcheck::CheckState& check) {
-        return !check.ok && healthcheck::fails_health(check.name, check.partial);
-    };
-    return performance.able && performance.losing_duties.empty() && std::ranges::none_of(health.checks, stops_duties) &&
-           outcome && 2 * outcome->included > outcome->due && !outcome->poor;
+    return performance.able && performance.losing_duties.empty() &&
+           std::ranges::none_of(health.checks, &healthcheck::CheckState::fails_health) && outcome &&
+           2 * outcome->included > outcome->due && !outcome->poor;
 }
 
 Task<void> send_pings(Clock& clock, net::HttpClient& http, std::string url, std::function<std::optional<Epoch>()> epoch) {

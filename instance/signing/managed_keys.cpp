@@ -185,7 +185,7 @@ void ManagedKeys::add_check(std::vector<validator::HealthCheck>& checks) const {
             "the other instance has not confirmed the keys and settings of this one, and may use older ones after a takeover. "
             "Start it, and check that the secondary reaches the primary's control port";
     }
-    checks.push_back({"keymanager", problem.empty(), problem.empty() ? "no problems" : problem, false});
+    checks.push_back({health::Check::kKeymanager, problem.empty(), problem.empty() ? "no problems" : problem});
 }
 
 void ManagedKeys::attach(ManagedBackends backends) {

@@ -198,9 +198,9 @@ std::optional<validator::HealthCheck> RemoteSigners::check(const signing::Signin
     const Coverage coverage = coverage_of(*this);
     const std::vector<signing::RemoteSignerState> known = states();
     if (known.empty() && coverage.complete()) return std::nullopt;
-    validator::HealthCheck result{"remote_signers", true, ""};
+    validator::HealthCheck result{health::Check::kRemoteSigners, true, ""};
     result.ok = coverage.complete() && std::ranges::none_of(backends_of(*this), &signing::RemoteSignerPool::has_health_warning);
-    result.moves_duty = coverage.out_of_reach > 0 && coverage.out_of_reach >= all.key_count();
+    result.extent = validator::total_if(coverage.out_of_reach > 0 && coverage.out_of_reach >= all.key_count());
     result.detail = std::to_string(std::ranges::count_if(known, &signing::RemoteSignerState::well)) + " of " +
                     std::to_string(known.size()) + " healthy, " + count_text(coverage.keys, "key") + describe_gaps(coverage);
     for (const signing::RemoteSignerState& state : known) {

@@ -14,7 +14,7 @@ def main(arguments: list[str]) -> int:
     try:
         bodies = {commands.PAGE: commands.render(commands.read_commands(pathlib.Path(arguments[0]).resolve())),
                   metrics.PAGE: metrics.render(metrics.read_metrics()),
-                  stops.PAGE: stops.render(stops.read_stops())}
+                  stops.PAGE: stops.render()}
         for page, body in bodies.items():
             text = regenerated(page, body)
             if text != page.read_text(encoding="utf-8"):

@@ -20,6 +20,7 @@ enum class Obstacle : std::uint16_t {
     kHalts = 1U << 7U,
     kMissingShares = 1U << 8U,
     kRecords = 1U << 9U,
+    kChain = 1U << 10U,
     kOther = 1U << 15U,  // also stands for the bits of later releases
 };
 
@@ -40,6 +41,7 @@ inline constexpr std::array kObstacles{
     ObstacleText{Obstacle::kMissingShares, "missing_shares", "the key shares of some active validators are missing"},
     ObstacleText{Obstacle::kRecords, "records",
                  "its protectors block signing for now, to cover missing slashing-protection data"},
+    ObstacleText{Obstacle::kChain, "chain", "its beacon nodes have no recent block, or are on conflicting branches"},
     ObstacleText{Obstacle::kOther, "other", "a reason that this release does not know"},
 };
 
@@ -54,10 +56,12 @@ struct Readiness {
     void add(Obstacle obstacle) { obstacles |= static_cast<std::uint16_t>(obstacle); }
     [[nodiscard]] bool has(Obstacle obstacle) const { return (obstacles & static_cast<std::uint16_t>(obstacle)) != 0; }
     [[nodiscard]] bool can_sign() const { return obstacles == 0; }
-    // An obstacle of single validators may be on all nodes at once, and must not cost the other validators their leaders.
+    // An obstacle of single validators, or a gap in the chain, may be on all nodes at once. It must not leave them without
+    // leaders.
     [[nodiscard]] bool can_lead() const {
         Readiness of_validators;
-        for (const Obstacle each : {Obstacle::kHalts, Obstacle::kMissingShares, Obstacle::kRecords}) of_validators.add(each);
+        for (const Obstacle each : {Obstacle::kHalts, Obstacle::kMissingShares, Obstacle::kRecords, Obstacle::kChain})
+            of_validators.add(each);
         return (obstacles | of_validators.obstacles) == of_validators.obstacles && !joining;
     }
     // "duties unknown, no quorum of protectors". Empty if the node can sign.

@@ -11,17 +11,16 @@ HealthCheck check_checkpoints(const duties::DisputeWatch& watch) {
     }
     const auto refused = watch.recently_refused();
     if (detail.empty() && refused) {
-        return {"checkpoints", false,
+        return {Check::kCheckpoints, false,
                 "attestations for target " + to_string(refused->epoch) + "/" + to_hex(refused->root) +
-                    " were not signed, because a dispute was resolved for another target after they had been decided",
-                false};
+                    " were not signed, because a dispute was resolved for another target after they had been decided"};
     }
-    if (detail.empty()) return {"checkpoints", true, "no checkpoint dispute is open", false};
+    if (detail.empty()) return {Check::kCheckpoints, true, "no checkpoint dispute is open"};
     if (watch.unrecorded()) {
         detail +=
             ". No quorum of protectors has recorded it (they are down, or too old), so the other instance may still attest";
     }
-    return {"checkpoints", false, detail, false};
+    return {Check::kCheckpoints, false, detail};
 }
 
 }  // namespace holdfast::validator

@@ -425,9 +425,8 @@ std::string DoppelgangerWatch::waiting() const {
 HealthCheck DoppelgangerWatch::check() const {
     std::vector<PublicKey> keys;
     for (const auto& [key, epoch] : rule_.found()) keys.push_back(key);
-    HealthCheck check{"doppelganger", keys.empty(), kNoKeySuspended};
-    check.moves_duty = false;
-    if (!options_.enabled) check.detail = kDetectionOff;
+    HealthCheck check{Check::kDoppelganger, keys.empty(), "no key is suspended"};
+    if (!options_.enabled) check.detail = "detection is off";
     if (!rule_.watched().empty()) {
         check.ok = check.ok && !overdue();
         check.detail = waiting();
@@ -447,6 +446,7 @@ HealthCheck DoppelgangerWatch::check() const {
     }
     if (const std::string halt = halts_.explain(HaltWatch::Reason::kSecondSigner); !halt.empty()) {
         check.ok = false;
+        check.cause = Check::kHalts;
         check.detail = rule_.watched().empty() ? halt : halt + "; " + check.detail;
     }
     if (check.ok && !rule_.watched().empty() && !cannot_check()) check.planned_until = slots_.start_of(expected_first_slot());

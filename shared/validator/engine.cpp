@@ -23,19 +23,12 @@ constexpr std::size_t kRecentMax = 64;
 // A joining node announces this early that it can lead, so that its peers know before the next slot. Longer than a turn.
 constexpr Duration kJoinNotice = std::chrono::milliseconds{700};
 
-// A partial failure of a check (moves_duty is false) does not keep a node from attesting.
 distributed::Readiness readiness_of(const std::vector<HealthCheck>& checks) {
-    using distributed::Obstacle;
     distributed::Readiness readiness;
     for (const HealthCheck& check : checks) {
-        if (!check.ok && check.name == "proposals") readiness.duties_failing = true;
-        if (check.ok || !check.moves_duty) continue;
-        if (check.name == "beacon_nodes") readiness.add(Obstacle::kBeaconNodes);
-        if (check.name == "duties") readiness.add(Obstacle::kDuties);
-        if (check.name == "protectors") readiness.add(Obstacle::kProtectors);
-        if (check.name == "signer" || check.name == "remote_signers") readiness.add(Obstacle::kSigner);
-        if (check.name == "forks") readiness.add(Obstacle::kFork);
-        if (check.name == "last_duties" || check.name == "inclusion") readiness.duties_failing = true;
+        if (check.ok || check.extent == Extent::kPartial) continue;
+        if (const auto obstacle = health::row_of(check.id).obstacle) readiness.add(*obstacle);
+        if (check.impact() == health::Impact::kLosesDuties || check.id == Check::kProposals) readiness.duties_failing = true;
     }
     return readiness;
 }
@@ -125,10 +118,7 @@ Task<void> Engine::loop_slots() {
 void Engine::turn() {
     checks_->on_turn();
     if (options_.covalidator != nullptr) {
-        std::vector<HealthCheck> all = checks_->all();
-        std::optional<HealthCheck> signers = hooks_.signers ? hooks_.signers() : std::nullopt;
-        if (signers) all.push_back(std::move(*signers));
-        distributed::Readiness readiness = readiness_of(all);
+        distributed::Readiness readiness = readiness_of(checks());
         if (!gate_open()) readiness.add(distributed::Obstacle::kOffDuty);
         const bool lacks_signers = hooks_.unsignable_keys && hooks_.unsignable_keys() > 0;
         if (lacks_signers && !readiness.has(distributed::Obstacle::kSigner))
@@ -257,9 +247,9 @@ void Engine::on_report(const duties::SlotReport& report) {
     checks_->on_report(report);
     outcomes_->on_report(report);
     // Without beacon nodes or protectors, duties in progress fail in many ways.
-    const auto explains = [this](std::string_view name) {
-        return std::ranges::any_of(checks(), [name](const HealthCheck& check) {
-            return !check.ok && (check.name == name || check.name == "beacon_nodes" || check.name == "protectors");
+    const auto explains = [this](Check id) {
+        return std::ranges::any_of(checks(), [id](const HealthCheck& check) {
+            return !check.ok && (check.id == id || check.id == Check::kBeaconNodes || check.id == Check::kProtectors);
         });
     };
     safety_->inclusion().window().on_report(report, explains);
@@ -289,29 +279,28 @@ void Engine::remember(const duties::SlotReport& report) {
 HealthCheck Engine::check_preparation() const {
     std::vector<std::string> complaints = duties_->proposal().problems();
     std::ranges::move(duties_->notices().problems(), std::back_inserter(complaints));
-    if (complaints.empty()) return {"preparation", true, "fee recipients registered", false};
+    if (complaints.empty()) return {Check::kPreparation, true, "fee recipients registered"};
     const std::string others = complaints.size() > 1 ? " (and " + std::to_string(complaints.size() - 1) + " more)" : "";
-    return {"preparation", false, complaints.front() + others, false};
+    return {Check::kPreparation, false, complaints.front() + others};
 }
 
 // The other instance of this node would see the same nodes.
 HealthCheck Engine::check_cluster() const {
     const distributed::DistributedNode::Availability now = options_.covalidator->availability();
     if (now.stopped) {
-        return {"cluster_nodes", false,
+        return {Check::kClusterNodes, false,
                 "this node's key shares are permanently stopped or all halted; start it with the directory of the new"
-                " DV cluster",
-                false};
+                " DV cluster"};
     }
     std::string text = std::to_string(now.signers()) + " of " + std::to_string(now.nodes) + " nodes can sign, " +
                        std::to_string(now.needed) + " are needed";
     for (const auto& [node, why] : now.unavailable)
         text.append("; node ").append(std::to_string(node)).append(": ").append(why);
-    return {"cluster_nodes", now.signers() >= now.needed, text, false};
+    return {Check::kClusterNodes, now.signers() >= now.needed, text};
 }
 
 std::vector<HealthCheck> Engine::checks() const {
-    if (!checks_) return {{"duties", false, "the engine has not started"}};
+    if (!checks_) return {{Check::kDuties, false, "the engine has not started"}};
     std::vector<HealthCheck> all = checks_->all();
     std::ranges::move(safety_->checks(), std::back_inserter(all));
     const OutcomeChecks::Now now{slots_->slot_at(clock_.now()), gate_open(), heads_->head_slot()};
@@ -322,13 +311,14 @@ std::vector<HealthCheck> Engine::checks() const {
         return late && validators_.active_on_chain().contains(watched.first);
     };
     if (now.on_duty && std::ranges::any_of(safety_->doppelganger().rule().watched(), waits)) {
-        HealthCheck& missed = *std::ranges::find(all, "missed_attestations", &HealthCheck::name);
+        HealthCheck& missed = *std::ranges::find(all, Check::kMissedAttestations, &HealthCheck::id);
         HealthCheck wait = safety_->doppelganger().check();
         if (std::exchange(missed.ok, false)) missed.planned_until = wait.planned_until;
         missed.detail = std::move(wait.detail);
+        missed.cause = Check::kDoppelganger;
     }
     // The end of a wait starts no validator that is still pending.
-    if (validators_.held_back() == 0) std::ranges::find(all, "doppelganger", &HealthCheck::name)->planned_until.reset();
+    if (validators_.held_back() == 0) std::ranges::find(all, Check::kDoppelganger, &HealthCheck::id)->planned_until.reset();
     all.push_back(check_preparation());
     all.push_back(lookup_.check(validators_));
     all.push_back(check_checkpoints(duties_->disputes()));

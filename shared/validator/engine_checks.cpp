@@ -29,7 +29,7 @@ std::string of(std::size_t count, std::size_t all) { return std::to_string(count
 std::string ms(Duration duration) { return std::to_string(std::llround(to_ms(duration))) + " ms"; }
 
 // Once the cause that another check shows is gone, so is the failure.
-bool shown_elsewhere(duties::MissedReason reason) { return check_of(reason) != "inclusion"; }
+bool shown_elsewhere(duties::MissedReason reason) { return check_of(reason) != Check::kInclusion; }
 
 bool failed(const duties::SlotReport& report) {
     if (report.only_decided) return report.gave_up && !shown_elsewhere(report.gave_up->reason);
@@ -84,7 +84,7 @@ std::vector<HealthCheck> EngineChecks::all() const {
 
 HealthCheck EngineChecks::check_nodes() const {
     const std::size_t fit = parts_.nodes.fit_count();
-    return {"beacon_nodes", fit >= parts_.nodes.threshold(),
+    return {Check::kBeaconNodes, fit >= parts_.nodes.threshold(),
             of(fit, parts_.nodes.count()) + " synced, " + std::to_string(parts_.nodes.threshold()) + " needed"};
 }
 
@@ -100,15 +100,15 @@ HealthCheck EngineChecks::check_protectors() const {
     const std::vector<protection::MemberStatus> members = parts_.quorum.members();
     const auto voting = static_cast<std::size_t>(std::ranges::count_if(members, &protection::MemberStatus::votes));
     const auto attesting = static_cast<std::size_t>(std::ranges::count_if(members, &protection::MemberStatus::attests));
-    HealthCheck check{"protectors", voting >= parts_.quorum.quorum(),
+    HealthCheck check{Check::kProtectors, voting >= parts_.quorum.quorum(),
                       of(voting, members.size()) + " available, " + std::to_string(parts_.quorum.quorum()) + " needed"};
     // Where only blocks lack a quorum, for some slots after a rejoin, an instance is as fit as it can be.
-    check.moves_duty = attesting < parts_.quorum.quorum();
+    const bool total = attesting < parts_.quorum.quorum();
+    check.extent = total_if(total);
     const auto deciding = static_cast<std::size_t>(std::ranges::count_if(members, &protection::MemberStatus::decides));
-    check.safety_stop = check.moves_duty && deciding >= parts_.quorum.quorum();
+    check.safety_stop = total && deciding >= parts_.quorum.quorum();
     const bool locked_out = std::ranges::any_of(members, &protection::MemberStatus::locked_out);
-    if (!check.ok && !check.moves_duty)
-        check.detail += locked_out ? ": attestations are locked out" : ": no block can be signed";
+    if (!check.ok && !total) check.detail += locked_out ? ": attestations are locked out" : ": no block can be signed";
     // A new database or an unconfirmed start costs at most the rest of its epoch and the next. Repeated starts are a fault.
     if (const std::optional<WallTime> end = end_of_protectors_wait()) {
         const ethereum::ChainSpec spec = parts_.nodes.spec();
@@ -120,34 +120,34 @@ HealthCheck EngineChecks::check_protectors() const {
 
 HealthCheck EngineChecks::check_signer() const {
     const std::size_t keys = parts_.door.key_count();
-    return {"signer", keys > 0, count_text(keys, "key is", "keys are") + " loaded"};
+    return {Check::kSigner, keys > 0, count_text(keys, "key is", "keys are") + " loaded"};
 }
 
 HealthCheck EngineChecks::check_duties() const {
-    if (parts_.validators.active().empty()) return {"duties", true, "no key belongs to an active validator"};
+    if (parts_.validators.active().empty()) return {Check::kDuties, true, "no key belongs to an active validator"};
     const ethereum::ChainSpec spec = parts_.nodes.spec();
     const Slot slot = parts_.slots.slot_at(parts_.clock.now());
     const Epoch epoch = spec.epoch_of(slot);
     const duties::AttesterDutiesService& attesters = parts_.duties.attester_duties();
     if (!attesters.complete(epoch)) {
         if (too_early())
-            return {"duties", true, "the first attester duties are not known yet, which is normal long before genesis"};
-        return {"duties", false, "the attester duties of epoch " + to_string(epoch) + " are not known"};
+            return {Check::kDuties, true, "the first attester duties are not known yet, which is normal long before genesis"};
+        return {Check::kDuties, false, "the attester duties of epoch " + to_string(epoch) + " are not known"};
     }
     const std::size_t count = attesters.book().count(epoch);
     // Single ones may belong to validators that are leaving; not all of them at once.
     const std::string unknown = attesters.not_known();
-    if (count == 0 && !unknown.empty()) return {"duties", false, unknown};
+    if (count == 0 && !unknown.empty()) return {Check::kDuties, false, unknown};
     const bool second_half = slot.value - spec.first_slot(epoch).value >= spec.slots_per_epoch() / 2;
     if (second_half && !attesters.complete(epoch + 1)) {
-        return {"duties", false, "the attester duties of epoch " + to_string(epoch + 1) + " are not known yet", false};
+        return {Check::kDuties, false, "the attester duties of epoch " + to_string(epoch + 1) + " are not known yet",
+                Extent::kPartial};
     }
-    return {"duties", true, count_text(count, "attester duty", "attester duties") + " in epoch " + to_string(epoch)};
+    return {Check::kDuties, true, count_text(count, "attester duty", "attester duties") + " in epoch " + to_string(epoch)};
 }
 
 HealthCheck EngineChecks::check_all_duties() const {
-    HealthCheck check{"all_duties", true, "all duties are known"};
-    check.moves_duty = false;
+    HealthCheck check{Check::kAllDuties, true, "all duties are known"};
     const std::vector<std::string> unknown = parts_.duties.not_known();
     if (unknown.empty()) return check;
     check.ok = too_early();
@@ -160,17 +160,17 @@ HealthCheck EngineChecks::check_all_duties() const {
 bool EngineChecks::too_early() const { return parts_.clock.now() < duties::duties_due(parts_.slots, parts_.nodes.spec()); }
 
 HealthCheck EngineChecks::check_loop() const {
-    if (!last_turn_) return {"duty_loop", false, "scheduler not started"};
+    if (!last_turn_) return {Check::kDutyLoop, false, "scheduler not started"};
     const Duration silence = parts_.clock.steady() - *last_turn_;
     // The same words while all is well: the other instance reads again only what has changed.
-    if (silence < kLoopTurns) return {"duty_loop", true, "scheduler running"};
-    return {"duty_loop", silence <= kLoopSilenceMax, "scheduler last ran " + ms(silence) + " ago"};
+    if (silence < kLoopTurns) return {Check::kDutyLoop, true, "scheduler running"};
+    return {Check::kDutyLoop, silence <= kLoopSilenceMax, "scheduler last ran " + ms(silence) + " ago"};
 }
 
 HealthCheck EngineChecks::check_last_duties() const {
-    if (last_reports_.empty()) return {"last_duties", true, "no duties yet"};
+    if (last_reports_.empty()) return {Check::kLastDuties, true, "no duties yet"};
     const bool bad = last_reports_.size() == 2 && std::ranges::all_of(last_reports_, failed);
-    return {"last_duties", !bad, describe(last_reports_.front())};
+    return {Check::kLastDuties, !bad, describe(last_reports_.front())};
 }
 
 // When that many of the fit nodes had announced a slot's block, from the slot's start by the clock as it is set now.
@@ -192,36 +192,36 @@ std::vector<Duration> EngineChecks::offsets(std::size_t nodes) const {
 // half a slot or more, over several slots, is called a wrong clock. Without blocks nothing is seen at all.
 HealthCheck EngineChecks::check_clock() const {
     const std::string trouble = parts_.clock_trouble ? parts_.clock_trouble() : std::string{};
-    if (!trouble.empty()) return {"clock", false, trouble + "; duties continue on the previous time", false};
+    if (!trouble.empty()) return {Check::kClock, false, trouble + "; duties continue on the previous time", Extent::kPartial};
     const Duration slot = parts_.nodes.spec().slot_duration();
     const bool blocks_arrive = !announced_.empty() && parts_.clock.steady() - announced_.front().received.back() < 2 * slot;
     const std::optional<Slot> new_block = blocks_arrive ? std::optional{announced_.front().slot} : std::nullopt;
     const std::string off =
         compare_clocks(parts_.nodes.states(), parts_.nodes.threshold(), parts_.slots, parts_.clock.now(), new_block);
-    if (!off.empty()) return {"clock", false, off};
+    if (!off.empty()) return {Check::kClock, false, off};
     const std::vector<Duration> came = offsets(nodes_needed());
-    if (came.empty()) return {"clock", true, "no block has been seen yet"};
+    if (came.empty()) return {Check::kClock, true, "no block has been seen yet"};
     std::vector<Duration> lately = offsets(nodes_to_refute_clock(nodes_with_events(), parts_.nodes.threshold()));
     lately.resize(kAnnouncedLately);
     const Duration first = std::ranges::min(lately);
     if (first < -kClockDisparityMax) {
-        return {"clock", false, "the system clock is behind: a block arrived " + ms(-first) + " before its slot"};
+        return {Check::kClock, false, "the system clock is behind: a block arrived " + ms(-first) + " before its slot"};
     }
     const Duration earliest = std::ranges::min(came);
     if (came.size() == kAnnouncedMax && earliest > parts_.nodes.spec().slot_duration() / 2) {
-        return {"clock", false,
+        return {Check::kClock, false,
                 "no block arrived earlier than " + ms(earliest) +
                     " into its slot: the system clock is ahead, or all blocks are late"};
     }
-    return {"clock", true, "the last block arrived " + ms(came.front()) + " into its slot"};
+    return {Check::kClock, true, "the last block arrived " + ms(came.front()) + " into its slot"};
 }
 
 // A fork ahead is shown and moves no duty. Once it has stopped all duties here, another instance may know it.
 HealthCheck EngineChecks::check_forks() const {
-    HealthCheck check{"forks", true, "", false};
+    HealthCheck check{Check::kForks, true, "", Extent::kPartial};
     for (const beacon::ForkWarning& warning : parts_.nodes.fork_warnings()) {
         check.ok = false;
-        check.moves_duty = check.moves_duty || warning.stops_duties;
+        if (warning.stops_duties) check.extent = Extent::kTotal;
         check.detail += (check.detail.empty() ? "" : "; ") + warning.text;
     }
     if (check.ok) check.detail = "all beacon nodes have the same fork schedule, and this version supports it";
@@ -246,11 +246,11 @@ std::size_t EngineChecks::nodes_with_events() const {
 HealthCheck EngineChecks::check_head_events() const {
     const std::size_t fit = parts_.nodes.fit_count();
     const std::size_t heard = nodes_with_events();
-    if (fit == 0) return {"head_events", false, "no head events arrive because no beacon node is synced"};
+    if (fit == 0) return {Check::kHeadEvents, false, "no head events arrive because no beacon node is synced"};
     const bool ok = heard == fit;
     const char* remedy = ok ? "" : "; a proxy may be buffering them (nginx: proxy_buffering off)";
-    return {"head_events", ok, "head events come from " + of(heard, fit) + " synced beacon nodes" + remedy,
-            ok || heard < nodes_needed()};
+    return {Check::kHeadEvents, ok, "head events come from " + of(heard, fit) + " synced beacon nodes" + remedy,
+            total_if(ok || heard < nodes_needed())};
 }
 
 }  // namespace holdfast::validator

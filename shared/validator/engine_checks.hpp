@@ -1,15 +1,4 @@
 // Is the engine fit for duty? Raw samples, one sentence each; healthcheck steadies them.
-//
-//   beacon_nodes  enough of them are fit
-//   protectors    enough of them vote
-//   signer        keys are loaded
-//   duties        attester duties are known for this epoch, and in its second half for the next
-//   all_duties    of every kind are known for this epoch. Moves no duty: the other instance can't know what no node tells
-//   duty_loop     has turned lately
-//   last_duties   not every one of the last two slots with duties failed, for a reason that no other check shows
-//   clock         beside the nodes' heads: see what it can't see there. Moves no duty while duties go by a better one
-//   head_events   arrive from a threshold of the fit nodes. A spare node without events only warns
-//   forks         of the chain that come are known to every beacon node, and to this version
 #pragma once
 
 #include <deque>

@@ -287,11 +287,10 @@ HealthCheck HaltWatch::check(const Validators& active) const {
         if (!halt->installation || !reasons.insert(halt->reason).second) continue;
         text += (text.empty() ? "" : "; also ") + explain_halt(*halt);
     }
-    if (text.empty()) return {"halts", true, "no halt needs attention", false};
+    if (text.empty()) return {Check::kHalts, true, "no halt needs attention", Extent::kPartial};
     const std::string scope =
         all ? "all active validators are" : count_text(count, "active validator is", "active validators are");
-    // The last field marks a total loss. A halt binds both instances, so it moves no duty in either case.
-    return {"halts", false, scope + " halted: " + text + "; see holdfast protection halts", all};
+    return {Check::kHalts, false, scope + " halted: " + text + "; see holdfast protection halts", total_if(all)};
 }
 
 }  // namespace holdfast::validator

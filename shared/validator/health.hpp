@@ -6,24 +6,33 @@
 
 #include <optional>
 #include "shared/base/time.hpp"
+#include "shared/health/checks.hpp"
 
 namespace holdfast::validator {
 
+using health::Check;
+
+// For HealthCheck::extent.
+enum class Extent : std::uint8_t { kTotal, kPartial };
+[[nodiscard]] constexpr Extent total_if(bool total) { return total ? Extent::kTotal : Extent::kPartial; }
+
 struct HealthCheck {
-    std::string name;  // stable: "beacon_nodes", "protectors", "duties", "last_duties", "duty_loop", ...
+    Check id{};
     bool ok{false};
     std::string detail;
-    // False for a partial failure. healthcheck/check_impact.cpp has the effect of each check, in both cases.
-    bool moves_duty{true};
+    Extent extent{Extent::kTotal};  // kPartial only if the check's row has such a failure
     // The failure is a deliberate refusal of some duties. The instance can be on duty, and performs the others.
     bool safety_stop{false};
     // Validators wait as planned, and sign from this time on. A failure then needs no action. Never set for an overdue wait.
     std::optional<WallTime> planned_until{};
-};
+    std::optional<Check> cause{};  // a check that says the same, if it fails too
 
-// Details of the checks `doppelganger` and `slashing` while they stop no key. `holdfast status` compares them.
-inline constexpr const char* kNoKeySuspended = "no key is suspended";
-inline constexpr const char* kDetectionOff = "detection is off";
-inline constexpr const char* kNoValidatorSlashed = "no validator is slashed";
+    // While it fails.
+    [[nodiscard]] health::Impact impact() const {
+        if (safety_stop) return health::Impact::kSafetyStop;
+        const health::CheckRow& row = health::row_of(id);
+        return extent == Extent::kPartial && row.partial ? row.partial->impact : row.impact;
+    }
+};
 
 }  // namespace holdfast::validator

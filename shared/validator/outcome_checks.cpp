@@ -16,15 +16,15 @@ constexpr std::size_t kFailedSyncSlotsMin = 3;
 constexpr std::uint64_t kFailedSyncSlotAge = 2;
 
 HealthCheck check_chain_head(const OutcomeChecks::Now& now) {
-    if (!OutcomeChecks::head_is_old(now)) return {"chain_head", true, "the head is recent", false};
-    return {"chain_head", false,
-            "no block since slot " + to_string(*now.head) + ": the beacon nodes are stuck, or the chain has a long gap", false};
+    if (!OutcomeChecks::head_is_old(now)) return {Check::kChainHead, true, "the head is recent"};
+    return {Check::kChainHead, false,
+            "no block since slot " + to_string(*now.head) + ": the beacon nodes are stuck, or the chain has a long gap"};
 }
 
 HealthCheck check_inclusion(const OutcomeChecks::Now& now, const OutcomeWindow& window) {
-    if (!now.on_duty) return {"inclusion", true, "off duty"};
-    if (window.loss().empty()) return {"inclusion", true, "no loss beyond the network's is unaccounted for"};
-    return {"inclusion", false, window.loss()};
+    if (!now.on_duty) return {Check::kInclusion, true, "off duty"};
+    if (window.loss().empty()) return {Check::kInclusion, true, "no loss beyond the network's is unaccounted for"};
+    return {Check::kInclusion, false, window.loss()};
 }
 
 }  // namespace
@@ -63,11 +63,10 @@ void OutcomeChecks::on_sync_messages(const duties::DutyReport& report) {
 HealthCheck OutcomeChecks::check_sync_committee(const Now& now) const {
     const Miss& last = last_failed_sync_slot_;
     if (failed_sync_slots_ < kFailedSyncSlotsMin || now.slot > last.slot + kFailedSyncSlotAge) {
-        return {"sync_committee", true, "no sync committee messages were missed in consecutive slots", false};
+        return {Check::kSyncCommittee, true, "no sync committee messages were missed in consecutive slots"};
     }
-    return {"sync_committee", false,
-            "sync committee messages were missed in the last " + std::to_string(failed_sync_slots_) + " slots; " + last.text,
-            false};
+    return {Check::kSyncCommittee, false,
+            "sync committee messages were missed in the last " + std::to_string(failed_sync_slots_) + " slots; " + last.text};
 }
 
 bool OutcomeChecks::on_duty_report(const duties::DutyReport& report) {
@@ -91,29 +90,33 @@ HealthCheck OutcomeChecks::check_proposals(const Now& now) const {
         const Miss& last = failures->last;
         if (failures->count < kFailedProposalsMin || now.slot > last.slot + kFailedProposalEpochs * slots_per_epoch_) continue;
         const std::string text = "the last " + std::to_string(failures->count) + " " + what + " failed";
-        return {"proposals", false, text + "; slot " + to_string(last.slot) + ": " + last.text, false};
+        return {Check::kProposals, false, text + "; slot " + to_string(last.slot) + ": " + last.text};
     }
-    return {"proposals", true, "no consecutive proposals have failed recently", false};
+    return {Check::kProposals, true, "no consecutive proposals have failed recently"};
 }
 
 // A miss concerns some validators only, so it counts until each has had another duty, which is by the end of the next epoch.
-HealthCheck OutcomeChecks::check_miss(const char* name, const std::optional<Miss>& miss, const Now& now) const {
+HealthCheck OutcomeChecks::check_miss(Check id, const std::optional<Miss>& miss, const Now& now) const {
     const bool current = miss && now.on_duty && now.slot.value / slots_per_epoch_ <= miss->slot.value / slots_per_epoch_ + 1;
-    return {name, !current, current ? miss->text : "none recently", false};
+    return {id, !current, current ? miss->text : "none recently"};
 }
 
 // The other instance has only just begun and may fare no better, so the one that it replaced keeps reporting the loss.
 HealthCheck OutcomeChecks::check_missed(const Now& now, const OutcomeWindow& window) const {
     if (!now.on_duty && !window.loss().empty() &&
         now.slot.value / slots_per_epoch_ <= window.last_loss().value / slots_per_epoch_ + 1) {
-        return {"missed_attestations", false, "while this instance was on duty, " + window.loss(), false};
+        return {Check::kMissedAttestations, false, "while this instance was on duty, " + window.loss()};
     }
-    return check_miss("missed_attestations", lost_repeatedly_ ? lost_ : std::nullopt, now);
+    return check_miss(Check::kMissedAttestations, lost_repeatedly_ ? lost_ : std::nullopt, now);
 }
 
 std::vector<HealthCheck> OutcomeChecks::all(const Now& now, const OutcomeWindow& window) const {
-    return {check_chain_head(now),    check_inclusion(now, window),          check_missed(now, window),
-            check_proposals(now),     check_miss("refusals", refused_, now), check_miss("locked_out", locked_out_, now),
+    return {check_chain_head(now),
+            check_inclusion(now, window),
+            check_missed(now, window),
+            check_proposals(now),
+            check_miss(Check::kRefusals, refused_, now),
+            check_miss(Check::kLockedOut, locked_out_, now),
             check_sync_committee(now)};
 }
 

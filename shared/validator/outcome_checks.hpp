@@ -1,13 +1,4 @@
 // Health checks based on the outcome of duties rather than on the state of a dependency. No I/O.
-//
-//   chain_head           the beacon nodes' head is recent
-//   inclusion            no loss continues that another check does not account for (outcome_window.hpp)
-//   missed_attestations  no attestations were lost at signing or publishing in two consecutive epochs; off duty:
-//                        `inclusion` did not fail in this or the previous epoch
-//   proposals            the last two blocks or payloads of this instance were not lost at the beacon nodes or the signer
-//   sync_committee       sync committee messages were not lost at signing or publishing in the last three slots
-//   refusals             the protectors approve our attestations: no validator is halted or has a conflicting record
-//   locked_out           no validator has signed a later source checkpoint than this chain has justified
 #pragma once
 
 #include <cstdint>
@@ -64,7 +55,7 @@ private:
     [[nodiscard]] HealthCheck check_sync_committee(const Now& now) const;
     [[nodiscard]] HealthCheck check_proposals(const Now& now) const;
     [[nodiscard]] HealthCheck check_missed(const Now& now, const OutcomeWindow& window) const;
-    [[nodiscard]] HealthCheck check_miss(const char* name, const std::optional<Miss>& miss, const Now& now) const;
+    [[nodiscard]] HealthCheck check_miss(Check id, const std::optional<Miss>& miss, const Now& now) const;
 };
 
 }  // namespace holdfast::validator

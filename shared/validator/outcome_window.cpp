@@ -55,19 +55,19 @@ struct Losses {
 
 }  // namespace
 
-std::string_view check_of(duties::MissedReason reason) {
+std::optional<Check> check_of(duties::MissedReason reason) {
     using enum duties::MissedReason;
     switch (reason) {
         case kFenced:
         case kNotAdoptable: return {};
-        case kTooFewNodes: return "beacon_nodes";
-        case kNoQuorum: return "protectors";
+        case kTooFewNodes: return Check::kBeaconNodes;
+        case kNoQuorum: return Check::kProtectors;
         case kRefused:
-        case kBelowFloor: return "refusals";
-        case kLockedOut: return "locked_out";
-        case kDisputedCheckpoints: return "checkpoints";
-        case kUnknownFork: return "forks";
-        default: return "inclusion";
+        case kBelowFloor: return Check::kRefusals;
+        case kLockedOut: return Check::kLockedOut;
+        case kDisputedCheckpoints: return Check::kCheckpoints;
+        case kUnknownFork: return Check::kForks;
+        default: return Check::kInclusion;
     }
 }
 
@@ -114,18 +114,18 @@ bool OutcomeWindow::is_routine(duties::MissedReason reason, Epoch epoch) {
     return epoch < *floor_first_ + kEpochs;
 }
 
-void OutcomeWindow::on_report(const duties::SlotReport& report, const std::function<bool(std::string_view)>& fails) {
+void OutcomeWindow::on_report(const duties::SlotReport& report, const std::function<bool(Check)>& fails) {
     if (report.adopted || report.only_decided || report.slot < since_) return;
     Entry& entry = entries_[report.slot];
     entry.accepted += report.attested;
     for (const auto& [reason, missed] : report.missed) {
-        const std::string_view check = check_of(reason);
+        const std::optional<Check> check = check_of(reason);
         // When catching up, a refusal means that the previous instance has attested.
-        if (check.empty() || (report.caught_up && check != "inclusion")) continue;
+        if (!check || (report.caught_up && check != Check::kInclusion)) continue;
         entry.missed[reason] += missed.count;
         if (is_routine(reason, report.epoch)) continue;
         entry.losses += missed.count;
-        if (check == "inclusion" || !fails(check)) entry.unexplained += missed.count;
+        if (check == Check::kInclusion || !fails(*check)) entry.unexplained += missed.count;
     }
     evaluate();
 }

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "shared/duties/attestation/slot_report.hpp"
+#include "shared/validator/health.hpp"
 #include "shared/validator/outcome.hpp"
 
 namespace holdfast::validator {
@@ -35,7 +36,7 @@ struct SlotInclusion {
 };
 
 // The check that reports attestations missed for this reason. Empty if they are not this instance's to perform.
-[[nodiscard]] std::string_view check_of(duties::MissedReason reason);
+[[nodiscard]] std::optional<Check> check_of(duties::MissedReason reason);
 
 class OutcomeWindow {
 public:
@@ -47,7 +48,7 @@ public:
         : slots_per_epoch_{slots_per_epoch}, since_{since}, now_{since} {}
 
     // `fails` says whether the named check is failing now.
-    void on_report(const duties::SlotReport& report, const std::function<bool(std::string_view)>& fails);
+    void on_report(const duties::SlotReport& report, const std::function<bool(Check)>& fails);
     // Call at the start of each slot on duty. Suspended validators have no known duties, so theirs are spread over the epoch.
     void on_suspended(Slot slot, std::size_t validators);
     // Call once a slot. A slot that is no longer reported keeps its last result. The window restarts if the clock was set back.

@@ -193,8 +193,7 @@ Task<void> SlashingDetection::read_records() {
 }
 
 HealthCheck SlashingDetection::check() const {
-    HealthCheck check{"slashing", fresh_.empty(), kNoValidatorSlashed};
-    check.moves_duty = false;
+    HealthCheck check{Check::kSlashing, fresh_.empty(), "no validator is slashed"};
     if (!confirmed_.empty()) check.detail = count_text(confirmed_.size(), "was", "were") + " already slashed";
     if (dismissed_ > 0) check.detail += "; a beacon node's report on " + count_text(dismissed_, "validator") + " was denied";
     const auto denied = [this](const PublicKey& key) {

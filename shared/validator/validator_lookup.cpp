@@ -202,8 +202,7 @@ std::vector<PublicKey> ValidatorLookup::inactive(const ValidatorSet& known) cons
 }
 
 HealthCheck ValidatorLookup::check(const ValidatorSet& known) const {
-    HealthCheck check{"validators", lost_.empty(), describe(known)};
-    check.moves_duty = false;
+    HealthCheck check{Check::kValidators, lost_.empty(), describe(known)};
     if (!lost_.empty()) {
         check.detail = std::to_string(lost_.size()) +
                        " previously active validators are now unknown to the beacon nodes; their duties continue";

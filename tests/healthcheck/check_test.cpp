@@ -13,7 +13,7 @@ WallTime at(int sample) { return WallTime{std::chrono::seconds{1'000 + sample}};
 std::string verdicts(Checks& checks, const std::string& samples) {
     std::string result;
     for (std::size_t i = 0; i < samples.size(); ++i) {
-        checks.sample({{"a", samples[i] == '+', "sample"}}, at(static_cast<int>(i)));
+        checks.sample({{Check::kSigner, samples[i] == '+', "sample"}}, at(static_cast<int>(i)));
         result += checks.ok() ? '+' : '-';
     }
     return result;
@@ -47,75 +47,76 @@ TEST(Checks, Sequences) {
 }
 
 TEST(Checks, TroubleThatIsNoReasonToMove_StaysNoneWhileItGoes) {
-    constexpr bool kStays = false;
     Checks checks{2, 1};
-    checks.sample({{"clock", true, "fine"}}, at(0));
-    checks.sample({{"clock", false, "it was set", kStays}}, at(1));
+    checks.sample({{Check::kClock, true, "fine"}}, at(0));
+    checks.sample({{Check::kClock, false, "it was set", validator::Extent::kPartial}}, at(1));
     EXPECT_FALSE(checks.all()[0].ok);
     EXPECT_TRUE(checks.ok());
-    checks.sample({{"clock", true, "fine"}}, at(2));
+    checks.sample({{Check::kClock, true, "fine"}}, at(2));
     EXPECT_FALSE(checks.all()[0].ok) << "one good sample is too few";
     EXPECT_TRUE(checks.ok());
-    checks.sample({{"clock", false, "it is behind"}}, at(3));
+    checks.sample({{Check::kClock, false, "it is behind"}}, at(3));
     EXPECT_FALSE(checks.ok());
 }
 
 TEST(Checks, Since_IsTheVerdicts_DetailTheLastSamples) {
     Checks checks{2, 2};
-    checks.sample({{"a", true, "fine"}}, at(0));
-    checks.sample({{"a", false, "one is gone"}}, at(1));
+    checks.sample({{Check::kSigner, true, "fine"}}, at(0));
+    checks.sample({{Check::kSigner, false, "one is gone"}}, at(1));
     ASSERT_EQ(checks.all().size(), 1U);
     EXPECT_TRUE(checks.all()[0].ok);
     EXPECT_EQ(checks.all()[0].since, at(0));
     EXPECT_EQ(checks.all()[0].detail, "one is gone");
-    checks.sample({{"a", false, "two are gone"}}, at(2));
+    checks.sample({{Check::kSigner, false, "two are gone"}}, at(2));
     EXPECT_FALSE(checks.all()[0].ok);
     EXPECT_EQ(checks.all()[0].since, at(2));
-    EXPECT_EQ(checks.why_not(), "a: two are gone");
-    checks.sample({{"a", true, "back"}}, at(3));
+    EXPECT_EQ(checks.why_not(), "signer: two are gone");
+    checks.sample({{Check::kSigner, true, "back"}}, at(3));
     EXPECT_EQ(checks.all()[0].since, at(2));
-    EXPECT_EQ(checks.why_not(), "a: two are gone") << "a bad verdict is never explained by a good sample";
-    checks.sample({{"a", true, "back"}}, at(4));
+    EXPECT_EQ(checks.why_not(), "signer: two are gone") << "a bad verdict is never explained by a good sample";
+    checks.sample({{Check::kSigner, true, "back"}}, at(4));
     EXPECT_EQ(checks.all()[0].detail, "back");
 }
 
 TEST(Checks, EachCountsForItself) {
     Checks checks{2, 2};
-    const auto sample = [&](bool a, bool b) { checks.sample({{"a", a, "of a"}, {"b", b, "of b"}}, at(0)); };
+    const auto sample = [&](bool a, bool b) {
+        checks.sample({{Check::kSigner, a, "of a"}, {Check::kDuties, b, "of b"}}, at(0));
+    };
     sample(true, true);
     sample(false, true);
     sample(true, false);
     EXPECT_TRUE(checks.ok());
     sample(true, false);
     EXPECT_FALSE(checks.ok());
-    EXPECT_EQ(checks.why_not(), "b: of b");
+    EXPECT_EQ(checks.why_not(), "duties: of b");
     sample(false, false);
     sample(false, false);
-    EXPECT_EQ(checks.why_not(), "a: of a; b: of b");
+    EXPECT_EQ(checks.why_not(), "signer: of a; duties: of b");
 }
 
 TEST(Checks, OrderIsTheSamples_WhatIsMissingIsForgotten) {
     Checks checks{2, 2};
-    checks.sample({{"a", false, ""}, {"b", true, ""}}, at(0));
-    checks.sample({{"b", false, ""}, {"c", true, ""}}, at(1));
+    checks.sample({{Check::kSigner, false, ""}, {Check::kDuties, true, ""}}, at(0));
+    checks.sample({{Check::kDuties, false, ""}, {Check::kForks, true, ""}}, at(1));
     ASSERT_EQ(checks.all().size(), 2U);
-    EXPECT_EQ(checks.all()[0].name, "b");
+    EXPECT_EQ(checks.all()[0].name, "duties");
     EXPECT_TRUE(checks.all()[0].ok);
-    EXPECT_EQ(checks.all()[1].name, "c");
+    EXPECT_EQ(checks.all()[1].name, "forks");
     // b's count went with it to its new place; a comes back as if never seen.
-    checks.sample({{"a", true, ""}, {"c", true, ""}, {"b", false, ""}}, at(2));
+    checks.sample({{Check::kSigner, true, ""}, {Check::kForks, true, ""}, {Check::kDuties, false, ""}}, at(2));
     EXPECT_TRUE(checks.all()[0].ok);
     EXPECT_FALSE(checks.all()[2].ok);
 }
 
 TEST(Checks, WhatMovesNoDuty_IsShownButDoesNotCount) {
     Checks checks{1, 1};
-    checks.sample({{"a", true, ""}, {"slashing", false, "slashed: 0x01", false}}, at(0));
+    checks.sample({{Check::kSigner, true, ""}, {Check::kSlashing, false, "slashed: 0x01"}}, at(0));
     EXPECT_TRUE(checks.ok());
     EXPECT_EQ(checks.why_not(), "");
     EXPECT_FALSE(checks.all()[1].ok);
-    checks.sample({{"a", false, "gone"}, {"slashing", false, "slashed: 0x01", false}}, at(1));
-    EXPECT_EQ(checks.why_not(), "a: gone");
+    checks.sample({{Check::kSigner, false, "gone"}, {Check::kSlashing, false, "slashed: 0x01"}}, at(1));
+    EXPECT_EQ(checks.why_not(), "signer: gone");
 }
 
 TEST(Checks, BeforeTheFirstSample_NothingIsGood) {
@@ -126,11 +127,11 @@ TEST(Checks, BeforeTheFirstSample_NothingIsGood) {
 
 TEST(HaltsCheck, FailsHealthAndMovesNoDuty) {
     Checks checks{1, 1};
-    checks.sample({{"halts", false, "all are halted", true}}, WallTime{});
+    checks.sample({{Check::kHalts, false, "all are halted"}}, WallTime{});
     EXPECT_TRUE(checks.ok());
     EXPECT_TRUE(checks.able());
     EXPECT_FALSE(checks.healthy());
-    EXPECT_TRUE(checks.healthy("halts"));
+    EXPECT_TRUE(checks.healthy(Check::kHalts));
 }
 
 }  // namespace

@@ -17,10 +17,10 @@ using What = Order::What;
 class View final : public DutyView {
 public:
     [[nodiscard]] std::vector<validator::HealthCheck> checks() const override {
-        std::vector<validator::HealthCheck> all{{"beacon_nodes", true, "fit"}};
-        if (all_halted) all.push_back({"halts", false, "all active validators are halted", true});
-        if (wrong_clock) all.push_back({"clock", false, "a day behind"});
-        if (one_halted) all.push_back({"halts", false, "one validator is halted", false});
+        std::vector<validator::HealthCheck> all{{Check::kBeaconNodes, true, "fit"}};
+        if (all_halted) all.push_back({Check::kHalts, false, "all active validators are halted"});
+        if (wrong_clock) all.push_back({Check::kClock, false, "a day behind"});
+        if (one_halted) all.push_back({Check::kHalts, false, "one validator is halted", validator::Extent::kPartial});
         return all;
     }
     [[nodiscard]] DrainView drain_view() const override { return {}; }

@@ -4,8 +4,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "healthcheck/check_impact.hpp"
-
 namespace holdfast::validator {
 namespace {
 
@@ -28,7 +26,7 @@ protected:
         report.due = 4;
         report.attested = 4 - count;
         if (count > 0) report.miss(reason, count, "why");
-        window.on_report(report, [check_fails](std::string_view) { return check_fails; });
+        window.on_report(report, [check_fails](Check) { return check_fails; });
         slot = slot + 1;
     }
     [[nodiscard]] bool failing() const { return !window.loss().empty(); }
@@ -133,8 +131,7 @@ TEST_F(OutcomeWindowTest, RefusalsBelowTheFloorAreRoutineForTwoEpochs) {
 TEST(MissedReasonChecks, EveryReasonBelongsToAKnownCheck) {
     for (const duties::MissedReasonText& reason : duties::missed_reasons()) {
         if (reason.reason == MissedReason::kFenced || reason.reason == MissedReason::kNotAdoptable) continue;
-        const HealthCheck check{std::string{check_of(reason.reason)}, false, ""};
-        EXPECT_TRUE(healthcheck::has_full_impact(check.name, healthcheck::impact_of(check))) << reason.code;
+        EXPECT_TRUE(check_of(reason.reason)) << reason.code;
     }
 }
 

@@ -19,7 +19,7 @@ public:
         std::vector<validator::HealthCheck> all;
         for (const char* name : {"beacon_nodes", "last_duties", "inclusion", "head_events", "clock", "checkpoints",
                                  "locked_out", "proposer_settings", "keymanager"}) {
-            all.push_back({name, name != bad, "scripted"});
+            all.push_back({health::find_row(name)->id, name != bad, "scripted"});
         }
         return all;
     }

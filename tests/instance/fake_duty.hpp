@@ -26,7 +26,7 @@ public:
     }
     void reopen() override { calls.emplace_back("reopen"); }
     [[nodiscard]] std::vector<validator::HealthCheck> checks() const override {
-        return {{"beacon_nodes", nodes_ok, nodes_ok ? "3 of 3 fit" : "0 of 3 fit"}};
+        return {{health::Check::kBeaconNodes, nodes_ok, nodes_ok ? "3 of 3 fit" : "0 of 3 fit"}};
     }
     [[nodiscard]] healthcheck::DrainView drain_view() const override { return view; }
     [[nodiscard]] std::optional<std::string> fenced_by() const override { return fence; }

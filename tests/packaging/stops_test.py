@@ -1,16 +1,15 @@
 """The table of stops, the health checks, the Prometheus rules and the manual agree."""
 import pathlib
-import re
 import tempfile
 import unittest
 
 import yaml
 from harness.alert_rules import PROMTOOL, RULES, promtool_test, run_promtool
 from manual import stops
-from manual.pages import ROOT, regenerated
+from manual.pages import regenerated
 
 STEPS = 40  # of 15 s
-CHECKS = re.findall(r'CheckRow\{"(\w+)", Impact::(\w+)', (ROOT / "healthcheck/check_impact.cpp").read_text(encoding="utf-8"))
+CHECKS = [(check.name, check.impact) for check in stops.read_checks()]
 
 
 def severities() -> dict[str, str]:
@@ -32,7 +31,7 @@ def series_of(failing: str = "", state: str = "on_duty", **gauges: int) -> list[
 
 class Table(unittest.TestCase):
     def test_the_page_is_current(self) -> None:
-        self.assertTrue(stops.PAGE.read_text(encoding="utf-8") == regenerated(stops.PAGE, stops.render(stops.read_stops())),
+        self.assertTrue(stops.PAGE.read_text(encoding="utf-8") == regenerated(stops.PAGE, stops.render()),
                         "run scripts/docs")
 
     def test_every_stop_has_a_check_and_an_alert(self) -> None:
@@ -47,9 +46,8 @@ class Table(unittest.TestCase):
         self.assertEqual(len(set(reported)), len(reported))
         self.assertLessEqual({name for name, impact in CHECKS if impact in ("kUnable", "kSafetyStop")}, set(reported))
 
-    def test_the_manual_lists_every_check(self) -> None:
-        section = (ROOT / "docs/reference/http-api.md").read_text(encoding="utf-8").split("## The checks")[1].split("\n## ")[0]
-        self.assertEqual(sorted(dict(CHECKS)), sorted(re.findall(r"(?m)^\| `(\w+)` \|", section)))
+    def test_every_check_names_an_alert(self) -> None:
+        self.assertLessEqual({check.alert for check in stops.read_checks()}, set(severities()))
 
 
 @unittest.skipUnless(PROMTOOL, "promtool is missing: apt install prometheus")

@@ -4,10 +4,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <fstream>
-#include <regex>
-
-#include "healthcheck/page/advice.hpp"
 #include "tests/healthcheck/page/some_status.hpp"
 
 namespace holdfast::healthcheck {
@@ -47,22 +43,11 @@ TEST(Problems, FailingChecksHaveAdvice) {
 }
 
 TEST(Problems, EveryDocumentedCheckHasASummaryAndAdvice) {
-    std::ifstream file{HOLDFAST_SOURCE_DIR "/docs/reference/http-api.md"};
-    ASSERT_TRUE(file);
-    const std::regex row{R"(\| `(\w+)` \|.*)"};
-    std::size_t checks = 0;
-    bool below = false;
-    for (std::string line; std::getline(file, line);) {
-        if (line.starts_with("#")) below = line == "## The checks";
-        std::smatch match;
-        if (!below || !std::regex_match(line, match, row)) continue;
-        ++checks;
-        const CheckText* text = text_for(match[1].str());
-        ASSERT_NE(text, nullptr) << match[1];
-        EXPECT_FALSE(text->what.empty() || text->advice.empty()) << match[1];
+    for (const health::CheckRow& row : health::check_rows()) {
+        EXPECT_EQ(health::find_row(row.name), &row);
+        EXPECT_FALSE(row.what.empty() || row.advice.empty() || row.passes.empty()) << row.name;
     }
-    EXPECT_GE(checks, 14U);
-    EXPECT_EQ(text_for("nothing"), nullptr);
+    EXPECT_EQ(health::find_row("nothing"), nullptr);
 }
 
 TEST(Problems, TheAlarmIsFirst) {

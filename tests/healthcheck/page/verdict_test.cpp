@@ -5,7 +5,6 @@
 #include <gtest/gtest.h>
 
 #include "healthcheck/page/problems.hpp"
-#include "healthcheck/stops.hpp"
 #include "tests/healthcheck/page/some_status.hpp"
 
 namespace holdfast::healthcheck {
@@ -23,7 +22,7 @@ Verdict verdict_for(StatusDocument status, std::size_t signers = 4, std::size_t 
 
 StatusDocument failing(std::string_view check, bool full = true) {
     Checks checks{1, 1};
-    checks.sample({{std::string{check}, false, "why", full}}, {});
+    checks.sample({{health::find_row(check)->id, false, "why", validator::total_if(full)}}, {});
     StatusDocument status = some_status();
     status.health.checks = checks.all();
     return status;
@@ -37,13 +36,13 @@ TEST(StatusVerdict, HealthyPair) {
 }
 
 TEST(StatusVerdict, EveryStop_IsNotGreenAndHasItsRemedy) {
-    for (const Stop& stop : stops()) {
-        if (stop.end != StopEnd::kCause && stop.end != StopEnd::kOperator) continue;
-        const Verdict verdict = verdict_for(failing(stop.check));
-        EXPECT_FALSE(verdict.signing) << stop.name;
+    for (const health::CheckRow& row : health::check_rows()) {
+        if (!row.stop) continue;
+        const Verdict verdict = verdict_for(failing(row.name));
+        EXPECT_FALSE(verdict.signing) << row.name;
         // The alarm's own text says what to do.
-        if (stop.check == "alarm") continue;
-        EXPECT_THAT(verdict.action, HasSubstr(std::string{stop.exit})) << stop.name;
+        if (row.name == "alarm") continue;
+        EXPECT_THAT(verdict.action, HasSubstr(std::string{row.advice})) << row.name;
     }
 }
 

@@ -2,8 +2,6 @@
 
 #include <gmock/gmock.h>
 
-#include "healthcheck/stops.hpp"
-
 namespace holdfast::instance {
 namespace {
 
@@ -200,22 +198,21 @@ TEST_F(NotableEventsTest, AMissedBlockIsReported) {
 }
 
 TEST_F(NotableEventsTest, EveryStopIsCritical_AndSaysHowToEndIt) {
-    for (const healthcheck::Stop& stop : healthcheck::stops()) {
+    for (const health::CheckRow& row : health::check_rows()) {
         // The last three have events of their own.
-        if (stop.end == healthcheck::StopEnd::kTime || stop.end == healthcheck::StopEnd::kStart || stop.check == "protectors" ||
-            stop.check == "slashing" || stop.check == "alarm") {
+        if (!row.stop || row.name == "protectors" || row.name == "slashing" || row.name == "alarm") {
             continue;
         }
         healthcheck::Checks checks{1, 1};
-        checks.sample({{std::string{stop.check}, false, "why"}}, {});
+        checks.sample({{row.id, false, "why"}}, {});
         healthcheck::HealthDocument health;
         health.on_duty = true;
         health.checks = checks.all();
-        EXPECT_EQ(health.checks[0].remedy, stop.exit);
+        EXPECT_EQ(health.checks[0].remedy, row.advice);
         now.trouble = trouble_of(health, {});
         now.warnings = warnings_of(health);
         const std::vector<Notification> sent = pass(seconds{61});
-        EXPECT_EQ(std::ranges::count(sent, Severity::kCritical, &Notification::severity), 1) << stop.name;
+        EXPECT_EQ(std::ranges::count(sent, Severity::kCritical, &Notification::severity), 1) << row.name;
         now.trouble.clear();
         now.warnings.clear();
         static_cast<void>(pass(seconds{2}));

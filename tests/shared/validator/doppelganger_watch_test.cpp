@@ -433,7 +433,7 @@ TEST_F(DoppelgangerWatchTest, OneNodeReportsLive_ThatKeyStaysBlocked) {
     EXPECT_EQ(allowed(), (std::vector<std::uint64_t>{0, 2, 3}));
     const HealthCheck check = watch->check();
     EXPECT_FALSE(check.ok);
-    EXPECT_FALSE(check.moves_duty);
+    EXPECT_FALSE(moves_duty(check.impact()));
     EXPECT_THAT(check.detail, HasSubstr(to_hex(key_of(1))));
     go_to_epoch(14);
     EXPECT_EQ(allowed().size(), kKeys) << "two epochs without liveness later";
@@ -504,7 +504,7 @@ TEST_F(DoppelgangerWatchTest, NoLivenessAndAMissingBlock_NoKeyIsClearedAndTheChe
     EXPECT_TRUE(allowed().empty());
     const HealthCheck check = watch->check();
     EXPECT_FALSE(check.ok);
-    EXPECT_FALSE(check.moves_duty);
+    EXPECT_FALSE(moves_duty(check.impact()));
     EXPECT_THAT(check.detail, HasSubstr("expected end of epoch 12"));
     EXPECT_THAT(check.detail, HasSubstr("tracking is not enabled"));
 }

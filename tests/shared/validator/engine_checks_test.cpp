@@ -11,13 +11,13 @@ protected:
     std::string bad() const {
         std::string names;
         for (const HealthCheck& check : engine->checks()) {
-            if (!check.ok) names += (names.empty() ? "" : " ") + check.name;
+            if (!check.ok) names += (names.empty() ? "" : " ") + std::string{health::row_of(check.id).name};
         }
         return names;
     }
     HealthCheck named(const std::string& name) const {
         for (const HealthCheck& check : engine->checks()) {
-            if (check.name == name) return check;
+            if (std::string{health::row_of(check.id).name} == name) return check;
         }
         return {};
     }
@@ -28,7 +28,7 @@ TEST_F(EngineChecksTest, AllIsWell_OnDutyAndOff) {
     go_to(24, 0s);
     EXPECT_EQ(bad(), "");
     std::string names;
-    for (const HealthCheck& check : engine->checks()) names += check.name + " ";
+    for (const HealthCheck& check : engine->checks()) names += std::string{health::row_of(check.id).name} + " ";
     EXPECT_EQ(
         names,
         "beacon_nodes protectors signer duties all_duties duty_loop last_duties clock head_events forks doppelganger slashing "
@@ -42,12 +42,12 @@ TEST_F(EngineChecksTest, ProtectorsThatHaveRejoined_DoNotCount) {
     quorum.attests_from = clock.now() + 60s;
     EXPECT_EQ(bad(), "protectors");
     EXPECT_EQ(named("protectors").detail, "2 of 4 available, 3 needed");
-    EXPECT_TRUE(named("protectors").moves_duty);
+    EXPECT_EQ(named("protectors").extent, Extent::kTotal);
     EXPECT_TRUE(named("protectors").safety_stop) << "blocks and sync committee messages need an instance on duty";
     quorum.proposes_from = std::exchange(quorum.attests_from, std::nullopt);
     EXPECT_EQ(bad(), "protectors");
     EXPECT_EQ(named("protectors").detail, "2 of 4 available, 3 needed: no block can be signed");
-    EXPECT_FALSE(named("protectors").moves_duty) << "votes can be signed, here as well as anywhere";
+    EXPECT_FALSE(moves_duty(named("protectors").impact())) << "votes can be signed, here as well as anywhere";
 }
 
 TEST_F(EngineChecksTest, OneMissedSlotIsNothing_TwoInARowAreBad) {
@@ -96,7 +96,7 @@ TEST_F(EngineChecksTest, DutiesThatNoNodeTells_AreNamedInTheNodesWords_AndMoveNo
     go_to(18, 0s);
     EXPECT_EQ(bad(), "all_duties");
     EXPECT_EQ(named("all_duties").detail, "sync committee duties of epoch 2 are not known: not there yet");
-    EXPECT_FALSE(named("all_duties").moves_duty);
+    EXPECT_FALSE(moves_duty(named("all_duties").impact()));
     for (FakeNode::Control& control : controls) control.sync_duties_refused = false;
     go_to(19, 0s);
     EXPECT_EQ(bad(), "");

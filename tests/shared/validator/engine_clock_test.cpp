@@ -21,7 +21,7 @@ protected:
     }
     [[nodiscard]] HealthCheck clock_check() const {
         for (const HealthCheck& check : engine->checks()) {
-            if (check.name == "clock") return check;
+            if (std::string{health::row_of(check.id).name} == "clock") return check;
         }
         return {};
     }
@@ -36,7 +36,7 @@ TEST_P(EngineClockTest, EveryDutyIsPerformedOnce_AndTheClockCheckFailsMeanwhile)
     go_to(20, 6s);
     clock.set_wall_error(GetParam().by);
     EXPECT_FALSE(clock_check().ok) << clock_check().detail;
-    EXPECT_FALSE(clock_check().moves_duty) << "duties are still performed";
+    EXPECT_FALSE(moves_duty(clock_check().impact())) << "duties are still performed";
     time.advance(GetParam().lasts);
     EXPECT_FALSE(clock_check().ok) << clock_check().detail;
     clock.set_wall_error(0s);

@@ -19,7 +19,7 @@ protected:
     }
     [[nodiscard]] HealthCheck check() const {
         const std::vector<HealthCheck> checks = engine->checks();
-        return *std::ranges::find(checks, "checkpoints", &HealthCheck::name);
+        return *std::ranges::find(checks, Check::kCheckpoints, &HealthCheck::id);
     }
     [[nodiscard]] Dispute dispute_of_the_other(Dispute::State state) const {
         const ethereum::AttestationData data = chain.data(Slot{24}, Slot{24});
@@ -45,7 +45,7 @@ TEST_F(EngineDisputesTest, ConflictingBranchesAreRecordedAtOnce_AndResolvedWhenA
     EXPECT_EQ(signed_in_epoch(3), 0U);
     EXPECT_TRUE(missed_as(24, MissedReason::kDisputedCheckpoints));
     EXPECT_FALSE(check().ok);
-    EXPECT_FALSE(check().moves_duty);
+    EXPECT_FALSE(moves_duty(check().impact()));
     EXPECT_THAT(check().detail, HasSubstr(to_hex(FakeChain::root(0xB1, 24))));
     EXPECT_THAT(check().detail, HasSubstr("holdfast protection dismiss unnamed"));
     controls[2].down = false;

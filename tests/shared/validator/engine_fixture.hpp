@@ -137,7 +137,8 @@ protected:
 
     // Every check that moves duty is good.
     [[nodiscard]] bool all_is_well() const {
-        return std::ranges::all_of(engine->checks(), [](const HealthCheck& check) { return check.ok || !check.moves_duty; });
+        return std::ranges::all_of(engine->checks(),
+                                   [](const HealthCheck& check) { return check.ok || !moves_duty(check.impact()); });
     }
 
     // To `into` that slot; 16 is the first that begins.

@@ -26,7 +26,7 @@ protected:
     }
     HealthCheck check_of_forks() const {
         const std::vector<HealthCheck> checks = engine->checks();
-        const auto found = std::ranges::find(checks, "forks", &HealthCheck::name);
+        const auto found = std::ranges::find(checks, Check::kForks, &HealthCheck::id);
         return found == checks.end() ? HealthCheck{} : *found;
     }
     // The domain of the selection proofs for `slot`.

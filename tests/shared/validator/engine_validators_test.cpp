@@ -14,7 +14,7 @@ class EngineValidatorsTest : public EngineFixture {
 protected:
     [[nodiscard]] HealthCheck check(const std::string& name) const {
         const std::vector<HealthCheck> checks = engine->checks();
-        const auto found = std::ranges::find(checks, name, &HealthCheck::name);
+        const auto found = std::ranges::find(checks, health::find_row(name)->id, &HealthCheck::id);
         return found == checks.end() ? HealthCheck{} : *found;
     }
 };

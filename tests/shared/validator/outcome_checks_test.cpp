@@ -9,7 +9,7 @@ namespace {
 using ::testing::HasSubstr;
 
 HealthCheck find_check(const std::vector<HealthCheck>& checks, const std::string& name) {
-    return *std::ranges::find(checks, name, &HealthCheck::name);
+    return *std::ranges::find(checks, health::find_row(name)->id, &HealthCheck::id);
 }
 
 class OutcomeChecksTest : public ::testing::Test {
@@ -99,7 +99,7 @@ TEST_F(OutcomeChecksTest, SyncCommitteeMessagesCountFromTheThirdFailedSlot_Until
         EXPECT_TRUE(send(slot, duties::MissedReason::kPublishFailed).ok) << slot;
     const HealthCheck third = send(12, duties::MissedReason::kSigningFailed);
     EXPECT_FALSE(third.ok);
-    EXPECT_FALSE(third.moves_duty);
+    EXPECT_FALSE(moves_duty(third.impact()));
     EXPECT_EQ(third.detail, "sync committee messages were missed in the last 3 slots; 1 of 2 in slot 12: why");
     EXPECT_FALSE(at(14, "sync_committee").ok);
     EXPECT_TRUE(at(15, "sync_committee").ok);

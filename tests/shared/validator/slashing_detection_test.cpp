@@ -64,7 +64,7 @@ TEST_F(SlashingDetectionTest, EventOfOneNode_StopsAtOnceAndHaltsNobody) {
     time.advance(30s);
     EXPECT_THAT(quorum.halted, IsEmpty());
     EXPECT_FALSE(detection->check().ok);
-    EXPECT_FALSE(detection->check().moves_duty);
+    EXPECT_FALSE(moves_duty(detection->check().impact()));
 }
 
 TEST_F(SlashingDetectionTest, FalseAlarm_GoesOnAfterTwoEpochs) {

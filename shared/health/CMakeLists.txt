@@ -1,0 +1,1 @@
+holdfast_module(health SOURCES checks.cpp LINKS base)

@@ -1,0 +1,385 @@
+#include "shared/health/checks.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace holdfast::health {
+
+namespace {
+
+using distributed::Obstacle;
+
+// scripts/manual/stops.py reads these rows, so they hold only literals.
+constexpr std::array kCheckRows{
+    CheckRow{.id = Check::kBeaconNodes,
+             .name = "beacon_nodes",
+             .impact = Impact::kUnable,
+             .obstacle = Obstacle::kBeaconNodes,
+             .passes = "a threshold of beacon nodes is synced and usable",
+             .what = "too few beacon nodes are synced",
+             .advice = "Start the beacon nodes, let them sync, or repair the network.",
+             .alert = "HoldfastNoBeaconNodes",
+             .stop = Stop{"Too few beacon nodes", StopEnd::kCause,
+                          "Fewer beacon nodes than the threshold are reachable, synced and on the right chain."}},
+    CheckRow{.id = Check::kProtectors,
+             .name = "protectors",
+             .impact = Impact::kUnable,
+             .partial = Partial{Impact::kWarning, "only blocks lack a quorum"},
+             .fails_health = true,
+             .obstacle = Obstacle::kProtectors,
+             .passes = "a quorum is available; a rejoined protector counts once its floor has passed",
+             .what = "too few protectors are available",
+             .advice = "Run `holdfast protection status`, and start, repair or rejoin the protectors that it names, or renew "
+                       "the certificates.",
+             .alert = "HoldfastNoQuorum",
+             .stop = Stop{"No quorum", StopEnd::kCause,
+                          "Too few protectors are available: they are down, unreachable, out of disk space, damaged or "
+                          "rejoining, or a certificate has expired."}},
+    CheckRow{.id = Check::kSigner,
+             .name = "signer",
+             .impact = Impact::kUnable,
+             .obstacle = Obstacle::kSigner,
+             .passes = "keys are loaded",
+             .what = "no key is loaded",
+             .advice = "If the keys were moved to another client, stop Holdfast. Otherwise import or enable keys. The startup "
+                       "log says what was loaded.",
+             .alert = "HoldfastCannotSign",
+             .stop = Stop{"No keys", StopEnd::kCause, "No key is loaded and enabled."}},
+    CheckRow{
+        .id = Check::kRemoteSigners,
+        .name = "remote_signers",
+        .impact = Impact::kUnable,
+        .partial = Partial{Impact::kWarning, "only some keys lack a signer"},
+        .standby_reports = true,
+        .obstacle = Obstacle::kSigner,
+        .passes = "every remote key has a working signer, no active key has vanished, and no usable signer reports a fault",
+        .what = "a remote signer is failing",
+        .advice = "Start or repair the remote signers.",
+        .alert = "HoldfastCannotSign",
+        .stop = Stop{"No remote signer", StopEnd::kCause, "No key has a working remote signer."}},
+    CheckRow{.id = Check::kDuties,
+             .name = "duties",
+             .impact = Impact::kUnable,
+             .partial = Partial{Impact::kImpaired, "only the next epoch's are unknown"},
+             .needs_beacon_nodes = true,
+             .obstacle = Obstacle::kDuties,
+             .passes = "this epoch's attester duties are known, and in its second half also the next epoch's",
+             .what = "the validators' duties are not known",
+             .advice = "Check the logs of the beacon nodes.",
+             .alert = "HoldfastCannotSign",
+             .stop = Stop{"Unknown duties", StopEnd::kCause, "No beacon node returns this epoch's attester duties."}},
+    CheckRow{.id = Check::kDutyLoop,
+             .name = "duty_loop",
+             .impact = Impact::kUnable,
+             .passes = "the scheduler has run within 2.5 s",
+             .what = "this process is stalled",
+             .advice = "Check CPU, memory and swap. The systemd watchdog restarts a stalled process.",
+             .alert = "HoldfastCannotSign",
+             .stop = Stop{"Stalled process", StopEnd::kCause, "The scheduler has not run for 2.5 s."}},
+    CheckRow{.id = Check::kForks,
+             .name = "forks",
+             .impact = Impact::kUnable,
+             .partial = Partial{Impact::kWarning, "the fork is still ahead"},
+             .obstacle = Obstacle::kFork,
+             .passes = "all beacon nodes and this version of Holdfast support the upcoming forks",
+             .what = "an upgrade is due",
+             .advice = "Upgrade the software that the check names.",
+             .alert = "HoldfastCannotSign",
+             .stop = Stop{"Unknown fork", StopEnd::kOperator,
+                          "The chain has reached a fork that this version or the beacon nodes do not support."}},
+    CheckRow{.id = Check::kLastDuties,
+             .name = "last_duties",
+             .impact = Impact::kLosesDuties,
+             .passes = "the last two slots with duties did not both fail, apart from causes that other checks show",
+             .what = "the last duties failed",
+             .advice = "The detail shows the reason; the status page's table of missed duties says what to check.",
+             .alert = "HoldfastAttestationsLost"},
+    CheckRow{
+        .id = Check::kInclusion,
+        .name = "inclusion",
+        .impact = Impact::kLosesDuties,
+        .passes = "on duty: the outcome shows no continuing loss, apart from misses that another failing check accounts for",
+        .what = "attestations are not reaching the chain, or have a wrong head",
+        .advice = "If the beacon nodes accept them and no block includes them, check the nodes' peer counts and P2P ports. "
+                  "Wrong head votes mean that the nodes import blocks late: check their disks and load. The status page's "
+                  "table of missed duties has all other reasons.",
+        .alert = "HoldfastAttestationsLost"},
+    CheckRow{.id = Check::kClock,
+             .name = "clock",
+             .impact = Impact::kLosesDuties,
+             .partial = Partial{Impact::kWarning, "duties use a corrected clock"},
+             .standby_reports = true,
+             .passes = "the local slot matches the synced beacon nodes', none of the last four blocks arrived before its slot, "
+                       "and not all of the last eight arrived after mid-slot. Nodes beyond the threshold cannot fail it",
+             .what = "the clock is wrong",
+             .advice = "Correct the clock; see `chronyc tracking` or `timedatectl`.",
+             .alert = "HoldfastAttestationsLost",
+             .stop = Stop{"Wrong clock", StopEnd::kCause,
+                          "The system clock is so far off that beacon nodes or protectors reject the duties."}},
+    CheckRow{
+        .id = Check::kHeadEvents,
+        .name = "head_events",
+        .impact = Impact::kImpaired,
+        .partial = Partial{Impact::kWarning, "only spare nodes send none"},
+        .standby_reports = true,
+        .needs_beacon_nodes = true,
+        .passes =
+            "all synced beacon nodes send head events. While a threshold of them does, it only warns: no 503 and no failover",
+        .what = "beacon nodes announce no blocks",
+        .advice = "Attestations may be late. Check whether a proxy in front of the beacon nodes buffers their events."},
+    CheckRow{
+        .id = Check::kProposals,
+        .name = "proposals",
+        .impact = Impact::kImpaired,
+        .passes =
+            "the beacon nodes or the signer did not fail the last two blocks or payloads, or that was over four epochs ago",
+        .what = "block proposals keep failing",
+        .advice = "The detail shows the reason. Check the execution clients and MEV-Boost."},
+    // One instance cannot distinguish a stuck node from empty slots. The two instances' heads are compared instead.
+    CheckRow{.id = Check::kChainHead,
+             .name = "chain_head",
+             .impact = Impact::kWarning,
+             .fails_health = true,
+             .standby_reports = true,
+             .needs_beacon_nodes = true,
+             .obstacle = Obstacle::kChain,
+             .passes = "the beacon nodes' head is at most 8 slots old",
+             .what = "the beacon nodes have no recent block",
+             .advice = "Compare their head with a block explorer's. If it is older, check the logs of the consensus and "
+                       "execution clients.",
+             .alert = "HoldfastAttestationsLost"},
+    CheckRow{.id = Check::kMissedAttestations,
+             .name = "missed_attestations",
+             .impact = Impact::kWarning,
+             .passes =
+                 "signing or publishing did not fail in two consecutive epochs, and no active validator has been in a "
+                 "doppelganger wait since an earlier epoch. On standby: `inclusion` has not failed in this or the last epoch",
+             .what = "some validators keep missing attestations",
+             .advice = "The status page's table of missed duties has the reason. Unless it is a doppelganger wait, check the "
+                       "signers of these validators."},
+    CheckRow{.id = Check::kSyncCommittee,
+             .name = "sync_committee",
+             .impact = Impact::kWarning,
+             .needs_beacon_nodes = true,
+             .passes = "signing or publishing sync committee messages did not fail in each of the last three slots",
+             .what = "sync committee messages keep failing",
+             .advice = "The detail shows the error of the beacon node or the signer; check its log."},
+    CheckRow{.id = Check::kAllDuties,
+             .name = "all_duties",
+             .impact = Impact::kWarning,
+             .needs_beacon_nodes = true,
+             .passes = "this epoch's attester, proposer, sync committee and payload timeliness duties are known",
+             .what = "some duties are not known",
+             .advice = "Unknown duties are missed. The detail shows the beacon node's error; check its log."},
+    CheckRow{.id = Check::kPreparation,
+             .name = "preparation",
+             .impact = Impact::kWarning,
+             .needs_beacon_nodes = true,
+             .passes = "the beacon nodes accept fee recipients, registrations and preferences, and the optional parts of block "
+                       "requests; the chosen block pays your fee recipient",
+             .what = "the beacon nodes reject fee recipients, builder registrations or a part of the block request",
+             .advice = "The detail shows the node's error. If you use a builder, check that the node has one configured and "
+                       "that the relay is reachable."},
+    CheckRow{.id = Check::kProposerSettings,
+             .name = "proposer_settings",
+             .impact = Impact::kWarning,
+             .standby_reports = true,
+             .passes = "every settings file or URL, and a DV node's overrides file, is readable and valid, and no edit is "
+                       "overridden or lost",
+             .what = "the proposer settings cannot be updated",
+             .advice = "The previous settings stay in use. Correct the file, server or stored value that the detail names."},
+    CheckRow{.id = Check::kValidators,
+             .name = "validators",
+             .impact = Impact::kWarning,
+             .needs_beacon_nodes = true,
+             .passes = "the beacon nodes know all validators that were active",
+             .what = "the beacon nodes do not know all validators",
+             .advice = "The beacon nodes' validator lists are incomplete: check their logs. Duties continue."},
+    CheckRow{.id = Check::kClusterNodes,
+             .name = "cluster_nodes",
+             .impact = Impact::kWarning,
+             .passes = "with `--dv-node-dir`: enough DV nodes can sign for consensus and the threshold",
+             .what = "the DV cluster cannot sign",
+             .advice = "Start the nodes that `holdfast distributed status` names.",
+             .alert = "HoldfastDistributedCannotSign",
+             .stop = Stop{"Too few DV peers", StopEnd::kCause,
+                          "Too few nodes of the distributed validator can sign, or this node's key shares are stopped."}},
+    CheckRow{
+        .id = Check::kStandby,
+        .name = "standby",
+        .impact = Impact::kWarning,
+        .passes = "on duty: the other instance, if one is expected, was ready within the last 10 s, and not behind, short of "
+                  "keys or on another branch",
+        .what = "no standby is ready",
+        .advice = "Start the other instance, or check its status to see why it is not ready.",
+        .alert = "HoldfastNoRelief",
+        .other_stop = Stop{"Refused start", StopEnd::kStart,
+                           "Settings, Keymanager data, required slashing-protection data or the other instance's disabled keys "
+                           "cannot be read, and there is no valid copy.",
+                           "Correct what the last lines of the log name, and start the instance.", "HoldfastNobodyOnDuty"}},
+    CheckRow{
+        .id = Check::kMissingKeys,
+        .name = "missing_keys",
+        .impact = Impact::kWarning,
+        .passes = "on the secondary: it is on standby, or has at least as many keys as the primary last had",
+        .what = "some of the primary's keys are missing",
+        .advice = "Restore the primary, or give the secondary the keys. If they were removed on purpose, set `accept-drift` to "
+                  "`keys`.",
+        .alert = "HoldfastSigningStopped",
+        .stop = Stop{"Missing keys", StopEnd::kCause, "The secondary is on duty, and has fewer keys than the primary had."}},
+    CheckRow{.id = Check::kAlarm,
+             .name = "alarm",
+             .impact = Impact::kWarning,
+             .passes = "no pause prevents a needed takeover, and no other process has this instance's name",
+             .what = "operator action is needed",
+             .advice = "End the pause with `holdfast resume`, or stop one of the two processes.",
+             .alert = "HoldfastSigningStopped",
+             .stop = Stop{"Pause or duplicate name", StopEnd::kOperator,
+                          "A pause prevents a takeover that is needed, or two processes have the same instance name."}},
+    CheckRow{.id = Check::kKeymanager,
+             .name = "keymanager",
+             .impact = Impact::kWarning,
+             .standby_reports = true,
+             .passes = "the other instance has confirmed all keys and settings, and every stored keystore is in use",
+             .what = "some keys or settings are not synchronized or not in use",
+             .advice = "Both instances must run and reach each other. After a machine was reinstalled, run holdfast keys pair "
+                       "on it. Repeat an interrupted import."},
+    CheckRow{
+        .id = Check::kDataDir,
+        .name = "data_dir",
+        .impact = Impact::kWarning,
+        .standby_reports = true,
+        .passes = "the data directory is writable",
+        .what = "the data directory is not writable",
+        .advice =
+            "Duties continue, but changes are lost in a restart. Free space, or repair the file system or its permissions."},
+    CheckRow{.id = Check::kCheckpoints,
+             .name = "checkpoints",
+             .impact = Impact::kSafetyStop,
+             .fails_health = true,
+             .obstacle = Obstacle::kChain,
+             .passes = "no instance has an open checkpoint dispute",
+             .what = "beacon nodes are on conflicting branches",
+             .advice = "Repair or remove the beacon nodes on the invalid branch. The dispute ends when the nodes agree or the "
+                       "rival branch is dead, or with the command that the check names.",
+             .alert = "HoldfastSigningStopped",
+             .stop = Stop{"Checkpoint dispute", StopEnd::kCause,
+                          "An instance's beacon nodes follow two live branches, and neither has a threshold of them."}},
+    CheckRow{
+        .id = Check::kLockedOut,
+        .name = "locked_out",
+        .impact = Impact::kSafetyStop,
+        .fails_health = true,
+        .passes = "on duty: the protectors would accept the chain's source checkpoint for every key",
+        .what = "validators are locked out of this chain",
+        .advice =
+            "Wait until the named epoch is justified. After an import, a lift or a protector restart, run `holdfast protection "
+            "complete` if you are sure that the records are complete. Never delete the slashing-protection data.",
+        .alert = "HoldfastSigningStopped",
+        .stop = Stop{"Locked out", StopEnd::kCause,
+                     "A key has signed, or may have signed, a later source checkpoint than this chain has justified."}},
+    CheckRow{.id = Check::kHalts,
+             .name = "halts",
+             .impact = Impact::kSafetyStop,
+             .partial = Partial{Impact::kSafetyStop, "only some validators are halted"},
+             .fails_health = true,
+             .passes = "neither the installation nor a loaded active validator is halted, apart from slashed ones",
+             .what = "validators are halted",
+             .advice = "Read the reason with `holdfast protection halts`, remove the cause, and run `holdfast protection "
+                       "lift`. Never lift the halt of a moved key or a replaced key share: remove it from every instance.",
+             .alert = "HoldfastSigningStopped",
+             .stop = Stop{"Halt", StopEnd::kOperator,
+                          "A second signer was proven, a slashing halted all keys, or an operator halted, moved or replaced a "
+                          "key that is still loaded."}},
+    CheckRow{.id = Check::kConfiguration,
+             .name = "configuration",
+             .impact = Impact::kSafetyStop,
+             .partial = Partial{Impact::kWarning, "it blocks no takeover"},
+             .standby_reports = true,
+             .passes = "on the secondary: no difference from the primary needs attention",
+             .what = "the two instances are configured differently",
+             .advice = "Give both instances the same cluster file and settings, or accept the difference with `accept-drift`; "
+                       "during a change of the protectors, set it to `cluster`.",
+             .alert = "HoldfastSigningStopped",
+             .stop = Stop{"Different cluster or chain", StopEnd::kOperator,
+                          "The secondary has another protector cluster or chain than the primary, so it does not take over."}},
+    CheckRow{
+        .id = Check::kRefusals,
+        .name = "refusals",
+        .impact = Impact::kSafetyStop,
+        .passes = "the protectors refused no attestation in this or the last epoch, and would not refuse the next ones",
+        .what = "the protectors refuse attestations",
+        .advice = "Run `holdfast protection halts`. If nothing is halted, look for another client with the same keys. Admit "
+                  "unknown keys with `holdfast protection import` or `enrol`.",
+        .alert = "HoldfastSigningStopped",
+        .stop =
+            Stop{"Refusal", StopEnd::kCause,
+                 "The protectors refused an attestation in this or the last epoch because of a conflicting record or a halt."},
+        .other_stop = Stop{"Incomplete records", StopEnd::kTime,
+                           "After an import, a lift, a new key, a new protector database, or a protector start that too few "
+                           "peers confirm, the protectors refuse (`below_floor`).",
+                           "Signing resumes in the next epoch. Refusals in a third epoch count as lost attestations.",
+                           "HoldfastDutiesMissed"}},
+    CheckRow{
+        .id = Check::kPairChain,
+        .name = "pair_chain",
+        .impact = Impact::kSafetyStop,
+        .standby_reports = true,
+        .passes = "on the secondary: the instances follow the same branch, or have differed for less than two slots",
+        .what = "the two instances follow different branches",
+        .advice = "Find out which branch is valid, and move duty there with `holdfast failback` or `holdfast failover "
+                  "--force`. The stop ends when the branches join, or one has had no block for two epochs.",
+        .alert = "HoldfastSigningStopped",
+        .stop = Stop{"Chain split", StopEnd::kCause, "The two instances follow different branches. Duty stays where it is."}},
+    CheckRow{
+        .id = Check::kDoppelganger,
+        .name = "doppelganger",
+        .impact = Impact::kSafetyStop,
+        .passes = "no other signer was detected, and no key waits longer than announced",
+        .what = "some validators are suspended",
+        .advice = "Stop any other client with these keys, and check that the beacon nodes follow the chain and report "
+                  "liveness. The wait then ends by itself; a halt must be lifted.",
+        .alert = "HoldfastSigningStopped",
+        .stop = Stop{"Possible second signer", StopEnd::kCause,
+                     "There is evidence of another signer, or a doppelganger wait cannot finish."},
+        .other_stop =
+            Stop{"Doppelganger wait", StopEnd::kTime,
+                 "A key is new or was lifted, the machine may be a clone, or the recent blocks cannot be checked.",
+                 "The key signs after two to three epochs without a sign of another signer.", "HoldfastValidatorsHeldBack"}},
+    CheckRow{
+        .id = Check::kSlashing,
+        .name = "slashing",
+        .impact = Impact::kSafetyStop,
+        .passes = "no validator was slashed since the start, or is stopped by a report of a slashing",
+        .what = "a validator was slashed",
+        .advice =
+            "Find and stop the other client before you lift any halt. A report that another node denies ends after two epochs.",
+        .alert = "HoldfastValidatorSlashed",
+        .stop = Stop{"Slashing", StopEnd::kOperator, "A validator was slashed, or a beacon node reports that it was."}},
+};
+
+constexpr bool follows_the_enum() {
+    for (std::size_t i = 0; i < kCheckRows.size(); ++i) {
+        if (kCheckRows.at(i).id != static_cast<Check>(i)) return false;
+    }
+    return true;
+}
+static_assert(follows_the_enum());
+
+}  // namespace
+
+std::span<const CheckRow> check_rows() { return kCheckRows; }
+
+const CheckRow& row_of(Check check) { return kCheckRows.at(static_cast<std::size_t>(check)); }
+
+const CheckRow* find_row(std::string_view name) {
+    const auto* row = std::ranges::find(kCheckRows, name, &CheckRow::name);
+    return row == kCheckRows.end() ? nullptr : row;
+}
+
+std::string_view class_of(Impact impact) {
+    if (impact == Impact::kUnable) return "unable";
+    return impact == Impact::kSafetyStop ? "safety_stop" : "degraded";
+}
+
+}  // namespace holdfast::health

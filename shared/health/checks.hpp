@@ -1,0 +1,111 @@
+// The table of health checks, and of the ways in which signing stops. Failover, the status page, the commands, notifications,
+// DV readiness and the manual all read it. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string_view>
+
+#include "shared/distributed/readiness.hpp"
+
+namespace holdfast::health {
+
+enum class Check : std::uint8_t {
+    kBeaconNodes,
+    kProtectors,
+    kSigner,
+    kRemoteSigners,
+    kDuties,
+    kDutyLoop,
+    kForks,
+    kLastDuties,
+    kInclusion,
+    kClock,
+    kHeadEvents,
+    kProposals,
+    kChainHead,
+    kMissedAttestations,
+    kSyncCommittee,
+    kAllDuties,
+    kPreparation,
+    kProposerSettings,
+    kValidators,
+    kClusterNodes,
+    kStandby,
+    kMissingKeys,
+    kAlarm,
+    kKeymanager,
+    kDataDir,
+    kCheckpoints,
+    kLockedOut,
+    kHalts,
+    kConfiguration,
+    kRefusals,
+    kPairChain,
+    kDoppelganger,
+    kSlashing
+};
+
+// The effect of a failing check on failover.
+enum class Impact : std::uint8_t {
+    // The instance cannot sign: it does not take over, and any instance that can sign replaces it.
+    kUnable,
+    // Degraded. With any of these three, the instance still replaces one that is down or unable to sign.
+    kLosesDuties,  // its duties fail or are not included in the chain: the other instance is tried
+    kImpaired,     // reduced performance: a secondary that is not impaired replaces the primary
+    kWarning,      // causes no failover
+    // The instance refuses to sign on purpose, and the other one must too. Causes no failover.
+    kSafetyStop,
+};
+
+// What ends a stop.
+enum class StopEnd : std::uint8_t {
+    kTime,      // a routine wait: the check passes, and the alert fires only if the wait lasts too long
+    kCause,     // the stop is a function of current evidence; an operator may have to remove the cause
+    kOperator,  // only a command or a change of configuration
+    kStart,     // the process does not start, so the check is the other instance's
+};
+
+struct Stop {
+    std::string_view name;
+    StopEnd end;
+    std::string_view trigger;
+    // Only of CheckRow::other_stop.
+    std::string_view exit{};
+    std::string_view alert{};
+};
+
+// A lesser way for a check to fail.
+struct Partial {
+    Impact impact;
+    std::string_view when;
+};
+
+struct CheckRow {
+    Check id;
+    std::string_view name;  // in JSON and metrics
+    Impact impact;
+    std::optional<Partial> partial{};
+    bool fails_health{false};        // it costs attestations, so /healthz fails even if no duty moves; not if partial
+    bool standby_reports{false};     // the instance on duty cannot see this fault of a standby
+    bool needs_beacon_nodes{false};  // it is not listed while `beacon_nodes` fails
+    std::optional<distributed::Obstacle> obstacle{};  // what a DV node tells its peers; not if partial
+    std::string_view passes;                          // follows "Passes when"
+    std::string_view what;                            // follows "On duty, but"
+    std::string_view advice;                          // complete sentences
+    std::string_view alert{"HoldfastCheckBad"};       // in packaging/prometheus
+    std::optional<Stop> stop{};                       // the one that a failure reports
+    std::optional<Stop> other_stop{};                 // a routine wait, or a stop of the other instance
+};
+
+[[nodiscard]] std::span<const CheckRow> check_rows();
+[[nodiscard]] const CheckRow& row_of(Check check);
+// Null for a check of another release.
+[[nodiscard]] const CheckRow* find_row(std::string_view name);
+
+[[nodiscard]] constexpr bool moves_duty(Impact impact) { return impact != Impact::kWarning && impact != Impact::kSafetyStop; }
+// "unable", "degraded" or "safety_stop".
+[[nodiscard]] std::string_view class_of(Impact impact);
+
+}  // namespace holdfast::health
