@@ -15,9 +15,10 @@ enum class Redundancy : std::uint8_t {
     kUnsuited,          // on standby, and would miss duties
     kNoSpareProtector,  // among those that it reaches
     kUnconfirmed,       // of the other instance: its last report is too old
+    kRefused,           // the protectors would refuse some of its attestations
 };
-inline constexpr std::array<std::string_view, 6> kRedundancyNames{
-    "unknown", "ready", "paused", "unsuited", "no_spare_protector", "unconfirmed"};
+inline constexpr std::array<std::string_view, 7> kRedundancyNames{
+    "unknown", "ready", "paused", "unsuited", "no_spare_protector", "unconfirmed", "refused"};
 // The secondary sends its own with each poll.
 inline constexpr const char* kRedundancyHeader = "holdfast-redundancy";
 

@@ -381,7 +381,7 @@ void Program::Impl::on_primary_polled(const healthcheck::PolledAnswer& answer) {
     if (engine_ && update_last_fork(configuration_, nodes_->spec())) driver_->use_configuration(configuration_);
     driver_->on_poll(answer);
     if (answer.health) peer_report_ = {answer.health->redundancy, clock_.steady()};
-    peer_->report(own_redundancy(driver_->coordinator(), *quorum_));
+    peer_->report(own_redundancy(driver_->coordinator(), *engine_));
 }
 
 Result<protection::QuorumClient*> Program::Impl::make_quorum() {

@@ -14,6 +14,7 @@ constexpr std::string_view kNoParameter{};
 
 constexpr std::array kRoutes{
     Route{"POST", "/v1/attestations", kNoParameter, Call::kAttestations, kInstances, In::kBody, When::kVoting, true},
+    Route{"POST", "/v1/attestations/preview", kNoParameter, Call::kPreview, kInstances, In::kBody, When::kVoting, true},
     Route{"POST", "/v1/blocks", kNoParameter, Call::kBlocks, kInstances, In::kBody, When::kVoting, true},
     Route{"POST", "/v1/generations", kNoParameter, Call::kAcquire, kInstances, In::kBody, When::kVoting},
     Route{"POST", "/v1/heartbeats", kNoParameter, Call::kBeat, kInstances, In::kBody, When::kAlways},

@@ -12,6 +12,7 @@ namespace holdfast::protector {
 
 enum class Call : std::uint8_t {
     kAttestations,
+    kPreview,
     kBlocks,
     kAcquire,
     kBeat,

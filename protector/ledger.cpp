@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "shared/protection/preview.hpp"
 #include "shared/protection/rules.hpp"
 
 namespace holdfast::protector {
@@ -154,6 +155,19 @@ Applied Ledger::apply_batch(const BatchOf& batch, std::string& row) {
 
 Applied Ledger::apply_one(const AttestationBatch& batch, std::string& row) {
     Applied applied = apply_batch<AttestationMark>(batch, row);
+    if (!std::ranges::all_of(applied.verdicts, &Verdict::yes)) applied.lockout = find_lockout(batch);
+    return applied;
+}
+
+Applied Ledger::preview(const AttestationBatch& batch) const {
+    Applied applied;
+    applied.tenure = facts_.tenure;
+    const VotingTerms terms = terms_for(batch.asker);
+    for (const PublicKey& key : batch.keys) {
+        const Validator* known = find(key);
+        applied.verdicts.push_back(
+            preview_attestation(known == nullptr ? ValidatorRecord{} : known->record, batch.marks.front(), terms));
+    }
     if (!std::ranges::all_of(applied.verdicts, &Verdict::yes)) applied.lockout = find_lockout(batch);
     return applied;
 }

@@ -136,6 +136,8 @@ public:
     // nothing changed. A key's second message in a batch is decided after its first.
     Applied apply(const Command& command, std::string& row);
 
+    // The verdicts of preview_attestation() on the first mark, whatever the generation.
+    [[nodiscard]] Applied preview(const AttestationBatch& batch) const;
     // A new member's memory: everything of `plan`, as journal text.
     void rejoin(const protection::RejoinPlan& plan, std::string& row);
 

@@ -65,6 +65,7 @@ Task<net::Reply> Service::answer_metrics(net::ServerRequest request) {
 Service::Answer Service::perform(Question& question) {
     switch (question.route.call) {
         case Call::kAttestations: return attestations(question);
+        case Call::kPreview: return preview(question);
         case Call::kBlocks: return blocks(question);
         case Call::kAcquire: return acquire(question);
         case Call::kBeat: return beat(question);

@@ -77,6 +77,7 @@ private:
     protection::Heartbeats heartbeats_;
     ConnectedClients clients_;
     Twins twins_;
+    std::pair<std::string, SteadyTime> refusal_;  // StatusAnswer::refusal, and when it expires
     DisputeStore disputes_{std::move(parts_.disputes), parts_.workers};
     HaltStore halts_{std::move(parts_.halts), parts_.store, parts_.membership, parts_.workers};
 
@@ -85,6 +86,7 @@ private:
     // service_verdicts.cpp
     [[nodiscard]] Asker make_asker(const Question& question, const protection::RequestHead& head) const;
     Answer attestations(Question& question);
+    Answer preview(Question& question);
     Answer blocks(Question& question);
     template <class Mark>
     Answer render_verdicts(Question& question, protection::RequestHead head, std::vector<PublicKey> keys,

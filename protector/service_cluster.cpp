@@ -163,6 +163,7 @@ protection::StatusAnswer Service::status(const protection::ClusterId& cluster) c
     answer.bound = membership.bound();
     answer.restart_bound = membership.restart_bound();
     answer.locked_out = membership.locked_out();
+    if (parts_.clock.steady() < refusal_.second) answer.refusal = refusal_.first;
     answer.lagging_source = membership.lagging_source();
     answer.uptime_seconds = static_cast<std::uint64_t>((parts_.clock.steady() - started_) / std::chrono::seconds{1});
     answer.certificate_expires = unix_seconds(parts_.certificates.certificate_expires());

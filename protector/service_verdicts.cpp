@@ -5,6 +5,7 @@
 #include "protector/service.hpp"
 #include "shared/base/log.hpp"
 #include "shared/ethereum/signing_root.hpp"
+#include "shared/protection/preview.hpp"
 #include "shared/protection/wire.hpp"
 
 namespace holdfast::protector {
@@ -22,6 +23,16 @@ constexpr std::size_t kInlineKeysMax = 512;  // rendering the JSON of so many ta
 template <class Mark>
 const Mark& mark_of(const std::vector<Mark>& marks, std::size_t i) {
     return marks.size() == 1 ? marks.front() : marks[i];
+}
+
+std::string describe_lasting_refusal(const protection::AttestationRequest& request, const std::vector<Verdict>& verdicts) {
+    const AttestationMark& mark = request.marks.front();
+    for (std::size_t i = 0; i < verdicts.size(); ++i) {
+        if (verdicts[i].yes() || verdicts[i].reason == protection::Reason::kHalted || ends_with_time(verdicts[i], mark.target))
+            continue;
+        return "it would refuse the next attestation of " + to_short_hex(request.keys[i]) + ": " + explain(verdicts[i], mark);
+    }
+    return {};
 }
 
 Command make_command(const protection::AttestationRequest& request, Asker asker) {
@@ -55,7 +66,7 @@ void Service::log_refusals(const Question& question, const std::vector<PublicKey
 template <class Mark>
 Service::Answer Service::render_verdicts(Question& question, protection::RequestHead head, std::vector<PublicKey> keys,
                                          std::vector<Mark> marks, Applied applied) {
-    log_refusals(question, keys, marks, applied);
+    if (question.route.call != Call::kPreview) log_refusals(question, keys, marks, applied);
     protection::AnswerHead answer{parts_.membership.node(), head.request_id, applied.tenure, applied.position};
     if (question.octets()) {
         co_return net::make_response(200, std::string{protection::kOctetType},
@@ -117,6 +128,30 @@ Service::Answer Service::attestations(Question& question) {
     }
     HttpResponse response = co_await render_verdicts(question, std::move(request.head), std::move(request.keys),
                                                      std::move(request.marks), std::move(*applied));
+    co_return response;
+}
+
+Service::Answer Service::preview(Question& question) {
+    const auto parser =
+        question.octets() ? &protection::wire::decode_attestation_request : &protection::parse_attestation_request;
+    auto parsed = co_await parse(question, parser);
+    if (!parsed) co_return make_error(400, parsed.error().message);
+    protection::AttestationRequest& request = parsed.value();
+    Refused refused = refuse(question, request.head);
+    if (refused) co_return std::move(*refused);
+    if (!request.data) co_return make_error(400, "a preview needs the attestation data");
+    request.marks = {AttestationMark{request.data->source.epoch, request.data->target.epoch, Root{}}};
+    AttestationBatch batch{request.keys, request.marks, request.data, make_asker(question, request.head)};
+    Applied applied = co_await parts_.store.preview(std::move(batch));
+    applied.position = parts_.store.position();
+    // The status follows the instance on duty: a standby may be on another chain.
+    if (request.head.generation >= applied.tenure.generation && request.data->target.epoch == parts_.membership.now().epoch) {
+        parts_.membership.on_verdicts(*request.data, applied.lockout);
+        refusal_ = {describe_lasting_refusal(request, applied.verdicts),
+                    parts_.clock.steady() + 2 * parts_.membership.cluster().chain.slot_duration};
+    }
+    HttpResponse response = co_await render_verdicts(question, std::move(request.head), std::move(request.keys),
+                                                     std::move(request.marks), std::move(applied));
     co_return response;
 }
 

@@ -80,6 +80,7 @@ public:
     Task<Applied> apply(Command command);
 
     // Read in order with the commands: they see all that was answered before.
+    Task<Applied> preview(AttestationBatch batch);
     Task<std::vector<protection::RecordGroup>> records_for(Epoch target, bool with_earlier = false);
     Task<std::vector<protection::MemberRecords::Entry>> all_records();
     Task<std::optional<protection::ValidatorRecord>> record(PublicKey key);

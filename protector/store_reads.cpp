@@ -16,6 +16,11 @@ Task<Answer> Store::read(std::function<Answer()> look) {
     co_return std::move(**answer);
 }
 
+Task<Applied> Store::preview(AttestationBatch batch) {
+    std::function<Applied()> look = [this, batch = std::move(batch)] { return ledger_.preview(batch); };
+    co_return co_await read(std::move(look));
+}
+
 Task<std::vector<protection::RecordGroup>> Store::records_for(Epoch target, bool with_earlier) {
     std::function<std::vector<protection::RecordGroup>()> look = [this, target, with_earlier] {
         return ledger_.records_for(target, with_earlier);

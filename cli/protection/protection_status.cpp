@@ -166,6 +166,7 @@ Problems find_problems(const Cluster& cluster, const std::vector<ProtectorProbe>
         if (seen.answer->state != "voting") {
             problems.push_back(seen.member + ": " + seen.answer->state + ": " + seen.answer->detail);
         }
+        if (seen.status.votes() && !seen.answer->refusal.empty()) problems.push_back(seen.member + ": " + seen.answer->refusal);
         look_at_certificates(seen, now, problems);
         if (!seen.answer->twin.empty()) {
             problems.push_back(seen.member + ": another machine, " + seen.answer->twin +

@@ -17,9 +17,13 @@ constexpr const char* kWaitProgram = "holdfast protection wait";
 // For example "p3 is not available before 20:01:31"; empty if all of `names` are available.
 std::string describe_missing(const std::vector<ProtectorProbe>& members, const Words& names) {
     const WallTime now = wall_now();
+    const auto refuses = [](const ProtectorProbe& seen) { return seen.answer && !seen.answer->refusal.empty(); };
     std::string text;
     for (const ProtectorProbe& seen : members) {
         const bool wanted = names.empty() || std::ranges::find(names, seen.member) != names.end();
+        // No restart can make it worse for a key that all protectors refuse.
+        if (wanted && seen.status.votes() && refuses(seen) && !std::ranges::all_of(members, refuses))
+            text += (text.empty() ? "" : "; ") + seen.member + ": " + seen.answer->refusal;
         if (!wanted || seen.status.votes()) continue;
         text += (text.empty() ? "" : "; ") + seen.member;
         const auto from = std::max(seen.status.attests_from, seen.status.proposes_from);

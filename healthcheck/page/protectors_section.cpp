@@ -74,6 +74,13 @@ std::vector<Problem> find_protector_problems(const Protectors& protectors, WallT
                                 {}});
         }
         if (!member.votes()) problems.push_back(unavailable_problem(member, now));
+        if (member.votes() && member.dissents) {
+            problems.push_back({false,
+                                "Protector " + member.name + " would refuse some attestations",
+                                "The others approve them, so do not stop one of those.",
+                                "holdfast protection status shows the cause, unless it ends with this epoch.",
+                                {}});
+        }
     }
     return problems;
 }

@@ -52,7 +52,11 @@ VerdictLine own_signing_line(const HealthDocument& health, std::size_t signers, 
                            all + " in the doppelganger check"};
     }
     if (signers == 0) return {false, "NOT YET: no validator is active on the chain"};
-    if (end_of_planned_waits(health)) return {false, "NOT YET: the protectors wait after their start"};
+    if (end_of_planned_waits(health)) {
+        const bool all_wait = find_failing(health.checks, Check::kProtectors) != nullptr;
+        return {false, all_wait ? "NOT YET: the protectors wait after their start"
+                                : "NOT YET FOR ALL VALIDATORS: the protectors wait with keys that are new or were imported"};
+    }
     return {true, "yes, by " + health.instance + ", for " + all};
 }
 
@@ -84,6 +88,7 @@ std::string redundancy_problem(Redundancy redundancy, const std::string& instanc
         case Redundancy::kUnsuited: return "NOT READY: " + instance + " is behind, short of keys or on another branch";
         case Redundancy::kNoSpareProtector: return "AT RISK: " + instance + " reaches no spare protector";
         case Redundancy::kUnconfirmed: return "NOT CONFIRMED: there is no connection to " + instance;
+        case Redundancy::kRefused: return "NOT READY: the protectors would refuse attestations of " + instance;
         default: return {};
     }
 }

@@ -131,7 +131,7 @@ Task<Result<void>> DistributedRuntime::check_reshared_history(SteadyTime deadlin
 
 Task<void> DistributedRuntime::watch_shares(beacon::BeaconNodes& nodes, const validator::ValidatorSet& validators,
                                             const duties::ProposerSettings& proposers) {
-    ShareWatch watch{{deps_.clock, deps_.workers, deps_.http, deps_.cluster, folder_, *quorum_, nodes, validators}};
+    ShareWatch watch{{deps_.clock, deps_.workers, deps_.cluster, folder_, *quorum_, nodes, validators}};
     const ethereum::SlotClock slots{nodes.spec(), nodes.genesis().time};
     distributed::Readiness reported;
     for (;;) {

@@ -12,21 +12,9 @@ namespace holdfast::instance {
 
 namespace {
 
-// Records that are read per slot. An import or a new database blocks all shares alike; a single one is found in its turn.
-constexpr std::size_t kRecordsPerSlot = 4;
-
 // A slashed validator stays halted, and its attestations no longer count.
 bool needs_signatures(const beacon::Validator& validator) {
     return validator.status.starts_with("active") && validator.status != "active_slashed";
-}
-
-// Whether a protector with this record refuses current duties that the share has not signed here. A floor has no signing root.
-bool is_blocked(const protection::ValidatorRecord& record, const protection::ChainTime& now) {
-    const auto& attestation = record.attestation;
-    const auto& block = record.block;
-    return (record.bound.is_set() && record.bound.target >= now.epoch) ||
-           (attestation && attestation->signing_root.is_zero() && attestation->target >= now.epoch) ||
-           (block && block->signing_root.is_zero() && block->slot >= now.slot);
 }
 
 }  // namespace
@@ -40,7 +28,6 @@ Task<ShareWatch::State> ShareWatch::look() {
     const Result<bool>& has_receipt = on_disk.first;
     State state;
     std::vector<PublicKey> missing = std::move(on_disk.second);
-    std::vector<PublicKey> active_shares;
     bool all_halted = true;
     bool some_halted = false;
     const std::vector<distributed::DistributedValidator>& all = deps_.folder.lock.validators;
@@ -52,7 +39,6 @@ Task<ShareWatch::State> ShareWatch::look() {
         const std::optional<beacon::Validator> known = deps_.validators.find(key);
         if (!known || !needs_signatures(*known)) continue;
         some_halted = some_halted || halted;
-        active_shares.push_back(all[i].public_shares[deps_.folder.node]);
         state.validators_in_use = i + 1;
     }
     if (has_receipt && has_receipt.value() && !all_halted) co_await halt_shares();
@@ -62,11 +48,9 @@ Task<ShareWatch::State> ShareWatch::look() {
         co_return state;
     }
     const protection::ChainTime now = protection::chain_time_at(deps_.cluster.chain, deps_.clock.now());
-    co_await check_records(std::move(active_shares), now);
     co_await check_missing(std::move(missing), now.epoch);
     if (some_halted) state.obstacles.add(Obstacle::kHalts);
     if (missing_are_active_) state.obstacles.add(Obstacle::kMissingShares);
-    if (is_blocked_) state.obstacles.add(Obstacle::kRecords);
     co_return state;
 }
 
@@ -91,31 +75,6 @@ Task<void> ShareWatch::check_missing(std::vector<PublicKey> missing, Epoch epoch
     if (!found) co_return;
     missing_checked_ = epoch;
     missing_are_active_ = std::ranges::any_of(found.value(), needs_signatures);
-}
-
-Task<void> ShareWatch::check_records(std::vector<PublicKey> shares, protection::ChainTime now) {
-    std::vector<PublicKey> sample;
-    for (std::size_t i = 0; i < std::min(kRecordsPerSlot, shares.size()); ++i)
-        sample.push_back(shares[(next_sample_ + i) % shares.size()]);
-    if (sample.empty()) {
-        is_blocked_ = false;
-        co_return;
-    }
-    auto call = protection::records_call(sample);
-    protection::CallOptions options{.timeout = deps_.nodes.spec().slot_duration() / 2};
-    const auto replies = co_await protectors_.send(std::move(call), std::move(options));
-    // Too few protectors are an obstacle of their own.
-    if (protection::count_ok(replies) < deps_.cluster.quorum) co_return;
-    is_blocked_ = std::ranges::any_of(sample, [&](const PublicKey& share) {
-        const auto would_approve = [&](const protection::Reply<protection::RecordList>& reply) {
-            return reply.ok && std::ranges::none_of(reply.value, [&](const auto& entry) {
-                       return entry.key == share && is_blocked(entry.record, now);
-                   });
-        };
-        return static_cast<std::size_t>(std::ranges::count_if(replies, would_approve)) < deps_.cluster.quorum;
-    });
-    // A blocked sample is read again until the block ends.
-    if (!is_blocked_) next_sample_ += kRecordsPerSlot;
 }
 
 }  // namespace holdfast::instance

@@ -9,7 +9,7 @@
 #include "shared/beacon/beacon_nodes.hpp"
 #include "shared/distributed/lock/node_folder.hpp"
 #include "shared/distributed/readiness.hpp"
-#include "shared/protection/admin_client.hpp"
+#include "shared/protection/cluster.hpp"
 #include "shared/protection/quorum_client.hpp"
 #include "shared/validator/validator_set.hpp"
 
@@ -21,7 +21,6 @@ public:
     struct Dependencies {
         Clock& clock;
         WorkerPool& workers;
-        net::HttpClient& http;  // to the protectors
         const protection::Cluster& cluster;
         const distributed::NodeFolder& folder;
         protection::QuorumClient& quorum;  // takes validator keys
@@ -33,22 +32,18 @@ public:
         std::size_t validators_in_use{0};  // of the lock's validators, up to the last active one
     };
 
-    explicit ShareWatch(Dependencies deps) : deps_{deps}, protectors_{deps.clock, deps.http, deps.cluster} {}
+    explicit ShareWatch(Dependencies deps) : deps_{deps} {}
 
     Task<State> look();
 
 private:
     Dependencies deps_;
-    protection::AdminClient protectors_;
     std::vector<PublicKey> missing_;  // validators without a loaded share
     std::optional<Epoch> missing_checked_;
     bool missing_are_active_{false};
-    std::size_t next_sample_{0};
-    bool is_blocked_{false};
 
     Task<void> halt_shares();
     Task<void> check_missing(std::vector<PublicKey> missing, Epoch epoch);
-    Task<void> check_records(std::vector<PublicKey> shares, protection::ChainTime now);
 };
 
 }  // namespace holdfast::instance

@@ -63,9 +63,18 @@ void SignatureTester::request_own(std::size_t requester) {
 Task<void> SignatureTester::sign_for_requesters() {
     while (!requesters_.empty()) {
         std::vector<PublicKey> ours = deps_.signer.keys();
-        std::erase_if(ours, [this](const PublicKey& share) {
+        // Halted and unknown keys are refused whatever the checkpoints, also before their deposit.
+        std::vector<PublicKey> validators = keys_.validator_keys_of(ours);
+        const ethereum::AttestationData any_data;
+        const protection::Preview preview =
+            co_await deps_.quorum.preview(any_data, std::move(validators), Slot{}, deps_.clock.steady() + kTestPause / 2);
+        std::set<PublicKey> unknown;
+        for (const auto& [key, verdict] : preview.refusals) {
+            if (verdict.reason == protection::Reason::kUnknownValidator) unknown.insert(key);
+        }
+        std::erase_if(ours, [&](const PublicKey& share) {
             const PublicKey validator = keys_.validator_key_of(share);
-            return validator == share || deps_.quorum.is_halted(validator);
+            return validator == share || deps_.quorum.is_halted(validator) || unknown.contains(validator);
         });
         const auto made = co_await deps_.signer.sign(message_, std::move(ours), signing::Urgency::kAhead);
         Shares shares;

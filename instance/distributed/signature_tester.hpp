@@ -28,8 +28,8 @@ public:
         signing::SigningDoor& signer;  // signs with this node's shares
         const distributed::ClusterLock& lock;
         std::size_t me{0};
-        Domain domain;                           // for test_message()
-        const protection::QuorumClient& quorum;  // takes validator keys
+        Domain domain;                     // for test_message()
+        protection::QuorumClient& quorum;  // takes validator keys
     };
     explicit SignatureTester(Dependencies deps);
 

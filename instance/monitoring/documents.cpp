@@ -43,7 +43,7 @@ void fill_chain(const Parts& parts, StatusDocument& document) {
     document.slots_per_epoch = parts.nodes->spec().slots_per_epoch();
     document.slot_duration = parts.nodes->spec().slot_duration();
     // Off duty nothing is lost by a restart.
-    const bool covered = !parts.role.on_duty() || parts.role.other_ready();
+    const bool covered = !parts.role.on_duty() || (parts.role.other_ready() && peer_redundancy(parts) != Redundancy::kRefused);
     const bool other_performs = !parts.role.on_duty() && document.other && document.other->on_duty && document.other->ready;
     validator::Upcoming upcoming = parts.engine->upcoming();
     const std::optional<Slot> next_proposal = upcoming.next_proposal;
@@ -116,10 +116,11 @@ bool update_last_fork(healthcheck::Configuration& configuration, const ethereum:
     return std::exchange(configuration.last_fork, fork) != fork;
 }
 
-Redundancy own_redundancy(const healthcheck::Coordinator& coordinator, const protection::QuorumClient& quorum) {
-    const std::vector<protection::MemberStatus> members = quorum.members();
-    if (members.size() > quorum.quorum() && !protection::find_spare(members, quorum.quorum()).one_may_stop)
+Redundancy own_redundancy(const healthcheck::Coordinator& coordinator, const validator::Engine& engine) {
+    const std::vector<protection::MemberStatus> members = engine.protectors();
+    if (members.size() > engine.quorum() && !protection::find_spare(members, engine.quorum()).one_may_stop)
         return Redundancy::kNoSpareProtector;
+    if (engine.expected_refusals().lasting()) return Redundancy::kRefused;
     if (coordinator.role().paused()) return Redundancy::kPaused;
     return coordinator.role().on_duty() || coordinator.well() ? Redundancy::kReady : Redundancy::kUnsuited;
 }
@@ -147,7 +148,7 @@ HealthDocument make_health(const Parts& parts) {
     if (parts.quorum != nullptr) document.generation = parts.quorum->generation();
     if (parts.driver != nullptr) {
         parts.driver->coordinator().describe(document);
-        document.redundancy = own_redundancy(parts.driver->coordinator(), *parts.quorum);
+        document.redundancy = own_redundancy(parts.driver->coordinator(), *parts.engine);
         document.has_evidence = parts.engine->evidence()->has_claims();
         const validator::ValidatorSet& validators = parts.engine->validators();
         healthcheck::describe_signing(document, validators.active().size(), validators.held_back());

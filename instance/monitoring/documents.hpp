@@ -46,7 +46,7 @@ struct Parts {
 bool update_last_fork(healthcheck::Configuration& configuration, const ethereum::ChainSpec& spec);
 
 [[nodiscard]] healthcheck::Redundancy own_redundancy(const healthcheck::Coordinator& coordinator,
-                                                     const protection::QuorumClient& quorum);
+                                                     const validator::Engine& engine);
 // For the service manager.
 [[nodiscard]] std::string status_line(const Parts& parts);
 [[nodiscard]] bool has_started(const Parts& parts);

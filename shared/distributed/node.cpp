@@ -65,7 +65,8 @@ void DistributedNode::set_readiness(Readiness readiness) {
 }
 
 DistributedNode::Availability DistributedNode::availability() const {
-    return {nodes_, std::max(threshold_, quorum_), transport_.unavailable(), of_shares_.has(Obstacle::kStopped)};
+    return {nodes_, std::max(threshold_, quorum_), transport_.unavailable(), of_shares_.has(Obstacle::kStopped),
+            transport_.waiting_for_protectors()};
 }
 
 }  // namespace holdfast::distributed

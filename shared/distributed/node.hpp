@@ -65,6 +65,7 @@ public:
         std::size_t needed{0};                             // the larger of threshold and QBFT quorum
         std::map<std::size_t, std::string> unavailable{};  // see Transport::unavailable()
         bool stopped{false};                               // this node's key shares are permanently stopped
+        std::size_t waiting{0};                            // see Transport::waiting_for_protectors()
         [[nodiscard]] std::size_t signers() const { return nodes - unavailable.size(); }
     };
     [[nodiscard]] Availability availability() const;

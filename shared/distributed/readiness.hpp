@@ -40,7 +40,7 @@ inline constexpr std::array kObstacles{
     ObstacleText{Obstacle::kHalts, "halts", "the key shares of some active validators are halted"},
     ObstacleText{Obstacle::kMissingShares, "missing_shares", "the key shares of some active validators are missing"},
     ObstacleText{Obstacle::kRecords, "records",
-                 "its protectors block signing for now, to cover missing slashing-protection data"},
+                 "its protectors block signing for now: slashing-protection data is missing or conflicts"},
     ObstacleText{Obstacle::kChain, "chain", "its beacon nodes have no recent block, or are on conflicting branches"},
     ObstacleText{Obstacle::kOther, "other", "a reason that this release does not know"},
 };
@@ -54,6 +54,7 @@ struct Readiness {
     friend bool operator==(const Readiness&, const Readiness&) = default;
 
     void add(Obstacle obstacle) { obstacles |= static_cast<std::uint16_t>(obstacle); }
+    void remove(Obstacle obstacle) { obstacles &= static_cast<std::uint16_t>(~static_cast<unsigned>(obstacle)); }
     [[nodiscard]] bool has(Obstacle obstacle) const { return (obstacles & static_cast<std::uint16_t>(obstacle)) != 0; }
     [[nodiscard]] bool can_sign() const { return obstacles == 0; }
     // An obstacle of single validators, or a gap in the chain, may be on all nodes at once. It must not leave them without

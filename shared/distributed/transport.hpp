@@ -66,6 +66,8 @@ public:
     virtual void set_readiness(const Readiness& /*readiness*/) {}
     // Called once per slot with the counts that became final in it, indexed by node.
     virtual void report_participation(std::span<const Participation> /*nodes*/) {}
+    // How many connected nodes lack only the approval of their protectors.
+    [[nodiscard]] virtual std::size_t waiting_for_protectors() const { return 0; }
     // The nodes that cannot sign together with this one, each with the reason. May include this node.
     [[nodiscard]] virtual std::map<std::size_t, std::string> unavailable() const {
         std::map<std::size_t, std::string> nodes;

@@ -11,6 +11,6 @@ holdfast_module(protection
             disputes.cpp dispute_messages.cpp http_quorum_disputes.cpp http_quorum_records.cpp key_record.cpp
             halt_messages.cpp halt_records.cpp http_quorum_halts.cpp
             admin_calls.cpp admin_client.cpp import_check.cpp
-            bound.cpp
+            bound.cpp preview.cpp
     LINKS base net ethereum)
 target_link_libraries(holdfast_protection PRIVATE PkgConfig::TOMLPLUSPLUS)

@@ -163,12 +163,38 @@ void HttpQuorumClient::note_keys(const std::vector<PublicKey>& keys, SteadyTime 
     loaded_ = std::move(loaded);
 }
 
-Task<Decision> HttpQuorumClient::ask(std::shared_ptr<Round> round, std::string path, Body body, SteadyTime deadline) {
-    // An age does not depend on this machine's wall clock. It is in the query, which older protectors ignore.
+// An age does not depend on this machine's wall clock. It is in the query, which older protectors ignore.
+std::string HttpQuorumClient::keys_age(const std::vector<PublicKey>& keys) {
     const SteadyTime now = clock_.steady();
     Duration age = Duration::max();
-    for (const PublicKey& key : round->keys) age = std::min(age, now - loaded_.try_emplace(key, now).first->second);
-    path += std::string{kKeysAgeParameter} + "=" + std::to_string(age / std::chrono::milliseconds{1});
+    for (const PublicKey& key : keys) age = std::min(age, now - loaded_.try_emplace(key, now).first->second);
+    return std::string{kKeysAgeParameter} + "=" + std::to_string(age / std::chrono::milliseconds{1});
+}
+
+Task<Preview> HttpQuorumClient::preview(ethereum::AttestationData data, std::vector<PublicKey> keys, Slot live_slot,
+                                        SteadyTime deadline) {
+    const auto body = std::make_shared<const std::string>(wire::encode_attestation_request(make_head(), data, Domain{}, keys));
+    const std::string query = keys_age(keys) + "&" + std::string{kLiveSlotParameter} + "=" + to_string(live_slot);
+    const auto responses = std::make_shared<std::vector<MemberPreview>>(members_.size());
+    TaskGroup asking{requests_.executor()};
+    for (std::size_t i = 0; i < members_.size(); ++i) {
+        std::shared_ptr<MemberPreview> response{responses, &(*responses)[i]};
+        if (members_[i]->status().decides())
+            asking.spawn("preview at protector", members_[i]->preview(query, body, keys.size(), std::move(response), deadline));
+    }
+    co_await asking.join();
+    Preview preview = combine_previews(*responses, quorum(), keys, data.target.epoch);
+    // A protector that reports a wait of its own is available as soon as that ends.
+    const std::vector<MemberStatus> states = members();
+    dissent_until_.clear();
+    for (const std::size_t i : preview.dissenters) {
+        if (states[i].votes()) dissent_until_[i] = clock_.steady() + 2 * options_.cluster.chain.slot_duration;
+    }
+    co_return preview;
+}
+
+Task<Decision> HttpQuorumClient::ask(std::shared_ptr<Round> round, std::string path, Body body, SteadyTime deadline) {
+    path += keys_age(round->keys);
     promises_.reset();
     round->counted_until = clock_.steady() + options_.cluster.chain.slot_duration;
     round->counted_until_wall = clock_.now() + options_.cluster.chain.slot_duration;

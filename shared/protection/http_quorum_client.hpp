@@ -47,6 +47,8 @@ public:
                                  SteadyTime deadline) override;
     void note_keys(const std::vector<PublicKey>& keys, SteadyTime when) override;
     void note_live_chain(const ethereum::AttestationData& data, Slot live_slot) override { live_.emplace(data, live_slot); }
+    Task<Preview> preview(ethereum::AttestationData data, std::vector<PublicKey> keys, Slot live_slot,
+                          SteadyTime deadline) override;
     Task<Result<Promise>> acquire(SteadyTime deadline) override;
     Task<Result<AdoptionPlan>> adoption(Epoch target, SteadyTime deadline) override;
     Task<Result<std::vector<PublicKey>>> used_since(Epoch first, SteadyTime deadline) override;
@@ -105,12 +107,14 @@ private:
     std::map<std::string, Told> told_;  // by each member, in answer to its last heartbeat
     Notifier beat_wanted_;
     std::unordered_set<PublicKey> halted_;
+    std::map<std::size_t, SteadyTime> dissent_until_;                   // by member: see MemberStatus::dissents
     std::map<std::string, std::unordered_set<PublicKey>> older_flags_;  // last reported by each member without halt records
     // The responses to the last request for a generation. Their records are current until we ask for an approval.
     std::shared_ptr<Gathering<AcquireAnswer>> promises_;
 
     [[nodiscard]] RequestHead make_head();
     [[nodiscard]] std::vector<std::string> names() const;
+    [[nodiscard]] std::string keys_age(const std::vector<PublicKey>& keys);
     Task<Decision> ask(std::shared_ptr<Round> round, std::string path, Body body, SteadyTime deadline);
     Task<std::size_t> ask_in_order(std::shared_ptr<Round> round, std::string path, Body body, SteadyTime deadline);
     Task<void> wait(std::shared_ptr<Round> round, SteadyTime deadline);

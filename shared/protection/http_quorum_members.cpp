@@ -34,6 +34,8 @@ std::vector<MemberStatus> HttpQuorumClient::members() const {
         const std::optional<SteadyTime> timed_out = member->unresponsive_at();
         status.unresponsive = timed_out && clock_.steady() - *timed_out < timeouts_expire;
         if (status.unresponsive && status.decides()) status.detail = "requests for approval time out: check its disk";
+        const auto dissent = dissent_until_.find(result.size() - 1);
+        status.dissents = dissent != dissent_until_.end() && clock_.steady() < dissent->second;
     }
     mark_slow_clocks(result, options_.cluster.chain);
     return result;

@@ -22,7 +22,9 @@ WallTime clock_origin(const MemberStatus& member, const ChainIdentity& chain) {
     return start_of(member.slot.value, chain) - member.slot_reported_at.time_since_epoch();
 }
 
-bool approves_now(const MemberStatus& member) { return member.votes() && !member.slow_clock && !member.unresponsive; }
+bool approves_now(const MemberStatus& member) {
+    return member.votes() && !member.slow_clock && !member.unresponsive && !member.dissents;
+}
 
 std::optional<WallTime> if_ahead(WallTime when, WallTime now) { return when > now ? std::optional{when} : std::nullopt; }
 

@@ -44,6 +44,8 @@ struct MemberStatus {
     // As last reported (StatusAnswer). A lockout does not affect attests(): only further requests show that it has ended.
     Bound restart_bound{};
     bool locked_out{false};
+    // It would refuse the next attestation of a key that a quorum approves.
+    bool dissents{false};
 
     // It responds with verdicts and promises, although they may all be refusals.
     [[nodiscard]] bool decides() const {

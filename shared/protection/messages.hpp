@@ -169,6 +169,7 @@ struct StatusAnswer {
     Bound bound;  // the higher of its own; older versions send none
     Bound restart_bound;
     bool locked_out{false};               // one of them refuses the source of current attestations
+    std::string refusal{};                // why it would refuse a key of the instance on duty, apart from halts and waits
     std::optional<Epoch> lagging_source;  // of a recent request, if it was older than the epoch before its target
     std::uint64_t uptime_seconds{0};
     std::optional<std::int64_t> certificate_expires;  // Unix seconds; of its own certificate. Nothing without TLS

@@ -22,6 +22,7 @@
 #include "shared/protection/generation.hpp"
 #include "shared/protection/halt_records.hpp"
 #include "shared/protection/member_status.hpp"
+#include "shared/protection/preview.hpp"
 #include "shared/protection/verdict.hpp"
 #include "shared/protection/witness.hpp"
 #include "shared/signing/approval.hpp"
@@ -37,6 +38,10 @@ struct Beat {
 
 class QuorumClient : public Approver {
 public:
+    // Also off duty. `live_slot`: as for an approval, or 0.
+    virtual Task<Preview> preview(ethereum::AttestationData data, std::vector<PublicKey> keys, Slot live_slot,
+                                  SteadyTime deadline) = 0;
+
     // Goes on duty: asks for a generation above all that members know until Q have promised it, or the deadline. From then on
     // every request carries it. kRefused: another instance won; kUnavailable: no quorum promised. Shared mode: nothing to do.
     virtual Task<Result<Promise>> acquire(SteadyTime deadline) = 0;

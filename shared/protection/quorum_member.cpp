@@ -180,6 +180,18 @@ Result<VerdictAnswer> QuorumMember::take_verdicts(const Result<std::string>& tex
     return answer;
 }
 
+Task<void> QuorumMember::preview(std::string query, std::shared_ptr<const std::string> body, std::size_t count,
+                                 std::shared_ptr<MemberPreview> result, SteadyTime deadline) {
+    const Question question{"POST", "/v1/attestations/preview?" + query, std::move(body), kOctetType};
+    net::HttpRequest request = make_request(question);
+    const auto response = co_await http_.send(std::move(request), deadline);
+    result->available = status_.decides();
+    if (!response || !response.value().ok()) co_return;
+    Result<VerdictAnswer> answer = wire::decode_answer(response.value().body);
+    if (!answer || answer.value().head.node != status_.name || answer.value().verdicts.size() != count) co_return;
+    result->verdicts = std::move(answer.value().verdicts);
+}
+
 Task<Result<AcquireAnswer>> QuorumMember::acquire(std::shared_ptr<const std::string> body, std::uint64_t request_id,
                                                   SteadyTime deadline) {
     Question question{"POST", "/v1/generations?records=true", std::move(body), kJsonType, true};

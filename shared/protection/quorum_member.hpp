@@ -14,6 +14,7 @@
 #include "shared/net/http_client.hpp"
 #include "shared/protection/cluster.hpp"
 #include "shared/protection/messages.hpp"
+#include "shared/protection/preview.hpp"
 #include "shared/protection/quorum_client.hpp"
 
 namespace holdfast::protection {
@@ -40,6 +41,9 @@ public:
     // Posts `body` in octet-stream form (shared with the other members' requests) to `path`; `count` verdicts are expected.
     Task<Result<VerdictAnswer>> verdicts(std::string path, std::shared_ptr<const std::string> body, std::uint64_t request_id,
                                          std::size_t count, SteadyTime deadline);
+    // Once. A failure does not count against the protector.
+    Task<void> preview(std::string query, std::shared_ptr<const std::string> body, std::size_t count,
+                       std::shared_ptr<MemberPreview> result, SteadyTime deadline);
     Task<Result<AcquireAnswer>> acquire(std::shared_ptr<const std::string> body, std::uint64_t request_id, SteadyTime deadline);
     // With `from_slot` it may leave out attestations of earlier slots, and imported records.
     Task<Result<RecordsAnswer>> records(Epoch target, SteadyTime deadline, std::optional<Slot> from_slot = std::nullopt,

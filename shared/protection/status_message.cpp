@@ -95,6 +95,8 @@ bool read_status_rest(JsonReader& reader, std::string_view name, StatusAnswer& a
         answer.locked_out = reader.boolean();
     } else if (name == "lagging_source_epoch") {
         answer.lagging_source = Epoch{reader.decimal()};
+    } else if (name == "refusal") {
+        answer.refusal = reader.string();
     } else if (name == "twin") {
         answer.twin = reader.string();
     } else if (name == "certificate_problem") {
@@ -136,6 +138,7 @@ std::string render(const StatusAnswer& answer) {
             out.member("restart_bound_target_epoch", answer.restart_bound.target);
             out.member("restart_bound_slot", answer.restart_bound.slot);
         }
+        if (!answer.refusal.empty()) out.member("refusal", answer.refusal);
         if (answer.locked_out) out.member("locked_out", true);
         if (answer.lagging_source) out.member("lagging_source_epoch", *answer.lagging_source);
         out.decimal("uptime_seconds", answer.uptime_seconds);

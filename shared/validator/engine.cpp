@@ -60,6 +60,7 @@ Task<void> Engine::run() {
     duties_->follow(background_);
     safety_->follow(background_, duties_->attester_duties().book());
     background_.spawn("recent heads", heads_->run());
+    background_.spawn("approval preview", preview_->run());
     background_.spawn("validators", watch_validators());
     background_.spawn("protectors", watch_quorum());
     if (cache_.on()) background_.spawn("duty cache", keep_duties());
@@ -119,6 +120,8 @@ void Engine::turn() {
     checks_->on_turn();
     if (options_.covalidator != nullptr) {
         distributed::Readiness readiness = readiness_of(checks());
+        const ExpectedRefusals expected = preview_->expected();
+        if (expected.lasting() || expected.wait_until) readiness.add(distributed::Obstacle::kRecords);
         if (!gate_open()) readiness.add(distributed::Obstacle::kOffDuty);
         const bool lacks_signers = hooks_.unsignable_keys && hooks_.unsignable_keys() > 0;
         if (lacks_signers && !readiness.has(distributed::Obstacle::kSigner))
@@ -285,7 +288,7 @@ HealthCheck Engine::check_preparation() const {
 }
 
 // The other instance of this node would see the same nodes.
-HealthCheck Engine::check_cluster() const {
+HealthCheck Engine::check_cluster(std::optional<WallTime> own_wait) const {
     const distributed::DistributedNode::Availability now = options_.covalidator->availability();
     if (now.stopped) {
         return {Check::kClusterNodes, false,
@@ -296,14 +299,17 @@ HealthCheck Engine::check_cluster() const {
                        std::to_string(now.needed) + " are needed";
     for (const auto& [node, why] : now.unavailable)
         text.append("; node ").append(std::to_string(node)).append(": ").append(why);
-    return {Check::kClusterNodes, now.signers() >= now.needed, text};
+    HealthCheck check{Check::kClusterNodes, now.signers() >= now.needed, text};
+    // Nodes that start together wait together.
+    if (!check.ok && now.signers() + now.waiting >= now.needed) check.planned_until = own_wait;
+    return check;
 }
 
 std::vector<HealthCheck> Engine::checks() const {
     if (!checks_) return {{Check::kDuties, false, "the engine has not started"}};
     std::vector<HealthCheck> all = checks_->all();
     std::ranges::move(safety_->checks(), std::back_inserter(all));
-    const OutcomeChecks::Now now{slots_->slot_at(clock_.now()), gate_open(), heads_->head_slot()};
+    const OutcomeChecks::Now now{slots_->slot_at(clock_.now()), gate_open(), heads_->head_slot(), preview_->expected()};
     std::ranges::move(outcomes_->all(now, safety_->inclusion().window()), std::back_inserter(all));
     // The doppelganger wait is no fault, but an operator must learn that an instance on duty does not attest.
     const auto waits = [&](const auto& watched) {
@@ -323,7 +329,8 @@ std::vector<HealthCheck> Engine::checks() const {
     all.push_back(lookup_.check(validators_));
     all.push_back(check_checkpoints(duties_->disputes()));
     all.push_back(safety_->halts().check(validators_.active_on_chain()));
-    if (options_.covalidator != nullptr) all.push_back(check_cluster());
+    if (options_.covalidator != nullptr)
+        all.push_back(check_cluster(std::ranges::max(all, {}, &HealthCheck::planned_until).planned_until));
     std::optional<HealthCheck> signers = hooks_.signers ? hooks_.signers() : std::nullopt;
     if (signers) all.push_back(std::move(*signers));
     return all;

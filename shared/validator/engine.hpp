@@ -29,6 +29,7 @@
 #include "shared/validator/engine_safety.hpp"
 #include "shared/validator/health.hpp"
 #include "shared/validator/outcome_checks.hpp"
+#include "shared/validator/preview_watch.hpp"
 #include "shared/validator/recent_heads.hpp"
 #include "shared/validator/slot_sequencer.hpp"
 #include "shared/validator/takeover.hpp"
@@ -133,6 +134,7 @@ public:
     // Looks for this block in the chain until another or none is named; see Progress::verified.
     void verify_block(const std::optional<RecentHead>& block) { heads_->verify(block); }
     [[nodiscard]] Upcoming upcoming() const;
+    [[nodiscard]] ExpectedRefusals expected_refusals() const { return preview_ ? preview_->expected() : ExpectedRefusals{}; }
     // Of the last slots with duties, newest first, at most 64.
     [[nodiscard]] const std::deque<duties::SlotReport>& recent() const { return recent_; }
     // Of all other duties.
@@ -189,6 +191,7 @@ private:
     std::unique_ptr<EngineChecks> checks_;
     std::unique_ptr<RecentHeads> heads_;
     std::unique_ptr<OutcomeChecks> outcomes_;
+    std::unique_ptr<PreviewWatch> preview_;
     std::optional<duties::SlotReport> last_report_;
     std::deque<duties::SlotReport> recent_;
     std::deque<duties::DutyReport> recent_duties_;
@@ -231,7 +234,7 @@ private:
     void on_duty_report(const duties::DutyReport& report);
     void remember(const duties::SlotReport& report);
     [[nodiscard]] HealthCheck check_preparation() const;
-    [[nodiscard]] HealthCheck check_cluster() const;
+    [[nodiscard]] HealthCheck check_cluster(std::optional<WallTime> own_wait) const;
 };
 
 }  // namespace holdfast::validator

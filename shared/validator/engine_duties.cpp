@@ -100,9 +100,7 @@ duties::SyncOptions EngineDuties::sync_options() {
 duties::AttestationOptions EngineDuties::attestation_options(duties::AttestationOptions options) {
     options.own_block = [this](Slot slot) { return proposal_.to_come(slot); };
     options.disputes = &disputes_;
-    options.is_ours = [this](ValidatorIndex index) {
-        return std::ranges::any_of(validators_.active_on_chain(), [index](const auto& one) { return one.second == index; });
-    };
+    options.is_ours = [this](ValidatorIndex index) { return validators_.is_active(index); };
     options.wait_for_duties = [this](Epoch epoch, Root block, SteadyTime until) {
         return attester_duties_.wait_until_valid(epoch, block, until);
     };

@@ -99,6 +99,7 @@ public:
     [[nodiscard]] std::vector<std::string> not_known() const;
     [[nodiscard]] bool in_haste() const { return attestation_.in_haste(); }
     [[nodiscard]] duties::AttestationDuty& attestation() { return attestation_; }
+    [[nodiscard]] const duties::AttestationDuty& attestation() const { return attestation_; }
     [[nodiscard]] const duties::AttesterDutiesService& attester_duties() const { return attester_duties_; }
     [[nodiscard]] const duties::SyncMembers& sync_members() const { return sync_duties_.members(); }
     [[nodiscard]] const duties::DisputeWatch& disputes() const { return disputes_; }

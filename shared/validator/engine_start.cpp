@@ -169,6 +169,10 @@ void Engine::make_duties() {
         safety_->inclusion().on_head(node, head);
     });
     outcomes_ = std::make_unique<OutcomeChecks>(nodes_.spec().slots_per_epoch());
+    preview_ = std::make_unique<PreviewWatch>(parts(), validators_, duties_->attestation(), [this] {
+        const std::vector<RecentHead> heads = heads_->all();
+        return heads.empty() ? Root{} : heads.front().root;
+    });
 }
 
 void Engine::look_at_keys() {

@@ -33,7 +33,6 @@ bool OutcomeChecks::head_is_old(const Now& now) { return now.head && now.slot.va
 
 void OutcomeChecks::on_report(const duties::SlotReport& report) {
     using duties::MissedReason;
-    if (report.lockout_ended) locked_out_.reset();
     if (report.only_decided || report.adopted || report.caught_up) return;
     for (const auto& [reason, missed] : report.missed) {
         const Miss miss{report.slot, std::to_string(missed.count) + " of " + std::to_string(report.due) +
@@ -111,12 +110,20 @@ HealthCheck OutcomeChecks::check_missed(const Now& now, const OutcomeWindow& win
 }
 
 std::vector<HealthCheck> OutcomeChecks::all(const Now& now, const OutcomeWindow& window) const {
+    const ExpectedRefusals& expected = now.expected;
+    HealthCheck refusals = check_miss(Check::kRefusals, refused_, now);
+    if (now.on_duty && !expected.other.empty()) refusals = {Check::kRefusals, false, expected.other};
+    if (refusals.ok && !expected.lasting()) refusals.planned_until = expected.wait_until;
+    // A later preview knows better than the last refusal.
+    const bool superseded = expected.complete && locked_out_ && expected.slot >= locked_out_->slot;
+    HealthCheck lockout = check_miss(Check::kLockedOut, superseded ? std::nullopt : locked_out_, now);
+    if (now.on_duty && !expected.lockout.empty()) lockout = {Check::kLockedOut, false, expected.lockout};
     return {check_chain_head(now),
             check_inclusion(now, window),
             check_missed(now, window),
             check_proposals(now),
-            check_miss(Check::kRefusals, refused_, now),
-            check_miss(Check::kLockedOut, locked_out_, now),
+            refusals,
+            lockout,
             check_sync_committee(now)};
 }
 

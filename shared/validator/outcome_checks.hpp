@@ -13,12 +13,24 @@
 
 namespace holdfast::validator {
 
+// The result of PreviewWatch, for the active validators that are not halted.
+struct ExpectedRefusals {
+    Slot slot{};
+    bool complete{false};   // otherwise there may be more
+    std::string lockout{};  // empty if no key is locked out
+    std::string other{};    // another refusal that does not end by itself
+    std::optional<WallTime> wait_until{};
+
+    [[nodiscard]] bool lasting() const { return !lockout.empty() || !other.empty(); }
+};
+
 class OutcomeChecks {
 public:
     struct Now {
         Slot slot;
         bool on_duty{false};
         std::optional<Slot> head;
+        ExpectedRefusals expected{};
     };
 
     explicit OutcomeChecks(std::uint64_t slots_per_epoch) : slots_per_epoch_{slots_per_epoch} {}

@@ -2,6 +2,7 @@
 // client may be at work with them, or they are being slashed). Those have no duty of any kind. Pure.
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <map>
 #include <memory>
@@ -49,6 +50,9 @@ public:
     [[nodiscard]] std::vector<PublicKey> active_since(Epoch epoch) const;
     // As active(), also those that are held back.
     [[nodiscard]] const Indices& active_on_chain() const { return *active_on_chain_; }
+    [[nodiscard]] bool is_active(ValidatorIndex index) const {
+        return std::ranges::any_of(active_on_chain(), [index](const auto& one) { return one.second == index; });
+    }
     // The sum of all balances, active or not, as of the last apply().
     [[nodiscard]] Gwei total_balance() const { return total_balance_; }
     // Another number when others are in active_on_chain() or active() than before.

@@ -214,6 +214,18 @@ NodesView HttpTransport::view() const {
     return view;
 }
 
+std::size_t HttpTransport::waiting_for_protectors() const {
+    NodesView seen = view();
+    const std::size_t signers = seen.signers();
+    for (NodeView& node : seen.nodes) {
+        if (!node.readiness || node.readiness->can_sign()) continue;
+        node.readiness->remove(Obstacle::kProtectors);
+        node.readiness->remove(Obstacle::kRecords);
+        node.idle = false;
+    }
+    return seen.signers() - signers;
+}
+
 std::map<std::size_t, std::string> HttpTransport::unavailable() const {
     const NodesView seen = view();
     std::map<std::size_t, std::string> nodes;

@@ -26,6 +26,16 @@ Task<Decision> ShareQuorum::approve_block(ethereum::BeaconBlockHeader header, Do
     co_return name(std::move(decision));
 }
 
+Task<protection::Preview> ShareQuorum::preview(ethereum::AttestationData data, std::vector<PublicKey> keys, Slot live_slot,
+                                               SteadyTime deadline) {
+    std::vector<PublicKey> shares = keys_.shares_of(std::move(keys));
+    protection::Preview preview = co_await quorum_.preview(data, std::move(shares), live_slot, deadline);
+    for (protection::Preview::Refusal& refusal : preview.refusals) {
+        refusal.key = keys_.validator_key_of(refusal.key);
+    }
+    co_return preview;
+}
+
 Task<Result<protection::AdoptionPlan>> ShareQuorum::adoption(Epoch target, SteadyTime deadline) {
     Result<protection::AdoptionPlan> plan = co_await quorum_.adoption(target, deadline);
     if (!plan) co_return plan;

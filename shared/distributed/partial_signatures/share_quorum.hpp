@@ -25,6 +25,8 @@ public:
     void note_live_chain(const ethereum::AttestationData& data, Slot live_slot) override {
         quorum_.note_live_chain(data, live_slot);
     }
+    Task<protection::Preview> preview(ethereum::AttestationData data, std::vector<PublicKey> keys, Slot live_slot,
+                                      SteadyTime deadline) override;
     Task<Result<protection::Promise>> acquire(SteadyTime deadline) override { return quorum_.acquire(deadline); }
     Task<Result<protection::AdoptionPlan>> adoption(Epoch target, SteadyTime deadline) override;
     Task<Result<std::vector<PublicKey>>> used_since(Epoch first, SteadyTime deadline) override;

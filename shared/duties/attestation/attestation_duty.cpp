@@ -167,6 +167,12 @@ AttestationDuty::Pending AttestationDuty::pending_at(Slot slot) const {
     return pending;
 }
 
+std::vector<PublicKey> AttestationDuty::due_keys(Slot slot) const {
+    std::vector<PublicKey> keys;
+    for (const auto& [key, duty] : pending_at(slot)) keys.push_back(key);
+    return keys;
+}
+
 bool AttestationDuty::may_perform(Slot slot) const { return gate_.open_for(slot) && !quorum_.fenced_by(); }
 
 Task<void> AttestationDuty::vote(SlotReport& report) {

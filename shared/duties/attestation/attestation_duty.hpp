@@ -71,6 +71,8 @@ public:
     [[nodiscard]] bool keeps_votes_before(Epoch epoch) const { return kept_.of_last_epoch(epoch) != nullptr; }
     // Whether a validator of ours has a duty in `slot` that it has not signed for.
     [[nodiscard]] bool due_at(Slot slot) const { return !pending_at(slot).empty(); }
+    [[nodiscard]] std::vector<PublicKey> due_keys(Slot slot) const;
+    [[nodiscard]] const CheckpointCache& checkpoints() const { return cache_; }
     // What is voted for in one of the last slots, once it is decided: our own decision, else what was adopted.
     [[nodiscard]] std::optional<ethereum::AttestationData> vote_of(Slot slot) const;
     // Nothing is under way that would still ask, sign or publish; what is only being decided doesn't count.
@@ -151,8 +153,6 @@ private:
     std::deque<SeenHead> seen_heads_;
     LateDelivery late_delivery_;
     LiveChain live_chain_;
-    std::set<ValidatorIndex> locked_out_;  // refused since the lockout began
-    Epoch lockout_source_;                 // the highest source that they need
     KeptVotes kept_;
     std::deque<KeptVote> to_catch_up_;
     TaskGroup catching_up_;
@@ -184,8 +184,6 @@ private:
     [[nodiscard]] Work make_work(SlotReport& report, const ConsensusOutcome& outcome);
     Task<void> approve_and_publish(SlotReport& report, Work& work);
     Task<void> attempt(SlotReport& report, Work& work);
-    Task<void> request_waiver(SlotReport& report, const Work& work);
-    void end_lockout(SlotReport& report);
     Task<SignedBatch> sign(std::vector<signing::Approval> approvals, std::vector<PublicKey> keys, Slot slot,
                            bool before_opening);
     [[nodiscard]] std::vector<ethereum::SingleAttestation> take_signed(SlotReport& report, Work& work, const SignedBatch& part);

@@ -47,9 +47,7 @@ void report_refusal(SlotReport& report, const protection::Denial& denial, const 
     if (denial.bounded) return report.miss(MissedReason::kBelowFloor, validator, denial.reason);
     const std::optional<Epoch> needed = needed_source(denial, data);
     if (!needed) return report.miss(MissedReason::kRefused, validator, denial.reason);
-    report.miss(MissedReason::kLockedOut, validator,
-                "epoch " + to_string(*needed) + " or a later one must be justified first, and this chain has justified epoch " +
-                    to_string(data.source.epoch) + "; deleting the slashing-protection data would get the validators slashed");
+    report.miss(MissedReason::kLockedOut, validator, explain_lockout(*needed, data.source.epoch));
 }
 
 }  // namespace
@@ -118,23 +116,10 @@ Task<void> AttestationDuty::approve_and_publish(SlotReport& report, Work& work) 
     work.pending.clear();
 }
 
-void AttestationDuty::end_lockout(SlotReport& report) {
-    report.lockout_ended = report.lockout_ended || !locked_out_.empty();
-    locked_out_.clear();
-    lockout_source_ = {};
-}
-
-Task<void> AttestationDuty::request_waiver(SlotReport& report, const Work& work) {
-    const std::optional<LiveChain::Waiver> waiver = co_await live_chain_.waiver_for(work.data);
-    if (!waiver || !may_go_on(work) || disputed(work)) co_return;
-    quorum_.note_live_chain(work.data, waiver->live_slot);
-    if (waiver->bound.attestation().source == lockout_source_) end_lockout(report);
-}
-
 Task<void> AttestationDuty::attempt(SlotReport& report, Work& work) {
-    if (work.data.source.epoch >= lockout_source_) end_lockout(report);
-    co_await request_waiver(report, work);
+    const Slot live_slot = co_await live_chain_.waiver_for(work.data);
     if (!may_go_on(work) || disputed(work)) co_return;
+    if (live_slot != Slot{}) quorum_.note_live_chain(work.data, live_slot);
     std::vector<PublicKey> keys;
     keys.reserve(work.pending.size());
     for (const auto& [key, duty] : work.pending) keys.push_back(key);
@@ -151,10 +136,6 @@ Task<void> AttestationDuty::attempt(SlotReport& report, Work& work) {
                 --report.due;
             } else {
                 report_refusal(report, denial, work.data, refused.mapped().validator_index);
-            }
-            if (const std::optional<Epoch> needed = needed_source(denial, work.data)) {
-                locked_out_.insert(refused.mapped().validator_index);
-                lockout_source_ = std::max(lockout_source_, *needed);
             }
         }
     }
@@ -211,7 +192,6 @@ std::vector<SingleAttestation> AttestationDuty::take_signed(SlotReport& report, 
         if (found == ours.end()) continue;
         const AttesterDuty& duty = found->second;
         leave_out(duty.validator_index, work.data.target.epoch);
-        if (locked_out_.contains(duty.validator_index)) end_lockout(report);
         work.signed_now.push_back(duty);
         attestations.push_back({duty.committee_index, duty.validator_index, work.data, made.signature});
         ours.erase(found);

@@ -26,6 +26,14 @@ public:
         return knows(data.target.epoch) && confirmed_->source == data.source;
     }
     [[nodiscard]] bool knows(Epoch epoch) const { return confirmed_ && confirmed_->target.epoch == epoch; }
+    // Attestation data with only the checkpoints set.
+    [[nodiscard]] std::optional<ethereum::AttestationData> confirmed_for(Epoch epoch) const {
+        if (!knows(epoch)) return std::nullopt;
+        ethereum::AttestationData data;
+        data.source = confirmed_->source;
+        data.target = confirmed_->target;
+        return data;
+    }
     void drop() {
         confirmed_.reset();
         previous_.reset();

@@ -24,13 +24,13 @@ Task<void> request_source(beacon::BeaconNode& node, std::size_t index, Slot slot
 
 }  // namespace
 
-Task<std::optional<LiveChain::Waiver>> LiveChain::waiver_for(ethereum::AttestationData data) {
-    if (!is_ours_ || data.source.epoch + 1 >= data.target.epoch) co_return std::nullopt;
+Task<Slot> LiveChain::waiver_for(ethereum::AttestationData data) {
+    if (!is_ours_ || data.source.epoch + 1 >= data.target.epoch) co_return Slot{};
     std::set<protection::Bound> bounds;
     for (const protection::MemberStatus& member : parts_.quorum.members()) {
         if (member.restart_bound.refuses_source(data.source.epoch)) bounds.insert(member.restart_bound);
     }
-    if (bounds.empty()) co_return std::nullopt;
+    if (bounds.empty()) co_return Slot{};
     std::vector<OtherHeads> others = update_other_heads();
 
     std::set<std::size_t> recent;
@@ -41,7 +41,7 @@ Task<std::optional<LiveChain::Waiver>> LiveChain::waiver_for(ethereum::Attestati
         head = std::max(head, node.head_slot);
     }
     std::erase_if(bounds, [head](const protection::Bound& bound) { return bound.slot >= head; });
-    if (bounds.empty() || recent.size() < parts_.nodes.threshold()) co_return std::nullopt;
+    if (bounds.empty() || recent.size() < parts_.nodes.threshold()) co_return Slot{};
 
     // The search starts at the attested block: the nodes may have been stuck when they returned the data.
     if (source_ != data.source || foreign_slot_ <= bounds.rbegin()->slot) {
@@ -51,12 +51,12 @@ Task<std::optional<LiveChain::Waiver>> LiveChain::waiver_for(ethereum::Attestati
     }
     const Slot live_slot = foreign_slot_;
     std::erase_if(bounds, [live_slot](const protection::Bound& bound) { return bound.slot >= live_slot; });
-    if (bounds.empty()) co_return std::nullopt;
+    if (bounds.empty()) co_return Slot{};
     const bool same_chain = co_await contains(std::move(others), head);
-    if (!same_chain) co_return std::nullopt;
+    if (!same_chain) co_return Slot{};
     const bool latest = co_await is_latest_source(data.source.epoch, std::move(recent));
-    if (!latest) co_return std::nullopt;
-    co_return Waiver{live_slot, *bounds.rbegin()};
+    if (!latest) co_return Slot{};
+    co_return live_slot;
 }
 
 // The heads in the other instances' heartbeats, unless their branch is no longer live.

@@ -19,16 +19,11 @@ class LiveChain {
 public:
     using IsOurs = std::function<bool(ValidatorIndex)>;
 
-    struct Waiver {
-        Slot live_slot;           // of a block by another proposer
-        protection::Bound bound;  // the highest that it waives
-    };
-
     // Without `is_ours` nothing is waived.
     LiveChain(DutyParts parts, IsOurs is_ours) : parts_{std::move(parts)}, is_ours_{std::move(is_ours)} {}
 
-    // Empty if no waiver is needed, or in any doubt.
-    Task<std::optional<Waiver>> waiver_for(ethereum::AttestationData data);
+    // The slot of a block by another proposer. 0 if no waiver is needed, or in any doubt.
+    Task<Slot> waiver_for(ethereum::AttestationData data);
 
 private:
     struct OtherHeads {

@@ -76,4 +76,9 @@ std::string describe(const SlotReport& report) {
     return line;
 }
 
+std::string explain_lockout(Epoch needed, Epoch justified) {
+    return "epoch " + to_string(needed) + " or a later one must be justified first, and this chain has justified epoch " +
+           to_string(justified) + "; deleting the slashing-protection data would get the validators slashed";
+}
+
 }  // namespace holdfast::duties

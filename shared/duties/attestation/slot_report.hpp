@@ -26,7 +26,6 @@ struct SlotReport {
     std::size_t waiting{0};
     std::string waiting_for;  // why one of them is not taken
     std::map<MissedReason, MissedDuties> missed;
-    bool lockout_ended{false};  // the cause of earlier `locked_out` misses is gone
 
     std::optional<Decided> vote;
     std::optional<GaveUp> gave_up;         // why there is no vote
@@ -46,5 +45,7 @@ struct SlotReport {
 
 // One line for people.
 [[nodiscard]] std::string describe(const SlotReport& report);
+
+[[nodiscard]] std::string explain_lockout(Epoch needed, Epoch justified);
 
 }  // namespace holdfast::duties

@@ -61,6 +61,11 @@ public:
     std::function<protection::Beat()> beat;
     std::size_t beats_now{0};
 
+    // As protectors without that route.
+    Task<protection::Preview> preview(ethereum::AttestationData /*data*/, std::vector<PublicKey> /*keys*/, Slot /*live_slot*/,
+                                      SteadyTime /*deadline*/) override {
+        co_return protection::Preview{};
+    }
     Task<protection::Decision> approve_attestation(ethereum::AttestationData data, Domain domain, std::vector<PublicKey> keys,
                                                    SteadyTime /*deadline*/) override {
         using Kind = protection::Denial::Kind;
