@@ -101,7 +101,7 @@ Result<void> DistributedRuntime::begin(const ethereum::Genesis& genesis, const e
                                                        spec.slot_duration(), spec.slots_per_epoch(), consensus_quorum_}));
     threshold_signer_ = std::make_unique<distributed::ThresholdSigner>(shares, node_->keys(), node_->shares(), deps_.clock,
                                                                        spec.slot_duration());
-    quorum_ = std::make_unique<distributed::ShareQuorum>(protectors, node_->keys());
+    quorum_ = std::make_unique<distributed::ShareQuorum>(protectors, node_->keys(), node_->known_records());
     const Domain test_domain = ethereum::domain_at(spec, genesis.validators_root, ethereum::kDomainSelectionProof, Epoch{0});
     tester_ = std::make_unique<SignatureTester>(SignatureTester::Dependencies{deps_.executor, deps_.clock, transport_, shares,
                                                                               lock, folder_.node, test_domain, *quorum_});

@@ -2,7 +2,7 @@
 //
 //   auto node = DistributedNode::create({clock, transport, ...});
 //   ThresholdSigner signer{share_signer, node.keys(), node.shares(), ...};   // duties sign here
-//   ShareQuorum quorum{protectors, node.keys()};                             // and get approvals here
+//   ShareQuorum quorum{protectors, node.keys(), node.known_records()};       // and get approvals here
 //   node.begin_slot(slot, on_duty);  ...  node.consensus()
 #pragma once
 
@@ -17,6 +17,7 @@
 #include "shared/distributed/lock/lock.hpp"
 #include "shared/distributed/partial_signatures/aggregator.hpp"
 #include "shared/distributed/partial_signatures/exchange.hpp"
+#include "shared/distributed/partial_signatures/known_records.hpp"
 #include "shared/distributed/partial_signatures/share_keys.hpp"
 #include "shared/distributed/qbft/consensus.hpp"
 
@@ -45,6 +46,7 @@ public:
     [[nodiscard]] Consensus& consensus() { return consensus_; }
     [[nodiscard]] PartialSignatureExchange& shares() { return shares_; }
     [[nodiscard]] const ShareKeys& keys() const { return keys_; }
+    [[nodiscard]] KnownRecords& known_records() { return known_records_; }
 
     // `participates`: see Consensus::begin_slot().
     void begin_slot(Slot slot, bool participates);
@@ -74,6 +76,7 @@ public:
 
 private:
     Transport& transport_;
+    KnownRecords known_records_;
     std::size_t threshold_;
     std::size_t nodes_;
     std::size_t quorum_;

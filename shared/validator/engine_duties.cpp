@@ -5,6 +5,8 @@
 
 #include "shared/base/log.hpp"
 #include "shared/distributed/duties/cluster_agreement.hpp"
+#include "shared/distributed/node.hpp"
+#include "shared/ethereum/signing_root.hpp"
 
 namespace holdfast::validator {
 
@@ -77,7 +79,7 @@ duties::DutyParts with_cluster(duties::DutyParts parts, distributed::ClusterAgre
 
 std::unique_ptr<distributed::ClusterAgreement> EngineDuties::make_cluster(const duties::DutyParts& parts,
                                                                           const EngineDutiesOptions& options) {
-    if (options.consensus == nullptr) return nullptr;
+    if (options.node == nullptr) return nullptr;
     distributed::ClusterAgreement::Hooks hooks;
     hooks.attestation.known_blocks = [this](const ethereum::AttestationData& data) {
         return distributed::KnownBlocks{
@@ -86,8 +88,20 @@ std::unique_ptr<distributed::ClusterAgreement> EngineDuties::make_cluster(const 
     };
     hooks.attestation.on_confirmed = [this](const ethereum::Checkpoint& target) { disputes_.on_agreement(target); };
     hooks.attestation.attest_late = [this](const ethereum::AttestationData& data) { return attestation_.attest_late(data); };
+    const distributed::KnownRecords& known = options.node->known_records();
+    hooks.attestation.is_slashable = [this, &known](const ethereum::AttestationData& data) {
+        const Root root =
+            ethereum::attestation_signing_root(data, parts_.domain_at(ethereum::kDomainBeaconAttester, data.target.epoch));
+        return known.is_slashable_for_all(attestation_.due_keys(data.slot), {data.source.epoch, data.target.epoch, root});
+    };
+    hooks.is_slashable_block = [this, &known](const PublicKey& key, const ethereum::BeaconBlockHeader& header) {
+        const Domain domain = parts_.domain_at(ethereum::kDomainBeaconProposer, parts_.epoch_of(header.slot));
+        return known.is_slashable(key,
+                                  {header.slot, ethereum::compute_signing_root(ethereum::ssz::hash_tree_root(header), domain)});
+    };
     hooks.attestation_data = [this](Slot slot) { return attestation_.vote_of(slot); };
-    return std::make_unique<distributed::ClusterAgreement>(parts, *options.consensus, options.proposal, std::move(hooks));
+    return std::make_unique<distributed::ClusterAgreement>(parts, options.node->consensus(), options.proposal,
+                                                           std::move(hooks));
 }
 
 duties::SyncOptions EngineDuties::sync_options() {

@@ -28,7 +28,7 @@
 
 namespace holdfast::distributed {
 class ClusterAgreement;
-class Consensus;
+class DistributedNode;
 }  // namespace holdfast::distributed
 
 namespace holdfast::validator {
@@ -38,7 +38,7 @@ struct EngineDutiesOptions {
     duties::ProposalOptions proposal;
     Duration call_timeout{std::chrono::seconds{10}};
     duties::SelectionProofs::AskOther ask_who_aggregates{};  // the instance on duty; empty: there is none to ask
-    distributed::Consensus* consensus{nullptr};              // of a distributed validator; else null
+    distributed::DistributedNode* node{nullptr};             // of a distributed validator; else null
 };
 
 struct EngineDutiesObservers {

@@ -151,10 +151,9 @@ void Engine::on_validators_changed() {
 void Engine::make_duties() {
     const auto observer = [this](const duties::SlotReport& report) { on_report(report); };
     const EngineDutiesObservers observers{observer, [this](const duties::DutyReport& report) { on_duty_report(report); }};
-    distributed::Consensus* consensus = options_.covalidator == nullptr ? nullptr : &options_.covalidator->consensus();
     duties_ = std::make_unique<EngineDuties>(parts(), validators_, options_.proposers,
                                              EngineDutiesOptions{options_.attestation, options_.proposal, options_.call_timeout,
-                                                                 hooks_.ask_who_aggregates, consensus},
+                                                                 hooks_.ask_who_aggregates, options_.covalidator},
                                              observers);
     duties_->attestation().tell_of_published(
         [this](const ethereum::AttestationData& data, const std::vector<beacon::AttesterDuty>& duties) {

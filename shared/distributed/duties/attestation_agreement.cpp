@@ -65,7 +65,7 @@ Task<ConsensusOutcome> AttestationAgreement::agree(std::shared_ptr<ConsensusRun>
     std::optional<AttestationData> refused;  // the last proposal whose checkpoints our beacon nodes do not support
     Consensus::Check check = [this, run, &refused](std::uint64_t round, const Octets& value) {
         const auto data = ethereum::ssz::deserialize<AttestationData>(value);
-        if (!data) return Validation::kBad;
+        if (!data || hooks_.is_slashable(data.value())) return Validation::kBad;
         const KnownBlocks known = hooks_.known_blocks(data.value());
         const DataEvidence evidence = run->machine().evidence_for(data.value());
         const Validation result = validate_attestation(evidence, round, known);
@@ -80,13 +80,18 @@ Task<ConsensusOutcome> AttestationAgreement::agree(std::shared_ptr<ConsensusRun>
     const Consensus::Subscription subscription = consensus_.subscribe(id, std::move(check), std::move(on_decided));
     ConsensusOutcome ours = co_await run->run();
     const auto* candidate = std::get_if<Decided>(&ours);
+    const bool slashable = candidate != nullptr && hooks_.is_slashable(candidate->data);
     if (candidate != nullptr) {
         const bool fresh = candidate->agreeing.size() >= parts_.nodes.threshold();
         if (fresh) hooks_.on_confirmed(candidate->data.target);
-        consensus_.propose(id, ethereum::ssz::serialize(candidate->data));
+        consensus_.propose(id, slashable ? Octets{} : ethereum::ssz::serialize(candidate->data));
     }
     const std::optional<Octets> value = co_await consensus_.await_decision(id, run->end());
     if (candidate == nullptr) co_return ours;
+    if (!value && slashable) {
+        co_return GaveUp{MissedReason::kLockedOut,
+                         describe_checkpoints(candidate->data) + " would be slashable with the last attestations"};
+    }
     if (!value) {
         left_over_.insert_or_assign(run->slot(), candidate->data);
         std::string detail = "too few DV peers agreed on attestation data";
@@ -152,11 +157,11 @@ Task<void> AttestationAgreement::agree_late(CheckpointCache& cache, Slot now) {
     std::erase_if(left_over_, [&](const auto& left) { return left.first < now && !valid(left.first, left.second); });
     Choice ours;
     for (const auto& [slot, data] : left_over_) {
-        if (slot < now) ours.emplace(slot.value, ethereum::ssz::serialize(data));
+        if (slot < now && !hooks_.is_slashable(data)) ours.emplace(slot.value, ethereum::ssz::serialize(data));
     }
     ValidateChoice validate = [&](std::uint64_t slot_number, const std::vector<std::uint8_t>& bytes) {
         const auto data = ethereum::ssz::deserialize<AttestationData>(bytes);
-        if (!data || !valid(Slot{slot_number}, data.value())) return Validation::kBad;
+        if (!data || !valid(Slot{slot_number}, data.value()) || hooks_.is_slashable(data.value())) return Validation::kBad;
         const auto known = left_over_.find(Slot{slot_number});
         return known != left_over_.end() && known->second == data.value() ? Validation::kGood : Validation::kIfPeersAccept;
     };

@@ -32,6 +32,8 @@ struct AttestationHooks {
     std::function<void(const ethereum::Checkpoint& target)> on_confirmed;
     // Obtains approval for the attestations of a past slot, signs and publishes them.
     std::function<Task<void>(ethereum::AttestationData)> attest_late;
+    // For every share that is due, by the records that this node knows.
+    std::function<bool(const ethereum::AttestationData&)> is_slashable;
 };
 
 class AttestationAgreement {

@@ -30,7 +30,7 @@ Task<bool> BlockAgreement::agree(std::shared_ptr<Proposal> proposal, Task<void> 
     Consensus::Check check = [this, fork, table, proposal, expected = proposal->expectation()](std::uint64_t round,
                                                                                                const Octets& value) {
         const Result<SharedBlock> block = decode_shared(value, fork, table->of(fork));
-        if (!block) return Validation::kBad;
+        if (!block || is_slashable_(proposal->duty.key, header_of(block.value().block.block()))) return Validation::kBad;
         // Also set if we refused our own block for its fee recipient.
         const std::optional<duties::BlockParent>& our_parent = proposal->parent;
         const Octets* sent =

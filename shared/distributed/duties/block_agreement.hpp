@@ -14,9 +14,16 @@ namespace holdfast::distributed {
 // Implements the block methods of duties::Agreement.
 class BlockAgreement {
 public:
+    using IsSlashable = std::function<bool(const PublicKey&, const ethereum::BeaconBlockHeader&)>;
+
     // `parts` and `consensus` must outlive the object.
-    BlockAgreement(const duties::DutyParts& parts, Consensus& consensus, const duties::ProposalOptions& options)
-        : parts_{parts}, consensus_{consensus}, workers_{options.workers}, retry_{options.retry} {}
+    BlockAgreement(const duties::DutyParts& parts, Consensus& consensus, const duties::ProposalOptions& options,
+                   IsSlashable is_slashable)
+        : parts_{parts},
+          consensus_{consensus},
+          workers_{options.workers},
+          retry_{options.retry},
+          is_slashable_{std::move(is_slashable)} {}
 
     // Sets `proposal.best` to the block that all peers sign, possibly only in its light form. False if there is none.
     Task<bool> agree(std::shared_ptr<duties::Proposal> proposal, Task<void> choose);
@@ -32,6 +39,7 @@ private:
     Consensus& consensus_;
     WorkerPool* workers_;
     Duration retry_;
+    IsSlashable is_slashable_;
     std::map<Slot, PeerBlock> peer_blocks_;  // the recent slots whose decided block is not our candidate
 };
 

@@ -25,7 +25,7 @@ ClusterAgreement::ClusterAgreement(duties::DutyParts parts, Consensus& consensus
       consensus_{consensus},
       attestation_data_{std::move(hooks.attestation_data)},
       attestations_{parts_, consensus, std::move(hooks.attestation)},
-      blocks_{parts_, consensus, options} {}
+      blocks_{parts_, consensus, options, std::move(hooks.is_slashable_block)} {}
 
 Task<duties::ConsensusOutcome> ClusterAgreement::attestation(std::shared_ptr<duties::ConsensusRun> run) {
     return attestations_.agree(std::move(run));

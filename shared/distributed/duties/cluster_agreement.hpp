@@ -28,6 +28,7 @@ public:
         AttestationHooks attestation;
         // The attestation data of a slot, once it is decided and this node accepts it.
         std::function<std::optional<ethereum::AttestationData>(Slot)> attestation_data;
+        BlockAgreement::IsSlashable is_slashable_block;
     };
 
     // `consensus` must outlive the object.

@@ -4,11 +4,17 @@ namespace holdfast::distributed {
 
 using protection::Decision;
 
-Decision ShareQuorum::name(Decision decision) const {
+template <class Mark>
+Decision ShareQuorum::name(Decision decision, Mark asked) {
     for (signing::Approval& approval : decision.approvals) {
         approval.rename([this](const PublicKey& share) { return keys_.validator_key_of(share); });
+        asked.signing_root = approval.signing_root();
+        for (const PublicKey& key : approval.names()) known_.note(key, asked);
     }
-    for (protection::Denial& denial : decision.denials) denial.key = keys_.validator_key_of(denial.key);
+    for (protection::Denial& denial : decision.denials) {
+        denial.key = keys_.validator_key_of(denial.key);
+        known_.note(denial.key, denial.record);
+    }
     return decision;
 }
 
@@ -16,14 +22,14 @@ Task<Decision> ShareQuorum::approve_attestation(ethereum::AttestationData data, 
                                                 SteadyTime deadline) {
     std::vector<PublicKey> shares = keys_.shares_of(std::move(keys));
     Decision decision = co_await quorum_.approve_attestation(data, domain, std::move(shares), deadline);
-    co_return name(std::move(decision));
+    co_return name(std::move(decision), protection::AttestationMark{data.source.epoch, data.target.epoch, {}});
 }
 
 Task<Decision> ShareQuorum::approve_block(ethereum::BeaconBlockHeader header, Domain domain, PublicKey key,
                                           SteadyTime deadline) {
     const PublicKey share = keys_.share_of(key);
     Decision decision = co_await quorum_.approve_block(header, domain, share, deadline);
-    co_return name(std::move(decision));
+    co_return name(std::move(decision), protection::BlockMark{header.slot, {}});
 }
 
 Task<protection::Preview> ShareQuorum::preview(ethereum::AttestationData data, std::vector<PublicKey> keys, Slot live_slot,
@@ -32,6 +38,7 @@ Task<protection::Preview> ShareQuorum::preview(ethereum::AttestationData data, s
     protection::Preview preview = co_await quorum_.preview(data, std::move(shares), live_slot, deadline);
     for (protection::Preview::Refusal& refusal : preview.refusals) {
         refusal.key = keys_.validator_key_of(refusal.key);
+        known_.note(refusal.key, refusal.verdict.record);
     }
     co_return preview;
 }

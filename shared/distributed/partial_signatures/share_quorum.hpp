@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "shared/distributed/partial_signatures/known_records.hpp"
 #include "shared/distributed/partial_signatures/share_keys.hpp"
 #include "shared/protection/quorum_client.hpp"
 
@@ -12,8 +13,9 @@ namespace holdfast::distributed {
 
 class ShareQuorum final : public protection::QuorumClient {
 public:
-    // Both must outlive the object.
-    ShareQuorum(protection::QuorumClient& quorum, const ShareKeys& keys) : quorum_{quorum}, keys_{keys} {}
+    // All must outlive the object.
+    ShareQuorum(protection::QuorumClient& quorum, const ShareKeys& keys, KnownRecords& known)
+        : quorum_{quorum}, keys_{keys}, known_{known} {}
 
     Task<protection::Decision> approve_attestation(ethereum::AttestationData data, Domain domain, std::vector<PublicKey> keys,
                                                    SteadyTime deadline) override;
@@ -62,8 +64,10 @@ public:
 private:
     protection::QuorumClient& quorum_;
     const ShareKeys& keys_;
+    KnownRecords& known_;
 
-    [[nodiscard]] protection::Decision name(protection::Decision decision) const;
+    template <class Mark>
+    [[nodiscard]] protection::Decision name(protection::Decision decision, Mark asked);
 };
 
 }  // namespace holdfast::distributed
