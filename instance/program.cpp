@@ -451,8 +451,7 @@ Task<Result<void>> Program::Impl::warm_up() {
     const Result<void> started = co_await engine_->start(deadline);
     HOLDFAST_CO_TRY(started);
     if (covalidation_)
-        background_.spawn("key shares",
-                          covalidation_->watch_shares(*nodes_, engine_->validators(), settings_.registry.proposers()));
+        background_.spawn("key shares", covalidation_->watch_shares(*nodes_, *engine_, settings_.registry.proposers()));
     const ShareHistoryInput with{settings_, clock_, *cluster_http_, *nodes_, covalidation_.get()};
     const Result<void> remembered = co_await check_history(with, engine_->validators().keys(), deadline);
     HOLDFAST_CO_TRY(remembered);

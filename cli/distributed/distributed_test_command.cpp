@@ -73,6 +73,22 @@ std::string clock_problem(const NodeResponses& all, std::size_t node) {
     return measured ? problem : "no node that responded has measured it";
 }
 
+// Compares the newest epoch that two nodes both know. A node fails unless most of them have its checkpoints.
+std::string checkpoint_problem(const NodeResponses& all, const NodesView& view) {
+    std::size_t same = 0;
+    std::size_t different = 0;
+    for (const NodeResponse& other : all) {
+        std::optional<bool> equal;
+        for (const auto& [epoch, hash] : view.checkpoints) {
+            if (other.view && other.view->checkpoints.contains(epoch)) equal = other.view->checkpoints.at(epoch) == hash;
+        }
+        if (equal) ++(*equal ? same : different);
+    }
+    if (different == 0 || same > different) return "";
+    return "they differ from those of " + count_text(different, "other node") +
+           "; compare its beacon nodes with a block explorer";
+}
+
 void test_node(const NodeResponses& all, std::size_t node, Checklist& list) {
     const std::string name = distributed::name_of_node(node);
     const distributed::NodeView* reported = report_of(all, node);
@@ -91,6 +107,8 @@ void test_node(const NodeResponses& all, std::size_t node, Checklist& list) {
     const std::string difference = first_problem(all, [node](const NodesView& view) { return view.difference(node); });
     list.add({name + ": lock and fee recipients",
               all[node].locks_differ ? "the two machines of its pair have different locks" : difference});
+    if (const auto& view = all[node].view; view && !view->checkpoints.empty())
+        list.add({name + ": checkpoints", checkpoint_problem(all, *view)});
     list.add({name + ": clock", clock_problem(all, node)});
 }
 

@@ -129,9 +129,9 @@ Task<Result<void>> DistributedRuntime::check_reshared_history(SteadyTime deadlin
     co_return success();
 }
 
-Task<void> DistributedRuntime::watch_shares(beacon::BeaconNodes& nodes, const validator::ValidatorSet& validators,
+Task<void> DistributedRuntime::watch_shares(beacon::BeaconNodes& nodes, const validator::Engine& engine,
                                             const duties::ProposerSettings& proposers) {
-    ShareWatch watch{{deps_.clock, deps_.workers, deps_.cluster, folder_, *quorum_, nodes, validators}};
+    ShareWatch watch{{deps_.clock, deps_.workers, deps_.cluster, folder_, *quorum_, nodes, engine.validators()}};
     const ethereum::SlotClock slots{nodes.spec(), nodes.genesis().time};
     distributed::Readiness reported;
     for (;;) {
@@ -139,6 +139,8 @@ Task<void> DistributedRuntime::watch_shares(beacon::BeaconNodes& nodes, const va
         node_->set_share_obstacles(state.obstacles);
         transport_.set_validators_in_use(state.validators_in_use);
         transport_.set_fee_recipients(hash_fee_recipients(folder_.lock, proposers));
+        if (const auto data = engine.duties()->attestation().checkpoints().latest())
+            transport_.set_checkpoints(data->target.epoch, ethereum::ssz::hash_tree_root(*data));
         const bool is_new = std::exchange(reported, state.obstacles) != state.obstacles;
         if (is_new && reported.has(distributed::Obstacle::kStopped)) {
             log_error(

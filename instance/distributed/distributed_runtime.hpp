@@ -22,6 +22,7 @@
 #include "shared/distributed/partial_signatures/share_quorum.hpp"
 #include "shared/distributed/partial_signatures/threshold_signer.hpp"
 #include "shared/ethereum/chain_spec.hpp"
+#include "shared/validator/engine.hpp"
 
 namespace holdfast::instance {
 
@@ -67,9 +68,9 @@ public:
     [[nodiscard]] signing::SigningDoor& threshold_signer() { return *threshold_signer_; }
     [[nodiscard]] protection::QuorumClient& quorum() { return *quorum_; }
 
-    // Reports in every slot what keeps this node's shares from signing (share_watch.hpp). `validators`: the engine's. Both must
+    // Reports in every slot what keeps this node's shares from signing (share_watch.hpp). The arguments must
     // outlive the task, which runs until it is cancelled.
-    Task<void> watch_shares(beacon::BeaconNodes& nodes, const validator::ValidatorSet& validators,
+    Task<void> watch_shares(beacon::BeaconNodes& nodes, const validator::Engine& engine,
                             const duties::ProposerSettings& proposers);
 
     // If two processes run this node, peers follow the one on duty with the higher generation. It is 0 without fencing.

@@ -58,8 +58,8 @@ std::vector<PublicKey> PreviewWatch::choose_keys(Slot slot) const {
 }
 
 Task<void> PreviewWatch::request(Slot slot) {
-    std::optional<ethereum::AttestationData> data = attestation_.checkpoints().confirmed_for(parts_.epoch_of(slot));
-    if (!data) co_return;
+    std::optional<ethereum::AttestationData> data = attestation_.checkpoints().latest();
+    if (!data || data->target.epoch != parts_.epoch_of(slot)) co_return;
     data->slot = slot;
     data->beacon_block_root = head_();
     protection::Preview preview{true};

@@ -108,7 +108,10 @@ void check_test_signatures(const ClusterLock& lock, const TestSignatures& signat
                                       : ByValidator{};
         for (const auto& [position, signature] : valid) partial[position].push_back({node + 1, signature});
         std::string problem = describe_missing(lock, valid);
-        if (!problem.empty()) problem += ". The node must run this release, from its newest folder, with all its shares loaded";
+        if (!problem.empty())
+            problem +=
+                ". The node must run this release, from its newest folder, with all its shares loaded, not halted, and "
+                "enrolled at its protectors if they refuse unknown keys";
         if (!report({"partial signatures of node " + std::to_string(node), problem})) return;
     }
     ByValidator combined;

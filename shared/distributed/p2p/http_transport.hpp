@@ -99,6 +99,11 @@ public:
     void set_generation(std::uint64_t generation);
     // The number of the lock's validators up to the last active one. A peer whose lock has fewer lacks shares that are needed.
     void set_validators_in_use(std::size_t count) { validators_in_use_ = count; }
+    // See NodesView::checkpoints.
+    void set_checkpoints(Epoch epoch, const Root& hash) {
+        std::erase_if(checkpoints_, [epoch](const auto& old) { return old.first + 1 != epoch; });
+        checkpoints_.emplace(epoch, hash);
+    }
     // Serves POST /v1/test while this process is on duty. The handler returns the response's JSON.
     using TestHandler = std::function<Task<Result<std::string>>()>;
     void on_test(TestHandler handler) { test_handler_ = std::move(handler); }
@@ -190,6 +195,7 @@ private:
     std::uint64_t last_number_{0};
     std::uint64_t last_batch_{0};
     Readiness readiness_;
+    std::map<Epoch, Root> checkpoints_;
     std::size_t validators_in_use_{0};
     Handler handler_;
     TestHandler test_handler_;

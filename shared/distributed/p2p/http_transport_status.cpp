@@ -207,7 +207,11 @@ NodeView HttpTransport::view_of_peer(std::size_t node) const {
 }
 
 NodesView HttpTransport::view() const {
-    NodesView view{.cluster = settings_.cluster, .me = settings_.me, .threshold = settings_.threshold, .nodes = {}};
+    NodesView view{.cluster = settings_.cluster,
+                   .me = settings_.me,
+                   .threshold = settings_.threshold,
+                   .nodes = {},
+                   .checkpoints = checkpoints_};
     for (std::size_t node = 0; node < settings_.nodes.size(); ++node)
         view.nodes.push_back(node == settings_.me ? view_of_self() : view_of_peer(node));
     for (const std::uint16_t node : filter_.doubled(clock_.steady())) view.nodes[node].doubled = true;

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <span>
@@ -56,6 +57,8 @@ struct NodesView {
     std::size_t me{0};         // always heard and reached
     std::size_t threshold{0};  // partial signatures per group signature
     std::vector<NodeView> nodes;
+    // The hash of the source and target that its beacon nodes confirm, by target epoch. It has the last two.
+    std::map<Epoch, Root> checkpoints{};
     friend bool operator==(const NodesView&, const NodesView&) = default;
 
     // Whether our frames get to the node: by its own report, or else because a route to it works.

@@ -168,6 +168,9 @@ std::string render_nodes_view(const NodesView& view) {
         json.count("threshold", view.threshold);
         json.count("signers", view.signers());
         json.count("needed", view.needed());
+        json.object("checkpoints", [&] {
+            for (const auto& [epoch, hash] : view.checkpoints) json.member(to_string(epoch), hash);
+        });
         json.array("nodes", [&] {
             for (std::size_t index = 0; index < view.nodes.size(); ++index) json.object([&] { write_node(json, view, index); });
         });
@@ -185,6 +188,11 @@ Result<NodesView> parse_nodes_view(std::string_view text) {
             view.me = reader.count();
         } else if (name == "threshold") {
             view.threshold = reader.count();
+        } else if (name == "checkpoints") {
+            reader.object([&](std::string_view number) {
+                const Result<std::uint64_t> epoch = parse_decimal(number);
+                view.checkpoints[Epoch{epoch ? epoch.value() : 0}] = reader.bytes<Root>();
+            });
         } else if (name == "nodes") {
             reader.array([&] { view.nodes.push_back(read_node(reader)); });
         } else {

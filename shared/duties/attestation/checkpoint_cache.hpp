@@ -27,8 +27,8 @@ public:
     }
     [[nodiscard]] bool knows(Epoch epoch) const { return confirmed_ && confirmed_->target.epoch == epoch; }
     // Attestation data with only the checkpoints set.
-    [[nodiscard]] std::optional<ethereum::AttestationData> confirmed_for(Epoch epoch) const {
-        if (!knows(epoch)) return std::nullopt;
+    [[nodiscard]] std::optional<ethereum::AttestationData> latest() const {
+        if (!confirmed_) return std::nullopt;
         ethereum::AttestationData data;
         data.source = confirmed_->source;
         data.target = confirmed_->target;
