@@ -14,14 +14,6 @@ bool is_about_certificates(const protection::MemberResult& result) {
     return reason.find("alert") != std::string::npos || reason.find("certificate") != std::string::npos;
 }
 
-std::string owner_remedy(const std::string& problem, const std::string& user) {
-    const std::size_t open = problem.find(net::kTlsFileQuote);
-    const std::size_t close = problem.find(net::kTlsFileQuote, open + 1);
-    const bool denied = problem.find("Permission denied") != std::string::npos;  // the system's text
-    if (!denied || open == std::string::npos || close == std::string::npos) return {};
-    return "chown " + user + ": " + shell_word(problem.substr(open + 1, close - open - 1));
-}
-
 std::vector<ProtectorProbe> probe_protectors(const Connection& connection) {
     auto replies = ask_all(connection.cluster, connection.tls, protection::status_call(connection.cluster),
                            {.timeout = std::chrono::seconds{3}, .retry_for = connection.wait});

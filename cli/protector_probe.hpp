@@ -23,9 +23,9 @@ struct ProtectorProbe {
 // Whether the request failed because of a certificate on either side. If so, the protector runs, but its state is unknown.
 [[nodiscard]] bool is_about_certificates(const protection::MemberResult& result);
 
-// If `problem` is a denied read of a quoted file, as after a copy by root, returns the fix: "chown USER: FILE". Otherwise
-// empty.
-[[nodiscard]] std::string owner_remedy(const std::string& problem, const std::string& user);
+// For StatusAnswer::certificate_problem.
+inline constexpr const char* kCertificateAdvice =
+    "its certificate and key must match, and be readable: chown holdfast-protector: FILE";
 
 // Retries unreachable protectors for `connection.wait`.
 [[nodiscard]] std::vector<ProtectorProbe> probe_protectors(const Connection& connection);

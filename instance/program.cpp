@@ -37,7 +37,6 @@
 #include "instance/service_manager.hpp"
 #include "instance/signing/history_check.hpp"
 #include "instance/signing/signer_stack.hpp"
-#include "shared/base/check_lines.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/log_lines.hpp"
 #include "shared/base/program.hpp"
@@ -402,6 +401,7 @@ Result<protection::QuorumClient*> Program::Impl::make_quorum() {
 }
 
 Task<Result<void>> Program::Impl::check() {
+    CheckReport out{std::cout, settings_.json};
     QuorumMaker maker = [this] { return make_quorum(); };
     CheckLimits limits;
     limits.connect = std::min(limits.connect, start_limit());
@@ -412,20 +412,19 @@ Task<Result<void>> Program::Impl::check() {
     const CheckPeer peer{settings_.primary_url, *cluster_http_, configuration_, settings_.accept_drift};
     const CheckWishes wishes{settings_.threshold(), settings_.watches_for_doppelgangers(), settings_.builder};
     std::vector<PublicKey> keys = signer_->validator_keys();
-    const bool ok = co_await run_check(executor_, clock_, *nodes_, std::move(maker), keys, wishes, limits, peer, std::cout);
-    if (const std::string unpaid = find_unpaid(settings_, keys); !unpaid.empty()) std::cout << kCheckWarning << unpaid << "\n";
+    const bool ok = co_await run_check(executor_, clock_, *nodes_, std::move(maker), keys, wishes, limits, peer, out);
+    if (const std::string unpaid = find_unpaid(settings_, keys); !unpaid.empty()) out.warn(unpaid);
     const RemoteSigners all_signers = signers();
-    const bool signers_ok = co_await print_signers(all_signers, std::cout);
+    const bool signers_ok = co_await print_signers(all_signers, out);
     bool vault_ok = true;
-    if (ok) vault_ok = co_await vault_.check(signer_->guarded(), *nodes_, std::cout);
-    if (settings_.test_notifications) co_await news_.send_tests(std::cout);
-    std::cout.flush();
+    if (ok) vault_ok = co_await vault_.check(signer_->guarded(), *nodes_, out);
+    if (settings_.test_notifications) co_await news_.send_tests(out);
     if (!ok || !signers_ok)
         co_return failure(ErrorCode::kUnavailable, "the check failed: this instance cannot perform duties now");
     if (!vault_ok) co_return failure(ErrorCode::kUnavailable, "the check failed: this instance cannot sign for the vault now");
     const ShareHistoryInput with{settings_, clock_, *cluster_http_, *nodes_, covalidation_.get()};
     Result<void> remembered = co_await check_history(with, std::move(keys), clock_.steady() + limits.connect);
-    if (!remembered) std::cout << kCheckFailed << "slashing protection: " << remembered.error().message << std::endl;
+    if (!remembered) out.fail("slashing protection: " + remembered.error().message);
     co_return remembered;
 }
 

@@ -75,9 +75,8 @@ void look_at_certificates(const ProtectorProbe& seen, WallTime now, Problems& pr
             remedy);
     };
     if (const std::string& why = seen.answer->certificate_problem; !why.empty()) {
-        const std::string remedy = owner_remedy(why, "holdfast-protector");
-        problems.push_back(seen.member + ": it is still using its old certificate, and would fail to restart: " + why +
-                           (remedy.empty() ? "" : "; on its machine, run: " + remedy));
+        problems.push_back(seen.member + ": it is still using its old certificate, and would fail to restart: " + why + "; " +
+                           kCertificateAdvice);
     }
     warn("its certificate", seen.answer->certificate_expires, "run `holdfast setup renew`");
     warn("its CA", seen.answer->ca_expires, "run `holdfast setup renew`");

@@ -14,7 +14,6 @@
 #include "cli/setup/machine_lock.hpp"
 #include "cli/setup/protector_cluster_view.hpp"
 #include "cli/shell_word.hpp"
-#include "shared/base/check_lines.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
 
@@ -67,10 +66,7 @@ void report_protector(const Layout& layout, const ProtectorState& member, const 
                       "permanently stop the one that was replaced");
     }
     if (!member.status->certificate_problem.empty()) {
-        const std::string remedy = owner_remedy(member.status->certificate_problem, kProtectorUser);
-        findings.fail(
-            name + " cannot use its new certificate: " + member.status->certificate_problem,
-            remedy.empty() ? "copy its certificate and key again; they must match" : "on its machine, run: " + remedy);
+        findings.fail(name + " cannot use its new certificate: " + member.status->certificate_problem, kCertificateAdvice);
     }
     if (!member.status->change.empty()) findings.note(name + ": " + member.status->change);
 }
@@ -84,44 +80,37 @@ bool waits_alone(const std::vector<ProtectorState>& members, const std::string& 
     return members.size() > 1 && std::ranges::any_of(members, waits) && std::ranges::none_of(members, responded_or_failed_tls);
 }
 
-// Parses a line such as "FAILED  beacon nodes synced: 0 of 1, 1 needed".
-void report_check_line(const std::string& part, const std::string& line, Findings& findings) {
-    const std::size_t text = line.find_first_not_of(' ', line.find(' '));
-    if (text == std::string::npos) return;
-    const std::string what = part + ": " + line.substr(text);
+// Returns the line with the digests of the configured keys and fee recipients, if there is one.
+Json::Value report_check_output(const Layout& layout, const std::string& part, const ProgramResult& finished,
+                                Findings& findings) {
     const std::string advice = "for details, run holdfast-" + part + " --check with its " + part + ".toml as --config";
-    if (line.starts_with(kCheckFailed)) {
-        if (line.substr(text).starts_with(kCheckQuorum)) return findings.fail_without_quorum(what, advice);
-        findings.fail(what, advice);
-    }
-    if (line.starts_with(kCheckNodeWarning) || line.starts_with(kCheckWarning)) findings.note(what);
-    if (line.starts_with(kCheckOk)) findings.pass(what);
-}
-
-// Suggests a fix for a problem such as "key: /etc/holdfast/primary.key can't be read by this user".
-std::string remedy_of(const std::string& problem, const std::string& file) {
-    const std::size_t path = problem.find('/');
-    const std::size_t end = problem.find(kUnreadablePath);
-    if (path == std::string::npos || end == std::string::npos || end < path) return "change it in " + file;
-    return std::string{"chown -R "} + kInstanceUser + ": " + shell_word(problem.substr(path, end - path));
-}
-
-void report_check_output(const Layout& layout, const std::string& part, const ProgramResult& finished, Findings& findings) {
-    const std::size_t failures_before = findings.failure_count();
-    bool has_failed_line = false;
+    bool failed = false;
+    Json::Value digests;
+    std::string messages;
     std::istringstream lines{finished.output};
-    const std::string error_prefix = "holdfast-" + part + ": ";
     for (std::string line; std::getline(lines, line);) {
-        if (finished.code == kExitUsage && line.starts_with(error_prefix)) {
-            findings.fail(line.substr(error_prefix.size()),
-                          remedy_of(line.substr(error_prefix.size()), layout.file_of(part).string()));
-        } else if (finished.code != kExitUsage) {
-            has_failed_line = has_failed_line || line.starts_with(kCheckFailed);
-            report_check_line(part, line, findings);
+        const Result<Json::Value> parsed = parse_object(line);
+        const Json::Value object = parsed ? parsed.value() : Json::Value{};
+        const std::string result = text_in(object, "result");
+        const std::string what = part + ": " + text_in(object, "text");
+        if (result == "ok") {
+            findings.pass(what);
+        } else if (result == "warning") {
+            findings.note(what);
+        } else if (result == "failed") {
+            failed = true;
+            const bool of_quorum = text_in(object, "check") == health::row_of(health::Check::kProtectors).name;
+            of_quorum ? findings.fail_without_quorum(what, advice) : findings.fail(what, advice);
+        } else if (object.isMember("fee_recipients")) {
+            digests = object;
+        } else {
+            messages += (messages.empty() ? "" : "; ") + line;
         }
     }
-    const bool silent = finished.code != kExitDone && !has_failed_line && findings.failure_count() == failures_before;
-    if (silent) findings.fail(part + ": " + finished.output, "change it in " + layout.file_of(part).string());
+    if (finished.code != kExitDone && !failed)
+        findings.fail(messages.empty() ? part + ": its check ended without a result" : messages,
+                      "change it in " + layout.file_of(part).string());
+    return digests;
 }
 
 // Protectors and certificates are checked directly, which also works without an instance.
@@ -141,7 +130,8 @@ void report_problems(const std::string& part, const InstanceStatus& status, Find
         healthy = healthy && of_primary;
         std::string what = of_primary ? "the primary on duty" : "the running " + part;
         what.append(", ").append(check).append(detail);
-        if (check == "protectors" || check == "missed_attestations") {
+        if (check == health::row_of(health::Check::kProtectors).name ||
+            check == health::row_of(health::Check::kMissedAttestations).name) {
             findings.fail_without_quorum(what, problem.advice);
         } else {
             findings.fail(what, problem.advice);
@@ -150,21 +140,21 @@ void report_problems(const std::string& part, const InstanceStatus& status, Find
     if (healthy) findings.pass("the " + part + " is healthy, and " + (status.health.on_duty ? "active" : "on standby"));
 }
 
-// False also if either side does not know its keys, or is of a release that does not print the digests.
-bool has_other_keys_or_recipients(const healthcheck::Configuration& running, const std::string& check_output) {
-    return !running.keys.empty() && check_output.find(kCheckDigests) != std::string::npos &&
-           check_output.find(std::string{kCheckDigests} + running.keys + " " + running.fee_recipients) == std::string::npos;
+// False also if either side does not know its keys.
+bool has_other_keys_or_recipients(const healthcheck::Configuration& running, const Json::Value& digests) {
+    return !running.keys.empty() && digests.isObject() &&
+           (text_in(digests, "keys") != running.keys || text_in(digests, "fee_recipients") != running.fee_recipients);
 }
 
 void report_running_instance(const Layout& layout, const std::string& part, const InstanceStatus& status,
-                             const std::string& check_output, const Services& services, Findings& findings) {
+                             const Json::Value& digests, const Services& services, Findings& findings) {
     auto loaded = protection::load_cluster(value_in(layout.file_of(part), "cluster"));
     const auto* cluster = std::get_if<protection::Cluster>(&loaded);
     const std::string running = status.health.configuration.cluster;
     const std::string restart = services.restart_instruction(part) + "; it first hands duty over if another instance is ready";
     if (cluster != nullptr && !running.empty() && running != to_hex(cluster->id()))
         findings.fail("the " + part + " is running with an older cluster file than the configured one", restart);
-    if (has_other_keys_or_recipients(status.health.configuration, check_output))
+    if (has_other_keys_or_recipients(status.health.configuration, digests))
         findings.fail("the " + part + " is running with other keys or fee recipients than the configured ones", restart);
     report_problems(part, status, findings);
 }
@@ -222,17 +212,18 @@ void check_duty_during_switch(const Layout& layout, const std::string& next_step
 void check_instance(const Layout& layout, const std::string& part, const Services& services, bool test_notifications,
                     Findings& findings) {
     Argv argv = services.command(part);
-    argv.emplace_back("--check");
+    argv.insert(argv.end(), {"--check", "--json"});
     if (test_notifications) argv.emplace_back("--test-notifications");
     const auto finished = run_program(argv);
+    Json::Value digests;
     if (!finished) {
         findings.fail(finished.error().message, "install the holdfast package");
     } else {
-        report_check_output(layout, part, finished.value(), findings);
+        digests = report_check_output(layout, part, finished.value(), findings);
     }
     const Result<InstanceStatus> status = local_status(layout, part);
     if (!status) return findings.fail("the " + part + " is not running", stopped_part_advice(layout, part, services));
-    report_running_instance(layout, part, status.value(), finished ? finished.value().output : "", services, findings);
+    report_running_instance(layout, part, status.value(), digests, services, findings);
 }
 
 }  // namespace holdfast::cli

@@ -257,6 +257,8 @@ void add_process(OptionSet& options, Settings& settings) {
                     .help = "with --check, send a test notification to each URL of --notify",
                     .in_file = false},
                    settings.test_notifications);
+    options.toggle({.name = "json", .help = "with --check, print each result as a line of JSON", .in_file = false},
+                   settings.json);
 }
 
 }  // namespace

@@ -10,7 +10,6 @@
 
 #include "healthcheck/drift.hpp"
 #include "instance/config/data_dir_check.hpp"
-#include "shared/base/check_lines.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/resource_limits.hpp"
 #include "shared/base/types.hpp"
@@ -51,7 +50,7 @@ void check_path(const std::string& name, const std::string& path, bool directory
     } else if (std::filesystem::is_directory(status) != directory) {
         problems.push_back(name + ": " + path + (directory ? " is not a directory" : " is a directory, not a file"));
     } else if (::access(path.c_str(), directory ? R_OK | X_OK : R_OK) != 0) {
-        problems.push_back(name + ": " + path + std::string{kUnreadablePath});
+        problems.push_back(name + ": " + path + " can't be read by this user; change its owner with chown -R");
     }
 }
 
@@ -332,6 +331,7 @@ std::vector<std::string> find_problems(const Settings& settings) {
     check_cluster(settings, problems);
     check_data_dir(settings, problems);
     if (settings.test_notifications && !settings.check) problems.emplace_back("test-notifications: needs --check");
+    if (settings.json && !settings.check) problems.emplace_back("json: needs --check");
     check_history_options(settings, problems);
     check_listeners(settings, problems);
     check_keymanager(settings, problems);

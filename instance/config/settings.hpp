@@ -71,6 +71,7 @@ struct Settings {
     std::string ping_url;
     bool check{false};
     bool test_notifications{false};  // with `check`
+    bool json{false};                // likewise
     bool validator_metrics{false};
 
     // What blocks are to be like, and who is asked for them.

@@ -3,7 +3,6 @@
 #include <set>
 #include <utility>
 
-#include "shared/base/check_lines.hpp"
 #include "shared/base/log.hpp"
 #include "shared/net/url.hpp"
 
@@ -64,21 +63,21 @@ Task<void> VaultSigning::begin(signing::SigningDoor& signer, beacon::BeaconNodes
     for (const auto& relayer : relayers_) background.spawn("vault relayer", relayer->run());
 }
 
-Task<bool> VaultSigning::check(signing::SigningDoor& signer, beacon::BeaconNodes& nodes, std::ostream& out) {
+Task<bool> VaultSigning::check(signing::SigningDoor& signer, beacon::BeaconNodes& nodes, CheckReport& out) {
     if (settings_.stakewise_relayers.empty()) co_return true;
     const Result<void> opened = co_await open(signer, nodes);
     if (!opened) {
-        out << kCheckFailed << opened.error().message << "\n";
+        out.fail(opened.error().message);
         co_return false;
     }
     std::set<PublicKey> keys{shares_.front().validator->key};
     const Result<stakewise::KeyStates> states = co_await deposits_->find(std::move(keys));
-    if (!states) out << kCheckFailed << "cannot check the vault's keys for deposits: " << states.error().message << "\n";
+    if (!states) out.fail("cannot check the vault's keys for deposits: " + states.error().message);
     bool all = states.has_value();
     for (const auto& relayer : relayers_) {
         const Result<void> reachable = co_await relayer->check();
-        out << (reachable ? kCheckOk : kCheckFailed) << "relayer " << relayer->report().url << ": "
-            << (reachable ? "reachable" : reachable.error().message) << "\n";
+        out.add(reachable ? CheckReport::Grade::kOk : CheckReport::Grade::kFailed,
+                "relayer " + relayer->report().url + ": " + (reachable ? "reachable" : reachable.error().message));
         all = all && reachable;
     }
     co_return all;

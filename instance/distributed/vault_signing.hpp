@@ -2,11 +2,11 @@
 #pragma once
 
 #include <memory>
-#include <ostream>
 #include <string>
 #include <vector>
 
 #include "instance/config/settings.hpp"
+#include "instance/monitoring/check_report.hpp"
 #include "instance/node_clients.hpp"
 #include "shared/base/metrics.hpp"
 #include "shared/base/task_group.hpp"
@@ -26,7 +26,7 @@ public:
     // invalid or does not match the keys, this logs an error and reports the relayers as unresponsive; duties continue.
     Task<void> begin(signing::SigningDoor& signer, beacon::BeaconNodes& nodes, TaskGroup& background);
     // For --check, instead of begin(): tests each relayer and writes one line for it to `out`. False if any is unusable.
-    Task<bool> check(signing::SigningDoor& signer, beacon::BeaconNodes& nodes, std::ostream& out);
+    Task<bool> check(signing::SigningDoor& signer, beacon::BeaconNodes& nodes, CheckReport& out);
     // Call before each Metrics::render().
     void write_metrics(Metrics& metrics) const;
 

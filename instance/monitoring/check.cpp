@@ -8,7 +8,6 @@
 #include "healthcheck/document.hpp"
 #include "instance/monitoring/client_diversity.hpp"
 #include "instance/monitoring/node_survey.hpp"
-#include "shared/base/check_lines.hpp"
 #include "shared/base/text.hpp"
 #include "shared/beacon/unsupported_route.hpp"
 #include "shared/duties/attestation/dispute_watch.hpp"
@@ -19,6 +18,8 @@
 namespace holdfast::instance {
 
 namespace {
+
+using Grade = CheckReport::Grade;
 
 std::string utc(WallTime time) {
     const std::time_t seconds = std::chrono::system_clock::to_time_t(std::chrono::time_point_cast<std::chrono::seconds>(time));
@@ -37,14 +38,14 @@ Task<void> wait_until_settled(Clock& clock, beacon::BeaconNodes& nodes, SteadyTi
     while (clock.steady() < deadline && !settled(nodes.states())) co_await sleep_for(clock, std::chrono::milliseconds{50});
 }
 
-void print_chain(const beacon::BeaconNodes& nodes, std::ostream& out) {
+void print_chain(const beacon::BeaconNodes& nodes, CheckReport& out) {
     out << "chain\n  genesis " << utc(nodes.genesis().time) << ", validators root " << to_hex(nodes.genesis().validators_root)
         << "\n  slots of " << to_ms(nodes.spec().slot_duration()) / 1000 << " s, epochs of " << nodes.spec().slots_per_epoch()
         << " slots\n";
 }
 
 // `genesis`: of the nodes that are not foreign, once known.
-void print_nodes(const beacon::BeaconNodes& nodes, const std::string& genesis, std::ostream& out) {
+void print_nodes(const beacon::BeaconNodes& nodes, const std::string& genesis, CheckReport& out) {
     out << "beacon nodes\n";
     for (const beacon::NodeState& state : nodes.states()) {
         out << "  " << state.index + 1 << "  " << std::left << std::setw(40) << state.url << "  " << std::setw(11)
@@ -57,7 +58,7 @@ void print_nodes(const beacon::BeaconNodes& nodes, const std::string& genesis, s
 }
 
 // The fork that the chain is on, those to come, and what is to be done before them. False if duties can't be performed now.
-bool print_forks(const beacon::BeaconNodes& nodes, WallTime now, std::ostream& out) {
+bool print_forks(const beacon::BeaconNodes& nodes, WallTime now, CheckReport& out) {
     const ethereum::ChainSpec spec = nodes.spec();
     const Epoch epoch = spec.epoch_of(ethereum::SlotClock{spec, nodes.genesis().time}.slot_at(now));
     out << "forks\n  on " << spec.fork_at(epoch).called << " since epoch " << spec.fork_at(epoch).epoch.value;
@@ -67,13 +68,13 @@ bool print_forks(const beacon::BeaconNodes& nodes, WallTime now, std::ostream& o
     out << "\n";
     bool ok = true;
     for (const beacon::ForkWarning& warning : nodes.fork_warnings()) {
-        out << (warning.stops_duties ? kCheckFailed : kCheckNodeWarning) << warning.text << "\n";
+        out.add(warning.stops_duties ? Grade::kFailed : Grade::kNodeWarning, warning.text);
         ok = ok && !warning.stops_duties;
     }
     return ok;
 }
 
-void print_protectors(const protection::QuorumClient& quorum, std::ostream& out) {
+void print_protectors(const protection::QuorumClient& quorum, CheckReport& out) {
     out << "protectors (quorum " << quorum.quorum() << ")\n";
     std::size_t number = 0;
     for (const protection::MemberStatus& member : quorum.members()) {
@@ -83,15 +84,17 @@ void print_protectors(const protection::QuorumClient& quorum, std::ostream& out)
     }
 }
 
-bool print_verdict(const std::string& what, std::size_t have, std::size_t all, std::size_t need, std::ostream& out) {
+bool print_verdict(health::Check check, const std::string& what, std::size_t have, std::size_t all, std::size_t need,
+                   CheckReport& out) {
     const bool ok = have >= need;
-    out << (ok ? kCheckOk : kCheckFailed) << what << ": " << have << " of " << all << ", " << need << " needed\n";
+    out.add(ok ? Grade::kOk : Grade::kFailed,
+            what + ": " + std::to_string(have) + " of " + std::to_string(all) + ", " + std::to_string(need) + " needed", check);
     return ok;
 }
 
 // Says what the chain knows of the keys; no verdict, for keys may still be pending. Some of those that are active.
 Task<std::vector<ValidatorIndex>> print_keys(beacon::BeaconNodes& nodes, std::vector<PublicKey> keys, Duration limit,
-                                             std::ostream& out) {
+                                             CheckReport& out) {
     validator::ValidatorSet set{keys};
     const Result<std::vector<beacon::Validator>> found = co_await nodes.validators(std::move(keys), limit);
     out << "keys\n  " << count_text(set.keys().size(), "key") << " found";
@@ -116,7 +119,7 @@ std::string without_place(const std::string& message) {
     return status == std::string::npos ? message : message.substr(status);
 }
 
-void print_survey(const std::vector<NodeReport>& reports, std::ostream& out) {
+void print_survey(const std::vector<NodeReport>& reports, CheckReport& out) {
     out << "beacon API support\n";
     for (const NodeReport& report : reports) {
         std::string name{beacon::to_string(beacon::identify_client(report.version))};
@@ -143,45 +146,42 @@ const char* instead_of(beacon::Ability ability) {
 }
 
 // False if a duty can't be performed.
-bool print_shortages(const std::vector<NodeReport>& reports, std::size_t threshold, std::ostream& out) {
+bool print_shortages(const std::vector<NodeReport>& reports, std::size_t threshold, CheckReport& out) {
     bool ok = true;
     for (const Shortage& shortage : find_shortages(reports, threshold)) {
         ok = ok && !shortage.ends_duty;
-        out << (shortage.ends_duty ? kCheckFailed : kCheckWarning) << beacon::to_string(shortage.ability) << ": ";
-        if (reports.empty()) {
-            out << "cannot be checked because no beacon node is synced";
-        } else {
-            out << "supported by " << shortage.have << " of " << reports.size() << " synced beacon nodes, " << shortage.need
-                << " needed";
-        }
-        if (!shortage.ends_duty) out << "; " << instead_of(shortage.ability);
-        out << "\n";
+        std::string text = std::string{beacon::to_string(shortage.ability)} + ": ";
+        text += reports.empty() ? "cannot be checked because no beacon node is synced"
+                                : "supported by " + std::to_string(shortage.have) + " of " + std::to_string(reports.size()) +
+                                      " synced beacon nodes, " + std::to_string(shortage.need) + " needed";
+        shortage.ends_duty ? out.fail(text) : out.warn(text + "; " + instead_of(shortage.ability));
     }
     return ok;
 }
 
 // `states`: the nodes' states at `now`.
 bool print_clock(const beacon::BeaconNodes& nodes, const std::vector<beacon::NodeState>& states, WallTime now,
-                 std::ostream& out) {
+                 CheckReport& out) {
     const ethereum::SlotClock slots{nodes.spec(), nodes.genesis().time};
     const std::string off = validator::compare_clocks(states, nodes.threshold(), slots, now);
     const bool old_heads = !validator::compare_clocks(states, nodes.threshold(), slots, now, Slot{0}).empty();
     if (off.empty() && old_heads) {
-        out << kCheckWarning << "clock: cannot be checked: the beacon nodes report an old head and no sync distance, as in a "
-            << "long run of empty slots\n";
+        out.warn(
+            "clock: cannot be checked: the beacon nodes report an old head and no sync distance, as in a long run of empty "
+            "slots");
         return true;
     }
-    out << (off.empty() ? kCheckOk : kCheckFailed)
-        << "clock: " << (off.empty() ? "this machine and the beacon nodes are in the same slot" : off) << "\n";
+    out.add(off.empty() ? Grade::kOk : Grade::kFailed,
+            "clock: " + (off.empty() ? "this machine and the beacon nodes are in the same slot" : off));
     return off.empty();
 }
 
 // Only a warning: starting with repaired nodes is how a dispute ends.
-Task<void> print_disputes(protection::QuorumClient& quorum, SteadyTime deadline, std::ostream& out) {
+Task<void> print_disputes(protection::QuorumClient& quorum, SteadyTime deadline, CheckReport& out) {
     std::vector<protection::Dispute> none;
     const protection::DisputeExchange known = co_await quorum.exchange_disputes(std::move(none), deadline);
     for (const protection::Dispute& dispute : known.disputes) {
-        if (dispute.open()) out << kCheckWarning << "checkpoints: " << duties::explain_open_dispute(dispute) << "\n";
+        if (dispute.open()) out.warn("checkpoints: " + duties::explain_open_dispute(dispute));
     }
 }
 
@@ -194,7 +194,7 @@ Task<Result<healthcheck::HealthDocument>> ask_peer(Clock& clock, net::HttpClient
 }
 
 // Says whether the primary is there and does the same; false if it does something else.
-Task<bool> print_peer(Clock& clock, CheckPeer peer, Duration limit, std::ostream& out) {
+Task<bool> print_peer(Clock& clock, CheckPeer peer, Duration limit, CheckReport& out) {
     if (peer.url.empty()) co_return true;
     out << "primary\n  " << net::redact(peer.url) << "  ";
     const Result<healthcheck::HealthDocument> health = co_await ask_peer(clock, peer.http, peer.url + "/healthz", limit);
@@ -207,8 +207,11 @@ Task<bool> print_peer(Clock& clock, CheckPeer peer, Duration limit, std::ostream
     const auto differences = known ? healthcheck::differences(peer.ours, health.value().configuration, peer.accepted_drift)
                                    : std::vector<healthcheck::Difference>{};
     for (const healthcheck::Difference& difference : differences) {
-        const std::string finding = std::string{difference.grave ? kCheckFailed : kCheckWarning} + "differs from the primary: ";
-        out << (difference.accepted ? "differs from the primary, as accepted: " : finding) << difference.sentence << "\n";
+        if (difference.accepted) {
+            out << "differs from the primary, as accepted: " << difference.sentence << "\n";
+        } else {
+            out.add(difference.grave ? Grade::kFailed : Grade::kWarning, "differs from the primary: " + difference.sentence);
+        }
     }
     co_return std::ranges::none_of(differences, &healthcheck::Difference::blocks);
 }
@@ -216,17 +219,17 @@ Task<bool> print_peer(Clock& clock, CheckPeer peer, Duration limit, std::ostream
 }  // namespace
 
 Task<bool> run_check(Executor executor, Clock& clock, beacon::BeaconNodes& nodes, QuorumMaker make_quorum,
-                     std::vector<PublicKey> keys, CheckWishes wishes, CheckLimits limits, CheckPeer peer, std::ostream& out) {
+                     std::vector<PublicKey> keys, CheckWishes wishes, CheckLimits limits, CheckPeer peer, CheckReport& out) {
     const std::size_t key_count = keys.size();
     const Result<void> connected = co_await nodes.connect(wishes.threshold, clock.steady() + limits.connect);
     if (!connected) {
         print_nodes(nodes, "", out);
-        out << kCheckFailed << connected.error().message << "\n";
+        out.fail(connected.error().message);
         co_return false;
     }
     const Result<protection::QuorumClient*> made = make_quorum();
     if (!made) {
-        out << kCheckFailed << made.error().message << "\n";
+        out.fail(made.error().message);
         co_return false;
     }
     protection::QuorumClient& quorum = *made.value();
@@ -251,18 +254,18 @@ Task<bool> run_check(Executor executor, Clock& clock, beacon::BeaconNodes& nodes
     const bool begun = last_states_time >= nodes.genesis().time;
     if (begun) reports = co_await survey_nodes(std::move(executor), clock, nodes, std::move(survey), limits.connect);
     if (begun) print_survey(reports, out);
-    if (!peer.ours.keys.empty()) out << kCheckDigests << peer.ours.keys << " " << peer.ours.fee_recipients << "\n";
+    if (!peer.ours.keys.empty()) out.add_digests(peer.ours.keys, peer.ours.fee_recipients);
     const bool same = co_await print_peer(clock, std::move(peer), limits.connect, out);
     out << "\n";
     bool ok = same && on_known_fork;
-    ok = print_verdict("beacon nodes synced", fit, nodes.size(), wishes.threshold, out) && ok;
+    ok = print_verdict(health::Check::kBeaconNodes, "beacon nodes synced", fit, nodes.size(), wishes.threshold, out) && ok;
     const std::string diversity = client_diversity_warning(nodes.states(), wishes.threshold);
-    if (!diversity.empty()) out << kCheckWarning << diversity << "\n";
+    if (!diversity.empty()) out.warn(diversity);
     co_await print_disputes(quorum, clock.steady() + limits.connect, out);
     if (begun) ok = print_clock(nodes, last_states, last_states_time, out) && ok;
     ok = print_shortages(reports, wishes.threshold, out) && ok;
-    ok = print_verdict(kCheckQuorum, voting, members.size(), quorum.quorum(), out) && ok;
-    ok = print_verdict("keys loaded", key_count, key_count, 1, out) && ok;
+    ok = print_verdict(health::Check::kProtectors, "protectors available", voting, members.size(), quorum.quorum(), out) && ok;
+    ok = print_verdict(health::Check::kSigner, "keys loaded", key_count, key_count, 1, out) && ok;
     co_return ok;
 }
 

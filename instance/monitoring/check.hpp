@@ -3,10 +3,10 @@
 
 #include <functional>
 #include <memory>
-#include <ostream>
 #include <vector>
 
 #include "healthcheck/drift.hpp"
+#include "instance/monitoring/check_report.hpp"
 #include "shared/beacon/beacon_nodes.hpp"
 #include "shared/net/http_client.hpp"
 #include "shared/protection/quorum_client.hpp"
@@ -40,6 +40,6 @@ using QuorumMaker = std::function<Result<protection::QuorumClient*>()>;
 // True if duties could be performed with them now: enough fit nodes that have all that no duty can do without, a quorum of
 // protectors, a clock that agrees with the nodes. `nodes` is connected here, and stopped again.
 Task<bool> run_check(Executor executor, Clock& clock, beacon::BeaconNodes& nodes, QuorumMaker make_quorum,
-                     std::vector<PublicKey> keys, CheckWishes wishes, CheckLimits limits, CheckPeer peer, std::ostream& out);
+                     std::vector<PublicKey> keys, CheckWishes wishes, CheckLimits limits, CheckPeer peer, CheckReport& out);
 
 }  // namespace holdfast::instance

@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "instance/notify/ping.hpp"
-#include "shared/base/check_lines.hpp"
 
 namespace holdfast::instance {
 
@@ -46,16 +45,15 @@ Task<void> Notifications::watch(std::function<Condition()> condition) {
     }
 }
 
-Task<void> Notifications::send_tests(std::ostream& out) {
+Task<void> Notifications::send_tests(CheckReport& out) {
     if (!receivers_.empty()) out << "notifications\n";
     for (const Receiver& receiver : receivers_) {
         Notification test{"test", Severity::kInfo, "this is a test notification"};
         const Result<void> delivered = co_await dispatcher_.deliver(receiver, std::move(test), clock_.now());
         if (delivered) {
-            out << kCheckOk << receiver.shown << " accepted a test notification\n";
+            out.pass(receiver.shown + " accepted a test notification");
         } else {
-            out << kCheckWarning << receiver.shown << " did not accept a test notification: " << delivered.error().message
-                << "\n";
+            out.warn(receiver.shown + " did not accept a test notification: " + delivered.error().message);
         }
     }
 }

@@ -3,8 +3,8 @@
 
 #include <functional>
 #include <memory>
-#include <ostream>
 
+#include "instance/monitoring/check_report.hpp"
 #include "instance/notify/dispatcher.hpp"
 #include "instance/notify/events.hpp"
 
@@ -21,7 +21,7 @@ public:
     void on_duty(const duties::DutyReport& report) { enqueue(NotableEvents::on_duty(report)); }
     void on_orphaned_block(Slot slot) { enqueue(NotableEvents::on_orphaned_block(slot)); }
     // For --check: sends each receiver a test message, and writes a line for each on `out`.
-    Task<void> send_tests(std::ostream& out);
+    Task<void> send_tests(CheckReport& out);
 
 private:
     Clock& clock_;

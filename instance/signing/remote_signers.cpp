@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "instance/signing/signer_client.hpp"
-#include "shared/base/check_lines.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
 #include "shared/net/url.hpp"
@@ -87,21 +86,21 @@ std::string describe_gaps(const Coverage& coverage) {
     return text;
 }
 
-bool print_verdict(const RemoteSigners& signers, std::ostream& out) {
+bool print_verdict(const RemoteSigners& signers, CheckReport& out) {
     const Coverage coverage = coverage_of(signers);
     const std::vector<signing::RemoteSignerState> states = signers.states();
     if (!coverage.complete()) {
-        out << kCheckFailed << "remote signers: " << count_text(coverage.keys, "key") << describe_gaps(coverage) << "\n";
+        out.fail("remote signers: " + count_text(coverage.keys, "key") + describe_gaps(coverage));
     } else if (std::ranges::any_of(states, [](const auto& state) { return state.keys == 0; })) {
-        out << kCheckWarning
-            << "remote signers: the keys of an unreachable signer are unknown; list them with "
-               "--remote-signer-keys\n";
+        out.warn(
+            "remote signers: the keys of an unreachable signer are unknown; list them with "
+            "--remote-signer-keys");
     } else {
-        out << kCheckOk << "remote signers: a signer is available for " << (coverage.keys == 1 ? "" : "each of ")
-            << count_text(coverage.keys, "key") << "\n";
+        out.pass(std::string{"remote signers: a signer is available for "} + (coverage.keys == 1 ? "" : "each of ") +
+                 count_text(coverage.keys, "key"));
     }
     if (std::ranges::any_of(backends_of(signers), &signing::RemoteSignerPool::has_health_warning)) {
-        out << kCheckWarning << "remote signers: a signer is usable, but its health check fails or it rejects a fork\n";
+        out.warn("remote signers: a signer is usable, but its health check fails or it rejects a fork");
     }
     return coverage.complete();
 }
@@ -209,7 +208,7 @@ std::optional<validator::HealthCheck> RemoteSigners::check(const signing::Signin
     return result;
 }
 
-Task<bool> print_signers(RemoteSigners signers, std::ostream& out) {
+Task<bool> print_signers(RemoteSigners signers, CheckReport& out) {
     const std::vector<signing::RemoteSignerPool*> backends = backends_of(signers);
     if (backends.empty() && coverage_of(signers).complete()) co_return true;
     for (signing::RemoteSignerPool* backend : backends) co_await backend->examine();

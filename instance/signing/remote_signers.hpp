@@ -4,12 +4,12 @@
 #include <functional>
 #include <memory>
 #include <optional>
-#include <ostream>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "instance/config/settings.hpp"
+#include "instance/monitoring/check_report.hpp"
 #include "shared/base/metrics.hpp"
 #include "shared/signing/remote/added_signers.hpp"
 #include "shared/signing/remote/remote_signer_pool.hpp"
@@ -77,6 +77,6 @@ struct RemoteSigners {
 };
 
 // For --check: examines every signer, and prints a line for each and the verdict. False if a key cannot be signed for.
-Task<bool> print_signers(RemoteSigners signers, std::ostream& out);
+Task<bool> print_signers(RemoteSigners signers, CheckReport& out);
 
 }  // namespace holdfast::instance

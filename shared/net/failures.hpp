@@ -15,7 +15,7 @@ namespace holdfast::net {
 [[nodiscard]] bool has_line_end(std::string_view text);
 
 // Protocol: the first quoted text in an error about a TLS file is its path. Protectors send that error as
-// `certificate_problem`, and the CLI, since release 46d078f, takes the path from it.
+// `certificate_problem`, and the CLI of 0.2.0 takes the path from it.
 inline constexpr char kTlsFileQuote = '\'';
 
 // "GET http://node:5052/eth/v1/node/version: why", without credentials and query.

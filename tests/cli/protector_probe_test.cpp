@@ -2,22 +2,16 @@
 #include "cli/protector_probe.hpp"
 
 #include <gtest/gtest.h>
+#include <sstream>
 
-#include "shared/base/check_lines.hpp"
+#include "instance/monitoring/check_report.hpp"
 #include "shared/net/failures.hpp"
 #include "shared/net/server_tls.hpp"
 
 namespace holdfast::cli {
 namespace {
 
-TEST(MembersSeen, KeyOwnedByAnotherUser_SuggestsChown) {
-    EXPECT_EQ(owner_remedy("the key '/etc/holdfast/p1.key' can't be used: Permission denied", "holdfast-protector"),
-              "chown holdfast-protector: /etc/holdfast/p1.key");
-    EXPECT_EQ(owner_remedy("the key '/etc/holdfast/p1.key' cannot be used: no start line", "holdfast-protector"), "");
-    EXPECT_EQ(owner_remedy("can't be used: Permission denied", "holdfast-protector"), "");
-}
-
-// Release 46d078f parses a newer protector's `certificate_problem` in the same way.
+// Release 46d078f parses a newer protector's `certificate_problem`.
 TEST(MembersSeen, TlsFileError_QuotesThePathFirst) {
     net::TlsFiles files;
     files.certificate_file = "/nonexistent/p1.pem";
@@ -25,7 +19,6 @@ TEST(MembersSeen, TlsFileError_QuotesThePathFirst) {
     ASSERT_FALSE(context);
     const std::string& message = context.error().message;
     EXPECT_EQ(message.find('\''), message.find("'/nonexistent/p1.pem'"));
-    EXPECT_EQ(owner_remedy(message + ": Permission denied", "user"), "chown user: /nonexistent/p1.pem");
 }
 
 TEST(MembersSeen, CertificateProblem_IsOnlyAFailedHandshake) {
@@ -42,11 +35,11 @@ TEST(MembersSeen, CertificateProblem_IsOnlyAFailedHandshake) {
 }
 
 TEST(CheckLines, AreThoseThatRelease46d078fParses) {
-    EXPECT_EQ(kCheckOk, "ok      ");
-    EXPECT_EQ(kCheckWarning, "warning ");
-    EXPECT_EQ(kCheckNodeWarning, "WARNING ");
-    EXPECT_EQ(kCheckFailed, "FAILED  ");
-    EXPECT_EQ(kUnreadablePath, " can't be read by this user");
+    using enum instance::CheckReport::Grade;
+    std::ostringstream out;
+    instance::CheckReport report{out, false};
+    for (const auto grade : {kOk, kWarning, kNodeWarning, kFailed}) report.add(grade, "x");
+    EXPECT_EQ(out.str(), "ok      x\nwarning x\nWARNING x\nFAILED  x\n");
 }
 
 }  // namespace
