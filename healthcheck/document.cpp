@@ -195,11 +195,11 @@ std::optional<Performance> read_performance(JsonReader& reader) {
 
 // Older versions send only these.
 constexpr std::size_t kHealthNamesRequired = 17;
-constexpr std::array<std::string_view, 25> kHealthNames{
-    "role",         "instance",      "state",         "rules_state", "reason",     "since",         "healthy",
-    "on_duty",      "ready",         "why_not_ready", "drained",     "wants_duty", "asks_for_duty", "paused",
-    "generation",   "configuration", "checks",        "performance", "signing",    "signing_text",  "duties_text",
-    "has_evidence", "paused_until",  "pause_version", "redundancy"};
+constexpr std::array<std::string_view, 26> kHealthNames{
+    "role",         "instance",      "state",         "rules_state", "reason",      "since",         "healthy",
+    "on_duty",      "ready",         "why_not_ready", "drained",     "wants_duty",  "asks_for_duty", "paused",
+    "generation",   "configuration", "checks",        "performance", "signing",     "signing_text",  "duties_text",
+    "has_evidence", "paused_until",  "pause_version", "redundancy",  "keys_removed"};
 
 void read_member(JsonReader& reader, std::size_t member, HealthDocument& document) {
     switch (member) {
@@ -226,6 +226,7 @@ void read_member(JsonReader& reader, std::size_t member, HealthDocument& documen
         case 20: document.duties_text = reader.string(); break;
         case 21: document.has_evidence = reader.boolean(); break;
         case 23: document.pause_version = read_pause_version(reader); break;
+        case 25: document.keys_removed = reader.boolean(); break;
         case 24: document.redundancy = parse_redundancy(reader.string()); break;
         default: document.paused_until = reader.null() ? std::nullopt : std::optional{read_time(reader)}; break;
     }
@@ -270,6 +271,7 @@ void append_members(JsonWriter& text, const HealthDocument& document) {
         for (const CheckState& check : document.checks) append_check(text, check);
     });
     append_performance(text, document.performance);
+    if (document.keys_removed) text.member("keys_removed", true);
     if (document.has_evidence) text.member("has_evidence", true);
     if (document.signing_text.empty()) return;
     text.member("signing", document.signing);

@@ -54,6 +54,7 @@ struct HealthDocument {
     std::optional<WallTime> paused_until{};       // the end of a timed pause
     std::optional<PauseVersion> pause_version{};  // nothing from 0.2.0 and earlier
     Redundancy redundancy{Redundancy::kUnknown};
+    bool keys_removed{false};  // the operator has deleted or disabled the last keys, so no duty is expected
 };
 
 // What one poll brought.

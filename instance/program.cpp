@@ -135,6 +135,7 @@ private:
     TaskGroup main_;
     TaskGroup background_;
     std::string said_unpaid_;
+    std::vector<PublicKey> last_keys_;  // as of when there last were any
     std::string ineffective_warning_;
     std::optional<std::string> primary_fee_recipients_;  // its digest; none before the first poll, empty if unknown
     bool stopping_{false};
@@ -335,6 +336,7 @@ Task<Result<void>> Program::Impl::load_keys() {
 void Program::Impl::on_keys() {
     signer_->update_registry();
     const std::vector<PublicKey> keys = signer_->guarded().keys();
+    if (!keys.empty()) last_keys_ = keys;
     healthcheck::Configuration before = std::exchange(configuration_, make_configuration(settings_, keys));
     configuration_.examples = std::move(before.examples);
     exclusions_.update(configuration_);
@@ -665,6 +667,9 @@ Parts Program::Impl::parts() {
               engine_.get(), peer_.get(), remote_signers(), std::move(certificate)};
     all.income = recent_income(earnings_.get());
     all.peer_report = peer_report_;
+    all.keys_removed =
+        configuration_.key_count == 0 && !last_keys_.empty() &&
+        std::ranges::none_of(last_keys_, [this](const PublicKey& key) { return settings_.registry.may_sign(key); });
     return all;
 }
 

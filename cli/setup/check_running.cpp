@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <sstream>
 #include <string_view>
+#include <utility>
 #include <variant>
 
 #include "cli/pair/local_instance.hpp"
@@ -14,6 +15,7 @@
 #include "cli/setup/machine_lock.hpp"
 #include "cli/setup/protector_cluster_view.hpp"
 #include "cli/shell_word.hpp"
+#include "shared/base/json_tree.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
 
@@ -69,6 +71,13 @@ void report_protector(const Layout& layout, const ProtectorState& member, const 
         findings.fail(name + " cannot use its new certificate: " + member.status->certificate_problem, kCertificateAdvice);
     }
     if (!member.status->change.empty()) findings.note(name + ": " + member.status->change);
+}
+
+// A pause with a time limit announces it.
+bool in_maintenance(const Layout& layout, const std::string& part) {
+    if (part == "protector") return false;
+    const Result<InstanceStatus> status = local_status(layout, part);
+    return status && status.value().health.paused && status.value().health.paused_until;
 }
 
 // The state of a machine that was installed early in a growth. Its files do not show that a growth is in progress.
@@ -137,7 +146,8 @@ void report_problems(const std::string& part, const InstanceStatus& status, Find
             findings.fail(what, problem.advice);
         }
     }
-    if (healthy) findings.pass("the " + part + " is healthy, and " + (status.health.on_duty ? "active" : "on standby"));
+    if (healthy && !status.health.keys_removed)
+        findings.pass("the " + part + " is healthy, and " + (status.health.on_duty ? "active" : "on standby"));
 }
 
 // False also if either side does not know its keys.
@@ -174,12 +184,18 @@ void check_members(const Layout& layout, const std::string& part, const std::str
         return findings.explain_missing_quorum();
     }
     const std::size_t failures_before = findings.failure_count();
-    for (const ProtectorState& member : members)
-        report_protector(layout, member, view.value().cluster(), own, services, findings);
     const auto voting = std::ranges::count_if(members, &ProtectorState::available);
+    const bool enough = std::cmp_greater_equal(voting, view.value().cluster().quorum);
+    for (const ProtectorState& member : members) {
+        const bool is_down = !member.status && !member.elsewhere && !member.tls_failed && member.name != own;
+        if (is_down && enough && in_maintenance(layout, part)) {
+            findings.note(member.name + " is down during the announced maintenance");
+        } else {
+            report_protector(layout, member, view.value().cluster(), own, services, findings);
+        }
+    }
     const std::string text = std::to_string(voting) + " of " + count_text(members.size(), "protector is", "protectors are") +
                              " available, " + std::to_string(view.value().cluster().quorum) + " needed";
-    const bool enough = static_cast<std::size_t>(voting) >= view.value().cluster().quorum;
     if (enough) return findings.pass(text);
     if (std::ranges::any_of(members, &ProtectorState::tls_failed)) {
         return findings.fail(text + "; the state of those with certificate errors is unknown",
@@ -211,6 +227,8 @@ void check_duty_during_switch(const Layout& layout, const std::string& next_step
 
 void check_instance(const Layout& layout, const std::string& part, const Services& services, bool test_notifications,
                     Findings& findings) {
+    if (const Result<InstanceStatus> running = local_status(layout, part); running && running.value().health.keys_removed)
+        return report_problems(part, running.value(), findings);
     Argv argv = services.command(part);
     argv.insert(argv.end(), {"--check", "--json"});
     if (test_notifications) argv.emplace_back("--test-notifications");

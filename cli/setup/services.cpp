@@ -129,7 +129,11 @@ pid_t Services::process_of(const std::string& part) const {
 }
 
 bool Services::runs(const std::string& part) const {
-    if (starting_ == StartMethod::kSystemd) return systemctl({"is-active", "--quiet", unit_of(part)}).has_value();
+    if (starting_ == StartMethod::kSystemd) {
+        // `is-active` is false while the process is starting.
+        const Result<ProgramResult> shown = run_program({"systemctl", "show", "--property=MainPID", "--value", unit_of(part)});
+        return shown && shown.value().code == 0 && shown.value().output != "0\n";
+    }
     const pid_t process = process_of(part);
     return process > 0 && is_running(process, layout_.file_of(part).string());
 }

@@ -298,6 +298,10 @@ std::vector<Problem> find_check_problems(const HealthDocument& health) {
     return problems;
 }
 
-std::vector<Problem> find_problems(const StatusDocument& status) { return ProblemFinder{status}.find(); }
+std::vector<Problem> find_problems(const StatusDocument& status) {
+    if (!status.health.keys_removed) return ProblemFinder{status}.find();
+    const health::CheckRow& row = health::row_of(Check::kSigner);
+    return {Problem{false, "All keys were deleted or disabled", {}, std::string{row.advice}, {}, std::string{row.name}}};
+}
 
 }  // namespace holdfast::healthcheck

@@ -144,6 +144,7 @@ HealthDocument make_health(const Parts& parts) {
     document.role = to_string(parts.settings.part);
     document.instance = parts.settings.instance;
     document.configuration = parts.configuration;
+    document.keys_removed = parts.keys_removed;
     if (parts.engine != nullptr) update_last_fork(document.configuration, parts.nodes->spec());
     if (parts.quorum != nullptr) document.generation = parts.quorum->generation();
     if (parts.driver != nullptr) {
@@ -196,6 +197,7 @@ StatusDocument make_status(const Parts& parts) {
 
 Condition make_condition(const Parts& parts) {
     Condition now;
+    now.keys_removed = parts.keys_removed;
     if (parts.driver == nullptr) {
         now.trouble = trouble_of(make_health(parts), std::nullopt);
         return now;

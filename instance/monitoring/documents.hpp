@@ -38,6 +38,7 @@ struct Parts {
     healthcheck::CertificateState certificate{};
     std::optional<healthcheck::RecentIncome> income{};
     PeerReport peer_report{};
+    bool keys_removed{false};
 };
 
 // What must be the same at both; of the keys only once they are known (not empty).

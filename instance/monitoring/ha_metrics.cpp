@@ -89,6 +89,8 @@ void HaMetrics::read(const healthcheck::HealthDocument& health, const std::optio
     for (const healthcheck::CheckState& check : health.checks) {
         metrics_.gauge("holdfast_check_good", "1 if this health check of /healthz passes", {{"check", check.name}})
             .set(check.ok ? 1 : 0);
+        metrics_.gauge("holdfast_check_planned", "1 during a planned wait that this check reports", {{"check", check.name}})
+            .set(check.planned_until ? 1 : 0);
     }
     read_outcome(health.performance.value_or(healthcheck::Performance{}));
     if (peer_last_seen_) peer_last_seen_->set(peer_silence ? seconds(*peer_silence) : -1);

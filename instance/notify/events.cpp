@@ -94,8 +94,11 @@ void NotableEvents::check_warnings(const Condition& now, SteadyTime steady, std:
         // A confirmed slashing has its own event. An unconfirmed report stops keys too.
         if (now.slashed > 0 && check.is(health::Check::kSlashing)) continue;
         const bool stop = check.impact == healthcheck::Impact::kSafetyStop;
+        // Each halt needs a decision of its own.
+        if (warning.sent && check.is(health::Check::kHalts) && warning.detail != check.detail) warning.sent = false;
         if (warning.sent || steady - warning.since < (stop ? kSafetyStopDebounce : kTroubleDebounce)) continue;
         warning.sent = true;
+        warning.detail = check.detail;
         const bool loses = check.reports_stop() || check.fails_health();
         const bool critical = stop || (now.on_duty && loses);
         const std::string remedy = check.remedy.empty() ? "" : ". " + check.remedy.substr(0, check.remedy.size() - 1);
@@ -106,6 +109,10 @@ void NotableEvents::check_warnings(const Condition& now, SteadyTime steady, std:
 
 std::vector<Notification> NotableEvents::update(const Condition& now, SteadyTime steady, WallTime wall) {
     std::vector<Notification> notifications;
+    if (!std::exchange(keys_removed_, now.keys_removed) && now.keys_removed)
+        notifications.push_back(
+            {"check", Severity::kWarning, "signer: all keys were deleted or disabled, so nothing is signed"});
+    if (now.keys_removed) return notifications;
     check_quorum(now, steady, notifications);
     if (now.slashed > slashed_ && now.on_duty) {
         notifications.push_back({"slashing", Severity::kCritical,

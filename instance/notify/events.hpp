@@ -32,6 +32,7 @@ struct Condition {
     bool maintenance{false};                          // paused with a time limit: the standby and a spare protector may be down
     bool quorum_waits{false};                         // as planned
     std::optional<Epoch> working_epoch{};             // the current one, while duties are being done
+    bool keys_removed{false};                         // as in HealthDocument
 };
 
 // Why duties are being lost without a takeover (for any cause but the protectors), or why no instance may be on duty. Empty if
@@ -61,12 +62,14 @@ private:
     Quorum seen_{Quorum::kSpare};
     std::optional<SteadyTime> seen_since_;
     std::size_t slashed_{0};
+    bool keys_removed_{false};
     std::string alarm_;
     std::optional<SteadyTime> trouble_since_;
     std::string reported_trouble_;
     struct Warning {
         SteadyTime since;
         bool sent{false};
+        std::string detail{};  // as it was sent
     };
     std::map<std::string, Warning> warnings_;   // by check
     std::map<std::string, std::int64_t> days_;  // by certificate: the last reported entry of kDaysLeft

@@ -78,7 +78,7 @@ groups:
           description: "Run `holdfast status` on both machines to see why. If neither instance is running, run `systemctl start holdfast-primary`."
           runbook: "operate/alerts.md#holdfastnobodyonduty"
       - alert: HoldfastNoQuorum
-        expr: max by (pair) (holdfast_check_good{check="protectors"}) == 0
+        expr: max by (pair) (holdfast_check_good{check="protectors"}) == 0 unless on (pair) holdfast_check_planned{check="protectors"} == 1
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -137,7 +137,7 @@ groups:
           description: "Check the signer's status page or /healthcheck. Start the protectors that are down, or run `systemctl start holdfast-signer`."
           runbook: "operate/alerts.md#holdfastnosigner"
       - alert: HoldfastDistributedCannotSign
-        expr: max by (pair) (holdfast_check_good{check="cluster_nodes"}) == 0
+        expr: max by (pair) (holdfast_check_good{check="cluster_nodes"}) == 0 unless on (pair) holdfast_check_planned{check="cluster_nodes"} == 1
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -281,6 +281,7 @@ groups:
         expr: |
           holdfast_check_good{check!~"beacon_nodes|protectors|slashing|last_duties|standby|cluster_nodes"} == 0
           unless on (pair, check) holdfast:stopped
+          unless on (pair, instance, check) holdfast_check_planned == 1
           unless on (pair, instance) holdfast_check_good{check="beacon_nodes"} == 0
           unless on (pair) holdfast:outage == 1
         for: 5m
