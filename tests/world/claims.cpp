@@ -18,8 +18,17 @@ namespace holdfast::world {
 
 namespace {
 
-enum class Claim : std::uint8_t { kNoAction, kFailoverReady, kRestartSafe, kPeersCanSign };
-constexpr std::array kClaimNames{"action none", "failover ready", "restart safe", "peers can sign"};
+enum class Claim : std::uint8_t {
+    kNoAction,
+    kRestartSafe,
+    kFailoverReady,
+    kProtectorsReady,
+    kNoSingleFailure,
+    kPeersCanSign,
+    kClusterTest
+};
+constexpr std::array kClaimNames{"action none",       "restart safe",   "failover ready",  "protection wait",
+                                 "no single failure", "peers can sign", "distributed test"};
 constexpr std::uint64_t kClaimObservedSlots = kSlotsPerEpoch + kSlotsPerEpoch / 2;
 constexpr std::size_t kClaimLostSlotsMax = 3;
 constexpr const char* kClaimHeld = "made and held";
@@ -34,9 +43,19 @@ struct ClaimTrial {
     bool undisturbed{false};
 };
 
+// What the operator was told, and what came of the advice.
+struct Told {
+    Json::Value status;
+    bool command_passed{false};  // for a claim that a command makes
+    std::string advised{};       // the command that the operator ran because `Action` named it
+    Json::Value later{};         // the status after that
+};
+
 // A standby cannot know whether its messages would be published, and the others are events rather than states.
-bool can_be_observed(const Fault& fault) {
+// A protector cannot know what becomes of its responses.
+bool can_be_observed(const Fault& fault, Claim claim) {
     using enum FaultKind;
+    if (claim == Claim::kProtectorsReady && fault.kind == kLoseResponses) return false;
     return std::ranges::count(
                std::array{kNoGossip, kPartialGossip, kNoPublish, kWrongRecipient, kReorg, kKillAtApproval, kConflicts},
                fault.kind) == 0;
@@ -48,7 +67,7 @@ void freeze_conditions(ClaimTrial& trial) {
     const Time last = start_of(kFirstSlot) + start_of(mix(scenario.seed, 1) % (scenario.epochs * kSlotsPerEpoch * 10)) / 10;
     std::erase_if(scenario.faults, [last](const Fault& fault) { return fault.start >= last || is_byzantine(fault.kind); });
     std::erase_if(scenario.actions, [last](const Action& action) { return action.start >= last; });
-    const auto lasts = [last](const Fault& fault) { return fault.end() > last && can_be_observed(fault); };
+    const auto lasts = [&](const Fault& fault) { return fault.end() > last && can_be_observed(fault, trial.claim); };
     trial.undisturbed = scenario.faults.empty() && scenario.actions.empty();
     trial.time = last + start_of(std::ranges::any_of(scenario.faults, lasts) ? 2 * kSlotsPerEpoch : 2);
     scenario.epochs = (slot_at(trial.time) + kClaimObservedSlots - kFirstSlot) / kSlotsPerEpoch + 1;
@@ -57,40 +76,113 @@ void freeze_conditions(ClaimTrial& trial) {
             (lasts(fault) ? start_of(scenario.end_slot() + kTrailingSlots) : std::min(fault.end(), last)) - fault.start;
 }
 
+Claim draw_claim(const Scenario& scenario) {
+    using enum Claim;
+    std::vector claims{kNoAction};
+    if (scenario.is_cluster()) {
+        claims = {kPeersCanSign, kClusterTest};
+    } else if (scenario.shared == 0) {
+        claims.push_back(kRestartSafe);
+        if (scenario.instances() == kInstances) claims.push_back(kFailoverReady);
+        if (scenario.protectors > scenario.quorum()) claims.push_back(kProtectorsReady);
+        if (scenario.installed != 0 && claims.size() == 4) claims.push_back(kNoSingleFailure);
+    }
+    return claims.at(mix(scenario.seed, 3) % claims.size());
+}
+
 ClaimTrial draw_trial(const Scenario& original) {
     using enum FaultKind;
-    ClaimTrial trial{original};
+    ClaimTrial trial{original, draw_claim(original)};
     freeze_conditions(trial);
     Scenario& scenario = trial.scenario;
     const auto draw = [&scenario](std::uint64_t which, std::uint64_t count) { return mix(scenario.seed, which) % count; };
-    const auto act = [&](FaultKind kind, std::uint64_t after, std::uint64_t slots) {
-        scenario.faults.push_back({kind, trial.stopped, trial.time + kSlotTime / 10 + start_of(after), start_of(slots)});
+    const auto act = [&](FaultKind kind, std::uint64_t targets, std::uint64_t slots = 4 * kSlotsPerEpoch,
+                         std::uint64_t after = 0) {
+        scenario.faults.push_back({kind, targets, trial.time + kSlotTime / 10 + start_of(after), start_of(slots)});
     };
+    const FaultKind power = scenario.installed != 0 ? kPowerCut : kPowerOff;
     trial.asked = draw(2, scenario.instances());
-    if (scenario.is_cluster()) {
-        trial.claim = Claim::kPeersCanSign;
-        for (std::uint64_t i = 3; std::cmp_less(std::popcount(trial.stopped), scenario.peers - scenario.peer_threshold()); ++i)
-            trial.stopped |= bit_of(draw(i, scenario.peers));
-    } else if (scenario.instances() == kInstances && scenario.shared == 0) {
-        trial.claim = static_cast<Claim>(draw(3, 3));
-        trial.stopped = bit_of(trial.claim == Claim::kRestartSafe ? trial.asked : draw(4, 4) / 3);
-    }
-    if (trial.claim == Claim::kRestartSafe) {
-        act(kStop, 0, kSlotsPerEpoch);
-        if (scenario.installed != 0) act(kPowerCut, 2, kSlotsPerEpoch - 2);
-    } else if (trial.claim != Claim::kNoAction) {
-        act(scenario.installed != 0 ? kPowerCut : kPowerOff, 0, 4 * kSlotsPerEpoch);
+    switch (trial.claim) {
+        case Claim::kNoAction: break;
+        case Claim::kRestartSafe:
+            // Without another instance, the claim covers only a short restart.
+            act(kStop, bit_of(trial.asked), scenario.instances() == 1 ? 1 : kSlotsPerEpoch);
+            if (scenario.installed != 0 && scenario.instances() > 1) act(kPowerCut, bit_of(trial.asked), kSlotsPerEpoch - 2, 2);
+            break;
+        case Claim::kFailoverReady: act(power, bit_of(draw(4, 4) / 3)); break;
+        case Claim::kProtectorsReady:
+            trial.stopped = bit_of(draw(4, scenario.protectors));
+            trial.asked = draw(4, scenario.protectors) % scenario.instances();
+            act(scenario.installed != 0 ? kPowerCut : kProtectorDown, trial.stopped, kSlotsPerEpoch);
+            break;
+        case Claim::kNoSingleFailure: {
+            const std::size_t machine = draw(4, scenario.protectors);
+            const std::size_t next = (machine + 1) % scenario.protectors;
+            const std::array<std::pair<FaultKind, std::uint64_t>, 5> failures{
+                {{kPowerCut, bit_of(machine)},
+                 {kProtectorDown, bit_of(machine)},
+                 {kKill, bit_of(draw(4, kInstances))},
+                 {kNodeDown, bit_of(draw(4, scenario.node_count()))},
+                 {kCutLinks, link_bit(machine, next) | link_bit(next, machine)}}};
+            const auto [kind, targets] = failures.at(draw(5, failures.size()));
+            act(kind, targets);
+            break;
+        }
+        case Claim::kPeersCanSign:
+        case Claim::kClusterTest:
+            for (std::uint64_t i = 4; std::cmp_less(std::popcount(trial.stopped), scenario.peers - scenario.peer_threshold());
+                 ++i)
+                trial.stopped |= bit_of(draw(i, scenario.peers));
+            act(power, trial.stopped, 4 * kSlotsPerEpoch, trial.claim == Claim::kClusterTest ? 1 : 0);
     }
     return trial;
 }
 
-Task<void> read_claims(Shell& shell, const ClaimTrial& trial, Json::Value& status) {
-    co_await shell.wait(trial.time - shell.world().now());
+std::string claim_cluster_option(const World& world) {
+    return " --cluster " + (directory_of(world, operator_machine(world)) / "etc/cluster.toml").string();
+}
+
+// The repair that `Action` names, if a command is all that it takes: the advice says to remove the cause first.
+std::string advised_command(const World& world, const ClaimTrial& trial, const Json::Value& status) {
+    const std::string action = text_in(part(status, "verdict"), "action");
+    const auto names = [&action](const char* command) { return action.find(command) != std::string::npos; };
+    if (names("holdfast resume"))
+        return "resume --socket " + (directory_of(world, world.instance_machine(trial.asked)) / "control.sock").string();
+    if (std::ranges::any_of(trial.scenario.faults, [&trial](const Fault& fault) { return fault.end() > trial.time; }))
+        return {};
+    if (names("holdfast protection lift")) return "protection lift --all" + claim_cluster_option(world);
+    if (names("holdfast protection complete"))
+        return "protection complete --all --nothing-missing" + claim_cluster_option(world);
+    return {};
+}
+
+Task<Json::Value> read_status(Shell& shell, const ClaimTrial& trial) {
     const std::string url = instance_url(shell.world(), trial.asked) + "/status";
     const net::HttpResponse response = co_await shell.request("GET", url);
-    if (const Result<Json::Value> parsed = parse_object(response.body); parsed && response.ok()) status = parsed.value();
+    const Result<Json::Value> parsed = parse_object(response.body);
+    const Json::Value status = parsed && response.ok() ? parsed.value() : Json::Value{};
     shell.world().trace("CLAIM", trial.scenario.name(trial.asked) + ": " + json_line(part(status, "verdict")) +
                                      json_line(part(status, "restart")));
+    co_return status;
+}
+
+Task<void> read_claims(Shell& shell, const ClaimTrial& trial, Told& told) {
+    World& world = shell.world();
+    co_await shell.wait(trial.time - world.now());
+    told.status = co_await read_status(shell, trial);
+    Machine& asked = world.instance_machine(trial.asked);
+    std::string command;
+    if (trial.claim == Claim::kNoAction) command = told.advised = advised_command(world, trial, told.status);
+    if (trial.claim == Claim::kProtectorsReady) command = "protection wait --wait 0s" + claim_cluster_option(world);
+    if (trial.claim == Claim::kClusterTest && told.status.isObject())
+        command = "distributed test " + (directory_of(world, asked) / "etc/node").string();
+    if (command.empty()) co_return;
+    Machine& machine = command.starts_with("protection") ? operator_machine(world) : asked;
+    const Shell::Output output = co_await shell.run(machine, command);
+    told.command_passed = output.ok();
+    if (told.advised.empty()) co_return;
+    co_await shell.wait(start_of(kClaimLostSlotsMax));
+    told.later = co_await read_status(shell, trial);
 }
 
 bool counts_remaining_peers(const ClaimTrial& trial, const Json::Value& status) {
@@ -105,10 +197,19 @@ bool counts_remaining_peers(const ClaimTrial& trial, const Json::Value& status) 
     return false;
 }
 
-bool makes_claim(const ClaimTrial& trial, const Json::Value& status) {
+bool makes_claim(const ClaimTrial& trial, const Told& told) {
+    const Json::Value& status = told.status;
     const Json::Value& verdict = part(status, "verdict");
     switch (trial.claim) {
         case Claim::kNoAction: return verdict.isObject() && text_in(verdict, "action").empty();
+        case Claim::kProtectorsReady:
+            // It says nothing of a failover, so the operator reboots no machine that is on duty.
+            return told.command_passed && (trial.scenario.installed == 0 || trial.stopped != bit_of(trial.asked) ||
+                                           (status.isObject() && !bool_in(status, "on_duty")));
+        case Claim::kClusterTest: return told.command_passed;
+        // `holdfast check` needs the files of `holdfast setup`, which the world lacks. It makes this claim at most when the
+        // status makes the next.
+        case Claim::kNoSingleFailure:
         case Claim::kFailoverReady: return bool_in(verdict, "failover_ready");
         case Claim::kRestartSafe: return bool_in(part(status, "restart"), "safe_now");
         case Claim::kPeersCanSign: return counts_remaining_peers(trial, status);
@@ -122,7 +223,7 @@ std::set<std::uint64_t> promised_keys(const ClaimTrial& trial, const Recording& 
     for (const Recording::Duty& duty : recording.duties) {
         if (duty.proposal || duty.slot + 1 >= slot_at(trial.time)) continue;
         keys.erase(duty.key);
-        if (duty.done || trial.claim == Claim::kNoAction || trial.claim == Claim::kPeersCanSign) keys.insert(duty.key);
+        if (duty.done || trial.claim == Claim::kNoAction || trial.scenario.is_cluster()) keys.insert(duty.key);
     }
     if (trial.scenario.is_cluster()) return keys;
     const Scenario complete = with_effects(trial.scenario);
@@ -134,13 +235,33 @@ std::set<std::uint64_t> promised_keys(const ClaimTrial& trial, const Recording& 
     return keys;
 }
 
+// Empty if the problem that `Action` named is gone.
+std::string remaining_problem(const Told& told) {
+    const std::string action = text_in(part(told.status, "verdict"), "action");
+    for (const Json::Value& problem : items(part(told.later, "problems"))) {
+        if (action.starts_with(text_in(problem, "what"))) return json_line(problem);
+    }
+    return {};
+}
+
 // Returns kClaimHeld, another outcome to count, or a violation, which alone contains a colon.
-std::string evaluate_claim(const ClaimTrial& trial, const Json::Value& status, const Recording& recording) {
+std::string evaluate_claim(const ClaimTrial& trial, const Told& told, const Recording& recording) {
+    const Json::Value& status = told.status;
     const std::string failed = std::string{"claim: "} + kClaimNames.at(static_cast<std::size_t>(trial.claim)) + ": " +
                                trial.scenario.name(trial.asked) + " at " + time_text(trial.time);
-    if (!makes_claim(trial, status)) {
-        const bool may_be_busy = trial.claim == Claim::kRestartSafe && bool_in(status, "on_duty");
+    if (!told.advised.empty()) {
+        const std::string problem = remaining_problem(told);
+        return problem.empty() ? "a command was named, and it ended the problem"
+                               : failed + " advised " + told.advised + ", which left " + problem;
+    }
+    if (!makes_claim(trial, told)) {
+        const bool may_be_busy = (trial.claim == Claim::kRestartSafe || told.command_passed) && bool_in(status, "on_duty");
         return trial.undisturbed && !may_be_busy ? failed + " does not make it, although nothing has happened" : kClaimNotMade;
+    }
+    if (trial.claim == Claim::kFailoverReady) {
+        const Scenario complete = with_effects(trial.scenario);
+        const std::string payment = judge_payments(Facts{complete, recording});
+        if (payment.starts_with("paid: wrong fee recipient")) return failed + ", but " + payment;
     }
     std::uint64_t first = slot_at(trial.time) + 1;
     const std::uint64_t end = first + kClaimObservedSlots;
@@ -164,13 +285,13 @@ std::string evaluate_claim(const ClaimTrial& trial, const Json::Value& status, c
 
 Judgement judge_claim(const Scenario& scenario, bool trace) {
     const ClaimTrial trial = draw_trial(scenario);
-    Json::Value status;
+    Told told;
     RunOptions options{.trace = trace};
     options.add_parts = [&](World& world) {
         auto& shell = world.add<Shell>();
-        shell.spawn(read_claims(shell, trial, status));
+        shell.spawn(read_claims(shell, trial, told));
     };
-    const auto evaluate = [&](const Recording& recording) { return evaluate_claim(trial, status, recording); };
+    const auto evaluate = [&](const Recording& recording) { return evaluate_claim(trial, told, recording); };
     const std::string outcome = run_scenario(trial.scenario, evaluate, options);
     if (outcome.find(':') != std::string::npos) return {outcome, {}};
     return {"", {{kClaimNames.at(static_cast<std::size_t>(trial.claim)) + (": " + outcome), 1}}};
