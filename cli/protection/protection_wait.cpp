@@ -1,8 +1,10 @@
 // `holdfast protection wait`.
 #include <algorithm>
 #include <cstdio>
+#include <set>
 #include <utility>
 
+#include "cli/ask.hpp"
 #include "cli/protection/protection_commands.hpp"
 #include "cli/protector_probe.hpp"
 #include "shared/base/program.hpp"
@@ -36,6 +38,31 @@ std::string describe_missing(const std::vector<ProtectorProbe>& members, const W
     return text;
 }
 
+// A protector that this machine reaches is still no spare for an instance that is cut off from it.
+std::string describe_unreached(const Connection& connection) {
+    using Instances = std::set<std::string>;
+    const auto read = [](const std::string&, std::size_t, std::string_view body, Instances& instances) -> Result<void> {
+        constexpr Duration kHeardWithin = std::chrono::seconds{3};
+        HOLDFAST_TRY(const protection::HeartbeatAnswer answer, protection::parse_heartbeat_answer(body));
+        for (const protection::Heard& heard : answer.heard) {
+            if (heard.age < kHeardWithin && !heard.closed) instances.insert(heard.beat.instance);
+        }
+        return success();
+    };
+    const protection::AdminCall<Instances> call{{protection::AdminRequest{.path = "/v1/heartbeats"}}, read};
+    const auto replies = ask_all(connection.cluster, connection.tls, call, {.timeout = std::chrono::seconds{3}});
+    Instances all;
+    for (const auto& reply : replies) all.insert(reply.value.begin(), reply.value.end());
+    for (const auto& reply : replies) {
+        // 0.2.0 and earlier refuse the request.
+        if (!reply.ok) continue;
+        for (const std::string& instance : all) {
+            if (!reply.value.contains(instance)) return reply.member + " gets no heartbeats from the instance " + instance;
+        }
+    }
+    return {};
+}
+
 }  // namespace
 
 int run_protection_wait(const Words& words) {
@@ -56,7 +83,12 @@ int run_protection_wait(const Words& words) {
     const WallTime end = wall_now() + std::exchange(connection.wait, Duration{});
     std::string last_printed;
     while (true) {
-        std::string missing = describe_missing(probe_protectors(connection), names);
+        const std::vector<ProtectorProbe> members = probe_protectors(connection);
+        std::string missing = describe_missing(members, names);
+        // During a membership change, the instances learn of a new protector only later.
+        const bool changing =
+            std::ranges::any_of(members, [](const auto& seen) { return seen.answer && !seen.answer->change.empty(); });
+        if (missing.empty() && names.empty() && !changing) missing = describe_unreached(connection);
         if (missing.empty()) break;
         if (missing != last_printed) std::fprintf(stderr, "%s\n", missing.c_str());
         if (wall_now() >= end) return fail(kWaitProgram, "not all protectors are available: " + missing);
