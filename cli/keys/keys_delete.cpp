@@ -220,7 +220,8 @@ void print_delete_advice(const DeleteOptions& options, const RemovalPlan& plan, 
     if (plan.used.keys.empty()) return;
     std::printf(
         "To restore them here, first stop every other client that has used them, remove them from it, and import its\n"
-        "slashing-protection data with `holdfast protection import`. Otherwise the validators can be slashed. Then run:\n"
+        "slashing-protection data with `holdfast protection import`. Otherwise the validators can be slashed.\n"
+        "Move the keystores of any other keys out of that folder, then run:\n"
         "  %s\n"
         "  holdfast keys %s --from %s\n",
         lift_command(options.connection, plan).c_str(), plan.running ? "add" : "import", shell_word(options.to).c_str());

@@ -69,6 +69,53 @@ paths:
           $ref: '#/components/responses/TooLarge'
         '503':
           $ref: '#/components/responses/NotVoting'
+  /v1/attestations/preview:
+    post:
+      operationId: previewAttestations
+      summary: Preview the next attestations
+      description: >-
+        For instances. Takes `data`, and returns the verdict on each key's next unsigned attestation with its checkpoints.
+        It records nothing and ignores generations and disputes, so the response never permits a signature.
+      x-roles: [instance]
+      parameters:
+        - $ref: '#/components/parameters/KeysAge'
+        - name: live_slot
+          in: query
+          description: The slot of another proposer's block on the attested, live chain. Waives the source of an earlier restart bound.
+          schema:
+            $ref: '#/components/schemas/Number'
+        - $ref: '#/components/parameters/Seen'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/AttestationRequest'
+          application/octet-stream:
+            schema:
+              $ref: '#/components/schemas/Octets'
+      responses:
+        '200':
+          description: One verdict per key, in the request's encoding
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/AttestationAnswer'
+            application/octet-stream:
+              schema:
+                $ref: '#/components/schemas/Octets'
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '405':
+          $ref: '#/components/responses/WrongMethod'
+        '409':
+          $ref: '#/components/responses/Conflict'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '503':
+          $ref: '#/components/responses/NotVoting'
   /v1/blocks:
     post:
       operationId: decideBlocks
@@ -189,7 +236,7 @@ paths:
       operationId: getHeartbeats
       summary: List heartbeats
       description: For instances.
-      x-roles: [instance]
+      x-roles: [instance, member, operator]
       x-any-time: true
       parameters:
         - $ref: '#/components/parameters/Cluster'
@@ -1553,6 +1600,9 @@ components:
           $ref: '#/components/schemas/Number'
         lagging_source_epoch:
           $ref: '#/components/schemas/Number'
+        refusal:
+          description: Why it would refuse a key of the instance on duty, apart from halts and waits
+          type: string
         locked_out:
           description: One of its own bounds refuses the source of current attestations
           type: boolean

@@ -61,6 +61,31 @@ class ReadinessTest(RigTest):
         self.wait_status("3 can sign")
         self.assertIn("partial signatures of node 1: none for 1 of 8", self.holdfast("distributed", "test", self.peers[0].folder, code=1))
 
+    def test_a_stuck_beacon_node(self) -> None:
+        self.chain.time.wait_slot(2)
+        self.chain.faults(3, stuck=True)
+        self.wait_status("node 3 cannot sign: [^\n]*no recent block.*3 can sign")
+        self.assertEqual(["3"], re.findall(r"WRONG  node (.): checkpoints", self.holdfast("distributed", "test", self.peers[0].folder, code=1)))
+
+    def test_consensus_rejects_a_surround_vote(self) -> None:
+        http_json.post(self.chain.admin + "/branch", {"branch": 0, "participation": 20})
+        self.chain.time.wait_slot(self.chain.time.first_slot(4) + 1)
+        for node in self.peers:
+            node.instance.process.stop()
+        self.chain.time.wait_slot(self.chain.time.first_slot(5))
+        metadata = {"interchange_format_version": "5", "genesis_validators_root": self.chain.info["genesis_validators_root"]}
+        signed = [{"source_epoch": "4", "target_epoch": "5", "signing_root": "0x" + "11" * 32}]
+        file = pathlib.Path(self.run_.path("other-branch.json"))
+        for node in self.peers:
+            data = [{"pubkey": self.share(i, node.number), "signed_blocks": [], "signed_attestations": signed} for i in range(OURS)]
+            file.write_text(json.dumps({"metadata": metadata, "data": data}))
+            self.holdfast("protection", "import", file, "--cluster", node.protectors.file)
+            self.holdfast("protection", "complete", "--all", "--nothing-missing", "--cluster", node.protectors.file)
+            node.instance.start()
+        self.assertEqual(set(), self.attested(6) & set(range(OURS)))
+        self.wait_status("0 can sign")
+        self.assertIn("would be slashable", json.dumps(self.primary.status()["recent"]))
+
     def test_a_fee_recipient_on_only_some_nodes(self) -> None:
         other, files = "0x" + "77" * 20, [self.run_.path(f"fee{number}.json") for number in range(3)]
         self.chain.time.wait_slot(1)  # a change must be later than the lock's registrations

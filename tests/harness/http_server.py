@@ -18,9 +18,9 @@ class Server(http.server.ThreadingHTTPServer):
     daemon_threads = True
     request_queue_size = 128
 
-    def __init__(self, handler: type[http.server.BaseHTTPRequestHandler], port: int = 0) -> None:
+    def __init__(self, handler: type[http.server.BaseHTTPRequestHandler], port: int = 0, host: str = "127.0.0.1") -> None:
         self._simulation = simulation.current()
-        super().__init__(("127.0.0.1", port), handler, bind_and_activate=not self._simulation)
+        super().__init__((host, port), handler, bind_and_activate=not self._simulation)
         if self._simulation:
             self.server_close()
             self.server_port = self._simulation.listen(port, self._handle)

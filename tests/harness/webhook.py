@@ -8,9 +8,9 @@ from .http_server import Handler, Server
 class Receiver(Server):
     """A webhook that records the notifications posted to it."""
 
-    def __init__(self) -> None:
+    def __init__(self, host: str = "127.0.0.1") -> None:
         self.received: list[dict[str, Any]] = []
-        super().__init__(_Handler)
+        super().__init__(_Handler, host=host)
 
     def of(self, event: str) -> list[dict[str, Any]]:
         return [one for one in self.received if one["event"] == event]

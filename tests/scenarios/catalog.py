@@ -195,6 +195,7 @@ PROOFS = [
     Proof("package", steps, namespaces=True),
     Proof("witness", steps, "--archives", namespaces=True),
     Proof("routine", steps, namespaces=True),
+    Proof("planned", steps, namespaces=True),
     Proof("outages", steps, namespaces=True),
     Proof("units", sentence("{missed} of {due} attestations were missed."), namespaces=True),
     Proof("release", steps, namespaces=True),

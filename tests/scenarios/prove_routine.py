@@ -175,7 +175,7 @@ class Routine(Proof):
             entries = book.of(slots)
             missed = [text for entry in entries for text in entry.missed]
             missed += [text for entry in entries for duties in entry.kinds.values() for text in duties.missed]
-            if name in ("add a key", "remove a key"):
+            if name in ("migration", "growth", "add a key", "remove a key"):
                 missed = [text for text in missed if LATER not in text]
             self._figures[name] = {"slots": len(entries), "attestations_due": sum(entry.due for entry in entries), "misses": len(missed)}
             if name not in ("reboot", "faults"):

@@ -120,4 +120,4 @@ class PairTest(SetupTest):
         self.machines[name] = Machine(self.run_, name)
         nodes = ["--beacon-nodes", self.chain.nodes[BOTH.index(name)]] if name in BOTH else []
         self.machines[name].holdfast(*self.install_words(name), *nodes)
-        self.cluster_command(name, "wait")
+        self.cluster_command(name, "wait", "p1", "p2", "p3")

@@ -2,7 +2,7 @@
 import datetime
 import signal
 
-from harness import clock
+from harness import clock, http_json
 from harness.http_server import Handler, Server
 from harness.processes import wait_until
 from harness.webhook import Receiver
@@ -67,6 +67,7 @@ class Reports(PairTest):
         self.assertEqual(verdict["Failover"], "AT RISK: secondary reaches no spare protector")
         self.assertIn("holdfast setup address", verdict["Action"])
         self.assertFalse(self.get("primary", "/status")["restart"]["safe_now"])
+        self.assertIn("p3 gets no heartbeats from the instance secondary", self.cluster_command("primary", "wait", "--wait", "5s", code=1))
         self.assertNotIn("no single failure", primary.check(code=None))
         self.machines["secondary"].holdfast("setup", "address", "witness", "127.0.0.9")
         self.wait_verdict("primary", "Failover", "ready")
@@ -104,6 +105,56 @@ class Reports(PairTest):
             check = next(one for one in self.get("primary", "/healthz")["checks"] if one["name"] == "protectors")
             planned.append((check["ok"], "planned_until" in check))
         self.assertEqual(planned, [(False, True), (False, True), (False, False)])
+
+    def test_a_lockout_shows_before_the_duty_and_ends_with_its_cause(self):
+        self.install()
+        http_json.post(self.chain.admin + "/branch", {"branch": 0, "participation": 20})
+        self.chain.time.wait_slot(self.chain.time.first_slot(self.next_epoch() + 2))
+        for command in ("halt", "lift"):
+            self.cluster_command("primary", command, self.pubkeys()[0])
+            clock.sleep(12)
+        self.begin_epoch()
+        clock.sleep(24)
+        for name in BOTH:
+            self.assertRegex(self.verdict(name)["Failover"], "^NOT READY: the protectors would refuse")
+            self.assertIn("holdfast protection complete", self.verdict(name)["Action"])
+        self.assertIn("would refuse the next attestation", self.cluster_command("primary", "status", code=3))
+        self.machines["primary"].stop("primary", signal.SIGKILL)
+        self.assertEqual(len(self.attested(self.next_epoch())), self.validators - 1)
+        self.cluster_command("secondary", "complete", "--all", "--nothing-missing")
+        clock.sleep(18)
+        self.assertNotIn("locked_out", self.failing("secondary"))
+
+    def notified(self):
+        receiver = Receiver()
+        for name in BOTH:
+            self.machines[name].set_option(name, "notify", [receiver.url])
+        self.restart(*BOTH)
+        self.begin_epoch()
+        return lambda: [one for one in receiver.received if one["severity"] == "critical"]
+
+    def test_maintenance_and_leaving_are_no_faults(self):
+        self.install()
+        critical = self.notified()
+        self.instance("primary", "pause", "--for", "1h")
+        self.machines["witness"].end(signal.SIGTERM)
+        clock.sleep(90)
+        self.machines["primary"].check()
+        self.start("witness")
+        self.instance("primary", "resume")
+        self.keys("primary", "delete", "--all", "--to", self.run_.path("leaving"))
+        clock.sleep(180)
+        for name in BOTH:
+            self.assertIn("All keys were deleted", self.machines[name].check())
+        self.assertEqual(critical(), [])
+
+    def test_each_halt_is_notified(self):
+        self.install()
+        critical = self.notified()
+        for key in self.pubkeys()[:2]:
+            self.cluster_command("primary", "halt", key)
+            clock.sleep(240)
+        self.assertEqual(len([one for one in critical() if "halts: " in str(one)]), 2)
 
     def test_pings_follow_the_duties(self):
         self.install()
