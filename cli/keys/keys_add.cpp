@@ -165,7 +165,8 @@ int report_addition(const KeySource& options, const LocalInstance& instance, con
                     LocalInstance::confirmed(addition.last_response).c_str(), addition.known);
         if (!addition.added.empty()) {
             std::printf(
-                "New keys sign after the doppelganger check of two to three epochs. No other client may ever run with them.\n");
+                "New keys sign after the doppelganger check of two to three epochs, if it is on. No other client may ever run "
+                "with them.\n");
         }
         print_result(!addition.added.empty());
     }

@@ -39,7 +39,7 @@ std::string describe_missing(const std::vector<ProtectorProbe>& members, const W
 }
 
 // A protector that this machine reaches is still no spare for an instance that is cut off from it.
-std::string describe_unreached(const Connection& connection) {
+std::string describe_unreached(const Connection& connection, const std::vector<ProtectorProbe>& members) {
     using Instances = std::set<std::string>;
     const auto read = [](const std::string&, std::size_t, std::string_view body, Instances& instances) -> Result<void> {
         constexpr Duration kHeardWithin = std::chrono::seconds{3};
@@ -53,6 +53,12 @@ std::string describe_unreached(const Connection& connection) {
     const auto replies = ask_all(connection.cluster, connection.tls, call, {.timeout = std::chrono::seconds{3}});
     Instances all;
     for (const auto& reply : replies) all.insert(reply.value.begin(), reply.value.end());
+    // It learns from the instances' next preview whether it would refuse a key.
+    for (const ProtectorProbe& seen : members) {
+        const bool is_new =
+            seen.answer && std::chrono::seconds{seen.answer->uptime_seconds} < 2 * connection.cluster.chain.slot_duration;
+        if (is_new && !all.empty()) return seen.member + " has only just started";
+    }
     for (const auto& reply : replies) {
         // 0.2.0 and earlier refuse the request.
         if (!reply.ok) continue;
@@ -88,7 +94,7 @@ int run_protection_wait(const Words& words) {
         // During a membership change, the instances learn of a new protector only later.
         const bool changing =
             std::ranges::any_of(members, [](const auto& seen) { return seen.answer && !seen.answer->change.empty(); });
-        if (missing.empty() && names.empty() && !changing) missing = describe_unreached(connection);
+        if (missing.empty() && names.empty() && !changing) missing = describe_unreached(connection, members);
         if (missing.empty()) break;
         if (missing != last_printed) std::fprintf(stderr, "%s\n", missing.c_str());
         if (wall_now() >= end) return fail(kWaitProgram, "not all protectors are available: " + missing);
@@ -96,6 +102,7 @@ int run_protection_wait(const Words& words) {
         pause_for(std::chrono::seconds{1});
     }
     std::printf("%s\n", names.empty() ? "All protectors are available." : "The named protectors are available.");
+    if (names.empty()) std::fputs("Before you stop an instance's machine, check `holdfast status` there.\n", stderr);
     return kExitDone;
 }
 

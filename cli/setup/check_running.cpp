@@ -118,7 +118,7 @@ Json::Value report_check_output(const Layout& layout, const std::string& part, c
     }
     if (finished.code != kExitDone && !failed)
         findings.fail(messages.empty() ? part + ": its check ended without a result" : messages,
-                      "change it in " + layout.file_of(part).string());
+                      "change it in " + layout.file_of(part).string() + ", or in the file that the message names");
     return digests;
 }
 

@@ -93,7 +93,8 @@ private:
         add({false,
              status_.other->instance + " does not respond",
              status_.peer->last_poll.sentence + (status_.seen.empty() ? "" : "; according to the protectors, " + status_.seen),
-             "This instance takes over once the protectors lose contact with it too. Check the network between the two "
+             "Unless it is paused, this instance takes over once the protectors lose contact with it too. Check the network "
+             "between the two "
              "instances.",
              {},
              "peer"});
@@ -243,8 +244,13 @@ private:
                 (first == last ? "" : "the last ") + ago(last);
         std::string why = why_text(worst.reason, reasons.size() == 1 ? worst.detail : "");
         if (reasons.size() > 1) why += "; the status page's table of missed duties lists the other reasons";
-        // The check `inclusion` fails if this wait lasts too long.
-        const bool planned = reasons == std::vector{duties::MissedReason::kBelowFloor};
+        // `inclusion` fails if a wait lasts too long, and `locked_out` while a lockout does. Aggregates need our attestations.
+        const auto needs_no_action = [](const MissedSum& sum) {
+            return sum.reason == duties::MissedReason::kBelowFloor || sum.reason == duties::MissedReason::kLockedOut;
+        };
+        const bool planned = needs_no_action(worst) && std::ranges::all_of(sums, [&](const MissedSum& sum) {
+                                 return needs_no_action(sum) || sum.duty == duties::DutyKind::kAggregation;
+                             });
         add({false,
              std::move(what),
              std::move(why),

@@ -49,6 +49,8 @@ void fill_chain(const Parts& parts, StatusDocument& document) {
     const std::optional<Slot> next_proposal = upcoming.next_proposal;
     if (other_performs) upcoming.next_proposal.reset();
     document.restart = healthcheck::advise(upcoming, slot, into_slot, parts.nodes->spec().slot_duration(), covered);
+    if (document.restart.safe_now && !parts.role.on_duty() && !(document.other && document.other->on_duty))
+        document.restart.sentence = std::string{healthcheck::kRestartSafe} + "this instance is off duty";
     healthcheck::mind_protectors(document.restart, document.protectors, document.quorum, now);
     if (document.other && document.other->answers)
         healthcheck::consider_other_instance(document.restart, document.other->redundancy);

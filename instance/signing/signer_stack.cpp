@@ -171,9 +171,9 @@ Task<Result<signing::LoadedKeys>> SignerStack::load_keystores(std::stop_token st
     if (!settings.data_dir.empty()) source.opened = settings.data_dir + "/opened-keystores";
     source.only_read = settings.check;
     source.history = {settings.data_dir, {}, settings.proposer_settings};
-    source.may_be_empty =
-        !settings.remote_signers.empty() || (managed_ && (!settings.keymanager_listen.empty() || settings.ready_without_keys ||
-                                                          managed_->has_keys() || managed_->has_deleted_keys()));
+    source.may_be_empty = !settings.remote_signers.empty() || !settings.registry.disabled_keys().empty() ||
+                          (managed_ && (!settings.keymanager_listen.empty() || settings.ready_without_keys ||
+                                        managed_->has_keys() || managed_->has_deleted_keys()));
     if (!settings.check) {
         const bool shared = settings.cluster->mode == protection::Mode::kShared;
         const signing::FolderUser user = shared ? signing::FolderUser::kSharedCluster : signing::FolderUser::kFencedCluster;

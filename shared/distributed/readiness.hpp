@@ -40,7 +40,7 @@ inline constexpr std::array kObstacles{
     ObstacleText{Obstacle::kHalts, "halts", "the key shares of some active validators are halted"},
     ObstacleText{Obstacle::kMissingShares, "missing_shares", "the key shares of some active validators are missing"},
     ObstacleText{Obstacle::kRecords, "records",
-                 "its protectors block signing for now: slashing-protection data is missing or conflicts"},
+                 "its protectors block signing for now: in the epoch of a start or import, or because of a lockout"},
     ObstacleText{Obstacle::kChain, "chain", "its beacon nodes have no recent block, or are on conflicting branches"},
     ObstacleText{Obstacle::kOther, "other", "a reason that this release does not know"},
 };

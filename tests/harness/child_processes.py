@@ -72,7 +72,7 @@ class ChildProcesses:
         shutil.rmtree(self._folder)
 
     def prepare_check(self, part: str, config: str) -> None:
-        done = self._simulation.run([f"holdfast-{part}", "--config", config, "--check"], 600)
+        done = self._simulation.run([f"holdfast-{part}", "--config", config, "--check", "--json"], 600)
         (self._folder / f"holdfast-{part}.output").write_text(done.stdout + done.stderr)
         (self._folder / f"holdfast-{part}.code").write_text(str(done.returncode))
 

@@ -11,9 +11,9 @@ import sys
 import time
 from typing import Any
 
-from harness.debian import OUTSIDE, Machine
+from harness.debian import Machine
 from harness.package_pair import FEE_RECIPIENT
-from harness.package_rig import next_version
+from harness.package_rig import OUTSIDE, next_version
 from harness.proof import conclude
 from harness.webhook import Receiver
 

@@ -4,7 +4,7 @@ import re
 
 # A directory may use only those listed before it (docs/develop/architecture.md).
 FOLDERS = ["shared/base", "shared/storage", "shared/net", "shared/page", "shared/ethereum", "shared/beacon", "shared/signing",
-           "shared/protection", "shared/duties", "shared/distributed", "shared/stakewise", "shared/validator",
+           "shared/protection", "shared/duties", "shared/distributed", "shared/stakewise", "shared/health", "shared/validator",
            "healthcheck", "instance"]
 # Programs never use each other, and of the folders those up to this one.
 PROGRAMS = {"primary": "instance", "secondary": "instance", "protector": "shared/protection", "cli": "healthcheck",

@@ -125,6 +125,20 @@ class Reports(PairTest):
         clock.sleep(18)
         self.assertNotIn("locked_out", self.failing("secondary"))
 
+    def test_wait_asks_a_restarted_protector_about_the_keys(self):
+        self.install()
+        self.machines["witness"].stop("protector")
+        self.machines["witness"].holdfast(*self.install_words("witness"))
+        self.assertIn("p3 has only just started", self.cluster_command("primary", "wait"))
+
+    def test_disabling_all_keys_reaches_the_other_instance(self):
+        self.install()
+        for key in self.pubkeys():
+            self.machines["primary"].set_entry(key, "enabled", False)
+        self.machines["primary"].stop("primary")
+        self.machines["primary"].holdfast(*self.install_words("primary"), "--wait", "30s", code=None)
+        self.assertEqual(self.attested(self.next_epoch()), set())
+
     def notified(self):
         receiver = Receiver()
         for name in BOTH:
