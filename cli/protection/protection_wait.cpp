@@ -40,18 +40,9 @@ std::string describe_missing(const std::vector<ProtectorProbe>& members, const W
 
 // A protector that this machine reaches is still no spare for an instance that is cut off from it.
 std::string describe_unreached(const Connection& connection, const std::vector<ProtectorProbe>& members) {
-    using Instances = std::set<std::string>;
-    const auto read = [](const std::string&, std::size_t, std::string_view body, Instances& instances) -> Result<void> {
-        constexpr Duration kHeardWithin = std::chrono::seconds{3};
-        HOLDFAST_TRY(const protection::HeartbeatAnswer answer, protection::parse_heartbeat_answer(body));
-        for (const protection::Heard& heard : answer.heard) {
-            if (heard.age < kHeardWithin && !heard.closed) instances.insert(heard.beat.instance);
-        }
-        return success();
-    };
-    const protection::AdminCall<Instances> call{{protection::AdminRequest{.path = "/v1/heartbeats"}}, read};
-    const auto replies = ask_all(connection.cluster, connection.tls, call, {.timeout = std::chrono::seconds{3}});
-    Instances all;
+    const auto replies =
+        ask_all(connection.cluster, connection.tls, protection::heard_instances_call(), {.timeout = std::chrono::seconds{3}});
+    std::set<std::string> all;
     for (const auto& reply : replies) all.insert(reply.value.begin(), reply.value.end());
     // It learns from the instances' next preview whether it would refuse a key.
     for (const ProtectorProbe& seen : members) {

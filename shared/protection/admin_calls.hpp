@@ -10,6 +10,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -75,5 +76,8 @@ struct IntegrityReport {
 // Sends the request's disputes, and yields all that the member then knows.
 [[nodiscard]] AdminCall<std::vector<Dispute>> disputes_call(const DisputesRequest& request);
 [[nodiscard]] AdminCall<IntegrityReport> integrity_call();
+
+// The instances that are sending heartbeats.
+[[nodiscard]] AdminCall<std::set<std::string>> heard_instances_call();
 
 }  // namespace holdfast::protection

@@ -12,10 +12,13 @@ Verdict preview_attestation(const ValidatorRecord& record, AttestationMark curre
         current.target = current.target + 1;
         terms.latest.epoch = terms.latest.epoch + 1;
     }
-    return decide_attestation(record, current, terms);
+    const Verdict attestation = decide_attestation(record, current, terms);
+    const Verdict block = decide_block(record, {terms.latest.slot, {}}, terms);
+    return attestation.yes() && std::holds_alternative<BlockMark>(block.record) ? block : attestation;
 }
 
 bool ends_with_time(const Verdict& verdict, Epoch target) {
+    if (std::holds_alternative<BlockMark>(verdict.record)) return true;
     if (verdict.reason == Reason::kBelowFloor || verdict.reason == Reason::kOtherVoteForTarget) return true;
     const auto* record = std::get_if<AttestationMark>(&verdict.record);
     return verdict.reason == Reason::kTargetBelowRecord && record != nullptr && record->target == target + 1;

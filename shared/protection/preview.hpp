@@ -13,9 +13,10 @@ namespace holdfast::protection {
 
 // The verdict on an attestation with the checkpoints of `current`, or on that of the next epoch if the key has attested
 // already.
+// If that passes, but an imported record refuses the next block, it is that refusal.
 [[nodiscard]] Verdict preview_attestation(const ValidatorRecord& record, AttestationMark current, VotingTerms terms);
 
-// Whether a refusal for `target` ends within two epochs, whatever the chain does.
+// Whether a refusal for `target` ends at a known time, whatever the chain does.
 [[nodiscard]] bool ends_with_time(const Verdict& verdict, Epoch target);
 
 struct MemberPreview {

@@ -84,8 +84,9 @@ void PreviewWatch::take(const protection::Preview& preview, const ethereum::Atte
         if (ends_with_time(verdict, data.target.epoch)) {
             if (!expected_.wait_until) refused_.push_back(key);
             const Epoch last = record != nullptr ? record->target : data.target.epoch;
-            expected_.wait_until =
-                std::max(expected_.wait_until, std::optional{parts_.slots.start_of(parts_.nodes.spec().first_slot(last + 1))});
+            const auto* block = std::get_if<protection::BlockMark>(&verdict.record);
+            const Slot end = block != nullptr ? block->slot + 1 : parts_.nodes.spec().first_slot(last + 1);
+            expected_.wait_until = std::max(expected_.wait_until, std::optional{parts_.slots.start_of(end)});
             continue;
         }
         const bool locked_out = verdict.reason == Reason::kSourceBelowRecord && record != nullptr;

@@ -78,6 +78,11 @@ class Verdicts(DaemonTest):
         body = octets.attestations_with_votes(self.octet_head(), keys, [vote] * 3)
         self.assertEqual([verdict.word for verdict in self.octets("/v1/attestations", body)[1]], ["repeated"] * 3)
 
+    def test_a_preview_records_nothing(self):
+        request = one_vote(self.daemon, [4])
+        for path in ("/preview?keys_age_ms=999999999&live_slot=0", "/preview", "", "/preview"):
+            self.assertEqual(self.words(self.daemon.post("/v1/attestations" + path, request)), ["approved"])
+
     def test_a_double_vote_in_both_forms(self):
         self.daemon.post("/v1/attestations", votes(self.daemon, [(10, 5, 6, 1)]))
         refused = self.daemon.post("/v1/attestations", votes(self.daemon, [(10, 5, 6, 2), (11, 5, 6, 2)]))["verdicts"]
