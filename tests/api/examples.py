@@ -58,6 +58,7 @@ def examples(daemon, generation=0, keys=range(900_000, 900_002)):
     return [
         Example("POST", "/v1/attestations", None, body, one_vote(daemon, keys, generation=generation)),
         Example("POST", "/v1/attestations", None, body, votes(daemon, [(n, 1, 2, 3) for n in keys], generation=generation)),
+        Example("POST", "/v1/attestations/preview", None, body, one_vote(daemon, keys, generation=generation)),
         Example("POST", "/v1/blocks", None, body, proposals(daemon, [(n, 5, 6) for n in keys], generation=generation)),
         Example("POST", "/v1/generations", None, body, common),
         Example("POST", "/v1/heartbeats", None, body, {**common, "on_duty": True, "well": True}),
