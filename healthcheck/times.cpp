@@ -8,7 +8,7 @@ namespace holdfast::healthcheck {
 
 namespace {
 
-// A heartbeat comes every 500 ms (QuorumClient::start_heartbeats); one that is half an interval late is still there.
+// A heartbeat comes every 500 ms (HeartbeatChannel::start_heartbeats); one that is half an interval late is still there.
 constexpr Duration kHeartbeat = std::chrono::milliseconds{500};
 constexpr Duration kWitnessAgeMin = kHeartbeat * 3 / 2;
 

@@ -36,7 +36,7 @@ Task<healthcheck::Sight> EngineDuty::look(SteadyTime deadline) {
         if (member.reachable) slowest = std::max(slowest, member.last_latency);
     }
     deadline = std::max(deadline, clock_.steady() + std::min(kRoundTrips * slowest, kWaitMax));
-    const Result<std::vector<std::vector<protection::Heard>>> heard = co_await quorum_.heard(deadline);
+    const Result<std::vector<std::vector<protection::Heard>>> heard = co_await quorum_.heartbeats().heard(deadline);
     if (heard) co_return see(heard.value(), times_);
     healthcheck::Sight sight;
     sight.sentence = heard.error().message;
@@ -44,11 +44,11 @@ Task<healthcheck::Sight> EngineDuty::look(SteadyTime deadline) {
 }
 
 std::optional<healthcheck::Sight> EngineDuty::glance() const {
-    const std::vector<std::vector<protection::Heard>> heard = quorum_.heard_with_beats();
+    const std::vector<std::vector<protection::Heard>> heard = quorum_.heartbeats().heard_with_beats();
     if (heard.empty()) return std::nullopt;
     // What was said a moment ago counts as it did then.
     healthcheck::FailoverTimes times = times_;
-    times.witness_age += quorum_.heard_lately();
+    times.witness_age += quorum_.heartbeats().heard_lately();
     return see(heard, times);
 }
 

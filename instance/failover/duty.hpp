@@ -52,11 +52,11 @@ public:
     [[nodiscard]] std::uint64_t slots_per_epoch() const override { return engine_.slots_per_epoch(); }
     [[nodiscard]] healthcheck::DrainView drain_view() const override;
     [[nodiscard]] std::optional<std::string> fenced_by() const override;
-    [[nodiscard]] bool has_twin() const override { return quorum_.has_twin(); }
+    [[nodiscard]] bool has_twin() const override { return quorum_.heartbeats().has_twin(); }
     Task<healthcheck::Sight> look(SteadyTime deadline) override;
     [[nodiscard]] std::optional<healthcheck::Sight> glance() const override;
     void verify_block(const std::optional<validator::RecentHead>& block) override { engine_.verify_block(block); }
-    void beat_now() override { quorum_.beat_now(); }
+    void beat_now() override { quorum_.heartbeats().beat_now(); }
 
 private:
     Clock& clock_;

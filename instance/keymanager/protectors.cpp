@@ -108,7 +108,7 @@ Task<Result<void>> HttpProtectors::halt(std::vector<PublicKey> keys) {
 Task<Result<std::map<std::string, Duration>>> HttpProtectors::instances() {
     protection::QuorumClient* const quorum = quorum_();
     if (quorum == nullptr) co_return failure(ErrorCode::kUnavailable, "not connected to the protectors yet");
-    const auto answers = co_await quorum->heard(clock_.steady() + kLimit);
+    const auto answers = co_await quorum->heartbeats().heard(clock_.steady() + kLimit);
     if (!answers) co_return answers.error();
     std::map<std::string, Duration> heard;
     for (const std::vector<protection::Heard>& answer : answers.value()) {

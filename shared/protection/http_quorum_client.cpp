@@ -1,15 +1,23 @@
-// Verdicts. The calls around a takeover are in http_quorum_takeover.cpp, those about the members in http_quorum_members.cpp.
+// In this order: approvals, going on duty, halts, records, disputes, status.
 #include "shared/protection/http_quorum_client.hpp"
 
 #include <algorithm>
+#include <iterator>
+#include <map>
 #include <set>
 #include <utility>
 
+#include "shared/base/log.hpp"
 #include "shared/base/notifier.hpp"
+#include "shared/base/tick.hpp"
 #include "shared/ethereum/signing_root.hpp"
 #include "shared/ethereum/ssz.hpp"
 #include "shared/protection/approval_issuer.hpp"
+#include "shared/protection/dispute_messages.hpp"
+#include "shared/protection/halt_messages.hpp"
+#include "shared/protection/halts.hpp"
 #include "shared/protection/key_index.hpp"
+#include "shared/protection/quorum_overlap.hpp"
 #include "shared/protection/quorum_tally.hpp"
 #include "shared/protection/rules.hpp"
 #include "shared/protection/wire.hpp"
@@ -102,8 +110,7 @@ HttpQuorumClient::HttpQuorumClient(Executor executor, Clock& clock, Random& rand
       clock_{clock},
       random_{random},
       next_request_{random.next()},
-      requests_{executor},
-      beating_{executor} {
+      requests_{std::move(executor)} {
     const Root& root = options_.cluster.chain.genesis_validators_root;
     for (const ClusterMember& member : options_.cluster.members) {
         members_.push_back(std::make_shared<QuorumMember>(member, cluster_id_, root, http, clock, options_.on_latency));
@@ -282,10 +289,355 @@ Decision HttpQuorumClient::conclude(Round& round) {
 }
 
 Task<void> HttpQuorumClient::stop() {
-    beating_.cancel();
+    heartbeats_.stop_heartbeats();
     requests_.cancel();
-    co_await beating_.join();
+    co_await heartbeats_.join();
     co_await requests_.join();
+}
+
+namespace {
+
+// A round in which a rival has asked too: what is still out may decide it, but then it is asked again above the rival.
+constexpr Duration kContestedRound = std::chrono::milliseconds{100};
+// Before it is asked again: some for the answers that are still out, and a random time, so that one of two rivals comes first.
+constexpr Duration kPauseMin = std::chrono::milliseconds{20};
+constexpr std::uint64_t kBackoffMsMin = 50;
+constexpr std::uint64_t kBackoffMsMax = 500;
+// Enough for TCP, TLS and one request over a link with a round trip of 400 ms.
+constexpr Duration kReadTenuresMax = std::chrono::milliseconds{1500};
+
+}  // namespace
+
+// Shared with the requests, some of which outlive the acquisition.
+struct HttpQuorumClient::AcquireRun {
+    Acquisition machine;
+    Notifier changed{};
+    std::size_t unread{0};                               // protectors whose status request failed
+    std::shared_ptr<Gathering<AcquireAnswer>> promises;  // of the current round
+
+    explicit AcquireRun(Acquisition its_machine) : machine{std::move(its_machine)} {}
+};
+
+Task<Result<Promise>> HttpQuorumClient::acquire(SteadyTime deadline) {
+    if (options_.cluster.mode == Mode::kShared) co_return Promise{};
+    promises_.reset();
+    auto run = std::make_shared<AcquireRun>(Acquisition{members_.size(), quorum(), options_.instance});
+    co_await read_tenures(run, deadline);
+    std::uint64_t backoff = kBackoffMsMin;
+    while (clock_.steady() < deadline) {
+        co_await run_round(run, deadline);
+        if (run->machine.state() == Acquisition::State::kPromised) {
+            const Promise promise = run->machine.promise();
+            generation_ = promise.generation;
+            promises_ = run->promises;
+            co_return promise;
+        }
+        run->machine.give_up();
+        co_await sleep_for(clock_, kPauseMin + std::chrono::milliseconds{random_.below(backoff)});
+        if (run->machine.state() == Acquisition::State::kLost) break;
+        backoff = std::min(2 * backoff, kBackoffMsMax);
+    }
+    co_return acquire_failure(*run);
+}
+
+Task<void> HttpQuorumClient::read_tenures(std::shared_ptr<AcquireRun> run, SteadyTime deadline) {
+    // Heartbeat responses carry the generation in force, which saves a round trip. A newer one comes with a refusal.
+    for (std::size_t i = 0; i < members_.size(); ++i) {
+        if (heartbeats_.responded_lately(members_[i]->status().name)) run->machine.on_tenure(i, members_[i]->status().tenure);
+    }
+    if (run->machine.state() != Acquisition::State::kReading) co_return;
+    for (std::size_t i = 0; i < members_.size(); ++i) {
+        requests_.spawn("tenure at protector", read_tenure(members_[i], i, run, deadline));
+    }
+    // Without a quorum's responses, the refusal of a generation that is too low would look like a lost race.
+    deadline = std::min(deadline, clock_.steady() + kReadTenuresMax);
+    while (run->machine.state() == Acquisition::State::kReading && run->unread + quorum() <= members_.size()) {
+        const bool in_time = co_await run->changed.wait_until(clock_, deadline);
+        if (!in_time) break;
+    }
+}
+
+Task<void> HttpQuorumClient::read_tenure(MemberPtr member, std::size_t index, std::shared_ptr<AcquireRun> run,
+                                         SteadyTime deadline) {
+    const auto answer = co_await member->ask_status(deadline);
+    if (answer) run->machine.on_tenure(index, answer.value().tenure);
+    if (!answer) ++run->unread;
+    run->changed.notify_all();
+}
+
+Task<void> HttpQuorumClient::run_round(std::shared_ptr<AcquireRun> run, SteadyTime deadline) {
+    RequestHead head = make_head();
+    head.generation = run->machine.ask();
+    run->promises = std::make_shared<Gathering<AcquireAnswer>>();
+    const auto body = std::make_shared<const std::string>(render(AcquireRequest{head}));
+    for (std::size_t i = 0; i < members_.size(); ++i) {
+        requests_.spawn("generation from protector", ask_promise(members_[i], i, run, body, head, deadline));
+    }
+    // Promises are counted together for a slot at most, for the same reason as verdicts.
+    deadline = std::min(deadline, clock_.steady() + options_.cluster.chain.slot_duration);
+    bool contested = false;
+    while (run->machine.state() == Acquisition::State::kAsking) {
+        if (!contested && run->machine.contested()) {
+            contested = true;
+            deadline = std::min(deadline, clock_.steady() + kContestedRound);
+        }
+        const bool in_time = co_await run->changed.wait_until(clock_, deadline);
+        if (!in_time) break;
+    }
+}
+
+Task<void> HttpQuorumClient::ask_promise(MemberPtr member, std::size_t index, std::shared_ptr<AcquireRun> run, Body body,
+                                         RequestHead head, SteadyTime deadline) {
+    const std::shared_ptr<Gathering<AcquireAnswer>> promises = run->promises;
+    auto answer = co_await member->acquire(std::move(body), head.request_id, deadline);
+    if (answer) {
+        const AcquireAnswer& said = answer.value();
+        const PromiseAnswer promise{said.promised, said.head.tenure, said.highest_target, said.highest_slot};
+        run->machine.on_answer(index, head.generation, promise);
+    } else {
+        run->machine.on_failure(index, head.generation);
+    }
+    const bool usable = answer && answer.value().promised && answer.value().head.tenure.generation == head.generation;
+    if (usable) promises->answers.push_back(std::move(answer).value());
+    if (!usable) ++promises->failures;
+    promises->changed.notify_all();
+    run->changed.notify_all();
+}
+
+Error HttpQuorumClient::acquire_failure(const AcquireRun& run) const {
+    if (run.machine.state() == Acquisition::State::kLost) {
+        return failure(ErrorCode::kRefused, "another instance went on duty: " + describe(run.machine.highest()));
+    }
+    std::string text = "fewer than " + std::to_string(quorum()) + " protectors promised a new generation:";
+    const char* separator = " ";
+    for (const MemberPtr& member : members_) {
+        const std::string& why = member->last_failure();
+        text += separator + member->status().name + ": " + (why.empty() ? describe(member->status().tenure) : why);
+        separator = "; ";
+    }
+    return failure(ErrorCode::kUnavailable, text);
+}
+
+// Asked before each step of each duty, and mostly nobody is above us.
+std::optional<Tenure> HttpQuorumClient::fenced_by() const {
+    const auto is_above = [this](const MemberPtr& member) { return member->status().tenure.generation > generation_; };
+    if (std::ranges::none_of(members_, is_above)) return std::nullopt;
+    std::vector<KnownTenure> known;
+    for (const MemberPtr& member : members_) known.push_back({member->status().tenure, member->status().decides()});
+    return protection::fenced_by(known, quorum(), generation_);
+}
+
+// What was read of a member that has not promised our generation could change afterwards: so it promises first.
+Task<Result<RecordsAnswer>> HttpQuorumClient::promised_records(MemberPtr member, Epoch target, Body body, RequestHead head,
+                                                               SteadyTime deadline) {
+    if (member->status().tenure.generation < head.generation) {
+        const auto promise = co_await member->acquire(std::move(body), head.request_id, deadline);
+        if (!promise) co_return promise.error();
+    }
+    auto records = co_await member->records(target, deadline);
+    if (records && records.value().head.tenure.generation < head.generation) {
+        records = failure(ErrorCode::kUnavailable, "it has not promised generation " + std::to_string(head.generation));
+    }
+    co_return records;
+}
+
+Task<std::vector<std::vector<RecordGroup>>> HttpQuorumClient::records_from_promises(Epoch target, SteadyTime deadline) {
+    std::vector<std::vector<RecordGroup>> records;
+    const std::shared_ptr<Gathering<AcquireAnswer>> promises = promises_;
+    if (!promises) co_return records;
+    co_await group_.gather(promises, deadline);
+    // Members that have had their grace are not waited for again.
+    promises->failures = members_.size();
+    for (const AcquireAnswer& promise : promises->answers) {
+        if (!promise.records_from || target < *promise.records_from || target > *promise.records_from + 1) continue;
+        std::ranges::copy_if(promise.groups, std::back_inserter(records.emplace_back()),
+                             [target](const RecordGroup& group) { return group.mark.target == target; });
+    }
+    // A member without them has an older version or another epoch. Asking it may save an attestation.
+    if (records.size() < promises->answers.size()) records.clear();
+    co_return records;
+}
+
+Task<Result<AdoptionPlan>> HttpQuorumClient::adoption(Epoch target, SteadyTime deadline) {
+    const std::vector<std::vector<RecordGroup>> known = co_await records_from_promises(target, deadline);
+    if (known.size() >= quorum()) co_return plan_adoption(known, quorum(), members_.size());
+    const RequestHead head = make_head();
+    const auto body = std::make_shared<const std::string>(render(AcquireRequest{head}));
+    const auto gathering = group_.ask_all("records of protector", [&](const MemberPtr& member) {
+        return promised_records(member, target, body, head, deadline);
+    });
+    co_await group_.gather(gathering, deadline);
+    if (gathering->answers.size() < quorum()) co_return group_.too_few(*gathering, "returned their records");
+    std::vector<std::vector<RecordGroup>> answers;
+    for (RecordsAnswer& answer : gathering->answers) answers.push_back(std::move(answer.groups));
+    co_return plan_adoption(answers, quorum(), members_.size());
+}
+
+// The older first: a record that moves on meanwhile is then seen twice, not never.
+Task<Result<RecordsAnswer>> HttpQuorumClient::records_since(MemberPtr member, Epoch first, SteadyTime deadline) {
+    auto older = co_await member->records(first, deadline);
+    if (!older) co_return older;
+    auto newer = co_await member->records(first + 1, deadline);
+    if (!newer) co_return newer;
+    RecordsAnswer both = std::move(older).value();
+    std::ranges::move(newer.value().groups, std::back_inserter(both.groups));
+    co_return both;
+}
+
+Task<Result<std::vector<PublicKey>>> HttpQuorumClient::used_since(Epoch first, SteadyTime deadline) {
+    const auto gathering =
+        group_.ask_all("records of protector", [&](const MemberPtr& member) { return records_since(member, first, deadline); });
+    co_await group_.gather(gathering, deadline);
+    if (gathering->answers.size() < quorum()) co_return group_.too_few(*gathering, "returned their records");
+    std::vector<std::vector<RecordGroup>> answers;
+    for (RecordsAnswer& answer : gathering->answers) answers.push_back(std::move(answer.groups));
+    co_return keys_in_use(answers, quorum());
+}
+
+Task<HaltExchange> HttpQuorumClient::exchange_halts(std::shared_ptr<const HaltRecords> known, SteadyTime deadline) {
+    const auto gathering = group_.ask_all(
+        "halts at protector", [&](const MemberPtr& member) { return member->exchange_halts(make_head(), known, deadline); });
+    co_await group_.gather(gathering, deadline);
+
+    HaltExchange exchange;
+    std::map<PublicKey, std::size_t> flags;
+    for (MemberHalts& response : gathering->answers) {
+        exchange.keeps_records = exchange.keeps_records || response.keeps_records;
+        std::ranges::move(response.records, std::back_inserter(exchange.records));
+        for (const PublicKey& key : response.flagged) ++flags[key];
+    }
+    if (!exchange.records.empty()) {
+        auto merged = std::make_shared<HaltRecords>(*known);
+        merged->merge(exchange.records);
+        known = std::move(merged);
+    }
+    for (const MemberHalts& response : gathering->answers) {
+        if (!response.keeps_records) flag_at_older_protector(response, *known, deadline);
+    }
+    exchange.quorum = gathering->answers.size() >= quorum();
+    if (!exchange.quorum) co_return exchange;
+    for (const auto& [key, count] : flags) {
+        if (count >= blocking_set_size(members_.size(), quorum())) exchange.blocked.insert(key);
+        if (gathering->answers.size() < count + quorum()) exchange.flagged.insert(key);
+    }
+    halted_ = known->listed();
+    halted_.insert(exchange.blocked.begin(), exchange.blocked.end());
+    co_return exchange;
+}
+
+// A flag is set only if two responses in a row lack it. One that has just disappeared may have been lifted, which the caller
+// learns from this exchange or the next.
+void HttpQuorumClient::flag_at_older_protector(const MemberHalts& response, const HaltRecords& known, SteadyTime deadline) {
+    std::unordered_set<PublicKey> current{response.flagged.begin(), response.flagged.end()};
+    const auto [previous, is_first] = older_flags_.try_emplace(response.member);
+    std::vector<PublicKey> missing;
+    for (const PublicKey& key : known.listed()) {
+        if (!current.contains(key) && !previous->second.contains(key)) missing.push_back(key);
+    }
+    previous->second = std::move(current);
+    if (is_first || missing.empty()) return;
+    std::ranges::sort(missing);
+    missing.resize(std::min(missing.size(), kRequestKeysMax));
+    const auto body = std::make_shared<const std::string>(render(KeysRequest{make_head(), std::move(missing)}));
+    const MemberPtr& member =
+        *std::ranges::find_if(members_, [&response](const MemberPtr& one) { return one->status().name == response.member; });
+    requests_.spawn("halt at protector", MemberGroup::ask_into(member, std::make_shared<Gathering<KeysAnswer>>(),
+                                                               member->halt("/v1/halts", body, deadline)));
+}
+
+Task<Result<void>> HttpQuorumClient::halt(HaltReason reason, std::vector<PublicKey> keys, SteadyTime deadline) {
+    const std::string target = halt_target(reason, make_halt_id(reason, std::to_string(random_.next())));
+    const auto body = std::make_shared<const std::string>(render(KeysRequest{make_head(), std::move(keys)}));
+    const auto gathering =
+        group_.ask_all("halt at protector", [&](const MemberPtr& member) { return member->halt(target, body, deadline); });
+    co_await group_.gather(gathering, deadline);
+    if (gathering->answers.size() < quorum()) co_return group_.too_few(*gathering, "recorded the halt");
+    co_return success();
+}
+
+namespace {
+
+// Older targets first: a record that advances meanwhile is then seen twice instead of never.
+Task<Result<RecordedAttestations>> read_attestations(std::shared_ptr<QuorumMember> member, RecordQuery query,
+                                                     SteadyTime deadline) {
+    RecordedAttestations result;
+    for (Epoch target = query.first; target <= query.last; target = target + 1) {
+        const bool with_earlier = query.with_earlier && target == query.first;
+        Result<RecordsAnswer> records = co_await member->records(target, deadline, query.from_slot, with_earlier);
+        if (!records) co_return records.error();
+        std::ranges::move(records.value().groups, std::back_inserter(result.groups));
+    }
+    if (!query.with_status) co_return result;
+    const Result<StatusAnswer> status = co_await member->ask_status(deadline);
+    if (!status) co_return status.error();
+    result.floor = status.value().floor;
+    result.highest_target = status.value().highest_target;
+    co_return result;
+}
+
+}  // namespace
+
+Task<Result<std::vector<RecordedAttestations>>> HttpQuorumClient::recorded_attestations(RecordQuery query,
+                                                                                        SteadyTime deadline) {
+    const auto gathering = group_.ask_all("records of protector",
+                                          [&](const MemberPtr& member) { return read_attestations(member, query, deadline); });
+    co_await group_.gather(gathering, deadline);
+    if (gathering->answers.size() < quorum()) co_return group_.too_few(*gathering, "returned their records");
+    co_return std::exchange(gathering->answers, {});
+}
+
+Task<Result<std::vector<std::optional<BlockMark>>>> HttpQuorumClient::recorded_blocks(PublicKey key, SteadyTime deadline) {
+    const auto gathering =
+        group_.ask_all("record of protector", [&](const MemberPtr& member) { return member->latest_block(key, deadline); });
+    co_await group_.gather(gathering, deadline);
+    if (gathering->answers.size() < quorum()) co_return group_.too_few(*gathering, "returned their records");
+    co_return gathering->answers;
+}
+
+Task<DisputeExchange> HttpQuorumClient::exchange_disputes(std::vector<Dispute> known, SteadyTime deadline) {
+    const auto body = std::make_shared<const std::string>(render(DisputesRequest{make_head(), std::move(known)}));
+    const auto gathering =
+        group_.ask_all("disputes at protector", [&](const MemberPtr& member) { return member->disputes(body, deadline); });
+    co_await group_.gather(gathering, deadline);
+    Disputes merged;
+    for (const std::vector<Dispute>& answer : gathering->answers) merged.merge(answer);
+    DisputeExchange exchange{merged.all(), gathering->answers.size() >= quorum()};
+    co_return exchange;
+}
+
+std::vector<MemberStatus> HttpQuorumClient::members() const {
+    std::vector<MemberStatus> result;
+    const ChainIdentity& chain = options_.cluster.chain;
+    // A single validator makes one request per epoch, and a standby makes none.
+    const Duration timeouts_expire = 2 * static_cast<std::int64_t>(chain.slots_per_epoch) * chain.slot_duration;
+    for (const MemberPtr& member : members_) {
+        MemberStatus& status = result.emplace_back(member->status());
+        apply_floor(status, member->floor(), chain, clock_.now());
+        const std::optional<SteadyTime> timed_out = member->unresponsive_at();
+        status.unresponsive = timed_out && clock_.steady() - *timed_out < timeouts_expire;
+        if (status.unresponsive && status.decides()) status.detail = "requests for approval time out: check its disk";
+        const auto dissent = dissent_until_.find(result.size() - 1);
+        status.dissents = dissent != dissent_until_.end() && clock_.steady() < dissent->second;
+    }
+    mark_slow_clocks(result, options_.cluster.chain);
+    return result;
+}
+
+Task<void> HttpQuorumClient::refresh(SteadyTime deadline) {
+    TaskGroup asking{requests_.executor()};
+    for (const MemberPtr& member : members_) asking.spawn("status of protector", MemberGroup::ask_status(member, deadline));
+    co_await asking.join();
+}
+
+Task<void> HttpQuorumClient::warm(SteadyTime deadline) {
+    constexpr Duration kWarmFor = std::chrono::seconds{2};
+    TaskGroup asking{requests_.executor()};
+    for (const MemberPtr& member : members_) {
+        const auto& last = member->status().last_answer;
+        if (last && clock_.steady() - *last < kWarmFor) continue;
+        asking.spawn("connection to protector", MemberGroup::ask_status(member, deadline));
+    }
+    co_await asking.join();
 }
 
 }  // namespace holdfast::protection

@@ -16,6 +16,7 @@
 #include "shared/base/task_group.hpp"
 #include "shared/net/http_client.hpp"
 #include "shared/protection/cluster.hpp"
+#include "shared/protection/http_heartbeats.hpp"
 #include "shared/protection/messages.hpp"
 #include "shared/protection/quorum_client.hpp"
 #include "shared/protection/quorum_member.hpp"
@@ -59,13 +60,7 @@ public:
     [[nodiscard]] bool is_halted(const PublicKey& key) const override { return halted_.contains(key); }
     Task<DisputeExchange> exchange_disputes(std::vector<Dispute> known, SteadyTime deadline) override;
     [[nodiscard]] std::string instance() const override { return options_.instance; }
-    void start_heartbeats(std::function<Beat()> beat) override;
-    void beat_now() override;
-    [[nodiscard]] bool has_twin() const override;
-    void stop_heartbeats() override { beating_.cancel(); }
-    Task<Result<std::vector<std::vector<Heard>>>> heard(SteadyTime deadline) override;
-    [[nodiscard]] std::vector<std::vector<Heard>> heard_with_beats() const override;
-    [[nodiscard]] Duration heard_lately() const override { return options_.heartbeat_every * 3 / 2; }
+    [[nodiscard]] HeartbeatChannel& heartbeats() override { return heartbeats_; }
     [[nodiscard]] std::uint64_t generation() const override { return generation_; }
     [[nodiscard]] std::optional<Tenure> fenced_by() const override;
     [[nodiscard]] std::vector<MemberStatus> members() const override;
@@ -77,12 +72,9 @@ public:
     Task<void> stop();
 
 private:
-    using MemberPtr = std::shared_ptr<QuorumMember>;
     using Body = std::shared_ptr<const std::string>;
     struct Round;
     struct AcquireRun;
-    template <class T>
-    struct Gathering;
 
     HttpQuorumClient(Executor executor, Clock& clock, Random& random, net::HttpClient& http, HttpQuorumOptions options);
 
@@ -96,16 +88,8 @@ private:
     std::optional<std::pair<ethereum::AttestationData, Slot>> live_;
     std::vector<MemberPtr> members_;
     TaskGroup requests_;
-    TaskGroup beating_;
-    std::uint64_t beats_wanted_{0};  // how often beat_now() was called
-    std::optional<SteadyTime> twin_heard_;
-    struct Told {
-        SteadyTime when;
-        std::vector<Heard> heard;
-        Position position;
-    };
-    std::map<std::string, Told> told_;  // by each member, in answer to its last heartbeat
-    Notifier beat_wanted_;
+    MemberGroup group_{clock_, members_, requests_, options_.cluster.quorum, options_.straggler_grace};
+    HttpHeartbeats heartbeats_{group_, options_.heartbeat_every, [this] { return make_head(); }};
     std::unordered_set<PublicKey> halted_;
     std::map<std::size_t, SteadyTime> dissent_until_;                   // by member: see MemberStatus::dissents
     std::map<std::string, std::unordered_set<PublicKey>> older_flags_;  // last reported by each member without halt records
@@ -131,21 +115,12 @@ private:
     // Of each member that sent the records of `target` with its promise.
     Task<std::vector<std::vector<RecordGroup>>> records_from_promises(Epoch target, SteadyTime deadline);
 
-    template <class T>
-    Task<void> gather(std::shared_ptr<Gathering<T>> gathering, SteadyTime deadline);
-    template <class T>
-    static Task<void> ask_into(MemberPtr member, std::shared_ptr<Gathering<T>> gathering, Task<Result<T>> question);
-    template <class T>
-    [[nodiscard]] Error too_few(const Gathering<T>& gathering, const std::string& what) const;
     static Task<Result<RecordsAnswer>> promised_records(MemberPtr member, Epoch target, Body acquire, RequestHead head,
                                                         SteadyTime deadline);
 
     static Task<Result<RecordsAnswer>> records_since(MemberPtr member, Epoch first, SteadyTime deadline);
 
     void flag_at_older_protector(const MemberHalts& response, const HaltRecords& known, SteadyTime deadline);
-
-    Task<void> beat_for_ever(MemberPtr member, std::function<Beat()> beat);
-    static Task<void> ask_status(MemberPtr member, SteadyTime deadline);
 };
 
 }  // namespace holdfast::protection

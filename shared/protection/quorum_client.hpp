@@ -1,4 +1,4 @@
-// An instance's side of the protector cluster: approval (approver.hpp), generations, heartbeats, halts, disputes and status.
+// An instance's side of the protector cluster: approval (approver.hpp), generations, halts, disputes and status.
 #pragma once
 
 #include <cstddef>
@@ -21,6 +21,7 @@
 #include "shared/protection/disputes.hpp"
 #include "shared/protection/generation.hpp"
 #include "shared/protection/halt_records.hpp"
+#include "shared/protection/heartbeat_channel.hpp"
 #include "shared/protection/member_status.hpp"
 #include "shared/protection/preview.hpp"
 #include "shared/protection/verdict.hpp"
@@ -28,13 +29,6 @@
 #include "shared/signing/approval.hpp"
 
 namespace holdfast::protection {
-
-// What an instance says of itself in a heartbeat.
-struct Beat {
-    bool on_duty{false};
-    bool well{false};
-    std::optional<ChainHead> head{};
-};
 
 class QuorumClient : public Approver {
 public:
@@ -67,21 +61,8 @@ public:
     }
     // Our name as the witness of a dispute.
     [[nodiscard]] virtual std::string instance() const { return "unnamed"; }
-    // While on, every member is told twice a second what `beat` says then.
-    virtual void start_heartbeats(std::function<Beat()> beat) = 0;
-    // What `beat` says has changed: every member is told at once. Nothing while heartbeats are off.
-    virtual void beat_now() = 0;
-    virtual void stop_heartbeats() = 0;
-    // A protector lately heard another process under our name.
-    [[nodiscard]] virtual bool has_twin() const { return false; }
-    // Which instances the members have heard lately, one list for each that answered (witness.hpp). kUnavailable with fewer
-    // than Q.
-    virtual Task<Result<std::vector<std::vector<Heard>>>> heard(SteadyTime deadline) = 0;
-    // The same without a question: what they said when they last answered a heartbeat, no longer ago than heard_lately(). Empty
-    // if fewer than Q did.
-    [[nodiscard]] virtual std::vector<std::vector<Heard>> heard_with_beats() const { return {}; }
-    // A heartbeat's interval, and half of it for a late answer.
-    [[nodiscard]] virtual Duration heard_lately() const { return {}; }
+    [[nodiscard]] virtual HeartbeatChannel& heartbeats() = 0;
+
     // The generation that is ours, 0 in shared mode and before acquire().
     [[nodiscard]] virtual std::uint64_t generation() const = 0;
     // Set once a quorum is impossible because a higher generation is in force (generation.hpp): we are off duty. Cleared by

@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "shared/protection/dispute_messages.hpp"
 #include "shared/protection/error_message.hpp"
+#include "shared/protection/halt_messages.hpp"
+#include "shared/protection/halts.hpp"
 #include "shared/protection/key_record.hpp"
 #include "shared/protection/wire.hpp"
 
@@ -291,6 +294,52 @@ Task<Result<StatusAnswer>> QuorumMember::ask_status(SteadyTime deadline) {
     Question question{"GET", "/v1/status", nullptr, kJsonType, false};
     const auto text = co_await send(std::move(question), deadline);
     co_return take_status(text);
+}
+
+// A failure does not count against the protector.
+Task<Result<MemberHalts>> QuorumMember::exchange_halts(RequestHead head, std::shared_ptr<const HaltRecords> known,
+                                                       SteadyTime deadline) {
+    constexpr int kUnknownRoute = 404;
+    HaltExchangeRequest request{std::move(head), known->digest(), {}};
+    // The first request compares digests. A second one sends what the protector lacks.
+    for (;;) {
+        const Question question{"POST", "/v1/halts/exchange", std::make_shared<const std::string>(render(request))};
+        net::HttpRequest message = make_request(question);
+        const Result<net::HttpResponse> sent = co_await http_.send(std::move(message), deadline);
+        if (!sent) co_return sent.error();
+        if (sent.value().status == kUnknownRoute) break;
+        if (!sent.value().ok()) co_return failure(ErrorCode::kUnavailable, "HTTP " + std::to_string(sent.value().status));
+        Result<HaltExchangeResponse> parsed = parse_halt_exchange_response(sent.value().body);
+        if (!parsed) co_return parsed.error();
+        HaltExchangeResponse& response = parsed.value();
+        HOLDFAST_CO_TRY(check_node(response.node));
+        const bool done = response.digest == known->digest() || !request.records.empty();
+        if (!done) request.records = known->differing_from(response.records);
+        if (!done && !request.records.empty()) continue;
+        MemberHalts halts{status_.name, true, std::move(response.records), std::move(response.flagged)};
+        co_return halts;
+    }
+    Question question{"GET", "/v1/records?halted=true", nullptr, kJsonType, false};
+    const Result<std::string> text = co_await send(std::move(question), deadline);
+    if (!text) co_return text.error();
+    const Result<HaltsResponse> flags = parse_halts_response(text.value());
+    if (!flags) co_return flags.error();
+    HOLDFAST_CO_TRY(check_node(flags.value().node));
+    MemberHalts halts{status_.name};
+    for (const Halt& halt : flags.value().halts) halts.flagged.push_back(halt.key);
+    co_return halts;
+}
+
+// A failure does not count against the protector: older versions respond with 404 and are healthy.
+Task<Result<std::vector<Dispute>>> QuorumMember::disputes(std::shared_ptr<const std::string> body, SteadyTime deadline) {
+    Question question{"POST", "/v1/disputes", std::move(body), kJsonType, false};
+    const auto text = co_await send(std::move(question), deadline);
+    if (!text) co_return text.error();
+    Result<DisputesResponse> answer = parse_disputes_response(text.value());
+    if (!answer) co_return answer.error();
+    const Result<void> same = check_node(answer.value().node);
+    if (!same) co_return same.error();
+    co_return std::move(answer.value().disputes);
 }
 
 }  // namespace holdfast::protection

@@ -64,7 +64,7 @@ Task<void> Engine::run() {
     background_.spawn("validators", watch_validators());
     background_.spawn("protectors", watch_quorum());
     if (cache_.on()) background_.spawn("duty cache", keep_duties());
-    quorum_.start_heartbeats([this] {
+    quorum_.heartbeats().start_heartbeats([this] {
         protection::Beat beat{on_duty(), !hooks_.well || hooks_.well()};
         const std::vector<RecentHead> heads = heads_->all();
         if (!heads.empty()) beat.head = {heads.front().slot, heads.front().root, heads.front().own};
@@ -73,7 +73,7 @@ Task<void> Engine::run() {
     co_await loop_slots();
     state_ = State::kDraining;
     co_await finish();
-    quorum_.stop_heartbeats();
+    quorum_.heartbeats().stop_heartbeats();
     background_.cancel();
     co_await background_.join();
     co_await nodes_.stop();

@@ -43,17 +43,7 @@ public:
         return quorum_.exchange_disputes(std::move(known), deadline);
     }
     [[nodiscard]] std::string instance() const override { return quorum_.instance(); }
-    void start_heartbeats(std::function<protection::Beat()> beat) override { quorum_.start_heartbeats(std::move(beat)); }
-    void beat_now() override { quorum_.beat_now(); }
-    void stop_heartbeats() override { quorum_.stop_heartbeats(); }
-    [[nodiscard]] bool has_twin() const override { return quorum_.has_twin(); }
-    Task<Result<std::vector<std::vector<protection::Heard>>>> heard(SteadyTime deadline) override {
-        return quorum_.heard(deadline);
-    }
-    [[nodiscard]] std::vector<std::vector<protection::Heard>> heard_with_beats() const override {
-        return quorum_.heard_with_beats();
-    }
-    [[nodiscard]] Duration heard_lately() const override { return quorum_.heard_lately(); }
+    [[nodiscard]] protection::HeartbeatChannel& heartbeats() override { return quorum_.heartbeats(); }
     [[nodiscard]] std::uint64_t generation() const override { return quorum_.generation(); }
     [[nodiscard]] std::optional<protection::Tenure> fenced_by() const override { return quorum_.fenced_by(); }
     [[nodiscard]] std::vector<protection::MemberStatus> members() const override { return quorum_.members(); }

@@ -63,7 +63,7 @@ Task<Slot> LiveChain::waiver_for(ethereum::AttestationData data) {
 std::vector<LiveChain::OtherHeads> LiveChain::update_other_heads() {
     const ethereum::ChainSpec spec = parts_.nodes.spec();
     std::map<std::string, protection::Heard> youngest;
-    for (const std::vector<protection::Heard>& at_protector : parts_.quorum.heard_with_beats()) {
+    for (const std::vector<protection::Heard>& at_protector : parts_.quorum.heartbeats().heard_with_beats()) {
         for (const protection::Heard& heard : at_protector) {
             if (!heard.beat.head || heard.beat.instance == parts_.quorum.instance() || heard.age > spec.slot_duration())
                 continue;

@@ -228,7 +228,7 @@ TEST_F(QuorumClientTest, MemberThatWasAway_IsAskedHowItIs) {
     protector(4).twin = "10.0.0.12";
     group.spawn("refresh", client->refresh(clock.steady() + seconds{1}));
     time.advance(seconds{1});
-    client->start_heartbeats([] { return Beat{true, true}; });
+    client->heartbeats().start_heartbeats([] { return Beat{true, true}; });
     EXPECT_EQ(client->members()[3].twin, "10.0.0.12");
     protector(4).fault = Fault::kDown;
     time.advance(seconds{2});
@@ -241,7 +241,7 @@ TEST_F(QuorumClientTest, MemberThatWasAway_IsAskedHowItIs) {
     const std::size_t asked = protector(4).status_requests;
     time.advance(seconds{5});
     EXPECT_EQ(protector(4).status_requests, asked) << "once is enough";
-    client->stop_heartbeats();
+    client->heartbeats().stop_heartbeats();
 }
 
 TEST_F(QuorumClientTest, Latency_IsTold) {

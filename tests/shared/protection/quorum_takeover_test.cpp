@@ -209,10 +209,10 @@ TEST_F(QuorumTakeoverTest, Halt_NeedsAQuorum) {
 
 TEST_F(QuorumTakeoverTest, Heartbeats_AreHeardWhileOn) {
     bool well = true;
-    client->start_heartbeats([&well] { return Beat{true, well}; });
+    client->heartbeats().start_heartbeats([&well] { return Beat{true, well}; });
     time.advance(seconds{2});
     const auto witness = [this] {
-        const auto lists = run(second->heard(clock.steady() + milliseconds{50}), milliseconds{50});
+        const auto lists = run(second->heartbeats().heard(clock.steady() + milliseconds{50}), milliseconds{50});
         return lists && hear_primary(lists.value()) >= 3;
     };
     EXPECT_TRUE(witness());
@@ -225,32 +225,32 @@ TEST_F(QuorumTakeoverTest, Heartbeats_AreHeardWhileOn) {
     well = true;
     time.advance(seconds{1});
     EXPECT_TRUE(witness());
-    client->stop_heartbeats();
+    client->heartbeats().stop_heartbeats();
     time.advance(seconds{2});
     EXPECT_FALSE(witness()) << "silent";
 }
 
 TEST_F(QuorumTakeoverTest, Heartbeats_AreAnsweredWithWhoWasHeard) {
-    client->start_heartbeats([] { return Beat{true, true}; });
+    client->heartbeats().start_heartbeats([] { return Beat{true, true}; });
     time.advance(seconds{1});
-    EXPECT_TRUE(second->heard_with_beats().empty()) << "it has told nobody anything";
-    second->start_heartbeats([] { return Beat{false, true}; });
+    EXPECT_TRUE(second->heartbeats().heard_with_beats().empty()) << "it has told nobody anything";
+    second->heartbeats().start_heartbeats([] { return Beat{false, true}; });
     time.advance(seconds{1});
-    EXPECT_EQ(hear_primary(second->heard_with_beats()), 4);
+    EXPECT_EQ(hear_primary(second->heartbeats().heard_with_beats()), 4);
     protector(1).fault = Fault::kHangs;
     time.advance(seconds{2});
-    EXPECT_EQ(second->heard_with_beats().size(), 3U) << "what a member said before counts no longer";
+    EXPECT_EQ(second->heartbeats().heard_with_beats().size(), 3U) << "what a member said before counts no longer";
     protector(2).fault = Fault::kHangs;
     time.advance(seconds{2});
-    EXPECT_TRUE(second->heard_with_beats().empty()) << "too few";
-    client->stop_heartbeats();
-    second->stop_heartbeats();
+    EXPECT_TRUE(second->heartbeats().heard_with_beats().empty()) << "too few";
+    client->heartbeats().stop_heartbeats();
+    second->heartbeats().stop_heartbeats();
     time.advance(seconds{2});
 }
 
 TEST_F(QuorumTakeoverTest, Heartbeats_ChangeIsToldAtOnce_AlsoIfOneHangs) {
     bool on_duty = true;
-    client->start_heartbeats([&on_duty] { return Beat{on_duty, true}; });
+    client->heartbeats().start_heartbeats([&on_duty] { return Beat{on_duty, true}; });
     protector(1).fault = Fault::kHangs;
     time.advance(milliseconds{2100});
     const auto said_by = [this](std::size_t member) {
@@ -261,16 +261,16 @@ TEST_F(QuorumTakeoverTest, Heartbeats_ChangeIsToldAtOnce_AlsoIfOneHangs) {
     on_duty = false;
     time.advance(milliseconds{5});
     EXPECT_TRUE(said_by(2)) << "nobody has told it";
-    client->beat_now();
+    client->heartbeats().beat_now();
     time.advance(milliseconds{5});
     EXPECT_FALSE(said_by(2) || said_by(3) || said_by(4));
-    client->stop_heartbeats();
-    client->beat_now();
+    client->heartbeats().stop_heartbeats();
+    client->heartbeats().beat_now();
     time.advance(seconds{1});
 }
 
 TEST_F(QuorumTakeoverTest, Heartbeats_TellThatWeAreFenced) {
-    client->start_heartbeats([] { return Beat{true, true}; });
+    client->heartbeats().start_heartbeats([] { return Beat{true, true}; });
     ASSERT_TRUE(acquire(*second));
     time.advance(seconds{1});
     ASSERT_TRUE(client->fenced_by());
@@ -340,7 +340,7 @@ TEST_F(QuorumTakeoverTest, Warm_UsesIdleConnectionsOnly) {
 
 TEST_F(QuorumTakeoverTest, Stop_EndsWhatGoesOn) {
     protector(1).fault = Fault::kHangs;
-    client->start_heartbeats([] { return Beat{true, true}; });
+    client->heartbeats().start_heartbeats([] { return Beat{true, true}; });
     group.spawn("adopt", [](HttpQuorumClient& who, Clock& now) -> Task<void> {
         const auto plan = co_await who.adoption(Epoch{5}, now.steady() + seconds{100});
         static_cast<void>(plan);
@@ -364,7 +364,7 @@ TEST_F(QuorumTakeoverTest, Acquire_DistantProtectors_AreWaitedFor) {
 
 TEST_F(QuorumTakeoverTest, Acquire_AfterHeartbeats_TakesOneRoundTrip) {
     for (std::size_t i = 1; i <= 4; ++i) protector(i).delay = milliseconds{300};
-    second->start_heartbeats([] { return Beat{false, true}; });
+    second->heartbeats().start_heartbeats([] { return Beat{false, true}; });
     time.advance(seconds{2});
     ASSERT_TRUE(acquire(*second));
     EXPECT_EQ(took, milliseconds{300});
@@ -373,7 +373,7 @@ TEST_F(QuorumTakeoverTest, Acquire_AfterHeartbeats_TakesOneRoundTrip) {
 TEST_F(QuorumTakeoverTest, ProtectorThatIsKnownToBeDown_IsNotWaitedFor) {
     protector(4).fault = Fault::kDown;
     ASSERT_TRUE(acquire(*second));
-    ASSERT_TRUE(run(second->heard(clock.steady() + seconds{1})));
+    ASSERT_TRUE(run(second->heartbeats().heard(clock.steady() + seconds{1})));
     EXPECT_EQ(took, milliseconds{1});
 }
 
@@ -382,7 +382,7 @@ TEST_F(QuorumTakeoverTest, ProtectorWhoseApprovalsTimeOut_IsNoSpare) {
     decide(attestation_data(1, 5, 3), keys(1));
     decide(attestation_data(1, 6, 3), keys(1));
     protector(4).fault = Fault::kNone;
-    client->start_heartbeats([] { return Beat{true, true}; });
+    client->heartbeats().start_heartbeats([] { return Beat{true, true}; });
     time.advance(seconds{2});
     EXPECT_FALSE(find_spare(client->members(), 3).one_may_stop);
     decide(attestation_data(1, 7, 3), keys(1));

@@ -18,7 +18,7 @@
 
 namespace holdfast::validator::testing {
 
-class FakeQuorum final : public protection::QuorumClient, public protection::RecordSource {
+class FakeQuorum final : public protection::QuorumClient, public protection::RecordSource, public protection::HeartbeatChannel {
 public:
     struct Request {
         ethereum::AttestationData data;
@@ -198,6 +198,10 @@ public:
         co_return exchange;
     }
     [[nodiscard]] bool is_halted(const PublicKey& key) const override { return halted.contains(key); }
+    protection::HeartbeatChannel& heartbeats() override { return *this; }
+    [[nodiscard]] bool has_twin() const override { return false; }
+    [[nodiscard]] Lists heard_with_beats() const override { return {}; }
+    [[nodiscard]] Duration heard_lately() const override { return {}; }
     void start_heartbeats(std::function<protection::Beat()> says) override { beat = std::move(says); }
     void beat_now() override { ++beats_now; }
     void stop_heartbeats() override { beat = nullptr; }
