@@ -101,7 +101,7 @@ private:
     }
     static Task<void> ask(protection::HttpQuorumClient& client, ethereum::AttestationData data, std::vector<PublicKey> keys,
                           SteadyTime deadline) {
-        const auto decision = co_await client.approve_attestation(data, attester_domain(), std::move(keys), deadline);
+        const auto decision = co_await client.approve_attestation(data, attester_domain(), std::move(keys), deadline, Slot{});
         if (decision.denials.empty()) co_return;
         std::fprintf(stderr, "not approved: %s\n", decision.denials.front().reason.c_str());
         std::exit(kExitFailed);

@@ -45,7 +45,7 @@ public:
     // If this instance is fenced, a message that names the instance on duty.
     [[nodiscard]] virtual std::optional<std::string> fenced_by() const = 0;
     // Another process uses this instance's name, for example on a cloned machine.
-    [[nodiscard]] virtual bool has_twin() const { return false; }
+    [[nodiscard]] virtual bool has_twin() const = 0;
     // The protectors' view of the instances, from their responses to our last heartbeats. Empty without a quorum of responses.
     [[nodiscard]] virtual std::optional<Sight> glance() const { return std::nullopt; }
 };

@@ -489,6 +489,7 @@ void Program::Impl::make_engine() {
     options.safety.doppelganger.records = quorum_.get();
     options.safety.doppelganger.maybe_cloned = maybe_cloned_ = may_be_clone(settings_, clock_.now());
     validator::EngineHooks hooks;
+    hooks.is_enabled = [this](const PublicKey& key) { return settings_.registry.may_sign(settings_.registry.share_key(key)); };
     hooks.on_report = [this](const duties::SlotReport& report) {
         engine_metrics_.on_report(report);
         history_.note(report);

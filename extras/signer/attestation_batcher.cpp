@@ -119,8 +119,8 @@ Task<void> AttestationBatcher::run(std::shared_ptr<Message> message, std::shared
     ++message->in_flight;
     const AttestationToSign attestation = std::get<AttestationToSign>(message->request.what);
     std::vector<PublicKey> keys = batch->keys;
-    protection::Decision decision =
-        co_await quorum_.approve_attestation(attestation.data, attestation.domain, std::move(keys), batch->since + kQuorumTime);
+    protection::Decision decision = co_await quorum_.approve_attestation(attestation.data, attestation.domain, std::move(keys),
+                                                                         batch->since + kQuorumTime, Slot{});
     --message->in_flight;
     message->changed.notify_all();
     if (message->in_flight == 0 && !message->next) messages_.erase(message->request.signing_root);

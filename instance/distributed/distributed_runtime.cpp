@@ -89,7 +89,7 @@ DistributedRuntime::DistributedRuntime(DistributedDependencies deps, Files files
       transport_{deps_.executor, deps_.clock, deps_.random, deps_.metrics, std::move(files.transport)} {}
 
 Result<void> DistributedRuntime::begin(const ethereum::Genesis& genesis, const ethereum::ChainSpec& spec,
-                                       signing::SigningDoor& shares, protection::QuorumClient& protectors) {
+                                       signing::GuardedSigner& shares, protection::QuorumClient& protectors) {
     const ClusterLock& lock = folder_.lock;
     if (lock.definition.fork_version != genesis.fork_version) {
         return failure(ErrorCode::kRefused, folder_.path.string() + ": its validators belong to the chain with genesis fork " +

@@ -61,7 +61,7 @@ public:
 
     // Starts the peer transport. `shares` signs with this node's shares; it and `protectors` must outlive the object. kRefused
     // if the lock is for another chain; kIo if the transport cannot listen.
-    Result<void> begin(const ethereum::Genesis& genesis, const ethereum::ChainSpec& spec, signing::SigningDoor& shares,
+    Result<void> begin(const ethereum::Genesis& genesis, const ethereum::ChainSpec& spec, signing::GuardedSigner& shares,
                        protection::QuorumClient& protectors);
     // For the engine; valid after begin().
     [[nodiscard]] distributed::DistributedNode* node() { return node_.get(); }

@@ -23,37 +23,24 @@ constexpr Duration kStartMargin = std::chrono::seconds{2};
 
 // Signs only with keys that the registry allows. A key that is disabled after the start is no longer listed either, so that its
 // duties do not count as missed.
-class RegistryGuard final : public signing::SigningDoor {
+class RegistryGuard final : public signing::GuardedSigner {
 public:
     RegistryGuard(signing::SigningDoor& backends, const duties::ValidatorRegistry& registry)
-        : registry_{registry}, guard_{backends, [&registry](const PublicKey& key) { return registry.may_sign(key); }} {}
+        : GuardedSigner{backends, [&registry](const PublicKey& key) { return registry.may_sign(key); }}, registry_{registry} {}
 
     [[nodiscard]] std::vector<PublicKey> keys() const override {
-        std::vector<PublicKey> all = guard_.keys();
+        std::vector<PublicKey> all = GuardedSigner::keys();
         std::erase_if(
             all, [this](const PublicKey& key) { return registry_.is_disabled(key) || registry_.is_excluded_by_peer(key); });
         return all;
     }
     [[nodiscard]] std::size_t key_count() const override {
         const bool all = registry_.disabled_keys().empty() && registry_.peer_exclusions() == duties::ExcludedKeys{};
-        return all ? guard_.key_count() : keys().size();
-    }
-    [[nodiscard]] bool may_sign(const PublicKey& key) const override { return guard_.may_sign(key); }
-    [[nodiscard]] std::vector<std::vector<PublicKey>> by_place(std::vector<PublicKey> keys) const override {
-        return guard_.by_place(std::move(keys));
-    }
-    void prepare(const Root& signing_root, std::size_t signatures) override { guard_.prepare(signing_root, signatures); }
-    Task<Result<std::vector<signing::SignedKey>>> sign_approved(signing::Approval approval) override {
-        return guard_.sign_approved(std::move(approval));
-    }
-    Task<Result<std::vector<signing::SignedKey>>> sign(signing::Message message, std::vector<PublicKey> keys,
-                                                       signing::Urgency urgency) override {
-        return guard_.sign(std::move(message), std::move(keys), urgency);
+        return all ? GuardedSigner::key_count() : keys().size();
     }
 
 private:
     const duties::ValidatorRegistry& registry_;
-    signing::GuardedSigner guard_;
 };
 
 }  // namespace

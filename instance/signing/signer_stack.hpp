@@ -1,7 +1,7 @@
 // Loads an instance's keys and assembles its signer stack. Each caller enters at its own layer; docs/develop/architecture.md
 // has the table of the guards that apply.
 //
-//   duties            the engine's guard (doppelganger, slashing), then
+//   duties            validator::SigningGuard, then
 //     DV layer        --dv-node-dir: ThresholdSigner; --distributed: CharonSigner
 //   StakeWise
 //     registry guard  no key that is disabled or deleted
@@ -19,6 +19,7 @@
 
 #include "instance/signing/managed_keys.hpp"
 #include "shared/signing/folder_use.hpp"
+#include "shared/signing/guarded_signer.hpp"
 #include "shared/signing/keystore_directory.hpp"
 #include "shared/validator/engine_metrics.hpp"
 
@@ -59,7 +60,7 @@ public:
 
     // The rest needs a successful load().
     // The registry guard. With shares of keys, it signs with the shares.
-    [[nodiscard]] signing::SigningDoor& guarded() const { return *guarded_; }
+    [[nodiscard]] signing::GuardedSigner& guarded() const { return *guarded_; }
     // For the engine, once the beacon nodes are connected and the DV node has begun. Call it once.
     [[nodiscard]] signing::SigningDoor& make_duty_signer();
     // The public keys of the validators: the group keys, where this instance has shares.
@@ -72,7 +73,7 @@ private:
     std::unique_ptr<signing::FolderUse> folder_use_;
     std::unique_ptr<ManagedKeys> managed_;
     std::unique_ptr<signing::SigningDoor> backends_;
-    std::unique_ptr<signing::SigningDoor> guarded_;
+    std::unique_ptr<signing::GuardedSigner> guarded_;
     std::unique_ptr<signing::SigningDoor> middleware_;  // null without --distributed
     signing::RemoteSignerPool* remote_{nullptr};        // among the backends; null without --remote-signer
 

@@ -12,7 +12,7 @@
 #include "shared/beacon/beacon_nodes.hpp"
 #include "shared/duties/gate.hpp"
 #include "shared/duties/refetching.hpp"
-#include "shared/protection/quorum_client.hpp"
+#include "shared/protection/approver.hpp"
 #include "shared/signing/door.hpp"
 
 namespace holdfast::duties {
@@ -37,13 +37,15 @@ struct DutyParts {
     const ethereum::SlotClock& slots;
     const Gate& gate;
     signing::SigningDoor& door;
-    protection::QuorumClient& quorum;
+    protection::Approver& approver;
+    // Whether `door` would sign with the key. Nothing is due of one that is suspended.
+    std::function<bool(const PublicKey&)> may_sign;
     Agreement* agreement{&local_agreement()};
     DutyPolicy policy{};
 
     // Whether duties of `slot` may be performed now: the gate is open for it and nobody has fenced us. Asked before each step
     // that asks protectors, signs or publishes; what is signed is published.
-    [[nodiscard]] bool may_perform(Slot slot) const { return gate.open_for(slot) && !quorum.fenced_by(); }
+    [[nodiscard]] bool may_perform(Slot slot) const { return gate.open_for(slot) && !approver.fenced_by(); }
     [[nodiscard]] Epoch epoch_of(Slot slot) const { return nodes.spec().epoch_of(slot); }
     [[nodiscard]] ethereum::ForkName fork_of(Slot slot) const { return nodes.spec().fork_at(epoch_of(slot)).name; }
     // The fork in force at `slot`, if this version has no rules for it: nothing is signed then.

@@ -32,7 +32,7 @@ Task<bool> wait_to_perform(const DutyParts& parts, DutyReport& report, SteadyTim
 // The duties among them that are due: a key that is held back has none, even if they were known before.
 template <class Duty>
 [[nodiscard]] std::vector<Duty> without_held_back(const DutyParts& parts, std::vector<Duty> duties) {
-    std::erase_if(duties, [&parts](const Duty& duty) { return !parts.door.may_sign(duty.key); });
+    std::erase_if(duties, [&parts](const Duty& duty) { return !parts.may_sign(duty.key); });
     return duties;
 }
 

@@ -3,6 +3,7 @@
 // what is signed.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -12,6 +13,7 @@
 #include "shared/base/types.hpp"
 #include "shared/ethereum/attestation.hpp"
 #include "shared/ethereum/containers.hpp"
+#include "shared/protection/generation.hpp"
 #include "shared/protection/verdict.hpp"
 #include "shared/signing/approval.hpp"
 
@@ -47,17 +49,18 @@ public:
     virtual ~Approver() = default;
 
     // Returns when every key is decided, or at `deadline`. Once some keys have their quorum, the others get only a short grace
-    // period. Keys that are undecided by then are kNoQuorum.
+    // period. Keys that are undecided by then are kNoQuorum. `live_slot`: see kLiveSlotParameter in messages.hpp; 0 waives
+    // nothing.
     virtual Task<Decision> approve_attestation(ethereum::AttestationData data, Domain domain, std::vector<PublicKey> keys,
-                                               SteadyTime deadline) = 0;
+                                               SteadyTime deadline, Slot live_slot) = 0;
     virtual Task<Decision> approve_block(ethereum::BeaconBlockHeader header, Domain domain, PublicKey key,
                                          SteadyTime deadline) = 0;
 
-    // `keys` are all that the caller has; those that are new since the last call were loaded at `when`. The history of a key
-    // that the protectors do not know counts as missing until then, or until its first request if it was never named here.
-    virtual void note_keys(const std::vector<PublicKey>& /*keys*/, SteadyTime /*when*/) {}
-    // The next request, if it is for `data`, carries `live_slot` (kLiveSlotParameter in messages.hpp).
-    virtual void note_live_chain(const ethereum::AttestationData& /*data*/, Slot /*live_slot*/) {}
+    // The generation that is ours, 0 in shared mode and before acquire().
+    [[nodiscard]] virtual std::uint64_t generation() const = 0;
+    // Set once a quorum is impossible because a higher generation is in force (generation.hpp): we are off duty. Cleared by
+    // acquire().
+    [[nodiscard]] virtual std::optional<Tenure> fenced_by() const = 0;
 };
 
 }  // namespace holdfast::protection

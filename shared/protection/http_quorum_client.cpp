@@ -128,7 +128,7 @@ std::vector<std::string> HttpQuorumClient::names() const {
 }
 
 Task<Decision> HttpQuorumClient::approve_attestation(ethereum::AttestationData data, Domain domain, std::vector<PublicKey> keys,
-                                                     SteadyTime deadline) {
+                                                     SteadyTime deadline, Slot live_slot) {
     keys = without_repeats(std::move(keys));
     if (keys.empty()) co_return Decision{};
     const AttestationMark mark{data.source.epoch, data.target.epoch, ethereum::attestation_signing_root(data, domain)};
@@ -139,8 +139,7 @@ Task<Decision> HttpQuorumClient::approve_attestation(ethereum::AttestationData d
     auto round =
         std::make_shared<Round>(std::move(keys), mark.signing_root, std::move(sentence), head.request_id, std::move(tally));
     std::string path{"/v1/attestations?"};
-    if (live_ && live_->first == data) path += std::string{kLiveSlotParameter} + "=" + to_string(live_->second) + "&";
-    live_.reset();
+    if (live_slot != Slot{}) path += std::string{kLiveSlotParameter} + "=" + to_string(live_slot) + "&";
     Decision decision = co_await ask(std::move(round), std::move(path), std::move(body), deadline);
     co_return decision;
 }

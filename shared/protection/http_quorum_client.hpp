@@ -43,11 +43,10 @@ public:
                                                             net::HttpClient& http, HttpQuorumOptions options);
 
     Task<Decision> approve_attestation(ethereum::AttestationData data, Domain domain, std::vector<PublicKey> keys,
-                                       SteadyTime deadline) override;
+                                       SteadyTime deadline, Slot live_slot) override;
     Task<Decision> approve_block(ethereum::BeaconBlockHeader header, Domain domain, PublicKey key,
                                  SteadyTime deadline) override;
     void note_keys(const std::vector<PublicKey>& keys, SteadyTime when) override;
-    void note_live_chain(const ethereum::AttestationData& data, Slot live_slot) override { live_.emplace(data, live_slot); }
     Task<Preview> preview(ethereum::AttestationData data, std::vector<PublicKey> keys, Slot live_slot,
                           SteadyTime deadline) override;
     Task<Result<Promise>> acquire(SteadyTime deadline) override;
@@ -57,6 +56,7 @@ public:
     Task<Result<std::vector<std::optional<BlockMark>>>> recorded_blocks(PublicKey key, SteadyTime deadline) override;
     Task<Result<void>> halt(HaltReason reason, std::vector<PublicKey> keys, SteadyTime deadline) override;
     Task<HaltExchange> exchange_halts(std::shared_ptr<const HaltRecords> known, SteadyTime deadline) override;
+    [[nodiscard]] PublicKey recorded_key(const PublicKey& key) const override { return key; }
     [[nodiscard]] bool is_halted(const PublicKey& key) const override { return halted_.contains(key); }
     Task<DisputeExchange> exchange_disputes(std::vector<Dispute> known, SteadyTime deadline) override;
     [[nodiscard]] std::string instance() const override { return options_.instance; }
@@ -85,7 +85,6 @@ private:
     std::uint64_t generation_{0};
     std::uint64_t next_request_;
     std::unordered_map<PublicKey, SteadyTime> loaded_;
-    std::optional<std::pair<ethereum::AttestationData, Slot>> live_;
     std::vector<MemberPtr> members_;
     TaskGroup requests_;
     MemberGroup group_{clock_, members_, requests_, options_.cluster.quorum, options_.straggler_grace};

@@ -32,6 +32,9 @@ namespace holdfast::protection {
 
 class QuorumClient : public Approver {
 public:
+    // `keys` are all that the caller has; those that are new since the last call were loaded at `when`. The history of a key
+    // that the protectors do not know counts as missing until then, or until its first request if it was never named here.
+    virtual void note_keys(const std::vector<PublicKey>& keys, SteadyTime when) = 0;
     // Also off duty. `live_slot`: as for an approval, or 0.
     virtual Task<Preview> preview(ethereum::AttestationData data, std::vector<PublicKey> keys, Slot live_slot,
                                   SteadyTime deadline) = 0;
@@ -44,30 +47,20 @@ public:
     virtual Task<Result<AdoptionPlan>> adoption(Epoch target, SteadyTime deadline) = 0;
     // Keys of which Q members have recorded an attestation with the target `first` or the next epoch, asked for by an instance
     // of this cluster (not imported): proof that we ourselves were at work with them. kUnavailable with fewer than Q answers.
-    virtual Task<Result<std::vector<PublicKey>>> used_since(Epoch /*first*/, SteadyTime /*deadline*/) {
-        co_return failure(ErrorCode::kUnavailable, "this quorum client cannot read records");
-    }
+    virtual Task<Result<std::vector<PublicKey>>> used_since(Epoch first, SteadyTime deadline) = 0;
     // Halts `keys` at all members; ok when Q have it on disk.
     virtual Task<Result<void>> halt(HaltReason reason, std::vector<PublicKey> keys, SteadyTime deadline) = 0;
     // Sends each member the halts and lifts that it lacks, and returns theirs. Both name keys as recorded_key() does.
     virtual Task<HaltExchange> exchange_halts(std::shared_ptr<const HaltRecords> known, SteadyTime deadline) = 0;
     // The key under which the protectors know this validator.
-    [[nodiscard]] virtual PublicKey recorded_key(const PublicKey& key) const { return key; }
+    [[nodiscard]] virtual PublicKey recorded_key(const PublicKey& key) const = 0;
     // As of the last exchange of halts, or of a later verdict on `key`.
-    [[nodiscard]] virtual bool is_halted(const PublicKey& /*key*/) const { return false; }
+    [[nodiscard]] virtual bool is_halted(const PublicKey& key) const = 0;
     // Sends the checkpoint disputes that we know to all members, and returns those that they know.
-    virtual Task<DisputeExchange> exchange_disputes(std::vector<Dispute> /*known*/, SteadyTime /*deadline*/) {
-        co_return DisputeExchange{};
-    }
+    virtual Task<DisputeExchange> exchange_disputes(std::vector<Dispute> known, SteadyTime deadline) = 0;
     // Our name as the witness of a dispute.
-    [[nodiscard]] virtual std::string instance() const { return "unnamed"; }
+    [[nodiscard]] virtual std::string instance() const = 0;
     [[nodiscard]] virtual HeartbeatChannel& heartbeats() = 0;
-
-    // The generation that is ours, 0 in shared mode and before acquire().
-    [[nodiscard]] virtual std::uint64_t generation() const = 0;
-    // Set once a quorum is impossible because a higher generation is in force (generation.hpp): we are off duty. Cleared by
-    // acquire().
-    [[nodiscard]] virtual std::optional<Tenure> fenced_by() const = 0;
 
     [[nodiscard]] virtual std::vector<MemberStatus> members() const = 0;
     [[nodiscard]] virtual std::size_t quorum() const = 0;

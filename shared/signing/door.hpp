@@ -27,8 +27,6 @@ public:
 
     [[nodiscard]] virtual std::vector<PublicKey> keys() const = 0;
     [[nodiscard]] virtual std::size_t key_count() const { return keys().size(); }
-    // Whether anything is signed with this key now (guarded_signer.hpp). Nothing is due of one that is held back.
-    [[nodiscard]] virtual bool may_sign(const PublicKey& /*key*/) const { return true; }
 
     // The same keys, in a list for each place that signs by itself: what one place is slow with need keep no other waiting.
     [[nodiscard]] virtual std::vector<std::vector<PublicKey>> by_place(std::vector<PublicKey> keys) const {

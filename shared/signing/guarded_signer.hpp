@@ -1,4 +1,4 @@
-// The signer that duties use. It never signs with a suspended key, regardless of the message, the caller or the key's remaining
+// A signer that never signs with a suspended key, regardless of the message, the caller or the key's remaining
 // duties. Keys are checked before and after signing, so a key that is suspended in between releases no signature.
 #pragma once
 
@@ -9,7 +9,7 @@
 
 namespace holdfast::signing {
 
-class GuardedSigner final : public SigningDoor {
+class GuardedSigner : public SigningDoor {
 public:
     // `allows` tells whether a key may sign now. Both arguments must outlive the object.
     GuardedSigner(SigningDoor& inner, std::function<bool(const PublicKey&)> allows)
@@ -17,7 +17,7 @@ public:
 
     [[nodiscard]] std::vector<PublicKey> keys() const override { return inner_.keys(); }
     [[nodiscard]] std::size_t key_count() const override { return inner_.key_count(); }
-    [[nodiscard]] bool may_sign(const PublicKey& key) const override { return allows_(key); }
+    [[nodiscard]] bool may_sign(const PublicKey& key) const { return allows_(key); }
     [[nodiscard]] std::vector<std::vector<PublicKey>> by_place(std::vector<PublicKey> keys) const override {
         return inner_.by_place(std::move(keys));
     }

@@ -40,13 +40,13 @@ Engine::Engine(Executor executor, Clock& clock, beacon::BeaconNodes& nodes, sign
     : executor_{std::move(executor)},
       clock_{clock},
       nodes_{nodes},
-      door_{door, [this](const PublicKey& key) { return may_sign(key); }},
       quorum_{quorum},
       options_{options},
       hooks_{std::move(hooks)},
       validators_{door.keys()},
       lookup_{clock, nodes, options_.call_timeout},
       cache_{options_.data_dir, options_.disk_threads},
+      door_{door, {gate_, quorum, hooks_.is_enabled, safety_}},
       background_{executor_},
       opening_{executor_} {}
 

@@ -22,7 +22,6 @@
 #include "shared/beacon/beacon_nodes.hpp"
 #include "shared/duties/gate.hpp"
 #include "shared/protection/quorum_client.hpp"
-#include "shared/signing/guarded_signer.hpp"
 #include "shared/validator/duty_cache.hpp"
 #include "shared/validator/engine_checks.hpp"
 #include "shared/validator/engine_duties.hpp"
@@ -31,6 +30,7 @@
 #include "shared/validator/outcome_checks.hpp"
 #include "shared/validator/preview_watch.hpp"
 #include "shared/validator/recent_heads.hpp"
+#include "shared/validator/signing_guard.hpp"
 #include "shared/validator/slot_sequencer.hpp"
 #include "shared/validator/takeover.hpp"
 #include "shared/validator/validator_lookup.hpp"
@@ -59,6 +59,8 @@ struct EngineOptions {
 };
 
 struct EngineHooks {
+    // Required: whether the key is neither disabled nor deleted.
+    std::function<bool(const PublicKey&)> is_enabled;
     // Gets the report of each slot that had duties, also of those that were only decided (gate closed).
     duties::AttestationDuty::Observer on_report;
     // The same of all duties but attestations.
@@ -87,7 +89,7 @@ struct EngineHooks {
 
 class Engine {
 public:
-    // Everything passed must outlive the engine. Hooks may be empty.
+    // Everything passed must outlive the engine. Other hooks may be empty.
     Engine(Executor executor, Clock& clock, beacon::BeaconNodes& nodes, signing::SigningDoor& door,
            protection::QuorumClient& quorum, EngineOptions options, EngineHooks hooks);
     Engine(const Engine&) = delete;
@@ -164,7 +166,6 @@ private:
     Executor executor_;
     Clock& clock_;
     beacon::BeaconNodes& nodes_;
-    signing::GuardedSigner door_;  // all that duties sign passes here
     protection::QuorumClient& quorum_;
     EngineOptions options_;
     EngineHooks hooks_;
@@ -186,6 +187,7 @@ private:
     std::map<PublicKey, Epoch> said_leaving_;  // of whom the log has heard that they leave, and when
     std::optional<ethereum::SlotClock> slots_;
     std::unique_ptr<EngineSafety> safety_;
+    SigningGuard door_;
     std::unique_ptr<EngineDuties> duties_;
     std::unique_ptr<Takeover> takeover_;
     std::unique_ptr<EngineChecks> checks_;
@@ -209,7 +211,6 @@ private:
     void take_keys();
     void tell_of_exits();
     [[nodiscard]] duties::DutyParts parts();
-    [[nodiscard]] bool may_sign(const PublicKey& key) const;
     void make_safety();
     void on_validators_changed();
     void make_duties();

@@ -87,7 +87,9 @@ std::unique_ptr<distributed::ClusterAgreement> EngineDuties::make_cluster(const 
             heads_.nodes_with(data.target.root) >= parts_.nodes.threshold()};
     };
     hooks.attestation.on_confirmed = [this](const ethereum::Checkpoint& target) { disputes_.on_agreement(target); };
-    hooks.attestation.attest_late = [this](const ethereum::AttestationData& data) { return attestation_.attest_late(data); };
+    hooks.attestation.attest_late = [this](const ethereum::AttestationData& data) {
+        return attestation_.catch_up().attest_late(data);
+    };
     const distributed::KnownRecords& known = options.node->known_records();
     hooks.attestation.is_slashable = [this, &known](const ethereum::AttestationData& data) {
         const Root root =
@@ -113,8 +115,6 @@ duties::SyncOptions EngineDuties::sync_options() {
 
 duties::AttestationOptions EngineDuties::attestation_options(duties::AttestationOptions options) {
     options.own_block = [this](Slot slot) { return proposal_.to_come(slot); };
-    options.disputes = &disputes_;
-    options.is_ours = [this](ValidatorIndex index) { return validators_.is_active(index); };
     options.wait_for_duties = [this](Epoch epoch, Root block, SteadyTime until) {
         return attester_duties_.wait_until_valid(epoch, block, until);
     };
@@ -137,7 +137,7 @@ duties::DutyOutlookOptions EngineDuties::outlook_options(const duties::DutyParts
     return result;
 }
 
-EngineDuties::EngineDuties(const duties::DutyParts& parts, const ValidatorSet& validators,
+EngineDuties::EngineDuties(const duties::DutyParts& parts, protection::QuorumClient& quorum, const ValidatorSet& validators,
                            const duties::ProposerSettings& settings, const EngineDutiesOptions& options,
                            const EngineDutiesObservers& observers)
     : cluster_{make_cluster(parts, options)},
@@ -154,7 +154,14 @@ EngineDuties::EngineDuties(const duties::DutyParts& parts, const ValidatorSet& v
                 [this](Slot slot) { return proposer_at(slot); },
                 [this](const Root& block) { return heads_.slot(block, parts_.nodes.fit_count(), parts_.nodes.threshold()); },
                 observers.on_duty},
-      attestation_{parts_, attester_duties_.book(), attestation_options(options.attestation), observers.on_attestations},
+      disputes_{parts_, quorum},
+      live_chain_{parts_, quorum, [&validators](ValidatorIndex index) { return validators.is_active(index); }},
+      attestation_{parts_,
+                   attester_duties_.book(),
+                   disputes_,
+                   live_chain_,
+                   attestation_options(options.attestation),
+                   observers.on_attestations},
       sync_duties_{parts_, with_index(validators), duty_options<duties::SyncDutiesOptions>(parts, options)},
       sync_{parts_, sync_duties_.members(), sync_options(), observers.on_duty},
       proofs_{parts_, attester_duties_.book(), [this](Slot slot) { attester_duties_.on_aggregators_known(slot); }},
@@ -353,7 +360,7 @@ bool EngineDuties::idle() const {
 
 void EngineDuties::begin_no_more() { proposal_.look_no_more(); }
 
-Task<void> EngineDuties::join() { return attestation_.join(); }
+Task<void> EngineDuties::join() { return attestation_.catch_up().join(); }
 
 Task<void> EngineDuties::stop() {
     if (cluster_) co_await cluster_->stop();

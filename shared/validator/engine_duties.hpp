@@ -55,8 +55,9 @@ public:
     };
 
     // Everything passed must outlive the object.
-    EngineDuties(const duties::DutyParts& parts, const ValidatorSet& validators, const duties::ProposerSettings& settings,
-                 const EngineDutiesOptions& options, const EngineDutiesObservers& observers);
+    EngineDuties(const duties::DutyParts& parts, protection::QuorumClient& quorum, const ValidatorSet& validators,
+                 const duties::ProposerSettings& settings, const EngineDutiesOptions& options,
+                 const EngineDutiesObservers& observers);
     EngineDuties(const EngineDuties&) = delete;
     EngineDuties& operator=(const EngineDuties&) = delete;
     ~EngineDuties();
@@ -97,7 +98,7 @@ public:
     [[nodiscard]] duties::AggregatorList aggregators(Epoch epoch) const { return proofs_.aggregators(epoch); }
     // A sentence for each kind of duty that is not known for this epoch, in the words of the beacon nodes.
     [[nodiscard]] std::vector<std::string> not_known() const;
-    [[nodiscard]] bool in_haste() const { return attestation_.in_haste(); }
+    [[nodiscard]] bool in_haste() const { return attestation_.publisher().in_haste(); }
     [[nodiscard]] duties::AttestationDuty& attestation() { return attestation_; }
     [[nodiscard]] const duties::AttestationDuty& attestation() const { return attestation_; }
     [[nodiscard]] const duties::AttesterDutiesService& attester_duties() const { return attester_duties_; }
@@ -119,7 +120,8 @@ private:
     KnownHeads heads_;
     duties::ExternalBuilders builders_;
     duties::ProposalDuty proposal_;
-    duties::DisputeWatch disputes_{parts_};
+    duties::DisputeWatch disputes_;
+    duties::LiveChain live_chain_;
     duties::AttestationDuty attestation_;
     duties::SyncDutiesService sync_duties_;
     duties::SyncCommitteeDuty sync_;

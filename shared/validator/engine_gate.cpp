@@ -37,13 +37,13 @@ Task<Result<void>> Engine::take_over(SteadyTime deadline) {
 
 // Unless it was closed again meanwhile.
 Task<void> Engine::open_gate() {
-    duties::AttestationDuty& attestation = duties_->attestation();
-    const bool wait = gate_.opening() && attestation.last_epoch_comes_first();
-    if (wait) co_await attestation.catch_up_last_epoch(clock_.steady() + kLastEpochFirst);
+    duties::CatchUp& catch_up = duties_->attestation().catch_up();
+    const bool wait = gate_.opening() && catch_up.last_epoch_comes_first();
+    if (wait) co_await catch_up.catch_up_last_epoch(clock_.steady() + kLastEpochFirst);
     if (!gate_.opening()) co_return;
     gate_.open();
     tell_protectors();
-    attestation.catch_up();
+    catch_up.start();
 }
 
 void Engine::stand_down() {

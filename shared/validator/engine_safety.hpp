@@ -25,8 +25,8 @@ struct EngineSafetyOptions {
 class EngineSafety {
 public:
     // `on_change`: allows() says something else than before. Everything passed must outlive the object.
-    EngineSafety(const duties::DutyParts& parts, const ValidatorSet& validators, std::function<void()> on_change,
-                 const EngineSafetyOptions& options, InclusionHooks inclusion);
+    EngineSafety(const duties::DutyParts& parts, protection::QuorumClient& quorum, const ValidatorSet& validators,
+                 std::function<void()> on_change, const EngineSafetyOptions& options, InclusionHooks inclusion);
     EngineSafety(const EngineSafety&) = delete;
     EngineSafety& operator=(const EngineSafety&) = delete;
 
@@ -49,10 +49,9 @@ public:
     void on_validators(const std::vector<beacon::Validator>& validators) { slashing_.on_validators(validators); }
     void on_inactive(const std::vector<PublicKey>& keys) { doppelganger_.on_inactive(keys); }
 
-    // May anything be signed with this key?
-    [[nodiscard]] bool allows(const PublicKey& key) const {
-        return !halts_.halted(key) && doppelganger_.allows(key) && slashing_.allows(key);
-    }
+    [[nodiscard]] bool is_cleared(const PublicKey& key) const { return doppelganger_.allows(key) && slashing_.allows(key); }
+    // Not suspended: see signing_guard.cpp.
+    [[nodiscard]] bool allows(const PublicKey& key) const { return is_cleared(key) && !halts_.halted(key); }
     [[nodiscard]] std::vector<HealthCheck> checks() const { return {doppelganger_.check(), slashing_.check()}; }
     [[nodiscard]] const HaltWatch& halts() const { return halts_; }
     [[nodiscard]] const DoppelgangerWatch& doppelganger() const { return doppelganger_; }

@@ -124,10 +124,10 @@ void Engine::tell_of_exits() {
     if (!left.empty()) log_info("Exited: {}; no further attestations or blocks are due", name_validators(left));
 }
 
-duties::DutyParts Engine::parts() { return {executor_, clock_, nodes_, *slots_, gate_, door_, quorum_}; }
-
-// Before it is known who is held back nobody signs.
-bool Engine::may_sign(const PublicKey& key) const { return safety_ && safety_->allows(key); }
+duties::DutyParts Engine::parts() {
+    return {executor_, clock_, nodes_,  *slots_,
+            gate_,     door_,  quorum_, [this](const PublicKey& key) { return door_.may_sign(key); }};
+}
 
 void Engine::make_safety() {
     InclusionHooks inclusion;
@@ -139,7 +139,7 @@ void Engine::make_safety() {
     options.halts.data_dir = options_.data_dir;
     options.halts.disk_threads = options_.disk_threads;
     safety_ = std::make_unique<EngineSafety>(
-        parts(), validators_, [this] { on_validators_changed(); }, options, std::move(inclusion));
+        parts(), quorum_, validators_, [this] { on_validators_changed(); }, options, std::move(inclusion));
     validators_.hold_back([this](const PublicKey& key) { return safety_->allows(key); });
 }
 
@@ -151,11 +151,11 @@ void Engine::on_validators_changed() {
 void Engine::make_duties() {
     const auto observer = [this](const duties::SlotReport& report) { on_report(report); };
     const EngineDutiesObservers observers{observer, [this](const duties::DutyReport& report) { on_duty_report(report); }};
-    duties_ = std::make_unique<EngineDuties>(parts(), validators_, options_.proposers,
+    duties_ = std::make_unique<EngineDuties>(parts(), quorum_, validators_, options_.proposers,
                                              EngineDutiesOptions{options_.attestation, options_.proposal, options_.call_timeout,
                                                                  hooks_.ask_who_aggregates, options_.covalidator},
                                              observers);
-    duties_->attestation().tell_of_published(
+    duties_->attestation().publisher().tell_of_published(
         [this](const ethereum::AttestationData& data, const std::vector<beacon::AttesterDuty>& duties) {
             safety_->on_published(data, duties);
         });
@@ -168,7 +168,7 @@ void Engine::make_duties() {
         safety_->inclusion().on_head(node, head);
     });
     outcomes_ = std::make_unique<OutcomeChecks>(nodes_.spec().slots_per_epoch());
-    preview_ = std::make_unique<PreviewWatch>(parts(), validators_, duties_->attestation(), [this] {
+    preview_ = std::make_unique<PreviewWatch>(parts(), quorum_, validators_, duties_->attestation(), [this] {
         const std::vector<RecentHead> heads = heads_->all();
         return heads.empty() ? Root{} : heads.front().root;
     });

@@ -14,13 +14,14 @@ constexpr std::uint64_t kPreviewValidSlots = 2;
 
 }  // namespace
 
-PreviewWatch::PreviewWatch(const duties::DutyParts& parts, const ValidatorSet& validators,
+PreviewWatch::PreviewWatch(const duties::DutyParts& parts, protection::QuorumClient& quorum, const ValidatorSet& validators,
                            const duties::AttestationDuty& attestation, std::function<Root()> head)
     : parts_{parts},
+      quorum_{quorum},
       validators_{validators},
       attestation_{attestation},
       head_{std::move(head)},
-      live_chain_{parts, [&validators](ValidatorIndex index) { return validators.is_active(index); }} {}
+      live_chain_{parts, quorum, [&validators](ValidatorIndex index) { return validators.is_active(index); }} {}
 
 // Between the slot's attestations and its aggregates.
 Task<void> PreviewWatch::run() {
@@ -49,9 +50,8 @@ std::vector<PublicKey> PreviewWatch::choose_keys(Slot slot) const {
     keys.insert(keys.end(), refused_.begin(), refused_.end());
     const std::vector<PublicKey>& all = validators_.keys();
     for (std::size_t i = 0; i < keys_per_slot(); ++i) keys.push_back(all[(next_key_ + i) % all.size()]);
-    std::erase_if(keys, [this](const PublicKey& key) {
-        return !validators_.active_on_chain().contains(key) || parts_.quorum.is_halted(key);
-    });
+    std::erase_if(
+        keys, [this](const PublicKey& key) { return !validators_.active_on_chain().contains(key) || quorum_.is_halted(key); });
     std::ranges::sort(keys);
     keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
     return keys;
@@ -67,7 +67,7 @@ Task<void> PreviewWatch::request(Slot slot) {
     if (!keys.empty()) {
         const Slot live_slot = co_await live_chain_.waiver_for(*data);
         const SteadyTime deadline = parts_.clock.steady() + parts_.nodes.spec().slot_duration() / 3;
-        preview = co_await parts_.quorum.preview(*data, std::move(keys), live_slot, deadline);
+        preview = co_await quorum_.preview(*data, std::move(keys), live_slot, deadline);
     }
     if (preview.dissenters.empty()) next_key_ += keys_per_slot();
     take(preview, *data);

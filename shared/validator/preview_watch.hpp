@@ -16,8 +16,8 @@ namespace holdfast::validator {
 class PreviewWatch {
 public:
     // The references must outlive the object. `head` returns the newest known block.
-    PreviewWatch(const duties::DutyParts& parts, const ValidatorSet& validators, const duties::AttestationDuty& attestation,
-                 std::function<Root()> head);
+    PreviewWatch(const duties::DutyParts& parts, protection::QuorumClient& quorum, const ValidatorSet& validators,
+                 const duties::AttestationDuty& attestation, std::function<Root()> head);
 
     // Until cancelled.
     Task<void> run();
@@ -26,6 +26,7 @@ public:
 
 private:
     duties::DutyParts parts_;
+    protection::QuorumClient& quorum_;
     const ValidatorSet& validators_;
     const duties::AttestationDuty& attestation_;
     std::function<Root()> head_;

@@ -119,11 +119,12 @@ Task<Result<protection::AdoptionPlan>> Takeover::ask(Epoch target, SteadyTime de
 // votes for this epoch.
 Task<Result<void>> Takeover::leave_out_last_epoch(Epoch highest_target, SteadyTime deadline) {
     const Epoch now = current_epoch();
-    if (highest_target < now || is_imported(highest_target, now) || !attestation_.keeps_votes_before(now)) co_return success();
+    if (highest_target < now || is_imported(highest_target, now) || !attestation_.catch_up().keeps_votes_before(now))
+        co_return success();
     const Epoch last{now.value - 1};
     // After the epoch's first slot they are not worth a round trip that delays the takeover: the predecessor outlived them.
     if (slots_.slot_at(clock_.now()) > nodes_.spec().first_slot(now)) {
-        for (const auto& [key, index] : validators_()) attestation_.leave_out(index, last);
+        for (const auto& [key, index] : validators_()) attestation_.publisher().leave_out(index, last);
         co_return success();
     }
     const Result<protection::AdoptionPlan> plan = co_await ask(last, deadline);
@@ -134,7 +135,7 @@ Task<Result<void>> Takeover::leave_out_last_epoch(Epoch highest_target, SteadyTi
 }
 
 void Takeover::leave_out(const std::vector<PublicKey>& keys, Epoch target) {
-    for (const PublicKey& key : keys) attestation_.leave_out(validators_().at(key), target);
+    for (const PublicKey& key : keys) attestation_.publisher().leave_out(validators_().at(key), target);
 }
 
 void Takeover::take(Epoch target, protection::AdoptionPlan plan) {
@@ -188,7 +189,7 @@ Task<void> Takeover::publish_one(Recorded message, SteadyTime end) {
     }
     const std::size_t found = duties.value().size();
     report_lost(data.slot, data.target.epoch, count - found, "their duty is in another slot on this branch");
-    if (found > 0) co_await attestation_.adopt(data, std::move(duties).value(), end);
+    if (found > 0) co_await attestation_.catch_up().adopt(data, std::move(duties).value(), end);
 }
 
 // Those of data's slot; a reorganisation may have moved some.

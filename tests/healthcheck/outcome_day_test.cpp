@@ -110,6 +110,7 @@ private:
 
 class HealthyStandby final : public DutyView {
 public:
+    [[nodiscard]] bool has_twin() const override { return false; }
     [[nodiscard]] std::vector<validator::HealthCheck> checks() const override { return {{Check::kBeaconNodes, true, ""}}; }
     [[nodiscard]] DrainView drain_view() const override { return {}; }
     [[nodiscard]] std::optional<std::string> fenced_by() const override { return std::nullopt; }

@@ -15,6 +15,7 @@ constexpr Duration kSlotLength = 12s;
 // What one instance's beacon nodes see, and its checks.
 class ScriptedEngine final : public DutyView {
 public:
+    [[nodiscard]] bool has_twin() const override { return false; }
     [[nodiscard]] std::vector<validator::HealthCheck> checks() const override {
         std::vector<validator::HealthCheck> all;
         for (const char* name : {"beacon_nodes", "last_duties", "inclusion", "head_events", "clock", "checkpoints",

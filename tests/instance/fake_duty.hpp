@@ -25,6 +25,7 @@ public:
         if (calls.empty() || calls.back() != call) calls.push_back(call);
     }
     void reopen() override { calls.emplace_back("reopen"); }
+    [[nodiscard]] bool has_twin() const override { return false; }
     [[nodiscard]] std::vector<validator::HealthCheck> checks() const override {
         return {{health::Check::kBeaconNodes, nodes_ok, nodes_ok ? "3 of 3 fit" : "0 of 3 fit"}};
     }

@@ -27,7 +27,6 @@ public:
 
     [[nodiscard]] std::vector<PublicKey> keys() const override { return signer_.keys(); }
     [[nodiscard]] std::size_t key_count() const override { return signer_.key_count(); }
-    [[nodiscard]] bool may_sign(const PublicKey& key) const override { return signer_.may_sign(key); }
     [[nodiscard]] std::vector<std::vector<PublicKey>> by_place(std::vector<PublicKey> keys) const override {
         return signer_.by_place(std::move(keys));
     }

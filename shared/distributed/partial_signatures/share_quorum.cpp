@@ -19,9 +19,9 @@ Decision ShareQuorum::name(Decision decision, Mark asked) {
 }
 
 Task<Decision> ShareQuorum::approve_attestation(ethereum::AttestationData data, Domain domain, std::vector<PublicKey> keys,
-                                                SteadyTime deadline) {
+                                                SteadyTime deadline, Slot live_slot) {
     std::vector<PublicKey> shares = keys_.shares_of(std::move(keys));
-    Decision decision = co_await quorum_.approve_attestation(data, domain, std::move(shares), deadline);
+    Decision decision = co_await quorum_.approve_attestation(data, domain, std::move(shares), deadline, live_slot);
     co_return name(std::move(decision), protection::AttestationMark{data.source.epoch, data.target.epoch, {}});
 }
 

@@ -18,14 +18,11 @@ public:
         : quorum_{quorum}, keys_{keys}, known_{known} {}
 
     Task<protection::Decision> approve_attestation(ethereum::AttestationData data, Domain domain, std::vector<PublicKey> keys,
-                                                   SteadyTime deadline) override;
+                                                   SteadyTime deadline, Slot live_slot) override;
     Task<protection::Decision> approve_block(ethereum::BeaconBlockHeader header, Domain domain, PublicKey key,
                                              SteadyTime deadline) override;
     void note_keys(const std::vector<PublicKey>& keys, SteadyTime when) override {
         quorum_.note_keys(keys_.shares_of(keys), when);
-    }
-    void note_live_chain(const ethereum::AttestationData& data, Slot live_slot) override {
-        quorum_.note_live_chain(data, live_slot);
     }
     Task<protection::Preview> preview(ethereum::AttestationData data, std::vector<PublicKey> keys, Slot live_slot,
                                       SteadyTime deadline) override;

@@ -102,7 +102,7 @@ std::vector<SignedKey> ThresholdSigner::reuse_signatures(const Root& signing_roo
     std::erase_if(keys, [&](const PublicKey& key) {
         const std::optional<std::size_t> place = keys_.index_of(key);
         const std::optional<Signature> share = place ? exchange_.own_share(signing_root, *place) : std::nullopt;
-        if (!share || !may_sign(key)) return false;
+        if (!share || !signer_.may_sign(keys_.share_of(key))) return false;
         made.push_back({keys_.share_of(key), *share});
         return true;
     });

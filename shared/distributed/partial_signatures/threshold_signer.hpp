@@ -8,19 +8,19 @@
 #include "shared/distributed/partial_signatures/exchange.hpp"
 #include "shared/distributed/partial_signatures/share_keys.hpp"
 #include "shared/signing/door.hpp"
+#include "shared/signing/guarded_signer.hpp"
 
 namespace holdfast::distributed {
 
 class ThresholdSigner final : public signing::SigningDoor {
 public:
     // `signer` signs with the key shares. `slot` is the slot duration. All arguments must outlive the object.
-    ThresholdSigner(signing::SigningDoor& signer, const ShareKeys& keys, PartialSignatureExchange& exchange, Clock& clock,
+    ThresholdSigner(signing::GuardedSigner& signer, const ShareKeys& keys, PartialSignatureExchange& exchange, Clock& clock,
                     Duration slot)
         : signer_{signer}, keys_{keys}, exchange_{exchange}, clock_{clock}, slot_{slot} {}
 
     // Omits loaded keys that are not shares of this cluster.
     [[nodiscard]] std::vector<PublicKey> keys() const override;
-    [[nodiscard]] bool may_sign(const PublicKey& key) const override { return signer_.may_sign(keys_.share_of(key)); }
     [[nodiscard]] std::vector<std::vector<PublicKey>> by_place(std::vector<PublicKey> keys) const override;
     void prepare(const Root& signing_root, std::size_t signatures) override { signer_.prepare(signing_root, signatures); }
 
@@ -31,7 +31,7 @@ public:
                                                        signing::Urgency urgency) override;
 
 private:
-    signing::SigningDoor& signer_;
+    signing::GuardedSigner& signer_;
     const ShareKeys& keys_;
     PartialSignatureExchange& exchange_;
     Clock& clock_;

@@ -1,4 +1,5 @@
-// What follows the decision: approval, signatures, publication; and the votes that were kept for later.
+#include "shared/duties/attestation/attestation_publishing.hpp"
+
 #include <algorithm>
 #include <unordered_set>
 #include <utility>
@@ -6,7 +7,6 @@
 #include "shared/base/counted.hpp"
 #include "shared/base/log.hpp"
 #include "shared/beacon/attesting_encode.hpp"
-#include "shared/duties/attestation/attestation_duty.hpp"
 #include "shared/ethereum/signing_root.hpp"
 
 namespace holdfast::duties {
@@ -16,9 +16,6 @@ using beacon::BeaconNode;
 using ethereum::SingleAttestation;
 
 namespace {
-
-// Votes that are caught up with at the same time: enough not to wait for a slow answer, few enough not to crowd out this slot.
-constexpr std::size_t kCatchUpAtOnce = 4;
 
 // The validator has attested to a later target since. That can happen while the last epoch's attestations, which the previous
 // process has published, are published again; it is no missed duty.
@@ -52,50 +49,51 @@ void report_refusal(SlotReport& report, const protection::Denial& denial, const 
 
 }  // namespace
 
-AttestationDuty::Offered::Offered(std::shared_ptr<beacon::Broadcast> of, const ethereum::AttestationData& with,
-                                  std::vector<AttesterDuty> all, SteadyTime until)
+AttestationPublisher::Offered::Offered(std::shared_ptr<beacon::Broadcast> of, const ethereum::AttestationData& with,
+                                       std::vector<AttesterDuty> all, SteadyTime until)
     : offer{std::move(of)}, data{with}, useful_until{until} {
     for (std::size_t i = 0; i < all.size(); ++i) duties.emplace(i, all[i]);
 }
 
-bool AttestationDuty::may_go_on(Slot slot, bool before_opening) const {
-    return may_perform(slot) || (before_opening && !gate_.closed() && !quorum_.fenced_by());
+AttestationPublisher::Work AttestationPublisher::make_work(const SlotReport& report, Pending pending, SteadyTime end) const {
+    Work work;
+    work.slot = report.slot;
+    work.pending = std::move(pending);
+    work.slot_start = parts_.slots.start_of(report.slot);
+    work.end = end;
+    if (!report.vote) return work;
+    work.data = report.vote->data;
+    work.domain = parts_.domain_at(ethereum::kDomainBeaconAttester, work.data.target.epoch);
+    return work;
 }
 
-// What the outcome of the decision, kept or just made, is good for.
-Task<void> AttestationDuty::perform_vote(SlotReport& report, Work& work) {
+bool AttestationPublisher::has_attested(ValidatorIndex validator, Epoch target) const {
+    const auto done = attested_.find(validator);
+    return done != attested_.end() && done->second >= target;
+}
+
+bool AttestationPublisher::may_go_on(Slot slot, bool before_opening) const {
+    return parts_.may_perform(slot) || (before_opening && !parts_.gate.closed() && !parts_.approver.fenced_by());
+}
+
+Task<void> AttestationPublisher::perform_vote(SlotReport& report, Work& work) {
     const bool go_on = may_go_on(work);
     if (go_on && report.gave_up) {
         report.miss(report.gave_up->reason, names_of_duties(work.pending), report.gave_up->detail);
+        work.pending.clear();
         co_return;
     }
     if (go_on && !work.pending.empty()) {
         const Counted performing{performing_};
         co_await approve_and_publish(report, work);
     }
-    if (!work.pending.empty()) keep(report, work);
 }
 
-// The gate was closed before these could be signed.
-void AttestationDuty::keep(SlotReport& report, const Work& work) {
-    if (!report.adopted) {
-        KeptVote vote{report, {}};
-        for (const auto& [key, duty] : work.pending) vote.duties.push_back(duty);
-        kept_.keep(std::move(vote));
-    }
-    if (report.attested + report.missed_count() == 0 && !report.adopted) {
-        report.only_decided = true;
-    } else {
-        report.due -= work.pending.size();
-    }
+std::optional<std::string> AttestationPublisher::disputed(const Work& work) const {
+    return disputes_.obstacle_for(work.data.target);
 }
 
-std::optional<std::string> AttestationDuty::disputed(const Work& work) const {
-    if (options_.disputes == nullptr) return std::nullopt;
-    return options_.disputes->obstacle_for(work.data.target);
-}
-
-Task<void> AttestationDuty::approve_and_publish(SlotReport& report, Work& work) {
+Task<void> AttestationPublisher::approve_and_publish(SlotReport& report, Work& work) {
     for (;;) {
         // The current slot's attestation waits for the dispute to end: it may be a brief one.
         const bool blocked = disputed(work).has_value();
@@ -103,31 +101,31 @@ Task<void> AttestationDuty::approve_and_publish(SlotReport& report, Work& work) 
         if (!blocked) co_await attempt(report, work);
         if (work.pending.empty() || !may_go_on(work)) co_return;
         // The protectors may have refused because of a dispute that is news to us, or it may be over.
-        if (options_.disputes != nullptr) options_.disputes->refresh();
+        disputes_.refresh();
         // No quorum yet: the same question again is harmless, and a protector may come back.
-        if (clock_.steady() + options_.quorum_retry >= work.end) break;
-        co_await sleep_for(clock_, options_.quorum_retry);
+        if (parts_.clock.steady() + options_.quorum_retry >= work.end) break;
+        co_await sleep_for(parts_.clock, options_.quorum_retry);
         if (!may_go_on(work)) co_return;
     }
     const std::optional<std::string> dispute = disputed(work);
-    if (dispute) options_.disputes->on_refusal(work.data.target);
+    if (dispute) disputes_.on_refusal(work.data.target);
     report.miss(dispute ? MissedReason::kDisputedCheckpoints : MissedReason::kNoQuorum, names_of_duties(work.pending),
                 dispute.value_or(work.no_quorum));
     work.pending.clear();
 }
 
-Task<void> AttestationDuty::attempt(SlotReport& report, Work& work) {
+Task<void> AttestationPublisher::attempt(SlotReport& report, Work& work) {
     const Slot live_slot = co_await live_chain_.waiver_for(work.data);
     if (!may_go_on(work) || disputed(work)) co_return;
-    if (live_slot != Slot{}) quorum_.note_live_chain(work.data, live_slot);
     std::vector<PublicKey> keys;
     keys.reserve(work.pending.size());
     for (const auto& [key, duty] : work.pending) keys.push_back(key);
-    const Duration timeout = std::max<Duration>(nodes_.spec().slot_duration() / 6, options_.quorum_timeout_min);
-    const SteadyTime deadline = std::min(work.end, clock_.steady() + timeout);
+    const Duration timeout = std::max<Duration>(parts_.nodes.spec().slot_duration() / 6, options_.quorum_timeout_min);
+    const SteadyTime deadline = std::min(work.end, parts_.clock.steady() + timeout);
     // Nothing is signed before the quorum's yes; the message's part of the work is done meanwhile.
-    door_.prepare(ethereum::attestation_signing_root(work.data, work.domain), keys.size());
-    protection::Decision decision = co_await quorum_.approve_attestation(work.data, work.domain, std::move(keys), deadline);
+    parts_.door.prepare(ethereum::attestation_signing_root(work.data, work.domain), keys.size());
+    protection::Decision decision =
+        co_await parts_.approver.approve_attestation(work.data, work.domain, std::move(keys), deadline, live_slot);
     for (const protection::Denial& denial : decision.denials) {
         if (denial.kind == protection::Denial::Kind::kNoQuorum) {
             work.no_quorum = denial.reason;
@@ -140,7 +138,7 @@ Task<void> AttestationDuty::attempt(SlotReport& report, Work& work) {
         }
     }
     if (decision.approvals.empty() || !may_go_on(work)) co_return;
-    if (!report.approved) report.approved = clock_.now() - work.slot_start;
+    if (!report.approved) report.approved = parts_.clock.now() - work.slot_start;
     std::vector<PublicKey> approved;
     for (signing::Approval& approval : decision.approvals) {
         approval.show({work.data, work.domain});
@@ -150,7 +148,7 @@ Task<void> AttestationDuty::attempt(SlotReport& report, Work& work) {
                                         before_opening = work.before_opening](std::vector<PublicKey> of_place) {
         return sign(approvals, std::move(of_place), slot, before_opening);
     };
-    ParallelSigning places{executor_, clock_, door_, std::move(approved), std::move(sign_place)};
+    ParallelSigning places{parts_.executor, parts_.clock, parts_.door, std::move(approved), std::move(sign_place)};
     for (;;) {
         const std::optional<SignedBatch> part = co_await places.next();
         if (!part) co_return;
@@ -160,8 +158,8 @@ Task<void> AttestationDuty::attempt(SlotReport& report, Work& work) {
 }
 
 // Those of `keys` that are approved.
-Task<SignedBatch> AttestationDuty::sign(std::vector<signing::Approval> approvals, std::vector<PublicKey> keys, Slot slot,
-                                        bool before_opening) {
+Task<SignedBatch> AttestationPublisher::sign(std::vector<signing::Approval> approvals, std::vector<PublicKey> keys, Slot slot,
+                                             bool before_opening) {
     const std::unordered_set<PublicKey> wanted{keys.begin(), keys.end()};
     SignedBatch part;
     for (signing::Approval& approval : approvals) {
@@ -169,7 +167,7 @@ Task<SignedBatch> AttestationDuty::sign(std::vector<signing::Approval> approvals
         if (approval.keys().empty()) continue;
         if (!may_go_on(slot, before_opening)) break;
         part.keys.insert(part.keys.end(), approval.names().begin(), approval.names().end());
-        const Result<std::vector<signing::SignedKey>> result = co_await door_.sign_approved(std::move(approval));
+        const Result<std::vector<signing::SignedKey>> result = co_await parts_.door.sign_approved(std::move(approval));
         if (result) {
             part.made.insert(part.made.end(), result.value().begin(), result.value().end());
         } else {
@@ -179,7 +177,7 @@ Task<SignedBatch> AttestationDuty::sign(std::vector<signing::Approval> approvals
     co_return part;
 }
 
-std::vector<SingleAttestation> AttestationDuty::take_signed(SlotReport& report, Work& work, const SignedBatch& part) {
+std::vector<SingleAttestation> AttestationPublisher::take_signed(SlotReport& report, Work& work, const SignedBatch& part) {
     std::unordered_map<PublicKey, AttesterDuty> ours;
     for (const PublicKey& key : part.keys) {
         const auto node = work.pending.extract(key);
@@ -201,32 +199,32 @@ std::vector<SingleAttestation> AttestationDuty::take_signed(SlotReport& report, 
     return attestations;
 }
 
-Task<void> AttestationDuty::publish(SlotReport& report, Work& work, std::vector<SingleAttestation> attestations) {
-    const ethereum::ChainSpec spec = nodes_.spec();
+Task<void> AttestationPublisher::publish(SlotReport& report, Work& work, std::vector<SingleAttestation> attestations) {
+    const ethereum::ChainSpec spec = parts_.nodes.spec();
     const ethereum::ForkName fork = spec.fork_at(work.data.target.epoch).name;
     const Root& block = work.data.beacon_block_root;
-    late_delivery_.published(report.slot, block, who_announced(block), attestations, fork,
-                             clock_.steady() + options_.publish_timeout);
+    late_delivery_.published(report.slot, block, who_announced_(block), attestations, fork,
+                             parts_.clock.steady() + options_.publish_timeout);
     // A block may include a vote until the end of the epoch after it (EIP-7045).
-    const SteadyTime useful_until = clock_.steady_at(slots_.start_of(spec.first_slot(work.data.target.epoch + 2)));
+    const SteadyTime useful_until = parts_.clock.steady_at(parts_.slots.start_of(spec.first_slot(work.data.target.epoch + 2)));
     const Duration slot = spec.slot_duration();
     const beacon::BroadcastOptions how{attestations.size(), useful_until, options_.publish_timeout, slot / 48, 4 * slot};
     Offered offered{
-        nodes_.offer(
+        parts_.nodes.offer(
             beacon::posting(&beacon::BeaconNode::publish_attestations, beacon::encode_attestations(attestations), fork), how),
         work.data, std::move(work.signed_now), useful_until};
     // Whoever waits for this (a handover, the gate, keys that need another question to the quorum) waits for no second post.
-    co_await offered.offer->responded(work.before_opening ? work.end : std::max(work.end, clock_.steady() + slot / 6));
-    co_await book_taken(report, offered, clock_.steady());
+    co_await offered.offer->responded(work.before_opening ? work.end : std::max(work.end, parts_.clock.steady() + slot / 6));
+    co_await book_taken(report, offered, parts_.clock.steady());
     if (!offered.duties.empty()) work.offered.push_back(std::move(offered));
 }
 
 // What nodes have not taken by `until` goes on beside, and is reported once more.
-Task<void> AttestationDuty::settle(SlotReport& report, Work& work, SteadyTime until) {
+Task<void> AttestationPublisher::settle(SlotReport& report, Work& work, SteadyTime until) {
     for (Offered& offered : work.offered) {
         co_await book_taken(report, offered, std::min(until, offered.useful_until));
         if (offered.duties.empty()) continue;
-        if (clock_.steady() >= offered.useful_until) {
+        if (parts_.clock.steady() >= offered.useful_until) {
             report.miss(MissedReason::kPublishFailed, names_of_duties(offered.duties), offered.why);
             continue;
         }
@@ -239,7 +237,7 @@ Task<void> AttestationDuty::settle(SlotReport& report, Work& work, SteadyTime un
 }
 
 // Waits until nodes have taken the votes, or `until`; those that they have leave `offered`.
-Task<void> AttestationDuty::book_taken(SlotReport& report, Offered& offered, SteadyTime until) {
+Task<void> AttestationPublisher::book_taken(SlotReport& report, Offered& offered, SteadyTime until) {
     const Result<beacon::Refusals> left = co_await offered.offer->accepted(until);
     if (!left) {
         offered.why = left.error().message;
@@ -260,12 +258,13 @@ Task<void> AttestationDuty::book_taken(SlotReport& report, Offered& offered, Ste
     if (taken.empty()) co_return;
     report.attested += taken.size();
     if (!report.posted)
-        report.posted = clock_.now() - (clock_.steady() - *offered.offer->first()) - slots_.start_of(report.slot);
+        report.posted =
+            parts_.clock.now() - (parts_.clock.steady() - *offered.offer->first()) - parts_.slots.start_of(report.slot);
     if (on_published_) on_published_(offered.data, taken);
 }
 
 // The slot is over, and its votes are still of use: reported once more when nodes have taken them, or can't any more.
-Task<void> AttestationDuty::offer_on(SlotReport report, Offered offered) {
+Task<void> AttestationPublisher::offer_on(SlotReport report, Offered offered) {
     report.due = offered.duties.size();
     report.attested = 0;
     report.waiting = 0;
@@ -277,99 +276,36 @@ Task<void> AttestationDuty::offer_on(SlotReport report, Offered offered) {
     finish(report);
 }
 
-bool AttestationDuty::idle() const {
-    const auto matters = [this](Slot slot) { return may_perform(slot); };
-    return performing_ == 0 && catching_up_.size() == 0 && std::ranges::none_of(deciding_, matters);
-}
-
-// The kept duties that are still to be performed: not left out, and not moved to another slot since.
-AttestationDuty::Pending AttestationDuty::still_due(const KeptVote& vote) const {
-    Pending due;
-    const std::vector<AttesterDuty> known = book_.at(vote.report.slot);
-    for (const AttesterDuty& duty : vote.duties) {
-        const auto done = attested_.find(duty.validator_index);
-        if (done != attested_.end() && done->second >= vote.report.epoch) continue;
-        const bool there = std::ranges::any_of(
-            known, [&duty](const AttesterDuty& now) { return now.validator_index == duty.validator_index; });
-        if (there || !book_.knows(vote.report.epoch)) due.emplace(duty.key, duty);
-    }
-    return due;
-}
-
-bool AttestationDuty::last_epoch_comes_first() const {
-    const Slot now = slots_.slot_at(clock_.now());
-    const Epoch epoch = nodes_.spec().epoch_of(now);
-    const KeptVote* vote = kept_.of_last_epoch(epoch);
-    if (vote == nullptr) return false;
-    std::set<ValidatorIndex> waiting;
-    for (const auto& [key, duty] : still_due(*vote)) waiting.insert(duty.validator_index);
-    for (Slot slot = nodes_.spec().first_slot(epoch); slot <= now; slot = slot + 1) {
-        const std::vector<AttesterDuty> due = book_.at(slot);
-        const auto both = [&waiting](const AttesterDuty& duty) { return waiting.contains(duty.validator_index); };
-        if (std::ranges::any_of(due, both)) return true;
-    }
-    return false;
-}
-
-Task<void> AttestationDuty::catch_up_last_epoch(SteadyTime end) {
-    const KeptVote* found = kept_.of_last_epoch(nodes_.spec().epoch_of(slots_.slot_at(clock_.now())));
-    if (found == nullptr) co_return;
-    KeptVote vote = kept_.take(found->report.slot);
-    co_await catch_up_with(std::move(vote), end, true);
-}
-
-void AttestationDuty::catch_up() {
-    for (KeptVote& vote : kept_.take_all()) to_catch_up_.push_back(std::move(vote));
-    const std::size_t at_once = std::min(to_catch_up_.size(), kCatchUpAtOnce);
-    for (std::size_t i = 0; i < at_once; ++i) catching_up_.spawn("catch-up attestations", work_off());
-}
-
-Task<void> AttestationDuty::work_off() {
-    while (!to_catch_up_.empty()) {
-        KeptVote vote = std::move(to_catch_up_.front());
-        to_catch_up_.pop_front();
-        const WallTime included_until = slots_.start_of(nodes_.spec().first_slot(vote.report.epoch + 2));
-        const SteadyTime end = clock_.steady() + nodes_.spec().slot_duration();
-        co_await catch_up_with(std::move(vote), std::min(end, clock_.steady_at(included_until)), false);
-    }
-}
-
-Task<void> AttestationDuty::attest_late(ethereum::AttestationData data) {
-    KeptVote vote;
-    vote.report.slot = data.slot;
-    vote.report.epoch = nodes_.spec().epoch_of(data.slot);
-    vote.report.vote = Decided{data};
-    vote.duties = book_.at(data.slot);
-    return catch_up_with(std::move(vote), clock_.steady() + nodes_.spec().slot_duration(), false);
-}
-
-Task<void> AttestationDuty::catch_up_with(KeptVote vote, SteadyTime end, bool before_opening) {
-    Work work;
-    work.slot = vote.report.slot;
-    work.pending = still_due(vote);
-    work.slot_start = slots_.start_of(work.slot);
-    work.end = end;
-    work.before_opening = before_opening;
-    SlotReport report = std::move(vote.report);
-    report.due = work.pending.size();
-    report.attested = 0;
-    report.waiting = 0;
-    report.missed.clear();
-    report.approved.reset();
-    report.posted.reset();
-    report.caught_up = true;
-    if (report.vote) set_data(work, report.vote->data);
-    co_await perform_vote(report, work);
-    co_await settle(report, work, clock_.steady());
-    finish(report);
-}
-
-Task<void> AttestationDuty::stop() {
-    catching_up_.cancel();
+Task<void> AttestationPublisher::stop() {
     offering_.cancel();
-    co_await catching_up_.join();
     co_await offering_.join();
     co_await late_delivery_.stop();
+}
+
+void AttestationPublisher::leave_out(ValidatorIndex validator, Epoch target) {
+    Epoch& last = attested_.try_emplace(validator, target).first->second;
+    last = std::max(last, target);
+}
+
+AttestationPublisher::Pending AttestationPublisher::pending_at(Slot slot) const {
+    Pending pending;
+    const Epoch target = parts_.nodes.spec().epoch_of(slot);
+    for (const AttesterDuty& duty : book_.at(slot)) {
+        if (!has_attested(duty.validator_index, target)) pending.emplace(duty.key, duty);
+    }
+    return pending;
+}
+
+void AttestationPublisher::finish(const SlotReport& report) {
+    if (report.due == 0) return;
+    if (report.only_decided) {
+        log_debug("{}", describe(report));
+    } else if (report.missed_count() + report.waiting == 0) {
+        log_info("{}", describe(report));
+    } else {
+        log_warn("{}", describe(report));
+    }
+    if (observer_) observer_(report);
 }
 
 }  // namespace holdfast::duties

@@ -58,7 +58,7 @@ Task<void> DisputeWatch::exchange() {
     const std::optional<std::uint64_t> sent = own() != nullptr ? std::optional{own()->sequence} : std::nullopt;
     std::vector<Dispute> known = disputes_.all();
     const SteadyTime deadline = parts_.clock.steady() + parts_.nodes.spec().slot_duration() / 2;
-    const protection::DisputeExchange result = co_await parts_.quorum.exchange_disputes(std::move(known), deadline);
+    const protection::DisputeExchange result = co_await quorum_.exchange_disputes(std::move(known), deadline);
     if (result.recorded) recorded_sequence_ = sent;
     merge(result.disputes);
 }
@@ -193,7 +193,7 @@ bool DisputeWatch::note_absences(const std::vector<beacon::NodeState>& nodes) {
 void DisputeWatch::open(const std::vector<NodeData>& answers) {
     absences_.clear();
     Dispute dispute;
-    dispute.witness = parts_.quorum.instance();
+    dispute.witness = quorum_.instance();
     // The slot exceeds the sequence of any dispute from an earlier run, even one that we have not received yet.
     dispute.sequence = std::max(answers.front().data.slot.value, own() != nullptr ? own()->sequence + 1 : 0);
     for (const NodeData& answer : answers) {

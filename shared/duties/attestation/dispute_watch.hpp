@@ -17,12 +17,13 @@
 #include "shared/duties/attestation/attestation_consensus.hpp"
 #include "shared/duties/duty_parts.hpp"
 #include "shared/protection/disputes.hpp"
+#include "shared/protection/quorum_client.hpp"
 
 namespace holdfast::duties {
 
 class DisputeWatch {
 public:
-    explicit DisputeWatch(DutyParts parts) : parts_{std::move(parts)} {}
+    DisputeWatch(DutyParts parts, protection::QuorumClient& quorum) : parts_{std::move(parts)}, quorum_{quorum} {}
 
     // Both run until they are cancelled.
     Task<void> keep_in_sync();
@@ -53,6 +54,7 @@ public:
 
 private:
     DutyParts parts_;
+    protection::QuorumClient& quorum_;
     protection::Disputes disputes_;
     std::vector<NodeData> to_examine_;
     std::optional<std::vector<NodeData>> to_review_;
@@ -65,7 +67,7 @@ private:
     Notifier refresh_;
     Notifier disagreement_;
 
-    [[nodiscard]] const protection::Dispute* own() const { return disputes_.of(parts_.quorum.instance()); }
+    [[nodiscard]] const protection::Dispute* own() const { return disputes_.of(quorum_.instance()); }
     [[nodiscard]] bool awaits_agreement() const;
     [[nodiscard]] bool has_live_head(std::size_t node) const;
     void merge(const std::vector<protection::Dispute>& disputes);

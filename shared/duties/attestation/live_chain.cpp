@@ -25,9 +25,9 @@ Task<void> request_source(beacon::BeaconNode& node, std::size_t index, Slot slot
 }  // namespace
 
 Task<Slot> LiveChain::waiver_for(ethereum::AttestationData data) {
-    if (!is_ours_ || data.source.epoch + 1 >= data.target.epoch) co_return Slot{};
+    if (data.source.epoch + 1 >= data.target.epoch) co_return Slot{};
     std::set<protection::Bound> bounds;
-    for (const protection::MemberStatus& member : parts_.quorum.members()) {
+    for (const protection::MemberStatus& member : quorum_.members()) {
         if (member.restart_bound.refuses_source(data.source.epoch)) bounds.insert(member.restart_bound);
     }
     if (bounds.empty()) co_return Slot{};
@@ -63,10 +63,9 @@ Task<Slot> LiveChain::waiver_for(ethereum::AttestationData data) {
 std::vector<LiveChain::OtherHeads> LiveChain::update_other_heads() {
     const ethereum::ChainSpec spec = parts_.nodes.spec();
     std::map<std::string, protection::Heard> youngest;
-    for (const std::vector<protection::Heard>& at_protector : parts_.quorum.heartbeats().heard_with_beats()) {
+    for (const std::vector<protection::Heard>& at_protector : quorum_.heartbeats().heard_with_beats()) {
         for (const protection::Heard& heard : at_protector) {
-            if (!heard.beat.head || heard.beat.instance == parts_.quorum.instance() || heard.age > spec.slot_duration())
-                continue;
+            if (!heard.beat.head || heard.beat.instance == quorum_.instance() || heard.age > spec.slot_duration()) continue;
             protection::Heard& known = youngest.try_emplace(heard.beat.instance, heard).first->second;
             if (heard.age < known.age) known = heard;
         }

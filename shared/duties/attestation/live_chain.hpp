@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "shared/duties/duty_parts.hpp"
+#include "shared/protection/quorum_client.hpp"
 
 namespace holdfast::duties {
 
@@ -19,8 +20,8 @@ class LiveChain {
 public:
     using IsOurs = std::function<bool(ValidatorIndex)>;
 
-    // Without `is_ours` nothing is waived.
-    LiveChain(DutyParts parts, IsOurs is_ours) : parts_{std::move(parts)}, is_ours_{std::move(is_ours)} {}
+    LiveChain(DutyParts parts, protection::QuorumClient& quorum, IsOurs is_ours)
+        : parts_{std::move(parts)}, quorum_{quorum}, is_ours_{std::move(is_ours)} {}
 
     // The slot of a block by another proposer. 0 if no waiver is needed, or in any doubt.
     Task<Slot> waiver_for(ethereum::AttestationData data);
@@ -32,6 +33,7 @@ private:
     };
 
     DutyParts parts_;
+    protection::QuorumClient& quorum_;
     IsOurs is_ours_;
     std::map<std::string, OtherHeads> other_heads_;  // by instance
     // The last result of find_foreign_block(), and the source of its chain.

@@ -115,7 +115,7 @@ Task<void> ProposalDuty::perform(Slot slot) {
         if (may && proposer_at_(slot)) co_await propose(work);
     }
     if (work->report.missed_count() > 0) gave_up_ = slot;
-    if (work->recorded && (work->report.taken_over || parts_.quorum.generation() == 0)) {
+    if (work->recorded && (work->report.taken_over || parts_.approver.generation() == 0)) {
         // A handover can be faster than the previous instance's block, and in shared mode every instance proposes.
         const bool in_chain = co_await wait_for_block(work, work->end);
         if (in_chain) {
@@ -198,7 +198,7 @@ Task<std::optional<signing::Approval>> ProposalDuty::approve(Work& work, Domain 
     const Duration timeout = std::max<Duration>(parts_.nodes.spec().slot_duration() / 6, options_.quorum_timeout_min);
     for (;;) {
         const SteadyTime deadline = std::min(work.end, parts_.clock.steady() + timeout);
-        protection::Decision decision = co_await parts_.quorum.approve_block(work.header, domain, work.duty.key, deadline);
+        protection::Decision decision = co_await parts_.approver.approve_block(work.header, domain, work.duty.key, deadline);
         if (!decision.approvals.empty()) co_return std::move(decision.approvals.front());
         const Denial denial = decision.denials.empty() ? Denial{} : decision.denials.front();
         if (denial.kind != Denial::Kind::kNoQuorum) {

@@ -120,7 +120,9 @@ protected:
         gate.open();
         for (std::uint64_t i = 0; i < validator_count; ++i) validators.emplace(key_of(i), ValidatorIndex{i});
     }
-    [[nodiscard]] DutyParts parts() { return DutyParts{io.get_executor(), clock, *nodes, *slots, gate, door, quorum}; }
+    [[nodiscard]] DutyParts parts() {
+        return DutyParts{io.get_executor(), clock, *nodes, *slots, gate, door, quorum, [](const PublicKey&) { return true; }};
+    }
     [[nodiscard]] DutyObserver observer() {
         return [this](const DutyReport& report) { reports.push_back(report); };
     }

@@ -81,7 +81,9 @@ protected:
         EXPECT_TRUE(connected) << (connected ? "" : connected.error().message);
         nodes.start();
     }
-    DutyParts parts() { return {io.get_executor(), clock, *nodes, slots, gate, door, quorum}; }
+    DutyParts parts() {
+        return {io.get_executor(), clock, *nodes, slots, gate, door, quorum, [](const PublicKey&) { return true; }};
+    }
     void go_to(Slot slot, Duration into = {}) {
         const WallTime when = slots.start_of(slot) + into;
         ASSERT_GE(when, time.wall());

@@ -104,7 +104,7 @@ TEST_F(QuorumClientTest, MemberComesBackInTime_ApprovedWithTheSameBytes) {
     std::optional<Decision> decision;
     SteadyTime when;
     auto question =
-        client->approve_attestation(attestation_data(1, 2, 3), attester_domain(), keys(2), clock.steady() + seconds{2});
+        client->approve_attestation(attestation_data(1, 2, 3), attester_domain(), keys(2), clock.steady() + seconds{2}, Slot{});
     group.spawn("ask", store_result(std::move(question), clock, decision, when));
     time.advance(milliseconds{300});
     EXPECT_FALSE(decision);
@@ -298,7 +298,7 @@ TEST_P(ActiveActive, OneOfTwoRivalMessagesIsApproved) {
         ethereum::AttestationData data = attestation_data(1, 2, 3);
         data.beacon_block_root = i == 0 ? root(1) : root(2);
         auto request =
-            clients.at(i)->approve_attestation(data, attester_domain(), keys(2), clock.steady() + milliseconds{2000});
+            clients.at(i)->approve_attestation(data, attester_domain(), keys(2), clock.steady() + milliseconds{2000}, Slot{});
         group.spawn("request", store_result(std::move(request), clock, decisions.at(i), ended));
         time.advance(milliseconds{1});
     }

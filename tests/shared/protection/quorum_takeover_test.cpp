@@ -95,7 +95,7 @@ TEST_F(QuorumTakeoverTest, TwoRivals_OneWinsAndTheOtherIsTold) {
         HttpQuorumClient& winner = second->generation() > third->generation() ? *second : *third;
         const auto data = attestation_data(1, 10 + round, round);
         const Decision decision =
-            run(winner.approve_attestation(data, attester_domain(), keys(1), clock.steady() + seconds{1}));
+            run(winner.approve_attestation(data, attester_domain(), keys(1), clock.steady() + seconds{1}, Slot{}));
         EXPECT_THAT(decision.approvals, SizeIs(1));
     }
 }
@@ -165,7 +165,8 @@ TEST_F(QuorumTakeoverTest, Adoption_UsesTheRecordsThatCameWithThePromises) {
 TEST_F(QuorumTakeoverTest, Adoption_AsksIfAMemberIsOlder_OrAfterOurOwnApprovals) {
     for (auto& [address, fake] : network.protectors) fake.records_from = Epoch{4};
     ASSERT_TRUE(acquire(*second));
-    run(second->approve_attestation(attestation_data(4, 5, 3), attester_domain(), keys(3), clock.steady() + seconds{1}));
+    run(second->approve_attestation(attestation_data(4, 5, 3), attester_domain(), keys(3), clock.steady() + seconds{1},
+                                    Slot{}));
     EXPECT_THAT(adopt(Epoch{5}).value().adopt, SizeIs(1));
     protector(4).records_from.reset();
     ASSERT_TRUE(acquire(*second));

@@ -107,6 +107,7 @@ protected:
             if (report.only_decided) only_decided.push_back(report);
         };
         hooks.on_duty = [this](const duties::DutyReport& report) { others.push_back(report); };
+        hooks.is_enabled = [](const PublicKey&) { return true; };
         hooks.on_turn = [this] { ++turns; };
         hooks.well = [this] { return well; };
         hooks.clock_trouble = [this] { return checked.problem(); };

@@ -67,7 +67,7 @@ public:
         co_return protection::Preview{};
     }
     Task<protection::Decision> approve_attestation(ethereum::AttestationData data, Domain domain, std::vector<PublicKey> keys,
-                                                   SteadyTime /*deadline*/) override {
+                                                   SteadyTime /*deadline*/, Slot /*live_slot*/) override {
         using Kind = protection::Denial::Kind;
         requests.push_back({data, domain, keys});
         if (on_request) on_request();
@@ -197,6 +197,9 @@ public:
         exchange.recorded = true;
         co_return exchange;
     }
+    void note_keys(const std::vector<PublicKey>& /*keys*/, SteadyTime /*when*/) override {}
+    [[nodiscard]] PublicKey recorded_key(const PublicKey& key) const override { return key; }
+    [[nodiscard]] std::string instance() const override { return "unnamed"; }
     [[nodiscard]] bool is_halted(const PublicKey& key) const override { return halted.contains(key); }
     protection::HeartbeatChannel& heartbeats() override { return *this; }
     [[nodiscard]] bool has_twin() const override { return false; }

@@ -3,6 +3,7 @@
 #include "shared/distributed/partial_signatures/exchange.hpp"
 
 #include <gmock/gmock.h>
+#include <deque>
 
 #include "shared/base/task_group.hpp"
 #include "shared/base/virtual_clock.hpp"
@@ -197,6 +198,7 @@ TEST_F(BatchedExchangeTest, NodeThatWasAway_RequestsAllInOneMessage) {
 
 struct ThresholdSignerTest : ExchangeTest {
     std::vector<std::unique_ptr<signing::LocalDoor>> local;
+    std::deque<signing::GuardedSigner> guarded;
     std::vector<std::unique_ptr<ThresholdSigner>> signers;
     std::array<std::optional<Result<std::vector<signing::SignedKey>>>, 4> given;
 
@@ -209,7 +211,8 @@ struct ThresholdSignerTest : ExchangeTest {
             }
             local.push_back(std::make_unique<signing::LocalDoor>(std::move(loaded), workers));
             signers.push_back(
-                std::make_unique<ThresholdSigner>(*local[node], nodes[node]->keys(), nodes[node]->shares(), clock, 12s));
+                std::make_unique<ThresholdSigner>(guarded.emplace_back(*local[node], [](const PublicKey&) { return true; }),
+                                                  nodes[node]->keys(), nodes[node]->shares(), clock, 12s));
         }
     }
     static Task<void> take(Task<Result<std::vector<signing::SignedKey>>> task,
@@ -295,7 +298,8 @@ TEST_F(Selections, NodeThatWasAway_HasThemWhenItSignsAgain) {
     for (const std::size_t node : {0U, 1U, 2U}) sign(*signers[node], 45, signing::Urgency::kAhead, node);
     time.advance(10s);
     network.start(3);
-    ThresholdSigner signer{*local[3], nodes[3]->keys(), nodes[3]->shares(), clock, 1s};
+    ThresholdSigner signer{guarded.emplace_back(*local[3], [](const PublicKey&) { return true; }), nodes[3]->keys(),
+                           nodes[3]->shares(), clock, 1s};
     for (const bool again : {false, true}) {
         sign(signer, 45, signing::Urgency::kAhead, 3);
         time.advance(100ms);

@@ -1,0 +1,32 @@
+// The only signer that duties have. signing_guard.cpp lists every condition under which a key signs.
+#pragma once
+
+#include <functional>
+#include <memory>
+
+#include "shared/duties/gate.hpp"
+#include "shared/protection/approver.hpp"
+#include "shared/signing/guarded_signer.hpp"
+#include "shared/validator/engine_safety.hpp"
+
+namespace holdfast::validator {
+
+class SigningGuard final : public signing::GuardedSigner {
+public:
+    struct Conditions {
+        const duties::Gate& gate;
+        const protection::Approver& approver;
+        std::function<bool(const PublicKey&)> is_enabled;
+        const std::unique_ptr<EngineSafety>& safety;  // nothing is signed while it is null
+    };
+
+    // The references must outlive the object.
+    SigningGuard(signing::SigningDoor& signer, Conditions conditions);
+
+    Task<Result<std::vector<signing::SignedKey>>> sign_approved(signing::Approval approval) override;
+
+private:
+    Conditions conditions_;
+};
+
+}  // namespace holdfast::validator
