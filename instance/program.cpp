@@ -637,7 +637,7 @@ Task<net::HttpResponse> Program::Impl::report_earnings(net::ServerRequest reques
 }
 
 Task<void> Program::Impl::drill(std::uint64_t slots, net::StreamWriter& writer) {
-    const DrillSources sources{clock_, *engine_->slots(), engine_->recent(), *peer_};
+    const DrillSources sources{clock_, *engine_->slots(), engine_->reports().recent(), *peer_};
     co_await run_drill(sources, slots, writer);
 }
 

@@ -47,7 +47,7 @@ public:
     void close_after(Slot last) override { engine_.close_after(last); }
     void reopen() override { engine_.reopen(); }
     [[nodiscard]] std::vector<validator::HealthCheck> checks() const override;
-    [[nodiscard]] validator::Progress progress() const override { return engine_.progress(); }
+    [[nodiscard]] validator::Progress progress() const override { return engine_.reports().progress(); }
     [[nodiscard]] Duration slot_duration() const override;
     [[nodiscard]] std::uint64_t slots_per_epoch() const override { return engine_.slots_per_epoch(); }
     [[nodiscard]] healthcheck::DrainView drain_view() const override;

@@ -33,8 +33,6 @@ void fill_chain(const Parts& parts, StatusDocument& document) {
     document.validators = parts.engine->validators().keys().size() - parts.engine->validators().unknown().size();
     document.active_validators = parts.engine->validators().active().size();
     document.held_back = parts.engine->validators().held_back();
-    document.other_duties.assign(parts.engine->recent_duties().begin(), parts.engine->recent_duties().end());
-    document.recent.assign(parts.engine->recent().begin(), parts.engine->recent().end());
     if (parts.engine->safety() != nullptr) document.first_vote = parts.engine->safety()->first_vote();
     const Duration into_slot = now - slots->start_of(slot);
     document.into_slot = into_slot;
@@ -58,6 +56,9 @@ void fill_chain(const Parts& parts, StatusDocument& document) {
         healthcheck::note_never_attested(document.restart, parts.engine->safety()->doppelganger().never_attested());
     }
     if (parts.engine->duties() == nullptr) return;
+    document.other_duties.assign(parts.engine->reports().recent_duties().begin(),
+                                 parts.engine->reports().recent_duties().end());
+    document.recent.assign(parts.engine->reports().recent().begin(), parts.engine->reports().recent().end());
     UpcomingSlots coming = parts.coming.update(*parts.engine->duties(), parts.nodes->spec(), slot);
     document.coming = std::move(coming.slots);
     healthcheck::reckon_safe_time(document.restart, slot, into_slot, document.slot_duration, covered, coming.known_until);
@@ -122,15 +123,15 @@ Redundancy own_redundancy(const healthcheck::Coordinator& coordinator, const val
     const std::vector<protection::MemberStatus> members = engine.protectors();
     if (members.size() > engine.quorum() && !protection::find_spare(members, engine.quorum()).one_may_stop)
         return Redundancy::kNoSpareProtector;
-    if (engine.expected_refusals().lasting()) return Redundancy::kRefused;
+    if (engine.reports().expected_refusals().lasting()) return Redundancy::kRefused;
     if (coordinator.role().paused()) return Redundancy::kPaused;
     return coordinator.role().on_duty() || coordinator.well() ? Redundancy::kReady : Redundancy::kUnsuited;
 }
 
 std::string status_line(const Parts& parts) {
     if (parts.driver == nullptr) return parts.step;
-    if (parts.role.on_duty() && !parts.role.draining() && parts.engine->last_report()) {
-        return "on duty: " + duties::describe(*parts.engine->last_report());
+    if (parts.role.on_duty() && !parts.role.draining() && parts.engine->reports().last_report()) {
+        return "on duty: " + duties::describe(*parts.engine->reports().last_report());
     }
     return std::string{parts.role.rules_state()} + ": " + parts.role.reason();
 }

@@ -1,15 +1,16 @@
 #include "shared/validator/engine.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <string_view>
 #include <utility>
 
 #include "shared/base/assert.hpp"
 #include "shared/base/bounded_sleep.hpp"
 #include "shared/base/log.hpp"
+#include "shared/base/text.hpp"
 #include "shared/base/tick.hpp"
 #include "shared/distributed/node.hpp"
-#include "shared/validator/checkpoint_check.hpp"
 
 namespace holdfast::validator {
 
@@ -19,19 +20,8 @@ constexpr Duration kTurn = std::chrono::milliseconds{500};
 constexpr Duration kStatusEvery = std::chrono::seconds{10};
 // For the heartbeat that says that we are off duty.
 constexpr Duration kLastBeat = std::chrono::milliseconds{100};
-constexpr std::size_t kRecentMax = 64;
 // A joining node announces this early that it can lead, so that its peers know before the next slot. Longer than a turn.
 constexpr Duration kJoinNotice = std::chrono::milliseconds{700};
-
-distributed::Readiness readiness_of(const std::vector<HealthCheck>& checks) {
-    distributed::Readiness readiness;
-    for (const HealthCheck& check : checks) {
-        if (check.ok || check.extent == Extent::kPartial) continue;
-        if (const auto obstacle = health::row_of(check.id).obstacle) readiness.add(*obstacle);
-        if (check.impact() == health::Impact::kLosesDuties || check.id == Check::kProposals) readiness.duties_failing = true;
-    }
-    return readiness;
-}
 
 }  // namespace
 
@@ -44,7 +34,6 @@ Engine::Engine(Executor executor, Clock& clock, beacon::BeaconNodes& nodes, sign
       options_{options},
       hooks_{std::move(hooks)},
       validators_{door.keys()},
-      lookup_{clock, nodes, options_.call_timeout},
       cache_{options_.data_dir, options_.disk_threads},
       door_{door, {gate_, quorum, hooks_.is_enabled, safety_}},
       background_{executor_},
@@ -54,14 +43,14 @@ Task<void> Engine::run() {
     HOLDFAST_ASSERT(duties_ != nullptr);
     state_ = State::kRunning;
     running_since_ = clock_.steady();
-    checks_->on_turn();
+    reports_->dependencies().on_turn();
     if (options_.covalidator != nullptr) background_.spawn("DV consensus", options_.covalidator->run());
     background_.spawn("events", follow_events());
     duties_->follow(background_);
     safety_->follow(background_, duties_->attester_duties().book());
     background_.spawn("recent heads", heads_->run());
-    background_.spawn("approval preview", preview_->run());
-    background_.spawn("validators", watch_validators());
+    background_.spawn("approval preview", reports_->run());
+    background_.spawn("validators", watch_->run(lookup_due_));
     background_.spawn("protectors", watch_quorum());
     if (cache_.on()) background_.spawn("duty cache", keep_duties());
     quorum_.heartbeats().start_heartbeats([this] {
@@ -102,6 +91,11 @@ Task<void> Engine::finish() {
     if (was_on_duty) co_await sleep_for(clock_, kLastBeat);
 }
 
+void Engine::look_at_keys() {
+    if (watch_) return watch_->look_at_keys();
+    lookup_due_ = true;
+}
+
 void Engine::request_stop() {
     stop_requested_ = true;
     stop_.notify_all();
@@ -117,15 +111,9 @@ Task<void> Engine::loop_slots() {
 }
 
 void Engine::turn() {
-    checks_->on_turn();
+    reports_->dependencies().on_turn();
     if (options_.covalidator != nullptr) {
-        distributed::Readiness readiness = readiness_of(checks());
-        const ExpectedRefusals expected = preview_->expected();
-        if (expected.lasting() || expected.wait_until) readiness.add(distributed::Obstacle::kRecords);
-        if (!gate_open()) readiness.add(distributed::Obstacle::kOffDuty);
-        const bool lacks_signers = hooks_.unsignable_keys && hooks_.unsignable_keys() > 0;
-        if (lacks_signers && !readiness.has(distributed::Obstacle::kSigner))
-            readiness.add(distributed::Obstacle::kMissingShares);
+        distributed::Readiness readiness = reports_->readiness();
         const WallTime now = clock_.now();
         readiness.joining =
             gate_open() && !options_.covalidator->participates() && slots_->slot_at(now + kJoinNotice) == slots_->slot_at(now);
@@ -149,10 +137,7 @@ void Engine::begin_slot(Slot slot) {
     if (options_.covalidator != nullptr)
         options_.covalidator->begin_slot(
             slot, gate_open_now() && !fenced() && clock_.steady_at(slots_->start_of(slot)) >= running_since_);
-    if (validators_.begin_epoch(nodes_.spec().epoch_of(slot))) {
-        duties_->on_validators_changed();
-        tell_of_exits();
-    }
+    watch_->begin_epoch(nodes_.spec().epoch_of(slot));
     count_votes(slot);
     if (gate_open()) safety_->inclusion().window().on_suspended(slot, validators_.held_back());
     for (EngineDuties::SlotTask& duty : duties_->tasks_of(slot)) {
@@ -200,10 +185,7 @@ Slot Engine::next_slot() {
 }
 
 void Engine::on_clock_set_back(Slot now) {
-    const auto in_future = [now](const auto& report) { return report.slot > now; };
-    std::erase_if(recent_, in_future);
-    std::erase_if(recent_duties_, in_future);
-    *outcomes_ = OutcomeChecks{nodes_.spec().slots_per_epoch()};
+    reports_->on_clock_set_back(now);
     // A DV node has dropped its consensus state of the current slot, as in a restart.
     running_since_ = clock_.steady();
     // Activations and exits may have been applied too early.
@@ -216,7 +198,7 @@ Task<void> Engine::follow_events() {
         duties_->on_event(at);
         safety_->on_event(at);
         const auto* head = std::get_if<beacon::HeadEvent>(&at.event);
-        if (head != nullptr) checks_->on_head(at.node, *head, at.received);
+        if (head != nullptr) reports_->dependencies().on_head(at.node, *head, at.received);
         if (head != nullptr) heads_->on_head(at.node, *head);
         if (!hooks_.on_event) continue;
         std::optional<Duration> into_slot;
@@ -245,118 +227,219 @@ Task<void> Engine::watch_quorum() {
     }
 }
 
-void Engine::on_report(const duties::SlotReport& report) {
-    if (!report.adopted && !report.only_decided) last_report_ = report;
-    checks_->on_report(report);
-    outcomes_->on_report(report);
-    // Without beacon nodes or protectors, duties in progress fail in many ways.
-    const auto explains = [this](Check id) {
-        return std::ranges::any_of(checks(), [id](const HealthCheck& check) {
-            return !check.ok && (check.id == id || check.id == Check::kBeaconNodes || check.id == Check::kProtectors);
-        });
-    };
-    safety_->inclusion().window().on_report(report, explains);
-    remember(report);
-    if (hooks_.on_report) hooks_.on_report(report);
-}
-
-void Engine::on_duty_report(const duties::DutyReport& report) {
-    if (report.block) safety_->inclusion().expect_block(report.slot, *report.block, report.validators);
-    if (report.block) heads_->on_own_block(*report.block);
-    if (outcomes_->on_duty_report(report)) safety_->inclusion().on_failed_proposal(report.slot);
-    recent_duties_.push_front(report);
-    if (recent_duties_.size() > kRecentMax) recent_duties_.pop_back();
-    if (hooks_.on_duty) hooks_.on_duty(report);
-}
-
-void Engine::remember(const duties::SlotReport& report) {
-    // What was only decided is over once it is caught up with.
-    std::erase_if(recent_, [&report](const duties::SlotReport& old) {
-        return report.caught_up && old.only_decided && old.slot == report.slot;
-    });
-    const auto place = std::ranges::find_if(recent_, [&report](const auto& old) { return old.slot <= report.slot; });
-    recent_.insert(place, report);
-    if (recent_.size() > kRecentMax) recent_.pop_back();
-}
-
-HealthCheck Engine::check_preparation() const {
-    std::vector<std::string> complaints = duties_->proposal().problems();
-    std::ranges::move(duties_->notices().problems(), std::back_inserter(complaints));
-    if (complaints.empty()) return {Check::kPreparation, true, "fee recipients registered"};
-    const std::string others = complaints.size() > 1 ? " (and " + std::to_string(complaints.size() - 1) + " more)" : "";
-    return {Check::kPreparation, false, complaints.front() + others};
-}
-
-// The other instance of this node would see the same nodes.
-HealthCheck Engine::check_cluster(std::optional<WallTime> own_wait) const {
-    const distributed::DistributedNode::Availability now = options_.covalidator->availability();
-    if (now.stopped) {
-        return {Check::kClusterNodes, false,
-                "this node's key shares are permanently stopped or all halted; start it with the directory of the new"
-                " DV cluster"};
-    }
-    std::string text = std::to_string(now.signers()) + " of " + std::to_string(now.nodes) + " nodes can sign, " +
-                       std::to_string(now.needed) + " are needed";
-    for (const auto& [node, why] : now.unavailable)
-        text.append("; node ").append(std::to_string(node)).append(": ").append(why);
-    HealthCheck check{Check::kClusterNodes, now.signers() >= now.needed, text};
-    // Nodes that start together wait together.
-    if (!check.ok && now.signers() + now.waiting >= now.needed) check.planned_until = own_wait;
-    return check;
-}
-
 std::vector<HealthCheck> Engine::checks() const {
-    if (!checks_) return {{Check::kDuties, false, "the engine has not started"}};
-    std::vector<HealthCheck> all = checks_->all();
-    std::ranges::move(safety_->checks(), std::back_inserter(all));
-    const OutcomeChecks::Now now{slots_->slot_at(clock_.now()), gate_open(), heads_->head_slot(), preview_->expected()};
-    std::ranges::move(outcomes_->all(now, safety_->inclusion().window()), std::back_inserter(all));
-    // The doppelganger wait is no fault, but an operator must learn that an instance on duty does not attest.
-    const auto waits = [&](const auto& watched) {
-        const bool late = watched.second < current_epoch() || safety_->doppelganger().cannot_check();
-        return late && validators_.active_on_chain().contains(watched.first);
-    };
-    if (now.on_duty && std::ranges::any_of(safety_->doppelganger().rule().watched(), waits)) {
-        HealthCheck& missed = *std::ranges::find(all, Check::kMissedAttestations, &HealthCheck::id);
-        HealthCheck wait = safety_->doppelganger().check();
-        if (std::exchange(missed.ok, false)) missed.planned_until = wait.planned_until;
-        missed.detail = std::move(wait.detail);
-        missed.cause = Check::kDoppelganger;
-    }
-    // The end of a wait starts no validator that is still pending.
-    if (validators_.held_back() == 0) std::ranges::find(all, Check::kDoppelganger, &HealthCheck::id)->planned_until.reset();
-    all.push_back(check_preparation());
-    all.push_back(lookup_.check(validators_));
-    all.push_back(check_checkpoints(duties_->disputes()));
-    all.push_back(safety_->halts().check(validators_.active_on_chain()));
-    if (options_.covalidator != nullptr)
-        all.push_back(check_cluster(std::ranges::max(all, {}, &HealthCheck::planned_until).planned_until));
-    std::optional<HealthCheck> signers = hooks_.signers ? hooks_.signers() : std::nullopt;
-    if (signers) all.push_back(std::move(*signers));
-    return all;
-}
-
-Progress Engine::progress() const {
-    Progress progress;
-    progress.heads = heads_->all();
-    progress.verified = heads_->verified();
-    const std::size_t keys = validators_.keys().size();
-    progress.signable_keys = keys - std::min(keys, hooks_.unsignable_keys ? hooks_.unsignable_keys() : 0);
-    // Waiting keys cannot sign. But evidence of another signer must not move duty away: a takeover would defeat the wait.
-    const Doppelganger& waits = safety_->doppelganger().rule();
-    progress.waiting_keys = gate_open() ? waits.doubted() : 0;
-    progress.signable_keys -= std::min(progress.signable_keys, waits.watched().size() - progress.waiting_keys);
-    if (!gate_open()) return progress;
-    const OutcomeWindow& window = safety_->inclusion().window();
-    progress.included = window.confirmed();
-    const Slot slot = slots_->slot_at(clock_.now());
-    const bool sees_chain = nodes_.fit_count() > 0 && !OutcomeChecks::head_is_old({slot, true, heads_->head_slot()});
-    if (sees_chain && (validators_.active().empty() || duties_->attester_duties().book().knows(current_epoch()))) {
-        progress.outcome = window.figure();
-    }
-    return progress;
+    return reports_ ? reports_->checks() : std::vector<HealthCheck>{{Check::kDuties, false, "the engine has not started"}};
 }
 
 Upcoming Engine::upcoming() const { return duties_ ? duties_->upcoming() : Upcoming{}; }
+
+Task<Result<void>> Engine::start(SteadyTime deadline) {
+    slots_.emplace(nodes_.spec(), nodes_.genesis().time);
+    HOLDFAST_CO_TRY(check_fork());
+    nodes_.start();
+    co_await quorum_.refresh(clock_.steady() + options_.call_timeout);
+    for (const protection::MemberStatus& member : quorum_.members()) {
+        if (!member.votes()) log_warn("Protector {} ({}): {}", member.name, member.url, member.detail);
+    }
+    make_safety();
+    std::optional<KeptDuties> kept = co_await load_kept();
+    if (!kept) {
+        const Result<void> found = co_await watch_->find(deadline, options_.retry);
+        HOLDFAST_CO_TRY(found);
+    }
+    co_await safety_->begin(std::min(deadline, clock_.steady() + options_.read_records));
+    make_duties();
+    if (kept) duties_->restore(std::move(*kept));
+    co_return success();
+}
+
+// What an earlier run knew, if it is of any use now.
+Task<std::optional<KeptDuties>> Engine::load_kept() {
+    std::vector<PublicKey> keys = validators_.keys();
+    std::optional<KeptDuties> kept = co_await cache_.load(nodes_.genesis().validators_root, std::move(keys));
+    if (!kept || !kept->has(current_epoch())) co_return std::nullopt;
+    validators_.apply(kept->validators);
+    lookup_due_ = true;
+    log_info("Loaded the validators and duties of epoch {} from the duty cache: {}", current_epoch().value,
+             describe(validators_));
+    co_return kept;
+}
+
+Result<void> Engine::check_fork() const {
+    const Epoch epoch = nodes_.spec().epoch_of(slots_->slot_at(clock_.now()));
+    const ethereum::ForkName fork = nodes_.spec().fork_at(epoch).name;
+    if (fork >= ethereum::ForkName::kElectra) return success();
+    return failure(ErrorCode::kInvalidArgument, "the chain is at fork " + std::string{ethereum::to_string(fork)} +
+                                                    ", but Holdfast requires electra or later");
+}
+
+duties::DutyParts Engine::parts() {
+    return {executor_, clock_, nodes_,  *slots_,
+            gate_,     door_,  quorum_, [this](const PublicKey& key) { return door_.may_sign(key); }};
+}
+
+void Engine::make_safety() {
+    InclusionHooks inclusion;
+    inclusion.on_slot = hooks_.on_inclusion;
+    inclusion.on_votes = hooks_.on_votes;
+    EngineSafetyOptions options = options_.safety;
+    quorum_.note_keys(validators_.keys(), clock_.steady());
+    options.slashing.records = options.doppelganger.records;
+    options.halts.data_dir = options_.data_dir;
+    options.halts.disk_threads = options_.disk_threads;
+    safety_ = std::make_unique<EngineSafety>(
+        parts(), quorum_, validators_, [this] { on_validators_changed(); }, options, std::move(inclusion));
+    validators_.hold_back([this](const PublicKey& key) { return safety_->allows(key); });
+    const auto on_keys = [this](const ValidatorSet::KeyChange& change) {
+        quorum_.note_keys(validators_.keys(), clock_.steady());
+        safety_->on_keys(change);
+        on_validators_changed();
+        if (hooks_.on_keys) hooks_.on_keys();
+    };
+    watch_ = std::make_unique<ValidatorWatch>(parts(), validators_, *safety_, options_.call_timeout, on_keys, [this] {
+        if (duties_) duties_->on_validators_changed();
+    });
+}
+
+// Others of them may sign than before.
+void Engine::on_validators_changed() {
+    if (validators_.look_again() && duties_) duties_->on_validators_changed();
+}
+
+void Engine::make_duties() {
+    const auto observer = [this](const duties::SlotReport& report) {
+        reports_->on_report(report);
+        if (hooks_.on_report) hooks_.on_report(report);
+    };
+    const EngineDutiesObservers observers{observer, [this](const duties::DutyReport& report) {
+                                              reports_->on_duty_report(report);
+                                              if (hooks_.on_duty) hooks_.on_duty(report);
+                                          }};
+    duties_ = std::make_unique<EngineDuties>(parts(), quorum_, validators_, options_.proposers,
+                                             EngineDutiesOptions{options_.attestation, options_.proposal, options_.call_timeout,
+                                                                 hooks_.ask_who_aggregates, options_.covalidator},
+                                             observers);
+    duties_->attestation().publisher().tell_of_published(
+        [this](const ethereum::AttestationData& data, const std::vector<beacon::AttesterDuty>& duties) {
+            safety_->on_published(data, duties);
+        });
+    takeover_ = std::make_unique<Takeover>(
+        clock_, nodes_, *slots_, duties_->attestation(), quorum_,
+        [this]() -> const Takeover::Validators& { return validators_.active(); }, observer, options_.old_votes_max);
+    heads_ = std::make_unique<RecentHeads>(clock_, nodes_, *slots_, [this](std::size_t node, const beacon::HeadEvent& head) {
+        safety_->inclusion().on_head(node, head);
+    });
+    reports_ = std::make_unique<EngineReports>(
+        parts(), quorum_,
+        EngineChecks::Parts{clock_, nodes_, *slots_, quorum_, door_, validators_, *duties_, hooks_.clock_trouble},
+        EngineReports::Sources{*safety_, *heads_, *watch_, options_.covalidator, [this] { return gate_open(); }, hooks_.signers,
+                               hooks_.unsignable_keys});
+}
+
+// At the end of each slot in which something has changed.
+Task<void> Engine::keep_duties() {
+    std::string written;
+    for (;;) {
+        const WallTime next = slots_->start_of(slots_->slot_at(clock_.now()) + 1);
+        co_await sleep_until(clock_, next - nodes_.spec().slot_duration() / 8);
+        std::string state = duties_->fingerprint() + describe(validators_);
+        if (validators_.known() && state != written) {
+            KeptDuties duties = duties_->kept();
+            duties.chain = nodes_.genesis().validators_root;
+            duties.validators = validators_.on_chain();
+            std::vector<PublicKey> keys = validators_.keys();
+            co_await cache_.store(std::move(duties), std::move(keys));
+            written = std::move(state);
+        }
+        co_await sleep_until_at_most(clock_, next, nodes_.spec().slot_duration());
+    }
+}
+
+namespace {
+
+// How long duties of this epoch wait at most for votes of the last one that they would shut out.
+constexpr Duration kLastEpochFirst = std::chrono::seconds{2};
+
+}  // namespace
+
+Task<Result<void>> Engine::take_over(SteadyTime deadline) {
+    HOLDFAST_ASSERT(takeover_ != nullptr);
+    safety_->begin_slot(slots_->slot_at(clock_.now()));
+    gate_.begin_opening();
+    duties_->on_gate_opening();
+    generation_before_ = generation();
+    tell_protectors();
+    background_.spawn("block preparation", duties_->prepare_blocks());
+    const Result<void> begun = co_await takeover_->begin(deadline);
+    if (!begun && gate_.opening()) gate_.close();
+    tell_protectors();
+    HOLDFAST_CO_TRY(begun);
+    safety_->inclusion().judge_from(slots_->slot_at(clock_.now()));
+    safety_->inclusion().window().on_suspended(slots_->slot_at(clock_.now()), validators_.held_back());
+    co_await open_gate();
+    if (gate_.closed()) co_return failure(ErrorCode::kCancelled, "ordered to stand down while going on duty");
+    opening_.spawn("adoption", takeover_->publish());
+    co_return success();
+}
+
+// Unless it was closed again meanwhile.
+Task<void> Engine::open_gate() {
+    duties::CatchUp& catch_up = duties_->attestation().catch_up();
+    const bool wait = gate_.opening() && catch_up.last_epoch_comes_first();
+    if (wait) co_await catch_up.catch_up_last_epoch(clock_.steady() + kLastEpochFirst);
+    if (!gate_.opening()) co_return;
+    gate_.open();
+    tell_protectors();
+    catch_up.start();
+}
+
+void Engine::stand_down() {
+    gate_.close();
+    tell_protectors();
+}
+
+void Engine::close_after(Slot last) {
+    gate_.close_after(last);
+    tell_protectors();
+}
+
+void Engine::reopen() {
+    HOLDFAST_ASSERT(duties_ != nullptr);
+    gate_.begin_opening();
+    duties_->on_gate_opening();
+    generation_before_ = 0;
+    opening_.spawn("gate", open_gate());
+}
+
+bool Engine::idle() const {
+    if (!duties_) return true;
+    // The loop is about to begin this slot.
+    const bool not_begun = state_ == State::kRunning && !stop_requested_ && !fenced() &&
+                           gate_.open_for(slots_->slot_at(clock_.now())) && !turns_.has_begun(slots_->slot_at(clock_.now()));
+    return !not_begun && !gate_.opening() && opening_.size() == 0 && duties_->idle();
+}
+
+bool Engine::gate_open() const { return slots_ && !fenced() && gate_open_now(); }
+
+// Whoever has fenced us or not.
+bool Engine::gate_open_now() const {
+    const Slot now = slots_->slot_at(clock_.now());
+    // The duties of the last slot may be done before it is over.
+    const bool drained = gate_.last() == now && idle();
+    return gate_.open_for(now) && !drained;
+}
+
+// Whether the others have to take us for the one on duty. As soon as a generation is ours: nobody else must take it for vacant
+// while the records of the one before are being read.
+bool Engine::on_duty() const {
+    const bool ours_already = gate_.opening() && generation() > generation_before_ && !fenced();
+    return ours_already || gate_open();
+}
+
+void Engine::tell_protectors() {
+    if (on_duty() == last_on_duty_) return;
+    last_on_duty_ = !last_on_duty_;
+    if (state_ != State::kStarting) quorum_.heartbeats().beat_now();
+}
 
 }  // namespace holdfast::validator

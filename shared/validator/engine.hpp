@@ -23,18 +23,15 @@
 #include "shared/duties/gate.hpp"
 #include "shared/protection/quorum_client.hpp"
 #include "shared/validator/duty_cache.hpp"
-#include "shared/validator/engine_checks.hpp"
 #include "shared/validator/engine_duties.hpp"
+#include "shared/validator/engine_reports.hpp"
 #include "shared/validator/engine_safety.hpp"
 #include "shared/validator/health.hpp"
-#include "shared/validator/outcome_checks.hpp"
-#include "shared/validator/preview_watch.hpp"
-#include "shared/validator/recent_heads.hpp"
 #include "shared/validator/signing_guard.hpp"
 #include "shared/validator/slot_sequencer.hpp"
 #include "shared/validator/takeover.hpp"
-#include "shared/validator/validator_lookup.hpp"
 #include "shared/validator/validator_set.hpp"
+#include "shared/validator/validator_watch.hpp"
 
 namespace holdfast::distributed {
 class DistributedNode;
@@ -131,19 +128,12 @@ public:
 
     // Raw, as they are now: for healthcheck::Checks.
     [[nodiscard]] std::vector<HealthCheck> checks() const;
-    // For the comparison with the other instance. After start().
-    [[nodiscard]] Progress progress() const;
     // Looks for this block in the chain until another or none is named; see Progress::verified.
     void verify_block(const std::optional<RecentHead>& block) { heads_->verify(block); }
     [[nodiscard]] Upcoming upcoming() const;
-    [[nodiscard]] ExpectedRefusals expected_refusals() const { return preview_ ? preview_->expected() : ExpectedRefusals{}; }
-    // Of the last slots with duties, newest first, at most 64.
-    [[nodiscard]] const std::deque<duties::SlotReport>& recent() const { return recent_; }
-    // Of all other duties.
-    [[nodiscard]] const std::deque<duties::DutyReport>& recent_duties() const { return recent_duties_; }
     [[nodiscard]] const ValidatorSet& validators() const { return validators_; }
     // When a beacon node last reported validators(). Nothing while they are known only from the previous run.
-    [[nodiscard]] std::optional<WallTime> validators_updated() const { return validators_updated_; }
+    [[nodiscard]] std::optional<WallTime> validators_updated() const { return watch_ ? watch_->updated() : std::nullopt; }
     [[nodiscard]] std::vector<beacon::NodeState> node_states() const { return nodes_.states(); }
     [[nodiscard]] std::vector<protection::MemberStatus> protectors() const { return quorum_.members(); }
     [[nodiscard]] std::size_t quorum() const { return quorum_.quorum(); }
@@ -152,13 +142,11 @@ public:
     // Nothing before start().
     [[nodiscard]] const ethereum::SlotClock* slots() const { return slots_ ? &*slots_ : nullptr; }
     [[nodiscard]] std::uint64_t slots_per_epoch() const { return nodes_.spec().slots_per_epoch(); }
-    [[nodiscard]] const duties::AttesterDutiesService* attester_duties() const {
-        return duties_ ? &duties_->attester_duties() : nullptr;
-    }
+    // Once duties() is not null.
+    [[nodiscard]] const EngineReports& reports() const { return *reports_; }
     [[nodiscard]] const EngineDuties* duties() const { return duties_.get(); }
     [[nodiscard]] EvidenceWatch* evidence() const { return safety_ ? &safety_->evidence() : nullptr; }
     [[nodiscard]] const EngineSafety* safety() const { return safety_.get(); }
-    [[nodiscard]] const std::optional<duties::SlotReport>& last_report() const { return last_report_; }
 
 private:
     enum class State { kStarting, kRunning, kDraining };
@@ -178,25 +166,16 @@ private:
     bool last_on_duty_{false};            // as heartbeats last said
     std::uint64_t generation_before_{0};  // when the gate began to open
     ValidatorSet validators_;
-    std::optional<WallTime> validators_updated_;
-    ValidatorLookup lookup_;
     DutyCache cache_;
-    bool validators_kept_{false};  // from an earlier run: to be confirmed
-    bool keys_changed_{false};
-    Notifier keys_;
-    std::map<PublicKey, Epoch> said_leaving_;  // of whom the log has heard that they leave, and when
+    bool lookup_due_{false};  // the validators are from the cache, or the keys changed during the start
     std::optional<ethereum::SlotClock> slots_;
     std::unique_ptr<EngineSafety> safety_;
     SigningGuard door_;
+    std::unique_ptr<ValidatorWatch> watch_;
     std::unique_ptr<EngineDuties> duties_;
     std::unique_ptr<Takeover> takeover_;
-    std::unique_ptr<EngineChecks> checks_;
     std::unique_ptr<RecentHeads> heads_;
-    std::unique_ptr<OutcomeChecks> outcomes_;
-    std::unique_ptr<PreviewWatch> preview_;
-    std::optional<duties::SlotReport> last_report_;
-    std::deque<duties::SlotReport> recent_;
-    std::deque<duties::DutyReport> recent_duties_;
+    std::unique_ptr<EngineReports> reports_;
     SlotSequencer turns_;
     TaskGroup background_;
     std::map<Slot, TaskGroup> slot_tasks_;  // those that are not done
@@ -206,10 +185,6 @@ private:
     [[nodiscard]] Epoch current_epoch() const { return nodes_.spec().epoch_of(slots_->slot_at(clock_.now())); }
     Task<std::optional<KeptDuties>> load_kept();
     Task<void> keep_duties();
-    Task<Result<void>> find_validators(SteadyTime deadline);
-    Task<Result<void>> refresh_validators();
-    void take_keys();
-    void tell_of_exits();
     [[nodiscard]] duties::DutyParts parts();
     void make_safety();
     void on_validators_changed();
@@ -228,14 +203,7 @@ private:
     [[nodiscard]] bool gate_open_now() const;
     [[nodiscard]] bool on_duty() const;
     Task<void> follow_events();
-    Task<void> watch_validators();
-    Task<void> wait_for_keys(WallTime until);
     Task<void> watch_quorum();
-    void on_report(const duties::SlotReport& report);
-    void on_duty_report(const duties::DutyReport& report);
-    void remember(const duties::SlotReport& report);
-    [[nodiscard]] HealthCheck check_preparation() const;
-    [[nodiscard]] HealthCheck check_cluster(std::optional<WallTime> own_wait) const;
 };
 
 }  // namespace holdfast::validator
