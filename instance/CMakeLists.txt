@@ -20,4 +20,5 @@ holdfast_module(instance
             service_manager.cpp config/settings.cpp config/settings_proposals.cpp distributed/share_history.cpp distributed/share_watch.cpp distributed/signature_tester.cpp signing/signer_client.cpp distributed/vault_signing.cpp
             monitoring/client_diversity.cpp failover/machine_identity.cpp failover/peer_exclusions.cpp failover/registry_comparison.cpp config/settings_follower.cpp signing/signer_stack.cpp monitoring/stake_sources.cpp
             signing/history_check.cpp signing/history_rules.cpp config/options_times.cpp config/node_list.cpp config/overridden_edits.cpp configured_nodes.cpp failover/peer_evidence.cpp
+            failover/failover_runtime.cpp live_configuration.cpp
     LINKS instance_services healthcheck validator duties distributed stakewise protection signing_remote signing beacon ethereum net base PkgConfig::JSONCPP)

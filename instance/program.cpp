@@ -16,10 +16,8 @@
 #include "instance/distributed/vault_signing.hpp"
 #include "instance/earnings/earnings.hpp"
 #include "instance/failover/aggregators.hpp"
-#include "instance/failover/commands.hpp"
-#include "instance/failover/drill.hpp"
+#include "instance/failover/failover_runtime.hpp"
 #include "instance/failover/machine_identity.hpp"
-#include "instance/failover/operator_overrides_file.hpp"
 #include "instance/failover/peer_evidence.hpp"
 #include "instance/failover/peer_exclusions.hpp"
 #include "instance/failover/presence.hpp"
@@ -70,7 +68,6 @@ public:
           node_clients_{executor_, clock_, metrics_},
           news_{executor_, clock_, metrics_, settings_.receivers, {settings_.instance, std::string{to_string(settings_.part)}}},
           cluster_http_{net::make_http_client(executor_, clock_, client_options(settings_))},
-          configuration_{make_configuration(settings_, {})},
           certificates_{certificate_files(settings_), metrics_, "holdfast", [this] { return reload_tls(); }},
           service_manager_{clock_, {[this] { return status_line(parts()); }, [this] { return has_started(parts()); }}},
           main_{executor_},
@@ -96,8 +93,6 @@ private:
     NodeClients node_clients_;
     Notifications news_;
     std::unique_ptr<net::HttpClient> cluster_http_;  // to protectors and the other instance
-    healthcheck::Configuration configuration_;
-    OperatorOverridesFile orders_file_{settings_, workers_};
     Presence presence_{clock_};
     healthcheck::SlotHistory history_;
     UpcomingDutyCounter coming_;
@@ -115,29 +110,25 @@ private:
     SignerMetrics signer_metrics_{metrics_};
     SettingsFollower follower_{executor_, clock_, settings_};
     RegistryComparison comparison_{clock_, *cluster_http_, settings_.primary_url, settings_.registry};
-    PeerExclusions exclusions_{clock_, *cluster_http_, workers_, settings_, [this] { on_sources_changed(); }};
+    PeerExclusions exclusions_{clock_, *cluster_http_, workers_, settings_, [this] { live_.on_sources_changed(); }};
     std::unique_ptr<SignerStack> signer_;               // null until its keys are being loaded
     std::unique_ptr<DistributedRuntime> covalidation_;  // null without --dv-node-dir
     ConfiguredNodes configured_nodes_{
-        {executor_, clock_, settings_, node_clients_, workers_, engine_metrics_, [this] { on_keys(); }}};
+        {executor_, clock_, settings_, node_clients_, workers_, engine_metrics_, [this] { live_.on_keys(); }}};
     std::unique_ptr<beacon::BeaconNodes> nodes_;
     std::unique_ptr<protection::HttpQuorumClient> quorum_;
     VaultSigning vault_{executor_, clock_, workers_, node_clients_, settings_};
     std::unique_ptr<Earnings> earnings_;  // null without --history, and before nodes are connected
     std::unique_ptr<validator::Engine> engine_;
     PeerEvidence evidence_{clock_, *cluster_http_, engine_};
-    std::unique_ptr<Duty> duty_;
-    std::unique_ptr<Driver> driver_;
-    std::unique_ptr<Peer> peer_;
     PeerReport peer_report_;
-    std::unique_ptr<Commands> commands_;
+    LiveConfiguration live_{settings_, make_configuration(settings_, {}), exclusions_, signer_, engine_, [this] {
+                                if (running_) running_->driver().use_configuration(live_.current());
+                            }};
+    std::unique_ptr<FailoverRuntime> running_;  // null during the start
     ServiceManager service_manager_;
     TaskGroup main_;
     TaskGroup background_;
-    std::string said_unpaid_;
-    std::vector<PublicKey> last_keys_;  // as of when there last were any
-    std::string ineffective_warning_;
-    std::optional<std::string> primary_fee_recipients_;  // its digest; none before the first poll, empty if unknown
     bool stopping_{false};
     bool start_refused_{false};
     bool maybe_cloned_{false};
@@ -152,11 +143,6 @@ private:
     Task<Result<void>> load_keys();
     Task<Result<void>> open_cluster_node();
     void make_signer_stack();
-    void on_keys();
-    void on_settings();
-    void on_sources_changed();
-    void update_proposers();
-    void on_primary_polled(const healthcheck::PolledAnswer& answer);
     Result<protection::QuorumClient*> make_quorum();
     Task<Result<void>> check();
     Task<Result<void>> warm_up();
@@ -164,7 +150,6 @@ private:
     void make_engine();
     void make_earnings(validator::EngineHooks& hooks);
     void make_driver();
-    void make_peer();
     Task<void> stand_by_or_perform();
     Task<void> give_up_start(SteadyTime deadline);
     Task<void> stop_engine();
@@ -172,10 +157,10 @@ private:
     Task<Result<std::string>> command(healthcheck::CommandRequest request);
     Task<Result<std::string>> change_nodes(std::string body);
     Task<net::HttpResponse> report_earnings(net::ServerRequest request);
-    Task<void> drill(std::uint64_t slots, net::StreamWriter& writer);
     [[nodiscard]] std::string refuse_drill() const;
     Task<net::Reply> manage_keys(net::ServerRequest request, bool local);
     Task<net::Reply> take_letter(net::ServerRequest request, bool mutual_tls);
+    [[nodiscard]] Peer* peer() const { return running_ ? running_->peer() : nullptr; }
     [[nodiscard]] ManagedKeys* managed() const { return signer_ ? signer_->managed() : nullptr; }
     [[nodiscard]] RemoteSigners signers() const { return signer_ ? signer_->remote_signers() : RemoteSigners{}; }
     [[nodiscard]] std::vector<signing::RemoteSignerState> remote_signers() const { return signers().states(); }
@@ -205,7 +190,7 @@ Task<int> Program::Impl::run() {
 }
 
 void Program::Impl::request_stop() {
-    if (driver_ == nullptr) {
+    if (running_ == nullptr) {
         if (!stopping_) log_info("Stopping before startup has completed");
         stopping_ = true;
         notify_stopping();
@@ -215,10 +200,10 @@ void Program::Impl::request_stop() {
         stopping_ = true;
         log_info("Stopping: {}", role_->on_duty() ? "handing over duty first, if the other instance can take it" : "off duty");
         service_manager_.on_stop();
-        driver_->request_stop();
+        running_->driver().request_stop();
     } else {
         log_info("Stopping without a handover, after finishing the duties of this slot");
-        driver_->stop_now();
+        running_->driver().stop_now();
     }
 }
 
@@ -274,12 +259,13 @@ Result<void> Program::Impl::listen() {
     }
     all.sources.command = [this](healthcheck::CommandRequest request) { return command(std::move(request)); };
     all.sources.change_nodes = [this](std::string body) { return change_nodes(std::move(body)); };
-    all.sources.drill = [this](std::uint64_t slots, net::StreamWriter& writer) { return drill(slots, writer); };
+    all.sources.drill = [this](std::uint64_t slots, net::StreamWriter& writer) { return running_->drill(slots, writer); };
     if (settings_.ready_without_keys && !settings_.keymanager_listen.empty()) {
-        all.sources.awaits_keys = [this] { return driver_ && !stopping_ && signer_->guarded().key_count() == 0; };
+        all.sources.awaits_keys = [this] { return running_ && !stopping_ && signer_->guarded().key_count() == 0; };
     }
     all.refuse_drill = [this] { return refuse_drill(); };
-    if (settings_.part == Part::kPrimary) all.on_poller_gone = [this] { driver_ ? driver_->on_peer_disconnected() : void(); };
+    if (settings_.part == Part::kPrimary)
+        all.on_poller_gone = [this] { running_ ? running_->driver().on_peer_disconnected() : void(); };
     all.keymanager = [this](net::ServerRequest request) { return manage_keys(std::move(request), false); };
     all.local_changes = [this](net::ServerRequest request) { return manage_keys(std::move(request), true); };
     if (!settings_.data_dir.empty()) {
@@ -312,8 +298,8 @@ void Program::Impl::make_signer_stack() {
     signer_ = std::make_unique<SignerStack>(SignerStackDependencies{
         executor_, clock_, settings_, workers_, *cluster_http_, signer_metrics_, engine_metrics_, background_,
         covalidation_.get(), [this] { return engine_.get(); }, [this] { return nodes_.get(); },
-        [this] { return quorum_.get(); }, [this](std::string step) { begin_step(std::move(step)); }, [this] { on_keys(); },
-        [this] { on_settings(); }});
+        [this] { return quorum_.get(); }, [this](std::string step) { begin_step(std::move(step)); },
+        [this] { live_.on_keys(); }, [this] { live_.on_settings(); }});
 }
 
 Task<Result<void>> Program::Impl::load_keys() {
@@ -325,64 +311,12 @@ Task<Result<void>> Program::Impl::load_keys() {
     make_signer_stack();
     const Result<void> loaded = co_await signer_->load(decrypting_.get_token());
     HOLDFAST_CO_TRY(loaded);
-    on_keys();
+    live_.on_keys();
     std::vector<PublicKey> known = signer_->validator_keys();
     for (const PublicKey& key : settings_.registry.excluded_keys()) known.push_back(settings_.registry.validator_key(key));
     const std::string unknown = settings_.registry.proposers().unknown_keys(known);
     if (!unknown.empty()) log_warn("proposer-settings: {}", unknown);
     co_return success();
-}
-
-void Program::Impl::on_keys() {
-    signer_->update_registry();
-    const std::vector<PublicKey> keys = signer_->guarded().keys();
-    if (!keys.empty()) last_keys_ = keys;
-    healthcheck::Configuration before = std::exchange(configuration_, make_configuration(settings_, keys));
-    configuration_.examples = std::move(before.examples);
-    exclusions_.update(configuration_);
-    if (settings_.part == Part::kSecondary && before.fee_recipients != configuration_.fee_recipients) update_proposers();
-    if (driver_) driver_->use_configuration(configuration_);
-    const std::string unpaid = find_unpaid(settings_, keys);
-    if (!unpaid.empty() && unpaid != said_unpaid_) log_warn("{}", unpaid);
-    said_unpaid_ = unpaid;
-    const std::string ineffective = ineffective_settings_warning(settings_.registry);
-    if (!ineffective.empty() && ineffective != ineffective_warning_) log_warn("{}", ineffective);
-    ineffective_warning_ = ineffective;
-}
-
-void Program::Impl::on_settings() {
-    on_keys();
-    update_proposers();
-}
-
-void Program::Impl::on_sources_changed() {
-    on_settings();
-    if (engine_) engine_->look_at_keys();
-}
-
-void Program::Impl::update_proposers() {
-    if (!engine_) return;
-    duties::ProposerSettings proposers = settings_.registry.proposers();
-    const bool agrees = primary_fee_recipients_ &&
-                        (primary_fee_recipients_->empty() || primary_fee_recipients_ == configuration_.fee_recipients);
-    proposers.prepare_on_duty_only = !agrees;
-    engine_->use_proposers(std::move(proposers));
-}
-
-void Program::Impl::on_primary_polled(const healthcheck::PolledAnswer& answer) {
-    if (answer.health) ha_metrics_.on_answer(answer.round_trip);
-    // What a primary said last still holds while it is silent or starting.
-    const std::string said = answer.health ? answer.health->configuration.fee_recipients : std::string{};
-    if (!primary_fee_recipients_ || (!said.empty() && said != *primary_fee_recipients_)) {
-        primary_fee_recipients_ = said;
-        update_proposers();
-    }
-    if (answer.health) evidence_.on_primary(*answer.health);
-    if (answer.health) exclusions_.on_primary(configuration_, answer.health->configuration);
-    if (engine_ && update_last_fork(configuration_, nodes_->spec())) driver_->use_configuration(configuration_);
-    driver_->on_poll(answer);
-    if (answer.health) peer_report_ = {answer.health->redundancy, clock_.steady()};
-    peer_->report(own_redundancy(driver_->coordinator(), *engine_));
 }
 
 Result<protection::QuorumClient*> Program::Impl::make_quorum() {
@@ -409,9 +343,9 @@ Task<Result<void>> Program::Impl::check() {
     limits.connect = std::min(limits.connect, start_limit());
     if (!settings_.primary_url.empty()) {
         Result<DifferenceExamples> examples = co_await comparison_.find_examples();
-        if (examples) configuration_.examples = std::move(examples).value();
+        if (examples) live_.set_examples(std::move(examples).value());
     }
-    const CheckPeer peer{settings_.primary_url, *cluster_http_, configuration_, settings_.accept_drift};
+    const CheckPeer peer{settings_.primary_url, *cluster_http_, live_.current(), settings_.accept_drift};
     const CheckWishes wishes{settings_.threshold(), settings_.watches_for_doppelgangers(), settings_.builder};
     std::vector<PublicKey> keys = signer_->validator_keys();
     const bool ok = co_await run_check(executor_, clock_, *nodes_, std::move(maker), keys, wishes, limits, peer, out);
@@ -518,13 +452,13 @@ void Program::Impl::make_engine() {
         if (covalidation_) covalidation_->set_on_duty(engine_->gate_open(), quorum_->generation());
     };
     hooks.clock_trouble = [this] { return clock_.problem(); };
-    hooks.on_keys = [this] { on_keys(); };
+    hooks.on_keys = [this] { live_.on_keys(); };
     hooks.signers = [this] { return signers().check(signer_->guarded()); };
     if (settings_.part == Part::kSecondary) {
-        hooks.ask_who_aggregates = [this](Epoch epoch) { return peer_->aggregators(epoch); };
+        hooks.ask_who_aggregates = [this](Epoch epoch) { return peer()->aggregators(epoch); };
     }
     hooks.unsignable_keys = [this] { return signers().unsignable_keys(); };
-    hooks.well = [this] { return driver_ != nullptr && driver_->coordinator().well(); };
+    hooks.well = [this] { return running_ != nullptr && running_->driver().coordinator().well(); };
     signing::SigningDoor& door = signer_->make_duty_signer();
     protection::QuorumClient* quorum = quorum_.get();
     if (covalidation_) {
@@ -544,55 +478,28 @@ void Program::Impl::make_earnings(validator::EngineHooks& hooks) {
 }
 
 void Program::Impl::make_driver() {
-    const healthcheck::FailoverTimes times = settings_.failover_times();
-    duty_ = std::make_unique<EngineDuty>(clock_, *engine_, *quorum_, settings_.instance, times, [this] {
+    const FailoverRuntime::Dependencies deps{clock_,       settings_,   workers_, *cluster_http_, background_, *role_,
+                                             *engine_,     *nodes_,     *quorum_, live_,          comparison_, evidence_,
+                                             peer_report_, ha_metrics_, news_,    managed()};
+    const auto more_checks = [this] {
         std::vector<validator::HealthCheck> checks = follower_.checks();
         if (managed() != nullptr) managed()->add_check(checks);
         if (!settings_.data_dir.empty()) checks.push_back(data_dir_check(settings_.data_dir));
         return checks;
-    });
-    healthcheck::CoordinatorOptions options{
-        times, configuration_, settings_.accept_drift, orders_file_.load(), settings_.expect_secondary, maybe_cloned_};
-    background_.spawn("operator overrides", orders_file_.run(clock_));
-    DriverHooks hooks;
-    hooks.keep = [this](const healthcheck::OperatorOverrides& orders) { orders_file_.save(orders); };
-    hooks.tell_primary = [this](healthcheck::Command command) {
-        background_.spawn("command for the primary", commands_->tell_primary(command));
     };
-    hooks.on_change = [this](const healthcheck::ChangeAt& change) {
-        ha_metrics_.on_change(change, clock_.steady());
-        news_.on_change(change.change);
-    };
-    driver_ = std::make_unique<Driver>(executor_, clock_, *role_, *duty_, std::move(options), std::move(hooks));
-    if (settings_.part == Part::kSecondary) make_peer();
+    running_ = std::make_unique<FailoverRuntime>(deps, more_checks, maybe_cloned_);
     background_.spawn("excluded keys", exclusions_.run());
-    auto on_change = [this] { on_sources_changed(); };
+    auto on_change = [this] { live_.on_sources_changed(); };
     background_.spawn("followed settings", follower_.run(std::move(on_change)));
-    commands_ = std::make_unique<Commands>(settings_.part, *driver_, peer_.get(), managed());
-}
-
-void Program::Impl::make_peer() {
-    auto on_poll = [this](const healthcheck::PolledAnswer& answer) { on_primary_polled(answer); };
-    peer_ =
-        std::make_unique<Peer>(clock_, *cluster_http_, settings_.primary_url, settings_.failover_times(), std::move(on_poll));
-    background_.spawn("polls of the primary", peer_->run());
-    background_.spawn("connection to the primary", peer_->stay_connected([this] { driver_->on_peer_disconnected(); }));
-    auto on_examples = [this](DifferenceExamples examples) {
-        configuration_.examples = std::move(examples);
-        driver_->use_configuration(configuration_);
-    };
-    background_.spawn("comparison with the primary", comparison_.run(configuration_, *peer_, std::move(on_examples)));
-    background_.spawn("evidence exchange", evidence_.run(settings_.primary_url));
-    if (managed() != nullptr) background_.spawn("key sync", managed()->sync_with_primary());
 }
 
 Task<void> Program::Impl::stand_by_or_perform() {
     begin_step("checking which instance is on duty");
     make_driver();
     background_.spawn("stop", stop_engine());
-    driver_->start();
+    running_->driver().start();
     co_await engine_->run();
-    co_await driver_->stop();
+    co_await running_->driver().stop();
 }
 
 Task<void> Program::Impl::give_up_start(SteadyTime deadline) {
@@ -603,7 +510,7 @@ Task<void> Program::Impl::give_up_start(SteadyTime deadline) {
 }
 
 Task<void> Program::Impl::stop_engine() {
-    co_await driver_->until_it_may_stop();
+    co_await running_->driver().until_it_may_stop();
     engine_->request_stop();
 }
 
@@ -618,27 +525,18 @@ Task<void> Program::Impl::close() {
 }
 
 Task<Result<std::string>> Program::Impl::command(healthcheck::CommandRequest request) {
-    if (!commands_) co_return failure(ErrorCode::kUnavailable, "starting: " + step_);
-    Result<std::string> said = co_await commands_->run(std::move(request));
-    co_await orders_file_.wait_until_saved();
-    if (said && !orders_file_.problem().empty())
-        said.value() += "; not saved yet, so a restart would undo it: " + orders_file_.problem();
-    co_return said;
+    if (!running_) co_return failure(ErrorCode::kUnavailable, "starting: " + step_);
+    co_return co_await running_->command(std::move(request));
 }
 
 Task<Result<std::string>> Program::Impl::change_nodes(std::string body) {
-    if (!driver_ || stopping_) co_return failure(ErrorCode::kUnavailable, stopping_ ? "stopping" : "starting: " + step_);
+    if (!running_ || stopping_) co_return failure(ErrorCode::kUnavailable, stopping_ ? "stopping" : "starting: " + step_);
     co_return co_await configured_nodes_.change(std::move(body));
 }
 
 Task<net::HttpResponse> Program::Impl::report_earnings(net::ServerRequest request) {
     if (!earnings_) co_return net::make_error(503, "starting: " + step_);
     co_return co_await earnings_->answer(std::move(request));
-}
-
-Task<void> Program::Impl::drill(std::uint64_t slots, net::StreamWriter& writer) {
-    const DrillSources sources{clock_, *engine_->slots(), engine_->reports().recent(), *peer_};
-    co_await run_drill(sources, slots, writer);
 }
 
 Task<net::Reply> Program::Impl::manage_keys(net::ServerRequest request, bool local) {
@@ -656,28 +554,39 @@ Task<net::Reply> Program::Impl::take_letter(net::ServerRequest request, bool mut
 
 std::string Program::Impl::refuse_drill() const {
     if (settings_.part == Part::kPrimary) return "this is the primary; run the drill on the secondary";
-    if (!peer_) return "starting: " + step_;
+    if (!peer()) return "starting: " + step_;
     return role_->on_duty() ? "the secondary is on duty; a drill needs it to be on standby" : "";
 }
 
 Parts Program::Impl::parts() {
     healthcheck::CertificateState certificate{certificates_.certificate_expires(), certificates_.ca_expires(),
                                               certificates_.problem()};
-    Parts all{settings_,     clock_,      *role_,           ha_metrics_,           configuration_, started_,
-              step_,         history_,    coming_,          driver_.get(),         nodes_.get(),   quorum_.get(),
-              engine_.get(), peer_.get(), remote_signers(), std::move(certificate)};
+    Parts all{settings_,
+              clock_,
+              *role_,
+              ha_metrics_,
+              live_.current(),
+              started_,
+              step_,
+              history_,
+              coming_,
+              running_ ? &running_->driver() : nullptr,
+              nodes_.get(),
+              quorum_.get(),
+              engine_.get(),
+              peer(),
+              remote_signers(),
+              std::move(certificate)};
     all.income = recent_income(earnings_.get());
     all.peer_report = peer_report_;
-    all.keys_removed =
-        configuration_.key_count == 0 && !last_keys_.empty() &&
-        std::ranges::none_of(last_keys_, [this](const PublicKey& key) { return settings_.registry.may_sign(key); });
+    all.keys_removed = live_.keys_removed();
     return all;
 }
 
 std::string Program::Impl::render_metrics() {
     if (engine_) engine_metrics_.read(*engine_);
     std::optional<Duration> silence;
-    if (peer_) silence = peer_->silence();
+    if (peer()) silence = peer()->silence();
     const healthcheck::StatusDocument status = make_status(parts());
     ha_metrics_.read(status.health, silence);
     ha_metrics_.read_plans(status);

@@ -1,0 +1,72 @@
+#include "instance/failover/failover_runtime.hpp"
+
+#include "instance/failover/drill.hpp"
+
+namespace holdfast::instance {
+
+FailoverRuntime::FailoverRuntime(const Dependencies& deps, EngineDuty::MoreChecks more_checks, bool maybe_cloned)
+    : deps_{deps},
+      duty_{
+          deps.clock, deps.engine, deps.quorum, deps.settings.instance, deps.settings.failover_times(), std::move(more_checks)},
+      driver_{deps.background.executor(),
+              deps.clock,
+              deps.role,
+              duty_,
+              {deps.settings.failover_times(), deps.configuration.current(), deps.settings.accept_drift, orders_file_.load(),
+               deps.settings.expect_secondary, maybe_cloned},
+              make_hooks()} {
+    deps.background.spawn("operator overrides", orders_file_.run(deps.clock));
+    if (deps.settings.part == Part::kSecondary) make_peer();
+    commands_ = std::make_unique<Commands>(deps.settings.part, driver_, peer_.get(), deps.managed);
+}
+
+DriverHooks FailoverRuntime::make_hooks() {
+    DriverHooks hooks;
+    hooks.keep = [this](const healthcheck::OperatorOverrides& orders) { orders_file_.save(orders); };
+    hooks.tell_primary = [this](healthcheck::Command command) {
+        deps_.background.spawn("command for the primary", commands_->tell_primary(command));
+    };
+    hooks.on_change = [this](const healthcheck::ChangeAt& change) {
+        deps_.metrics.on_change(change, deps_.clock.steady());
+        deps_.notifications.on_change(change.change);
+    };
+    return hooks;
+}
+
+void FailoverRuntime::make_peer() {
+    auto on_poll = [this](const healthcheck::PolledAnswer& answer) { on_primary_polled(answer); };
+    peer_ = std::make_unique<Peer>(deps_.clock, deps_.http, deps_.settings.primary_url, deps_.settings.failover_times(),
+                                   std::move(on_poll));
+    deps_.background.spawn("polls of the primary", peer_->run());
+    deps_.background.spawn("connection to the primary", peer_->stay_connected([this] { driver_.on_peer_disconnected(); }));
+    auto on_examples = [this](DifferenceExamples examples) { deps_.configuration.set_examples(std::move(examples)); };
+    deps_.background.spawn("comparison with the primary",
+                           deps_.comparison.run(deps_.configuration.current(), *peer_, std::move(on_examples)));
+    deps_.background.spawn("evidence exchange", deps_.evidence.run(deps_.settings.primary_url));
+    if (deps_.managed != nullptr) deps_.background.spawn("key sync", deps_.managed->sync_with_primary());
+}
+
+void FailoverRuntime::on_primary_polled(const healthcheck::PolledAnswer& answer) {
+    if (answer.health) deps_.metrics.on_answer(answer.round_trip);
+    deps_.configuration.on_primary(answer);
+    if (answer.health) deps_.evidence.on_primary(*answer.health);
+    deps_.configuration.on_spec(deps_.nodes.spec());
+    driver_.on_poll(answer);
+    if (answer.health) deps_.peer_report = {answer.health->redundancy, deps_.clock.steady()};
+    peer_->report(own_redundancy(driver_.coordinator(), deps_.engine));
+}
+
+Task<Result<std::string>> FailoverRuntime::command(healthcheck::CommandRequest request) {
+    Result<std::string> said = co_await commands_->run(std::move(request));
+    co_await orders_file_.wait_until_saved();
+    if (said && !orders_file_.problem().empty())
+        said.value() += "; not saved yet, so a restart would undo it: " + orders_file_.problem();
+    co_return said;
+}
+
+Task<void> FailoverRuntime::drill(std::uint64_t slots, net::StreamWriter& writer) {
+    const DrillSources sources{deps_.clock, *deps_.engine.slots(), deps_.engine.reports().recent(), *peer_};
+    co_await run_drill(sources, slots, writer);
+}
+
+}  // namespace holdfast::instance

@@ -1,0 +1,62 @@
+// The parts of an instance that exist once its engine has started: the failover rules, the secondary's polls, and the
+// operator's commands.
+#pragma once
+
+#include <memory>
+
+#include "instance/failover/commands.hpp"
+#include "instance/failover/driver.hpp"
+#include "instance/failover/operator_overrides_file.hpp"
+#include "instance/failover/peer.hpp"
+#include "instance/failover/peer_evidence.hpp"
+#include "instance/live_configuration.hpp"
+#include "instance/monitoring/documents.hpp"
+#include "instance/notify/notifications.hpp"
+
+namespace holdfast::instance {
+
+class FailoverRuntime {
+public:
+    // All must outlive the object, and `background` must be joined before it is destroyed.
+    struct Dependencies {
+        Clock& clock;
+        const Settings& settings;
+        WorkerPool& workers;
+        net::HttpClient& http;
+        TaskGroup& background;
+        healthcheck::Role& role;
+        validator::Engine& engine;
+        beacon::BeaconNodes& nodes;
+        protection::QuorumClient& quorum;
+        LiveConfiguration& configuration;
+        RegistryComparison& comparison;
+        PeerEvidence& evidence;
+        PeerReport& peer_report;
+        HaMetrics& metrics;
+        Notifications& notifications;
+        ManagedKeys* managed;  // null without a data directory
+    };
+
+    FailoverRuntime(const Dependencies& deps, EngineDuty::MoreChecks more_checks, bool maybe_cloned);
+
+    [[nodiscard]] Driver& driver() { return driver_; }
+    // Null at the primary.
+    [[nodiscard]] Peer* peer() const { return peer_.get(); }
+    Task<Result<std::string>> command(healthcheck::CommandRequest request);
+    // Secondary only.
+    Task<void> drill(std::uint64_t slots, net::StreamWriter& writer);
+
+private:
+    Dependencies deps_;
+    OperatorOverridesFile orders_file_{deps_.settings, deps_.workers};
+    EngineDuty duty_;
+    Driver driver_;
+    std::unique_ptr<Peer> peer_;
+    std::unique_ptr<Commands> commands_;
+
+    [[nodiscard]] DriverHooks make_hooks();
+    void make_peer();
+    void on_primary_polled(const healthcheck::PolledAnswer& answer);
+};
+
+}  // namespace holdfast::instance

@@ -1,0 +1,72 @@
+#include "instance/live_configuration.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "instance/distributed/distributed_runtime.hpp"
+#include "instance/monitoring/documents.hpp"
+#include "shared/base/log.hpp"
+
+namespace holdfast::instance {
+
+void LiveConfiguration::on_keys() {
+    signer_->update_registry();
+    const std::vector<PublicKey> keys = signer_->guarded().keys();
+    if (!keys.empty()) last_keys_ = keys;
+    healthcheck::Configuration before = std::exchange(configuration_, make_configuration(settings_, keys));
+    configuration_.examples = std::move(before.examples);
+    exclusions_.update(configuration_);
+    if (settings_.part == Part::kSecondary && before.fee_recipients != configuration_.fee_recipients) update_proposers();
+    on_change_();
+    const std::string unpaid = find_unpaid(settings_, keys);
+    if (!unpaid.empty() && unpaid != said_unpaid_) log_warn("{}", unpaid);
+    said_unpaid_ = unpaid;
+    const std::string ineffective = ineffective_settings_warning(settings_.registry);
+    if (!ineffective.empty() && ineffective != ineffective_warning_) log_warn("{}", ineffective);
+    ineffective_warning_ = ineffective;
+}
+
+void LiveConfiguration::on_settings() {
+    on_keys();
+    update_proposers();
+}
+
+void LiveConfiguration::on_sources_changed() {
+    on_settings();
+    if (engine_) engine_->look_at_keys();
+}
+
+void LiveConfiguration::update_proposers() {
+    if (!engine_) return;
+    duties::ProposerSettings proposers = settings_.registry.proposers();
+    const bool agrees = primary_fee_recipients_ &&
+                        (primary_fee_recipients_->empty() || primary_fee_recipients_ == configuration_.fee_recipients);
+    proposers.prepare_on_duty_only = !agrees;
+    engine_->use_proposers(std::move(proposers));
+}
+
+void LiveConfiguration::on_primary(const healthcheck::PolledAnswer& answer) {
+    // What a primary said last still holds while it is silent or starting.
+    const std::string said = answer.health ? answer.health->configuration.fee_recipients : std::string{};
+    if (!primary_fee_recipients_ || (!said.empty() && said != *primary_fee_recipients_)) {
+        primary_fee_recipients_ = said;
+        update_proposers();
+    }
+    if (answer.health) exclusions_.on_primary(configuration_, answer.health->configuration);
+}
+
+void LiveConfiguration::on_spec(const ethereum::ChainSpec& spec) {
+    if (update_last_fork(configuration_, spec)) on_change_();
+}
+
+void LiveConfiguration::set_examples(DifferenceExamples examples) {
+    configuration_.examples = std::move(examples);
+    on_change_();
+}
+
+bool LiveConfiguration::keys_removed() const {
+    return configuration_.key_count == 0 && !last_keys_.empty() &&
+           std::ranges::none_of(last_keys_, [this](const PublicKey& key) { return settings_.registry.may_sign(key); });
+}
+
+}  // namespace holdfast::instance

@@ -1,0 +1,53 @@
+// Passes each change of keys or settings on to the engine, and to the configuration that the two instances compare.
+#pragma once
+
+#include <functional>
+#include <memory>
+
+#include "instance/failover/peer_exclusions.hpp"
+#include "instance/failover/registry_comparison.hpp"
+#include "instance/signing/signer_stack.hpp"
+
+namespace holdfast::instance {
+
+class LiveConfiguration {
+public:
+    // The references must outlive the object. `engine` may still be null at a change. `on_change`: current() has changed.
+    LiveConfiguration(const Settings& settings, healthcheck::Configuration initial, PeerExclusions& exclusions,
+                      const std::unique_ptr<SignerStack>& signer, const std::unique_ptr<validator::Engine>& engine,
+                      std::function<void()> on_change)
+        : settings_{settings},
+          configuration_{std::move(initial)},
+          exclusions_{exclusions},
+          signer_{signer},
+          engine_{engine},
+          on_change_{std::move(on_change)} {}
+
+    [[nodiscard]] const healthcheck::Configuration& current() const { return configuration_; }
+    // See HealthDocument::keys_removed.
+    [[nodiscard]] bool keys_removed() const;
+
+    void on_keys();
+    void on_settings();
+    // Keys may also have been enabled or disabled.
+    void on_sources_changed();
+    void on_primary(const healthcheck::PolledAnswer& answer);
+    void on_spec(const ethereum::ChainSpec& spec);
+    void set_examples(DifferenceExamples examples);
+
+private:
+    const Settings& settings_;
+    healthcheck::Configuration configuration_;
+    PeerExclusions& exclusions_;
+    const std::unique_ptr<SignerStack>& signer_;
+    const std::unique_ptr<validator::Engine>& engine_;
+    std::function<void()> on_change_;
+    std::string said_unpaid_;
+    std::vector<PublicKey> last_keys_;  // as of when there last were any
+    std::string ineffective_warning_;
+    std::optional<std::string> primary_fee_recipients_;  // its digest; none before the first poll, empty if unknown
+
+    void update_proposers();
+};
+
+}  // namespace holdfast::instance
