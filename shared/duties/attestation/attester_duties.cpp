@@ -214,7 +214,6 @@ Task<bool> AttesterDutiesService::fetch(Epoch epoch) {
     asked_all_.erase(epoch);
     changed();
     tell(epoch);
-    if (again) ++refetches_;
     log_info("Attester duties of epoch {}: {} of {} validators{}", epoch.value, book_.count(epoch), asked.size(),
              again ? " (refetched)" : "");
     co_await subscribe(epoch);

@@ -68,7 +68,6 @@ public:
     // A sentence if duties of this epoch are not known, also of single validators; else empty. Validators that no node gives a
     // duty count from the epoch's third slot on: by then those that have just left are not among ours any more.
     [[nodiscard]] std::string not_known() const;
-    [[nodiscard]] std::uint64_t refetches() const { return refetches_; }
     // What a node has to know that knows nothing: of the slots to come of this and the next epoch.
     [[nodiscard]] std::vector<beacon::CommitteeSubscription> subscriptions() const;
 
@@ -97,8 +96,7 @@ private:
     Notifier changed_;
     Hooks hooks_;
     std::set<Slot> aggregators_known_;  // that nodes are still to be told of
-    std::uint64_t refetches_{0};
-    bool looked_{false};  // run() has fetched what it could at its start
+    bool looked_{false};                // run() has fetched what it could at its start
 
     [[nodiscard]] Slot now() const { return parts_.slots.slot_at(parts_.clock.now()); }
     [[nodiscard]] bool needs(Epoch epoch) const;
