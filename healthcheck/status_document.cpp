@@ -162,9 +162,7 @@ void append_times(JsonWriter& text, const SlotReport& report) {
     text.member("posted_ms", report.posted);
 }
 
-// Of a report of any duty.
-template <class Report>
-void append_missed(JsonWriter& text, const Report& report) {
+void append_missed(JsonWriter& text, const duties::BasicReport& report) {
     text.object("missed", [&] {
         for (const auto& [reason, missed] : report.missed) text.count(duties::code_of(reason), missed.count);
     });

@@ -6,19 +6,6 @@
 
 namespace holdfast::duties {
 
-namespace {
-
-std::string offset(Duration duration) {
-    const long long ms = std::llround(to_ms(duration));
-    return (ms < 0 ? "" : "+") + std::to_string(ms) + " ms";
-}
-
-void append_time(std::string& line, const char* what, const std::optional<Duration>& when) {
-    if (when) line += std::string{", "} + what + " " + offset(*when);
-}
-
-}  // namespace
-
 std::string_view to_string(DutyKind kind) {
     switch (kind) {
         case DutyKind::kAttestation: return "attestation";
@@ -33,17 +20,38 @@ std::string_view to_string(DutyKind kind) {
     return {};
 }
 
-void DutyReport::miss(MissedReason reason, std::size_t count, const std::string& detail) {
+void BasicReport::miss(MissedReason reason, std::size_t count, const std::string& detail) {
     if (count == 0) return;
     MissedDuties& entry = missed[reason];
     if (entry.count == 0) entry.detail = detail;
     entry.count += count;
 }
 
-std::size_t DutyReport::missed_count() const {
+void BasicReport::miss(MissedReason reason, const ValidatorNames& validators, const std::string& detail) {
+    if (validators.count() == 0) return;
+    miss(reason, validators.count(), detail);
+    missed[reason].validators.add(validators);
+}
+
+std::size_t BasicReport::missed_count() const {
     std::size_t sum = 0;
     for (const auto& [reason, entry] : missed) sum += entry.count;
     return sum;
+}
+
+std::string describe_step(const char* step, const std::optional<Duration>& when) {
+    if (!when) return "";
+    const long long ms = std::llround(to_ms(*when));
+    return std::string{", "} + step + (ms < 0 ? " " : " +") + std::to_string(ms) + " ms";
+}
+
+std::string describe_missed(const BasicReport& report) {
+    std::string text;
+    for (const auto& [reason, entry] : report.missed) {
+        text += "; missed " + std::to_string(entry.count) + ": " + std::string{code_of(reason)} + " (" + entry.detail + ")";
+        text += entry.validators.suffix(", ");
+    }
+    return text;
 }
 
 std::string describe(const DutyReport& report) {
@@ -55,12 +63,10 @@ std::string describe(const DutyReport& report) {
         line += std::to_string(report.done) + " of " + std::to_string(report.due);
     }
     if (!report.what.empty()) line += ", " + report.what;
-    append_time(line, "decided", report.decided);
-    append_time(line, "approved", report.approved);
-    append_time(line, "posted", report.posted);
-    for (const auto& [reason, entry] : report.missed) {
-        line += "; missed " + std::to_string(entry.count) + ": " + std::string{code_of(reason)} + " (" + entry.detail + ")";
-    }
+    line += describe_step("decided", report.decided);
+    line += describe_step("approved", report.approved);
+    line += describe_step("posted", report.posted);
+    line += describe_missed(report);
     const bool of_block = report.kind == DutyKind::kProposal || report.kind == DutyKind::kEnvelope;
     const std::size_t missed = report.missed_count();
     if (of_block || missed > 0)

@@ -36,31 +36,39 @@ struct MissedDuties {
     ValidatorNames validators{};  // empty if they are not known
 };
 
-// Times are from the start of the slot.
-struct DutyReport {
-    DutyKind kind{};
+// What the reports of all duties contain. Times are from the start of the slot.
+struct BasicReport {
     Slot slot;
     Epoch epoch;
     std::size_t due{0};
-    std::size_t done{0};       // signed, and accepted by a node
     bool only_decided{false};  // the gate was closed; no duty is missed by that
-    bool taken_over{false};    // the gate was closed when it was due
     std::map<MissedReason, MissedDuties> missed;
-    ValidatorNames validators;  // all whose duty this is
-    std::optional<Root> block;  // of a proposal: what a node has accepted
-    std::string what;           // for people: which block, from which node, worth what
     Duration deadline{};
     std::optional<Duration> started;
     std::optional<Duration> decided;
     std::optional<Duration> approved;  // of what needs an approval
     std::optional<Duration> posted;    // first accepted by a node
+
+    void miss(MissedReason reason, std::size_t count, const std::string& detail);
+    void miss(MissedReason reason, const ValidatorNames& validators, const std::string& detail);
+    [[nodiscard]] std::size_t missed_count() const;
+};
+
+struct DutyReport : BasicReport {
+    DutyKind kind{};
+    std::size_t done{0};        // signed, and accepted by a node
+    bool taken_over{false};     // the gate was closed when it was due
+    ValidatorNames validators;  // all whose duty this is
+    std::optional<Root> block;  // of a proposal: what a node has accepted
+    std::string what;           // for people: which block, from which node, worth what
     // What single nodes gave, by node: values of blocks in Wei (consensus, payload), participants of aggregates or
     // contributions (first only).
     std::vector<std::pair<std::size_t, std::pair<double, double>>> of_nodes;
-
-    void miss(MissedReason reason, std::size_t count, const std::string& detail);
-    [[nodiscard]] std::size_t missed_count() const;
 };
+
+// Parts of a log line: ", posted +120 ms" and "; missed 2: code (detail)". Empty if there is nothing to report.
+[[nodiscard]] std::string describe_step(const char* step, const std::optional<Duration>& when);
+[[nodiscard]] std::string describe_missed(const BasicReport& report);
 
 // One line for people: "slot 5 (epoch 0): block-proposal 1 of 1, block 0x.. from node 2 worth 0.05 ETH, decided +120 ms, ...".
 [[nodiscard]] std::string describe(const DutyReport& report);

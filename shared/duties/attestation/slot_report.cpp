@@ -1,15 +1,8 @@
 #include "shared/duties/attestation/slot_report.hpp"
 
-#include <cmath>
-
 namespace holdfast::duties {
 
 namespace {
-
-std::string offset(Duration duration) {
-    const long long ms = std::llround(to_ms(duration));
-    return (ms < 0 ? "" : "+") + std::to_string(ms) + " ms";
-}
 
 std::string nodes(std::size_t count) { return std::to_string(count) + (count == 1 ? " node" : " nodes"); }
 
@@ -27,25 +20,6 @@ std::string what_became(const SlotReport& report) {
 
 }  // namespace
 
-void SlotReport::miss(MissedReason reason, std::size_t count, const std::string& detail) {
-    if (count == 0) return;
-    MissedDuties& entry = missed[reason];
-    if (entry.count == 0) entry.detail = detail;
-    entry.count += count;
-}
-
-void SlotReport::miss(MissedReason reason, const ValidatorNames& validators, const std::string& detail) {
-    if (validators.count() == 0) return;
-    miss(reason, validators.count(), detail);
-    missed[reason].validators.add(validators);
-}
-
-std::size_t SlotReport::missed_count() const {
-    std::size_t sum = 0;
-    for (const auto& [reason, entry] : missed) sum += entry.count;
-    return sum;
-}
-
 std::string describe(const SlotReport& report) {
     std::string line = "slot " + to_string(report.slot) + " (epoch " + to_string(report.epoch) + "): " + what_became(report);
     if (report.vote) {
@@ -56,24 +30,20 @@ std::string describe(const SlotReport& report) {
     if (report.adopted) {
         // Neither a head event nor a decision of ours.
     } else if (report.head_event && report.head_node) {
-        line += ", head event " + offset(*report.head_event) + " from node " + std::to_string(*report.head_node + 1);
+        line += describe_step("head event", report.head_event) + " from node " + std::to_string(*report.head_node + 1);
     } else {
-        line += ", no head event until " + offset(report.decided.value_or(report.deadline));
+        line += describe_step("no head event until", report.decided.value_or(report.deadline));
     }
-    if (report.vote && report.decided) line += ", decided " + offset(*report.decided) + " (" + how(*report.vote) + ")";
+    if (report.vote && report.decided) line += describe_step("decided", report.decided) + " (" + how(*report.vote) + ")";
     if (report.only_decided && report.gave_up) {
         line += ", no vote: " + std::string{code_of(report.gave_up->reason)} + " (" + report.gave_up->detail + ")";
     }
-    if (report.approved) line += ", approved " + offset(*report.approved);
-    if (report.posted) line += ", posted " + offset(*report.posted);
+    line += describe_step("approved", report.approved);
+    line += describe_step("posted", report.posted);
     if (report.waiting > 0) {
         line += "; " + std::to_string(report.waiting) + " signed, not yet accepted by a beacon node: " + report.waiting_for;
     }
-    for (const auto& [reason, entry] : report.missed) {
-        line += "; missed " + std::to_string(entry.count) + ": " + std::string{code_of(reason)} + " (" + entry.detail + ")";
-        line += entry.validators.suffix(", ");
-    }
-    return line;
+    return line + describe_missed(report);
 }
 
 std::string explain_lockout(Epoch needed, Epoch justified) {
