@@ -5,11 +5,7 @@
 #include <map>
 #include <utility>
 
-#include "shared/base/text.hpp"
 #include "shared/beacon/committees_encode.hpp"
-#include "shared/duties/fullest.hpp"
-#include "shared/duties/performing.hpp"
-#include "shared/duties/signed_proof.hpp"
 #include "shared/ethereum/containers.hpp"
 #include "shared/ethereum/signing_root.hpp"
 
@@ -24,7 +20,6 @@ using ethereum::schema::View;
 
 namespace {
 
-constexpr Duration kVoteStep = std::chrono::milliseconds{20};
 // Of so many committees of a slot all nodes are asked. They show whose aggregates are the fullest: others are asked for there.
 constexpr std::size_t kAskedOfAll = 2;
 
@@ -68,24 +63,6 @@ std::string fault_of(const Aggregate& aggregate, const Question& asked) {
 
 }  // namespace
 
-struct AggregationDuty::Work {
-    struct Committee {
-        CommitteeIndex index;
-        std::uint64_t length{0};
-        std::vector<Aggregator> aggregators;
-        Fullest<Aggregate> found;
-    };
-    Slot slot;
-    SteadyTime end;
-    DutyReport report;
-    ethereum::AttestationData data;
-    Root data_root;
-    std::vector<Committee> committees;
-    std::vector<Object> made;
-    std::size_t left{0};                // the gate was closed before they could be signed
-    std::optional<Counted> performing;  // from the first signature to the publication
-};
-
 AggregationDuty::AggregationDuty(DutyParts parts, const DutyBook& book, const SelectionProofs& proofs, VoteOf vote_of,
                                  DutyObserver observer)
     : parts_{std::move(parts)},
@@ -103,21 +80,20 @@ Task<void> AggregationDuty::perform(Slot slot) {
         const bool may = co_await wait_for_proofs(slot);
         if (!may) co_return;
     }
-    const WorkPtr work = begin(slot);
+    const std::shared_ptr<Round> round = begin(slot);
     // Keys that may sign only since the slot began (doppelganger detection has just cleared them) have no vote to aggregate.
     if (!somebody_votes && !vote_of_(slot)) co_return;
-    if (work->report.due == 0) co_return;
-    const std::optional<Obstacle> obstacle = find_obstacle(parts_, work->report, work->end);
-    if (obstacle) {
-        work->report.miss(obstacle->reason, work->report.due, obstacle->detail);
-    } else {
-        co_await aggregate(work);
+    if (round->report.due == 0) co_return;
+    std::function<std::optional<Root>(Slot)> root_of = std::bind_front(&AggregationDuty::data_root, this);
+    const std::optional<Root> root = co_await round->wait_for_root(std::move(root_of), "no attestation data was selected");
+    if (root) {
+        AggregateRules<Aggregate> rules = rules_for(*round, *root);
+        co_await round->fetch_and_sign(std::move(rules));
+        compare_nodes(*round);
+        round->summarize("committee", "attestation");
     }
-    work->performing.reset();
-    work->report.taken_over = work->report.taken_over || taken_over;
-    leave_to_others(work->report, work->left);
-    leave_to_the_one_before(work->report);
-    finish_report(work->report, observer_);
+    if (!round->signed_messages.empty()) co_await publish(*round);
+    round->finish(taken_over, observer_);
 }
 
 // Who stood by begins to sign them when its gate opens. False if it doesn't as long as the slot is good for that.
@@ -125,188 +101,81 @@ Task<bool> AggregationDuty::wait_for_proofs(Slot slot) {
     DutyReport report = begin_report(parts_, DutyKind::kAggregation, slot, parts_.nodes.spec().aggregate_due(slot));
     const SteadyTime end = last_moment(parts_, slot);
     const bool may = co_await wait_to_perform(parts_, report, end);
-    while (may && proofs_.left_to_other(slot) && parts_.clock.steady() < end) co_await sleep_for(parts_.clock, kVoteStep);
+    while (may && proofs_.left_to_other(slot) && parts_.clock.steady() < end)
+        co_await sleep_for(parts_.clock, kAggregatorPollInterval);
     co_return may;
 }
 
-AggregationDuty::WorkPtr AggregationDuty::begin(Slot slot) const {
-    auto work = std::make_shared<Work>();
-    work->slot = slot;
-    work->end = last_moment(parts_, slot);
-    work->report = begin_report(parts_, DutyKind::kAggregation, slot, parts_.nodes.spec().aggregate_due(slot));
-    std::map<CommitteeIndex, Work::Committee> committees;
+std::shared_ptr<AggregationDuty::Round> AggregationDuty::begin(Slot slot) {
+    DutyReport report = begin_report(parts_, DutyKind::kAggregation, slot, parts_.nodes.spec().aggregate_due(slot));
+    auto round = std::make_shared<Round>(parts_, tasks_, performing_, std::move(report));
     for (const AttesterDuty& duty : book_.at(slot)) {
         if (!proofs_.aggregates(duty)) continue;
-        Work::Committee& committee = committees[duty.committee_index];
-        committee.index = duty.committee_index;
-        committee.length = duty.committee_length;
-        committee.aggregators.push_back({duty.key, duty.validator_index, *proofs_.proof(slot, duty.key)});
-        ++work->report.due;
-        work->report.validators.add(duty.validator_index);
+        const Aggregator aggregator{duty.key, duty.validator_index, *proofs_.proof(slot, duty.key)};
+        round->add(duty.committee_index.value, duty.committee_length, aggregator);
+        round->report.validators.add(duty.validator_index);
     }
-    for (auto& [index, committee] : committees) work->committees.push_back(std::move(committee));
-    return work;
+    return round;
 }
 
-Task<void> AggregationDuty::aggregate(WorkPtr work) {
-    const bool may = co_await wait_to_perform(parts_, work->report, work->end);
-    if (!may) {
-        work->left = work->report.due;
-        co_return;
-    }
-    const bool voted = co_await wait_for_vote(work);
-    if (!voted) {
-        work->report.miss(MissedReason::kNoVote, work->report.due, "no attestation data was selected");
-        co_return;
-    }
-    const AggregateSteps steps = steps_of(work);
-    co_await parts_.agreement->aggregates(steps, tasks_);
-    compare_nodes(*work);
-    note(*work);
-    if (!work->made.empty()) co_await publish(work);
+std::optional<Root> AggregationDuty::data_root(Slot slot) const {
+    const std::optional<ethereum::AttestationData> data = vote_of_(slot);
+    if (!data) return std::nullopt;
+    return ethereum::ssz::hash_tree_root(*data);
 }
 
-void AggregationDuty::compare_nodes(const Work& work) {
+AggregateRules<Aggregate> AggregationDuty::rules_for(const Round& round, const Root& root) const {
+    const Slot slot = round.report.slot;
+    const ethereum::ForkName fork = parts_.fork_of(slot);
+    const ethereum::TypeTablePtr table = parts_.nodes.types();
+    const ethereum::BlockTypes& types = table->of(fork);
+    std::map<std::uint64_t, Question> questions;
+    for (const Round::Committee& committee : round.committees) {
+        questions[committee.index] = {fork, types.attestation, slot, root, CommitteeIndex{committee.index}, committee.size};
+    }
+    AggregateRules<Aggregate> rules;
+    rules.request = [this, slot, root, end = round.end](std::uint64_t committee, std::size_t node) {
+        return parts_.nodes.node(node).aggregate(slot, CommitteeIndex{committee}, root, end);
+    };
+    rules.first_node = [this](std::size_t position) { return position >= kAskedOfAll ? fullest_node_ : std::nullopt; };
+    rules.from_object = [fork](Object object) {
+        const std::size_t votes = count_set_bits(object.find({"aggregation_bits"}).bytes) - 1;
+        return Aggregate{fork, std::move(object), votes};
+    };
+    // Nothing is signed for a committee in which we know of no aggregator.
+    rules.fault = [questions = std::move(questions)](std::uint64_t committee, const Aggregate& aggregate) {
+        const auto question = questions.find(committee);
+        return question == questions.end() ? std::string{} : fault_of(aggregate, question->second);
+    };
+    rules.kind = signing::MessageKind::kAggregateAndProof;
+    rules.domain = ethereum::kDomainAggregateAndProof;
+    rules.type = types.attestation;
+    rules.proof_type = types.aggregate_and_proof;
+    rules.signed_type = types.signed_aggregate_and_proof;
+    return rules;
+}
+
+void AggregationDuty::compare_nodes(const Round& round) {
     std::map<std::size_t, std::size_t> votes;
-    for (std::size_t i = 0; i < std::min(kAskedOfAll, work.committees.size()); ++i) {
-        for (const auto& [node, count] : work.committees[i].found.votes_of) votes[node] += count;
+    for (std::size_t i = 0; i < std::min(kAskedOfAll, round.committees.size()); ++i) {
+        for (const auto& [node, count] : round.committees[i].found.votes_of) votes[node] += count;
     }
     const auto most = std::ranges::max_element(votes, {}, &std::pair<const std::size_t, std::size_t>::second);
     fullest_node_ = most == votes.end() ? std::nullopt : std::optional{most->first};
 }
 
-Task<bool> AggregationDuty::wait_for_vote(WorkPtr work) {
-    std::optional<ethereum::AttestationData> vote = vote_of_(work->slot);
-    while (!vote && parts_.clock.steady() < work->end) {
-        co_await sleep_for(parts_.clock, kVoteStep);
-        vote = vote_of_(work->slot);
-    }
-    if (!vote) co_return false;
-    work->data = *vote;
-    work->data_root = ethereum::ssz::hash_tree_root(*vote);
-    co_return true;
-}
-
-AggregateSteps AggregationDuty::steps_of(const WorkPtr& work) {
-    using Encoded = AggregateSteps::Encoded;
-    AggregateSteps steps;
-    steps.kind = DutyKind::kAggregation;
-    steps.slot = work->slot;
-    steps.end = work->end;
-    std::map<std::uint64_t, Question> questions;
-    const ethereum::ForkName fork = parts_.fork_of(work->slot);
-    const ethereum::schema::TypePtr type = parts_.nodes.types()->of(fork).attestation;
-    for (const Work::Committee& committee : work->committees) {
-        const std::uint64_t index = committee.index.value;
-        steps.committees.push_back(index);
-        questions.emplace(index, Question{fork, type, work->slot, work->data_root, committee.index, committee.length});
-    }
-    const auto read = [fork, type](const Encoded& bytes) -> std::optional<Aggregate> {
-        Result<Object> object = Object::make(type, bytes);
-        if (!object) return std::nullopt;
-        Aggregate aggregate{fork, std::move(object).value(), 0};
-        aggregate.votes = count_set_bits(aggregate.object.find({"aggregation_bits"}).bytes) - 1;
-        return aggregate;
-    };
-    steps.find = [this, work](std::size_t position, SteadyTime until) { return find(work, position, until); };
-    steps.candidate = [work](std::size_t position) {
-        const std::optional<Aggregate>& best = work->committees[position].found.best;
-        return best ? &best->object.bytes : nullptr;
-    };
-    // Nothing is signed for a committee in which we know of no aggregator.
-    steps.is_valid = [questions = std::move(questions), read](std::uint64_t committee, const Encoded& bytes) {
-        const auto question = questions.find(committee);
-        const std::optional<Aggregate> aggregate = read(bytes);
-        return aggregate && (question == questions.end() || fault_of(*aggregate, question->second).empty());
-    };
-    steps.replace = [work, read](std::size_t position, const Encoded* bytes, std::string_view why_not) {
-        Fullest<Aggregate>& found = work->committees[position].found;
-        found.best = bytes == nullptr ? std::nullopt : read(*bytes);
-        if (!why_not.empty()) found.why_not = why_not;
-    };
-    steps.sign = [this, work](std::size_t position) { return sign_all(work, position); };
-    return steps;
-}
-
-Task<void> AggregationDuty::find(WorkPtr work, std::size_t place, SteadyTime until) {
-    Work::Committee& committee = work->committees[place];
-    const ethereum::ForkName fork = parts_.fork_of(work->slot);
-    const Question question{
-        fork, parts_.nodes.types()->of(fork).attestation, work->slot, work->data_root, committee.index, committee.length};
-    RetryingRequest<Aggregate>::Send ask = [this, question, end = work->end](std::size_t node) {
-        return parts_.nodes.node(node).aggregate(question.slot, question.committee, question.data_root, end);
-    };
-    std::function<std::string(const Aggregate&)> fault = [question](const Aggregate& given) {
-        return fault_of(given, question);
-    };
-    FullestSettings settings;
-    settings.full = static_cast<std::size_t>(committee.length);
-    settings.wait = answer_wait(parts_);
-    settings.again = ask_again(parts_);
-    settings.end = until;
-    if (place >= kAskedOfAll) settings.first = fullest_node_;
-    committee.found = co_await ask_for_fullest<Aggregate>(parts_, std::move(ask), std::move(fault), settings);
-}
-
-Task<void> AggregationDuty::sign_all(WorkPtr work, std::size_t place) {
-    Work::Committee& committee = work->committees[place];
-    const std::size_t count = committee.aggregators.size();
-    if (!committee.found.best) {
-        work->report.miss(MissedReason::kNoAggregate, count, committee.found.why_not);
-        co_return;
-    }
-    if (!parts_.may_perform(work->slot)) {
-        work->left += count;
-        co_return;
-    }
-    if (!work->performing) work->performing.emplace(performing_);
-    SideBySide aggregators{tasks_};
-    for (std::size_t i = 0; i < count; ++i) aggregators.add("aggregator", sign(work, place, i));
-    co_await aggregators.join();
-}
-
-Task<void> AggregationDuty::sign(WorkPtr work, std::size_t place, std::size_t which) {
-    const Work::Committee& committee = work->committees[place];
-    const ethereum::TypeTablePtr table = parts_.nodes.types();
-    const ethereum::BlockTypes& types = table->of(parts_.fork_of(work->slot));
-    ProofTypes form{signing::MessageKind::kAggregateAndProof, ethereum::kDomainAggregateAndProof, types.aggregate_and_proof,
-                    types.signed_aggregate_and_proof};
-    std::optional<Object> made =
-        co_await sign_proof(parts_, work->report, std::move(form), committee.aggregators[which], committee.found.best->object);
-    if (made) work->made.push_back(std::move(*made));
-}
-
-Task<void> AggregationDuty::publish(WorkPtr work) {
-    const std::size_t count = work->made.size();
-    const ethereum::ForkName fork = parts_.fork_of(work->slot);
+Task<void> AggregationDuty::publish(Round& round) {
+    const std::size_t count = round.signed_messages.size();
+    const ethereum::ForkName fork = parts_.fork_of(round.report.slot);
     constexpr std::size_t kPerRequest = 16;  // Grandine rejects a longer list
     std::vector<beacon::Posting> requests;
     for (std::size_t from = 0; from < count; from += kPerRequest) {
-        const auto part = std::span{work->made}.subspan(from, std::min(kPerRequest, count - from));
+        const auto part = std::span{round.signed_messages}.subspan(from, std::min(kPerRequest, count - from));
         requests.push_back(
             beacon::posting(&BeaconNode::publish_aggregates, beacon::encode_objects({part.begin(), part.end()}), fork));
     }
     beacon::Posting post = beacon::in_parts(std::move(requests), kPerRequest, count);
-    co_await publish_list(parts_, work->report, std::move(post), count);
-}
-
-// For people: how full the aggregates are.
-void AggregationDuty::note(Work& work) const {
-    std::size_t votes = 0;
-    std::uint64_t possible = 0;
-    for (const Work::Committee& committee : work.committees) {
-        if (!committee.found.best) continue;
-        votes += committee.found.best->votes;
-        possible += committee.length;
-        if (!work.report.of_nodes.empty()) continue;
-        for (const auto& [node, count] : committee.found.votes_of) {
-            work.report.of_nodes.emplace_back(node, std::pair{static_cast<double>(count), 0.0});
-        }
-    }
-    if (possible == 0) return;
-    work.report.decided = since_start_of(parts_, work.slot);
-    work.report.what = count_text(work.committees.size(), "committee") + " with " + std::to_string(votes) + " of " +
-                       count_text(possible, "attestation");
+    co_await publish_list(parts_, round.report, std::move(post), count);
 }
 
 Task<void> AggregationDuty::stop() {

@@ -3,7 +3,7 @@
 // Specification: consensus-specs, phase0/validator.md, "Attestation aggregation"; electra/validator.md.
 #pragma once
 
-#include "shared/duties/agreement/agreement.hpp"
+#include "shared/duties/agreement/aggregator_round.hpp"
 #include "shared/duties/attestation/duty_book.hpp"
 #include "shared/duties/attestation/selection_proofs.hpp"
 #include "shared/duties/duty_parts.hpp"
@@ -28,8 +28,7 @@ public:
     Task<void> stop();
 
 private:
-    struct Work;
-    using WorkPtr = std::shared_ptr<Work>;
+    using Round = AggregatorRound<beacon::Aggregate>;
 
     DutyParts parts_;
     const DutyBook& book_;
@@ -41,16 +40,11 @@ private:
     TaskGroup tasks_;
 
     Task<bool> wait_for_proofs(Slot slot);
-    [[nodiscard]] WorkPtr begin(Slot slot) const;
-    Task<void> aggregate(WorkPtr work);
-    void compare_nodes(const Work& work);
-    Task<bool> wait_for_vote(WorkPtr work);
-    [[nodiscard]] AggregateSteps steps_of(const WorkPtr& work);
-    Task<void> find(WorkPtr work, std::size_t committee, SteadyTime until);
-    Task<void> sign_all(WorkPtr work, std::size_t committee);
-    Task<void> sign(WorkPtr work, std::size_t committee, std::size_t aggregator);
-    Task<void> publish(WorkPtr work);
-    void note(Work& work) const;
+    [[nodiscard]] std::shared_ptr<Round> begin(Slot slot);
+    [[nodiscard]] std::optional<Root> data_root(Slot slot) const;
+    [[nodiscard]] AggregateRules<beacon::Aggregate> rules_for(const Round& round, const Root& root) const;
+    void compare_nodes(const Round& round);
+    Task<void> publish(Round& round);
 };
 
 }  // namespace holdfast::duties

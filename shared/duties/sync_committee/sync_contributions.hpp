@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "shared/base/task_group.hpp"
-#include "shared/duties/agreement/agreement.hpp"
+#include "shared/duties/agreement/aggregator_round.hpp"
 #include "shared/duties/duty_parts.hpp"
 #include "shared/duties/duty_report.hpp"
 #include "shared/duties/sync_committee/sync_members.hpp"
@@ -33,8 +33,7 @@ public:
     [[nodiscard]] bool idle() const { return performing_ == 0; }
 
 private:
-    struct Work;
-    using WorkPtr = std::shared_ptr<Work>;
+    using Round = AggregatorRound<beacon::SyncContribution>;
     using Place = std::pair<std::uint64_t, PublicKey>;  // in which subcommittee
 
     DutyParts parts_;
@@ -47,15 +46,8 @@ private:
 
     [[nodiscard]] const std::vector<beacon::SyncDuty>& members_at(Slot slot) const;
     Task<void> prove(Slot slot, std::uint64_t subcommittee, std::vector<PublicKey> keys);
-    [[nodiscard]] WorkPtr begin(Slot slot) const;
-    Task<void> contribute(WorkPtr work);
-    Task<bool> wait_for_block(WorkPtr work);
-    [[nodiscard]] AggregateSteps steps_of(const WorkPtr& work);
-    Task<void> find(WorkPtr work, std::size_t subcommittee, SteadyTime until);
-    Task<void> sign_all(WorkPtr work, std::size_t subcommittee);
-    Task<void> sign(WorkPtr work, std::size_t subcommittee, std::size_t aggregator);
-    Task<void> publish(WorkPtr work);
-    void note(Work& work) const;
+    [[nodiscard]] std::shared_ptr<Round> begin(Slot slot);
+    [[nodiscard]] AggregateRules<beacon::SyncContribution> rules_for(const Round& round, const Root& block) const;
 };
 
 }  // namespace holdfast::duties
