@@ -29,33 +29,23 @@ Duration import_lag_max(const DutyParts& parts) { return parts.nodes.spec().slot
 
 AttesterDutiesService::AttesterDutiesService(const DutyParts& parts, std::function<const Validators&()> validators,
                                              AttesterDutiesOptions options)
-    : parts_{parts},
-      validators_{std::move(validators)},
-      options_{options},
-      book_{parts.nodes.spec().slots_per_epoch()},
-      unknown_{parts.clock, "attester duties", duties_due(parts.slots, parts.nodes.spec())},
-      again_{options.refetch_min} {}
+    : DutyFetcher{parts, std::move(validators), options, "attester duties"}, book_{parts.nodes.spec().slots_per_epoch()} {}
 
-Task<void> AttesterDutiesService::run() {
-    Duration pause = options_.retry_min;
-    for (;;) {
-        // An attestation that finds no data ends with its slot, and its duties are then reported as missed.
-        forget_before(parts_.epoch_of(Slot{now().value - std::min<std::uint64_t>(now().value, 1)}));
-        const bool all = co_await fetch_all();
-        if (!looked_ && parts_.policy.keep_previous_epoch) co_await fetch_last();
-        looked_ = true;
-        pause = all ? options_.retry_min : std::min<Duration>(pause * 2, options_.retry_max);
-        co_await tell_aggregators();
-        // At least once a slot, for a wall clock that is set meanwhile.
-        const Duration at_most = all ? parts_.nodes.spec().slot_duration() : pause;
-        co_await wake_.wait_until(parts_.clock, next_look(parts_, at_most, again_, options_.retry_min));
-    }
+Task<SteadyTime> AttesterDutiesService::update() {
+    // An attestation that finds no data ends with its slot, and its duties are then reported as missed.
+    forget_before(parts_.epoch_of(Slot{now().value - std::min<std::uint64_t>(now().value, 1)}));
+    const bool all = co_await fetch_all();
+    if (!looked_ && parts_.policy.keep_previous_epoch) co_await fetch_last();
+    looked_ = true;
+    adjust_pause(all);
+    co_await tell_aggregators();
+    co_return next_urgent_update(all);
 }
 
 void AttesterDutiesService::forget_before(Epoch epoch) {
     const bool keeps_last = parts_.policy.keep_previous_epoch && epoch.value > 0;
     book_.forget_before(keeps_last ? Epoch{epoch.value - 1} : epoch);
-    again_.forget_before(epoch);
+    refetching_.forget_before(epoch);
     unknown_.forget_before(epoch);
     complete_.erase(complete_.begin(), complete_.lower_bound(epoch));
     fetched_.erase(fetched_.begin(), fetched_.lower_bound(epoch));
@@ -95,10 +85,7 @@ Task<bool> AttesterDutiesService::fetch_all() {
 }
 
 bool AttesterDutiesService::on_head(const beacon::HeadEvent& event) {
-    const std::optional<SteadyTime> before = again_.next();
-    const bool moved = again_.on_head(parts_.epoch_of(event.slot), event);
-    // A head shows that a node works again, so missing duties need not wait for the next retry.
-    if (again_.next() != before || !book_.knows(parts_.epoch_of(now()))) wake_.raise();
+    const bool moved = follow_head(event, !book_.knows(current_epoch()));
     note_named(event.block, parts_.epoch_of(event.slot), event.previous_duty_dependent_root);
     note_named(event.block, parts_.epoch_of(event.slot) + 1, event.current_duty_dependent_root);
     return moved;
@@ -136,9 +123,9 @@ Task<bool> AttesterDutiesService::wait_until_valid(Epoch epoch, Root block, Stea
     if (validators_().empty() || !is_void(epoch, block)) co_return true;
     Duration pause{};
     while (is_void(epoch, block) && parts_.clock.steady() < until) {
-        if (fetching_ != epoch) again_.schedule(epoch, parts_.clock.steady() + pause);
+        if (fetching_ != epoch) refetching_.schedule(epoch, parts_.clock.steady() + pause);
         pause = import_lag_max(parts_) / 4;
-        wake_.raise();
+        wake();
         co_await changed_.wait_until(parts_.clock, until);
     }
     co_return !is_void(epoch, block);
@@ -146,7 +133,7 @@ Task<bool> AttesterDutiesService::wait_until_valid(Epoch epoch, Root block, Stea
 
 void AttesterDutiesService::on_validators_changed() {
     changed();
-    wake_.raise();
+    wake();
 }
 
 // Some may have been held back while their duties were asked for.
@@ -166,21 +153,21 @@ void AttesterDutiesService::changed() {
 
 void AttesterDutiesService::on_aggregators_known(Slot slot) {
     aggregators_known_.insert(slot);
-    if (slot <= now() + kNearSlots) wake_.raise();
+    if (slot <= now() + kNearSlots) wake();
 }
 
 Result<void> AttesterDutiesService::put(AttesterDuties duties, bool confirm) {
     const Epoch epoch = duties.epoch;
     HOLDFAST_TRY(book_.put(std::move(duties), validators_()));
-    again_.known(epoch, book_.dependent_root(epoch));
-    if (confirm) again_.schedule(epoch, parts_.clock.steady());
+    refetching_.known(epoch, book_.dependent_root(epoch));
+    if (confirm) refetching_.schedule(epoch, parts_.clock.steady());
     changed();
     return success();
 }
 
 bool AttesterDutiesService::needs(Epoch epoch) const {
     if (validators_().empty()) return false;
-    if (again_.due(epoch, parts_.clock.steady())) return true;
+    if (refetching_.due(epoch, parts_.clock.steady())) return true;
     if (complete_.contains(epoch)) return false;
     // At the start both are wanted at once; later on the next epoch's can wait until this one's first block is out.
     const bool waits = epoch > parts_.epoch_of(now()) && looked_;
@@ -193,7 +180,7 @@ Task<bool> AttesterDutiesService::fetch(Epoch epoch) {
     std::vector<ValidatorIndex> indices = sorted_indices(asked);
     const SteadyTime deadline = parts_.clock.steady() + options_.call_timeout;
     const SteadyTime begun = parts_.clock.steady();
-    again_.asked(epoch, begun);
+    refetching_.asked(epoch, begun);
     fetching_ = epoch;
     Result<AttesterDuties> duties =
         co_await parts_.nodes.first(&BeaconNode::attester_duties, deadline, epoch, std::move(indices));
@@ -206,10 +193,10 @@ Task<bool> AttesterDutiesService::fetch(Epoch epoch) {
     if (!taken) {
         unknown_.missing(epoch, taken.error().message);
         // What is known stays in use meanwhile, but it must be fetched again.
-        if (again) again_.schedule(epoch, parts_.clock.steady() + options_.retry_min);
+        if (again) refetching_.schedule(epoch, parts_.clock.steady() + options_.retry_min);
         co_return false;
     }
-    again_.known(epoch, book_.dependent_root(epoch));
+    refetching_.known(epoch, book_.dependent_root(epoch));
     fetched_.insert_or_assign(epoch, begun);
     asked_all_.erase(epoch);
     changed();

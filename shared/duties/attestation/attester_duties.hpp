@@ -12,26 +12,17 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <unordered_map>
 
 #include "shared/base/notifier.hpp"
 #include "shared/duties/attestation/duty_book.hpp"
-#include "shared/duties/duty_parts.hpp"
-#include "shared/duties/unknown_duties.hpp"
+#include "shared/duties/duty_fetcher.hpp"
 
 namespace holdfast::duties {
 
-struct AttesterDutiesOptions {
-    Duration retry_min{std::chrono::milliseconds{250}};
-    Duration retry_max{std::chrono::seconds{5}};
-    Duration call_timeout{std::chrono::seconds{10}};
-    Duration refetch_min{};  // between two fetches because of head events; the engine gives a quarter of a slot
-};
+using AttesterDutiesOptions = DutyFetcherOptions;
 
-class AttesterDutiesService {
+class AttesterDutiesService final : public DutyFetcher {
 public:
-    using Validators = std::unordered_map<PublicKey, ValidatorIndex>;
-
     struct Hooks {
         // Whether it is known that a validator aggregates. Until it is told, none does.
         std::function<bool(const beacon::AttesterDuty&)> aggregates;
@@ -43,12 +34,8 @@ public:
     AttesterDutiesService(const DutyParts& parts, std::function<const Validators&()> validators, AttesterDutiesOptions options);
     void use(Hooks hooks) { hooks_ = std::move(hooks); }
 
-    // Fetches what is missing, for ever; ends by cancellation.
-    Task<void> run();
     // Others are active than before: drops duties of those who aren't, and fetches those of who has become it.
     void on_validators_changed();
-    // Retries failed requests now.
-    void wake() { wake_.raise(); }
     // It is known now who aggregates in `slot`: the nodes are told.
     void on_aggregators_known(Slot slot);
     // What is known otherwise: kept from an earlier run, or said by most nodes. As DutyBook::put(). `confirm`: it is asked for
@@ -80,16 +67,10 @@ private:
         SteadyTime since;  // when a head first named it
     };
 
-    DutyParts parts_;
-    std::function<const Validators&()> validators_;
-    AttesterDutiesOptions options_;
     DutyBook book_;
     std::set<Epoch> complete_;
     std::map<Epoch, Validators> left_out_;  // of complete epochs: who has no duty in them
     std::map<Epoch, Slot> asked_all_;       // when all nodes were asked for those
-    UnknownDuties unknown_;
-    WorkSignal wake_;
-    Refetching again_;
     std::deque<Named> named_;
     std::map<Epoch, SteadyTime> fetched_;  // when the last successful request began
     std::optional<Epoch> fetching_;
@@ -98,7 +79,7 @@ private:
     std::set<Slot> aggregators_known_;  // that nodes are still to be told of
     bool looked_{false};                // run() has fetched what it could at its start
 
-    [[nodiscard]] Slot now() const { return parts_.slots.slot_at(parts_.clock.now()); }
+    Task<SteadyTime> update() override;
     [[nodiscard]] bool needs(Epoch epoch) const;
     void note_named(const Root& block, Epoch epoch, const Root& dependent_root);
     [[nodiscard]] bool is_void(Epoch epoch, const Root& block) const;

@@ -36,37 +36,25 @@ void add_left_out(ProposerDuties& duties, const ProposerDuties& before) {
 }  // namespace
 
 DutyOutlook::DutyOutlook(const DutyParts& parts, std::function<const Validators&()> validators, DutyOutlookOptions options)
-    : parts_{parts},
-      validators_{std::move(validators)},
-      options_{std::move(options)},
-      again_{options_.refetch_min},
-      unknown_{parts.clock, "proposer duties", duties_due(parts.slots, parts.nodes.spec())} {}
+    : DutyFetcher{parts, std::move(validators), options, "proposer duties"},
+      on_change_{std::move(options.on_change)},
+      only_ours_{options.only_ours} {}
 
-Task<void> DutyOutlook::run() {
-    Duration pause = options_.retry_min;
-    for (;;) {
-        forget_before(parts_.epoch_of(now()));
-        const bool all = co_await ask_all();
-        pause = all ? options_.retry_min : std::min<Duration>(pause * 2, options_.retry_max);
-        // At least once a slot, for a wall clock that is set meanwhile.
-        const Duration at_most = all ? parts_.nodes.spec().slot_duration() : pause;
-        co_await wake_.wait_until(parts_.clock, next_look(parts_, at_most, again_, options_.retry_min));
-    }
+Task<SteadyTime> DutyOutlook::update() {
+    forget_before(current_epoch());
+    const bool all = co_await ask_all();
+    adjust_pause(all);
+    co_return next_urgent_update(all);
 }
 
 void DutyOutlook::forget_before(Epoch epoch) {
     known_.erase(known_.begin(), known_.lower_bound(epoch));
-    again_.forget_before(epoch);
+    refetching_.forget_before(epoch);
     unknown_.forget_before(epoch);
     asked_all_.erase(asked_all_.begin(), asked_all_.lower_bound(epoch));
 }
 
-void DutyOutlook::on_head(const beacon::HeadEvent& event) {
-    const std::optional<SteadyTime> before = again_.next();
-    again_.on_head(parts_.epoch_of(event.slot), event);
-    // A head shows that a node works again, so missing duties need not wait for the next retry.
-    if (again_.next() != before || !knows(parts_.epoch_of(now()))) wake_.raise();
-}
+void DutyOutlook::on_head(const beacon::HeadEvent& event) { follow_head(event, !knows(current_epoch())); }
 
 Result<void> DutyOutlook::put(ProposerDuties duties, bool confirm) {
     const Epoch epoch = duties.epoch;
@@ -76,10 +64,10 @@ Result<void> DutyOutlook::put(ProposerDuties duties, bool confirm) {
     if (before != known_.end()) add_left_out(duties, before->second.duties);
     const bool ahead = epoch > parts_.epoch_of(now());
     const bool may_change = parts_.nodes.spec().fork_at(epoch).name < ethereum::ForkName::kFulu;
-    again_.known(epoch, duties.dependent_root);
-    if (confirm) again_.schedule(epoch, parts_.clock.steady());
+    refetching_.known(epoch, duties.dependent_root);
+    if (confirm) refetching_.schedule(epoch, parts_.clock.steady());
     known_.insert_or_assign(epoch, Known{std::move(duties), ahead && may_change, ++versions_});
-    if (options_.on_change) options_.on_change();
+    if (on_change_) on_change_();
     return success();
 }
 
@@ -122,7 +110,7 @@ std::optional<Slot> DutyOutlook::next_proposal(Slot from) const {
 
 bool DutyOutlook::needs(Epoch epoch) const {
     const auto known = known_.find(epoch);
-    if (known == known_.end() || again_.due(epoch, parts_.clock.steady())) return true;
+    if (known == known_.end() || refetching_.due(epoch, parts_.clock.steady())) return true;
     return known->second.tentative && epoch <= parts_.epoch_of(now());
 }
 
@@ -131,7 +119,7 @@ bool DutyOutlook::may_ask_next() const {
     const Slot slot = now();
     const Epoch epoch = parts_.epoch_of(slot);
     if (parts_.before_genesis()) return false;
-    if (knows(epoch + 1)) return again_.due(epoch + 1, parts_.clock.steady());
+    if (knows(epoch + 1)) return refetching_.due(epoch + 1, parts_.clock.steady());
     if (!tried_next_ || parts_.epoch_of(*tried_next_) != epoch) {
         return !tried_next_ || parts_.clock.steady() >= quiet_from(parts_);
     }
@@ -160,7 +148,7 @@ Task<bool> DutyOutlook::ask_all() {
 // How many slots of `epoch` have no proposer, if it is known. Nobody makes the block of slot 0, so it needs none.
 std::size_t DutyOutlook::left_out(Epoch epoch) const {
     const auto known = known_.find(epoch);
-    if (known == known_.end() || options_.only_ours) return 0;
+    if (known == known_.end() || only_ours_) return 0;
     const std::size_t slots = parts_.nodes.spec().slots_per_epoch() - (epoch == Epoch{0} ? 1 : 0);
     return slots - std::min(slots, known->second.duties.duties.size());
 }
@@ -196,7 +184,7 @@ std::string DutyOutlook::not_known() const {
 }
 
 Task<bool> DutyOutlook::ask(Epoch epoch) {
-    again_.asked(epoch, parts_.clock.steady());
+    refetching_.asked(epoch, parts_.clock.steady());
     Result<ProposerDuties> answer = co_await parts_.nodes.proposer_duties(epoch, parts_.clock.steady() + options_.call_timeout);
     Result<void> taken = answer ? Result<void>{success()} : Result<void>{answer.error()};
     if (answer) {
@@ -213,7 +201,7 @@ Task<bool> DutyOutlook::ask(Epoch epoch) {
     if (ahead) log_debug("Cannot fetch the proposer duties of epoch {}: {}", epoch.value, taken.error().message);
     if (!ahead) unknown_.missing(epoch, taken.error().message);
     // What is known stays in use meanwhile, but it must be asked for again.
-    if (knows(epoch)) again_.schedule(epoch, parts_.clock.steady() + (ahead ? options_.retry_max : options_.retry_min));
+    if (knows(epoch)) refetching_.schedule(epoch, parts_.clock.steady() + (ahead ? options_.retry_max : options_.retry_min));
     co_return false;
 }
 

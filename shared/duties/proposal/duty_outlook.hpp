@@ -8,38 +8,25 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <unordered_map>
 #include <vector>
 
-#include "shared/base/notifier.hpp"
-#include "shared/duties/duty_parts.hpp"
-#include "shared/duties/unknown_duties.hpp"
+#include "shared/duties/duty_fetcher.hpp"
 
 namespace holdfast::duties {
 
-struct DutyOutlookOptions {
-    Duration retry_min{std::chrono::milliseconds{250}};
-    Duration retry_max{std::chrono::seconds{5}};
-    Duration call_timeout{std::chrono::seconds{10}};
-    Duration refetch_min{};             // between two fetches because of head events; the engine gives a quarter of a slot
+struct DutyOutlookOptions : DutyFetcherOptions {
     std::function<void()> on_change{};  // proposers of an epoch are known, or others than before
     bool only_ours{false};              // Charon omits the proposers outside its cluster
 };
 
-class DutyOutlook {
+class DutyOutlook final : public DutyFetcher {
 public:
-    using Validators = std::unordered_map<PublicKey, ValidatorIndex>;
-
     // `validators` says which of ours are active now. Everything passed must outlive the object.
     DutyOutlook(const DutyParts& parts, std::function<const Validators&()> validators, DutyOutlookOptions options);
 
-    // Keeps what is known up to date, for ever; ends by cancellation.
-    Task<void> run();
     // Has proposers asked for again when a head names another block than their epoch's duties stand on. Where nodes don't say
     // on which (v1 of the call): when a head names another one than the head before it.
     void on_head(const beacon::HeadEvent& event);
-    // Retries failed requests now.
-    void wake() { wake_.raise(); }
     // What is known otherwise: kept from an earlier run, or said by most nodes. Slots that it leaves out keep the proposer that
     // is known, if both stand on the same block. kMalformed, and nothing is changed, if a slot lies outside the epoch or is
     // there twice. `confirm`: it is asked for all the same.
@@ -67,18 +54,14 @@ private:
         std::uint64_t version{0};
     };
 
-    DutyParts parts_;
-    std::function<const Validators&()> validators_;
-    DutyOutlookOptions options_;
-    WorkSignal wake_;
+    std::function<void()> on_change_;
+    bool only_ours_;
     std::map<Epoch, Known> known_;
-    Refetching again_;
     std::map<Epoch, Slot> asked_all_;  // when all nodes were asked for what one has left out
-    UnknownDuties unknown_;
-    std::optional<Slot> tried_next_;  // when the next epoch was asked for: not every node gives it
+    std::optional<Slot> tried_next_;   // when the next epoch was asked for: not every node gives it
     std::uint64_t versions_{0};
 
-    [[nodiscard]] Slot now() const { return parts_.slots.slot_at(parts_.clock.now()); }
+    Task<SteadyTime> update() override;
     void forget_before(Epoch epoch);
     [[nodiscard]] bool needs(Epoch epoch) const;
     [[nodiscard]] bool may_ask_next() const;

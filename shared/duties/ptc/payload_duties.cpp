@@ -28,12 +28,10 @@ void add_member(std::vector<PtcDuty>& members, const PtcDuty& duty) {
 
 PayloadDutiesService::PayloadDutiesService(const DutyParts& parts, std::function<const Validators&()> validators,
                                            Duration call_timeout)
-    : parts_{parts},
-      validators_{std::move(validators)},
-      call_timeout_{call_timeout},
-      refetching_{parts.nodes.spec().slot_duration() / 4},
-      unknown_{parts.clock, "payload timeliness duties", duties_due(parts.slots, parts.nodes.spec())},
-      pause_{kPtcRetryMin} {}
+    : DutyFetcher{parts,
+                  std::move(validators),
+                  {kPtcRetryMin, kPtcRetryMax, call_timeout, parts.nodes.spec().slot_duration() / 4},
+                  "payload timeliness duties"} {}
 
 // Not cached: the fork may be scheduled while we run.
 std::optional<Epoch> PayloadDutiesService::fork() const {
@@ -43,27 +41,18 @@ std::optional<Epoch> PayloadDutiesService::fork() const {
     return std::nullopt;
 }
 
-Task<void> PayloadDutiesService::run() {
-    for (;;) {
-        const Epoch now = current_epoch();
-        epochs_.erase(epochs_.begin(), epochs_.lower_bound(now));
-        refetching_.forget_before(now);
-        unknown_.forget_before(now);
-        const std::optional<Epoch> fork = this->fork();
-        const std::vector<Epoch> epochs = parts_.epochs_ahead();
-        for (const Epoch epoch : epochs) {
-            if (fork && epoch >= *fork && needs(epoch)) co_await fetch(epoch);
-        }
-        // In the middle of a slot, when nothing else is due.
-        SteadyTime next = middle_of(parts_.slots.slot_at(parts_.clock.now()) + 1);
-        const std::optional<SteadyTime> due = refetching_.next();
-        if (due && !validators_().empty()) next = std::min(next, std::max(*due, parts_.clock.steady() + kPtcWakeMin));
-        co_await wake_.wait_until(parts_.clock, parts_.soon(next));
+Task<SteadyTime> PayloadDutiesService::update() {
+    const Epoch now = current_epoch();
+    epochs_.erase(epochs_.begin(), epochs_.lower_bound(now));
+    refetching_.forget_before(now);
+    unknown_.forget_before(now);
+    const std::optional<Epoch> fork = this->fork();
+    const std::vector<Epoch> epochs = parts_.epochs_ahead();
+    for (const Epoch epoch : epochs) {
+        if (fork && epoch >= *fork && needs(epoch)) co_await fetch(epoch);
     }
-}
-
-SteadyTime PayloadDutiesService::middle_of(Slot slot) const {
-    return parts_.start_of(slot) + parts_.nodes.spec().slot_duration() / 2;
+    // fetch() schedules its retries as refetches.
+    co_return next_mid_slot_update(/*succeeded=*/true, kPtcWakeMin);
 }
 
 void PayloadDutiesService::on_validators_changed() {
@@ -75,7 +64,7 @@ void PayloadDutiesService::on_validators_changed() {
             std::erase_if(members, [&ours](const PtcDuty& duty) { return !ours.contains(duty.key); });
         }
     }
-    wake_.raise();
+    wake();
 }
 
 bool PayloadDutiesService::needs(Epoch epoch) const {
@@ -95,13 +84,13 @@ Task<void> PayloadDutiesService::fetch(Epoch epoch) {
     if (!fetched) log_debug("Cannot fetch the payload timeliness duties of epoch {}: {}", epoch.value, fetched.error().message);
     const std::optional<SteadyTime> again = refetch_time(epoch, fetched.has_value());
     if (again) refetching_.schedule(epoch, *again);
-    pause_ = fetched || !current ? kPtcRetryMin : std::min<Duration>(pause_ * 2, kPtcRetryMax);
+    adjust_pause(fetched || !current);
 }
 
 // Empty if no refetch is needed.
 std::optional<SteadyTime> PayloadDutiesService::refetch_time(Epoch epoch, bool fetched) const {
     const Slot first = parts_.nodes.spec().first_slot(epoch);
-    const Slot next = parts_.slots.slot_at(parts_.clock.now()) + 1;
+    const Slot next = now() + 1;
     if (!fetched) return next > first ? parts_.clock.steady() + pause_ : middle_of(next);
     const auto known = epochs_.find(epoch);
     if (known == epochs_.end() || !known->second.members.empty()) return std::nullopt;
@@ -112,7 +101,7 @@ std::optional<SteadyTime> PayloadDutiesService::refetch_time(Epoch epoch, bool f
 // Duties take effect as soon as one node has returned them.
 Task<Result<void>> PayloadDutiesService::ask_nodes(Epoch epoch) {
     const Validators asked = validators_();
-    SteadyTime until = parts_.clock.steady() + call_timeout_;
+    SteadyTime until = parts_.clock.steady() + options_.call_timeout;
     const auto asking = parts_.nodes.each(&BeaconNode::ptc_duties, until, epoch, sorted_indices(asked));
     std::vector<Known> responses;
     std::string why;
@@ -191,10 +180,7 @@ std::string PayloadDutiesService::not_known() const {
 }
 
 void PayloadDutiesService::on_head(const beacon::HeadEvent& event) {
-    if (!fork()) return;
-    const std::optional<SteadyTime> before = refetching_.next();
-    refetching_.on_head(parts_.epoch_of(event.slot), event);
-    if (refetching_.next() != before) wake_.raise();
+    if (fork()) follow_head(event, /*missing=*/false);
 }
 
 }  // namespace holdfast::duties

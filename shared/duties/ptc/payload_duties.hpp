@@ -9,24 +9,17 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <unordered_map>
 #include <vector>
 
-#include "shared/base/notifier.hpp"
-#include "shared/duties/duty_parts.hpp"
-#include "shared/duties/unknown_duties.hpp"
+#include "shared/duties/duty_fetcher.hpp"
 
 namespace holdfast::duties {
 
-class PayloadDutiesService {
+class PayloadDutiesService final : public DutyFetcher {
 public:
-    using Validators = std::unordered_map<PublicKey, ValidatorIndex>;
-
     // `validators` returns our active validators. All arguments must outlive the object.
     PayloadDutiesService(const DutyParts& parts, std::function<const Validators&()> validators, Duration call_timeout);
 
-    // Keeps the duties up to date until cancelled.
-    Task<void> run();
     // Drops the duties of removed validators and fetches those of new ones.
     void on_validators_changed();
     // Schedules a refetch of duties whose dependent root differs from the head's.
@@ -43,18 +36,10 @@ private:
         std::map<Slot, std::vector<beacon::PtcDuty>> members;
     };
 
-    DutyParts parts_;
-    std::function<const Validators&()> validators_;
-    Duration call_timeout_;
-    WorkSignal wake_;
     std::map<Epoch, Known> epochs_;
-    Refetching refetching_;
-    UnknownDuties unknown_;
-    Duration pause_;  // before a failed request is retried
 
-    [[nodiscard]] Epoch current_epoch() const { return parts_.epoch_of(parts_.slots.slot_at(parts_.clock.now())); }
+    Task<SteadyTime> update() override;
     [[nodiscard]] std::optional<Epoch> fork() const;
-    [[nodiscard]] SteadyTime middle_of(Slot slot) const;
     [[nodiscard]] bool needs(Epoch epoch) const;
     Task<void> fetch(Epoch epoch);
     Task<Result<void>> ask_nodes(Epoch epoch);

@@ -24,43 +24,29 @@ std::uint64_t period_epochs(const ethereum::ChainSpec& spec) {
 
 SyncDutiesService::SyncDutiesService(const DutyParts& parts, std::function<const Validators&()> validators,
                                      SyncDutiesOptions options)
-    : parts_{parts},
-      validators_{std::move(validators)},
-      options_{options},
-      members_{period_epochs(parts.nodes.spec()), parts.nodes.types()->preset().sync_committee_size},
-      refetching_{Duration{}},
-      unknown_{parts.clock, "sync committee duties", duties_due(parts.slots, parts.nodes.spec())},
-      pause_{options.retry_min} {}
+    : DutyFetcher{parts, std::move(validators), options, "sync committee duties"},
+      members_{period_epochs(parts.nodes.spec()), parts.nodes.types()->preset().sync_committee_size} {}
 
 Task<void> SyncDutiesService::run() {
-    if (!members_.exist()) co_return;
-    std::optional<Epoch> subscribed;
-    for (;;) {
-        const Epoch now = current_epoch();
-        members_.forget_before(now);
-        refetching_.forget_before(members_.first_of_period(now));
-        unknown_.forget_before(now);
-        bool all = co_await ask(now);
-        if (subscribed != now || members_changed_) {
-            members_changed_ = false;
-            const bool sent = co_await subscribe(now);
-            if (sent) subscribed = now;
-            members_changed_ = members_changed_ || !sent;
-            all = all && sent;
-        }
-        pause_ = all ? options_.retry_min : std::min<Duration>(pause_ * 2, options_.retry_max);
-        co_await wake_.wait_until(parts_.clock, parts_.soon(next_wake(all)));
-    }
+    if (members_.exist()) co_await DutyFetcher::run();
 }
 
-// The middle of the next slot, when nothing else is due; earlier for retries and refetches.
-SteadyTime SyncDutiesService::next_wake(bool all) const {
-    const SteadyTime now = parts_.clock.steady();
-    const SteadyTime middle =
-        parts_.start_of(parts_.slots.slot_at(parts_.clock.now()) + 1) + parts_.nodes.spec().slot_duration() / 2;
-    const SteadyTime next = all ? middle : std::min(middle, now + pause_);
-    const std::optional<SteadyTime> due = refetching_.next();
-    return due && !validators_().empty() ? std::min(next, std::max(*due, now + options_.retry_min)) : next;
+// Refetches are scheduled under the first epoch of a period.
+Task<SteadyTime> SyncDutiesService::update() {
+    const Epoch now = current_epoch();
+    members_.forget_before(now);
+    refetching_.forget_before(members_.first_of_period(now));
+    unknown_.forget_before(now);
+    bool all = co_await ask(now);
+    if (subscribed_ != now || members_changed_) {
+        members_changed_ = false;
+        const bool sent = co_await subscribe(now);
+        if (sent) subscribed_ = now;
+        members_changed_ = members_changed_ || !sent;
+        all = all && sent;
+    }
+    adjust_pause(all);
+    co_return next_mid_slot_update(all, options_.retry_min);
 }
 
 void SyncDutiesService::on_validators_changed() {
@@ -70,7 +56,7 @@ void SyncDutiesService::on_validators_changed() {
         refetching_.schedule(members_.first_of_period(now), parts_.clock.steady());
         if (!parts_.before_genesis()) refetching_.schedule(members_.next_period(now), parts_.clock.steady());
     }
-    wake_.raise();
+    wake();
 }
 
 bool SyncDutiesService::needs(Epoch first) const {
