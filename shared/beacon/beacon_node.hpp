@@ -53,55 +53,55 @@ public:
     virtual Task<Result<Refusals>> publish_attestations(std::shared_ptr<const std::string> body, ethereum::ForkName fork,
                                                         SteadyTime deadline) = 0;
     // The types of this chain's blocks; before any of the calls below, which fail with kInvalidArgument without them.
-    virtual void use_types(ethereum::TypeTablePtr types);
+    virtual void use_types(ethereum::TypeTablePtr types) = 0;
 
-    // What is below, a node (or a stand-in in a test) may not offer: kNotFound. Bodies are rendered once for all nodes by the
-    // caller (the subject's `_encode.hpp`).
-    virtual Task<Result<ProducedBlock>> produce_block(BlockRequest request, SteadyTime deadline);
+    // What is below, a node may not offer: kNotFound. Bodies are rendered once for all nodes by the caller.
+    virtual Task<Result<ProducedBlock>> produce_block(BlockRequest request, SteadyTime deadline) = 0;
     // As SSZ; as JSON to a node that doesn't take it (415, or 406). 202 (broadcast, but not valid to the node) is a failure:
     // kRefused.
-    virtual Task<Result<BlockReceipt>> publish_block(std::shared_ptr<const SignedBlock> block, SteadyTime deadline);
-    virtual Task<Result<void>> publish_envelope(std::shared_ptr<const SignedEnvelope> envelope, SteadyTime deadline);
-    virtual Task<Result<ChainBlock>> block(std::string block_id, SteadyTime deadline);
-    virtual Task<Result<Aggregate>> aggregate(Slot slot, CommitteeIndex committee, Root data_root, SteadyTime deadline);
+    virtual Task<Result<BlockReceipt>> publish_block(std::shared_ptr<const SignedBlock> block, SteadyTime deadline) = 0;
+    virtual Task<Result<void>> publish_envelope(std::shared_ptr<const SignedEnvelope> envelope, SteadyTime deadline) = 0;
+    virtual Task<Result<ChainBlock>> block(std::string block_id, SteadyTime deadline) = 0;
+    virtual Task<Result<Aggregate>> aggregate(Slot slot, CommitteeIndex committee, Root data_root, SteadyTime deadline) = 0;
     virtual Task<Result<Refusals>> publish_aggregates(std::shared_ptr<const std::string> body, ethereum::ForkName fork,
-                                                      SteadyTime deadline);
-    virtual Task<Result<Refusals>> publish_sync_messages(std::shared_ptr<const std::string> body, SteadyTime deadline);
+                                                      SteadyTime deadline) = 0;
+    virtual Task<Result<Refusals>> publish_sync_messages(std::shared_ptr<const std::string> body, SteadyTime deadline) = 0;
     virtual Task<Result<SyncContribution>> sync_contribution(Slot slot, std::uint64_t subcommittee, Root block,
-                                                             SteadyTime deadline);
-    virtual Task<Result<Refusals>> publish_contributions(std::shared_ptr<const std::string> body, SteadyTime deadline);
-    virtual Task<Result<void>> subscribe_sync_committees(std::vector<SyncSubscription> subscriptions, SteadyTime deadline);
-    virtual Task<Result<void>> prepare_proposers(std::vector<ProposerPreparation> preparations, SteadyTime deadline);
-    virtual Task<Result<void>> register_validators(std::shared_ptr<const std::string> body, SteadyTime deadline);
-    virtual Task<Result<std::vector<Liveness>>> liveness(Epoch epoch, std::vector<ValidatorIndex> indices, SteadyTime deadline);
+                                                             SteadyTime deadline) = 0;
+    virtual Task<Result<Refusals>> publish_contributions(std::shared_ptr<const std::string> body, SteadyTime deadline) = 0;
+    virtual Task<Result<void>> subscribe_sync_committees(std::vector<SyncSubscription> subscriptions, SteadyTime deadline) = 0;
+    virtual Task<Result<void>> prepare_proposers(std::vector<ProposerPreparation> preparations, SteadyTime deadline) = 0;
+    virtual Task<Result<void>> register_validators(std::shared_ptr<const std::string> body, SteadyTime deadline) = 0;
+    virtual Task<Result<std::vector<Liveness>>> liveness(Epoch epoch, std::vector<ValidatorIndex> indices,
+                                                         SteadyTime deadline) = 0;
     // The three rewards calls make the node load a past state, which can take seconds. Attestation rewards exist from the
     // start of `epoch` + 2 on. `indices` must not be empty.
     virtual Task<Result<AttestationRewards>> attestation_rewards(Epoch epoch, std::vector<ValidatorIndex> indices,
-                                                                 SteadyTime deadline);
-    virtual Task<Result<BlockReward>> block_reward(Slot slot, SteadyTime deadline);
+                                                                 SteadyTime deadline) = 0;
+    virtual Task<Result<BlockReward>> block_reward(Slot slot, SteadyTime deadline) = 0;
     virtual Task<Result<std::vector<SyncReward>>> sync_rewards(Slot slot, std::vector<ValidatorIndex> indices,
-                                                               SteadyTime deadline);
+                                                               SteadyTime deadline) = 0;
     // `body` is encode_exit().
-    virtual Task<Result<void>> publish_exit(std::shared_ptr<const std::string> body, SteadyTime deadline);
+    virtual Task<Result<void>> publish_exit(std::shared_ptr<const std::string> body, SteadyTime deadline) = 0;
     // As far as the node says it.
-    virtual Task<Result<Leaving>> leaving(SteadyTime deadline);
+    virtual Task<Result<Leaving>> leaving(SteadyTime deadline) = 0;
     // From Gloas on.
-    virtual Task<Result<PtcDuties>> ptc_duties(Epoch epoch, std::vector<ValidatorIndex> indices, SteadyTime deadline);
-    virtual Task<Result<ethereum::PayloadAttestationData>> payload_attestation_data(Slot slot, SteadyTime deadline);
+    virtual Task<Result<PtcDuties>> ptc_duties(Epoch epoch, std::vector<ValidatorIndex> indices, SteadyTime deadline) = 0;
+    virtual Task<Result<ethereum::PayloadAttestationData>> payload_attestation_data(Slot slot, SteadyTime deadline) = 0;
     virtual Task<Result<Refusals>> publish_payload_attestations(std::shared_ptr<const std::string> body,
-                                                                ethereum::ForkName fork, SteadyTime deadline);
+                                                                ethereum::ForkName fork, SteadyTime deadline) = 0;
     // `body` is encode_builder_preferences().
     virtual Task<Result<void>> publish_builder_preferences(std::shared_ptr<const std::string> body, ethereum::ForkName fork,
-                                                           SteadyTime deadline);
+                                                           SteadyTime deadline) = 0;
     virtual Task<Result<void>> publish_preferences(std::shared_ptr<const std::string> body, ethereum::ForkName fork,
-                                                   SteadyTime deadline);
+                                                   SteadyTime deadline) = 0;
 
     // Head, reorganisation, slashing and payload events as they come, until the stream ends; returns why.
     virtual Task<Result<void>> follow_events(std::function<void(NodeEvent)> on_event) = 0;
 
     // Of a middleware only, which may wait for its other nodes. `shares` are of one kind, at least one; the answer may lack
     // some.
-    virtual Task<Result<std::vector<Selection>>> combine_selections(std::vector<Selection> shares, SteadyTime deadline);
+    virtual Task<Result<std::vector<Selection>>> combine_selections(std::vector<Selection> shares, SteadyTime deadline) = 0;
 };
 
 }  // namespace holdfast::beacon

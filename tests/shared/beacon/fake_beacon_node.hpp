@@ -17,7 +17,7 @@
 #include <vector>
 
 #include "shared/base/notifier.hpp"
-#include "shared/beacon/beacon_node.hpp"
+#include "tests/shared/beacon/stub_beacon_node.hpp"
 
 namespace holdfast::beacon::testing {
 
@@ -27,7 +27,7 @@ namespace holdfast::beacon::testing {
 // Genesis at the moment at which VirtualTime starts.
 [[nodiscard]] ethereum::Genesis chain_genesis();
 
-class FakeBeaconNode final : public BeaconNode {
+class FakeBeaconNode final : public StubBeaconNode {
 public:
     struct Behaviour {
         Duration delay{};

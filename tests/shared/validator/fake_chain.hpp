@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-#include "shared/beacon/beacon_node.hpp"
+#include "tests/shared/beacon/stub_beacon_node.hpp"
 #include "tests/shared/numbered.hpp"
 
 namespace holdfast::validator::testing {
@@ -106,7 +106,7 @@ struct FakeChain {
     }
 };
 
-class FakeNode : public beacon::BeaconNode {
+class FakeNode : public beacon::testing::StubBeaconNode {
 public:
     struct Sent {
         Slot slot;
