@@ -213,7 +213,7 @@ private:
     void hold(protection::Tenure tenure, std::string& row);
     void append_new_validators(std::size_t from, std::string& row) const;
 
-    // ledger_replay.cpp: false if it doesn't fit what came before.
+    // Replay: false if it doesn't fit what came before.
     template <class Change>
     bool change_each(const journal::Ids& ids, Change change);
     bool take(const journal::NewValidators& group);

@@ -94,6 +94,8 @@ private:
     template <class Mark>
     void log_refusals(const Question& question, const std::vector<PublicKey>& keys, const std::vector<Mark>& marks,
                       const Applied& applied);
+    Answer disputes(Question& question);
+    std::optional<Applied> refuse_disputed(const Question& question, const protection::AttestationRequest& request);
     // service_cluster.cpp
     Answer acquire(Question& question);
     Answer beat(Question& question);
@@ -102,15 +104,11 @@ private:
     Answer answer_status(Question& question);
     Answer health(Question& question);
     Answer metrics(Question& question);
-    // service_disputes.cpp
-    Answer disputes(Question& question);
-    std::optional<Applied> refuse_disputed(const Question& question, const protection::AttestationRequest& request);
-    // service_halts.cpp
+    // service_records.cpp
     Answer halt(Question& question);
     Answer lift(Question& question);
     Answer exchange_halts(Question& question);
     Answer halts(Question& question);
-    // service_records.cpp
     [[nodiscard]] ImportCommand make_import(std::vector<protection::MemberRecords::Entry> entries) const;
     Answer enrol(Question& question);
     Answer records_of_epoch(Question& question);
