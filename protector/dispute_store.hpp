@@ -1,5 +1,5 @@
-// The checkpoint disputes that this protector knows, in a file beside the database: older versions ignore that file and still
-// open the database. I/O thread only; the file is written on a worker thread.
+// The checkpoint disputes that this protector knows. They are in a file beside the database, so that a dispute survives when
+// the database is restored from a backup. I/O thread only; the file is written on a worker thread.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,6 @@
-// The halt records of this protector, in a file beside the database. Verdicts look only at the ledger's flag per key, which
-// this class keeps in step with the records; older versions ignore the file and still obey the flags. I/O thread only.
+// The halt records of this protector. They are in a file beside the database, so that a halt survives when the database is
+// restored from a backup. Verdicts look only at the ledger's flag per key, which this class keeps in step with the records.
+// I/O thread only.
 #pragma once
 
 #include <cstdint>
