@@ -12,8 +12,8 @@ holdfast_module(distributed
         partial_signatures/exchange.cpp partial_signatures/share_quorum.cpp partial_signatures/store.cpp
         partial_signatures/threshold_signer.cpp qbft/consensus.cpp qbft/leaders.cpp qbft/qbft_instance.cpp
         partial_signatures/participation_tracker.cpp p2p/inbox.cpp p2p/frame.cpp p2p/violations.cpp p2p/nodes_file.cpp
-        p2p/nodes_view.cpp p2p/outbox.cpp p2p/http_transport_inbound.cpp p2p/transport_metrics.cpp p2p/http_transport.cpp
-        p2p/transport_settings.cpp p2p/frame_filter.cpp p2p/routes.cpp p2p/http_transport_poll.cpp
+        p2p/nodes_view.cpp p2p/outbox.cpp p2p/transport_metrics.cpp p2p/http_transport.cpp
+        p2p/transport_settings.cpp p2p/frame_filter.cpp p2p/routes.cpp
         p2p/http_transport_status.cpp p2p/listen_file.cpp p2p/nodes_view_json.cpp p2p/participation_log.cpp
         dkg/added_validators.cpp reshare/history_transfer.cpp reshare/past_shares.cpp reshare/stop_receipt.cpp
         operations/operation_files.cpp operations/registrations.cpp operations/registration_store.cpp

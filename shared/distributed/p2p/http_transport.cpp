@@ -1,4 +1,3 @@
-// Start, stop and outgoing frames.
 #include "shared/distributed/p2p/http_transport.hpp"
 
 #include <algorithm>
@@ -6,8 +5,13 @@
 
 #include "shared/base/assert.hpp"
 #include "shared/base/log.hpp"
+#include "shared/ethereum/hash.hpp"
+#include "shared/net/browser_guard.hpp"
 
 namespace holdfast::distributed {
+
+// Start, stop and outgoing frames.
+
 namespace {
 
 // An undeliverable frame waits this long for its link, so that a node that restarts misses nothing.
@@ -269,6 +273,331 @@ void HttpTransport::on_post_failed(Link& link, const std::string& why, SteadyTim
 void HttpTransport::update_route(std::size_t node) {
     const auto works = [node](const Link& link) { return link.node == node && (link.is_up || link.poller); };
     routes_.set_reached(node, std::ranges::any_of(links_, works));
+}
+
+// Incoming frames. A request is answered at once, and its frames are verified afterwards.
+
+namespace {
+
+// Duties share the thread, so reading yields after this time.
+constexpr Duration kTimeSlice = std::chrono::milliseconds{2};
+constexpr Duration kYieldPause = std::chrono::microseconds{100};
+
+std::string digest_of_file(const std::string& text) {
+    return to_hex(ethereum::sha256({reinterpret_cast<const std::uint8_t*>(text.data()), text.size()}));
+}
+
+}  // namespace
+
+Task<net::Reply> HttpTransport::respond(net::ServerRequest request) {
+    if (settings_.tls.certificate_file.empty()) {
+        std::optional<net::HttpResponse> page = net::refuse_web_page(request.message.headers);
+        if (page) co_return std::move(*page);
+    }
+    if (request.path == kNodesPath) {
+        if (request.message.method != "GET") co_return net::make_error(405, request.path + " requires GET");
+        co_return net::make_response(200, "application/json", render_nodes_view(view()));
+    }
+    if (request.path == kRegistrationsPath && request.message.method == "GET") {
+        const bool is_known = request.parameter("except").value_or("").find(registrations_digest_) != std::string::npos;
+        co_return net::make_response(200, "application/json", is_known ? std::string{} : registrations_);
+    }
+    if (request.path == kTestPath && request.message.method == "POST" && test_handler_) {
+        if (generation_ == 0) co_return net::make_error(503, "this process is not on duty");
+        const Result<std::string> json = co_await test_handler_();
+        co_return json ? net::make_response(200, "application/json", json.value()) : net::make_error(503, json.error().message);
+    }
+    if (request.path != kMessagesPath && request.path != kPollPath)
+        co_return net::make_error(
+            404, std::string{"this server only serves "} + kMessagesPath + ", " + kPollPath + " and " + kNodesPath);
+    if (request.message.method != "POST") co_return net::make_error(405, request.path + " requires POST");
+    if (request.path == kMessagesPath) co_return receive(std::move(request));
+    net::HttpResponse response = co_await serve_poll(std::move(request));
+    co_return response;
+}
+
+void HttpTransport::set_registrations(std::string json) {
+    registrations_digest_ = digest_of_file(json);
+    registrations_ = std::move(json);
+}
+
+Task<std::string> HttpTransport::fetch_registrations() {
+    constexpr Duration kFetchLimit = std::chrono::seconds{5};
+    if (!*running_ || links_.empty()) co_return std::string{};
+    Link& link = links_[registration_requests_++ % links_.size()];
+    if (!link.is_up) co_return std::string{};
+    const std::shared_ptr<net::HttpClient> http = poll_http_;  // keeps the client alive during the wait
+    net::HttpRequest request;
+    request.url = link.url + kRegistrationsPath + "?except=" + registrations_digest_ + "," + link.registrations_digest;
+    Result<net::HttpResponse> response = co_await http->send(std::move(request), clock_.steady() + kFetchLimit);
+    if (!response || !response.value().ok() || response.value().body.empty()) co_return std::string{};
+    link.registrations_digest = digest_of_file(response.value().body);
+    co_return std::move(response.value().body);
+}
+
+// The certificate identifies the sender. Plain HTTP (loopback only) has none, so the first frame's author is used.
+std::string HttpTransport::sender_name(const std::string& common_name, const std::vector<Packet>& packets) const {
+    if (!common_name.empty() || packets.empty()) return common_name;
+    const auto first = read_frame(packets.front().frame);
+    const bool is_node = first && first.value().author < settings_.nodes.size();
+    return is_node ? name_of_node(first.value().author) : common_name;
+}
+
+void HttpTransport::discard(const std::string& from, const std::string& why) {
+    metrics_.on_refused();
+    const std::string sender = from.empty() ? "a node on this machine" : from;
+    if (malformed_.on_failure(sender + ": " + why, clock_.steady())) log_warn("Discarded frames from {}: {}", sender, why);
+}
+
+HttpTransport::Intake HttpTransport::enqueue(const std::string& common_name, std::string body) {
+    auto bytes = std::make_shared<const std::string>(std::move(body));
+    auto packets = read_packets(*bytes);
+    if (!packets) {
+        discard(common_name, packets.error().message);
+        return Intake::kDiscarded;
+    }
+    const std::string from = sender_name(common_name, packets.value());
+    if (!rate_limiters_[from].take(packets.value().size(), bytes->size(), clock_.steady())) {
+        discard(from, "rate limit exceeded");
+        return Intake::kDiscarded;
+    }
+    if (!inbox_.put(from, std::move(bytes), std::move(packets).value())) {
+        metrics_.on_refused();
+        return Intake::kOverloaded;
+    }
+    received_->notify_all();
+    return Intake::kQueued;
+}
+
+net::HttpResponse HttpTransport::receive(net::ServerRequest request) {
+    if (enqueue(request.common_name, std::move(request.message.body)) == Intake::kOverloaded)
+        return net::make_error(503, "too many frames from this sender are queued");
+    net::HttpResponse response;
+    response.status = 204;
+    response.headers.push_back({kTimeHeader, std::to_string(clock_.now().time_since_epoch().count())});
+    response.headers.push_back({kFrameFormatHeader, std::to_string(kFrameFormat)});
+    response.headers.push_back({kBootHeader, std::to_string(boot_)});
+    const auto boot = parse_decimal(net::find_header(request.message.headers, kBootHeader).value_or(""));
+    if (boot && !connects_to(boot.value())) response.headers.push_back({kPollHeader, "1"});
+    return response;
+}
+
+Task<void> HttpTransport::read() {
+    const std::shared_ptr<Notifier> received = received_;  // keeps the notifier alive during the wait
+    SteadyTime turn = clock_.steady();
+    while (true) {
+        const std::optional<Inbox::Item> item = inbox_.take();
+        if (!item) {
+            co_await received->wait();
+            turn = clock_.steady();
+            continue;
+        }
+        const SteadyTime began = clock_.steady();
+        const auto frame = read_frame(item->packet.frame);
+        if (frame) process(item->packet, frame.value());
+        if (!frame) discard(item->from, frame.error().message);
+        const SteadyTime now = clock_.steady();
+        inbox_.spent(item->from, now - began, now);
+        if (now - turn < kTimeSlice) continue;
+        co_await sleep_for(clock_, kYieldPause);
+        turn = clock_.steady();
+    }
+}
+
+void HttpTransport::process(const Packet& packet, const Frame& frame) {
+    const SteadyTime now = clock_.steady();
+    const auto is_signed = [&] { return is_signed_by(settings_.keys[frame.author], packet.frame, frame); };
+    const FrameFilter::Verdict verdict = filter_.take(frame, clock_.now(), now, is_signed);
+    metrics_.on_frame(verdict);
+    if (verdict == FrameFilter::Verdict::kNew || verdict == FrameFilter::Verdict::kKnown) relay(packet, frame);
+    if (verdict != FrameFilter::Verdict::kNew) return;
+    presence_.hear(frame.author, now);
+    if (frame.kind == FrameKind::kHeartbeat) return on_heartbeat(frame);
+    if (frame.to != Frame::kToAll && frame.to != settings_.me) return;
+    const Handler handler = handler_;  // the handler may replace itself
+    const Lane lane = frame.kind == FrameKind::kPriority ? Lane::kPriority : Lane::kBulk;
+    if (handler) handler(frame.author, lane, {reinterpret_cast<const std::uint8_t*>(frame.body.data()), frame.body.size()});
+}
+
+// Only over direct links: a frame takes at most two hops.
+void HttpTransport::relay(const Packet& packet, const Frame& frame) {
+    if (packet.pass_on.empty()) return;
+    const auto copy = std::make_shared<const std::string>(packet.frame);
+    for (Link& link : links_) {
+        const auto node = static_cast<std::uint16_t>(link.node);
+        if (node == frame.author || std::ranges::find(packet.pass_on, node) == packet.pass_on.end()) continue;
+        const Lane lane = frame.kind == FrameKind::kBulk ? Lane::kBulk : Lane::kPriority;
+        put(link, lane, {copy, {node}, clock_.steady() + rules_of(lane).response_timeout, true});
+    }
+}
+
+// Peers that accept no connections, for example behind NAT.
+//
+// A node that cannot connect to a peer says so in its responses to the peer's posts. The peer then keeps as many long polls
+// open per lane as the node would have posts in flight. Each poll takes a batch from the link's outbox, so queueing, relaying
+// and latency are those of a direct link. The next poll acknowledges the batch; an unacknowledged one is sent again.
+
+namespace {
+
+// A poll without frames is answered after this time. It also bounds how long a dead connection goes unnoticed.
+constexpr Duration kPollWait = std::chrono::seconds{2};
+
+net::HttpResponse no_frames() {
+    net::HttpResponse response;
+    response.status = 204;
+    return response;
+}
+
+}  // namespace
+
+// Called after each heartbeat, which limits how often failed polls are repeated. The number of polls grows step by step: a peer
+// also asks for them briefly after every restart or timeout, and each one may cost a TLS handshake.
+void HttpTransport::start_polls(Link& link) {
+    if (!*running_ || !link.asks_us_to_poll) return;
+    const bool is_first = link.lane(Lane::kPriority).polls == 0;
+    for (const Lane lane : {Lane::kPriority, Lane::kBulk}) {
+        if (link.lane(lane).polls == rules_of(lane).requests_max || (is_first && lane == Lane::kBulk)) continue;
+        ++link.lane(lane).polls;
+        tasks_.spawn("poll of " + name_of_node(link.node), poll(link, lane));
+    }
+}
+
+Task<void> HttpTransport::poll(Link& link, Lane lane) {
+    const std::shared_ptr<net::HttpClient> http = poll_http_;  // keeps the client alive during the wait
+    const std::string sender = name_of_node(link.node);
+    PollRequest next{lane, 0};
+    do {
+        net::HttpRequest request;
+        request.method = "POST";
+        request.url = link.url + kPollPath;
+        request.headers.push_back(net::Header{"content-type", "application/octet-stream"});
+        request.body = write(FrameKind::kHeartbeat, write_poll_request(next), static_cast<std::uint16_t>(link.node));
+        const SteadyTime began = clock_.steady();
+        const SteadyTime deadline = began + kPollWait + timeout_of(link, lane, link.is_up);
+        Result<net::HttpResponse> response = co_await http->send(std::move(request), deadline);
+        if (!response || !response.value().ok()) break;
+        next.acknowledged = 0;
+        if (response.value().body.empty()) {
+            if (clock_.steady() - began < kPollWait / 2) break;  // the peer does not let this poll wait
+            continue;
+        }
+        const auto batch = parse_decimal(net::find_header(response.value().headers, kBatchHeader).value_or(""));
+        if (!batch || enqueue(sender, std::move(response.value().body)) != Intake::kQueued) break;
+        next.acknowledged = batch.value();
+    } while (link.asks_us_to_poll || next.acknowledged != 0);
+    --link.lane(lane).polls;
+}
+
+Task<net::HttpResponse> HttpTransport::serve_poll(net::ServerRequest request) {
+    const auto frame = read_frame(request.message.body);
+    const auto wanted = read_poll_request(frame ? frame.value().body : std::string_view{});
+    if (!frame || !wanted) {
+        discard(request.common_name, "malformed poll");
+        co_return net::make_error(400, "the body is not a poll request");
+    }
+    if (!authenticate_poll(request, frame.value())) {
+        discard(request.common_name, "poll failed authentication");
+        co_return net::make_error(403, "the poll is not a fresh frame that the connected node has signed for this node");
+    }
+    acknowledge(wanted.value().acknowledged, frame.value());
+    Link* const link = link_for_poll(frame.value());
+    if (link == nullptr) co_return no_frames();
+
+    const Lane lane = wanted.value().lane;
+    const std::uint64_t boot = frame.value().boot;
+    const std::shared_ptr<const bool> running = running_;
+    const std::shared_ptr<Notifier> queued = link->lane(lane).queued;
+    // Polls on dead connections wait beside their replacements, hence the factor. One peer cannot take all permits.
+    const bool within_share = static_cast<std::size_t>(queued.use_count()) - 1 <= 2 * rules_of(lane).requests_max;
+    const net::LongPolls::Permit permit = within_share ? long_polls_.try_acquire() : nullptr;
+    const SteadyTime until = clock_.steady() + (permit ? kPollWait : Duration::zero());
+    while (*running && link->poller && link->poller->boot == boot) {
+        metrics_.on_lost(link->lane(lane).outbox.drop_old(clock_.steady()));
+        if (!link->lane(lane).outbox.empty()) co_return take_batch(*link, lane);
+        const bool notified = co_await queued->wait_until(clock_, until);
+        if (!notified) break;
+    }
+    co_return no_frames();
+}
+
+// The frame's signature and number prove its author and prevent replay. With TLS the connection must be the author's too.
+bool HttpTransport::authenticate_poll(const net::ServerRequest& request, const Frame& frame) {
+    if (frame.kind != FrameKind::kHeartbeat || frame.to != settings_.me || frame.author >= settings_.keys.size()) return false;
+    const auto& key = settings_.keys[frame.author];
+    const std::string& name = request.common_name;
+    if (!settings_.tls.certificate_file.empty() && name != link_name(frame.author) && name != link_name(key)) return false;
+    const SteadyTime now = clock_.steady();
+    if (!rate_limiters_[name.empty() ? name_of_node(frame.author) : name].take(1, request.message.body.size(), now))
+        return false;
+    const auto verdict = filter_.take(frame, clock_.now(), now, [&] { return is_signed_by(key, request.message.body, frame); });
+    // The standby of a pair follows consensus too, and a duplicate process must learn that it is one.
+    return verdict == FrameFilter::Verdict::kNew || verdict == FrameFilter::Verdict::kOutranked ||
+           verdict == FrameFilter::Verdict::kDoubled;
+}
+
+bool HttpTransport::connects_to(std::uint64_t boot) const {
+    return std::ranges::any_of(links_, [boot](const Link& link) { return link.is_up && link.boot == boot; });
+}
+
+// The link whose outbox the polling process drains: the one that it has, a free one, or one of a process with a lower
+// generation. Null if there is none, or if posts reach the process.
+HttpTransport::Link* HttpTransport::link_for_poll(const Frame& frame) {
+    if (!*running_ || connects_to(frame.boot)) return nullptr;
+    const auto rank = [&frame](const Link& link) {
+        if (link.node != frame.author || link.is_up) return 0;
+        if (!link.poller) return 2;
+        if (link.poller->boot == frame.boot) return 3;
+        return link.poller->generation < frame.generation ? 1 : 0;
+    };
+    const auto best = std::ranges::max_element(links_, {}, rank);
+    if (best == links_.end() || rank(*best) == 0) return nullptr;
+    set_poller(*best, Poller{frame.boot, frame.generation, clock_.steady()});
+    return &*best;
+}
+
+// The poll was sent when the batch arrived, so it also measures the round trip and the peer's clock.
+void HttpTransport::acknowledge(std::uint64_t batch, const Frame& frame) {
+    for (Link& link : links_) {
+        const auto found = link.unacknowledged.find(batch);
+        if (link.node != frame.author || found == link.unacknowledged.end()) continue;
+        const Duration round_trip = clock_.steady() - found->second.sent;
+        link.clock.add(clock_.now() - round_trip, round_trip, frame.sent);
+        link.unacknowledged.erase(found);
+    }
+}
+
+net::HttpResponse HttpTransport::take_batch(Link& link, Lane lane) {
+    std::vector<QueuedFrame> batch = link.lane(lane).outbox.take();
+    net::HttpResponse response = net::make_response(200, "application/octet-stream", encode_batch(link, batch));
+    response.headers.push_back({kBatchHeader, std::to_string(++last_batch_)});
+    link.unacknowledged.emplace(last_batch_, Unacknowledged{lane, std::move(batch), clock_.steady()});
+    return response;
+}
+
+void HttpTransport::set_poller(Link& link, std::optional<Poller> poller) {
+    const bool is_same = link.poller && poller && link.poller->boot == poller->boot;
+    link.poller = poller;
+    if (is_same) return;
+    update_route(link.node);
+    for (LaneState& state : link.lanes) state.queued->notify_all();
+}
+
+// A working poller acknowledges a heartbeat twice a second.
+void HttpTransport::expire_polls() {
+    const SteadyTime now = clock_.steady();
+    for (Link& link : links_) {
+        if (link.poller && now - link.poller->last_poll > kHeartbeatInterval + timeout_of(link, Lane::kPriority, true))
+            set_poller(link, std::nullopt);
+        for (auto each = link.unacknowledged.begin(); each != link.unacknowledged.end();) {
+            if (link.poller && now - each->second.sent <= timeout_of(link, each->second.lane, true)) {
+                ++each;
+                continue;
+            }
+            Unacknowledged lost = std::move(each->second);
+            each = link.unacknowledged.erase(each);
+            try_other_routes(link, lost.lane, std::move(lost.batch));
+        }
+    }
 }
 
 }  // namespace holdfast::distributed

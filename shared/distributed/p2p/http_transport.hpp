@@ -1,7 +1,7 @@
 // The Transport over HTTP, with mutual TLS between exactly the certificates of nodes.toml.
 //
 // Each node listens and posts its frames to all peers. A peer that cannot be connected to is asked to poll for its frames
-// instead (http_transport_poll.cpp). frame_filter.hpp decides which frames are accepted, and routes.hpp chooses relays.
+// instead. frame_filter.hpp decides which frames are accepted, and routes.hpp chooses relays.
 #pragma once
 
 #include <array>
@@ -252,7 +252,7 @@ private:
     [[nodiscard]] NodeView view_of_self() const;
     [[nodiscard]] NodeView view_of_peer(std::size_t node) const;
 
-    // http_transport_inbound.cpp: incoming frames.
+    // Incoming frames.
     Task<net::Reply> respond(net::ServerRequest request);
     net::HttpResponse receive(net::ServerRequest request);
     Intake enqueue(const std::string& common_name, std::string body);
@@ -262,7 +262,7 @@ private:
     void process(const Packet& packet, const Frame& frame);
     void relay(const Packet& packet, const Frame& frame);
 
-    // http_transport_poll.cpp: both sides of polling.
+    // Both sides of polling.
     void start_polls(Link& link);
     Task<void> poll(Link& link, Lane lane);
     Task<net::HttpResponse> serve_poll(net::ServerRequest request);
