@@ -1,6 +1,9 @@
 #include "shared/validator/inclusion_book.hpp"
 
 #include <algorithm>
+#include <cstring>
+#include <numeric>
+#include <span>
 #include <utility>
 
 #include "shared/ethereum/containers.hpp"
@@ -367,6 +370,234 @@ void InclusionBook::forget(Slot now) {
     std::erase_if(blocks_,
                   [&](const auto& entry) { return entry.second.slot < oldest || entry.second.slot > now + slots_per_epoch_; });
     std::erase_if(sizes_, [&](const auto& entry) { return entry.first < epoch_of(oldest); });
+}
+
+// Determines from blocks which validators attested or proposed.
+
+void InclusionBook::watch(Epoch epoch, std::vector<beacon::AttesterDuty> duties) {
+    learn_own_sizes(duties);
+    watched_.insert_or_assign(epoch, std::move(duties));
+}
+
+std::optional<InclusionBook::Presence> InclusionBook::presence(Epoch epoch) {
+    const auto watched = watched_.find(epoch);
+    if (watched == watched_.end()) return std::nullopt;
+    const Slot first{epoch.value * slots_per_epoch_};
+    const Slot end = first + slots_per_epoch_ + std::max<std::uint64_t>(2, slots_per_epoch_ / 4);
+    const Branch chain = branch(first);
+    if (!chain.reaches(first) || chain.blocks.front()->slot + 1 < end) return std::nullopt;
+    learn_sizes(chain, epoch);
+    Committees committees;
+    std::set<ValidatorIndex> all;
+    for (const beacon::AttesterDuty& duty : watched->second) {
+        committees[{duty.slot, duty.committee_index.value}].push_back(&duty);
+        all.insert(duty.validator_index);
+    }
+    Presence presence;
+    for (const Block* block : chain.blocks) {
+        if (epoch_of(block->slot) == epoch && all.contains(block->proposer)) presence.live.insert(block->proposer);
+        for (const Carried& carried : block->attestations) look_for(committees, carried, presence);
+    }
+    return presence;
+}
+
+void InclusionBook::look_for(const Committees& committees, const Carried& carried, Presence& presence) const {
+    for (std::size_t i = 0; i < carried.committees.size(); ++i) {
+        const auto duties = committees.find({carried.slot, carried.committees[i]});
+        if (duties == committees.end()) continue;
+        std::optional<std::uint64_t> start;
+        const auto sizes = sizes_.find(epoch_of(carried.slot));
+        if (sizes != sizes_.end()) {
+            const std::span<const std::uint64_t> before{carried.committees.data(), i};
+            start = sizes->second.sum(carried.slot.value % slots_per_epoch_, before);
+        }
+        for (const beacon::AttesterDuty* duty : duties->second) {
+            if (!start) {
+                presence.unsure.insert(duty->validator_index);
+            } else if (carried.has(*start + duty->validator_committee_index)) {
+                presence.live.insert(duty->validator_index);
+            }
+        }
+    }
+}
+
+// Finds the messages of given validators in blocks, regardless of who signed them.
+
+Sightings InclusionBook::take_sightings(const Sought& sought) {
+    Sightings sightings;
+    if (!examine_from_) return sightings;
+    const Branch chain = branch(*examine_from_);
+    for (const auto& [slot, duties] : sought.duties) {
+        if (!duties.empty() && !sizes_.contains(epoch_of(slot))) learn_own_sizes(duties);
+    }
+    for (const auto& [epoch, sizes] : sizes_) learn_sizes(chain, epoch);
+    for (std::size_t i = 0; i < chain.blocks.size(); ++i) {
+        Block& block = blocks_.at(chain.roots[i]);
+        if (std::exchange(block.examined, true)) continue;
+        const auto open = open_.find(block.slot);
+        const bool published = open != open_.end() && open->second.block == chain.roots[i];
+        if (sought.proposers.contains(block.proposer) && !published && block.slot.value > 0) {
+            sightings.found.push_back({block.proposer, block.slot, {}, chain.roots[i]});
+        }
+        for (const Carried& carried : block.attestations) {
+            const auto duties = sought.duties.find(carried.slot);
+            if (duties != sought.duties.end()) add_sightings(carried, chain.roots[i], duties->second, sightings);
+        }
+    }
+    if (chain.reaches(*examine_from_)) examine_from_ = std::max(*examine_from_, chain.blocks.front()->slot);
+    return sightings;
+}
+
+void InclusionBook::add_sightings(const Carried& carried, const Root& block, const std::vector<beacon::AttesterDuty>& duties,
+                                  Sightings& sightings) {
+    const auto open = open_.find(carried.slot);
+    const bool our_data = open != open_.end() && std::ranges::any_of(open->second.votes, [&carried](const Vote& vote) {
+                              return vote.encoded == carried.data;
+                          });
+    bool learned = false;
+    for (const beacon::AttesterDuty& duty : duties) {
+        if (our_data && open->second.validators.contains(duty.validator_index)) continue;
+        if (!std::exchange(learned, true)) learn_own_sizes(duties);
+        const Answer answer = carries(carried, duty);
+        if (answer == Answer::kYes) sightings.found.push_back({duty.validator_index, carried.slot, carried.data, block});
+        if (answer == Answer::kUnknown) sightings.unsure.insert(duty.validator_index);
+    }
+}
+
+// Computes the participation of all attesters from blocks, one slot at a time: with a million validators a slot takes a
+// millisecond.
+
+namespace {
+
+// Offsets in, and size of, an SSZ-encoded AttestationData.
+constexpr std::size_t kHeadAt = 16;
+constexpr std::size_t kTargetRootAt = 96;
+constexpr std::size_t kDataSize = 128;
+
+bool has_root_at(const std::vector<std::uint8_t>& data, std::size_t at, const Root& root) {
+    return data.size() == kDataSize && std::equal(root.bytes.begin(), root.bytes.end(), data.begin() + static_cast<long>(at));
+}
+
+constexpr std::uint8_t kSource = 1;
+constexpr std::uint8_t kTarget = 2;
+constexpr std::uint8_t kHead = 4;
+constexpr std::uint8_t kOtherHeadBlock = 8;
+
+std::uint8_t head_flags(bool right_block, bool rewardable) {
+    if (!right_block) return kOtherHeadBlock;
+    return rewardable ? kHead : 0;
+}
+
+void add_member(AttestationCounts& counts, std::uint8_t distance, std::uint8_t flags) {
+    ++counts.due;
+    if (distance == 0) return;
+    ++counts.included;
+    counts.distance_sum += distance;
+    if ((flags & kSource) != 0) ++counts.source;
+    if ((flags & kTarget) != 0) ++counts.target;
+    if ((flags & kHead) != 0) ++counts.head;
+}
+
+std::uint64_t square_root(std::uint64_t number) {
+    std::uint64_t root = 0;
+    while ((root + 1) * (root + 1) <= number) ++root;
+    return root;
+}
+
+}  // namespace
+
+void InclusionBook::tally(Epoch epoch, std::vector<beacon::AttesterDuty> duties) {
+    if (duties.empty() || tallied(epoch)) return;
+    learn_own_sizes(duties);
+    Tally& tally = tallies_[epoch];
+    tally.duties = std::move(duties);
+    tally.next = Slot{epoch.value * slots_per_epoch_};
+    tally.sum.epoch = epoch;
+    last_tally_ = epoch;
+}
+
+std::optional<EpochParticipation> InclusionBook::count_votes(Slot now) {
+    if (tallies_.empty()) return std::nullopt;
+    Tally& tally = tallies_.begin()->second;
+    if (!settled(tally.next, now)) return std::nullopt;
+    count_slot(tally.next, tally);
+    tally.next = tally.next + 1;
+    if (epoch_of(tally.next) == tally.sum.epoch) return std::nullopt;
+    const EpochParticipation sum = tally.sum;
+    tallies_.erase(tallies_.begin());
+    return sum;
+}
+
+std::vector<InclusionBook::Member> InclusionBook::members_of(Slot slot, const Branch& chain,
+                                                             const std::vector<std::uint64_t>& starts) const {
+    const std::optional<Root> head = chain.at(slot);
+    const std::optional<Root> target = chain.at(first_slot_of(slot));
+    std::vector<Member> members(starts.back());
+    // Oldest block first: the first inclusion determines the distance.
+    for (auto block = chain.blocks.rbegin(); block != chain.blocks.rend(); ++block) {
+        if ((*block)->slot <= slot || (*block)->slot > slot + slots_per_epoch_) continue;
+        const std::uint64_t distance = (*block)->slot - slot;
+        for (const Carried& carried : (*block)->attestations) {
+            if (carried.slot != slot) continue;
+            const bool right_target = !target || has_root_at(carried.data, kTargetRootAt, *target);
+            std::uint8_t flags = distance <= square_root(slots_per_epoch_) ? kSource : 0;
+            if (right_target) flags |= kTarget;
+            if (head) flags |= head_flags(has_root_at(carried.data, kHeadAt, *head), right_target && distance == 1);
+            std::uint64_t at = 0;
+            for (const std::uint64_t committee : carried.committees) {
+                if (committee + 1 >= starts.size()) break;
+                for (std::uint64_t member = starts[committee]; member < starts[committee + 1]; ++member, ++at) {
+                    if (!carried.has(at)) continue;
+                    if (members[member].distance == 0) members[member].distance = static_cast<std::uint8_t>(distance);
+                    members[member].flags |= flags;
+                }
+            }
+        }
+    }
+    return members;
+}
+
+// A committee size that is wrong by one hardly changes the result, so the sizes need not be certain.
+void InclusionBook::count_all_validators(SlotInclusion& slot, const Branch& chain) const {
+    const auto sizes = sizes_.find(epoch_of(slot.slot));
+    if (sizes == sizes_.end()) return;
+    std::vector<std::uint64_t> starts{0};
+    for (std::uint64_t index = 0; index < sizes->second.committees_at_slot(); ++index) {
+        starts.push_back(starts.back() + sizes->second.estimate(slot.slot.value % slots_per_epoch_, index));
+    }
+    const bool any_target = slot.slot == first_slot_of(slot.slot);
+    const std::vector<Member> members = members_of(slot.slot, chain, starts);
+    slot.all_due = members.size();
+    for (const Member& member : members) {
+        if (member.distance == 0 || (!any_target && (member.flags & kTarget) == 0)) continue;
+        ++slot.all_included;
+        if ((member.flags & kOtherHeadBlock) != 0) ++slot.all_wrong_head;
+    }
+}
+
+void InclusionBook::count_slot(Slot slot, Tally& tally) {
+    const Branch chain = branch(first_slot_of(slot));
+    const auto known = sizes_.find(epoch_of(slot));
+    if (!chain.reaches(first_slot_of(slot)) || known == sizes_.end()) return;
+    learn_sizes(chain, epoch_of(slot));
+    const CommitteeSizes& sizes = known->second;
+    const std::uint64_t slot_in_epoch = slot.value % slots_per_epoch_;
+    std::vector<std::uint64_t> committees(sizes.committees_at_slot());
+    std::iota(committees.begin(), committees.end(), 0);
+    std::vector<std::uint64_t> starts;  // each committee's offset among the slot's members, then the total
+    for (std::size_t i = 0; i <= committees.size(); ++i) {
+        const std::optional<std::uint64_t> start = sizes.sum(slot_in_epoch, {committees.data(), i});
+        if (!start) return;
+        starts.push_back(*start);
+    }
+    const std::vector<Member> members = members_of(slot, chain, starts);
+    ++tally.sum.slots;
+    for (const Member& member : members) add_member(tally.sum.all, member.distance, member.flags);
+    for (const beacon::AttesterDuty& duty : tally.duties) {
+        if (duty.slot != slot || duty.committee_index.value >= committees.size()) continue;
+        const std::uint64_t member = starts[duty.committee_index.value] + duty.validator_committee_index;
+        if (member < members.size()) add_member(tally.sum.ours, members[member].distance, members[member].flags);
+    }
 }
 
 }  // namespace holdfast::validator
