@@ -2,8 +2,7 @@
 
 #include "cli/exits/node_loop.hpp"
 #include "shared/base/file.hpp"
-#include "shared/beacon/exits_decode.hpp"
-#include "shared/beacon/exits_encode.hpp"
+#include "shared/beacon/exits.hpp"
 
 namespace holdfast::cli {
 

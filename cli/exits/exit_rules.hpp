@@ -6,7 +6,7 @@
 #include <string>
 
 #include "shared/beacon/chain_types.hpp"
-#include "shared/beacon/exits_types.hpp"
+#include "shared/beacon/exits.hpp"
 #include "shared/page/number_text.hpp"
 
 namespace holdfast::cli {

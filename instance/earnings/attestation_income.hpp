@@ -8,7 +8,7 @@
 #include "instance/earnings/record.hpp"
 #include "shared/base/types.hpp"
 #include "shared/beacon/chain_types.hpp"
-#include "shared/beacon/rewards_types.hpp"
+#include "shared/beacon/rewards.hpp"
 #include "shared/validator/participation.hpp"
 
 namespace holdfast::instance {

@@ -7,7 +7,7 @@
 
 #include "instance/earnings/income.hpp"
 #include "shared/base/types.hpp"
-#include "shared/beacon/rewards_types.hpp"
+#include "shared/beacon/rewards.hpp"
 #include "shared/page/number_text.hpp"
 #include "shared/validator/participation.hpp"
 

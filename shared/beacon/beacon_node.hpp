@@ -16,10 +16,10 @@
 #include "shared/beacon/chain_types.hpp"
 #include "shared/beacon/committees_types.hpp"
 #include "shared/beacon/events_types.hpp"
-#include "shared/beacon/exits_types.hpp"
-#include "shared/beacon/proposers_types.hpp"
+#include "shared/beacon/exits.hpp"
+#include "shared/beacon/proposers.hpp"
 #include "shared/beacon/response_types.hpp"
-#include "shared/beacon/rewards_types.hpp"
+#include "shared/beacon/rewards.hpp"
 #include "shared/ethereum/chain_spec.hpp"
 #include "shared/ethereum/type_table.hpp"
 

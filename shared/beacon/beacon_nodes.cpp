@@ -8,7 +8,7 @@
 #include "shared/beacon/branch_check.hpp"
 #include "shared/beacon/node_connect.hpp"
 #include "shared/beacon/node_watch.hpp"
-#include "shared/beacon/proposers_encode.hpp"
+#include "shared/beacon/proposers.hpp"
 
 namespace holdfast::beacon {
 

@@ -145,7 +145,7 @@ public:
     [[nodiscard]] Channel<NodeEventAt>& events();
 
     // Any call of BeaconNode, to many of them: the method, the deadline, its other arguments. What a method takes shared (a
-    // body from one of the `_encode.hpp`) is given as it is, and is one for all nodes.
+    // body from one of the encoders) is given as it is, and is one for all nodes.
     //
     //   co_await nodes.first(&BeaconNode::attester_duties, deadline, epoch, std::move(indices));
     //

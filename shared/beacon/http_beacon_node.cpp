@@ -17,12 +17,11 @@
 #include "shared/beacon/committees_decode.hpp"
 #include "shared/beacon/committees_encode.hpp"
 #include "shared/beacon/event_stream.hpp"
-#include "shared/beacon/exits_decode.hpp"
+#include "shared/beacon/exits.hpp"
 #include "shared/beacon/http_link.hpp"
-#include "shared/beacon/proposers_decode.hpp"
-#include "shared/beacon/proposers_encode.hpp"
+#include "shared/beacon/proposers.hpp"
 #include "shared/beacon/request_bodies.hpp"
-#include "shared/beacon/rewards_decode.hpp"
+#include "shared/beacon/rewards.hpp"
 #include "shared/beacon/unsupported_route.hpp"
 
 namespace holdfast::beacon {

@@ -12,7 +12,7 @@
 #include "shared/base/worker_pool.hpp"
 #include "shared/beacon/attesting_types.hpp"
 #include "shared/beacon/chain_types.hpp"
-#include "shared/beacon/proposers_types.hpp"
+#include "shared/beacon/proposers.hpp"
 
 namespace holdfast::validator {
 

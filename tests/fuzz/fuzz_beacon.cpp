@@ -9,7 +9,7 @@
 #include "shared/beacon/committees_decode.hpp"
 #include "shared/beacon/events_decode.hpp"
 #include "shared/beacon/json_decode.hpp"
-#include "shared/beacon/proposers_decode.hpp"
+#include "shared/beacon/proposers.hpp"
 #include "shared/beacon/response_decode.hpp"
 #include "shared/beacon/ssz_json.hpp"
 #include "tests/fuzz/fuzz.hpp"

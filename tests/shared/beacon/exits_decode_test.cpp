@@ -1,9 +1,8 @@
 // Goal: voluntary exits in responses and files are decoded, and anything else is rejected.
-#include "shared/beacon/exits_decode.hpp"
+#include "shared/beacon/exits.hpp"
 
 #include <gmock/gmock.h>
 
-#include "shared/beacon/exits_encode.hpp"
 #include "tests/shared/beacon/response_bodies.hpp"
 
 namespace holdfast::beacon {

@@ -12,7 +12,7 @@
 #include "shared/beacon/chain_decode.hpp"
 #include "shared/beacon/committees_decode.hpp"
 #include "shared/beacon/events_decode.hpp"
-#include "shared/beacon/proposers_decode.hpp"
+#include "shared/beacon/proposers.hpp"
 #include "tests/shared/beacon/response_bodies.hpp"
 
 namespace holdfast::beacon {

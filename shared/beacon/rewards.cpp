@@ -1,4 +1,4 @@
-#include "shared/beacon/rewards_decode.hpp"
+#include "shared/beacon/rewards.hpp"
 
 #include <cstdlib>
 #include <string>
@@ -7,6 +7,7 @@
 #include "shared/beacon/response_decode.hpp"
 
 namespace holdfast::beacon {
+
 namespace {
 
 // One row for each possible effective balance, up to 2,048 ETH.

@@ -1,14 +1,26 @@
-// Decodes voluntary exits and related queues from responses and files. Pure.
+// Voluntary exits and the pending operations that affect them, with their JSON. Pure. Paths and fields: ethereum/beacon-APIs.
 #pragma once
 
+#include <string>
 #include <string_view>
 #include <vector>
 
 #include "shared/base/result.hpp"
-#include "shared/beacon/exits_types.hpp"
+#include "shared/base/types.hpp"
 #include "shared/ethereum/containers.hpp"
 
 namespace holdfast::beacon {
+
+struct Consolidation {
+    ValidatorIndex source;  // exits, and its balance moves to `target`
+    ValidatorIndex target;
+};
+
+struct Leaving {
+    std::vector<ValidatorIndex> waiting;        // voluntary exit waiting for inclusion in a block
+    std::vector<ValidatorIndex> withdrawing;    // pending partial withdrawal, which blocks an exit
+    std::vector<Consolidation> consolidations;  // pending
+};
 
 // GET /eth/v1/beacon/pool/voluntary_exits
 [[nodiscard]] Result<std::vector<ValidatorIndex>> decode_waiting_exits(std::string_view body);
@@ -19,5 +31,8 @@ namespace holdfast::beacon {
 
 // Decodes a file with one signed exit, as common tools write it, or a list of them. kMalformed describes the error.
 [[nodiscard]] Result<std::vector<ethereum::SignedVoluntaryExit>> decode_exits(std::string_view text);
+
+// The body of POST /eth/v1/beacon/pool/voluntary_exits.
+[[nodiscard]] std::string encode_exit(const ethereum::SignedVoluntaryExit& exit);
 
 }  // namespace holdfast::beacon

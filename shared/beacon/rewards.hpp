@@ -2,8 +2,10 @@
 #pragma once
 
 #include <cstdint>
+#include <string_view>
 #include <vector>
 
+#include "shared/base/result.hpp"
 #include "shared/base/types.hpp"
 
 namespace holdfast::beacon {
@@ -42,5 +44,14 @@ struct SyncReward {
     ValidatorIndex validator;
     std::int64_t reward{0};
 };
+
+// Decodes the responses of the rewards routes. One that is marked optimistic is kUnavailable. Pure.
+
+// kMalformed also for a validator that is not in `requested` or appears twice.
+[[nodiscard]] Result<AttestationRewards> decode_attestation_rewards(std::string_view body,
+                                                                    const std::vector<ValidatorIndex>& requested);
+[[nodiscard]] Result<std::vector<SyncReward>> decode_sync_rewards(std::string_view body,
+                                                                  const std::vector<ValidatorIndex>& requested);
+[[nodiscard]] Result<BlockReward> decode_block_reward(std::string_view body);
 
 }  // namespace holdfast::beacon

@@ -1,9 +1,11 @@
-#include "shared/beacon/exits_decode.hpp"
+#include "shared/beacon/exits.hpp"
 
 #include "shared/base/json_tree.hpp"
+#include "shared/base/json_writer.hpp"
 #include "shared/beacon/response_decode.hpp"
 
 namespace holdfast::beacon {
+
 namespace {
 
 // A sanity limit. PENDING_PARTIAL_WITHDRAWALS_LIMIT and similar limits are higher, but such a response is implausible.
@@ -77,6 +79,18 @@ Result<std::vector<ethereum::SignedVoluntaryExit>> decode_exits(std::string_view
     if (exits.isArray()) return failure(ErrorCode::kMalformed, "more than " + std::to_string(kExitsMax) + " exits");
     HOLDFAST_TRY(const ethereum::SignedVoluntaryExit exit, decode_exit(exits));
     return std::vector{exit};
+}
+
+std::string encode_exit(const ethereum::SignedVoluntaryExit& exit) {
+    JsonWriter json;
+    json.object([&] {
+        json.object("message", [&] {
+            json.member("epoch", exit.message.epoch);
+            json.member("validator_index", exit.message.validator_index);
+        });
+        json.member("signature", exit.signature);
+    });
+    return json.take();
 }
 
 }  // namespace holdfast::beacon

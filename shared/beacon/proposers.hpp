@@ -2,8 +2,11 @@
 #pragma once
 
 #include <optional>
+#include <string>
+#include <string_view>
 #include <vector>
 
+#include "shared/base/result.hpp"
 #include "shared/base/types.hpp"
 #include "shared/ethereum/validator_messages.hpp"
 
@@ -40,5 +43,17 @@ struct SignedPreferences {
     ethereum::ProposerPreferences message;
     Signature signature;
 };
+
+// Decodes proposer duties. Pure. kMalformed names the invalid field. kUnavailable means that the response is optimistic: the
+// execution client has not verified the head.
+
+// Each slot may appear at most once. The dependent root is read only from version 2 of the route.
+[[nodiscard]] Result<ProposerDuties> decode_proposer_duties(std::string_view body, Epoch epoch, int version);
+
+// Encodes proposer preparations, validator registrations and proposer preferences as JSON.
+
+[[nodiscard]] std::string encode_preparations(const std::vector<ProposerPreparation>& preparations);
+[[nodiscard]] std::string encode_registrations(const std::vector<SignedRegistration>& registrations);
+[[nodiscard]] std::string encode_preferences(const std::vector<SignedPreferences>& preferences);
 
 }  // namespace holdfast::beacon
