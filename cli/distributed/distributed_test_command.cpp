@@ -4,13 +4,15 @@
 #include <cstdio>
 #include <utility>
 
+#include "cli/ask.hpp"
 #include "cli/distributed/checklist.hpp"
 #include "cli/distributed/cluster_terms.hpp"
 #include "cli/distributed/distributed_commands.hpp"
 #include "cli/distributed/node_requests.hpp"
-#include "shared/base/event_loop.hpp"
+#include "cli/request_loop.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/task_group.hpp"
+#include "shared/base/text.hpp"
 #include "shared/distributed/dkg/added_validators.hpp"
 #include "shared/net/url.hpp"
 
@@ -44,10 +46,7 @@ NodeResponses request_settled_views(const distributed::TransportSettings& settin
         return !response.view || distributed::node_problems(*response.view).empty();
     };
     if (std::ranges::all_of(all, is_fine)) return all;
-    EventLoop loop;
-    TaskGroup tasks{loop.executor()};
-    tasks.spawn("pause", sleep_for(loop.clock(), kSettleTime));
-    loop.finish(tasks);
+    pause_for(kSettleTime);
     return request_views(settings);
 }
 
@@ -129,12 +128,11 @@ Task<void> request_relay_status(net::HttpClient& http, Clock& clock, std::string
 }
 
 void test_relays(const std::vector<std::string>& urls, Checklist& list) {
-    EventLoop loop;
-    const auto http = net::make_http_client(loop.executor(), loop.clock(), {});
+    RequestLoop loop;
     std::vector<Finding> findings(urls.size());
     TaskGroup tasks{loop.executor()};
     for (std::size_t i = 0; i < urls.size(); ++i)
-        tasks.spawn("relay status", request_relay_status(*http, loop.clock(), urls[i], findings[i]));
+        tasks.spawn("relay status", request_relay_status(*loop.http, loop.clock(), urls[i], findings[i]));
     loop.finish(tasks);
     for (const Finding& finding : findings) list.add(finding);
 }

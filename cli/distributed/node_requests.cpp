@@ -1,9 +1,8 @@
 #include "cli/distributed/node_requests.hpp"
 
-#include <memory>
 #include <utility>
 
-#include "shared/base/event_loop.hpp"
+#include "cli/request_loop.hpp"
 #include "shared/base/task_group.hpp"
 #include "shared/protection/admin_client.hpp"
 
@@ -16,11 +15,11 @@ namespace {
 
 constexpr Duration kStatusTimeout = distributed::kConnectTimeout + std::chrono::seconds{1};
 
-std::shared_ptr<net::HttpClient> make_node_client(EventLoop& loop, const TransportSettings& settings) {
+net::HttpClientOptions peer_http_options(const TransportSettings& settings) {
     net::HttpClientOptions options;
     options.tls = settings.tls;
     options.connect_timeout = distributed::kHandshakeStepTimeout;
-    return net::make_http_client(loop.executor(), loop.clock(), std::move(options));
+    return options;
 }
 
 Result<NodesView> view_in(const Result<net::HttpResponse>& response, const TransportSettings& settings, std::size_t node) {
@@ -36,11 +35,12 @@ Result<NodesView> view_in(const Result<net::HttpResponse>& response, const Trans
     return view;
 }
 
-Task<void> request_view(std::shared_ptr<net::HttpClient> http, Clock& clock, const TransportSettings& settings,
-                        std::size_t node, std::string url, NodeResponse& into) {
+Task<void> request_view(RequestLoop& loop, const TransportSettings& settings, std::size_t node, std::string url,
+                        NodeResponse& into) {
     net::HttpRequest request;
     request.url = url + distributed::kNodesPath;
-    const Result<net::HttpResponse> response = co_await http->send(std::move(request), clock.steady() + kStatusTimeout);
+    const Result<net::HttpResponse> response =
+        co_await loop.http->send(std::move(request), loop.clock().steady() + kStatusTimeout);
     Result<NodesView> view = view_in(response, settings, node);
     if (into.view && view && view.value().nodes[node].validators != into.view->nodes[node].validators) into.locks_differ = true;
     if (into.view && (!view || view.value().signers() <= into.view->signers())) co_return;
@@ -58,43 +58,18 @@ std::string local_url(const TransportSettings& settings) {
     return (settings.nodes[settings.me].tls() ? "https://" : "http://") + local.text();
 }
 
-Task<void> request_test(net::HttpClient& http, Clock& clock, const TransportSettings& settings,
-                        Result<distributed::TestSignatures>& result) {
-    std::vector<std::string> urls = settings.nodes[settings.me].urls;
-    if (urls.size() == 1) urls.insert(urls.begin(), local_url(settings));
-    std::string problems;
-    for (const std::string& url : urls) {
-        net::HttpRequest request;
-        request.method = "POST";
-        request.url = url + distributed::kTestPath;
-        const SteadyTime deadline =
-            clock.steady() + kStatusTimeout + distributed::test_timeout(settings.configuration.validators);
-        const Result<net::HttpResponse> response = co_await http.send(std::move(request), deadline);
-        if (response && response.value().ok()) {
-            result = distributed::parse_test_signatures(response.value().body);
-            co_return;
-        }
-        std::string problem = response ? protection::response_message(response.value()) : response.error().message;
-        if (response && response.value().status == 404) problem = "its release does not support this test";
-        if (problems.find(problem) == std::string::npos) problems.append(problems.empty() ? "" : "; ").append(problem);
-    }
-    result = failure(ErrorCode::kUnavailable, "this node cannot collect the partial signatures: " + problems);
-}
-
 }  // namespace
 
 NodeResponses request_views(const TransportSettings& settings) {
-    EventLoop loop;
-    Clock& clock{loop.clock()};
-    const std::shared_ptr<net::HttpClient> http = make_node_client(loop, settings);
+    RequestLoop loop{peer_http_options(settings)};
     TaskGroup tasks{loop.executor()};
     NodeResponses all(settings.nodes.size());
     for (const distributed::ClusterNode& node : settings.nodes) {
         for (const std::string& url : node.urls)
-            tasks.spawn("status request", request_view(http, clock, settings, node.index, url, all[node.index]));
+            tasks.spawn("status request", request_view(loop, settings, node.index, url, all[node.index]));
     }
     NodeResponse local;
-    tasks.spawn("local status request", request_view(http, clock, settings, settings.me, local_url(settings), local));
+    tasks.spawn("local status request", request_view(loop, settings, settings.me, local_url(settings), local));
     loop.finish(tasks);
     if (!all[settings.me].view) all[settings.me].view = std::move(local.view);
     return all;
@@ -109,13 +84,23 @@ const distributed::NodeView* report_of(const NodeResponses& all, std::size_t nod
 }
 
 Result<distributed::TestSignatures> request_test_signatures(const TransportSettings& settings) {
-    EventLoop loop;
-    const std::shared_ptr<net::HttpClient> http = make_node_client(loop, settings);
-    Result<distributed::TestSignatures> result = failure(ErrorCode::kInternal, "the request did not finish");
-    TaskGroup tasks{loop.executor()};
-    tasks.spawn("test request", request_test(*http, loop.clock(), settings, result));
-    loop.finish(tasks);
-    return result;
+    RequestLoop loop{peer_http_options(settings)};
+    std::vector<std::string> urls = settings.nodes[settings.me].urls;
+    if (urls.size() == 1) urls.insert(urls.begin(), local_url(settings));
+    std::string problems;
+    for (const std::string& url : urls) {
+        net::HttpRequest request;
+        request.method = "POST";
+        request.url = url + distributed::kTestPath;
+        const SteadyTime deadline =
+            loop.clock().steady() + kStatusTimeout + distributed::test_timeout(settings.configuration.validators);
+        const Result<net::HttpResponse> response = run_task(loop, loop.http->send(std::move(request), deadline));
+        if (response && response.value().ok()) return distributed::parse_test_signatures(response.value().body);
+        std::string problem = response ? protection::response_message(response.value()) : response.error().message;
+        if (response && response.value().status == 404) problem = "its release does not support this test";
+        if (problems.find(problem) == std::string::npos) problems.append(problems.empty() ? "" : "; ").append(problem);
+    }
+    return failure(ErrorCode::kUnavailable, "this node cannot collect the partial signatures: " + problems);
 }
 
 }  // namespace holdfast::cli

@@ -5,8 +5,9 @@
 #include <set>
 #include <utility>
 
-#include "cli/exits/node_loop.hpp"
+#include "cli/request_loop.hpp"
 #include "shared/base/worker_pool.hpp"
+#include "shared/beacon/http_beacon_node.hpp"
 #include "shared/beacon/registry_client.hpp"
 
 namespace holdfast::cli {
@@ -38,29 +39,20 @@ Task<Result<ExitChain>> query_node(const Clock& clock, beacon::BeaconNode& node,
     co_return chain;
 }
 
-Task<void> query_in_order(NodeLoop& loop, std::vector<PublicKey> keys, Duration limit, Result<ExitChain>& found) {
-    std::string problems;
-    for (const auto& node : loop.nodes) {
-        std::vector<PublicKey> copy = keys;
-        found = co_await query_node(loop.clock, *node, std::move(copy), limit);
-        if (found) co_return;
-        problems += (problems.empty() ? "" : "\n") + found.error().message;
-    }
-    found = failure(ErrorCode::kUnavailable, problems);
-}
-
 // Asks every node, because one that is behind lacks the latest deposits.
-Task<void> query_deposits(NodeLoop& loop, std::vector<std::string> urls, Duration limit,
-                          std::optional<std::set<PublicKey>>& queued) {
+std::optional<std::set<PublicKey>> query_deposits(const std::vector<std::string>& urls, Duration limit) {
+    std::optional<std::set<PublicKey>> queued;
+    RequestLoop loop;
     WorkerPool in_place{0};
     for (const std::string& url : urls) {
         beacon::RegistryClient client{*loop.http, beacon::NodeAddress{url}, in_place};
         const Result<std::vector<beacon::PendingDeposit>> deposits =
-            co_await client.pending_deposits(loop.clock.steady() + limit);
+            run_task(loop, client.pending_deposits(loop.clock().steady() + limit));
         if (!deposits) continue;
         if (!queued) queued.emplace();
         for (const beacon::KeyCredentials& deposit : deposits.value()) queued->insert(deposit.key);
     }
+    return queued;
 }
 
 }  // namespace
@@ -70,10 +62,7 @@ OmittedKeys find_omitted_keys(const std::vector<std::string>& urls, const std::v
     std::set<PublicKey> missing{keys.begin(), keys.end()};
     for (const beacon::Validator& validator : chain.validators) missing.erase(validator.key);
     if (missing.empty()) return {};
-    std::optional<std::set<PublicKey>> queued;
-    NodeLoop loop{urls};
-    loop.group.spawn("query deposits", query_deposits(loop, urls, limit, queued));
-    loop.finish();
+    const std::optional<std::set<PublicKey>> queued = query_deposits(urls, limit);
     OmittedKeys omitted{"These keys have no validator index, so they cannot exit now:\n"};
     for (const PublicKey& key : missing) {
         const char* why = "no beacon node returned the deposit queue; it may still activate";
@@ -89,11 +78,15 @@ OmittedKeys find_omitted_keys(const std::vector<std::string>& urls, const std::v
 }
 
 Result<ExitChain> read_exit_chain(const std::vector<std::string>& urls, const std::vector<PublicKey>& keys, Duration limit) {
-    Result<ExitChain> found = failure(ErrorCode::kInternal, "no beacon node was queried");
-    NodeLoop loop{urls};
-    loop.group.spawn("query validators", query_in_order(loop, keys, limit, found));
-    loop.finish();
-    return found;
+    RequestLoop loop;
+    std::string problems;
+    for (const std::string& url : urls) {
+        const auto node = beacon::make_http_beacon_node(*loop.http, loop.clock(), url);
+        Result<ExitChain> found = run_task(loop, query_node(loop.clock(), *node, keys, limit));
+        if (found) return found;
+        problems += (problems.empty() ? "" : "\n") + found.error().message;
+    }
+    return failure(ErrorCode::kUnavailable, problems);
 }
 
 }  // namespace holdfast::cli

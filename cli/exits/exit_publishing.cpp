@@ -1,8 +1,9 @@
 #include "cli/exits/exit_publishing.hpp"
 
-#include "cli/exits/node_loop.hpp"
+#include "cli/request_loop.hpp"
 #include "shared/base/file.hpp"
 #include "shared/beacon/exits.hpp"
+#include "shared/beacon/http_beacon_node.hpp"
 
 namespace holdfast::cli {
 
@@ -30,11 +31,14 @@ Task<void> publish_to(const Clock& clock, beacon::BeaconNode& node, const Signed
 
 ExitDelivery publish_exits(const std::vector<std::string>& urls, const SignedExits& exits, Duration limit) {
     ExitDelivery delivery{std::vector<bool>(exits.size(), false), {}};
-    NodeLoop loop{urls};
-    for (const auto& node : loop.nodes) {
-        loop.group.spawn("publish exits", publish_to(loop.clock, *node, exits, limit, delivery));
+    RequestLoop loop;
+    std::vector<std::unique_ptr<beacon::BeaconNode>> nodes;
+    TaskGroup tasks{loop.executor()};
+    for (const std::string& url : urls) {
+        nodes.push_back(beacon::make_http_beacon_node(*loop.http, loop.clock(), url));
+        tasks.spawn("publish exits", publish_to(loop.clock(), *nodes.back(), exits, limit, delivery));
     }
-    loop.finish();
+    loop.finish(tasks);
     return delivery;
 }
 

@@ -2,41 +2,22 @@
 
 #include <utility>
 
-#include "shared/base/event_loop.hpp"
-#include "shared/base/task_group.hpp"
+#include "cli/request_loop.hpp"
 #include "shared/base/worker_pool.hpp"
 #include "shared/duties/proposal/signed_ahead.hpp"
 
 namespace holdfast::cli {
 
-namespace {
-
-Task<void> sign_all(signing::SigningDoor& signer, const std::vector<MessageToSign>& messages,
-                    Result<std::vector<Signature>>& into) {
-    std::vector<Signature> result;
-    for (const MessageToSign& one : messages) {
-        signing::Message message = one.message;
-        std::vector<PublicKey> keys{one.key};
-        const auto signatures = co_await signer.sign(std::move(message), std::move(keys), signing::Urgency::kAhead);
-        if (!signatures) {
-            into = signatures.error();
-            co_return;
-        }
-        result.push_back(signatures.value().front().signature);
-    }
-    into = std::move(result);
-}
-
-}  // namespace
-
 Result<std::vector<Signature>> sign_messages(signing::LoadedKeys keys, const std::vector<MessageToSign>& messages) {
     EventLoop loop;
     WorkerPool workers{0};
     signing::LocalDoor signer{std::move(keys), workers};
-    Result<std::vector<Signature>> result = failure(ErrorCode::kInternal, "nothing was signed");
-    TaskGroup group{loop.executor()};
-    group.spawn("sign messages", sign_all(signer, messages, result));
-    loop.finish(group);
+    std::vector<Signature> result;
+    for (const MessageToSign& one : messages) {
+        std::vector<PublicKey> key{one.key};
+        HOLDFAST_TRY(const auto signatures, run_task(loop, signer.sign(one.message, std::move(key), signing::Urgency::kAhead)));
+        result.push_back(signatures.front().signature);
+    }
     return result;
 }
 

@@ -3,13 +3,11 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <optional>
 
 #include "cli/ask.hpp"
+#include "cli/request_loop.hpp"
 #include "healthcheck/endpoint.hpp"
-#include "shared/base/event_loop.hpp"
 #include "shared/base/json_reader.hpp"
-#include "shared/base/task_group.hpp"
 #include "shared/net/failures.hpp"
 
 namespace holdfast::cli {
@@ -21,25 +19,6 @@ constexpr int kOk = 200;
 constexpr int kUnhealthy = 503;
 constexpr int kNotFoundStatus = 404;
 constexpr Duration kRefusalLimit = std::chrono::seconds{2};
-
-template <class T>
-Task<void> store(Task<T> task, std::optional<T>& into) {
-    into = co_await std::move(task);
-}
-
-template <class T>
-T run(EventLoop& loop, Task<T> task) {
-    std::optional<T> result;
-    TaskGroup group{loop.executor()};
-    group.spawn("command", store(std::move(task), result));
-    loop.finish(group);
-    return std::move(*result);
-}
-
-Task<bool> sleep_and_wake(Clock& clock, Duration duration) {
-    co_await sleep_for(clock, duration);
-    co_return true;
-}
 
 // The end of a line may come with the next piece.
 bool split(std::string& rest, std::string_view data, const std::function<bool(std::string_view)>& on_line) {
@@ -90,7 +69,7 @@ Error InstanceClient::explain(const Error& error) const {
 }
 
 Result<net::HttpResponse> InstanceClient::send(net::HttpRequest request, Duration limit) {
-    auto response = run(loop_, http_->send(std::move(request), clock_.steady() + limit));
+    auto response = run_task(loop_, http_->send(std::move(request), clock_.steady() + limit));
     if (!response) return explain(response.error());
     return response;
 }
@@ -140,7 +119,7 @@ Result<void> InstanceClient::lines(const std::string& path, Duration silence_max
         began = true;
         return split(rest, data, on_line);
     };
-    auto ended = run(loop_, http_->stream(request("GET", path), silence_max, on_data));
+    auto ended = run_task(loop_, http_->stream(request("GET", path), silence_max, on_data));
     if (ended) return success();
     if (began || ended.error().code == ErrorCode::kTimeout) return explain(ended.error());
     // A stream's refusal has no body: the same question once more has, as long as it is refused.
@@ -149,6 +128,6 @@ Result<void> InstanceClient::lines(const std::string& path, Duration silence_max
     return explain(ended.error());
 }
 
-void InstanceClient::sleep(Duration duration) { run(loop_, sleep_and_wake(clock_, duration)); }
+void InstanceClient::sleep(Duration duration) { run_task(loop_, sleep_for(clock_, duration)); }
 
 }  // namespace holdfast::cli

@@ -3,24 +3,13 @@
 #include <memory>
 #include <utility>
 
-#include "shared/base/event_loop.hpp"
+#include "cli/request_loop.hpp"
 #include "shared/base/task_group.hpp"
 #include "shared/beacon/http_beacon_node.hpp"
-#include "shared/net/http_client.hpp"
 
 namespace holdfast::cli {
 
 namespace {
-
-// The event loop and HTTP client for the requests of one call.
-struct RequestLoop {
-    EventLoop loop;
-    Clock& clock{loop.clock()};
-    std::unique_ptr<net::HttpClient> http{net::make_http_client(loop.executor(), clock, {})};
-    TaskGroup group{loop.executor()};
-
-    void finish() { loop.finish(group); }
-};
 
 Task<Result<void>> fetch_node_info(beacon::BeaconNode& node, SteadyTime deadline, ProbedNode& seen) {
     const Result<ethereum::Genesis> genesis = co_await node.genesis(deadline);
@@ -39,15 +28,9 @@ Task<Result<void>> fetch_node_info(beacon::BeaconNode& node, SteadyTime deadline
 }
 
 Task<void> probe_node(RequestLoop& loop, SteadyTime deadline, ProbedNode& seen) {
-    const std::unique_ptr<beacon::BeaconNode> node = beacon::make_http_beacon_node(*loop.http, loop.clock, seen.url);
+    const std::unique_ptr<beacon::BeaconNode> node = beacon::make_http_beacon_node(*loop.http, loop.clock(), seen.url);
     const Result<void> fetched = co_await fetch_node_info(*node, deadline, seen);
     if (!fetched) seen.problem = fetched.error().message;
-}
-
-Task<void> look_up(RequestLoop& loop, std::string url, std::vector<PublicKey> keys, SteadyTime deadline,
-                   Result<std::vector<beacon::Validator>>& found) {
-    const std::unique_ptr<beacon::BeaconNode> node = beacon::make_http_beacon_node(*loop.http, loop.clock, std::move(url));
-    found = co_await node->validators(std::move(keys), deadline);
 }
 
 }  // namespace
@@ -60,12 +43,13 @@ const std::vector<std::uint16_t>& default_node_ports() {
 std::vector<ProbedNode> probe_nodes(const std::vector<std::string>& urls, Duration limit) {
     std::vector<ProbedNode> all(urls.size());
     RequestLoop loop;
-    const SteadyTime deadline = loop.clock.steady() + limit;
+    TaskGroup tasks{loop.executor()};
+    const SteadyTime deadline = loop.clock().steady() + limit;
     for (std::size_t i = 0; i < urls.size(); ++i) {
         all[i].url = urls[i];
-        loop.group.spawn("probe a beacon node", probe_node(loop, deadline, all[i]));
+        tasks.spawn("probe a beacon node", probe_node(loop, deadline, all[i]));
     }
-    loop.finish();
+    loop.finish(tasks);
     return all;
 }
 
@@ -79,11 +63,9 @@ std::vector<ProbedNode> find_local_nodes(const std::vector<std::uint16_t>& ports
 }
 
 Result<std::vector<beacon::Validator>> look_up_validators(const std::string& url, std::vector<PublicKey> keys, Duration limit) {
-    Result<std::vector<beacon::Validator>> found = failure(ErrorCode::kInternal, "not requested");
     RequestLoop loop;
-    loop.group.spawn("look up validators", look_up(loop, url, std::move(keys), loop.clock.steady() + limit, found));
-    loop.finish();
-    return found;
+    const auto node = beacon::make_http_beacon_node(*loop.http, loop.clock(), url);
+    return run_task(loop, node->validators(std::move(keys), loop.clock().steady() + limit));
 }
 
 }  // namespace holdfast::cli

@@ -5,10 +5,8 @@
 #include <set>
 #include <utility>
 
-#include "shared/base/event_loop.hpp"
+#include "cli/request_loop.hpp"
 #include "shared/base/file.hpp"
-#include "shared/base/task_group.hpp"
-#include "shared/net/http_client.hpp"
 #include "shared/net/url.hpp"
 #include "shared/signing/remote/key_list.hpp"
 #include "shared/signing/remote/signer_responses.hpp"
@@ -22,28 +20,14 @@ using SignerKeys = Result<std::vector<PublicKey>>;
 constexpr Duration kSignerTimeout = std::chrono::seconds{10};
 constexpr std::size_t kSignerPemBytesMax = 1U << 20U;
 
-Task<void> request_keys(net::HttpClient& http, std::string url, SteadyTime deadline, SignerKeys& keys) {
+SignerKeys list_signer_keys(const std::string& url, const net::TlsFiles& tls) {
+    RequestLoop loop{{.tls = tls}};
     net::HttpRequest request;
     request.url = net::join_url(url, "/api/v1/eth2/publicKeys");
-    const Result<net::HttpResponse> response = co_await http.send(std::move(request), deadline);
-    if (!response) {
-        keys = response.error();
-    } else if (!response.value().ok()) {
-        keys = failure(ErrorCode::kUnavailable, "status " + std::to_string(response.value().status));
-    } else {
-        keys = signing::read_listed_keys(response.value().body);
-    }
-}
-
-SignerKeys list_signer_keys(const std::string& url, const net::TlsFiles& tls) {
-    EventLoop loop;
-    Clock& clock{loop.clock()};
-    const std::unique_ptr<net::HttpClient> http = net::make_http_client(loop.executor(), clock, {.tls = tls});
-    TaskGroup group{loop.executor()};
-    SignerKeys keys = failure(ErrorCode::kInternal, "not requested");
-    group.spawn("list a signer's keys", request_keys(*http, url, clock.steady() + kSignerTimeout, keys));
-    loop.finish(group);
-    return keys;
+    HOLDFAST_TRY(const net::HttpResponse response,
+                 run_task(loop, loop.http->send(std::move(request), loop.clock().steady() + kSignerTimeout)));
+    if (!response.ok()) return failure(ErrorCode::kUnavailable, "status " + std::to_string(response.status));
+    return signing::read_listed_keys(response.body);
 }
 
 std::vector<std::string> option_items(const OptionValues& options, std::string_view name) {

@@ -1,16 +1,14 @@
 // holdfast stakewise ssv-keyshares
 #include <cstdio>
 #include <filesystem>
-#include <memory>
 #include <utility>
 
+#include "cli/request_loop.hpp"
 #include "cli/stakewise/stakewise_commands.hpp"
-#include "shared/base/event_loop.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/progress.hpp"
-#include "shared/base/task_group.hpp"
 #include "shared/ethereum/address.hpp"
 #include "shared/net/url.hpp"
 #include "shared/stakewise/ssv_events.hpp"
@@ -46,15 +44,9 @@ void resume_scan(stakewise::SsvScan& scan, const std::string& path) {
     }
 }
 
-Task<void> run_scan(stakewise::SsvScan& scan, stakewise::ExecutionNodes& nodes, Clock& clock, Result<std::string>& found) {
-    found = co_await scan.run(nodes, clock);
-}
-
 Result<std::string> scan_chain(const SsvOptions& options) {
-    EventLoop loop;
-    Clock& clock{loop.clock()};
-    const auto http = net::make_http_client(loop.executor(), clock, net::HttpClientOptions{});
-    stakewise::ExecutionNodes nodes{*http, clock, *options.network, options.nodes};
+    RequestLoop loop;
+    stakewise::ExecutionNodes nodes{*loop.http, loop.clock(), *options.network, options.nodes};
     const Progress bar = make_progress_bar("blocks scanned");
     stakewise::SsvScan::Dependencies deps{*options.network, options.account, options.from};
     deps.on_progress = [&bar](std::uint64_t block, std::uint64_t head) {
@@ -68,10 +60,7 @@ Result<std::string> scan_chain(const SsvOptions& options) {
     };
     stakewise::SsvScan scan{std::move(deps)};
     resume_scan(scan, progress_path(options));
-    Result<std::string> found = failure(ErrorCode::kInternal, "the scan did not finish");
-    TaskGroup group{loop.executor()};
-    group.spawn("scan SSV's events", run_scan(scan, nodes, clock, found));
-    loop.finish(group);
+    Result<std::string> found = run_task(loop, scan.run(nodes, loop.clock()));
     const std::vector<std::string> rejected = scan.rejected();
     for (const std::string& line : rejected) log_warn("Left out a validator that SSV's nodes reject: {}", line);
     if (!rejected.empty() && options.from > 0)
