@@ -1,11 +1,11 @@
-// Resolves `--chain URL` to the chain that a beacon node follows, so that a devnet or a simulated chain needs no genesis
-// options.
+// Asks a beacon node which chain it follows, so that a devnet or a simulated chain needs no genesis options.
 #pragma once
 
 #include <string>
 #include <string_view>
 
 #include "shared/base/result.hpp"
+#include "shared/beacon/beacon_node.hpp"
 #include "shared/protection/cluster.hpp"
 
 namespace holdfast::cli {
@@ -14,6 +14,9 @@ struct NodeChain {
     protection::ChainIdentity identity;
     ForkVersion fork_version;  // at genesis
 };
+
+// `node` must outlive the task.
+[[nodiscard]] Task<Result<NodeChain>> request_chain(beacon::BeaconNode& node, SteadyTime deadline);
 
 // Whether a --chain value is a beacon node URL rather than a chain name.
 [[nodiscard]] bool is_node_url(std::string_view chain);

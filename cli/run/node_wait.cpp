@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/node_chain.hpp"
 #include "instance/node_clients.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/metrics.hpp"
@@ -17,15 +18,6 @@ namespace {
 constexpr Duration kChainTimeout = std::chrono::seconds{5};
 constexpr Duration kChainPause = std::chrono::seconds{1};
 constexpr Duration kChainReportPause = std::chrono::seconds{30};
-
-Task<Result<protection::ChainIdentity>> chain_of_node(beacon::BeaconNode& node, SteadyTime deadline) {
-    const Result<ethereum::Genesis> genesis = co_await node.genesis(deadline);
-    if (!genesis) co_return genesis.error();
-    const Result<ethereum::ChainSpec> spec = co_await node.spec(deadline);
-    if (!spec) co_return spec.error();
-    co_return protection::ChainIdentity{genesis.value().time, genesis.value().validators_root, spec.value().slot_duration(),
-                                        spec.value().slots_per_epoch()};
-}
 
 }  // namespace
 
@@ -41,13 +33,13 @@ Task<Result<protection::ChainIdentity>> wait_for_chain(const instance::Settings&
         std::string first;
         std::string problems;
         for (const std::unique_ptr<beacon::BeaconNode>& node : nodes) {
-            const Result<protection::ChainIdentity> its = co_await chain_of_node(*node, clock.steady() + kChainTimeout);
+            const Result<NodeChain> its = co_await request_chain(*node, clock.steady() + kChainTimeout);
             if (!its) {
                 problems += (problems.empty() ? "" : "; ") + its.error().message;
             } else if (!chain) {
-                chain = its.value();
+                chain = its.value().identity;
                 first = node->url();
-            } else if (chain->genesis_validators_root != its.value().genesis_validators_root) {
+            } else if (chain->genesis_validators_root != its.value().identity.genesis_validators_root) {
                 co_return failure(ErrorCode::kInvalidArgument,
                                   "beacon-nodes: " + first + " and " + node->url() + " are on different chains");
             }

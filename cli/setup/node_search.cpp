@@ -3,6 +3,7 @@
 #include <memory>
 #include <utility>
 
+#include "cli/node_chain.hpp"
 #include "cli/request_loop.hpp"
 #include "shared/base/task_group.hpp"
 #include "shared/beacon/http_beacon_node.hpp"
@@ -12,18 +13,15 @@ namespace holdfast::cli {
 namespace {
 
 Task<Result<void>> fetch_node_info(beacon::BeaconNode& node, SteadyTime deadline, ProbedNode& seen) {
-    const Result<ethereum::Genesis> genesis = co_await node.genesis(deadline);
-    if (!genesis) co_return genesis.error();
-    const Result<ethereum::ChainSpec> spec = co_await node.spec(deadline);
-    if (!spec) co_return spec.error();
+    const Result<NodeChain> chain = co_await request_chain(node, deadline);
+    if (!chain) co_return chain.error();
     Result<std::string> version = co_await node.version(deadline);
     if (!version) co_return version.error();
     const Result<beacon::SyncStatus> sync = co_await node.syncing(deadline);
     if (!sync) co_return sync.error();
     seen.version = std::move(version.value());
     seen.sync = sync.value();
-    seen.chain = protection::ChainIdentity{genesis.value().time, genesis.value().validators_root, spec.value().slot_duration(),
-                                           spec.value().slots_per_epoch()};
+    seen.chain = chain.value().identity;
     co_return success();
 }
 
