@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "cli/shell_word.hpp"
 #include "shared/net/failures.hpp"
 
 namespace holdfast::cli {
@@ -15,8 +14,13 @@ bool is_about_certificates(const protection::MemberResult& result) {
 }
 
 std::vector<ProtectorProbe> probe_protectors(const Connection& connection) {
-    auto replies = ask_all(connection.cluster, connection.tls, protection::status_call(connection.cluster),
-                           {.timeout = std::chrono::seconds{3}, .retry_for = connection.wait});
+    return probe_protectors(connection.cluster, connection.tls, std::chrono::seconds{3}, connection.wait);
+}
+
+std::vector<ProtectorProbe> probe_protectors(const protection::Cluster& cluster, const net::TlsFiles& tls, Duration timeout,
+                                             Duration retry_for) {
+    constexpr int kUnavailableStatus = 503;
+    auto replies = ask_all(cluster, tls, protection::status_call(cluster), {.timeout = timeout, .retry_for = retry_for});
     const WallTime now = wall_now();
     std::vector<ProtectorProbe> all;
     for (auto& reply : replies) {
@@ -26,6 +30,8 @@ std::vector<ProtectorProbe> probe_protectors(const Connection& connection) {
         if (!reply.ok) {
             seen.problem = reply.problem;
             seen.tls_failed = is_about_certificates(reply);
+            seen.elsewhere = reply.invalid();
+            seen.waits_to_rejoin = reply.status == kUnavailableStatus;
             continue;
         }
         seen.answer = std::move(reply.value);
@@ -33,7 +39,7 @@ std::vector<ProtectorProbe> probe_protectors(const Connection& connection) {
         seen.status.state = seen.answer->state;
         seen.status.slot = seen.answer->slot;
         seen.status.locked_out = seen.answer->locked_out;
-        apply_floor(seen.status, seen.answer->floor, connection.cluster.chain, now);
+        apply_floor(seen.status, seen.answer->floor, cluster.chain, now);
     }
     return all;
 }

@@ -16,8 +16,13 @@ struct ProtectorProbe {
     std::optional<protection::StatusAnswer> answer;
     std::string problem;     // why there is no response
     bool tls_failed{false};  // it runs, but the TLS handshake failed, so its state is unknown
+    // It responds as a member of another cluster: the previous or next one, during a membership change.
+    bool elsewhere{false};
+    bool waits_to_rejoin{false};  // it runs, and has no database yet
     double latency_ms{0};
     protection::MemberStatus status;  // as an instance would see it
+
+    [[nodiscard]] bool available() const { return answer && answer->state == "voting"; }
 };
 
 // Whether the request failed because of a certificate on either side. If so, the protector runs, but its state is unknown.
@@ -27,6 +32,9 @@ struct ProtectorProbe {
 inline constexpr const char* kCertificateAdvice =
     "its certificate and key must match, and be readable: chown holdfast-protector: FILE";
 
+// In the order of the cluster file.
+[[nodiscard]] std::vector<ProtectorProbe> probe_protectors(const protection::Cluster& cluster, const net::TlsFiles& tls,
+                                                           Duration timeout = std::chrono::seconds{2}, Duration retry_for = {});
 // Retries unreachable protectors for `connection.wait`.
 [[nodiscard]] std::vector<ProtectorProbe> probe_protectors(const Connection& connection);
 

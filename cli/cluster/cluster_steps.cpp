@@ -2,9 +2,9 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "cli/ask.hpp"
 #include "cli/cluster/cluster_changes.hpp"
 #include "cli/outcome.hpp"
+#include "cli/protector_probe.hpp"
 #include "cli/shell_word.hpp"
 #include "cli/text_table.hpp"
 #include "shared/base/program.hpp"
@@ -14,19 +14,10 @@ namespace holdfast::cli {
 namespace fs = std::filesystem;
 using protection::Cluster;
 using protection::Role;
-using protection::StatusAnswer;
 
 namespace {
 
-struct ProtectorProgress {
-    std::string name;
-    std::optional<StatusAnswer> status;  // set if it runs with the folder's cluster file
-    bool elsewhere{false};               // it responds, but runs with a different cluster file
-    std::string problem;
-
-    [[nodiscard]] bool available() const { return status && status->state == "voting"; }
-    [[nodiscard]] bool belongs() const { return status && status->state != "starting"; }
-};
+bool has_joined(const ProtectorProbe& probe) { return probe.answer && probe.answer->state != "starting"; }
 
 // The TLS files of an operator whose key is still in the folder.
 Result<net::TlsFiles> find_certificate(const ClusterFolder& folder) {
@@ -43,47 +34,38 @@ Result<net::TlsFiles> find_certificate(const ClusterFolder& folder) {
                                              "; run `holdfast protection status` on a machine that has them");
 }
 
-Result<std::vector<ProtectorProgress>> query_protectors(const ClusterFolder& folder, const Cluster& cluster) {
+Result<std::vector<ProtectorProbe>> query_protectors(const ClusterFolder& folder, const Cluster& cluster) {
     net::TlsFiles tls;
     if (cluster.tls()) {
         HOLDFAST_TRY(tls, find_certificate(folder));
     }
-    std::vector<ProtectorProgress> all;
-    for (auto& reply : ask_all(cluster, tls, protection::status_call(cluster), {.timeout = std::chrono::seconds{2}})) {
-        ProtectorProgress& member = all.emplace_back();
-        member.name = reply.member;
-        member.elsewhere = reply.invalid();
-        member.problem = reply.problem;
-        if (reply.ok) member.status = std::move(reply.value);
-    }
-    return all;
+    return probe_protectors(cluster, tls);
 }
 
-std::string names_matching(const std::vector<ProtectorProgress>& members, bool (*wanted)(const ProtectorProgress&)) {
+std::string names_matching(const std::vector<ProtectorProbe>& members, bool (*wanted)(const ProtectorProbe&)) {
     std::string names;
-    for (const ProtectorProgress& member : members) {
-        if (wanted(member)) names += (names.empty() ? "" : ", ") + member.name;
+    for (const ProtectorProbe& probe : members) {
+        if (wanted(probe)) names += (names.empty() ? "" : ", ") + probe.member;
     }
     return names;
 }
 
-std::string next_step(const std::vector<ProtectorProgress>& members) {
-    const std::string old = names_matching(members, [](const ProtectorProgress& member) { return member.elsewhere; });
+std::string next_step(const std::vector<ProtectorProbe>& members) {
+    const std::string old = names_matching(members, [](const ProtectorProbe& probe) { return probe.elsewhere; });
     if (!old.empty()) {
         return "Next: copy the new cluster.toml to " + old +
                " and restart them with --change-cluster, each after the previous one is available again. No duties are "
                "missed.\n";
     }
-    const std::string unresponsive = names_matching(members, [](const ProtectorProgress& member) { return !member.status; });
+    const std::string unresponsive = names_matching(members, [](const ProtectorProbe& probe) { return !probe.answer; });
     if (!unresponsive.empty()) {
         return "Next: start " + unresponsive +
                ". Use --change-cluster for a protector of the previous cluster,\n"
                "and --rejoin with an empty data directory for one that is new or has lost its disk.\n";
     }
-    const std::string waiting = names_matching(members, [](const ProtectorProgress& member) { return !member.available(); });
+    const std::string waiting = names_matching(members, [](const ProtectorProbe& probe) { return !probe.available(); });
     if (!waiting.empty()) return "Next: wait until " + waiting + " is available. Restart nothing until then.\n";
-    const std::string both =
-        names_matching(members, [](const ProtectorProgress& member) { return !member.status->change.empty(); });
+    const std::string both = names_matching(members, [](const ProtectorProbe& probe) { return !probe.answer->change.empty(); });
     if (!both.empty()) {
         return "Next: restart the instances with the new cluster.toml, one at a time. The protectors detect this\n"
                "within about a minute. Then stop any protectors that were removed.\n";
@@ -95,14 +77,12 @@ std::string next_step(const std::vector<ProtectorProgress>& members) {
 Result<std::string> render_steps(const std::string& path) {
     const ClusterFolder folder{path};
     HOLDFAST_TRY(const Cluster cluster, folder.cluster());
-    HOLDFAST_TRY(const std::vector<ProtectorProgress> members, query_protectors(folder, cluster));
+    HOLDFAST_TRY(const std::vector<ProtectorProbe> members, query_protectors(folder, cluster));
     TextTable table{{"PROTECTOR", "STATE", ""}};
-    for (const ProtectorProgress& member : members) {
-        const bool responds = member.status.has_value();
-        const std::string state = member.elsewhere ? "in the previous cluster"
-                                  : responds       ? member.status->state
-                                                   : "no response";
-        table.add({member.name, state, responds ? member.status->change : member.elsewhere ? "" : member.problem});
+    for (const ProtectorProbe& probe : members) {
+        const bool responds = probe.answer.has_value();
+        const std::string state = probe.elsewhere ? "in the previous cluster" : responds ? probe.answer->state : "no response";
+        table.add({probe.member, state, responds ? probe.answer->change : probe.elsewhere ? "" : probe.problem});
     }
     return table.text() + "\n" + next_step(members);
 }
@@ -115,9 +95,9 @@ Result<void> check_last_change(const ClusterFolder& folder) {
     const auto members = query_protectors(folder, cluster);
     // If this machine cannot query the protectors, they still refuse a premature change themselves.
     if (!members) return success();
-    const auto joined = static_cast<std::size_t>(std::ranges::count_if(members.value(), &ProtectorProgress::belongs));
+    const auto joined = static_cast<std::size_t>(std::ranges::count_if(members.value(), has_joined));
     const bool responded =
-        std::ranges::any_of(members.value(), [](const ProtectorProgress& member) { return member.status || member.elsewhere; });
+        std::ranges::any_of(members.value(), [](const ProtectorProbe& probe) { return probe.answer || probe.elsewhere; });
     if (!responded || joined >= cluster.quorum) return success();
     return failure(ErrorCode::kRefused, "the previous change is not complete: " + std::to_string(joined) +
                                             " protectors are available in the cluster of " + folder.path().string() +

@@ -34,43 +34,43 @@ std::string stopped_part_advice(const Layout& layout, const std::string& part, c
     return services.start_instruction(part) + "; if it exits again: " + services.log_location(part);
 }
 
-std::string unreachable_advice(const Layout& layout, const ProtectorState& member, const std::string& own,
+std::string unreachable_advice(const Layout& layout, const ProtectorProbe& probe, const std::string& own,
                                const Services& services) {
-    if (member.tls_failed) {
+    if (probe.tls_failed) {
         return "a certificate on either side has expired or is from another CA: run holdfast cluster renew, and copy the new "
                "files";
     }
-    if (member.name == own) return stopped_part_advice(layout, "protector", services);
+    if (probe.member == own) return stopped_part_advice(layout, "protector", services);
     return "run `sudo holdfast check` on its machine";
 }
 
-void report_protector(const Layout& layout, const ProtectorState& member, const protection::Cluster& cluster,
+void report_protector(const Layout& layout, const ProtectorProbe& probe, const protection::Cluster& cluster,
                       const std::string& own, const Services& services, Findings& findings) {
-    const std::string name = member.name + " at " + cluster.member(member.name)->url;
-    if (member.elsewhere) {
+    const std::string name = probe.member + " at " + cluster.member(probe.member)->url;
+    if (probe.elsewhere) {
         return findings.fail(
-            name + ": " + member.problem,
+            name + ": " + probe.problem,
             "copy the newest cluster.toml to every machine; `holdfast cluster steps` shows which ones lack it");
     }
-    if (std::error_code error; member.name == own && !member.status && !member.waits_to_rejoin && cluster.members.size() > 1 &&
+    if (std::error_code error; probe.member == own && !probe.answer && !probe.waits_to_rejoin && cluster.members.size() > 1 &&
                                !std::filesystem::exists(layout.database(), error))
         return findings.fail(name + " has no database", "sudo holdfast setup rejoin");
-    if (!member.status) return findings.fail(name + ": " + member.problem, unreachable_advice(layout, member, own, services));
-    if (!member.available()) {
-        const std::string why = member.status->detail.empty() ? "" : ": " + member.status->detail;
-        if (member.status->state == "rejoining")
+    if (!probe.answer) return findings.fail(name + ": " + probe.problem, unreachable_advice(layout, probe, own, services));
+    if (!probe.available()) {
+        const std::string why = probe.answer->detail.empty() ? "" : ": " + probe.answer->detail;
+        if (probe.answer->state == "rejoining")
             return findings.note(name + " is syncing slashing protection, and will become available automatically" + why);
-        return findings.fail(name + " is not available; its state is " + member.status->state + why,
+        return findings.fail(name + " is not available; its state is " + probe.answer->state + why,
                              "`holdfast protection status` shows when it will be available, or what it needs");
     }
-    if (!member.status->twin.empty()) {
-        findings.fail("another machine, " + member.status->twin + ", is running under the name " + member.name,
+    if (!probe.answer->twin.empty()) {
+        findings.fail("another machine, " + probe.answer->twin + ", is running under the name " + probe.member,
                       "permanently stop the one that was replaced");
     }
-    if (!member.status->certificate_problem.empty()) {
-        findings.fail(name + " cannot use its new certificate: " + member.status->certificate_problem, kCertificateAdvice);
+    if (!probe.answer->certificate_problem.empty()) {
+        findings.fail(name + " cannot use its new certificate: " + probe.answer->certificate_problem, kCertificateAdvice);
     }
-    if (!member.status->change.empty()) findings.note(name + ": " + member.status->change);
+    if (!probe.answer->change.empty()) findings.note(name + ": " + probe.answer->change);
 }
 
 // A pause with a time limit announces it.
@@ -81,10 +81,10 @@ bool in_maintenance(const Layout& layout, const std::string& part) {
 }
 
 // The state of a machine that was installed early in a growth. Its files do not show that a growth is in progress.
-bool waits_alone(const std::vector<ProtectorState>& members, const std::string& own) {
-    const auto waits = [&own](const ProtectorState& member) { return member.name == own && member.waits_to_rejoin; };
-    const auto responded_or_failed_tls = [](const ProtectorState& member) {
-        return member.status.has_value() || member.tls_failed;
+bool waits_alone(const std::vector<ProtectorProbe>& members, const std::string& own) {
+    const auto waits = [&own](const ProtectorProbe& probe) { return probe.member == own && probe.waits_to_rejoin; };
+    const auto responded_or_failed_tls = [](const ProtectorProbe& probe) {
+        return probe.answer.has_value() || probe.tls_failed;
     };
     return members.size() > 1 && std::ranges::any_of(members, waits) && std::ranges::none_of(members, responded_or_failed_tls);
 }
@@ -176,7 +176,7 @@ void check_members(const Layout& layout, const std::string& part, const std::str
     const std::string in_use = value_in(layout.file_of(part), "cluster");
     const auto view = ProtectorClusterView::open(layout, in_use.empty() ? layout.cluster_file().string() : in_use, who);
     if (!view) return findings.fail(view.error().message, "copy cluster.toml from the cluster folder to this machine");
-    const std::vector<ProtectorState> members = view.value().query();
+    const std::vector<ProtectorProbe> members = view.value().query();
     if (waits_alone(members, own)) {
         findings.fail(own + " is waiting to join, and no other protector serves its cluster yet",
                       "this is expected until `holdfast setup grow` reaches step 2: keep it running, and install the other "
@@ -184,25 +184,25 @@ void check_members(const Layout& layout, const std::string& part, const std::str
         return findings.explain_missing_quorum();
     }
     const std::size_t failures_before = findings.failure_count();
-    const auto voting = std::ranges::count_if(members, &ProtectorState::available);
+    const auto voting = std::ranges::count_if(members, &ProtectorProbe::available);
     const bool enough = std::cmp_greater_equal(voting, view.value().cluster().quorum);
-    for (const ProtectorState& member : members) {
-        const bool is_down = !member.status && !member.elsewhere && !member.tls_failed && member.name != own;
+    for (const ProtectorProbe& probe : members) {
+        const bool is_down = !probe.answer && !probe.elsewhere && !probe.tls_failed && probe.member != own;
         if (is_down && enough && in_maintenance(layout, part)) {
-            findings.note(member.name + " is down during the announced maintenance");
+            findings.note(probe.member + " is down during the announced maintenance");
         } else {
-            report_protector(layout, member, view.value().cluster(), own, services, findings);
+            report_protector(layout, probe, view.value().cluster(), own, services, findings);
         }
     }
     const std::string text = std::to_string(voting) + " of " + count_text(members.size(), "protector is", "protectors are") +
                              " available, " + std::to_string(view.value().cluster().quorum) + " needed";
     if (enough) return findings.pass(text);
-    if (std::ranges::any_of(members, &ProtectorState::tls_failed)) {
+    if (std::ranges::any_of(members, &ProtectorProbe::tls_failed)) {
         return findings.fail(text + "; the state of those with certificate errors is unknown",
                              "renew the certificates listed above");
     }
-    const auto needs_no_action = [](const ProtectorState& member) {
-        return member.available() || (member.status && member.status->state == "rejoining" && !member.status->locked_out);
+    const auto needs_no_action = [](const ProtectorProbe& probe) {
+        return probe.available() || (probe.answer && probe.answer->state == "rejoining" && !probe.answer->locked_out);
     };
     if (std::ranges::all_of(members, needs_no_action)) {
         findings.note(text + "; signing starts by itself");

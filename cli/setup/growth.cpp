@@ -72,7 +72,7 @@ Result<void> write_cluster_file(const fs::path& file, const Cluster& cluster) {
     return write_file(file.string(), protection::render_cluster(cluster), {0644});
 }
 
-bool is_installed(const ProtectorState& member) { return member.status || member.elsewhere || member.waits_to_rejoin; }
+bool is_installed(const ProtectorProbe& probe) { return probe.answer || probe.elsewhere || probe.waits_to_rejoin; }
 
 }  // namespace
 
@@ -251,7 +251,7 @@ bool Growth::has_changed_cluster() const {
 // A protector that may have approved something keeps its address.
 Result<void> Growth::check_correction(const GrowthPlan& plan) const {
     HOLDFAST_TRY(const ProtectorClusterView view, ProtectorClusterView::open(layout_, last_file(), kFirstMember));
-    const std::vector<ProtectorState> members = view.query();
+    const std::vector<ProtectorProbe> members = view.query();
     const std::vector<std::string> hosts = plan.hosts.all();
     if (hosts.size() != members.size())
         return failure(ErrorCode::kRefused,
@@ -260,9 +260,9 @@ Result<void> Growth::check_correction(const GrowthPlan& plan) const {
     for (std::size_t i = 0; i < hosts.size(); ++i) {
         const std::string host = host_of(view.cluster().members[i].url);
         const bool joined = followed.members.size() > 1 && i < followed.members.size();
-        if (host == hosts[i] || !(joined || members[i].status)) continue;
+        if (host == hosts[i] || !(joined || members[i].answer)) continue;
         return failure(ErrorCode::kRefused,
-                       members[i].name + " at " + host +
+                       members[i].member + " at " + host +
                            " has already joined; finish the growth, and then use `holdfast setup replace --address`");
     }
     return success();
@@ -298,9 +298,9 @@ Result<void> Growth::wait_for_machines(Duration limit) const {
     const WallTime give_up = wall_now() + limit;
     for (std::string shown;; pause_for(std::chrono::seconds{1})) {
         std::string missing;
-        for (const ProtectorState& member : view.query()) {
-            if (member.name == kFirstMember || is_installed(member)) continue;
-            missing += (missing.empty() ? "" : ", ") + member.name + " at " + view.cluster().member(member.name)->url;
+        for (const ProtectorProbe& probe : view.query()) {
+            if (probe.member == kFirstMember || is_installed(probe)) continue;
+            missing += (missing.empty() ? "" : ", ") + probe.member + " at " + view.cluster().member(probe.member)->url;
         }
         if (missing.empty()) return success();
         if (std::exchange(shown, missing) != missing) print_step("Waiting for `holdfast setup install` of " + missing);

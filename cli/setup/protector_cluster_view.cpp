@@ -7,15 +7,8 @@
 
 #include "cli/ask.hpp"
 #include "cli/outcome.hpp"
-#include "cli/protector_probe.hpp"
 
 namespace holdfast::cli {
-
-namespace {
-
-constexpr int kUnavailableStatus = 503;
-
-}  // namespace
 
 Result<ProtectorClusterView> ProtectorClusterView::open(const Layout& layout, const std::filesystem::path& cluster_file,
                                                         const std::string& who) {
@@ -29,36 +22,22 @@ Result<ProtectorClusterView> ProtectorClusterView::open(const Layout& layout, co
     return view;
 }
 
-std::vector<ProtectorState> ProtectorClusterView::query() const {
-    std::vector<ProtectorState> all;
-    for (auto& reply : ask_all(cluster_, tls_, protection::status_call(cluster_), {.timeout = std::chrono::seconds{2}})) {
-        ProtectorState& member = all.emplace_back();
-        member.name = reply.member;
-        member.elsewhere = reply.invalid();
-        member.waits_to_rejoin = reply.status == kUnavailableStatus;
-        member.tls_failed = is_about_certificates(reply);
-        member.problem = reply.problem;
-        if (reply.ok) member.status = std::move(reply.value);
-    }
-    return all;
-}
-
 bool ProtectorClusterView::is_in_use() const {
-    const std::vector<ProtectorState> members = query();
-    return std::ranges::any_of(members, [](const ProtectorState& member) {
-        return member.status && (member.status->tenure.generation > 0 || member.status->approved > 0);
+    const std::vector<ProtectorProbe> members = query();
+    return std::ranges::any_of(members, [](const ProtectorProbe& probe) {
+        return probe.answer && (probe.answer->tenure.generation > 0 || probe.answer->approved > 0);
     });
 }
 
-std::string ProtectorClusterView::describe_unavailable(const std::vector<ProtectorState>& members) const {
+std::string ProtectorClusterView::describe_unavailable(const std::vector<ProtectorProbe>& members) const {
     std::string text;
-    for (const ProtectorState& member : members) {
-        if (member.available()) continue;
-        std::string state = member.elsewhere ? "changing cluster" : "not running yet, or unreachable";
-        if (member.waits_to_rejoin) state = "running, waiting for the others";
-        if (member.status) state = member.status->state;
+    for (const ProtectorProbe& probe : members) {
+        if (probe.available()) continue;
+        std::string state = probe.elsewhere ? "changing cluster" : "not running yet, or unreachable";
+        if (probe.waits_to_rejoin) state = "running, waiting for the others";
+        if (probe.answer) state = probe.answer->state;
         if (state == "rejoining") state = "syncing slashing protection, for up to two epochs";
-        text += (text.empty() ? "" : ", ") + member.name + " at " + cluster_.member(member.name)->url + " (" + state + ")";
+        text += (text.empty() ? "" : ", ") + probe.member + " at " + cluster_.member(probe.member)->url + " (" + state + ")";
     }
     return text;
 }
@@ -67,10 +46,10 @@ Result<void> ProtectorClusterView::wait_until_available(std::size_t needed, Dura
                                                         const std::string& including) const {
     const WallTime give_up = wall_now() + limit;
     for (std::string last_message; true; pause_for(std::chrono::seconds{1})) {
-        const std::vector<ProtectorState> members = query();
-        const auto voting = static_cast<std::size_t>(std::ranges::count_if(members, &ProtectorState::available));
-        const auto is_missed = [&including](const ProtectorState& member) {
-            return member.name == including && !member.available();
+        const std::vector<ProtectorProbe> members = query();
+        const auto voting = static_cast<std::size_t>(std::ranges::count_if(members, &ProtectorProbe::available));
+        const auto is_missed = [&including](const ProtectorProbe& probe) {
+            return probe.member == including && !probe.available();
         };
         if (voting >= needed && std::ranges::none_of(members, is_missed)) return success();
         std::string missing = describe_unavailable(members);
@@ -89,9 +68,9 @@ Result<void> ProtectorClusterView::wait_until_available(std::size_t needed, Dura
 
 Result<void> ProtectorClusterView::wait_for_other_protector(Duration limit) const {
     const WallTime give_up = wall_now() + limit;
-    const auto is_there = [this](const ProtectorState& member) { return member.status && member.name != who_; };
+    const auto is_there = [this](const ProtectorProbe& probe) { return probe.answer && probe.member != who_; };
     while (wall_now() < give_up) {
-        const std::vector<ProtectorState> members = query();
+        const std::vector<ProtectorProbe> members = query();
         if (std::ranges::any_of(members, is_there)) return success();
         pause_for(std::chrono::seconds{1});
     }
@@ -99,10 +78,10 @@ Result<void> ProtectorClusterView::wait_for_other_protector(Duration limit) cons
 }
 
 Result<protection::StatusAnswer> ProtectorClusterView::own_status() const {
-    for (ProtectorState& member : query()) {
-        if (member.name != who_) continue;
-        if (member.status) return std::move(*member.status);
-        return failure(ErrorCode::kUnavailable, member.problem);
+    for (ProtectorProbe& probe : query()) {
+        if (probe.member != who_) continue;
+        if (probe.answer) return std::move(*probe.answer);
+        return failure(ErrorCode::kUnavailable, probe.problem);
     }
     return failure(ErrorCode::kNotFound, "'" + who_ + "' is not a protector of this cluster");
 }

@@ -160,8 +160,8 @@ private:
     Result<void> conclude() const {
         HOLDFAST_TRY(const ProtectorClusterView view,
                      ProtectorClusterView::open(layout_, layout_.cluster_file(), plan_.protector));
-        const std::vector<ProtectorState> members = view.query();
-        if (!plan_.instance.empty() && !std::ranges::all_of(members, &ProtectorState::available)) {
+        const std::vector<ProtectorProbe> members = view.query();
+        if (!plan_.instance.empty() && !std::ranges::all_of(members, &ProtectorProbe::available)) {
             std::printf("Keep all machines running until every protector is available. Not yet available: %s\n",
                         view.describe_unavailable(members).c_str());
         }

@@ -59,18 +59,18 @@ Result<bool> rejoin(const Layout& layout, Services& services, bool force, Durati
     HOLDFAST_TRY(const OptionValues options, read_options_file(layout.file_of("protector").string()));
     const std::string name = option_text(options, "node-id");
     HOLDFAST_TRY(const ProtectorClusterView view, ProtectorClusterView::open(layout, option_text(options, "cluster"), name));
-    std::vector<ProtectorState> others = view.query();
-    const auto found = std::ranges::find(others, name, &ProtectorState::name);
+    std::vector<ProtectorProbe> others = view.query();
+    const auto found = std::ranges::find(others, name, &ProtectorProbe::member);
     if (found == others.end()) return failure(ErrorCode::kRefused, name + " is not in the cluster file");
-    const ProtectorState own = *found;
+    const ProtectorProbe own = *found;
     others.erase(found);
     if (own.available() && !force) {
         std::printf("%s is available. If it was restored from a backup or snapshot, run this with --force\n", name.c_str());
         return false;
     }
-    if (force || !(own.waits_to_rejoin || (own.status && own.status->state == "rejoining"))) {
+    if (force || !(own.waits_to_rejoin || (own.answer && own.answer->state == "rejoining"))) {
         const std::size_t needed = protection::blocking_set_size(view.cluster().members.size(), view.cluster().quorum);
-        const auto available = static_cast<std::size_t>(std::ranges::count_if(others, &ProtectorState::available));
+        const auto available = static_cast<std::size_t>(std::ranges::count_if(others, &ProtectorProbe::available));
         if (available < needed) {
             return failure(ErrorCode::kRefused,
                            "nothing was changed: a rejoin needs " + count_text(needed, "other protector") + ", and " +

@@ -149,8 +149,8 @@ Result<std::string> make_replacement(const ReplaceOptions& options, const std::s
     HOLDFAST_TRY(const ProtectorClusterView view, ProtectorClusterView::open(layout, layout.cluster_file(), survivor.part));
     HOLDFAST_TRY(check_backup(layout, backup, view.cluster()));
     HOLDFAST_TRY(SetupBundle bundle, find_machine(view.cluster(), name));
-    const std::vector<ProtectorState> members = view.query();
-    if (std::ranges::find(members, bundle.plan.protector, &ProtectorState::name)->status) {
+    const std::vector<ProtectorProbe> members = view.query();
+    if (std::ranges::find(members, bundle.plan.protector, &ProtectorProbe::member)->answer) {
         return failure(ErrorCode::kRefused,
                        "the protector at " + bundle.host +
                            " still responds. Shut that machine down for good first, or run `holdfast setup rejoin` on it");
