@@ -1,6 +1,5 @@
 #include "cli/cluster/cluster_folder.hpp"
 
-#include <spawn.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -8,6 +7,7 @@
 #include <algorithm>
 
 #include "cli/shell_word.hpp"
+#include "cli/spawn.hpp"
 #include "shared/base/file.hpp"
 
 namespace holdfast::cli {
@@ -48,15 +48,11 @@ Error missing_authority(const fs::path& folder, const fs::path& file) {
 
 Result<void> run_tar(std::vector<std::string> words) {
     words.insert(words.begin(), "tar");
-    std::vector<char*> argv;
-    for (std::string& word : words) argv.push_back(word.data());
-    argv.push_back(nullptr);
-    ::pid_t process = 0;
     int status = -1;
     const ::mode_t before = ::umask(0077);
-    const int started = ::posix_spawnp(&process, "tar", nullptr, nullptr, argv.data(), environ);
+    const Result<pid_t> process = spawn_program(words);
     ::umask(before);
-    if (started == 0 && ::waitpid(process, &status, 0) == process && status == 0) return success();
+    if (process && ::waitpid(process.value(), &status, 0) == process.value() && status == 0) return success();
     return failure(ErrorCode::kIo, "tar failed on " + words.back() + "; check that tar is installed");
 }
 

@@ -11,19 +11,12 @@
 #include <system_error>
 
 #include "cli/run/environment.hpp"
+#include "cli/spawn.hpp"
 #include "shared/base/program.hpp"
 
 namespace holdfast::cli {
 
 namespace {
-
-std::vector<char*> c_strings(std::vector<std::string>& strings) {
-    std::vector<char*> all;
-    all.reserve(strings.size() + 1);
-    for (std::string& text : strings) all.push_back(text.data());
-    all.push_back(nullptr);
-    return all;
-}
 
 // Between fork and exec, where only async-signal-safe calls are allowed. A failure of exec is written to `errors`.
 [[noreturn]] void become_program(char* const* argv, char* const* environment, pid_t parent, int errors) {

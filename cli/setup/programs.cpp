@@ -1,7 +1,6 @@
 #include "cli/setup/programs.hpp"
 
 #include <fcntl.h>
-#include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
 #include <csignal>
@@ -23,44 +22,6 @@ namespace fs = std::filesystem;
 namespace {
 
 constexpr Duration kExitPollInterval = std::chrono::milliseconds{50};
-
-std::vector<char*> pointers(Argv& argv) {
-    std::vector<char*> all;
-    for (std::string& word : argv) all.push_back(word.data());
-    all.push_back(nullptr);
-    return all;
-}
-
-// The standard streams and session of a process to spawn.
-class SpawnOptions {
-public:
-    SpawnOptions() {
-        ::posix_spawn_file_actions_init(&files_);
-        ::posix_spawnattr_init(&how_);
-        ::posix_spawn_file_actions_addopen(&files_, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-    }
-    SpawnOptions(const SpawnOptions&) = delete;
-    SpawnOptions& operator=(const SpawnOptions&) = delete;
-    ~SpawnOptions() {
-        ::posix_spawn_file_actions_destroy(&files_);
-        ::posix_spawnattr_destroy(&how_);
-    }
-    void own_session() { ::posix_spawnattr_setflags(&how_, POSIX_SPAWN_SETSID); }
-    void print_to(int file) {
-        ::posix_spawn_file_actions_adddup2(&files_, file, STDOUT_FILENO);
-        ::posix_spawn_file_actions_adddup2(&files_, file, STDERR_FILENO);
-    }
-    Result<pid_t> go(Argv argv) {
-        pid_t process = 0;
-        const int error = ::posix_spawnp(&process, argv.front().c_str(), &files_, &how_, pointers(argv).data(), environ);
-        if (error == 0) return process;
-        return failure(ErrorCode::kNotFound, "cannot start " + argv.front() + ": " + std::generic_category().message(error));
-    }
-
-private:
-    posix_spawn_file_actions_t files_{};
-    posix_spawnattr_t how_{};
-};
 
 std::string read_all(int file) {
     std::string text;
@@ -91,9 +52,7 @@ Argv as_user(const char* user, Argv argv) {
 Result<ProgramResult> run_program(const Argv& argv) {
     std::array<int, 2> ends{};
     if (::pipe2(ends.data(), O_CLOEXEC) != 0) return failure(ErrorCode::kIo, "cannot create a pipe");
-    SpawnOptions start;
-    start.print_to(ends[1]);
-    Result<pid_t> process = start.go(argv);
+    Result<pid_t> process = spawn_program(argv, {.output = ends[1]});
     ::close(ends[1]);
     ProgramResult finished;
     if (process) finished.output = read_all(ends[0]);
@@ -110,10 +69,7 @@ Result<pid_t> start_program(const Argv& argv, const fs::path& log) {
     HOLDFAST_TRY(make_folder_at(log.parent_path(), Access::kPublic));
     const int file = ::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
     if (file < 0) return failure(ErrorCode::kIo, "cannot write " + log.string());
-    SpawnOptions start;
-    start.own_session();
-    start.print_to(file);
-    Result<pid_t> process = start.go(argv);
+    Result<pid_t> process = spawn_program(argv, {.output = file, .own_session = true});
     ::close(file);
     return process;
 }

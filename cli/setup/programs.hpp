@@ -5,14 +5,12 @@
 
 #include <filesystem>
 #include <string>
-#include <vector>
 
+#include "cli/spawn.hpp"
 #include "shared/base/result.hpp"
 #include "shared/base/time.hpp"
 
 namespace holdfast::cli {
-
-using Argv = std::vector<std::string>;
 
 // The path of that program next to this executable; otherwise the bare name, for a PATH lookup.
 [[nodiscard]] std::string program_beside(const std::string& name);
