@@ -82,9 +82,7 @@ private:
     Task<net::Reply> answer_probe(std::string path);
 };
 
-std::string digest_of(const History& history) {
-    return to_hex(ethereum::sha256({reinterpret_cast<const std::uint8_t*>(history.text.data()), history.text.size()}));
-}
+std::string digest_of(const History& history) { return to_hex(ethereum::sha256(octets_of(history.text))); }
 
 int SingleService::run() {
     main_.spawn("signals", handle_signals());

@@ -21,9 +21,7 @@ constexpr std::size_t kFileBytesMax = 1U << 20U;
 constexpr int kUnauthorized = 401;
 constexpr int kForbidden = 403;
 
-Root digest_of(std::string_view text) {
-    return ethereum::sha256({reinterpret_cast<const std::uint8_t*>(text.data()), text.size()});
-}
+Root digest_of(std::string_view text) { return ethereum::sha256(octets_of(text)); }
 
 bool equal_ignoring_case(std::string_view a, std::string_view b) {
     return std::ranges::equal(a, b, [](unsigned char x, unsigned char y) { return std::tolower(x) == std::tolower(y); });

@@ -103,7 +103,7 @@ Task<Result<SettingsFollower::Version>> SettingsFollower::read(std::string locat
     }
     auto work = [location = std::move(location), body = std::move(body)]() mutable -> Result<Version> {
         HOLDFAST_TRY(std::string text, body ? holdfast::text_in(std::move(*body)) : read_source_file(location));
-        const Root digest = ethereum::sha256(std::span{reinterpret_cast<const std::uint8_t*>(text.data()), text.size()});
+        const Root digest = ethereum::sha256(octets_of(text));
         return Version{std::make_shared<const std::string>(std::move(text)), digest};
     };
     co_return co_await disk_->run(std::move(work));

@@ -23,7 +23,7 @@ constexpr Duration kExclusionsResendPause = std::chrono::seconds{10};
 
 std::string digest_of_list(const duties::ExcludedKeys& keys) {
     const std::string json = duties::render_excluded_keys({keys.disabled, keys.deleted});
-    return to_hex(ethereum::sha256(std::span{reinterpret_cast<const std::uint8_t*>(json.data()), json.size()}));
+    return to_hex(ethereum::sha256(octets_of(json)));
 }
 
 // A lost file is no instruction: only the operator enables a key.

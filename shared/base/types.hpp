@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -66,6 +67,10 @@ using Signature = FixedBytes<96, struct SignatureTag>;
 using Address = FixedBytes<20, struct AddressTag>;  // of the execution layer
 using ForkVersion = FixedBytes<4, struct ForkVersionTag>;
 using DomainType = FixedBytes<4, struct DomainTypeTag>;
+
+[[nodiscard]] inline std::span<const std::uint8_t> octets_of(std::string_view text) {
+    return {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()};
+}
 
 // "0x" and lower-case digits.
 [[nodiscard]] std::string to_hex(const std::uint8_t* data, std::size_t size);

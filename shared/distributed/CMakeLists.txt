@@ -4,7 +4,6 @@ holdfast_cold(lock/dealer.cpp lock/deposit_file.cpp lock/enr.cpp lock/lock.cpp l
     p2p/transport_metrics.cpp p2p/transport_settings.cpp p2p/violations.cpp dkg/added_validators.cpp
     reshare/history_transfer.cpp reshare/past_shares.cpp reshare/stop_receipt.cpp operations/operation_files.cpp
     operations/registrations.cpp operations/registration_store.cpp operations/test_signatures.cpp)
-holdfast_local_names(p2p/frame.cpp octets_of)
 holdfast_module(distributed
     SOURCES node.cpp peer_messages.cpp lock/dealer.cpp lock/deposit_file.cpp lock/enr.cpp lock/lock.cpp lock/lock_check.cpp
         lock/lock_hash.cpp lock/lock_read.cpp lock/networks.cpp lock/new_lock.cpp lock/node_folder.cpp

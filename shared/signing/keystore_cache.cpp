@@ -32,9 +32,7 @@ constexpr std::size_t kGroupsMax = 16;
 // A password that fails to open a group is usually a mistake, and each attempt costs a derivation.
 constexpr std::size_t kWrongPasswordsMax = 2;
 
-Root digest_of_text(std::string_view text) {
-    return ethereum::sha256({reinterpret_cast<const std::uint8_t*>(text.data()), text.size()});
-}
+Root digest_of_text(std::string_view text) { return ethereum::sha256(octets_of(text)); }
 
 std::string_view take_part(std::string_view& rest, std::size_t size) {
     const std::string_view part = rest.substr(0, size);

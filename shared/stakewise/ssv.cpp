@@ -106,7 +106,7 @@ Result<std::vector<SsvValidator>> read_keyshares(const std::string& file, const 
 
 Root ssv_owner_digest(const Address& owner, std::uint64_t nonce) {
     const std::string text = ethereum::checksummed(owner) + ":" + std::to_string(nonce);
-    return ethereum::keccak256({reinterpret_cast<const std::uint8_t*>(text.data()), text.size()});
+    return ethereum::keccak256(octets_of(text));
 }
 
 Result<void> check_ssv_registration(const SsvRegistration& registration, const Address& owner, std::uint64_t nonce) {

@@ -68,7 +68,7 @@ std::string EvidenceWatch::node_id(std::size_t node) {
         const std::string& url = nodes_.node(node_ids_.size()).url();
         const std::string host = net::host_of(url);
         std::string id{host == "::1" || net::is_loopback_host(host) ? kLoopbackNode : ""};
-        id += to_hex(ethereum::sha256({reinterpret_cast<const std::uint8_t*>(url.data()), url.size()})).substr(2, 16);
+        id += to_hex(ethereum::sha256(octets_of(url))).substr(2, 16);
         // These URLs lack their paths, so two nodes may have the same.
         while (std::ranges::count(node_ids_, id) > 0) id += '+';
         node_ids_.push_back(std::move(id));

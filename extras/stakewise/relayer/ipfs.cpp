@@ -154,7 +154,7 @@ Result<std::string> file_in(std::string_view block) {
 
 Result<std::string> open_ipfs_block(std::string_view cid, std::string_view block) {
     HOLDFAST_TRY(const ParsedCid name, parse_cid(cid));
-    const Root digest = ethereum::sha256({reinterpret_cast<const std::uint8_t*>(block.data()), block.size()});
+    const Root digest = ethereum::sha256(octets_of(block));
     if (digest != name.digest) return failure(ErrorCode::kRefused, "the content does not match the CID " + std::string{cid});
     if (name.codec == kRaw) return std::string{block};
     return file_in(block);

@@ -12,9 +12,7 @@ namespace {
 constexpr std::string_view kDomainType = "EIP712Domain(string name,string version,uint256 chainId,address verifyingContract)";
 constexpr std::string_view kType = "VaultValidators(bytes32 validatorsRegistryRoot,bytes validators)";
 
-Root hash_of(std::string_view text) {
-    return ethereum::keccak256({reinterpret_cast<const std::uint8_t*>(text.data()), text.size()});
-}
+Root hash_of(std::string_view text) { return ethereum::keccak256(octets_of(text)); }
 
 template <class Bytes>
 void append(ValidatorBytes& list, const Bytes& bytes) {

@@ -19,10 +19,6 @@ namespace {
 constexpr std::size_t kPlannedNodesMin = 3;
 constexpr std::size_t kNameBytesMax = 256;
 
-std::span<const std::uint8_t> bytes_of(std::string_view text) {
-    return {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()};
-}
-
 // The identity without its signature.
 std::string signed_text(Participant participant) {
     participant.link.signature = {};
@@ -178,7 +174,7 @@ std::string address_line(std::string_view name, const std::vector<ValidatorAddre
 }  // namespace
 
 NodeSignature sign_identity(const Participant& participant, std::span<const std::uint8_t, 32> secret) {
-    return sign_for_purpose(secret, SignaturePurpose::kIdentity, Root{}, bytes_of(signed_text(participant)));
+    return sign_for_purpose(secret, SignaturePurpose::kIdentity, Root{}, octets_of(signed_text(participant)));
 }
 
 Result<ethereum::Secp256k1PublicKey> check_identity(const Participant& participant) {
@@ -194,7 +190,7 @@ Result<ethereum::Secp256k1PublicKey> check_identity(const Participant& participa
             return identity_error(participant, "its certificate must not be a CA certificate");
     }
     const std::string text = signed_text(participant);
-    if (!verify_for_purpose(key.value(), SignaturePurpose::kIdentity, Root{}, bytes_of(text), participant.link.signature))
+    if (!verify_for_purpose(key.value(), SignaturePurpose::kIdentity, Root{}, octets_of(text), participant.link.signature))
         return identity_error(participant, "invalid signature: the identity was modified");
     return key.value();
 }
@@ -308,7 +304,7 @@ Problems check_plan(const CeremonyPlan& plan) {
     return problems;
 }
 
-Root plan_hash(const CeremonyPlan& plan) { return ethereum::sha256(bytes_of("holdfast ceremony\n" + render_plan(plan))); }
+Root plan_hash(const CeremonyPlan& plan) { return ethereum::sha256(octets_of("holdfast ceremony\n" + render_plan(plan))); }
 
 std::string fingerprint(const Root& plan_hash) {
     const std::string digits = to_hex(plan_hash).substr(2, 32);

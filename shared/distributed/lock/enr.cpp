@@ -40,8 +40,6 @@ void append_string(View text, Octets& to) {
     to.insert(to.end(), text.begin(), text.end());
 }
 
-View octets_of(std::string_view text) { return {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()}; }
-
 struct Item {
     View encoded;  // including the prefix
     View value;

@@ -23,10 +23,6 @@ constexpr std::size_t kHeadSize = 1 + Root::kSize + 2 + 2 + 1 + 8 + 8 + 8 + 8 + 
 constexpr std::string_view kFrameDomain = "holdfast letter, signed with the key of a node's record: ";
 constexpr std::string_view kSignatureDomain = "sealed by a node of a holdfast cluster: ";
 
-std::span<const std::uint8_t> octets_of(std::string_view text) {
-    return {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()};
-}
-
 Root digest_of(std::string_view without_signature) {
     std::string marked{kFrameDomain};
     append_bytes(marked, ethereum::sha256(octets_of(without_signature)));

@@ -35,10 +35,6 @@ std::string signed_bytes(const StopReceipt& stopped, const Root& chain) {
     return bytes;
 }
 
-std::span<const std::uint8_t> octets_of(const std::string& text) {
-    return {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()};
-}
-
 ValidatorRecord without_roots(const ValidatorRecord& record) {
     ValidatorRecord watermark;
     watermark.attestation = record.attestation;
