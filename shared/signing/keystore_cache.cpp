@@ -1,16 +1,15 @@
 #include "shared/signing/keystore_cache.hpp"
 
 #include <openssl/crypto.h>
-#include <openssl/evp.h>
 #include <openssl/rand.h>
 
 #include <algorithm>
-#include <array>
 #include <cstring>
 #include <functional>
 #include <span>
 #include <utility>
 
+#include "shared/base/aes_gcm.hpp"
 #include "shared/base/assert.hpp"
 #include "shared/base/file.hpp"
 #include "shared/ethereum/hash.hpp"
@@ -25,7 +24,6 @@ namespace {
 constexpr std::string_view kFileMagic = "holdfast opened keystores 1\n";
 constexpr std::size_t kCacheBytesMax = 256U << 20U;
 constexpr std::size_t kNonceSize = 12;
-constexpr std::size_t kTagSize = 16;
 constexpr std::size_t kCountSize = 4;
 // Each group adds one derivation to the start that writes the file.
 constexpr std::size_t kGroupsMax = 16;
@@ -40,46 +38,27 @@ std::string_view take_part(std::string_view& rest, std::size_t size) {
     return part;
 }
 
-const std::uint8_t* bytes_in(std::string_view text) { return reinterpret_cast<const std::uint8_t*>(text.data()); }
-std::uint8_t* bytes_in(std::string& text) { return reinterpret_cast<std::uint8_t*>(text.data()); }
-
 std::string random_bytes(std::size_t size) {
     std::string text(size, '\0');
-    HOLDFAST_ASSERT(RAND_bytes(bytes_in(text), static_cast<int>(size)) == 1);
+    HOLDFAST_ASSERT(RAND_bytes(reinterpret_cast<std::uint8_t*>(text.data()), static_cast<int>(size)) == 1);
     return text;
-}
-
-// AES-256-GCM, with `head` as associated data. Encryption writes the tag and decryption verifies it.
-bool run_gcm(bool sealing, const Secret& key, std::string_view nonce, std::string_view head, std::string_view in,
-             std::uint8_t* out, std::array<std::uint8_t, kTagSize>& tag) {
-    const std::unique_ptr<EVP_CIPHER_CTX, decltype(&EVP_CIPHER_CTX_free)> context{EVP_CIPHER_CTX_new(), EVP_CIPHER_CTX_free};
-    EVP_CIPHER_CTX* cipher = context.get();
-    int size = 0;
-    std::array<std::uint8_t, kTagSize> rest{};  // GCM produces no final block
-    return cipher != nullptr &&
-           EVP_CipherInit_ex(cipher, EVP_aes_256_gcm(), nullptr, key.view().data(), bytes_in(nonce), sealing ? 1 : 0) == 1 &&
-           EVP_CipherUpdate(cipher, nullptr, &size, bytes_in(head), static_cast<int>(head.size())) == 1 &&
-           EVP_CipherUpdate(cipher, out, &size, bytes_in(in), static_cast<int>(in.size())) == 1 &&
-           (sealing || EVP_CIPHER_CTX_ctrl(cipher, EVP_CTRL_GCM_SET_TAG, kTagSize, tag.data()) == 1) &&
-           EVP_CipherFinal_ex(cipher, rest.data(), &size) == 1 &&
-           (!sealing || EVP_CIPHER_CTX_ctrl(cipher, EVP_CTRL_GCM_GET_TAG, kTagSize, tag.data()) == 1);
 }
 
 // Uses the standard keystore parameters. Returns false if memory is insufficient.
 bool derive_as_keystores_do(std::string_view password, std::string_view salt, Secret& key) {
-    return scrypt(password, {bytes_in(salt), salt.size()}, {262'144, 8, 1}, key.writable()).has_value();
+    return scrypt(password, octets_of(salt), {262'144, 8, 1}, key.writable()).has_value();
 }
 
 // A buffer of plaintext secrets; wiped on destruction.
 struct PlainSecrets {
-    std::string bytes;
-    explicit PlainSecrets(std::size_t count) : bytes(count * kSecretSize, '\0') {}
+    std::vector<std::uint8_t> bytes;
+    explicit PlainSecrets(std::size_t count) : bytes(count * kSecretSize) {}
     PlainSecrets(const PlainSecrets&) = delete;
     PlainSecrets& operator=(const PlainSecrets&) = delete;
     ~PlainSecrets() { OPENSSL_cleanse(bytes.data(), bytes.size()); }
 
     [[nodiscard]] std::span<std::uint8_t, kSecretSize> at(std::size_t number) {
-        return std::span<std::uint8_t, kSecretSize>{bytes_in(bytes) + number * kSecretSize, kSecretSize};
+        return std::span<std::uint8_t, kSecretSize>{bytes.data() + number * kSecretSize, kSecretSize};
     }
 };
 
@@ -91,8 +70,7 @@ struct KeystoreCache::Group {
     std::string_view head{};  // salt, count and digests
     std::string_view digests{};
     std::string_view nonce{};
-    std::string_view secrets{};
-    std::string_view tag{};
+    std::string_view secrets{};  // encrypted, with the tag
 
     std::mutex mutex{};
     std::optional<Root> password{};  // digest of the password, once it has opened the group
@@ -120,20 +98,18 @@ struct KeystoreCache::Group {
         digests = take_part(rest, number * Root::kSize);
         head = from.substr(0, before.size() + digests.size());
         nonce = take_part(rest, kNonceSize);
-        secrets = take_part(rest, number * kSecretSize);
-        tag = take_part(rest, kTagSize);
+        const std::size_t secrets_size = number * kSecretSize + AesGcm::kTagSize;
+        secrets = take_part(rest, secrets_size);
         encoded = from.substr(0, from.size() - rest.size());
-        return tag.size() == kTagSize;
+        return secrets.size() == secrets_size;
     }
 
     bool open(std::string_view with, const Root& with_digest) {
         if (password) return *password == with_digest;
         if (wrong.size() >= kWrongPasswordsMax || std::ranges::find(wrong, with_digest) != wrong.end()) return false;
         PlainSecrets plain{count()};
-        std::array<std::uint8_t, kTagSize> expected{};
-        std::ranges::copy(tag, expected.begin());
         if (!derive_as_keystores_do(with, salt(), key) ||
-            !run_gcm(false, key, nonce, head, secrets, bytes_in(plain.bytes), expected)) {
+            !AesGcm{key.view(), octets_of(nonce), octets_of(head)}.decrypt(octets_of(secrets), plain.bytes)) {
             wrong.push_back(with_digest);
             return false;
         }
@@ -249,10 +225,8 @@ Result<std::string> KeystoreCache::seal(const Shared& shared) const {
     PlainSecrets plain{count};
     for (std::size_t i = 0; i < count; ++i) std::ranges::copy(secrets_.at(shared.places[i]), plain.at(i).begin());
     const std::string nonce = random_bytes(kNonceSize);
-    std::string sealed(plain.bytes.size(), '\0');
-    std::array<std::uint8_t, kTagSize> tag{};
-    HOLDFAST_ASSERT(run_gcm(true, key, nonce, head, plain.bytes, bytes_in(sealed), tag));
-    return head + nonce + sealed + std::string{tag.begin(), tag.end()};
+    const std::vector<std::uint8_t> encrypted = AesGcm{key.view(), octets_of(nonce), octets_of(head)}.encrypt(plain.bytes);
+    return head + nonce + std::string{encrypted.begin(), encrypted.end()};
 }
 
 Result<void> KeystoreCache::save(bool all) {

@@ -3,13 +3,13 @@
 #include <blst.h>
 #include <openssl/core_names.h>
 #include <openssl/crypto.h>
-#include <openssl/evp.h>
 #include <openssl/kdf.h>
 #include <openssl/params.h>
 
 #include <algorithm>
 #include <memory>
 
+#include "shared/base/aes_gcm.hpp"
 #include "shared/base/assert.hpp"
 #include "shared/ethereum/bls.hpp"
 
@@ -21,7 +21,6 @@ using ethereum::Secp256k1PublicKey;
 using AesKey = std::array<std::uint8_t, 32>;
 
 constexpr std::size_t kScalarBits = 255;
-constexpr std::size_t kTagSize = 16;
 
 template <std::size_t N>
 struct WipedBytes {
@@ -137,22 +136,14 @@ Result<std::vector<std::uint8_t>> encrypt_to(const Secp256k1PublicKey& oracle, s
     const Secp256k1PublicKey ours = ethereum::secp256k1_public_key(secret);
     AesKey key = derive(ours, shared);
     OPENSSL_cleanse(shared.data(), Secp256k1PublicKey::kSize);
+    const std::vector<std::uint8_t> encrypted = AesGcm{key, nonce}.encrypt(text);
+    OPENSSL_cleanse(key.data(), key.size());
+    // In this format the tag precedes the ciphertext.
+    const auto tag = encrypted.end() - AesGcm::kTagSize;
     std::vector<std::uint8_t> result{ours.bytes.begin(), ours.bytes.end()};
     result.insert(result.end(), nonce.begin(), nonce.end());
-    const std::size_t tag_at = result.size();
-    result.resize(tag_at + kTagSize + text.size());
-    const std::unique_ptr<EVP_CIPHER_CTX, decltype(&EVP_CIPHER_CTX_free)> context{EVP_CIPHER_CTX_new(), EVP_CIPHER_CTX_free};
-    int size = 0;
-    const bool done =
-        context && EVP_EncryptInit_ex(context.get(), EVP_aes_256_gcm(), nullptr, nullptr, nullptr) == 1 &&
-        EVP_CIPHER_CTX_ctrl(context.get(), EVP_CTRL_AEAD_SET_IVLEN, static_cast<int>(nonce.size()), nullptr) == 1 &&
-        EVP_EncryptInit_ex(context.get(), nullptr, nullptr, key.data(), nonce.data()) == 1 &&
-        EVP_EncryptUpdate(context.get(), result.data() + tag_at + kTagSize, &size, text.data(),
-                          static_cast<int>(text.size())) == 1 &&
-        EVP_EncryptFinal_ex(context.get(), result.data() + result.size(), &size) == 1 &&
-        EVP_CIPHER_CTX_ctrl(context.get(), EVP_CTRL_AEAD_GET_TAG, kTagSize, result.data() + tag_at) == 1;
-    OPENSSL_cleanse(key.data(), key.size());
-    HOLDFAST_ASSERT(done);
+    result.insert(result.end(), tag, encrypted.end());
+    result.insert(result.end(), encrypted.begin(), tag);
     return result;
 }
 

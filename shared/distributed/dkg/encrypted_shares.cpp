@@ -2,24 +2,22 @@
 
 #include <openssl/core_names.h>
 #include <openssl/crypto.h>
-#include <openssl/evp.h>
 #include <openssl/kdf.h>
 
 #include <algorithm>
 #include <array>
 #include <memory>
 
+#include "shared/base/aes_gcm.hpp"
 #include "shared/base/assert.hpp"
 
 namespace holdfast::distributed {
 namespace {
 
 using ethereum::SecretKey;
-using CipherContext = std::unique_ptr<EVP_CIPHER_CTX, decltype(&EVP_CIPHER_CTX_free)>;
 
 constexpr std::size_t kKeySize = 32;
 constexpr std::size_t kNonceSize = 12;
-constexpr std::size_t kTagSize = 16;
 
 // The AES key and nonce, wiped on destruction.
 class CipherKey {
@@ -42,8 +40,7 @@ public:
     CipherKey(const CipherKey&) = delete;
     CipherKey& operator=(const CipherKey&) = delete;
     ~CipherKey() { OPENSSL_cleanse(bytes_.data(), bytes_.size()); }
-    [[nodiscard]] const std::uint8_t* key() const { return bytes_.data(); }
-    [[nodiscard]] const std::uint8_t* nonce() const { return bytes_.data() + kKeySize; }
+    [[nodiscard]] AesGcm cipher() const { return {std::span{bytes_}.first<kKeySize>(), std::span{bytes_}.last(kNonceSize)}; }
 
 private:
     std::array<std::uint8_t, kKeySize + kNonceSize> bytes_{};
@@ -53,38 +50,24 @@ private:
 
 std::string encrypt_shares(const ethereum::Secp256k1PublicKey& shared, const Root& context, std::span<const SecretKey> shares) {
     const CipherKey key{shared, context};
-    const CipherContext cipher{EVP_CIPHER_CTX_new(), EVP_CIPHER_CTX_free};
-    HOLDFAST_ASSERT(cipher && EVP_EncryptInit_ex(cipher.get(), EVP_aes_256_gcm(), nullptr, key.key(), key.nonce()) == 1);
-    std::string ciphertext(encrypted_size(shares.size()), '\0');
-    auto* to = reinterpret_cast<std::uint8_t*>(ciphertext.data());
-    int size = 0;
-    for (const SecretKey& share : shares) {
-        HOLDFAST_ASSERT(EVP_EncryptUpdate(cipher.get(), to, &size, share.view().data(), SecretKey::kSize) == 1);
-        to += SecretKey::kSize;
-    }
-    HOLDFAST_ASSERT(EVP_EncryptFinal_ex(cipher.get(), to, &size) == 1 &&
-                    EVP_CIPHER_CTX_ctrl(cipher.get(), EVP_CTRL_GCM_GET_TAG, kTagSize, to) == 1);
-    return ciphertext;
+    std::vector<std::uint8_t> plaintext(shares.size() * SecretKey::kSize);
+    for (std::size_t i = 0; i < shares.size(); ++i) std::ranges::copy(shares[i].view(), &plaintext[i * SecretKey::kSize]);
+    const std::vector<std::uint8_t> encrypted = key.cipher().encrypt(plaintext);
+    OPENSSL_cleanse(plaintext.data(), plaintext.size());
+    return {encrypted.begin(), encrypted.end()};
 }
 
 std::optional<std::vector<SecretKey>> decrypt_shares(const ethereum::Secp256k1PublicKey& shared, const Root& context,
                                                      std::string_view ciphertext) {
-    if (ciphertext.size() < kTagSize || (ciphertext.size() - kTagSize) % SecretKey::kSize != 0) return std::nullopt;
+    if (ciphertext.size() < AesGcm::kTagSize || (ciphertext.size() - AesGcm::kTagSize) % SecretKey::kSize != 0)
+        return std::nullopt;
     const CipherKey key{shared, context};
-    const CipherContext cipher{EVP_CIPHER_CTX_new(), EVP_CIPHER_CTX_free};
-    HOLDFAST_ASSERT(cipher && EVP_DecryptInit_ex(cipher.get(), EVP_aes_256_gcm(), nullptr, key.key(), key.nonce()) == 1);
-    std::vector<SecretKey> shares((ciphertext.size() - kTagSize) / SecretKey::kSize);
-    const auto* from = reinterpret_cast<const std::uint8_t*>(ciphertext.data());
-    int size = 0;
-    for (SecretKey& share : shares) {
-        HOLDFAST_ASSERT(EVP_DecryptUpdate(cipher.get(), share.writable().data(), &size, from, SecretKey::kSize) == 1);
-        from += SecretKey::kSize;
-    }
-    std::array<std::uint8_t, kTagSize> tag{};
-    std::copy_n(from, kTagSize, tag.begin());
-    std::array<std::uint8_t, kTagSize> nothing{};
-    const bool valid = EVP_CIPHER_CTX_ctrl(cipher.get(), EVP_CTRL_GCM_SET_TAG, kTagSize, tag.data()) == 1 &&
-                       EVP_DecryptFinal_ex(cipher.get(), nothing.data(), &size) == 1;
+    std::vector<std::uint8_t> plaintext(ciphertext.size() - AesGcm::kTagSize);
+    std::vector<SecretKey> shares(plaintext.size() / SecretKey::kSize);
+    const bool valid = key.cipher().decrypt(octets_of(ciphertext), plaintext);
+    for (std::size_t i = 0; i < shares.size(); ++i)
+        std::copy_n(&plaintext[i * SecretKey::kSize], SecretKey::kSize, shares[i].writable().begin());
+    OPENSSL_cleanse(plaintext.data(), plaintext.size());
     if (!valid) return std::nullopt;
     return shares;
 }

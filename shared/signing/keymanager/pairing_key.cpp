@@ -7,13 +7,13 @@
 
 #include <algorithm>
 #include <array>
-#include <memory>
 #include <optional>
 #include <span>
 #include <system_error>
 #include <utility>
 #include <vector>
 
+#include "shared/base/aes_gcm.hpp"
 #include "shared/base/assert.hpp"
 #include "shared/base/base64.hpp"
 #include "shared/base/file.hpp"
@@ -24,8 +24,6 @@ namespace holdfast::keymanager {
 
 namespace {
 
-using CipherContext = std::unique_ptr<EVP_CIPHER_CTX, decltype(&EVP_CIPHER_CTX_free)>;
-
 constexpr const char* kPairingKeyFile = "pairing-key";
 constexpr const char* kApprovalFile = "approved-pairing-key";
 constexpr std::size_t kPairingFileBytesMax = 1024;
@@ -33,7 +31,6 @@ constexpr std::size_t kPairingFileBytesMax = 1024;
 constexpr std::string_view kKeySyncDomain = "holdfast-key-sync-1";
 constexpr std::size_t kPointSize = 33;
 constexpr std::size_t kSaltSize = 32;
-constexpr std::size_t kTagSize = 16;
 // Each message has its own key.
 constexpr std::array<std::uint8_t, 12> kNonce{};
 
@@ -102,36 +99,22 @@ Result<void> PairingKey::save(const std::filesystem::path& store) const {
 
 // The salt, the ciphertext and the tag.
 Result<std::string> PairingKey::encrypt(const std::string& to, std::string_view message) const {
-    std::vector<std::uint8_t> out(kSaltSize + message.size() + kTagSize);
+    std::vector<std::uint8_t> out(kSaltSize);
     HOLDFAST_ASSERT(RAND_bytes(out.data(), kSaltSize) == 1);
-    HOLDFAST_TRY(const ethereum::SecretKey key, message_key(secret_, to, public_key_ + to, std::span{out}.first(kSaltSize)));
-    const CipherContext cipher{EVP_CIPHER_CTX_new(), EVP_CIPHER_CTX_free};
-    std::uint8_t* const tag = std::span{out}.last(kTagSize).data();
-    int size = 0;
-    HOLDFAST_ASSERT(
-        cipher && EVP_EncryptInit_ex(cipher.get(), EVP_aes_256_gcm(), nullptr, key.view().data(), kNonce.data()) == 1 &&
-        EVP_EncryptUpdate(cipher.get(), &out[kSaltSize], &size, reinterpret_cast<const std::uint8_t*>(message.data()),
-                          static_cast<int>(message.size())) == 1 &&
-        EVP_EncryptFinal_ex(cipher.get(), tag, &size) == 1 &&
-        EVP_CIPHER_CTX_ctrl(cipher.get(), EVP_CTRL_GCM_GET_TAG, kTagSize, tag) == 1);
+    HOLDFAST_TRY(const ethereum::SecretKey key, message_key(secret_, to, public_key_ + to, out));
+    const std::vector<std::uint8_t> encrypted = AesGcm{key.view(), kNonce}.encrypt(octets_of(message));
+    out.insert(out.end(), encrypted.begin(), encrypted.end());
     return to_base64url(out);
 }
 
 Result<std::string> PairingKey::decrypt(const std::string& from, std::string_view encrypted) const {
     const Error invalid = failure(ErrorCode::kMalformed, "the message was not encrypted with the sender's pairing key");
     std::vector<std::uint8_t> in = from_base64url(encrypted).value_or(std::vector<std::uint8_t>{});
-    if (in.size() <= kSaltSize + kTagSize) return invalid;
+    if (in.size() <= kSaltSize + AesGcm::kTagSize) return invalid;
     HOLDFAST_TRY(const ethereum::SecretKey key, message_key(secret_, from, from + public_key_, std::span{in}.first(kSaltSize)));
-    const CipherContext cipher{EVP_CIPHER_CTX_new(), EVP_CIPHER_CTX_free};
-    std::string message(in.size() - kSaltSize - kTagSize, '\0');
-    std::uint8_t* const tag = std::span{in}.last(kTagSize).data();
-    int size = 0;
-    HOLDFAST_ASSERT(cipher &&
-                    EVP_DecryptInit_ex(cipher.get(), EVP_aes_256_gcm(), nullptr, key.view().data(), kNonce.data()) == 1 &&
-                    EVP_DecryptUpdate(cipher.get(), reinterpret_cast<std::uint8_t*>(message.data()), &size, &in[kSaltSize],
-                                      static_cast<int>(message.size())) == 1 &&
-                    EVP_CIPHER_CTX_ctrl(cipher.get(), EVP_CTRL_GCM_SET_TAG, kTagSize, tag) == 1);
-    if (EVP_DecryptFinal_ex(cipher.get(), tag, &size) != 1) return invalid;
+    std::string message(in.size() - kSaltSize - AesGcm::kTagSize, '\0');
+    const std::span plaintext{reinterpret_cast<std::uint8_t*>(message.data()), message.size()};
+    if (!AesGcm{key.view(), kNonce}.decrypt(std::span{in}.subspan(kSaltSize), plaintext)) return invalid;
     return message;
 }
 
