@@ -177,8 +177,8 @@ Result<KeptDuties> decode_duties(std::string_view text, const Root& chain, const
     }
 }
 
-DutyCache::DutyCache(const std::string& directory, std::size_t threads)
-    : path_{directory.empty() ? "" : directory + "/" + kFileName}, disk_{directory.empty() ? 0 : threads} {}
+DutyCache::DutyCache(const std::string& directory)
+    : path_{directory.empty() ? "" : directory + "/" + kFileName}, disk_{directory.empty() ? 0U : 1U} {}
 
 Task<std::optional<KeptDuties>> DutyCache::load(Root chain, std::vector<PublicKey> keys) {
     if (!on()) co_return std::nullopt;

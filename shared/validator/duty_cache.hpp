@@ -34,8 +34,8 @@ class DutyCache {
 public:
     static constexpr const char* kFileName = "duties.json";
 
-    // In that directory; empty: nothing is kept. With 0 threads the disk is waited for in place: for simulations.
-    explicit DutyCache(const std::string& directory, std::size_t threads = 1);
+    // In that directory; empty: nothing is kept.
+    explicit DutyCache(const std::string& directory);
 
     [[nodiscard]] bool on() const { return !path_.empty(); }
     // Nothing if there is none. A file that can't be used is left aside with a warning.

@@ -34,7 +34,7 @@ Engine::Engine(Executor executor, Clock& clock, beacon::BeaconNodes& nodes, sign
       options_{options},
       hooks_{std::move(hooks)},
       validators_{door.keys()},
-      cache_{options_.data_dir, options_.disk_threads},
+      cache_{options_.data_dir},
       door_{door, {gate_, quorum, hooks_.is_enabled, safety_}},
       background_{executor_},
       opening_{executor_} {}
@@ -286,7 +286,6 @@ void Engine::make_safety() {
     quorum_.note_keys(validators_.keys(), clock_.steady());
     options.slashing.records = options.doppelganger.records;
     options.halts.data_dir = options_.data_dir;
-    options.halts.disk_threads = options_.disk_threads;
     safety_ = std::make_unique<EngineSafety>(
         parts(), quorum_, validators_, [this] { on_validators_changed(); }, options, std::move(inclusion));
     validators_.hold_back([this](const PublicKey& key) { return safety_->allows(key); });

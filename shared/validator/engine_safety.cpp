@@ -16,7 +16,7 @@ EngineSafety::EngineSafety(const duties::DutyParts& parts, protection::QuorumCli
              [&validators]() -> const std::vector<PublicKey>& { return validators.keys(); },
              [this](const HaltWatch::Change& change) { on_halts(change); },
              options.halts},
-      evidence_{parts.clock, parts.nodes, {options.halts.data_dir, options.halts.disk_threads, options.has_peer}},
+      evidence_{parts.clock, parts.nodes, {options.halts.data_dir, options.has_peer}},
       doppelganger_{parts.clock, parts.nodes,
                     quorum,      parts.slots,
                     inclusion_,  halts_,

@@ -51,7 +51,7 @@ Task<void> EvidenceWatch::keep_file() {
     for (bool failing = false;;) {
         while (!unsaved_) co_await changed_.wait();
         unsaved_ = false;
-        if (!disk_) disk_.emplace(options_.disk_threads);
+        if (!disk_) disk_.emplace(1U);
         auto work = [file = file_, text = render_evidence_file(book_, clock_)] { return write_private_file(file, text); };
         const Result<void> written = co_await disk_->run(std::move(work));
         if (!written && !failing)

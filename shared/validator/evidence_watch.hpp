@@ -21,9 +21,8 @@ namespace holdfast::validator {
 [[nodiscard]] Claim claim_of(const PublicKey& key, const Sighting& sighting);
 
 struct EvidenceOptions {
-    std::string data_dir{};       // empty: a restart forgets evidence and denials
-    std::size_t disk_threads{1};  // 0: write in place, for simulations
-    bool has_peer{false};         // another instance may deny evidence
+    std::string data_dir{};  // empty: a restart forgets evidence and denials
+    bool has_peer{false};    // another instance may deny evidence
 };
 
 class EvidenceWatch {

@@ -44,7 +44,7 @@ HaltWatch::HaltWatch(Clock& clock, protection::QuorumClient& quorum, ethereum::C
       on_change_{std::move(on_change)},
       call_timeout_{options.call_timeout},
       file_{options.data_dir.empty() ? "" : options.data_dir + "/" + kFileName},
-      disk_{file_.empty() ? 0 : options.disk_threads} {}
+      disk_{file_.empty() ? 0U : 1U} {}
 
 Task<void> HaltWatch::begin(SteadyTime deadline) {
     if (!file_.empty() && in_force(SafetyRule::kInstanceStoresHalts)) co_await load();

@@ -22,8 +22,7 @@
 namespace holdfast::validator {
 
 struct HaltOptions {
-    std::string data_dir{};       // empty: only the protectors store the halts
-    std::size_t disk_threads{1};  // 0: write in place, for simulations
+    std::string data_dir{};  // empty: only the protectors store the halts
     Duration call_timeout{std::chrono::seconds{5}};
 };
 

@@ -9,6 +9,7 @@
 #include <fstream>
 
 #include "tests/shared/validator/engine_fixture.hpp"
+#include "tests/shared/without_threads.hpp"
 
 namespace holdfast::validator {
 namespace {
@@ -17,6 +18,7 @@ namespace fs = std::filesystem;
 
 class DutyCacheTest : public EngineFixture {
 protected:
+    WithoutThreads environment;
     fs::path folder;
 
     void SetUp() override {
@@ -24,7 +26,6 @@ protected:
         ASSERT_NE(::mkdtemp(pattern.data()), nullptr);
         folder = pattern;
         options.data_dir = folder.string();
-        options.disk_threads = 0;
     }
     void TearDown() override {
         EngineFixture::TearDown();

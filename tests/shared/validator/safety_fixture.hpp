@@ -23,6 +23,7 @@
 #include "shared/validator/halt_watch.hpp"
 #include "tests/shared/validator/fake_chain.hpp"
 #include "tests/shared/validator/fakes.hpp"
+#include "tests/shared/without_threads.hpp"
 
 namespace holdfast::validator {
 
@@ -35,6 +36,7 @@ using Says = testing::FakeNode::Control;
 
 class SafetyFixture : public ::testing::Test {
 protected:
+    WithoutThreads environment;
     boost::asio::io_context io;
     VirtualTime time{io, WallTime{1'800'000'000s}};
     VirtualClock clock{time};
@@ -87,8 +89,8 @@ protected:
     void make_halts() {
         halts = std::make_unique<HaltWatch>(
             clock, quorum, chain.spec, slots, [this]() -> const std::vector<PublicKey>& { return loaded; },
-            [this](const HaltWatch::Change& change) { on_halts(change); }, HaltOptions{data_dir, 0});
-        evidence = std::make_unique<EvidenceWatch>(clock, *nodes, EvidenceOptions{data_dir, 0});
+            [this](const HaltWatch::Change& change) { on_halts(change); }, HaltOptions{data_dir});
+        evidence = std::make_unique<EvidenceWatch>(clock, *nodes, EvidenceOptions{data_dir});
     }
     void start_halts() {
         group.spawn("read halts", halts->begin(clock.steady() + 1s));
