@@ -17,7 +17,6 @@
 
 namespace holdfast {
 
-class ChildProcesses;
 namespace net {
 class Network;
 }
@@ -58,8 +57,6 @@ public:
                                                                       std::initializer_list<int> numbers);
     // What the HTTP clients and servers use instead of sockets; null for sockets.
     [[nodiscard]] virtual net::Network* network() { return nullptr; }
-    // What starts other programs instead of the kernel; null for real processes.
-    [[nodiscard]] virtual ChildProcesses* child_processes() { return nullptr; }
     // The directory that describes the network interfaces.
     [[nodiscard]] virtual std::string network_devices() const { return "/sys/class/net"; }
     // The size of a worker pool. With 0, work is done in place.

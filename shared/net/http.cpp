@@ -29,13 +29,6 @@ std::size_t HttpRequest::content_size() const {
     return size;
 }
 
-void HttpRequest::flatten() {
-    if (shared_body) body = *shared_body;
-    for (const std::string_view part : tail.parts) body += part;
-    shared_body.reset();
-    tail = {};
-}
-
 HttpResponse make_response(int status, std::string content_type, std::string body) {
     HttpResponse response;
     response.status = status;

@@ -40,8 +40,6 @@ struct HttpRequest {
     [[nodiscard]] const std::string& content() const { return shared_body ? *shared_body : body; }
     // Including the tail.
     [[nodiscard]] std::size_t content_size() const;
-    // Copies the shared body and the tail into `body`.
-    void flatten();
 };
 
 struct HttpResponse {

@@ -72,6 +72,4 @@ std::string format_event(std::string_view event, std::string_view data) {
     return result + "\n";
 }
 
-std::string format_comment(std::string_view text) { return ": " + std::string{text} + "\n\n"; }
-
 }  // namespace holdfast::net

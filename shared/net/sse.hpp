@@ -40,7 +40,5 @@ private:
 
 // One event as it is sent. `data` may have several lines; `event` empty: not named.
 [[nodiscard]] std::string format_event(std::string_view event, std::string_view data);
-// A line that says nothing, to keep the connection alive.
-[[nodiscard]] std::string format_comment(std::string_view text);
 
 }  // namespace holdfast::net

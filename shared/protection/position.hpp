@@ -45,7 +45,6 @@ public:
     void on_seen(const std::string& who, bool is_peer, Position seen_of_us, Position own);
 
     [[nodiscard]] State state() const { return state_; }
-    [[nodiscard]] std::size_t peers_needed() const { return needed_; }
     [[nodiscard]] std::size_t peers_heard() const { return heard_.size(); }
     // Why it doesn't vote, as a sentence; empty while it votes.
     [[nodiscard]] std::string explain() const;

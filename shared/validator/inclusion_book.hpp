@@ -55,7 +55,6 @@ public:
     void expect_block(Slot slot, const Root& root, const duties::ValidatorNames& proposer = {});
     // No node gave or accepted our block of that slot.
     void on_failed_proposal(Slot slot) { open_[slot].proposal_failed = true; }
-    [[nodiscard]] bool expects_anything() const { return !open_.empty(); }
 
     // Validators of which it is to be found out whether they vote at all: their duties of one epoch. Its blocks are needed from
     // then on, and those after it in which its last votes may be; until end_watch().

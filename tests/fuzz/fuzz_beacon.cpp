@@ -14,6 +14,7 @@
 #include "shared/beacon/ssz_json.hpp"
 #include "tests/fuzz/fuzz.hpp"
 #include "tests/shared/beacon/fake_beacon_node.hpp"
+#include "tests/shared/net/flatten.hpp"
 
 namespace holdfast::beacon {
 namespace {
@@ -73,7 +74,7 @@ void look_at_block(const net::HttpResponse& response, ForkName fork) {
     const auto body = encode_with_blobs(block.value().object, block.value().blobs, false);
     if (!accepted(body)) return;
     net::HttpRequest sent{.body = body.value().head, .tail = body.value().tail};
-    sent.flatten();
+    net::flatten(sent);
     fuzz::require(ethereum::schema::Object::make(block.value().object.type, {sent.body.begin(), sent.body.end()}).has_value(),
                   "the contents are invalid with their blobs");
 }

@@ -9,6 +9,7 @@
 #include "shared/beacon/ssz_json.hpp"
 #include "tests/shared/beacon/http_node_fixture.hpp"
 #include "tests/shared/ethereum/default_object.hpp"
+#include "tests/shared/net/flatten.hpp"
 
 namespace holdfast::beacon {
 namespace {
@@ -128,7 +129,7 @@ TEST_F(HttpBlocksTest, BlobsArePublishedUnchanged_InEveryCombinationOfEncodings)
             const auto body = encode_with_blobs(block.value().object, block.value().blobs, published_as_json);
             net::HttpRequest sent{.body = body.value().head, .tail = body.value().tail};
             EXPECT_EQ(sent.tail.owner == block.value().blobs.owner, produced_as_json == published_as_json);
-            sent.flatten();
+            net::flatten(sent);
             EXPECT_TRUE(sent.body ==
                         (published_as_json ? json_text(*contents().type, with_blobs().bytes) : text_of(with_blobs())));
         }
@@ -159,7 +160,7 @@ TEST_F(HttpBlocksTest, JsonBlobsMayBeIndented_ButMustHaveTheirSize) {
     answer_always(response);
     const ProducedBlock block = produce().value();
     net::HttpRequest sent{.tail = encode_with_blobs(block.object, block.blobs, false).value().tail};
-    sent.flatten();
+    net::flatten(sent);
     EXPECT_TRUE(text_of(with_blobs()).ends_with(sent.body) && sent.body.size() > 131'072);
     response.body.insert(response.body.find("c5\""), "c5\\u0000");
     EXPECT_THAT(refused(response).message, HasSubstr("blobs")) << "a NUL does not end the string";

@@ -60,7 +60,7 @@ TEST(Sse, LargerThanAllowed_IsMalformed) {
 
 TEST(Sse, Format_IsReadBack) {
     EXPECT_EQ(format_event("head", "{}"), "event: head\ndata: {}\n\n");
-    EXPECT_EQ(parse({format_event("head", "a\nb\n"), format_comment("alive"), format_event("", "c")}),
+    EXPECT_EQ(parse({format_event("head", "a\nb\n"), ": alive\n\n", format_event("", "c")}),
               (Events{{"head", "a\nb\n"}, {"message", "c"}}));
 }
 

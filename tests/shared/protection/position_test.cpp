@@ -8,9 +8,16 @@ namespace {
 
 constexpr Position kOwn{1, 100};
 
+std::size_t peers_needed(Standing standing) {
+    std::size_t peers = 0;
+    while (standing.state() != Standing::State::kVoting && peers < 10)
+        standing.on_seen(std::to_string(++peers), true, {}, kOwn);
+    return peers;
+}
+
 TEST(Standing, VotesAfterEnoughPeers) {
     Standing standing{4, 3};
-    EXPECT_EQ(standing.peers_needed(), 2U);
+    EXPECT_EQ(peers_needed(standing), 2U);
     EXPECT_EQ(standing.state(), Standing::State::kStarting);
     standing.on_seen("p2", true, {1, 90}, kOwn);
     standing.on_seen("p2", true, {1, 90}, kOwn);  // the same peer again
@@ -24,10 +31,10 @@ TEST(Standing, VotesAfterEnoughPeers) {
 }
 
 TEST(Standing, PeersNeededForEachCluster) {
-    EXPECT_EQ(Standing(1, 1).peers_needed(), 0U);
-    EXPECT_EQ(Standing(2, 2).peers_needed(), 1U);
-    EXPECT_EQ(Standing(3, 2).peers_needed(), 1U);
-    EXPECT_EQ(Standing(5, 4).peers_needed(), 2U);
+    EXPECT_EQ(peers_needed(Standing(1, 1)), 0U);
+    EXPECT_EQ(peers_needed(Standing(2, 2)), 1U);
+    EXPECT_EQ(peers_needed(Standing(3, 2)), 1U);
+    EXPECT_EQ(peers_needed(Standing(5, 4)), 2U);
     EXPECT_EQ(Standing(1, 1).state(), Standing::State::kVoting);
 }
 

@@ -130,7 +130,7 @@ TEST_P(InclusionBookTest, NotSettledBeforeItsTime) {
     book.expect(vote_for(kSlot), {duty(kSlot, 1, 0, 2)});
     EXPECT_TRUE(book.settle(kSlot + 10).empty());
     EXPECT_EQ(book.settle(kSlot + 11).size(), 1U);
-    EXPECT_FALSE(book.expects_anything());
+    EXPECT_TRUE(book.settle(kSlot + 100).empty());
 }
 
 TEST_P(InclusionBookTest, StuckHead_DelaysTheVerdictUntilTheChainIsSeen) {

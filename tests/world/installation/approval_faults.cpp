@@ -2,6 +2,7 @@
 
 #include <optional>
 
+#include "tests/shared/net/flatten.hpp"
 #include "tests/world/installation/configuration.hpp"
 #include "tests/world/installation/conflict_probe.hpp"
 #include "tests/world/installation/forbidden_requests.hpp"
@@ -63,7 +64,7 @@ private:
                          [this](net::HttpRequest request) { return send_as(latest_instance_, std::move(request)); }};
 
     void on_request(std::size_t instance, net::HttpRequest request) {
-        request.flatten();
+        net::flatten(request);
         if (posts_to(request, "/v1/attestations")) {
             latest_ = request;
             latest_instance_ = instance;

@@ -8,6 +8,7 @@
 #include "shared/net/certificates.hpp"
 #include "shared/net/failures.hpp"
 #include "shared/net/url.hpp"
+#include "tests/shared/net/flatten.hpp"
 #include "tests/world/os/network_impl.hpp"
 #include "tests/world/os/system.hpp"
 
@@ -41,7 +42,7 @@ std::string make_server_request(net::HttpRequest request, const std::string& use
     const std::size_t query = request.url.find('?');
     received.path = net::percent_decode(std::string_view{request.url}.substr(0, query)).value_or("");
     if (query != std::string::npos) received.query = request.url.substr(query + 1);
-    request.flatten();
+    net::flatten(request);
     received.message = std::move(request);
     return origin;
 }
