@@ -4,12 +4,12 @@
 #include <sys/stat.h>
 
 #include <algorithm>
-#include <cctype>
 #include <utility>
 
 #include "shared/base/base64.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/secret_files.hpp"
+#include "shared/base/text.hpp"
 #include "shared/ethereum/hash.hpp"
 #include "shared/net/browser_guard.hpp"
 
@@ -22,10 +22,6 @@ constexpr int kUnauthorized = 401;
 constexpr int kForbidden = 403;
 
 Root digest_of(std::string_view text) { return ethereum::sha256(octets_of(text)); }
-
-bool equal_ignoring_case(std::string_view a, std::string_view b) {
-    return std::ranges::equal(a, b, [](unsigned char x, unsigned char y) { return std::tolower(x) == std::tolower(y); });
-}
 
 struct Wiped {
     std::string text;

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <ctime>
 #include <memory>
 #include <optional>
@@ -12,6 +11,7 @@
 
 #include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
+#include "shared/base/text.hpp"
 #include "shared/beacon/json_decode.hpp"
 #include "shared/net/browser_guard.hpp"
 
@@ -60,14 +60,8 @@ net::HttpResponse to_response(const Outcome& outcome, bool wants_json) {
     return net::make_response(kOk, "text/plain; charset=utf-8", signature);
 }
 
-std::string to_lower_case(std::string_view text) {
-    std::string small{text};
-    std::ranges::transform(small, small.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-    return small;
-}
-
 bool wants_json(const net::ServerRequest& request) {
-    const std::string accept = to_lower_case(net::find_header(request.message.headers, "accept").value_or(std::string_view{}));
+    const std::string accept = lower(net::find_header(request.message.headers, "accept").value_or(std::string_view{}));
     return accept.find("application/json") != std::string_view::npos || accept.find("*/*") != std::string_view::npos;
 }
 
@@ -75,7 +69,7 @@ bool wants_json(const net::ServerRequest& request) {
 // requests in their headers.
 bool is_simple_browser_request(const net::ServerRequest& request) {
     const auto type = net::find_header(request.message.headers, "content-type").value_or(std::string_view{});
-    return net::is_from_web_page(request.message.headers) && !to_lower_case(type).starts_with("application/json");
+    return net::is_from_web_page(request.message.headers) && !lower(type).starts_with("application/json");
 }
 
 // Users often end the signer's URL with a slash, and clients append another.

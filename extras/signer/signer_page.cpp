@@ -8,6 +8,7 @@
 
 #include "healthcheck/page/protectors_section.hpp"
 #include "shared/base/program.hpp"
+#include "shared/base/text.hpp"
 #include "shared/base/time_text.hpp"
 #include "shared/page/components.hpp"
 #include "shared/page/html.hpp"
@@ -64,12 +65,7 @@ PageStatus overall_status_of(const HealthFacts& health, const std::vector<Proble
 }
 
 // Turns "AGGREGATE_AND_PROOF" into "aggregate and proof".
-std::string type_text(std::string_view type) {
-    std::string text = page::code_text(type);
-    std::ranges::transform(text, text.begin(),
-                           [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
-    return text;
-}
+std::string type_text(std::string_view type) { return lower(page::code_text(type)); }
 
 void write_tiles(Html& html, const SignerView& view) {
     html.element("ul", {{"class", "tiles"}}, [&] {

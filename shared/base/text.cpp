@@ -47,6 +47,8 @@ std::optional<std::string> from_utf16(std::string_view content, Order order) {
     return std::string{reinterpret_cast<const char*>(text.get()), size};
 }
 
+char lower_letter(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
+
 }  // namespace
 
 bool is_utf8(std::string_view text) {
@@ -94,6 +96,16 @@ std::string without_controls(std::string_view text) {
         if (c1) ++i;
     }
     return shown;
+}
+
+std::string lower(std::string_view text) {
+    std::string result{text};
+    std::ranges::transform(result, result.begin(), lower_letter);
+    return result;
+}
+
+bool equal_ignoring_case(std::string_view a, std::string_view b) {
+    return std::ranges::equal(a, b, {}, lower_letter, lower_letter);
 }
 
 std::string toml_text(std::string_view text) {

@@ -22,6 +22,10 @@ namespace holdfast {
 // Replaces control characters other than line feed and tab with "?", so that quoted input cannot control a terminal.
 [[nodiscard]] std::string without_controls(std::string_view text);
 
+// Both treat only ASCII letters as having a case.
+[[nodiscard]] std::string lower(std::string_view text);
+[[nodiscard]] bool equal_ignoring_case(std::string_view a, std::string_view b);
+
 // Quotes and escapes UTF-8 text as a TOML string.
 [[nodiscard]] std::string toml_text(std::string_view text);
 

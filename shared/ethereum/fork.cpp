@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <optional>
 
+#include "shared/base/text.hpp"
 #include "shared/ethereum/spec_values.hpp"
 
 namespace holdfast::ethereum {
@@ -37,10 +37,7 @@ Result<std::optional<Fork>> read_fork(const SpecValues& values, ForkName name, c
     HOLDFAST_TRY(const auto epoch, optional_number(values, upper + std::string{kEpochSuffix}));
     if (!epoch || Epoch{*epoch} == kFarFutureEpoch) return std::optional<Fork>{};
     HOLDFAST_TRY(const auto version, read_version(values, upper + "_FORK_VERSION"));
-    std::string called = upper;
-    std::ranges::transform(called, called.begin(),
-                           [](unsigned char letter) { return static_cast<char>(std::tolower(letter)); });
-    return std::optional{Fork{name, version, Epoch{*epoch}, std::move(called)}};
+    return std::optional{Fork{name, version, Epoch{*epoch}, lower(upper)}};
 }
 
 bool is_known(const std::string& upper) {

@@ -1,4 +1,3 @@
-holdfast_local_names(request_reader.cpp lower)
 holdfast_local_names(server_transport.cpp kToken)
 holdfast_local_names(tls_transport.cpp kToken)
 holdfast_module(net

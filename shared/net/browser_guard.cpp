@@ -1,16 +1,14 @@
 #include "shared/net/browser_guard.hpp"
 
 #include <algorithm>
-#include <cctype>
+
+#include "shared/base/text.hpp"
 
 namespace holdfast::net {
 
 namespace {
 
-bool is_localhost(std::string_view host) {
-    return std::ranges::equal(host, std::string_view{"localhost"},
-                              [](unsigned char a, char b) { return std::tolower(a) == b; });
-}
+bool is_localhost(std::string_view host) { return equal_ignoring_case(host, "localhost"); }
 
 bool is_ipv4_literal(std::string_view host) {
     return !host.empty() && host.find_first_not_of("0123456789.") == std::string_view::npos;

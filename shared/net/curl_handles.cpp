@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "shared/base/assert.hpp"
+#include "shared/base/text.hpp"
 #include "shared/net/failures.hpp"
 #include "shared/net/system_trust.hpp"
 #include "shared/net/url.hpp"

@@ -11,6 +11,7 @@
 #include <system_error>
 
 #include "shared/base/assert.hpp"
+#include "shared/base/text.hpp"
 #include "shared/base/types.hpp"
 #include "shared/net/failures.hpp"
 #include "shared/net/url.hpp"

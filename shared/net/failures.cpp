@@ -5,6 +5,7 @@
 #include <cmath>
 #include <system_error>
 
+#include "shared/base/text.hpp"
 #include "shared/net/url.hpp"
 
 namespace holdfast::net {
@@ -14,13 +15,6 @@ namespace {
 std::string ms(Duration duration) { return std::to_string(std::lround(to_ms(duration))) + " ms"; }
 
 }  // namespace
-
-std::string lower(std::string_view text) {
-    std::string result{text};
-    std::transform(result.begin(), result.end(), result.begin(),
-                   [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
-    return result;
-}
 
 bool has_line_end(std::string_view text) {
     return std::ranges::any_of(text, [](char c) { return c == '\r' || c == '\n' || c == '\0'; });

@@ -11,7 +11,6 @@
 
 namespace holdfast::net {
 
-[[nodiscard]] std::string lower(std::string_view text);
 [[nodiscard]] bool has_line_end(std::string_view text);
 
 // Protocol: the first quoted text in an error about a TLS file is its path. Protectors send that error as

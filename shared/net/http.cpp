@@ -3,22 +3,13 @@
 #include <algorithm>
 
 #include "shared/base/json_writer.hpp"
+#include "shared/base/text.hpp"
 
 namespace holdfast::net {
 
-namespace {
-
-char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
-
-bool same_name(std::string_view a, std::string_view b) {
-    return std::equal(a.begin(), a.end(), b.begin(), b.end(), [](char x, char y) { return lower(x) == lower(y); });
-}
-
-}  // namespace
-
 std::optional<std::string_view> find_header(const Headers& headers, std::string_view name) {
     for (const Header& header : headers) {
-        if (same_name(header.name, name)) return header.value;
+        if (equal_ignoring_case(header.name, name)) return header.value;
     }
     return std::nullopt;
 }

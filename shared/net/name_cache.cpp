@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "shared/base/log.hpp"
+#include "shared/base/text.hpp"
 #include "shared/net/failures.hpp"
 
 namespace holdfast::net {

@@ -11,19 +11,14 @@
 #include <ctime>
 #include <optional>
 
+#include "shared/base/text.hpp"
+
 namespace holdfast::net {
 namespace http = boost::beast::http;
 
 namespace {
 
 constexpr std::size_t kReadBytes = 16U << 10U;
-
-std::string lower(std::string_view text) {
-    std::string result{text};
-    std::transform(result.begin(), result.end(), result.begin(),
-                   [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; });
-    return result;
-}
 
 std::string_view view(boost::beast::string_view text) { return {text.data(), text.size()}; }
 

@@ -11,6 +11,7 @@
 #include <optional>
 
 #include "shared/base/base64.hpp"
+#include "shared/base/text.hpp"
 #include "shared/base/types.hpp"
 #include "shared/beacon/json_decode.hpp"
 
@@ -68,8 +69,7 @@ Result<Bytes> parse_token_secret(std::string_view text) {
 Result<void> check_token(std::string_view header, const Bytes& secret, WallTime now) {
     constexpr std::string_view kScheme = "bearer ";
     const Error invalid = failure(ErrorCode::kRefused, "Invalid token");
-    const bool bearer = header.size() > kScheme.size() && std::ranges::equal(header.substr(0, kScheme.size()), kScheme, {},
-                                                                             [](unsigned char c) { return std::tolower(c); });
+    const bool bearer = header.size() > kScheme.size() && equal_ignoring_case(header.substr(0, kScheme.size()), kScheme);
     if (!bearer) return failure(ErrorCode::kRefused, "Missing bearer token");
     const std::string_view token = header.substr(kScheme.size());
     const std::size_t first = token.find('.');

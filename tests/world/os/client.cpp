@@ -5,6 +5,7 @@
 
 #include "shared/base/base64.hpp"
 #include "shared/base/file.hpp"
+#include "shared/base/text.hpp"
 #include "shared/net/certificates.hpp"
 #include "shared/net/failures.hpp"
 #include "shared/net/url.hpp"
@@ -27,7 +28,7 @@ std::string make_server_request(net::HttpRequest request, const std::string& use
     const std::size_t target = std::min(request.url.find_first_of("/?#", authority), request.url.size());
     std::string origin = request.url.substr(0, target);
     const std::size_t at = origin.rfind('@');
-    for (net::Header& header : request.headers) header.name = net::lower(header.name);
+    for (net::Header& header : request.headers) header.name = lower(header.name);
     const auto add = [&request](const char* name, std::string value) {
         if (!net::find_header(request.headers, name)) request.headers.push_back({name, std::move(value)});
     };
