@@ -5,6 +5,7 @@
 #include <set>
 #include <vector>
 
+#include "cli/command.hpp"
 #include "cli/distributed/cluster_terms.hpp"
 #include "cli/shell_word.hpp"
 #include "shared/base/event_loop.hpp"
@@ -32,11 +33,6 @@ constexpr Duration kLingerForLagging = std::chrono::minutes{10};
 constexpr Duration kFailureLinger = std::chrono::seconds{30};
 constexpr const char* kPlanCopy = "plan.toml";
 constexpr std::size_t kReasonsMax = 10;  // printed per peer and phase
-
-void print_status_line(const std::string& text) {
-    std::printf("%s\n", text.c_str());
-    std::fflush(stdout);
-}
 
 const char* describe_stage(std::optional<CeremonyKind> stage) {
     if (!stage) return "is connected";
@@ -73,8 +69,7 @@ public:
         for (const std::string& message : messages) {
             const auto taken = ceremony_.take(message);
             if (!taken)
-                print_status_line("Ignored a DKG message in " + settings_.messages.path().string() + ": " +
-                                  taken.error().message);
+                print_line("Ignored a DKG message in " + settings_.messages.path().string() + ": " + taken.error().message);
         }
         HOLDFAST_TRY(const distributed::DkgTransport::Listening listening, transport_.start());
         report_listening(listening);
@@ -128,7 +123,7 @@ private:
 
     Task<void> wait_for(StopSignal& stop) {
         co_await stop.wait();
-        if (!finished_) print_status_line("Stopped. Run the same command to resume.");
+        if (!finished_) print_line("Stopped. Run the same command to resume.");
         code_ = finished_ ? kExitDone : kExitFailed;
     }
 
@@ -136,7 +131,7 @@ private:
         while (!code_) {
             const Result<void> done = step();
             if (!done) {
-                print_status_line("Stopped: " + done.error().message + ". Run the same command to resume.");
+                print_line("Stopped: " + done.error().message + ". Run the same command to resume.");
                 code_ = kExitFailed;
                 break;
             }
@@ -188,10 +183,9 @@ private:
             }
             if (!why.empty()) now.append(": ").append(why);
             reported.reasons.insert(std::move(why));
-            print_status_line(now);
+            print_line(now);
         }
-        if (doubt_ != ceremony_.stall_reason() && !ceremony_.stall_reason().empty())
-            print_status_line(ceremony_.stall_reason());
+        if (doubt_ != ceremony_.stall_reason() && !ceremony_.stall_reason().empty()) print_line(ceremony_.stall_reason());
         doubt_ = ceremony_.stall_reason();
     }
 
@@ -199,10 +193,9 @@ private:
         const auto& failure = *ceremony_.failed();
         if (!failed_) {
             const std::string who = failure.culprit ? "node " + std::to_string(*failure.culprit) + ": " : "";
-            print_status_line(
-                "\nThe ceremony failed: " + who + failure.why + ".\nA new plan is needed" +
-                (failure.culprit ? ", without that node if it is malicious." : ".") +
-                (ceremony_.has_complained() ? " This node also needs a new identity: run `identity --new`." : ""));
+            print_line("\nThe ceremony failed: " + who + failure.why + ".\nA new plan is needed" +
+                       (failure.culprit ? ", without that node if it is malicious." : ".") +
+                       (ceremony_.has_complained() ? " This node also needs a new identity: run `identity --new`." : ""));
             failed_ = clock_.steady();
         }
         if (transport_.peers_in_sync() || clock_.steady() - *failed_ >= kFailureLinger) code_ = kExitFailed;
@@ -225,7 +218,7 @@ private:
         if (std::error_code error; std::filesystem::is_directory(settings_.old_folder, error)) {
             const Result<void> marked = adds ? distributed::mark_superseded(settings_.old_folder, lock, first)
                                              : distributed::mark_reshared(settings_.old_folder);
-            if (!marked) print_status_line("Warning: cannot mark the old folder as outdated: " + marked.error().message);
+            if (!marked) print_line("Warning: cannot mark the old folder as outdated: " + marked.error().message);
         }
         finished_ = clock_.steady();
         const std::string folder = shell_word(settings_.folder.string());
@@ -244,7 +237,7 @@ private:
                 "  holdfast distributed stop OLDFOLDER --new " +
                 folder + "\n  holdfast distributed take " + folder + " stopped-node*.json\n";
         }
-        print_status_line(text + "Waiting for the other nodes to receive the last messages.");
+        print_line(text + "Waiting for the other nodes to receive the last messages.");
         return success();
     }
 
@@ -259,7 +252,7 @@ private:
         if (waited < kLinger) return;
         const std::vector<std::size_t> lagging = transport_.lagging_peers();
         if (lagging.empty() || waited >= kLingerForLagging) {
-            print_status_line(
+            print_line(
                 "Done: this node's files are complete. Not every node confirmed that directly; if another operator's "
                 "`generate` is still waiting, run this command again.");
             code_ = kExitDone;
@@ -267,7 +260,7 @@ private:
         }
         for (const std::size_t node : lagging) {
             if (!reported_lagging_.insert(node).second) continue;
-            print_status_line(
+            print_line(
                 "Node " + std::to_string(node) +
                 " lacks the last messages: its operator should run `generate` again. Waiting up to 10 minutes; it is safe to "
                 "interrupt this.");
@@ -278,7 +271,7 @@ private:
     void advise_when_left_behind() {
         if (!stored_ || finished_ || has_advised_ || clock_.steady() - *stored_ < kFailureLinger) return;
         has_advised_ = true;
-        print_status_line(
+        print_line(
             "This node's shares are stored, but not every node has reported the same. If another operator's `generate` has "
             "already ended, ask them to run it again.");
     }
@@ -286,11 +279,10 @@ private:
     void report_listening(const distributed::DkgTransport::Listening& listening) const {
         if (settings_.old == nullptr || ceremony_.is_done()) return;
         if (!listening.problem.empty())
-            print_status_line("This node's port is not available, as expected while its old node runs: " + listening.problem +
-                              ".");
+            print_line("This node's port is not available, as expected while its old node runs: " + listening.problem + ".");
         const std::string port = "port " + std::to_string(listening.port);
         const bool listens = listening.port != 0;
-        print_status_line(
+        print_line(
             (listens ? "Listening on " + port + " for this ceremony." : "Continuing with outbound connections only.") +
             " At least one participant, such as a new operator, must be reachable by all others. If none is, " +
             (listens ? "open " + port + " in this machine's firewall" : "free the fallback port and restart `generate`") +

@@ -34,12 +34,6 @@ bool has_entries(const fs::path& folder) {
     return !fs::is_empty(folder, error) && !error;
 }
 
-Result<protection::Cluster> read_cluster_file(const fs::path& file) {
-    auto loaded = protection::load_cluster(file.string());
-    if (auto* cluster = std::get_if<protection::Cluster>(&loaded)) return std::move(*cluster);
-    return failure(ErrorCode::kInvalidArgument, std::get<Problems>(loaded).front());
-}
-
 // A volume may be accessible to other users, and Kubernetes grants the pod's group access to all its files at each start.
 Result<void> make_private_folders(const Layout& layout) {
     for (const fs::path& folder :

@@ -51,22 +51,20 @@ std::vector<std::string> addresses_of_other(const OptionValues& options, const p
 Result<FoundDeployment> find_deployment(const Layout& layout, const std::string& part) {
     HOLDFAST_TRY(const OptionValues options, read_instance_options(layout.file_of(part)));
     const auto option = [&options](const char* name) { return option_text(options, name); };
-    const auto loaded = protection::load_cluster(option("cluster"));
-    const auto* cluster = std::get_if<protection::Cluster>(&loaded);
-    if (cluster == nullptr) return failure(ErrorCode::kInvalidArgument, std::get<Problems>(loaded).front());
-    FoundDeployment found{{{}, cluster->quorum}};
-    for (const protection::ClusterMember& member : cluster->members)
+    HOLDFAST_TRY(const protection::Cluster cluster, read_cluster_file(option("cluster")));
+    FoundDeployment found{{{}, cluster.quorum}};
+    for (const protection::ClusterMember& member : cluster.members)
         found.deployment.protector_hosts.push_back(net::host_of(member.url));
-    const protection::ClusterMember* own = cluster->member(value_in(layout.file_of("protector"), "node-id"));
+    const protection::ClusterMember* own = cluster.member(value_in(layout.file_of("protector"), "node-id"));
     const std::string host = own == nullptr ? "of this instance" : net::host_of(own->url);
     found.deployment.instances.push_back(
         {host, option_list(options, "beacon-nodes"), threshold_in(options), option_list(options, "remote-signer")});
     if (part == "primary" && (option("expect-secondary") == "no" || !options.contains("control-listen"))) return found;
     const std::string name = options.contains("instance") ? option("instance") : part;
     net::TlsFiles tls;
-    if (cluster->tls())
+    if (cluster.tls())
         tls = protection::own_files(option("cluster"), name, {option("ca"), option("certificate"), option("key")});
-    for (const std::string& url : addresses_of_other(options, *cluster, host)) {
+    for (const std::string& url : addresses_of_other(options, cluster, host)) {
         const Result<InstanceStatus> status = fetch_status({url, url, {}, tls});
         if (!status || status.value().health.role == part) continue;
         const Json::Value& nodes = holdfast::part(status.value().all, "beacon_nodes");

@@ -90,6 +90,12 @@ Result<OptionValues> read_instance_options(const fs::path& file) {
     return options;
 }
 
+Result<protection::Cluster> read_cluster_file(const fs::path& file) {
+    auto loaded = protection::load_cluster(file.string());
+    if (auto* cluster = std::get_if<protection::Cluster>(&loaded)) return std::move(*cluster);
+    return failure(ErrorCode::kInvalidArgument, std::get<Problems>(loaded).front());
+}
+
 std::string value_in(const fs::path& file, const std::string& key) {
     const Result<OptionValues> options = read_options_file(file.string());
     return options ? option_text(options.value(), key) : "";

@@ -8,6 +8,7 @@
 #include "cli/layout.hpp"
 #include "shared/base/options_file.hpp"
 #include "shared/base/result.hpp"
+#include "shared/protection/cluster.hpp"
 
 namespace holdfast::cli {
 
@@ -40,6 +41,9 @@ struct InstancePlan {
 
 // An instance's options, with the beacon nodes that `holdfast set` has stored in place of the file's.
 [[nodiscard]] Result<OptionValues> read_instance_options(const std::filesystem::path& file);
+
+// Fails with the first problem of the file.
+[[nodiscard]] Result<protection::Cluster> read_cluster_file(const std::filesystem::path& file);
 
 // Empty if the option is missing or the file is invalid.
 [[nodiscard]] std::string value_in(const std::filesystem::path& file, const std::string& key);

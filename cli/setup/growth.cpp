@@ -9,6 +9,7 @@
 
 #include "cli/ask.hpp"
 #include "cli/cluster/cluster_commands.hpp"
+#include "cli/command.hpp"
 #include "cli/keys/installed_keys.hpp"
 #include "cli/setup/advice.hpp"
 #include "cli/setup/config_files.hpp"
@@ -34,17 +35,6 @@ using protection::Role;
 namespace {
 
 constexpr const char* kLoopback = "127.0.0.1";
-
-Result<Cluster> cluster_in(const fs::path& file) {
-    auto loaded = protection::load_cluster(file.string());
-    if (auto* cluster = std::get_if<Cluster>(&loaded)) return std::move(*cluster);
-    return failure(ErrorCode::kInvalidArgument, std::get<Problems>(loaded).front());
-}
-
-void print_step(const std::string& line) {
-    std::printf("%s\n", line.c_str());
-    std::fflush(stdout);
-}
 
 std::uint64_t port_of(const std::string& url) {
     const auto port = parse_decimal(url.substr(url.rfind(':') + 1));
@@ -92,7 +82,7 @@ Result<signing::KeystoreLoad> open_folder_keys(const OptionValues& primary) {
                          found.disabled.begin() + static_cast<std::ptrdiff_t>(installation.disabled_by_proposer_settings));
     HOLDFAST_TRY(signing::KeystoreLoad keys, open_with_disabled(found));
     if (!keys.fee_recipient_files.empty()) {
-        print_step("Warning: the secondary gets the current address from " + keys.fee_recipient_files.begin()->second +
+        print_line("Warning: the secondary gets the current address from " + keys.fee_recipient_files.begin()->second +
                    " in its settings.toml, and does not follow that file; see \"Rocket Pool\" in docs/operate/keys.md");
     }
     if (!keys.defaults.empty()) {
@@ -101,7 +91,7 @@ Result<signing::KeystoreLoad> open_folder_keys(const OptionValues& primary) {
             return installation.registry.location(key) == duties::KeyLocation::kFolder;
         });
         apply_folder_defaults(keys, elsewhere);
-        print_step("Warning: the secondary gets the default_config of " + found.proposer_config +
+        print_line("Warning: the secondary gets the default_config of " + found.proposer_config +
                    " only for the keys that the primary's files currently list; for other keys, set `proposer-settings` on "
                    "both instances");
     }
@@ -159,7 +149,7 @@ bool Growth::has_begun() const {
 }
 
 bool Growth::is_complete() const {
-    const Result<Cluster> cluster = cluster_in(layout_.cluster_file());
+    const Result<Cluster> cluster = read_cluster_file(layout_.cluster_file());
     return !has_begun() && cluster && cluster.value().members.size() > 1;
 }
 
@@ -208,7 +198,7 @@ Result<std::string> Growth::begin(const GrowthPlan& plan) {
         return failure(ErrorCode::kInvalidArgument,
                        "address: " + plan.hosts.primary + " is not an address of this machine; nothing was changed");
     }
-    HOLDFAST_TRY(Cluster first, cluster_in(layout_.cluster_file()));
+    HOLDFAST_TRY(Cluster first, read_cluster_file(layout_.cluster_file()));
     if (has_changed_cluster()) {
         HOLDFAST_TRY(check_correction(plan));
         first.members.resize(1);
@@ -220,9 +210,9 @@ Result<std::string> Growth::begin(const GrowthPlan& plan) {
     HOLDFAST_TRY(restart_.check_no_doppelganger());
     HOLDFAST_TRY(check_secondary_times(layout_.file_of("primary"), first.chain.slot_duration));
     for (const std::string& name : options_to_review(primary)) {
-        print_step("The secondary does not inherit `" + name + "`: set it in its secondary.toml if you need it there");
+        print_line("The secondary does not inherit `" + name + "`: set it in its secondary.toml if you need it there");
     }
-    for (const std::string& note : notes_on_followed(primary)) print_step(note);
+    for (const std::string& note : notes_on_followed(primary)) print_line(note);
     HOLDFAST_TRY(folder_.write_cluster(clusters.last));
     HOLDFAST_TRY(renew_own(plan));
     HOLDFAST_TRY(const std::vector<SetupBundle> bundles, pack(plan, protection::render_cluster(clusters.middle)));
@@ -244,7 +234,7 @@ Result<std::string> Growth::begin(const GrowthPlan& plan) {
 
 bool Growth::has_changed_cluster() const {
     const std::string file = value_in(layout_.file_of("protector"), "cluster");
-    const Result<Cluster> cluster = cluster_in(file);
+    const Result<Cluster> cluster = read_cluster_file(file);
     return has_begun() && (!cluster || cluster.value().members.size() > 1);
 }
 
@@ -256,7 +246,7 @@ Result<void> Growth::check_correction(const GrowthPlan& plan) const {
     if (hosts.size() != members.size())
         return failure(ErrorCode::kRefused,
                        "the growth to " + quorum_text(view.cluster()) + " has begun, so the number of machines cannot change");
-    HOLDFAST_TRY(const Cluster followed, cluster_in(value_in(layout_.file_of("primary"), "cluster")));
+    HOLDFAST_TRY(const Cluster followed, read_cluster_file(value_in(layout_.file_of("primary"), "cluster")));
     for (std::size_t i = 0; i < hosts.size(); ++i) {
         const std::string host = host_of(view.cluster().members[i].url);
         const bool joined = followed.members.size() > 1 && i < followed.members.size();
@@ -271,7 +261,7 @@ Result<void> Growth::check_correction(const GrowthPlan& plan) const {
 Result<void> Growth::cancel() const {
     if (has_changed_cluster())
         return failure(ErrorCode::kRefused, "the protector cluster has already changed, so the growth cannot be cancelled");
-    HOLDFAST_TRY(const Cluster first, cluster_in(layout_.cluster_file()));
+    HOLDFAST_TRY(const Cluster first, read_cluster_file(layout_.cluster_file()));
     HOLDFAST_TRY(folder_.write_cluster(first));
     HOLDFAST_TRY(const std::vector<Machine> machines, folder_.machines());
     for (const Machine& machine : machines) {
@@ -303,13 +293,13 @@ Result<void> Growth::wait_for_machines(Duration limit) const {
             missing += (missing.empty() ? "" : ", ") + probe.member + " at " + view.cluster().member(probe.member)->url;
         }
         if (missing.empty()) return success();
-        if (std::exchange(shown, missing) != missing) print_step("Waiting for `holdfast setup install` of " + missing);
+        if (std::exchange(shown, missing) != missing) print_line("Waiting for `holdfast setup install` of " + missing);
         if (wall_now() >= give_up) return failure(ErrorCode::kTimeout, "timed out waiting for " + missing);
     }
 }
 
 Result<void> Growth::check_same_machines(const GrowthPlan& plan) const {
-    HOLDFAST_TRY(const Cluster last, cluster_in(has_begun() ? last_file() : layout_.cluster_file()));
+    HOLDFAST_TRY(const Cluster last, read_cluster_file(has_begun() ? last_file() : layout_.cluster_file()));
     const std::vector<std::string> hosts = plan.hosts.all();
     const bool names_protectors = hosts.size() > 2;
     bool same = !names_protectors || hosts.size() == last.members.size();
@@ -340,8 +330,8 @@ Result<void> Growth::run(Duration limit) {
 }
 
 Result<bool> Growth::step(Duration limit) {
-    HOLDFAST_TRY(const Cluster middle, cluster_in(middle_file()));
-    HOLDFAST_TRY(const Cluster last, cluster_in(last_file()));
+    HOLDFAST_TRY(const Cluster middle, read_cluster_file(middle_file()));
+    HOLDFAST_TRY(const Cluster last, read_cluster_file(last_file()));
     HOLDFAST_TRY(const ProtectorClusterView in_middle, ProtectorClusterView::open(layout_, middle_file(), kFirstMember));
     HOLDFAST_TRY(const ProtectorClusterView in_last, ProtectorClusterView::open(layout_, last_file(), kFirstMember));
     const auto health = restart_.health_of("primary");
@@ -356,7 +346,7 @@ Result<bool> Growth::step(Duration limit) {
         return true;
     }
     if (follows == to_hex(middle.id()) && !standby_running) {
-        print_step("Step 2 of 2: changing the protector cluster to " + quorum_text(last));
+        print_line("Step 2 of 2: changing the protector cluster to " + quorum_text(last));
         // The one-protector cluster no longer approves anything, so commands on this machine must use the intermediate one.
         HOLDFAST_TRY(write_cluster_file(layout_.cluster_file(), middle));
         HOLDFAST_TRY(change_protector_cluster(layout_, services_, kFirstMember, last_file()));
@@ -364,7 +354,7 @@ Result<bool> Growth::step(Duration limit) {
         HOLDFAST_TRY(follow(middle_file(), limit));
     } else {
         HOLDFAST_TRY(wait_for_machines(limit));
-        print_step("Step 1 of 2: changing the protector cluster to 2 of 2. Keep both machines running until step 2 is done");
+        print_line("Step 1 of 2: changing the protector cluster to 2 of 2. Keep both machines running until step 2 is done");
         HOLDFAST_TRY(change_protector_cluster(layout_, services_, kFirstMember, middle_file()));
     }
     return false;
@@ -373,7 +363,7 @@ Result<bool> Growth::step(Duration limit) {
 Result<void> Growth::follow(const fs::path& cluster_file, Duration limit) {
     HOLDFAST_TRY(const ProtectorClusterView view, ProtectorClusterView::open(layout_, cluster_file, kFirstMember));
     HOLDFAST_TRY(view.wait_until_available(view.cluster().members.size(), limit));
-    print_step("All protectors are available; switching the primary to " + quorum_text(view.cluster()));
+    print_line("All protectors are available; switching the primary to " + quorum_text(view.cluster()));
     // The secondary starts only after the last switch.
     if (cluster_file == last_file()) {
         HOLDFAST_TRY(set_value_in(layout_.file_of("primary"), "expect-secondary", toml_text("yes")));
@@ -382,7 +372,7 @@ Result<void> Growth::follow(const fs::path& cluster_file, Duration limit) {
 }
 
 Result<void> Growth::finish() const {
-    HOLDFAST_TRY(const Cluster last, cluster_in(last_file()));
+    HOLDFAST_TRY(const Cluster last, read_cluster_file(last_file()));
     HOLDFAST_TRY(write_cluster_file(layout_.cluster_file(), last));
     for (const char* part : {"protector", "primary"}) {
         HOLDFAST_TRY(set_value_in(layout_.file_of(part), "cluster", toml_text(layout_.cluster_file().string())));

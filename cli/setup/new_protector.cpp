@@ -8,6 +8,7 @@
 #include <variant>
 
 #include "cli/ask.hpp"
+#include "cli/command.hpp"
 #include "cli/outcome.hpp"
 #include "cli/protection/protection_commands.hpp"
 #include "cli/setup/config_files.hpp"
@@ -94,11 +95,6 @@ Result<void> wait_for_status(const Layout& layout, const ProtectorClusterView& v
     }
 }
 
-void print_protector_progress(const std::string& line) {
-    std::printf("%s\n", line.c_str());
-    std::fflush(stdout);
-}
-
 bool has_database(const Layout& layout) {
     std::error_code ignored;
     return fs::exists(layout.database(), ignored);
@@ -118,10 +114,10 @@ Result<bool> make_database(const Layout& layout, const std::string& member, bool
         const std::string sources = others == 1 ? "the other protector, and waits for it"
                                                 : std::to_string(needed) + " of the " + std::to_string(others) +
                                                       " other protectors, and waits for them";
-        print_protector_progress("Syncing slashing protection to " + member + ": it needs " + sources + "; see " +
-                                 (layout.logs() / "protector.log").string());
+        print_line("Syncing slashing protection to " + member + ": it needs " + sources + "; see " +
+                   (layout.logs() / "protector.log").string());
     } else {
-        print_protector_progress("No reachable protector has approved anything yet: creating an empty database for " + member);
+        print_line("No reachable protector has approved anything yet: creating an empty database for " + member);
     }
     HOLDFAST_TRY(TemporaryProtector temporary, TemporaryProtector::begin(layout, joins ? "--rejoin" : "--init"));
     const Duration limit = joins ? kRejoinLimit : kResponseTimeout;

@@ -3,19 +3,17 @@
 #include <algorithm>
 #include <cstdio>
 #include <utility>
-#include <variant>
 
 #include "cli/ask.hpp"
 #include "cli/outcome.hpp"
+#include "cli/setup/config_files.hpp"
 
 namespace holdfast::cli {
 
 Result<ProtectorClusterView> ProtectorClusterView::open(const Layout& layout, const std::filesystem::path& cluster_file,
                                                         const std::string& who) {
-    auto loaded = protection::load_cluster(cluster_file.string());
-    if (const auto* problems = std::get_if<Problems>(&loaded)) return failure(ErrorCode::kInvalidArgument, problems->front());
     ProtectorClusterView view;
-    view.cluster_ = std::move(std::get<protection::Cluster>(loaded));
+    HOLDFAST_TRY(view.cluster_, read_cluster_file(cluster_file));
     view.who_ = who;
     const auto file = [&](const std::string& name) { return (layout.settings() / name).string(); };
     if (view.cluster_.tls()) view.tls_ = {file("ca.pem"), file(who + ".pem"), file(who + ".key")};

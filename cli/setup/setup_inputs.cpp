@@ -6,6 +6,7 @@
 #include <set>
 
 #include "cli/chains.hpp"
+#include "cli/command.hpp"
 #include "cli/keys/installed_keys.hpp"
 #include "cli/protection/history.hpp"
 #include "cli/setup/key_transfer.hpp"
@@ -25,11 +26,6 @@ namespace {
 
 constexpr Duration kNodeLimit = std::chrono::seconds{5};
 constexpr Duration kLookupLimit = std::chrono::seconds{30};
-
-void print_setup_line(const std::string& line) {
-    std::printf("%s\n", line.c_str());
-    std::fflush(stdout);
-}
 
 Error invalid_input(std::string message) { return failure(ErrorCode::kInvalidArgument, std::move(message)); }
 
@@ -216,7 +212,7 @@ Result<void> InputCollector::collect_nodes() {
                 problems_.push_back("beacon-nodes: " + accepted.error().message);
             return success();
         }
-        if (prompter_.possible()) print_setup_line("No beacon node responds on this machine (ports " + ports + ").");
+        if (prompter_.possible()) print_line("No beacon node responds on this machine (ports " + ports + ").");
     }
     return resolve_input(
         "beacon-nodes", named, "Beacon node URLs (http://ADDRESS:PORT), separated by commas", "",
@@ -225,10 +221,10 @@ Result<void> InputCollector::collect_nodes() {
 }
 
 Result<void> InputCollector::accept_nodes(const std::vector<ProbedNode>& nodes) {
-    print_setup_line("Beacon nodes");
+    print_line("Beacon nodes");
     const ProbedNode* first = nullptr;
     for (const ProbedNode& node : nodes) {
-        print_setup_line("  " + net::redact(node.url) + "  " + describe_node(node));
+        print_line("  " + net::redact(node.url) + "  " + describe_node(node));
         if (!node.responds()) continue;
         if (first == nullptr) first = &node;
         if (node.chain->genesis_validators_root == first->chain->genesis_validators_root) continue;
@@ -237,7 +233,7 @@ Result<void> InputCollector::accept_nodes(const std::vector<ProbedNode>& nodes) 
                              describe_chain(*node.chain) + "; give only nodes of one chain with --beacon-nodes");
     }
     if (first == nullptr) return invalid_input("none of the beacon nodes responds");
-    print_setup_line("Chain: " + describe_chain(*first->chain));
+    print_line("Chain: " + describe_chain(*first->chain));
     inputs_.chain = *first->chain;
     queried_node_ = first->url;
     inputs_.beacon_nodes.clear();
@@ -266,10 +262,10 @@ Result<void> InputCollector::accept_keys(const std::string& folder) {
                  signing::read_key_folder({folder, flags_.keys.passwords, flags_.keys.password_file, {}, remote}));
     HOLDFAST_TRY(signing::check_keys_not_in_use(folder, found.keys));
     HOLDFAST_TRY(inputs_.keys, open_for_transfer(found, prompter_, remote));
-    for (const std::string& warning : inputs_.keys.warnings) print_setup_line(without_controls(warning));
+    for (const std::string& warning : inputs_.keys.warnings) print_line(without_controls(warning));
     inputs_.proposer_config = found.proposer_config;
     if (inputs_.keys.fee_recipient_files.empty()) return success();
-    print_setup_line(smartnode_warning(folder));
+    print_line(smartnode_warning(folder));
     const PublicKey some_key = inputs_.keys.fee_recipient_files.begin()->first;
     inputs_.file_address = inputs_.keys.settings.at(some_key).fee_recipient.value_or(Address{});
     inputs_.fee_recipient_file = detach_fee_recipient_file(inputs_.keys);
@@ -292,14 +288,14 @@ void InputCollector::print_validators() {
     const std::size_t count = inputs_.all_keys().size();
     if (count == 0) return;
     const std::string keys = count_of(count, "key");
-    if (queried_node_.empty()) return print_setup_line(keys);
+    if (queried_node_.empty()) return print_line(keys);
     const auto found = look_up_validators(queried_node_, inputs_.all_keys(), kLookupLimit);
-    if (!found) return print_setup_line(keys + "; cannot look them up on the chain: " + found.error().message);
+    if (!found) return print_line(keys + "; cannot look them up on the chain: " + found.error().message);
     active_ = static_cast<std::size_t>(std::ranges::count_if(found.value(), &beacon::Validator::attests));
     std::string text = keys + ": " + std::to_string(active_) + " active on the chain";
     if (found.value().size() > active_) text += ", " + std::to_string(found.value().size() - active_) + " pending or exited";
     if (count > found.value().size()) text += ", " + std::to_string(count - found.value().size()) + " not on the chain yet";
-    print_setup_line(text);
+    print_line(text);
 }
 
 Result<void> InputCollector::collect_fee_recipient() {
@@ -325,7 +321,7 @@ Result<void> InputCollector::collect_history() {
 Result<void> InputCollector::accept_history(const std::string& file) {
     if (file == kNoneValue) {
         if (active_ > 0)
-            print_setup_line(
+            print_line(
                 "Warning: active validators without slashing-protection data. This is safe only if they have never signed");
         return success();
     }
@@ -337,10 +333,10 @@ Result<void> InputCollector::accept_history(const std::string& file) {
     const auto findings = protection::check_import(keys, history.entries, {}, inputs_.chain, wall_now());
     const Problems future = describe_future(findings);
     if (findings.far_future()) return invalid_input(future.front() + "; give a file without such records");
-    for (const std::string& warning : future) print_setup_line("Warning: " + warning);
+    for (const std::string& warning : future) print_line("Warning: " + warning);
     const std::size_t lacking = findings.uncovered.size();
-    print_setup_line("The slashing-protection file covers " + std::to_string(keys.size() - lacking) + " of " +
-                     count_of(keys.size(), "key"));
+    print_line("The slashing-protection file covers " + std::to_string(keys.size() - lacking) + " of " +
+               count_of(keys.size(), "key"));
     bool never_signed = flags_.new_validators;
     if (lacking > 0 && !never_signed && prompter_.possible()) {
         HOLDFAST_TRY(never_signed, prompter_.agree("Are you sure that the other keys have never signed", false));
@@ -366,7 +362,7 @@ void InputCollector::print_builder(const duties::ValidatorRegistry& registry) co
         inputs_.all_keys(), [&](const PublicKey& key) { return registry.find(key).settings.builder != inputs_.builder; });
     const std::string except =
         own == 0 ? "" : ", except for " + count_of(static_cast<std::size_t>(own), "key") + " with a per-key setting";
-    print_setup_line(inputs_.builder ? "MEV-Boost: on" + except : "MEV-Boost: off" + except + "; --builder turns it on");
+    print_line(inputs_.builder ? "MEV-Boost: on" + except : "MEV-Boost: off" + except + "; --builder turns it on");
 }
 
 void InputCollector::print_fee_recipients(const duties::ValidatorRegistry& registry) const {
@@ -380,29 +376,27 @@ void InputCollector::print_fee_recipients(const duties::ValidatorRegistry& regis
             ++others;
         }
     }
-    print_setup_line("Fee recipients");
+    print_line("Fee recipients");
     if (inputs_.fee_recipient_file.empty()) {
         const std::string default_value = inputs_.fee_recipient.empty() ? "the beacon nodes' own" : inputs_.fee_recipient;
-        print_setup_line("  " + default_value + "  " + count_of(others, "key") + ", the default");
+        print_line("  " + default_value + "  " + count_of(others, "key") + ", the default");
     } else {
-        print_setup_line("  " + to_hex(inputs_.file_address) + "  " + count_of(others, "key") + ", the default: it follows " +
-                         inputs_.fee_recipient_file + ", which overrides --fee-recipient");
+        print_line("  " + to_hex(inputs_.file_address) + "  " + count_of(others, "key") + ", the default: it follows " +
+                   inputs_.fee_recipient_file + ", which overrides --fee-recipient");
     }
     for (const auto& [address, keys] : own) {
-        print_setup_line("  " + address + "  " + count_of(keys.size(), "key") +
-                         ", from the key folder: " + to_short_hex(keys.front()) + (keys.size() > 1 ? ", ..." : ""));
+        print_line("  " + address + "  " + count_of(keys.size(), "key") +
+                   ", from the key folder: " + to_short_hex(keys.front()) + (keys.size() > 1 ? ", ..." : ""));
     }
-    if (!own.empty())
-        print_setup_line("Addresses from the key folder are copied once; change them with `holdfast set --validators`");
+    if (!own.empty()) print_line("Addresses from the key folder are copied once; change them with `holdfast set --validators`");
     if (!inputs_.keys.fee_recipient_files.empty()) {
-        print_setup_line(
-            "Warning: " + inputs_.keys.fee_recipient_files.begin()->second +
-            " is NOT followed, because it does not apply to all keys; see \"Rocket Pool\" in docs/operate/keys.md");
+        print_line("Warning: " + inputs_.keys.fee_recipient_files.begin()->second +
+                   " is NOT followed, because it does not apply to all keys; see \"Rocket Pool\" in docs/operate/keys.md");
     }
     if (!inputs_.proposer_config.empty()) {
-        print_setup_line(inputs_.proposer_config +
-                         " is copied once: later changes have no effect. To follow it, set it as `proposer-settings` in the "
-                         "instance's configuration, and remove the copied settings from settings.toml");
+        print_line(inputs_.proposer_config +
+                   " is copied once: later changes have no effect. To follow it, set it as `proposer-settings` in the "
+                   "instance's configuration, and remove the copied settings from settings.toml");
     }
 }
 

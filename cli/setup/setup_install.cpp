@@ -358,9 +358,7 @@ private:
     // Waits until the primary uses the final cluster. Before that, the protectors cannot tell its attestations from a
     // doppelganger's.
     Result<void> wait_for_primary() {
-        auto loaded = protection::load_cluster(layout_.cluster_file().string());
-        const auto* cluster = std::get_if<protection::Cluster>(&loaded);
-        if (cluster == nullptr) return failure(ErrorCode::kInvalidArgument, std::get<Problems>(loaded).front());
+        HOLDFAST_TRY(const protection::Cluster cluster, read_cluster_file(layout_.cluster_file()));
         const auto file = [this](const std::string& name) { return (layout_.settings() / name).string(); };
         InstanceClient primary{
             {plan_.primary, plan_.primary, {}, {file("ca.pem"), file(plan_.instance + ".pem"), file(plan_.instance + ".key")}}};
@@ -369,7 +367,7 @@ private:
         const SteadyTime give_up = primary.clock().steady() + options_.wait;
         while (primary.clock().steady() < give_up) {
             const auto health = primary.health(std::chrono::seconds{2});
-            if (health && health.value().configuration.cluster == to_hex(cluster->id())) return success();
+            if (health && health.value().configuration.cluster == to_hex(cluster.id())) return success();
             primary.sleep(std::chrono::seconds{1});
         }
         return failure(ErrorCode::kTimeout, "the primary at " + plan_.primary + " has not switched yet; run this again");
