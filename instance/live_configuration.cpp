@@ -13,15 +13,15 @@ void LiveConfiguration::on_keys() {
     signer_->update_registry();
     const std::vector<PublicKey> keys = signer_->guarded().keys();
     if (!keys.empty()) last_keys_ = keys;
-    healthcheck::Configuration before = std::exchange(configuration_, make_configuration(settings_, keys));
+    healthcheck::Configuration before = std::exchange(configuration_, make_configuration(settings_, registry_, keys));
     configuration_.examples = std::move(before.examples);
     exclusions_.update(configuration_);
     if (settings_.part == Part::kSecondary && before.fee_recipients != configuration_.fee_recipients) update_proposers();
     on_change_();
-    const std::string unpaid = find_unpaid(settings_, keys);
+    const std::string unpaid = find_unpaid(settings_, registry_, keys);
     if (!unpaid.empty() && unpaid != said_unpaid_) log_warn("{}", unpaid);
     said_unpaid_ = unpaid;
-    const std::string ineffective = ineffective_settings_warning(settings_.registry);
+    const std::string ineffective = ineffective_settings_warning(registry_);
     if (!ineffective.empty() && ineffective != ineffective_warning_) log_warn("{}", ineffective);
     ineffective_warning_ = ineffective;
 }
@@ -38,7 +38,7 @@ void LiveConfiguration::on_sources_changed() {
 
 void LiveConfiguration::update_proposers() {
     if (!engine_) return;
-    duties::ProposerSettings proposers = settings_.registry.proposers();
+    duties::ProposerSettings proposers = registry_.proposers();
     const bool agrees = primary_fee_recipients_ &&
                         (primary_fee_recipients_->empty() || primary_fee_recipients_ == configuration_.fee_recipients);
     proposers.prepare_on_duty_only = !agrees;
@@ -66,7 +66,7 @@ void LiveConfiguration::set_examples(DifferenceExamples examples) {
 
 bool LiveConfiguration::keys_removed() const {
     return configuration_.key_count == 0 && !last_keys_.empty() &&
-           std::ranges::none_of(last_keys_, [this](const PublicKey& key) { return settings_.registry.may_sign(key); });
+           std::ranges::none_of(last_keys_, [this](const PublicKey& key) { return registry_.may_sign(key); });
 }
 
 }  // namespace holdfast::instance

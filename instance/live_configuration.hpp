@@ -13,10 +13,11 @@ namespace holdfast::instance {
 class LiveConfiguration {
 public:
     // The references must outlive the object. `engine` may still be null at a change. `on_change`: current() has changed.
-    LiveConfiguration(const Settings& settings, healthcheck::Configuration initial, PeerExclusions& exclusions,
-                      const std::unique_ptr<SignerStack>& signer, const std::unique_ptr<validator::Engine>& engine,
-                      std::function<void()> on_change)
+    LiveConfiguration(const Settings& settings, const duties::ValidatorRegistry& registry, healthcheck::Configuration initial,
+                      PeerExclusions& exclusions, const std::unique_ptr<SignerStack>& signer,
+                      const std::unique_ptr<validator::Engine>& engine, std::function<void()> on_change)
         : settings_{settings},
+          registry_{registry},
           configuration_{std::move(initial)},
           exclusions_{exclusions},
           signer_{signer},
@@ -37,6 +38,7 @@ public:
 
 private:
     const Settings& settings_;
+    const duties::ValidatorRegistry& registry_;
     healthcheck::Configuration configuration_;
     PeerExclusions& exclusions_;
     const std::unique_ptr<SignerStack>& signer_;

@@ -80,6 +80,7 @@ public:
 private:
     Executor executor_;
     Settings settings_;
+    duties::ValidatorRegistry registry_{std::exchange(settings_.initial_registry, {})};
     validator::CheckedClock clock_;
     std::unique_ptr<healthcheck::Role> role_;
     WallTime started_;
@@ -103,14 +104,14 @@ private:
                                return between_attestations(*engine_->slots(), when);
                            }};
     ValidatorPages validator_pages_{clock_, stake_sources(
-                                                settings_, [this] { return parts(); }, [this] { return engine_.get(); },
+                                                registry_, [this] { return parts(); }, [this] { return engine_.get(); },
                                                 [this] { return earnings_.get(); })};
     std::unique_ptr<Listeners> listeners_;
     net::CertificateWatch certificates_;
     SignerMetrics signer_metrics_{metrics_};
-    SettingsFollower follower_{executor_, clock_, settings_};
-    RegistryComparison comparison_{clock_, *cluster_http_, settings_.primary_url, settings_.registry};
-    PeerExclusions exclusions_{clock_, *cluster_http_, workers_, settings_, [this] { live_.on_sources_changed(); }};
+    SettingsFollower follower_{executor_, clock_, settings_, registry_};
+    RegistryComparison comparison_{clock_, *cluster_http_, settings_.primary_url, registry_};
+    PeerExclusions exclusions_{clock_, *cluster_http_, workers_, settings_, registry_, [this] { live_.on_sources_changed(); }};
     std::unique_ptr<SignerStack> signer_;               // null until its keys are being loaded
     std::unique_ptr<DistributedRuntime> covalidation_;  // null without --dv-node-dir
     ConfiguredNodes configured_nodes_{
@@ -122,9 +123,10 @@ private:
     std::unique_ptr<validator::Engine> engine_;
     PeerEvidence evidence_{clock_, *cluster_http_, engine_};
     PeerReport peer_report_;
-    LiveConfiguration live_{settings_, make_configuration(settings_, {}), exclusions_, signer_, engine_, [this] {
-                                if (running_) running_->driver().use_configuration(live_.current());
-                            }};
+    LiveConfiguration live_{
+        settings_, registry_, make_configuration(settings_, registry_, {}), exclusions_, signer_, engine_, [this] {
+            if (running_) running_->driver().use_configuration(live_.current());
+        }};
     std::unique_ptr<FailoverRuntime> running_;  // null during the start
     ServiceManager service_manager_;
     TaskGroup main_;
@@ -249,7 +251,7 @@ Result<void> Program::Impl::listen() {
     };
     all.sources.validators = [this](const std::optional<PublicKey>& after) -> std::optional<std::string> {
         if (!nodes_) return std::nullopt;
-        return render_validators(settings_.registry, after);
+        return render_validators(registry_, after);
     };
     if (settings_.part == Part::kPrimary) {
         all.sources.exchange_evidence = [this](std::string_view body) { return evidence_.respond(body); };
@@ -296,7 +298,7 @@ Task<Result<void>> Program::Impl::open_cluster_node() {
 
 void Program::Impl::make_signer_stack() {
     signer_ = std::make_unique<SignerStack>(SignerStackDependencies{
-        executor_, clock_, settings_, workers_, *cluster_http_, signer_metrics_, engine_metrics_, background_,
+        executor_, clock_, settings_, registry_, workers_, *cluster_http_, signer_metrics_, engine_metrics_, background_,
         covalidation_.get(), [this] { return engine_.get(); }, [this] { return nodes_.get(); },
         [this] { return quorum_.get(); }, [this](std::string step) { begin_step(std::move(step)); },
         [this] { live_.on_keys(); }, [this] { live_.on_settings(); }});
@@ -313,8 +315,8 @@ Task<Result<void>> Program::Impl::load_keys() {
     HOLDFAST_CO_TRY(loaded);
     live_.on_keys();
     std::vector<PublicKey> known = signer_->validator_keys();
-    for (const PublicKey& key : settings_.registry.excluded_keys()) known.push_back(settings_.registry.validator_key(key));
-    const std::string unknown = settings_.registry.proposers().unknown_keys(known);
+    for (const PublicKey& key : registry_.excluded_keys()) known.push_back(registry_.validator_key(key));
+    const std::string unknown = registry_.proposers().unknown_keys(known);
     if (!unknown.empty()) log_warn("proposer-settings: {}", unknown);
     co_return success();
 }
@@ -349,7 +351,7 @@ Task<Result<void>> Program::Impl::check() {
     const CheckWishes wishes{settings_.threshold(), settings_.watches_for_doppelgangers(), settings_.builder};
     std::vector<PublicKey> keys = signer_->validator_keys();
     const bool ok = co_await run_check(executor_, clock_, *nodes_, std::move(maker), keys, wishes, limits, peer, out);
-    if (const std::string unpaid = find_unpaid(settings_, keys); !unpaid.empty()) out.warn(unpaid);
+    if (const std::string unpaid = find_unpaid(settings_, registry_, keys); !unpaid.empty()) out.warn(unpaid);
     const RemoteSigners all_signers = signers();
     const bool signers_ok = co_await print_signers(all_signers, out);
     bool vault_ok = true;
@@ -385,8 +387,7 @@ Task<Result<void>> Program::Impl::warm_up() {
     begin_step("looking up the validators");
     const Result<void> started = co_await engine_->start(deadline);
     HOLDFAST_CO_TRY(started);
-    if (covalidation_)
-        background_.spawn("key shares", covalidation_->watch_shares(*nodes_, *engine_, settings_.registry.proposers()));
+    if (covalidation_) background_.spawn("key shares", covalidation_->watch_shares(*nodes_, *engine_, registry_.proposers()));
     const ShareHistoryInput with{settings_, clock_, *cluster_http_, *nodes_, covalidation_.get()};
     const Result<void> remembered = co_await check_history(with, engine_->validators().keys(), deadline);
     HOLDFAST_CO_TRY(remembered);
@@ -396,7 +397,7 @@ Task<Result<void>> Program::Impl::warm_up() {
         auto ours = [this] { return engine_->validators().with_index(); };
         std::vector<validator_api::UpstreamNode> behind = node_clients_.node_endpoints(settings_);
         HOLDFAST_CO_TRY(covalidation_->serve_clients(settings_.clients_listen, *nodes_, std::move(behind), std::move(ours),
-                                                     settings_.registry.proposers().agreed));
+                                                     registry_.proposers().agreed));
     }
     HOLDFAST_CO_TRY(protection::check_foreign_members(quorum_->members(), quorum_->quorum()));
     co_await vault_.begin(signer_->guarded(), *nodes_, background_);
@@ -412,18 +413,18 @@ Task<Result<void>> Program::Impl::check_required_history(SteadyTime deadline) {
     if (!settings_.require_history) co_return success();
     begin_step("checking the slashing-protection data");
     const bool all_listed = std::ranges::all_of(remote_signers(), &signing::RemoteSignerState::reachable);
-    HistoryCheckInput input{settings_, clock_, *cluster_http_, *nodes_, signer_->validator_keys(), all_listed};
+    HistoryCheckInput input{settings_, registry_, clock_, *cluster_http_, *nodes_, signer_->validator_keys(), all_listed};
     const Result<void> result = co_await require_history(std::move(input), deadline);
     start_refused_ = !result && result.error().code == ErrorCode::kRefused;
     co_return result;
 }
 
 void Program::Impl::make_engine() {
-    validator::EngineOptions options = engine_options(settings_, workers_);
+    validator::EngineOptions options = engine_options(settings_, registry_, workers_);
     options.safety.doppelganger.records = quorum_.get();
     options.safety.doppelganger.maybe_cloned = maybe_cloned_ = may_be_clone(settings_, clock_.now());
     validator::EngineHooks hooks;
-    hooks.is_enabled = [this](const PublicKey& key) { return settings_.registry.may_sign(settings_.registry.share_key(key)); };
+    hooks.is_enabled = [this](const PublicKey& key) { return registry_.may_sign(registry_.share_key(key)); };
     hooks.on_report = [this](const duties::SlotReport& report) {
         engine_metrics_.on_report(report);
         history_.note(report);
@@ -562,6 +563,7 @@ Parts Program::Impl::parts() {
     healthcheck::CertificateState certificate{certificates_.certificate_expires(), certificates_.ca_expires(),
                                               certificates_.problem()};
     Parts all{settings_,
+              registry_,
               clock_,
               *role_,
               ha_metrics_,

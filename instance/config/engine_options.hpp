@@ -8,11 +8,12 @@
 namespace holdfast::instance {
 
 // `workers` must outlive the engine.
-[[nodiscard]] inline validator::EngineOptions engine_options(const Settings& settings, WorkerPool& workers) {
+[[nodiscard]] inline validator::EngineOptions engine_options(const Settings& settings,
+                                                             const duties::ValidatorRegistry& registry, WorkerPool& workers) {
     validator::EngineOptions options;
     options.proposal.nodes = settings.proposal_node_indices();
     options.proposal.cutoff = settings.block_cutoff;
-    options.proposers = settings.registry.proposers();
+    options.proposers = registry.proposers();
     // A secondary clears this once it has polled the primary. A primary never learns the secondary's fee recipients.
     options.proposers.prepare_on_duty_only = true;
     options.proposal.workers = &workers;

@@ -244,8 +244,9 @@ bool plain_over_network(const std::string& url) {
 
 std::string_view to_string(Part part) { return part == Part::kPrimary ? "primary" : "secondary"; }
 
-Settings::Settings(Part which)
-    : part{which}, instance{to_string(which)}, listen{which == Part::kPrimary ? "127.0.0.1:7770" : "127.0.0.1:7771"} {}
+Settings::Settings(Part which) : part{which}, instance{to_string(which)} {
+    listen = which == Part::kPrimary ? "127.0.0.1:7770" : "127.0.0.1:7771";
+}
 
 std::size_t Settings::threshold() const { return node_list().needed(); }
 
@@ -404,10 +405,11 @@ std::vector<std::string> find_risks(const Settings& settings) {
     return risks;
 }
 
-std::string find_unpaid(const Settings& settings, const std::vector<PublicKey>& keys) {
+std::string find_unpaid(const Settings& settings, const duties::ValidatorRegistry& registry,
+                        const std::vector<PublicKey>& keys) {
     if (settings.in_shares()) return {};  // the cluster's lock says it
-    const auto unpaid = std::ranges::count_if(
-        keys, [&](const PublicKey& key) { return !settings.registry.proposers().fee_recipient(key).has_value(); });
+    const auto unpaid =
+        std::ranges::count_if(keys, [&](const PublicKey& key) { return !registry.proposers().fee_recipient(key).has_value(); });
     if (unpaid == 0) return {};
     return std::to_string(unpaid) +
            " keys have no fee recipient, so the beacon node chooses who receives their fees; set --fee-recipient";

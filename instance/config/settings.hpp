@@ -29,16 +29,22 @@ namespace holdfast::instance {
 enum class Part : std::uint8_t { kPrimary, kSecondary };
 [[nodiscard]] std::string_view to_string(Part part);  // "primary", "secondary"
 
-struct Settings {
-    explicit Settings(Part which);
-
-    Part part;
+// The only settings that change after the start: see ConfiguredNodes.
+struct BeaconNodeSettings {
     std::vector<std::string> beacon_nodes;
     // Each "WHAT" for all of them, or "URL WHAT" for one.
     std::vector<std::string> beacon_node_headers;
     std::vector<std::string> beacon_node_ca;
     std::vector<std::string> beacon_node_certificate;
     std::vector<std::string> beacon_node_key;
+    std::uint64_t attestation_threshold{0};  // 0: more than half of the beacon nodes
+    // beacon_nodes and attestation_threshold as configured, before a list from `holdfast set` replaced them.
+    NodeList configured_nodes;
+    // Of each of beacon_nodes; by read_node_access().
+    std::vector<NodeAccess> node_access;
+};
+
+struct KeySourceSettings {
     std::string keystores;
     std::string passwords;      // directory; empty: beside the keystores
     std::string password_file;  // one password for all
@@ -50,31 +56,25 @@ struct Settings {
     std::vector<std::string> remote_signer_key;
     std::vector<std::string> remote_signer_login;  // files with NAME:PASSWORD, likewise
     std::vector<std::string> remote_signer_keys;   // 0x..., or files
-    std::string cluster_file;
-    std::string instance;  // its name
-    std::string ca;        // the three files of TLS; empty: beside the cluster file
-    std::string certificate;
-    std::string key;
-    std::uint64_t attestation_threshold{0};  // 0: more than half of the beacon nodes
-    std::string listen;                      // plain, without commands
-    std::string control_listen;              // with commands; empty: none
-    std::string control_socket;              // with commands; empty: the standard one where it can be, "none": none
-    std::string keymanager_listen;           // the Keymanager API; empty: none
-    std::string keymanager_token_file;       // empty: by choose_token_file()
+    bool unaudited_arithmetic{false};
+    // Of each of remote_signers; by read_signer_access().
+    std::vector<NodeAccess> signer_access;
+    // Of remote_signer_keys, by read_signer_keys(); empty: all that the signers list.
+    std::set<PublicKey> signer_keys;
+};
+
+struct ListenerSettings {
+    std::string listen;                 // plain, without commands
+    std::string control_listen;         // with commands; empty: none
+    std::string control_socket;         // with commands; empty: the standard one where it can be, "none": none
+    std::string keymanager_listen;      // the Keymanager API; empty: none
+    std::string keymanager_token_file;  // empty: by choose_token_file()
     bool keymanager_no_token{false};
     std::vector<std::string> keymanager_retired;  // names of instances that never come back
-    std::uint64_t worker_threads{0};              // 0: one for each core
-    bool unaudited_arithmetic{false};
-    std::uint64_t start_timeout{300};  // seconds
-    LogLevel log_level{LogLevel::kInfo};
-    std::vector<std::string> notify;  // who is told what an operator should know, as parse_receiver() takes them
-    std::string ping_url;
-    bool check{false};
-    bool test_notifications{false};  // with `check`
-    bool json{false};                // likewise
-    bool validator_metrics{false};
+};
 
-    // What blocks are to be like, and who is asked for them.
+// What blocks are to be like, and who is asked for them.
+struct BlockSettings {
     std::string fee_recipient;       // empty: none
     std::string fee_recipient_file;  // or URL; empty: none
     bool strict_fee_recipient{false};
@@ -87,6 +87,42 @@ struct Settings {
     std::string proposer_settings;            // file or URL; empty: none
     std::vector<std::string> proposal_nodes;  // of beacon_nodes; empty: all
     Duration block_cutoff{};                  // zero: the default of duties::ProposalOptions
+};
+
+struct FailoverSettings {
+    healthcheck::FailoverTimes times;
+    // Of the times, as options take them.
+    std::uint64_t fall{times.fall};
+    std::uint64_t rise{times.rise};
+    std::uint64_t polls_to_suspect{times.polls_to_suspect};
+
+    // Of a primary.
+    healthcheck::ExpectSecondary expect_secondary{healthcheck::ExpectSecondary::kAuto};
+
+    // Of a secondary.
+    std::string primary_url;
+    bool automatic_failback{true};
+    std::vector<std::string> accept_drift;
+};
+
+struct Settings : BeaconNodeSettings, KeySourceSettings, ListenerSettings, BlockSettings, FailoverSettings {
+    explicit Settings(Part which);
+
+    Part part;
+    std::string cluster_file;
+    std::string instance;  // its name
+    std::string ca;        // the three files of TLS; empty: beside the cluster file
+    std::string certificate;
+    std::string key;
+    std::uint64_t worker_threads{0};   // 0: one for each core
+    std::uint64_t start_timeout{300};  // seconds
+    LogLevel log_level{LogLevel::kInfo};
+    std::vector<std::string> notify;  // who is told what an operator should know, as parse_receiver() takes them
+    std::string ping_url;
+    bool check{false};
+    bool test_notifications{false};  // with `check`
+    bool json{false};                // likewise
+    bool validator_metrics{false};
 
     // The startup check of history_check.hpp, and what the operator states for it.
     static constexpr std::uint64_t kEpochMax = 1ULL << 40U;
@@ -109,35 +145,13 @@ struct Settings {
     std::string data_dir;      // for what a restart needs at once; empty: nothing is kept
     std::uint64_t history{0};  // days for which it is kept what the validators earned; 0: it isn't recorded
 
-    healthcheck::FailoverTimes times;
-    // Of the times, as options take them.
-    std::uint64_t fall{times.fall};
-    std::uint64_t rise{times.rise};
-    std::uint64_t polls_to_suspect{times.polls_to_suspect};
-
-    // Of a primary.
-    healthcheck::ExpectSecondary expect_secondary{healthcheck::ExpectSecondary::kAuto};
     OptionSet::Sources option_sources;
-
-    // Of a secondary.
-    std::string primary_url;
-    bool automatic_failback{true};
-    std::vector<std::string> accept_drift;
-
-    // beacon_nodes and attestation_threshold as configured, before a list from `holdfast set` replaced them.
-    NodeList configured_nodes;
-    // Of each of beacon_nodes; by read_node_access().
-    std::vector<NodeAccess> node_access;
-    // Of each of remote_signers; by read_signer_access().
-    std::vector<NodeAccess> signer_access;
-    // Of remote_signer_keys, by read_signer_keys(); empty: all that the signers list.
-    std::set<PublicKey> signer_keys;
     // Of notify; by read_receivers().
     std::vector<Receiver> receivers;
     // Of cluster_file; by read_cluster().
     std::optional<protection::Cluster> cluster;
-    // Begun by read_proposers(). The signer stack and the settings follower keep it up to date.
-    duties::ValidatorRegistry registry;
+    // By read_proposers(). The program takes it over, and keeps its own up to date.
+    duties::ValidatorRegistry initial_registry;
 
     [[nodiscard]] NodeList node_list() const { return {beacon_nodes, attestation_threshold}; }
     [[nodiscard]] std::size_t threshold() const;
@@ -167,7 +181,8 @@ struct Settings {
 [[nodiscard]] std::string builders_problem(const Settings& settings, std::size_t builders_in_file);
 
 // A sentence if blocks of some of these keys pay nobody that we know; else empty.
-[[nodiscard]] std::string find_unpaid(const Settings& settings, const std::vector<PublicKey>& keys);
+[[nodiscard]] std::string find_unpaid(const Settings& settings, const duties::ValidatorRegistry& registry,
+                                      const std::vector<PublicKey>& keys);
 
 // Where nothing is said of the keys, a cluster's node has its shares in its folder.
 void choose_keystores(Settings& settings);

@@ -78,13 +78,13 @@ void SettingsFollower::add_sources() {
     // A pipe can be read only once, and that was done with the options.
     std::error_code error;
     if (!std::filesystem::is_fifo(settings_.proposer_settings, error)) add(settings_.proposer_settings, false);
-    for (const std::string& file : settings_.registry.fee_recipient_files()) add(file, true);
+    for (const std::string& file : registry_.fee_recipient_files()) add(file, true);
 }
 
 duties::FeeRecipients SettingsFollower::fee_recipients(const std::vector<PublicKey>& keys) const {
     duties::FeeRecipients all;
     all.reserve(keys.size());
-    for (const PublicKey& key : keys) all.push_back(settings_.registry.find(key).settings.fee_recipient);
+    for (const PublicKey& key : keys) all.push_back(registry_.find(key).settings.fee_recipient);
     return all;
 }
 
@@ -117,14 +117,14 @@ Task<Result<void>> SettingsFollower::apply(Source& source, Version version) {
     if (!parsed) co_return parsed.error();
     const std::string name = duties::shown_source(source.location);
     for (const std::string& warning : parsed.value().warnings) log_warn("Proposer settings: {}", warning);
-    const std::vector<PublicKey> keys = settings_.registry.keys();
+    const std::vector<PublicKey> keys = registry_.keys();
     const duties::FeeRecipients before = fee_recipients(keys);
     if (source.has_one_address) {
-        settings_.registry.set_file_address(source.location, parsed.value().defaults.fee_recipient.value_or(Address{}));
+        registry_.set_file_address(source.location, parsed.value().defaults.fee_recipient.value_or(Address{}));
     } else {
         const std::string problem = builders_problem(settings_, parsed.value().builders.size());
         if (!problem.empty()) co_return failure(ErrorCode::kInvalidArgument, problem);
-        settings_.registry.set_proposer_file(std::move(parsed).value());
+        registry_.set_proposer_file(std::move(parsed).value());
     }
     if (source.applied) {
         log_info("Applied the changed settings from {}; {}", name,
@@ -223,7 +223,7 @@ Task<Result<void>> SettingsFollower::load_cluster(const distributed::NodeFolder&
 void SettingsFollower::apply_cluster() {
     const distributed::NodeFolder& folder = cluster_->folder;
     cluster_->peers.set_registrations(distributed::render_overrides(cluster_->store.registrations().overrides()));
-    settings_.registry.set_cluster(distributed::cluster_validators(folder.lock, folder.node, cluster_->store.registrations()));
+    registry_.set_cluster(distributed::cluster_validators(folder.lock, folder.node, cluster_->store.registrations()));
 }
 
 Task<void> SettingsFollower::save_and_report_cluster() {
@@ -296,17 +296,17 @@ Task<void> SettingsFollower::run(std::function<void()> on_change) {
 }
 
 void SettingsFollower::scan_edits() {
-    edits_.scan(settings_.registry, date_options(settings_, clock_.now()));
+    edits_.scan(registry_, date_options(settings_, clock_.now()));
     edits_unsaved_ = !settings_.data_dir.empty();
     if (!edits_.problem().empty()) log_warn("Proposer settings: {}", edits_.problem());
-    const duties::ProposerSettings& proposers = settings_.registry.proposers();
+    const duties::ProposerSettings& proposers = registry_.proposers();
     if (!proposers.builders.empty() && !proposers.use_builder)
         log_warn("Builders are configured but not enabled by default; run `holdfast set --builder on`, or add --builder");
 }
 
 // The check `data_dir` reports a directory that cannot be written.
 Task<void> SettingsFollower::review_edits() {
-    const bool changed = edits_.review(settings_.registry);
+    const bool changed = edits_.review(registry_);
     if (settings_.data_dir.empty() || !(changed || edits_unsaved_)) co_return;
     auto work = [path = settings_.data_dir + "/" + OverriddenEdits::kFileName, text = edits_.render()] {
         return write_private_file(path, text);
@@ -316,7 +316,7 @@ Task<void> SettingsFollower::review_edits() {
 }
 
 void SettingsFollower::report_unknown_keys() const {
-    const duties::ValidatorRegistry& registry = settings_.registry;
+    const duties::ValidatorRegistry& registry = registry_;
     std::vector<PublicKey> known = registry.keys();
     for (const PublicKey& key : registry.excluded_keys()) known.push_back(key);
     for (PublicKey& key : known) key = registry.validator_key(key);
@@ -337,7 +337,7 @@ std::vector<validator::HealthCheck> SettingsFollower::checks() const {
     std::vector<const Source*> followed;
     if (cluster_) followed.push_back(&cluster_->source);
     for (const Source& source : sources_) followed.push_back(&source);
-    const std::string& of_folder = settings_.registry.folder_problem();
+    const std::string& of_folder = registry_.folder_problem();
     if (!of_folder.empty()) return {{health::Check::kProposerSettings, false, of_folder}};
     std::string names;
     std::string problems;
@@ -350,10 +350,10 @@ std::vector<validator::HealthCheck> SettingsFollower::checks() const {
         }
     }
     if (!problems.empty()) return {{health::Check::kProposerSettings, false, problems + "the last valid version stays in use"}};
-    if (const std::optional<PublicKey> key = settings_.registry.key_enabled_again()) {
+    if (const std::optional<PublicKey> key = registry_.key_enabled_again()) {
         return {{health::Check::kProposerSettings, false, to_hex(*key) + " is enabled again, but signs only after a restart"}};
     }
-    if (const std::set<PublicKey>& keys = settings_.registry.peer_exclusions().forgotten; !keys.empty()) {
+    if (const std::set<PublicKey>& keys = registry_.peer_exclusions().forgotten; !keys.empty()) {
         return {{health::Check::kProposerSettings, false,
                  "the other instance has lost the setting that disabled " + count_text(keys.size(), "key") + ", first " +
                      to_hex(*keys.begin()) +

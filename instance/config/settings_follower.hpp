@@ -25,8 +25,8 @@ namespace holdfast::instance {
 class SettingsFollower {
 public:
     // `clock` and `settings` must outlive the object.
-    SettingsFollower(Executor executor, Clock& clock, Settings& settings)
-        : executor_{std::move(executor)}, clock_{clock}, settings_{settings} {}
+    SettingsFollower(Executor executor, Clock& clock, const Settings& settings, duties::ValidatorRegistry& registry)
+        : executor_{std::move(executor)}, clock_{clock}, settings_{settings}, registry_{registry} {}
 
     // On a DV node, before load(): reads the registrations in force. Fails if they are unknown. Both must outlive run().
     Task<Result<void>> load_cluster(const distributed::NodeFolder& folder, distributed::HttpTransport& peers);
@@ -62,7 +62,8 @@ private:
 
     Executor executor_;
     Clock& clock_;
-    Settings& settings_;
+    const Settings& settings_;
+    duties::ValidatorRegistry& registry_;
     std::vector<Source> sources_;
     std::unique_ptr<Cluster> cluster_;  // null without --dv-node-dir
     std::unique_ptr<WorkerPool> disk_;

@@ -62,7 +62,7 @@ void read_key_settings(Settings& settings, std::vector<std::string>& problems) {
     if (!own.builders.empty()) of_file.push_back(file.string() + ": builders: move this section to --proposer-settings");
     if (!of_file.empty() && can_use_copy(settings, file.string())) return;
     for (const std::string& problem : of_file) problems.push_back("keystores: " + problem);
-    settings.registry.add_folder_settings(own.by_key, own.disabled);
+    settings.initial_registry.add_folder_settings(own.by_key, own.disabled);
 }
 
 // A URL is fetched during the start.
@@ -109,15 +109,15 @@ std::string builders_problem(const Settings& settings, std::size_t builders_in_f
 
 std::vector<std::string> read_proposers(Settings& settings) {
     std::vector<std::string> problems;
-    settings.registry = {};
-    settings.registry.set_options(read_proposer_options(settings, problems));
+    settings.initial_registry = {};
+    settings.initial_registry.set_options(read_proposer_options(settings, problems));
     check_source_url("proposer-settings", settings.proposer_settings, problems);
     check_source_url("fee-recipient-file", settings.fee_recipient_file, problems);
     read_key_settings(settings, problems);
     duties::ProposerFile file = read_proposer_settings(settings, problems);
     std::string problem = builders_problem(settings, file.builders.size());
     if (!problem.empty()) problems.push_back(std::move(problem));
-    settings.registry.set_proposer_file(std::move(file));
+    settings.initial_registry.set_proposer_file(std::move(file));
     return problems;
 }
 

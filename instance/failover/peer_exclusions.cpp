@@ -38,12 +38,13 @@ duties::ExcludedKeys updated_copy(const duties::ExcludedKeys& before, const duti
 
 }  // namespace
 
-PeerExclusions::PeerExclusions(Clock& clock, net::HttpClient& http, WorkerPool& workers, Settings& settings,
-                               std::function<void()> on_change)
+PeerExclusions::PeerExclusions(Clock& clock, net::HttpClient& http, WorkerPool& workers, const Settings& settings,
+                               duties::ValidatorRegistry& registry, std::function<void()> on_change)
     : clock_{clock},
       http_{http},
       workers_{workers},
       settings_{settings},
+      registry_{registry},
       on_change_{std::move(on_change)},
       path_{state_file(settings, duties::kPeerKeysSuffix)} {}
 
@@ -59,12 +60,12 @@ Result<void> PeerExclusions::load() {
     }
     saved_ = keys.value();
     ever_disabled_ = std::exchange(keys.value().enabled, std::nullopt).value_or(std::set<PublicKey>{});
-    settings_.registry.set_peer_exclusions(std::move(keys).value());
+    registry_.set_peer_exclusions(std::move(keys).value());
     return success();
 }
 
 void PeerExclusions::update(healthcheck::Configuration& configuration) {
-    duties::ValidatorRegistry& registry = settings_.registry;
+    duties::ValidatorRegistry& registry = registry_;
     duties::ExcludedKeys theirs = registry.peer_exclusions();
     std::erase_if(theirs.forgotten, [&registry](const PublicKey& key) {
         return registry.is_disabled(key) || registry.status(key) == duties::KeyStatus::kDeleted;
@@ -87,18 +88,18 @@ void PeerExclusions::update(healthcheck::Configuration& configuration) {
 Task<Result<void>> PeerExclusions::take(std::string json) {
     const Result<duties::ExcludedKeys> received = duties::parse_excluded_keys(json);
     if (!received) co_return received.error();
-    duties::ExcludedKeys keys = updated_copy(settings_.registry.peer_exclusions(), received.value());
-    if (keys == settings_.registry.peer_exclusions() || !in_force(SafetyRule::kPeerExclusionsApply)) co_return success();
+    duties::ExcludedKeys keys = updated_copy(registry_.peer_exclusions(), received.value());
+    if (keys == registry_.peer_exclusions() || !in_force(SafetyRule::kPeerExclusionsApply)) co_return success();
     log_info("The other instance has {} disabled and {} deleted keys; they do not sign here either", keys.disabled.size(),
              keys.deleted.size());
-    settings_.registry.set_peer_exclusions(std::move(keys));
+    registry_.set_peer_exclusions(std::move(keys));
     on_change_();
     co_await save();
     co_return success();
 }
 
 duties::ExcludedKeys PeerExclusions::stored_form() const {
-    duties::ExcludedKeys keys = settings_.registry.peer_exclusions();
+    duties::ExcludedKeys keys = registry_.peer_exclusions();
     if (!ever_disabled_.empty()) keys.enabled = ever_disabled_;
     return keys;
 }

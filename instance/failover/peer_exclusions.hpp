@@ -18,8 +18,8 @@ namespace holdfast::instance {
 class PeerExclusions {
 public:
     // All references must outlive the object and its tasks. `on_change` is called when the registry has a new list.
-    PeerExclusions(Clock& clock, net::HttpClient& http, WorkerPool& workers, Settings& settings,
-                   std::function<void()> on_change);
+    PeerExclusions(Clock& clock, net::HttpClient& http, WorkerPool& workers, const Settings& settings,
+                   duties::ValidatorRegistry& registry, std::function<void()> on_change);
 
     // Puts the stored copy into the registry. Fails if the file exists but cannot be read. Blocks on the disk.
     [[nodiscard]] Result<void> load();
@@ -40,7 +40,8 @@ private:
     Clock& clock_;
     net::HttpClient& http_;
     WorkerPool& workers_;
-    Settings& settings_;
+    const Settings& settings_;
+    duties::ValidatorRegistry& registry_;
     std::function<void()> on_change_;
     std::string path_;
     std::string own_;

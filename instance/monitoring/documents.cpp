@@ -84,7 +84,7 @@ std::optional<healthcheck::StakeSummary> make_stake(const Parts& parts) {
     if (parts.engine == nullptr || parts.engine->slots() == nullptr || !parts.engine->validators().known()) return std::nullopt;
     const validator::ValidatorSet& validators = parts.engine->validators();
     healthcheck::StakeSummary stake{validators.by_status(), validators.total_balance(), parts.engine->validators_updated()};
-    const std::size_t disabled = parts.settings.registry.disabled_keys().size();
+    const std::size_t disabled = parts.registry.disabled_keys().size();
     if (disabled > 0) stake.by_status["disabled"] = disabled;
     // The lookup runs once an epoch. With many validators it takes a while.
     const ethereum::ChainSpec spec = parts.nodes->spec();
@@ -97,7 +97,8 @@ std::optional<healthcheck::StakeSummary> make_stake(const Parts& parts) {
     return stake;
 }
 
-healthcheck::Configuration make_configuration(const Settings& settings, const std::vector<PublicKey>& keys) {
+healthcheck::Configuration make_configuration(const Settings& settings, const duties::ValidatorRegistry& registry,
+                                              const std::vector<PublicKey>& keys) {
     healthcheck::Configuration configuration;
     if (settings.cluster) {
         configuration.cluster = to_hex(settings.cluster->id());
@@ -105,7 +106,7 @@ healthcheck::Configuration make_configuration(const Settings& settings, const st
     }
     if (!keys.empty()) {
         configuration.keys = healthcheck::digest_of_keys(keys);
-        set_setting_digests(settings.registry, keys, configuration);
+        set_setting_digests(registry, keys, configuration);
     }
     configuration.key_count = keys.size();
     configuration.threshold = settings.threshold();

@@ -21,6 +21,7 @@ struct PeerReport {
 // Pointers are null until the start has come so far.
 struct Parts {
     const Settings& settings;
+    const duties::ValidatorRegistry& registry;
     const Clock& clock;
     const healthcheck::Role& role;
     const HaMetrics& metrics;
@@ -42,7 +43,8 @@ struct Parts {
 };
 
 // What must be the same at both; of the keys only once they are known (not empty).
-[[nodiscard]] healthcheck::Configuration make_configuration(const Settings& settings, const std::vector<PublicKey>& keys);
+[[nodiscard]] healthcheck::Configuration make_configuration(const Settings& settings, const duties::ValidatorRegistry& registry,
+                                                            const std::vector<PublicKey>& keys);
 // Returns whether it changed.
 bool update_last_fork(healthcheck::Configuration& configuration, const ethereum::ChainSpec& spec);
 

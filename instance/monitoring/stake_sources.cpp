@@ -32,15 +32,15 @@ std::optional<healthcheck::RecentIncome> recent_income(const IncomeSource* incom
     return healthcheck::RecentIncome{day->income.total(), day->epochs(), day->gaps};
 }
 
-ValidatorPages::Sources stake_sources(const Settings& settings, std::function<Parts()> parts,
+ValidatorPages::Sources stake_sources(const duties::ValidatorRegistry& registry, std::function<Parts()> parts,
                                       const std::function<const validator::Engine*()>& engine,
                                       std::function<IncomeSource*()> income) {
     ValidatorPages::Sources sources;
     sources.context = [parts = std::move(parts)] { return make_view_context(parts()); };
-    sources.build = [&settings, engine](Epoch epoch, ValidatorPages::Pause pause) {
-        return build_validator_list(*engine(), settings.registry, epoch, std::move(pause));
+    sources.build = [&registry, engine](Epoch epoch, ValidatorPages::Pause pause) {
+        return build_validator_list(*engine(), registry, epoch, std::move(pause));
     };
-    sources.settings = [&settings](const PublicKey& key) { return settings.registry.find(key); };
+    sources.settings = [&registry](const PublicKey& key) { return registry.find(key); };
     sources.income = std::move(income);
     sources.urgent = [engine] { return engine() != nullptr && engine()->in_haste(); };
     return sources;

@@ -13,7 +13,7 @@ namespace holdfast::instance {
 [[nodiscard]] std::optional<healthcheck::RecentIncome> recent_income(const IncomeSource* income);
 
 // `engine` returns null before the engine exists, and `income` if nothing is recorded. `settings` must outlive the sources.
-[[nodiscard]] ValidatorPages::Sources stake_sources(const Settings& settings, std::function<Parts()> parts,
+[[nodiscard]] ValidatorPages::Sources stake_sources(const duties::ValidatorRegistry& registry, std::function<Parts()> parts,
                                                     const std::function<const validator::Engine*()>& engine,
                                                     std::function<IncomeSource*()> income);
 

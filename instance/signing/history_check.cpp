@@ -103,7 +103,7 @@ Task<Result<void>> HistoryCheck::run() {
     KeySet checked = unused.value() ? KeySet{} : read_checked_keys(file);
     std::vector<PublicKey> keys = input_.keys;
     std::erase_if(keys, [&](const PublicKey& key) {
-        const duties::KeyLocation location = input_.settings.registry.location(key);
+        const duties::KeyLocation location = input_.registry.location(key);
         const bool of_api = location == duties::KeyLocation::kKeymanager || location == duties::KeyLocation::kKeymanagerRemote;
         return checked.contains(key) || (of_api && !unused.value());
     });

@@ -18,6 +18,7 @@ namespace holdfast::instance {
 
 struct HistoryCheckInput {
     const Settings& settings;
+    const duties::ValidatorRegistry& registry;
     Clock& clock;
     net::HttpClient& http;  // holds the instance's certificate
     beacon::BeaconNodes& nodes;

@@ -51,11 +51,13 @@ Task<void> retry_key_sync(Clock& clock, keymanager::KeySync& key_sync, bool list
 }  // namespace
 
 // The number of threads is limited by the memory that decryption needs (signing/keystore_directory.hpp).
-ManagedKeys::ManagedKeys(Executor executor, Clock& clock, Settings& settings, net::HttpClient& http, WorkerPool& workers,
-                         SignerMetrics& metrics, TaskGroup& background, ManagedKeysHooks hooks)
+ManagedKeys::ManagedKeys(Executor executor, Clock& clock, const Settings& settings, duties::ValidatorRegistry& registry,
+                         net::HttpClient& http, WorkerPool& workers, SignerMetrics& metrics, TaskGroup& background,
+                         ManagedKeysHooks hooks)
     : executor_{std::move(executor)},
       clock_{clock},
       settings_{settings},
+      registry_{registry},
       http_{http},
       workers_{workers},
       metrics_{metrics},
@@ -72,7 +74,7 @@ keymanager::ManagerDependencies ManagedKeys::manager_dependencies() {
     keymanager::ManagerDependencies deps{clock_,   decryption_pool_, protectors_, settings_.cluster->chain, settings_.instance,
                                          new_run()};
     deps.retired = {settings_.keymanager_retired.begin(), settings_.keymanager_retired.end()};
-    deps.options = settings_.registry.options().defaults;
+    deps.options = registry_.options().defaults;
     deps.option_dates = date_options(settings_, clock_.now());
     return deps;
 }
@@ -80,7 +82,7 @@ keymanager::ManagerDependencies ManagedKeys::manager_dependencies() {
 keymanager::ManagerHooks ManagedKeys::manager_hooks() {
     keymanager::ManagerHooks hooks;
     hooks.has = [this](const PublicKey& key) { return has(key); };
-    hooks.disabled = [this](const PublicKey& key) { return settings_.registry.is_disabled(key); };
+    hooks.disabled = [this](const PublicKey& key) { return registry_.is_disabled(key); };
     hooks.add = [this](const signing::LoadedKeys& keys) {
         add(keys);
         update_joints();
@@ -98,7 +100,7 @@ keymanager::ManagerHooks ManagedKeys::manager_hooks() {
         if (validator::Engine* engine = hooks_.engine()) engine->look_at_keys();
     };
     hooks.on_settings = [this] {
-        settings_.registry.set_keymanager(manager_.key_registry());
+        registry_.set_keymanager(manager_.key_registry());
         hooks_.on_settings();
     };
     return hooks;
@@ -107,7 +109,7 @@ keymanager::ManagerHooks ManagedKeys::manager_hooks() {
 keymanager::ApiSources ManagedKeys::api_sources() {
     keymanager::ApiSources sources;
     // A key that is disabled while the instance runs stays loaded, but a restart would not load it.
-    const auto disabled = [this](const PublicKey& key) { return settings_.registry.is_disabled(key); };
+    const auto disabled = [this](const PublicKey& key) { return registry_.is_disabled(key); };
     sources.keystores = [this, disabled] {
         std::vector<PublicKey> keys = backends_.local->keys();
         std::erase_if(keys, disabled);
@@ -119,8 +121,8 @@ keymanager::ApiSources ManagedKeys::api_sources() {
         return keys;
     };
     sources.has = [this, disabled](const PublicKey& key) { return has(key) && !disabled(key); };
-    sources.settings = [this]() -> const duties::ProposerSettings& { return settings_.registry.proposers(); };
-    sources.of_files = [this](const PublicKey& key) { return settings_.registry.file_settings(key); };
+    sources.settings = [this]() -> const duties::ProposerSettings& { return registry_.proposers(); };
+    sources.of_files = [this](const PublicKey& key) { return registry_.file_settings(key); };
     sources.gas_limit_of_chain = [this]() -> std::optional<std::uint64_t> {
         const validator::Engine* engine = hooks_.engine();
         if (engine == nullptr || engine->slots() == nullptr) return std::nullopt;
@@ -129,7 +131,7 @@ keymanager::ApiSources ManagedKeys::api_sources() {
     };
     sources.sign_exit = [this](PublicKey key, std::optional<Epoch> epoch) { return sign_exit(key, epoch); };
     sources.distributed_keys = [this](const PublicKey& key) -> std::optional<keymanager::DistributedKeys> {
-        const duties::ValidatorRegistry& registry = settings_.registry;
+        const duties::ValidatorRegistry& registry = registry_;
         const PublicKey validator = registry.validator_key(key);
         if (!registry.proposers().agreed.contains(validator)) return std::nullopt;
         return keymanager::DistributedKeys{registry.share_key(key), validator};
@@ -142,7 +144,7 @@ Task<Result<void>> ManagedKeys::begin() {
     const std::unique_ptr<Result<signing::LoadedKeys>> loaded = co_await decryption_pool_.run(std::move(load));
     if (!*loaded) co_return loaded->error();
     loaded_ = std::move(*loaded).value();
-    settings_.registry.set_keymanager(manager_.key_registry());
+    registry_.set_keymanager(manager_.key_registry());
     const std::size_t count = loaded_.keys.size() + manager_.remote_keys().size();
     if (count > 0)
         log_info("Loaded {} imported through the Keymanager API", count_text(count, "key that was", "keys that were"));
@@ -205,7 +207,7 @@ void ManagedKeys::add(const signing::LoadedKeys& keys) {
     backends_.local->add(keys);
     std::vector<PublicKey> disabled_keys;
     std::ranges::copy_if(keys.keys, std::back_inserter(disabled_keys),
-                         [this](const PublicKey& key) { return settings_.registry.is_disabled(key); });
+                         [this](const PublicKey& key) { return registry_.is_disabled(key); });
     if (disabled_keys.empty()) return;
     backends_.local->remove(disabled_keys);
     log_warn("{} keys imported through the Keymanager API are disabled by a settings file and will not sign: {}{}",
@@ -213,7 +215,7 @@ void ManagedKeys::add(const signing::LoadedKeys& keys) {
 }
 
 std::map<PublicKey, std::string> ManagedKeys::without_disabled(std::map<PublicKey, std::string> keys) const {
-    std::erase_if(keys, [this](const auto& one) { return settings_.registry.is_disabled(one.first); });
+    std::erase_if(keys, [this](const auto& one) { return registry_.is_disabled(one.first); });
     return keys;
 }
 
@@ -230,7 +232,7 @@ std::unique_ptr<signing::RemoteSignerPool> ManagedKeys::make_signer(const std::s
 
 RemoteSigners ManagedKeys::remote_signers() const {
     return {hooks_.remote(), backends_.added, [this](const PublicKey& key) {
-                return !settings_.registry.may_sign(key) || (backends_.local != nullptr && backends_.local->has(key));
+                return !registry_.may_sign(key) || (backends_.local != nullptr && backends_.local->has(key));
             }};
 }
 
@@ -254,7 +256,7 @@ std::vector<keymanager::ListedRemoteKey> ManagedKeys::remote_keys() const {
 }
 
 Task<Result<ethereum::SignedVoluntaryExit>> ManagedKeys::sign_exit(PublicKey key, std::optional<Epoch> epoch) {
-    key = settings_.registry.validator_key(key);
+    key = registry_.validator_key(key);
     const validator::Engine* engine = hooks_.engine();
     if (engine == nullptr || engine->slots() == nullptr || !engine->validators().known()) {
         co_return failure(ErrorCode::kUnavailable, "starting: no beacon node has reported the validators yet");

@@ -33,7 +33,7 @@ struct ManagedKeysHooks {
     std::function<protection::QuorumClient*()> quorum;
     std::function<signing::SigningDoor*()> signer;  // signs with any key
     std::function<signing::RemoteSignerPool*()> remote;
-    // Called when the set of keys, or a key's settings, have changed in settings.registry.
+    // Called when the set of keys, or a key's settings, have changed in registry.
     std::function<void()> on_keys;
     std::function<void()> on_settings;
     SignerHooks signers;
@@ -48,10 +48,11 @@ struct ManagedBackends {
 
 class ManagedKeys {
 public:
-    // `http` connects to the protectors and the other instance. Updates `settings.registry` once begin() has completed. All
+    // `http` connects to the protectors and the other instance. Updates `registry` once begin() has completed. All
     // references must outlive the object.
-    ManagedKeys(Executor executor, Clock& clock, Settings& settings, net::HttpClient& http, WorkerPool& workers,
-                SignerMetrics& metrics, TaskGroup& background, ManagedKeysHooks hooks);
+    ManagedKeys(Executor executor, Clock& clock, const Settings& settings, duties::ValidatorRegistry& registry,
+                net::HttpClient& http, WorkerPool& workers, SignerMetrics& metrics, TaskGroup& background,
+                ManagedKeysHooks hooks);
 
     // Loads the stored keys and settings.
     Task<Result<void>> begin();
@@ -84,7 +85,8 @@ public:
 private:
     Executor executor_;
     Clock& clock_;
-    Settings& settings_;
+    const Settings& settings_;
+    duties::ValidatorRegistry& registry_;
     net::HttpClient& http_;
     WorkerPool& workers_;
     SignerMetrics& metrics_;
@@ -95,7 +97,7 @@ private:
     keymanager::Manager manager_;
     keymanager::KeySync key_sync_{manager_};
     keymanager::Api api_;
-    keymanager::LocalApi local_api_{manager_, settings_.registry, settings_.in_shares()};
+    keymanager::LocalApi local_api_{manager_, registry_, settings_.in_shares()};
     signing::LoadedKeys loaded_;  // held until attach()
     ManagedBackends backends_;
     LogThrottle sync_problem_;

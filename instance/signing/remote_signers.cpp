@@ -142,6 +142,7 @@ void SignerMetrics::read(const std::vector<signing::RemoteSignerState>& states) 
 
 std::unique_ptr<signing::RemoteSignerPool> make_remote_backend(const Executor& executor, Clock& clock, WorkerPool& workers,
                                                                const Settings& settings,
+                                                               const duties::ValidatorRegistry& registry,
                                                                const std::vector<PublicKey>& local_keys, SignerMetrics& metrics,
                                                                SignerHooks hooks) {
     signing::RemoteSignerPool::Signers signers;
@@ -152,7 +153,7 @@ std::unique_ptr<signing::RemoteSignerPool> make_remote_backend(const Executor& e
     options.named = settings.signer_keys;
     options.may_be_empty = settings.ready_without_keys && !settings.keymanager_listen.empty();
     options.excluded.insert(local_keys.begin(), local_keys.end());
-    for (const PublicKey& key : settings.registry.excluded_keys()) options.excluded.insert(key);
+    for (const PublicKey& key : registry.excluded_keys()) options.excluded.insert(key);
     use_hooks(options, std::move(hooks));
     return std::make_unique<signing::RemoteSignerPool>(clock, workers, std::move(signers), std::move(options));
 }

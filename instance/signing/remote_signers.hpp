@@ -48,6 +48,7 @@ struct SignerHooks {
 // result. At least one signer must be configured.
 [[nodiscard]] std::unique_ptr<signing::RemoteSignerPool> make_remote_backend(const Executor& executor, Clock& clock,
                                                                              WorkerPool& workers, const Settings& settings,
+                                                                             const duties::ValidatorRegistry& registry,
                                                                              const std::vector<PublicKey>& local_keys,
                                                                              SignerMetrics& metrics, SignerHooks hooks);
 

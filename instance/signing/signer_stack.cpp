@@ -60,7 +60,7 @@ Task<Result<void>> SignerStack::load(std::stop_token stop) {
     if (!settings.clients_listen.empty()) remote = deps_.distributed->make_client_signer(settings.cluster->chain.slot_duration);
     backends_ =
         std::make_unique<CountedDoor>(join_backends(std::move(loaded).value(), std::move(remote)), deps_.engine_metrics);
-    guarded_ = std::make_unique<RegistryGuard>(*backends_, settings.registry);
+    guarded_ = std::make_unique<RegistryGuard>(*backends_, deps_.registry);
     co_return success();
 }
 
@@ -99,7 +99,7 @@ signing::SigningDoor& SignerStack::make_duty_signer() {
 
 RemoteSigners SignerStack::remote_signers() const {
     if (managed_) return managed_->remote_signers();
-    return {remote_, nullptr, [this](const PublicKey& key) { return !deps_.settings.registry.may_sign(key); }};
+    return {remote_, nullptr, [this](const PublicKey& key) { return !deps_.registry.may_sign(key); }};
 }
 
 std::vector<PublicKey> SignerStack::validator_keys() const {
@@ -107,8 +107,8 @@ std::vector<PublicKey> SignerStack::validator_keys() const {
 }
 
 void SignerStack::update_registry() const {
-    if (remote_ != nullptr) deps_.settings.registry.set_remote_keys(remote_->keys());
-    if (!deps_.settings.clients_listen.empty()) deps_.settings.registry.set_remote_keys(backends_->keys());
+    if (remote_ != nullptr) deps_.registry.set_remote_keys(remote_->keys());
+    if (!deps_.settings.clients_listen.empty()) deps_.registry.set_remote_keys(backends_->keys());
 }
 
 SignerHooks SignerStack::signer_hooks() {
@@ -119,11 +119,11 @@ SignerHooks SignerStack::signer_hooks() {
         beacon::BeaconNodes& nodes = *deps_.nodes();
         return signing::SignedChain{nodes.spec(), nodes.genesis(), nodes.types()};
     };
-    hooks.may_probe = [this](const PublicKey& key) { return deps_.settings.registry.may_sign(key); };
+    hooks.may_probe = [this](const PublicKey& key) { return deps_.registry.may_sign(key); };
     hooks.is_active = [this](const PublicKey& key) {
         const validator::Engine* engine = deps_.engine();
         if (engine == nullptr || !engine->validators().known()) return true;
-        return engine->validators().active_on_chain().contains(deps_.settings.registry.validator_key(key));
+        return engine->validators().active_on_chain().contains(deps_.registry.validator_key(key));
     };
     return hooks;
 }
@@ -142,23 +142,23 @@ Task<Result<void>> SignerStack::load_managed() {
     hooks.on_keys = deps_.on_keys;
     hooks.on_settings = deps_.on_settings;
     hooks.signers = signer_hooks();
-    managed_ = std::make_unique<ManagedKeys>(deps_.executor, deps_.clock, deps_.settings, deps_.cluster_http, deps_.workers,
-                                             deps_.signer_metrics, deps_.background, std::move(hooks));
+    managed_ = std::make_unique<ManagedKeys>(deps_.executor, deps_.clock, deps_.settings, deps_.registry, deps_.cluster_http,
+                                             deps_.workers, deps_.signer_metrics, deps_.background, std::move(hooks));
     co_return co_await managed_->begin();
 }
 
 Task<Result<signing::LoadedKeys>> SignerStack::load_keystores(std::stop_token stop) {
-    Settings& settings = deps_.settings;
+    const Settings& settings = deps_.settings;
     if (settings.keystores.empty()) co_return signing::LoadedKeys{};
     std::string what{"decrypting keystores"};
     deps_.on_step(what);
     signing::KeystoreSource source{settings.keystores, settings.passwords, settings.password_file,
-                                   settings.threads(), std::move(stop),    settings.registry.excluded_keys(),
+                                   settings.threads(), std::move(stop),    deps_.registry.excluded_keys(),
                                    deps_.clock.now()};
     if (!settings.data_dir.empty()) source.opened = settings.data_dir + "/opened-keystores";
     source.only_read = settings.check;
     source.history = {settings.data_dir, {}, settings.proposer_settings};
-    source.may_be_empty = !settings.remote_signers.empty() || !settings.registry.disabled_keys().empty() ||
+    source.may_be_empty = !settings.remote_signers.empty() || !deps_.registry.disabled_keys().empty() ||
                           (managed_ && (!settings.keymanager_listen.empty() || settings.ready_without_keys ||
                                         managed_->has_keys() || managed_->has_deleted_keys()));
     if (!settings.check) {
@@ -175,15 +175,15 @@ Task<Result<signing::LoadedKeys>> SignerStack::load_keystores(std::stop_token st
     signing::KeystoreLoad load = std::move(result).value();
     signing::log_load(load);
     if (!load.settings.empty()) log_info("Using settings from the key folder for {}", count_text(load.settings.size(), "key"));
-    settings.registry.add_folder(load);
+    deps_.registry.add_folder(load);
     co_return std::move(load.loaded);
 }
 
 Task<Result<SignerPointer>> SignerStack::connect_signers(std::vector<PublicKey> local) {
     const Settings& settings = deps_.settings;
     deps_.on_step("listing the keys of the remote signers");
-    std::unique_ptr<signing::RemoteSignerPool> remote =
-        make_remote_backend(deps_.executor, deps_.clock, deps_.workers, settings, local, deps_.signer_metrics, signer_hooks());
+    std::unique_ptr<signing::RemoteSignerPool> remote = make_remote_backend(
+        deps_.executor, deps_.clock, deps_.workers, settings, deps_.registry, local, deps_.signer_metrics, signer_hooks());
     const Duration start_limit = std::chrono::seconds{static_cast<std::int64_t>(settings.start_timeout)};
     notify_starting(start_limit + kStartMargin);
     const bool alone = local.empty() && !(managed_ && managed_->has_keys());

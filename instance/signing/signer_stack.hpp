@@ -27,11 +27,12 @@ namespace holdfast::instance {
 
 class DistributedRuntime;
 
-// All references must outlive the stack. It feeds `settings.registry`.
+// All references must outlive the stack. It feeds `registry`.
 struct SignerStackDependencies {
     Executor executor;
     Clock& clock;
-    Settings& settings;
+    const Settings& settings;
+    duties::ValidatorRegistry& registry;
     WorkerPool& workers;
     net::HttpClient& cluster_http;
     SignerMetrics& signer_metrics;

@@ -226,7 +226,7 @@ TEST_F(OptionsTest, WhatBlocksAreToBeLike) {
     const duties::ProposerSettings s =
         settings(good_with({"--fee-recipient", one, "--graffiti", "hello", "--gas-limit", "45000000", "--builder",
                             "--builder-boost-factor", "120", "--proposer-settings", file}))
-            .registry.proposers();
+            .initial_registry.proposers();
     const PublicKey named = parse_hex<PublicKey>(key).value();
     EXPECT_EQ(s.fee_recipient({}), parse_hex<Address>(one).value());
     EXPECT_EQ(s.fee_recipient(named), parse_hex<Address>(two).value());
@@ -234,8 +234,8 @@ TEST_F(OptionsTest, WhatBlocksAreToBeLike) {
     EXPECT_EQ(s.graffiti(named).value().bytes[0], 'h');
     EXPECT_TRUE(s.use_builder);
     EXPECT_EQ(s.builder_boost_factor, 120U);
-    EXPECT_FALSE(settings(good()).registry.proposers().use_builder);
-    EXPECT_FALSE(settings(good()).registry.proposers().fee_recipient({}));
+    EXPECT_FALSE(settings(good()).initial_registry.proposers().use_builder);
+    EXPECT_FALSE(settings(good()).initial_registry.proposers().fee_recipient({}));
     expect_one(problems(good_with({"--fee-recipient", "0x12"})), {"fee-recipient"});
     expect_one(problems(good_with({"--graffiti", std::string(33, 'x')})), {"graffiti", "32"});
     expect_one(problems(good_with({"--gas-limit", "0"})), {"gas-limit"});
@@ -251,12 +251,12 @@ TEST_F(OptionsTest, SettingsInTheFolderOfKeys_UnderThoseOfTheOperator) {
     write("settings.toml", key + "gas_limit = 1\ngraffiti = \"theirs\"\nbuilder = true\nenabled = false\n");
     const std::string file = write("keys.toml", key + "gas-limit = 2\n");
     const Settings s = settings(good_with({"--gas-limit", "3", "--proposer-settings", file}));
-    EXPECT_EQ(s.registry.proposers().gas_limit(named, std::nullopt), 2U);
-    EXPECT_EQ(s.registry.proposers().gas_limit({}, std::nullopt), 3U);
-    EXPECT_EQ(s.registry.proposers().graffiti(named).value().bytes[0], 't');
-    EXPECT_TRUE(s.registry.proposers().uses_builder(named));
-    EXPECT_FALSE(s.registry.proposers().uses_builder({}));
-    EXPECT_EQ(s.registry.excluded_keys(), std::vector<PublicKey>{named});
+    EXPECT_EQ(s.initial_registry.proposers().gas_limit(named, std::nullopt), 2U);
+    EXPECT_EQ(s.initial_registry.proposers().gas_limit({}, std::nullopt), 3U);
+    EXPECT_EQ(s.initial_registry.proposers().graffiti(named).value().bytes[0], 't');
+    EXPECT_TRUE(s.initial_registry.proposers().uses_builder(named));
+    EXPECT_FALSE(s.initial_registry.proposers().uses_builder({}));
+    EXPECT_EQ(s.initial_registry.excluded_keys(), std::vector<PublicKey>{named});
     write("settings.toml", key + "gas_limit = low\n");
     expect_one(problems(good()), {"keystores", "settings.toml", "line 2"});
 }
@@ -405,7 +405,8 @@ TEST_F(OptionsTest, ProposerSettingsMayBeAnotherClientsProposerConfig) {
         "config.json", R"({"proposer_config": {")" + key + R"(": {"fee_recipient": ")" + own +
                            R"("}}, "default_config": {"builder": {"enabled": true}, "fee_recipient": ")" + others + "\"}}");
     const duties::ProposerSettings proposers =
-        settings(good_with({"--proposer-settings", file, "--fee-recipient", "0x" + std::string(40, '3')})).registry.proposers();
+        settings(good_with({"--proposer-settings", file, "--fee-recipient", "0x" + std::string(40, '3')}))
+            .initial_registry.proposers();
     EXPECT_EQ(proposers.fee_recipient(parse_hex<PublicKey>(key).value()), parse_hex<Address>(own).value());
     EXPECT_EQ(proposers.fee_recipient(PublicKey{}), parse_hex<Address>(others).value());
     EXPECT_TRUE(proposers.anybody_uses_builders());
@@ -413,7 +414,8 @@ TEST_F(OptionsTest, ProposerSettingsMayBeAnotherClientsProposerConfig) {
 
 TEST_F(OptionsTest, APrimarySendsFeeRecipientsOnlyOnDuty) {
     WorkerPool workers{0};
-    EXPECT_TRUE(engine_options(settings(good_with({})), workers).proposers.prepare_on_duty_only);
+    const auto plain = settings(good_with({}));
+    EXPECT_TRUE(engine_options(plain, plain.initial_registry, workers).proposers.prepare_on_duty_only);
 }
 
 TEST_F(OptionsTest, ASignerOverPlainHttpIsARisk) {
