@@ -38,9 +38,7 @@ struct HaltsFile {
 };
 
 void write_halt_record(JsonWriter& out, const HaltRecord& halt);
-// The field "records".
-void write_halt_records(JsonWriter& out, const std::vector<HaltRecord>& records);
-void read_halt_records(JsonReader& reader, std::vector<HaltRecord>& records);
+[[nodiscard]] HaltRecord read_halt_record(JsonReader& reader);
 
 [[nodiscard]] std::string render(const HaltExchangeRequest& request);
 [[nodiscard]] std::string render(const HaltExchangeResponse& response);

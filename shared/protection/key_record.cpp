@@ -2,70 +2,45 @@
 
 #include <optional>
 
-#include "shared/base/json_reader.hpp"
+#include "shared/base/json_fields.hpp"
 
 namespace holdfast::protection {
 
 namespace {
 
-template <class Mark, class ReadOne>
-std::optional<Mark> read_mark(JsonReader& reader, ReadOne read_one) {
-    Mark mark;
-    reader.object([&](std::string_view name) {
-        if (name == "signing_root") {
-            mark.signing_root = reader.bytes<Root>();
-        } else if (!read_one(mark, name)) {
-            reader.skip();
-        }
-    });
-    return mark;
+// Unlike in requests, no field of a mark is required.
+void recorded_attestation_fields(json::Fields& fields, AttestationMark& mark) {
+    fields.optional("signing_root", mark.signing_root);
+    fields.optional("source_epoch", mark.source);
+    fields.optional("target_epoch", mark.target);
+}
+
+void recorded_block_fields(json::Fields& fields, BlockMark& mark) {
+    fields.optional("slot", mark.slot);
+    fields.optional("signing_root", mark.signing_root);
 }
 
 }  // namespace
 
 Result<MemberRecord> parse_record(std::string_view text) {
     MemberRecord result;
+    ValidatorRecord& record = result.record.record;
+    std::optional<PublicKey> key;
     JsonReader reader{text};
-    bool has_key = false;
-    reader.object([&](std::string_view name) {
-        if (name == "node") {
-            result.node = reader.string();
-        } else if (name == "pubkey") {
-            result.record.key = reader.bytes<PublicKey>();
-            has_key = true;
-        } else if (name == "attestation") {
-            const auto read = [&reader](AttestationMark& mark, std::string_view member) {
-                if (member == "source_epoch") {
-                    mark.source = Epoch{reader.decimal()};
-                } else if (member == "target_epoch") {
-                    mark.target = Epoch{reader.decimal()};
-                } else {
-                    return false;
-                }
-                return true;
-            };
-            result.record.record.attestation = read_mark<AttestationMark>(reader, read);
-        } else if (name == "halted") {
-            result.record.record.halted = reader.boolean();
-        } else if (name == "bound_target_epoch") {
-            result.record.record.bound.target = Epoch{reader.decimal()};
-        } else if (name == "bound_slot") {
-            result.record.record.bound.slot = Slot{reader.decimal()};
-        } else if (name == "block") {
-            const auto read = [&reader](BlockMark& mark, std::string_view member) {
-                if (member != "slot") return false;
-                mark.slot = Slot{reader.decimal()};
-                return true;
-            };
-            result.record.record.block = read_mark<BlockMark>(reader, read);
-        } else {
-            reader.skip();
-        }
+    json::Fields{reader, {}}.read([&](json::Fields& fields) {
+        fields.optional("node", result.node);
+        fields.omit_empty("pubkey", key);
+        fields.omit_empty("attestation", record.attestation, json::Object{recorded_attestation_fields});
+        fields.omit_empty("block", record.block, json::Object{recorded_block_fields});
+        fields.optional("halted", record.halted);
+        fields.optional("bound_target_epoch", record.bound.target);
+        fields.optional("bound_slot", record.bound.slot);
     });
     reader.end();
     HOLDFAST_TRY(reader.result());
-    if (has_key && !result.node.empty()) return result;
-    return failure(ErrorCode::kMalformed, "expected a record with its node and pubkey");
+    if (!key || result.node.empty()) return failure(ErrorCode::kMalformed, "expected a record with its node and pubkey");
+    result.record.key = *key;
+    return result;
 }
 
 }  // namespace holdfast::protection

@@ -182,10 +182,6 @@ struct StatusAnswer {
 // holder) are empty or as in the cluster file; times are whole Unix seconds.
 [[nodiscard]] std::string render_attestation_request(const RequestHead& head, const ethereum::AttestationData& data,
                                                      const Domain& domain, std::span<const PublicKey> keys);
-[[nodiscard]] std::string render_attestation_request(const RequestHead& head, std::span<const PublicKey> keys,
-                                                     std::span<const AttestationMark> marks);
-[[nodiscard]] std::string render_block_request(const RequestHead& head, std::span<const PublicKey> keys,
-                                               std::span<const BlockMark> marks);
 [[nodiscard]] Result<AttestationRequest> parse_attestation_request(std::string_view text);
 [[nodiscard]] Result<BlockRequest> parse_block_request(std::string_view text);
 

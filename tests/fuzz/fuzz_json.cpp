@@ -4,6 +4,7 @@
 #include "shared/base/json_reader.hpp"
 #include "shared/protection/messages.hpp"
 #include "tests/fuzz/fuzz.hpp"
+#include "tests/shared/protection/json_requests.hpp"
 
 namespace holdfast::protection {
 namespace {

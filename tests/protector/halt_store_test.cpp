@@ -9,6 +9,7 @@
 #include "shared/protection/halt_messages.hpp"
 #include "shared/protection/http_quorum_client.hpp"
 #include "tests/protector/node_fixture.hpp"
+#include "tests/shared/protection/json_requests.hpp"
 
 namespace holdfast::protector {
 namespace {

@@ -10,6 +10,7 @@
 #include "shared/protection/interchange.hpp"
 #include "shared/protection/wire.hpp"
 #include "tests/protector/node_fixture.hpp"
+#include "tests/shared/protection/json_requests.hpp"
 
 namespace holdfast::protector {
 namespace {

@@ -5,6 +5,7 @@
 
 #include "shared/protection/messages.hpp"
 #include "shared/protection/wire.hpp"
+#include "tests/shared/protection/json_requests.hpp"
 #include "tests/shared/protection/message_fixtures.hpp"
 
 namespace holdfast::protection {

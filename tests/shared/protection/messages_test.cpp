@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "tests/shared/protection/json_requests.hpp"
 #include "tests/shared/protection/message_fixtures.hpp"
 
 namespace holdfast::protection {
