@@ -3,8 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "shared/base/json_reader.hpp"
-#include "shared/base/json_writer.hpp"
+#include "shared/base/json_fields.hpp"
 
 namespace holdfast::validator {
 
@@ -25,70 +24,85 @@ Enum read_enum(JsonReader& reader, const EnumNames& names) {
     return {};
 }
 
-void write_claim(JsonWriter& json, const Claim& claim) {
-    json.member("kind", kClaimKindNames.at(static_cast<std::size_t>(claim.kind)));
-    json.member("pubkey", claim.key);
-    json.member("validator_index", claim.validator);
-    json.member("slot", claim.slot);
-    json.member("block", claim.block);
-    if (!claim.is_slashing()) json.member("message", claim.message);
-}
+constexpr json::Format<Claim::Kind> kClaimKindJson{
+    [](JsonReader& reader) { return read_enum<Claim::Kind>(reader, kClaimKindNames); },
+    [](JsonWriter& out, const Claim::Kind& kind) { out.value(kClaimKindNames.at(static_cast<std::size_t>(kind))); }};
 
-// Passes the object's other fields to `read_other`.
-template <class ReadOther>
-Claim read_claim(JsonReader& reader, ReadOther read_other) {
-    Claim claim;
-    reader.object([&](std::string_view name) {
-        if (name == "kind") {
-            claim.kind = read_enum<Claim::Kind>(reader, kClaimKindNames);
-        } else if (name == "pubkey") {
-            claim.key = reader.bytes<PublicKey>();
-        } else if (name == "validator_index") {
-            claim.validator = ValidatorIndex{reader.decimal()};
-        } else if (name == "slot") {
-            claim.slot = Slot{std::min(reader.decimal(), kEvidenceNumberMax)};
-        } else if (name == "block" || name == "message") {
-            (name == "block" ? claim.block : claim.message) = reader.bytes<Root>();
-        } else {
-            read_other(name);
-        }
-    });
+Slot read_claim_slot(JsonReader& reader) { return Slot{std::min(reader.decimal(), kEvidenceNumberMax)}; }
+
+void validate_claim(JsonReader& reader, const Claim& claim) {
     if (claim.key.is_zero() || claim.is_slashing() != claim.message.is_zero()) reader.fail("incomplete evidence");
-    return claim;
 }
 
-void write_node_reports(JsonWriter& json, std::string_view name, const NodeReports& reports) {
-    json.object(name, [&] {
-        for (const auto& [node, report] : reports) json.member(node, kNodeReportNames.at(static_cast<std::size_t>(report)));
-    });
+void claim_fields(json::Fields& fields, Claim& claim) {
+    fields.optional("kind", claim.kind, kClaimKindJson);
+    fields.optional("pubkey", claim.key);
+    fields.optional("validator_index", claim.validator);
+    fields.optional("slot", claim.slot, json::Format<Slot>{read_claim_slot});
+    fields.optional("block", claim.block);
+    fields.written_if(!claim.is_slashing(), "message", claim.message);
 }
+constexpr json::Object kClaimJson{claim_fields, {}, validate_claim};
 
-void read_node_reports(JsonReader& reader, NodeReports& reports) {
-    reader.object([&](std::string_view node) { reports.emplace(node, read_enum<NodeReport>(reader, kNodeReportNames)); });
+struct NodeReportsJson {
+    static void write(JsonWriter& out, const NodeReports& reports) {
+        out.object([&] {
+            for (const auto& [node, report] : reports) out.member(node, kNodeReportNames.at(static_cast<std::size_t>(report)));
+        });
+    }
+    static void read(JsonReader& reader, NodeReports& reports) {
+        reader.object([&](std::string_view node) { reports.emplace(node, read_enum<NodeReport>(reader, kNodeReportNames)); });
+    }
+};
+
+void claim_report_fields(json::Fields& fields, std::pair<Claim, NodeReports>& report) {
+    claim_fields(fields, report.first);
+    fields.optional("nodes", report.second, NodeReportsJson{});
+}
+constexpr json::Object kClaimReportJson{claim_report_fields};
+
+struct ClaimReportsJson {
+    static void write(JsonWriter& out, const std::map<Claim, NodeReports>& reports) {
+        json::List{kClaimReportJson}.write(out, reports);
+    }
+    static void read(JsonReader& reader, std::map<Claim, NodeReports>& reports) {
+        reader.array([&] {
+            std::pair<Claim, NodeReports> report;
+            kClaimReportJson.read(reader, report);
+            validate_claim(reader, report.first);
+            reports.insert(std::move(report));
+        });
+    }
+};
+
+void evidence_message_fields(json::Fields& fields, EvidenceMessage& message) {
+    fields.optional("node_count", message.nodes, json::kCount);
+    fields.optional("claims", message.claims, json::List{kClaimJson});
+    fields.optional("reports", message.reports, ClaimReportsJson{});
+}
+constexpr json::Object kEvidenceMessageJson{evidence_message_fields};
+
+void stored_evidence_fields(json::Fields& fields, Evidence& evidence) {
+    claim_fields(fields, evidence.claim);
+    fields.optional("nodes", evidence.own, NodeReportsJson{});
+    fields.optional("peer_nodes", evidence.peer, NodeReportsJson{});
+    fields.omit_empty("against_all", evidence.against_all);
 }
 
 Evidence read_stored_evidence(JsonReader& reader, const Clock& clock) {
     Evidence evidence;
     evidence.stop_until = clock.steady();
-    evidence.claim = read_claim(reader, [&](std::string_view name) {
-        if (name == "nodes" || name == "peer_nodes") {
-            read_node_reports(reader, name == "nodes" ? evidence.own : evidence.peer);
-        } else if (name == "against_all") {
-            evidence.against_all = reader.boolean();
-        } else if (name == "stop_until") {
-            evidence.stop_until = clock.steady_at(WallTime{std::chrono::seconds{std::min(reader.count(), kEvidenceNumberMax)}});
-        } else {
-            reader.skip();
-        }
+    json::Fields{reader, {}}.read([&](json::Fields& fields) {
+        stored_evidence_fields(fields, evidence);
+        if (!fields.reads("stop_until")) return;
+        evidence.stop_until = clock.steady_at(WallTime{std::chrono::seconds{std::min(reader.count(), kEvidenceNumberMax)}});
     });
+    validate_claim(reader, evidence.claim);
     return evidence;
 }
 
 void write_stored_evidence(JsonWriter& json, const Evidence& evidence, const Clock& clock) {
-    write_claim(json, evidence.claim);
-    write_node_reports(json, "nodes", evidence.own);
-    write_node_reports(json, "peer_nodes", evidence.peer);
-    if (evidence.against_all) json.member("against_all", true);
+    json::Object{stored_evidence_fields}.write_fields(json, evidence);
     if (evidence.stop_until <= clock.steady()) return;
     const WallTime until = clock.now() + (evidence.stop_until - clock.steady());
     json.count("stop_until", static_cast<std::uint64_t>(until.time_since_epoch() / std::chrono::seconds{1}));
@@ -96,45 +110,9 @@ void write_stored_evidence(JsonWriter& json, const Evidence& evidence, const Clo
 
 }  // namespace
 
-std::string render_evidence_message(const EvidenceMessage& message) {
-    JsonWriter json;
-    json.object([&] {
-        json.count("node_count", message.nodes);
-        json.list("claims", message.claims, [&](const Claim& claim) { json.object([&] { write_claim(json, claim); }); });
-        json.list("reports", message.reports, [&](const auto& entry) {
-            json.object([&] {
-                write_claim(json, entry.first);
-                write_node_reports(json, "nodes", entry.second);
-            });
-        });
-    });
-    return json.take_line();
-}
+std::string render_evidence_message(const EvidenceMessage& message) { return kEvidenceMessageJson.render(message) + '\n'; }
 
-Result<EvidenceMessage> parse_evidence_message(std::string_view text) {
-    EvidenceMessage message;
-    JsonReader reader{text};
-    const auto read_report = [&] {
-        NodeReports reports;
-        const Claim claim = read_claim(
-            reader, [&](std::string_view name) { name == "nodes" ? read_node_reports(reader, reports) : reader.skip(); });
-        message.reports.emplace(claim, std::move(reports));
-    };
-    reader.object([&](std::string_view name) {
-        if (name == "node_count") {
-            message.nodes = reader.count();
-        } else if (name == "claims") {
-            reader.array([&] { message.claims.push_back(read_claim(reader, [&](std::string_view) { reader.skip(); })); });
-        } else if (name == "reports") {
-            reader.array(read_report);
-        } else {
-            reader.skip();
-        }
-    });
-    reader.end();
-    HOLDFAST_TRY(reader.result());
-    return message;
-}
+Result<EvidenceMessage> parse_evidence_message(std::string_view text) { return kEvidenceMessageJson.parse(text); }
 
 std::string render_evidence_file(const EvidenceBook& book, const Clock& clock) {
     JsonWriter json;

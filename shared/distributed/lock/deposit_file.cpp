@@ -2,8 +2,7 @@
 
 #include <algorithm>
 
-#include "shared/base/json_reader.hpp"
-#include "shared/base/json_writer.hpp"
+#include "shared/base/json_fields.hpp"
 #include "shared/distributed/lock/lock_hash.hpp"
 #include "shared/distributed/lock/networks.hpp"
 #include "shared/distributed/lock/new_lock.hpp"
@@ -20,29 +19,14 @@ struct ListedDeposit {
     ForkVersion fork_version;
 };
 
-ListedDeposit read_listed(JsonReader& reader) {
-    ListedDeposit listed;
-    ethereum::DepositMessage& message = listed.deposit.message;
-    reader.object([&](std::string_view name) {
-        if (name == "pubkey") {
-            message.pubkey = reader.bytes<PublicKey>();
-        } else if (name == "withdrawal_credentials") {
-            message.withdrawal_credentials = reader.bytes<Root>();
-        } else if (name == "amount") {
-            message.amount = Gwei{reader.decimal()};
-        } else if (name == "signature") {
-            listed.deposit.signature = reader.bytes<Signature>();
-        } else if (name == "deposit_message_root") {
-            listed.message_root = reader.bytes<Root>();
-        } else if (name == "deposit_data_root") {
-            listed.data_root = reader.bytes<Root>();
-        } else if (name == "fork_version") {
-            listed.fork_version = reader.bytes<ForkVersion>();
-        } else {
-            reader.skip();
-        }
-    });
-    return listed;
+void listed_deposit_fields(json::Fields& fields, ListedDeposit& listed) {
+    fields.optional("pubkey", listed.deposit.message.pubkey);
+    fields.optional("withdrawal_credentials", listed.deposit.message.withdrawal_credentials);
+    fields.optional("amount", listed.deposit.message.amount);
+    fields.optional("signature", listed.deposit.signature);
+    fields.optional("deposit_message_root", listed.message_root);
+    fields.optional("deposit_data_root", listed.data_root);
+    fields.optional("fork_version", listed.fork_version);
 }
 
 std::string problem_of(const ClusterLock& lock, const ListedDeposit& listed) {
@@ -114,7 +98,8 @@ Result<void> check_deposits(const ClusterLock& lock, std::string_view json) {
     JsonReader reader{json, JsonReader::Form::kLenient};
     std::string problem;
     reader.array([&] {
-        const ListedDeposit listed = read_listed(reader);
+        ListedDeposit listed;
+        json::Object{listed_deposit_fields}.read(reader, listed);
         if (!reader.failed() && problem.empty()) problem = problem_of(lock, listed);
     });
     reader.end();

@@ -2,93 +2,61 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include "shared/base/json_reader.hpp"
-#include "shared/base/json_writer.hpp"
+#include "shared/base/json_fields.hpp"
 #include "shared/distributed/p2p/nodes_view.hpp"
 
 namespace holdfast::distributed {
 namespace {
 
+Duration read_microseconds(JsonReader& reader) {
+    constexpr std::uint64_t kMax = std::uint64_t{1} << 52U;  // 142 years, which still fit in nanoseconds
+    return std::chrono::microseconds{static_cast<std::int64_t>(std::min(reader.count(), kMax))};
+}
+
 // Our JSON has no negative numbers: a clock that is behind has its own field.
-void write_microseconds(JsonWriter& json, std::string_view name, const std::optional<Duration>& value) {
-    if (!value) return;
-    json.count(name, static_cast<std::uint64_t>(std::abs(value->count()) / 1000));
-}
+struct MicrosecondsJson {
+    int sign{1};
 
-void write_readiness(JsonWriter& json, const Readiness& readiness) {
-    json.array("obstacles", [&] {
-        for (const ObstacleText& each : kObstacles) {
-            if (readiness.has(each.obstacle)) json.value(each.name);
-        }
-    });
-    json.member("joining", readiness.joining);
-    json.member("duties_failing", readiness.duties_failing);
-}
+    static void write(JsonWriter& out, const std::optional<Duration>& value) {
+        out.count(static_cast<std::uint64_t>(std::abs(value->count()) / 1000));
+    }
+    void read(JsonReader& reader, std::optional<Duration>& value) const { value = sign * read_microseconds(reader); }
+};
 
-void write_participation(JsonWriter& json, const Participation& participation) {
-    for (std::size_t duty = 0; duty < participation.size(); ++duty) {
-        if (participation[duty].expected == 0) continue;
-        json.object(kCountedDuties[duty], [&] {
-            json.count("expected", participation[duty].expected);
-            json.count("received", participation[duty].received);
+struct ObstaclesJson {
+    static void write(JsonWriter& out, const Readiness& readiness) {
+        out.list(kObstacles, [&](const ObstacleText& each) {
+            if (readiness.has(each.obstacle)) out.value(each.name);
         });
     }
+    static void read(JsonReader& reader, Readiness& readiness) {
+        reader.array([&] {
+            const auto* known = std::ranges::find(kObstacles, reader.plain_string(), &ObstacleText::name);
+            readiness.add(known == kObstacles.end() ? Obstacle::kOther : known->obstacle);
+        });
+    }
+};
+
+void readiness_fields(json::Fields& fields, Readiness& readiness) {
+    fields.optional("obstacles", readiness, ObstaclesJson{});
+    fields.optional("joining", readiness.joining);
+    fields.optional("duties_failing", readiness.duties_failing);
 }
 
-void write_node(JsonWriter& json, const NodesView& view, std::size_t index) {
-    const NodeView& node = view.nodes[index];
-    json.member("can_sign", view.obstacle(index).empty());
-    json.member("heard", node.heard);
-    json.member("reached", node.reached);
-    json.member("doubled", node.doubled);
-    json.member("foreign", node.foreign);
-    json.count("quorum", node.quorum);
-    json.member("version", node.version);
-    const bool behind = node.clock_ahead && node.clock_ahead->count() < 0;
-    write_microseconds(json, behind ? "clock_behind_us" : "clock_ahead_us", node.clock_ahead);
-    write_microseconds(json, "round_trip_us", node.round_trip);
-    json.list("reaches", node.reaches, [&](std::uint16_t other) { json.count(other); });
-    if (node.hears) json.list("hears", *node.hears, [&](std::uint16_t other) { json.count(other); });
-    json.member("outbound_only", node.outbound_only);
-    json.member("idle", node.idle);
-    if (node.validators > 0) json.count("validators", node.validators);
-    if (node.other_lock) json.member("other_lock", true);
-    if (node.other_fee_recipients) json.member("other_fee_recipients", true);
-    if (node.readiness) json.object("readiness", [&] { write_readiness(json, *node.readiness); });
-    json.object("participation", [&] { write_participation(json, node.participation); });
+void signature_count_fields(json::Fields& fields, SignatureCount& count) {
+    fields.optional("expected", count.expected, json::kCount);
+    fields.optional("received", count.received, json::kCount);
 }
+constexpr json::Object kSignatureCountJson{signature_count_fields};
 
-Readiness read_readiness(JsonReader& reader) {
-    Readiness readiness;
-    reader.object([&](std::string_view name) {
-        if (name == "obstacles") {
-            reader.array([&] {
-                const auto* known = std::ranges::find(kObstacles, reader.plain_string(), &ObstacleText::name);
-                readiness.add(known == kObstacles.end() ? Obstacle::kOther : known->obstacle);
-            });
-        } else if (name == "joining") {
-            readiness.joining = reader.boolean();
-        } else if (name == "duties_failing") {
-            readiness.duties_failing = reader.boolean();
-        } else {
-            reader.skip();
+void write_participation(JsonWriter& out, const Participation& participation) {
+    out.object([&] {
+        for (std::size_t duty = 0; duty < participation.size(); ++duty) {
+            if (participation[duty].expected == 0) continue;
+            out.begin(kCountedDuties[duty]);
+            kSignatureCountJson.write(out, participation[duty]);
         }
     });
-    return readiness;
-}
-
-SignatureCount read_signature_count(JsonReader& reader) {
-    SignatureCount count;
-    reader.object([&](std::string_view name) {
-        if (name == "expected") {
-            count.expected = reader.count();
-        } else if (name == "received") {
-            count.received = reader.count();
-        } else {
-            reader.skip();
-        }
-    });
-    return count;
 }
 
 Participation read_participation(JsonReader& reader) {
@@ -96,7 +64,8 @@ Participation read_participation(JsonReader& reader) {
     reader.object([&](std::string_view name) {
         const auto duty = static_cast<std::size_t>(std::ranges::find(kCountedDuties, name) - kCountedDuties.begin());
         if (duty == participation.size()) return reader.skip();
-        const SignatureCount count = read_signature_count(reader);
+        SignatureCount count;
+        kSignatureCountJson.read(reader, count);
         if (count.expected > 0) participation[duty] = count;
     });
     return participation;
@@ -108,54 +77,35 @@ std::set<std::uint16_t> read_node_list(JsonReader& reader) {
     return nodes;
 }
 
-NodeView read_node(JsonReader& reader) {
-    NodeView node;
-    const auto microseconds = [&reader] {
-        constexpr std::uint64_t kMax = std::uint64_t{1} << 52U;  // 142 years, which still fit in nanoseconds
-        return std::chrono::microseconds{static_cast<std::int64_t>(std::min(reader.count(), kMax))};
-    };
-    reader.object([&](std::string_view name) {
-        if (name == "heard") {
-            node.heard = reader.boolean();
-        } else if (name == "reached") {
-            node.reached = reader.boolean();
-        } else if (name == "doubled") {
-            node.doubled = reader.boolean();
-        } else if (name == "foreign") {
-            node.foreign = reader.boolean();
-        } else if (name == "quorum") {
-            node.quorum = reader.count();
-        } else if (name == "version") {
-            node.version = reader.string();
-        } else if (name == "clock_ahead_us") {
-            node.clock_ahead = microseconds();
-        } else if (name == "clock_behind_us") {
-            node.clock_ahead = -microseconds();
-        } else if (name == "round_trip_us") {
-            node.round_trip = microseconds();
-        } else if (name == "reaches") {
-            node.reaches = read_node_list(reader);
-        } else if (name == "hears") {
-            node.hears = read_node_list(reader);
-        } else if (name == "outbound_only") {
-            node.outbound_only = reader.boolean();
-        } else if (name == "idle") {
-            node.idle = reader.boolean();
-        } else if (name == "validators") {
-            node.validators = reader.count();
-        } else if (name == "other_lock") {
-            node.other_lock = reader.boolean();
-        } else if (name == "other_fee_recipients") {
-            node.other_fee_recipients = reader.boolean();
-        } else if (name == "readiness") {
-            node.readiness = read_readiness(reader);
-        } else if (name == "participation") {
-            node.participation = read_participation(reader);
-        } else {
-            reader.skip();
-        }
-    });
-    return node;
+constexpr json::Format<std::set<std::uint16_t>> kNodeListJson{
+    read_node_list, [](JsonWriter& out, const auto& nodes) { json::List{json::kCount}.write(out, nodes); }};
+
+void node_view_fields(json::Fields& fields, NodeView& node) {
+    fields.optional("heard", node.heard);
+    fields.optional("reached", node.reached);
+    fields.optional("doubled", node.doubled);
+    fields.optional("foreign", node.foreign);
+    fields.optional("quorum", node.quorum, json::kCount);
+    fields.optional("version", node.version);
+    const bool behind = node.clock_ahead && node.clock_ahead->count() < 0;
+    fields.written_if(behind, "clock_behind_us", node.clock_ahead, MicrosecondsJson{-1});
+    fields.written_if(node.clock_ahead && !behind, "clock_ahead_us", node.clock_ahead, MicrosecondsJson{});
+    fields.written_if(node.round_trip.has_value(), "round_trip_us", node.round_trip, MicrosecondsJson{});
+    fields.optional("reaches", node.reaches, kNodeListJson);
+    fields.omit_empty("hears", node.hears, kNodeListJson);
+    fields.optional("outbound_only", node.outbound_only);
+    fields.optional("idle", node.idle);
+    fields.omit_empty("validators", node.validators, json::kCount);
+    fields.omit_empty("other_lock", node.other_lock);
+    fields.omit_empty("other_fee_recipients", node.other_fee_recipients);
+    fields.omit_empty("readiness", node.readiness, json::Object{readiness_fields});
+    fields.optional("participation", node.participation, json::Format<Participation>{read_participation, write_participation});
+}
+constexpr json::Object kNodeViewJson{node_view_fields};
+
+void write_node(JsonWriter& out, const NodesView& view, std::size_t index) {
+    out.member("can_sign", view.obstacle(index).empty());
+    kNodeViewJson.write_fields(out, view.nodes[index]);
 }
 
 }  // namespace
@@ -181,23 +131,16 @@ std::string render_nodes_view(const NodesView& view) {
 Result<NodesView> parse_nodes_view(std::string_view text) {
     JsonReader reader{text};
     NodesView view;
-    reader.object([&](std::string_view name) {
-        if (name == "cluster") {
-            view.cluster = reader.bytes<Root>();
-        } else if (name == "me") {
-            view.me = reader.count();
-        } else if (name == "threshold") {
-            view.threshold = reader.count();
-        } else if (name == "checkpoints") {
-            reader.object([&](std::string_view number) {
-                const Result<std::uint64_t> epoch = parse_decimal(number);
-                view.checkpoints[Epoch{epoch ? epoch.value() : 0}] = reader.bytes<Root>();
-            });
-        } else if (name == "nodes") {
-            reader.array([&] { view.nodes.push_back(read_node(reader)); });
-        } else {
-            reader.skip();
-        }
+    json::Fields{reader, {}}.read([&](json::Fields& fields) {
+        fields.optional("cluster", view.cluster);
+        fields.optional("me", view.me, json::kCount);
+        fields.optional("threshold", view.threshold, json::kCount);
+        fields.optional("nodes", view.nodes, json::List{kNodeViewJson});
+        if (!fields.reads("checkpoints")) return;
+        reader.object([&](std::string_view number) {
+            const Result<std::uint64_t> epoch = parse_decimal(number);
+            view.checkpoints[Epoch{epoch ? epoch.value() : 0}] = reader.bytes<Root>();
+        });
     });
     reader.end();
     HOLDFAST_TRY(reader.result());
