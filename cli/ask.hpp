@@ -6,7 +6,7 @@
 #include "cli/request_loop.hpp"
 #include "shared/base/time.hpp"
 #include "shared/net/http.hpp"
-#include "shared/protection/admin_client.hpp"
+#include "shared/protection/admin/admin_client.hpp"
 
 namespace holdfast::cli {
 

@@ -10,7 +10,7 @@
 #include "cli/run_directory.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/program.hpp"
-#include "shared/protection/own_files.hpp"
+#include "shared/protection/admin/own_files.hpp"
 
 namespace holdfast::cli {
 

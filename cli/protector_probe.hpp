@@ -7,7 +7,7 @@
 
 #include "cli/ask.hpp"
 #include "cli/connection.hpp"
-#include "shared/protection/member_status.hpp"
+#include "shared/protection/reports/member_status.hpp"
 
 namespace holdfast::cli {
 

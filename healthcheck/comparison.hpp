@@ -6,7 +6,7 @@
 #include <string>
 
 #include "shared/base/time.hpp"
-#include "shared/validator/progress.hpp"
+#include "shared/validator/reports/progress.hpp"
 
 namespace holdfast::healthcheck {
 

@@ -22,7 +22,7 @@
 #include "shared/page/components.hpp"
 #include "shared/protection/quorum_client.hpp"
 #include "shared/signing/remote/signer_state.hpp"
-#include "shared/validator/included_attestation.hpp"
+#include "shared/validator/reports/included_attestation.hpp"
 
 namespace holdfast::healthcheck {
 

@@ -7,7 +7,7 @@
 
 #include "healthcheck/redundancy.hpp"
 #include "shared/base/time.hpp"
-#include "shared/protection/member_status.hpp"
+#include "shared/protection/reports/member_status.hpp"
 #include "shared/validator/upcoming.hpp"
 
 namespace holdfast::healthcheck {

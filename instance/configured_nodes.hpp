@@ -10,7 +10,7 @@
 #include "instance/config/settings.hpp"
 #include "instance/node_clients.hpp"
 #include "shared/beacon/beacon_nodes.hpp"
-#include "shared/validator/checked_clock.hpp"
+#include "shared/validator/clock/checked_clock.hpp"
 #include "shared/validator/engine_metrics.hpp"
 
 namespace holdfast::instance {

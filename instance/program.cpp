@@ -43,12 +43,12 @@
 #include "shared/base/worker_pool.hpp"
 #include "shared/net/certificate_watch.hpp"
 #include "shared/page/shared_page.hpp"
-#include "shared/protection/foreign_members.hpp"
 #include "shared/protection/http_quorum_client.hpp"
-#include "shared/validator/checked_clock.hpp"
+#include "shared/protection/reports/foreign_members.hpp"
+#include "shared/validator/clock/checked_clock.hpp"
 #include "shared/validator/cluster_chain.hpp"
 #include "shared/validator/engine_metrics.hpp"
-#include "shared/validator/validator_metrics.hpp"
+#include "shared/validator/metrics/validator_metrics.hpp"
 
 namespace holdfast::instance {
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "protector/metrics.hpp"
-#include "protector/protector_page.hpp"
+#include "protector/reports/protector_page.hpp"
 #include "shared/base/environment.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
@@ -13,9 +13,9 @@
 #include "shared/base/random.hpp"
 #include "shared/base/systemd.hpp"
 #include "shared/net/listener_limits.hpp"
-#include "shared/protection/error_message.hpp"
 #include "shared/protection/interchange.hpp"
 #include "shared/protection/quorum_tally.hpp"
+#include "shared/protection/reports/error_message.hpp"
 #include "shared/protection/rules.hpp"
 
 namespace holdfast::protector {

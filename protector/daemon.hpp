@@ -4,12 +4,12 @@
 #include <memory>
 #include <optional>
 
-#include "protector/bootstrap.hpp"
 #include "protector/data_directory.hpp"
 #include "protector/membership.hpp"
-#include "protector/membership_sync.hpp"
 #include "protector/options.hpp"
 #include "protector/peers.hpp"
+#include "protector/recovery/bootstrap.hpp"
+#include "protector/recovery/membership_sync.hpp"
 #include "protector/refusals.hpp"
 #include "protector/rejoining.hpp"
 #include "protector/service.hpp"

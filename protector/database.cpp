@@ -11,8 +11,8 @@
 #include <utility>
 
 #include "protector/facts.hpp"
+#include "protector/recovery/stored_clusters.hpp"
 #include "protector/rows.hpp"
-#include "protector/stored_clusters.hpp"
 #include "protector/wal_renewal.hpp"
 
 namespace holdfast::protector {

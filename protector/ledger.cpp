@@ -5,7 +5,7 @@
 #include <tuple>
 #include <utility>
 
-#include "shared/protection/preview.hpp"
+#include "shared/protection/reports/preview.hpp"
 #include "shared/protection/rules.hpp"
 
 namespace holdfast::protector {

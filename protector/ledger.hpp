@@ -12,8 +12,8 @@
 #include <variant>
 #include <vector>
 
-#include "protector/connected_clients.hpp"
 #include "protector/journal.hpp"
+#include "protector/recovery/connected_clients.hpp"
 #include "shared/base/result.hpp"
 #include "shared/protection/adoption.hpp"
 #include "shared/protection/generation.hpp"

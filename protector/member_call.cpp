@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "shared/net/url.hpp"
-#include "shared/protection/error_message.hpp"
 #include "shared/protection/messages.hpp"
+#include "shared/protection/reports/error_message.hpp"
 
 namespace holdfast::protector {
 

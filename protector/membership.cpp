@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <utility>
 
-#include "protector/stored_clusters.hpp"
+#include "protector/recovery/stored_clusters.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/systemd.hpp"
-#include "shared/protection/error_message.hpp"
 #include "shared/protection/quorum_overlap.hpp"
+#include "shared/protection/reports/error_message.hpp"
 
 namespace holdfast::protector {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "protector/chain_clock.hpp"
-#include "protector/continuity.hpp"
+#include "protector/recovery/continuity.hpp"
 #include "protector/store.hpp"
 #include "shared/base/time.hpp"
 #include "shared/protection/cluster.hpp"

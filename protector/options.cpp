@@ -4,7 +4,7 @@
 
 #include "shared/net/common_options.hpp"
 #include "shared/net/url.hpp"
-#include "shared/protection/own_files.hpp"
+#include "shared/protection/admin/own_files.hpp"
 
 namespace holdfast::protector {
 namespace {

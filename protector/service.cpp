@@ -4,7 +4,7 @@
 
 #include "shared/base/log.hpp"
 #include "shared/net/browser_guard.hpp"
-#include "shared/protection/error_message.hpp"
+#include "shared/protection/reports/error_message.hpp"
 
 namespace holdfast::protector {
 

@@ -9,12 +9,12 @@
 #include <vector>
 
 #include "protector/access.hpp"
-#include "protector/dispute_store.hpp"
-#include "protector/halt_store.hpp"
 #include "protector/membership.hpp"
+#include "protector/recovery/twins.hpp"
 #include "protector/refusals.hpp"
+#include "protector/stops/dispute_store.hpp"
+#include "protector/stops/halt_store.hpp"
 #include "protector/store.hpp"
-#include "protector/twins.hpp"
 #include "shared/base/metrics.hpp"
 #include "shared/base/time.hpp"
 #include "shared/base/worker_pool.hpp"

@@ -8,11 +8,11 @@
 #include "protector/service.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/log.hpp"
+#include "shared/protection/admin/import_check.hpp"
 #include "shared/protection/bound.hpp"
-#include "shared/protection/halt_messages.hpp"
-#include "shared/protection/halts.hpp"
-#include "shared/protection/import_check.hpp"
 #include "shared/protection/interchange.hpp"
+#include "shared/protection/stops/halt_messages.hpp"
+#include "shared/protection/stops/halts.hpp"
 #include "shared/protection/wire.hpp"
 
 namespace holdfast::protector {

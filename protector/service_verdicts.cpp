@@ -6,8 +6,8 @@
 #include "protector/service.hpp"
 #include "shared/base/log.hpp"
 #include "shared/ethereum/signing_root.hpp"
-#include "shared/protection/dispute_messages.hpp"
-#include "shared/protection/preview.hpp"
+#include "shared/protection/reports/preview.hpp"
+#include "shared/protection/stops/dispute_messages.hpp"
 #include "shared/protection/wire.hpp"
 
 namespace holdfast::protector {

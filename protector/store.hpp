@@ -15,11 +15,11 @@
 #include <vector>
 
 #include "protector/database.hpp"
-#include "protector/decision_times.hpp"
 #include "protector/ledger.hpp"
+#include "protector/reports/decision_times.hpp"
 #include "shared/base/result.hpp"
 #include "shared/base/task.hpp"
-#include "shared/protection/halts.hpp"
+#include "shared/protection/stops/halts.hpp"
 
 namespace holdfast::protector {
 

@@ -15,7 +15,7 @@
 #include "shared/base/text.hpp"
 #include "shared/distributed/lock/node_folder.hpp"
 #include "shared/distributed/reshare/history_transfer.hpp"
-#include "shared/protection/import_check.hpp"
+#include "shared/protection/admin/import_check.hpp"
 #include "shared/protection/interchange.hpp"
 
 namespace holdfast::cli {

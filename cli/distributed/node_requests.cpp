@@ -4,7 +4,7 @@
 
 #include "cli/request_loop.hpp"
 #include "shared/base/task_group.hpp"
-#include "shared/protection/admin_client.hpp"
+#include "shared/protection/admin/admin_client.hpp"
 
 namespace holdfast::cli {
 

@@ -2,8 +2,8 @@
 
 #include "cli/request_loop.hpp"
 #include "shared/base/file.hpp"
-#include "shared/beacon/exits.hpp"
 #include "shared/beacon/http_beacon_node.hpp"
+#include "shared/beacon/messages/exits.hpp"
 
 namespace holdfast::cli {
 

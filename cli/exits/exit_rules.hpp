@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
-#include "shared/beacon/chain_types.hpp"
-#include "shared/beacon/exits.hpp"
+#include "shared/beacon/messages/chain_types.hpp"
+#include "shared/beacon/messages/exits.hpp"
 #include "shared/page/number_text.hpp"
 
 namespace holdfast::cli {

@@ -6,7 +6,7 @@
 
 #include "cli/keys/keys_commands.hpp"
 #include "cli/run_directory.hpp"
-#include "cli/setup/config_files.hpp"
+#include "cli/setup/machine/config_files.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/text.hpp"
 #include "shared/duties/registry/registry_json.hpp"

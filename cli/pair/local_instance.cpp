@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "cli/pair/instance_client.hpp"
-#include "cli/setup/config_files.hpp"
+#include "cli/setup/machine/config_files.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/program.hpp"
 

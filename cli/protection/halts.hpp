@@ -9,7 +9,7 @@
 
 #include "cli/connection.hpp"
 #include "cli/outcome.hpp"
-#include "shared/protection/halt_records.hpp"
+#include "shared/protection/stops/halt_records.hpp"
 
 namespace holdfast::cli {
 

@@ -8,7 +8,7 @@
 #include "cli/connection.hpp"
 #include "cli/outcome.hpp"
 #include "shared/base/config.hpp"
-#include "shared/protection/import_check.hpp"
+#include "shared/protection/admin/import_check.hpp"
 
 namespace holdfast::cli {
 

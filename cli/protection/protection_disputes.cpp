@@ -6,7 +6,7 @@
 
 #include "cli/outcome.hpp"
 #include "shared/base/program.hpp"
-#include "shared/protection/dispute_messages.hpp"
+#include "shared/protection/stops/dispute_messages.hpp"
 
 namespace holdfast::cli {
 

@@ -11,7 +11,7 @@
 #include "shared/base/program.hpp"
 #include "shared/base/random.hpp"
 #include "shared/base/text.hpp"
-#include "shared/protection/halts.hpp"
+#include "shared/protection/stops/halts.hpp"
 
 namespace holdfast::cli {
 

@@ -9,14 +9,14 @@
 #include <variant>
 
 #include "cli/ask.hpp"
-#include "cli/setup/config_files.hpp"
-#include "cli/setup/machine_files.hpp"
+#include "cli/setup/machine/config_files.hpp"
+#include "cli/setup/machine/machine_files.hpp"
 #include "cli/setup/one_machine.hpp"
 #include "cli/shell_word.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/log_format.hpp"
-#include "shared/protection/import_check.hpp"
+#include "shared/protection/admin/import_check.hpp"
 
 namespace holdfast::cli {
 

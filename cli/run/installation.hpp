@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "cli/run/run_options.hpp"
-#include "cli/setup/machine_lock.hpp"
+#include "cli/setup/machine/machine_lock.hpp"
 #include "shared/base/result.hpp"
 #include "shared/protection/cluster.hpp"
 

@@ -23,7 +23,7 @@
 #include "shared/net/endpoint.hpp"
 #include "shared/net/http_server.hpp"
 #include "shared/net/listener_limits.hpp"
-#include "shared/protection/own_files.hpp"
+#include "shared/protection/admin/own_files.hpp"
 
 namespace holdfast::cli {
 

@@ -6,7 +6,7 @@
 
 #include "cli/run/environment.hpp"
 #include "cli/run_directory.hpp"
-#include "cli/setup/config_files.hpp"
+#include "cli/setup/machine/config_files.hpp"
 #include "cli/setup/one_machine.hpp"
 #include "instance/config/options.hpp"
 #include "shared/duties/registry/settings_source.hpp"

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "cli/run/child_process.hpp"
-#include "cli/setup/machine_lock.hpp"
-#include "cli/setup/programs.hpp"
+#include "cli/setup/machine/machine_lock.hpp"
+#include "cli/setup/machine/programs.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/program.hpp"

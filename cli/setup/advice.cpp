@@ -1,6 +1,6 @@
 #include "cli/setup/advice.hpp"
 
-#include "cli/setup/config_files.hpp"
+#include "cli/setup/machine/config_files.hpp"
 #include "cli/shell_word.hpp"
 #include "shared/base/options_file.hpp"
 

@@ -6,12 +6,12 @@
 #include <cstdio>
 
 #include "cli/cluster/new_cluster.hpp"
-#include "cli/setup/config_files.hpp"
-#include "cli/setup/derived_options.hpp"
+#include "cli/setup/growth/new_protector.hpp"
+#include "cli/setup/inputs/rocket_pool.hpp"
 #include "cli/setup/key_transfer.hpp"
-#include "cli/setup/machine_files.hpp"
-#include "cli/setup/new_protector.hpp"
-#include "cli/setup/rocket_pool.hpp"
+#include "cli/setup/machine/config_files.hpp"
+#include "cli/setup/machine/derived_options.hpp"
+#include "cli/setup/machine/machine_files.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/text.hpp"
 

@@ -7,8 +7,8 @@
 #include <string>
 
 #include "cli/layout.hpp"
-#include "cli/setup/services.hpp"
-#include "cli/setup/setup_inputs.hpp"
+#include "cli/setup/inputs/setup_inputs.hpp"
+#include "cli/setup/machine/services.hpp"
 
 namespace holdfast::cli {
 

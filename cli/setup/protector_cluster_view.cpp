@@ -6,7 +6,7 @@
 
 #include "cli/ask.hpp"
 #include "cli/outcome.hpp"
-#include "cli/setup/config_files.hpp"
+#include "cli/setup/machine/config_files.hpp"
 
 namespace holdfast::cli {
 

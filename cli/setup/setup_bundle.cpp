@@ -5,9 +5,9 @@
 #include <system_error>
 
 #include "cli/cluster/cluster_commands.hpp"
-#include "cli/setup/derived_options.hpp"
 #include "cli/setup/key_transfer.hpp"
-#include "cli/setup/machine_files.hpp"
+#include "cli/setup/machine/derived_options.hpp"
+#include "cli/setup/machine/machine_files.hpp"
 #include "cli/shell_word.hpp"
 #include "cli/text_table.hpp"
 #include "shared/base/file.hpp"

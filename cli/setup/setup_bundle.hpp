@@ -7,7 +7,7 @@
 
 #include "cli/cluster/cluster_folder.hpp"
 #include "cli/keys/key_choice.hpp"
-#include "cli/setup/machine_plan.hpp"
+#include "cli/setup/machine/machine_plan.hpp"
 #include "shared/base/config.hpp"
 #include "shared/base/options_file.hpp"
 #include "shared/signing/keymanager/pairing_key.hpp"

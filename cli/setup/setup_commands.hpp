@@ -5,7 +5,7 @@
 #include <string>
 
 #include "cli/command.hpp"
-#include "cli/setup/services.hpp"
+#include "cli/setup/machine/services.hpp"
 
 namespace holdfast::cli {
 

@@ -4,16 +4,16 @@
 
 #include "cli/pair/instance_client.hpp"
 #include "cli/setup/advice.hpp"
-#include "cli/setup/check_deployment.hpp"
+#include "cli/setup/check/check_deployment.hpp"
 #include "cli/setup/first_duty.hpp"
-#include "cli/setup/machine_files.hpp"
-#include "cli/setup/machine_lock.hpp"
-#include "cli/setup/new_protector.hpp"
-#include "cli/setup/node_threshold.hpp"
+#include "cli/setup/growth/new_protector.hpp"
+#include "cli/setup/inputs/node_threshold.hpp"
+#include "cli/setup/inputs/setup_differences.hpp"
+#include "cli/setup/machine/machine_files.hpp"
+#include "cli/setup/machine/machine_lock.hpp"
 #include "cli/setup/one_machine.hpp"
 #include "cli/setup/protector_cluster_view.hpp"
 #include "cli/setup/setup_commands.hpp"
-#include "cli/setup/setup_differences.hpp"
 #include "shared/base/program.hpp"
 
 namespace holdfast::cli {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "shared/protection/member_status.hpp"
+#include "shared/protection/reports/member_status.hpp"
 
 namespace holdfast::signer {
 

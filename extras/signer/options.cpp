@@ -10,7 +10,7 @@
 #include "shared/base/resource_limits.hpp"
 #include "shared/net/common_options.hpp"
 #include "shared/net/listener_options.hpp"
-#include "shared/protection/own_files.hpp"
+#include "shared/protection/admin/own_files.hpp"
 #include "shared/signing/arithmetic.hpp"
 
 namespace holdfast::signer {

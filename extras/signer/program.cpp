@@ -10,8 +10,8 @@
 #include "shared/base/systemd.hpp"
 #include "shared/base/text.hpp"
 #include "shared/net/listener_limits.hpp"
-#include "shared/protection/foreign_members.hpp"
 #include "shared/protection/quorum_tally.hpp"
+#include "shared/protection/reports/foreign_members.hpp"
 
 namespace holdfast::signer {
 

@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "healthcheck/page/sections.hpp"
-#include "shared/beacon/consensus_clients.hpp"
+#include "shared/beacon/clients/consensus_clients.hpp"
 #include "shared/net/url.hpp"
 #include "shared/page/components.hpp"
 #include "shared/page/number_text.hpp"

@@ -7,7 +7,7 @@
 #include "shared/base/time.hpp"
 #include "shared/page/components.hpp"
 #include "shared/page/html.hpp"
-#include "shared/protection/member_status.hpp"
+#include "shared/protection/reports/member_status.hpp"
 
 namespace holdfast::healthcheck {
 

@@ -16,7 +16,7 @@
 #include "shared/distributed/lock/node_folder.hpp"
 #include "shared/net/endpoint.hpp"
 #include "shared/net/url.hpp"
-#include "shared/protection/own_files.hpp"
+#include "shared/protection/admin/own_files.hpp"
 #include "shared/protection/quorum_tally.hpp"
 
 namespace holdfast::instance {

@@ -15,7 +15,7 @@
 #include "shared/beacon/beacon_nodes.hpp"
 #include "shared/distributed/partial_signatures/share_keys.hpp"
 #include "shared/net/http_client.hpp"
-#include "shared/protection/admin_client.hpp"
+#include "shared/protection/admin/admin_client.hpp"
 #include "shared/protection/cluster.hpp"
 #include "shared/protection/quorum_overlap.hpp"
 

@@ -6,7 +6,7 @@
 #include "shared/base/log.hpp"
 #include "shared/distributed/dkg/added_validators.hpp"
 #include "shared/distributed/reshare/past_shares.hpp"
-#include "shared/protection/import_check.hpp"
+#include "shared/protection/admin/import_check.hpp"
 
 namespace holdfast::instance {
 

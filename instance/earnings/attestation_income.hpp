@@ -7,9 +7,9 @@
 
 #include "instance/earnings/record.hpp"
 #include "shared/base/types.hpp"
-#include "shared/beacon/chain_types.hpp"
-#include "shared/beacon/rewards.hpp"
-#include "shared/validator/participation.hpp"
+#include "shared/beacon/messages/chain_types.hpp"
+#include "shared/beacon/messages/rewards.hpp"
+#include "shared/validator/reports/participation.hpp"
 
 namespace holdfast::instance {
 

@@ -8,7 +8,7 @@
 #include "instance/earnings/report_figures.hpp"
 #include "shared/base/bounded_sleep.hpp"
 #include "shared/base/log.hpp"
-#include "shared/beacon/consensus_clients.hpp"
+#include "shared/beacon/clients/consensus_clients.hpp"
 
 namespace holdfast::instance {
 

@@ -7,9 +7,9 @@
 
 #include "instance/earnings/income.hpp"
 #include "shared/base/types.hpp"
-#include "shared/beacon/rewards.hpp"
+#include "shared/beacon/messages/rewards.hpp"
 #include "shared/page/number_text.hpp"
-#include "shared/validator/participation.hpp"
+#include "shared/validator/reports/participation.hpp"
 
 namespace holdfast::instance {
 

@@ -8,7 +8,7 @@
 
 #include "instance/earnings/income.hpp"
 #include "instance/earnings/record.hpp"
-#include "shared/validator/participation.hpp"
+#include "shared/validator/reports/participation.hpp"
 
 namespace holdfast::instance {
 

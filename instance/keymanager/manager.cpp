@@ -12,8 +12,8 @@
 #include "shared/base/task_group.hpp"
 #include "shared/base/text.hpp"
 #include "shared/net/url.hpp"
+#include "shared/protection/admin/import_check.hpp"
 #include "shared/protection/bound.hpp"
-#include "shared/protection/import_check.hpp"
 #include "shared/protection/interchange.hpp"
 
 namespace holdfast::keymanager {

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "shared/protection/bound.hpp"
-#include "shared/protection/halt_messages.hpp"
 #include "shared/protection/interchange.hpp"
 #include "shared/protection/quorum_overlap.hpp"
+#include "shared/protection/stops/halt_messages.hpp"
 
 namespace holdfast::keymanager {
 

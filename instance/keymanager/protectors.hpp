@@ -13,7 +13,7 @@
 #include "shared/base/time.hpp"
 #include "shared/base/types.hpp"
 #include "shared/net/http_client.hpp"
-#include "shared/protection/admin_client.hpp"
+#include "shared/protection/admin/admin_client.hpp"
 #include "shared/protection/cluster.hpp"
 #include "shared/protection/quorum_client.hpp"
 #include "shared/protection/rejoin.hpp"

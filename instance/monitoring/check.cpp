@@ -9,10 +9,10 @@
 #include "instance/monitoring/client_diversity.hpp"
 #include "instance/monitoring/node_survey.hpp"
 #include "shared/base/text.hpp"
-#include "shared/beacon/unsupported_route.hpp"
+#include "shared/beacon/clients/unsupported_route.hpp"
 #include "shared/duties/attestation/dispute_watch.hpp"
 #include "shared/net/url.hpp"
-#include "shared/validator/clock_comparison.hpp"
+#include "shared/validator/clock/clock_comparison.hpp"
 #include "shared/validator/validator_set.hpp"
 
 namespace holdfast::instance {

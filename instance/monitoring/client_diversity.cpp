@@ -2,7 +2,7 @@
 
 #include <map>
 
-#include "shared/beacon/consensus_clients.hpp"
+#include "shared/beacon/clients/consensus_clients.hpp"
 
 namespace holdfast::instance {
 

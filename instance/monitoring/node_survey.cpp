@@ -7,7 +7,7 @@
 #include <optional>
 #include <utility>
 
-#include "shared/beacon/unsupported_route.hpp"
+#include "shared/beacon/clients/unsupported_route.hpp"
 
 namespace holdfast::instance {
 

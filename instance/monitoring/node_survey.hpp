@@ -7,7 +7,7 @@
 
 #include "shared/base/task_group.hpp"
 #include "shared/beacon/beacon_nodes.hpp"
-#include "shared/beacon/consensus_clients.hpp"
+#include "shared/beacon/clients/consensus_clients.hpp"
 
 namespace holdfast::instance {
 

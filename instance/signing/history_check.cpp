@@ -13,10 +13,10 @@
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
-#include "shared/protection/admin_client.hpp"
-#include "shared/protection/import_check.hpp"
+#include "shared/protection/admin/admin_client.hpp"
+#include "shared/protection/admin/import_check.hpp"
 #include "shared/protection/quorum_overlap.hpp"
-#include "shared/validator/chain_scan.hpp"
+#include "shared/validator/safety/chain_scan.hpp"
 
 namespace holdfast::instance {
 

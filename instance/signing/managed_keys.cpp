@@ -12,7 +12,7 @@
 #include "shared/ethereum/ssz.hpp"
 #include "shared/ethereum/voluntary_exit.hpp"
 #include "shared/net/url.hpp"
-#include "shared/protection/error_message.hpp"
+#include "shared/protection/reports/error_message.hpp"
 #include "shared/signing/keystore_directory.hpp"
 
 namespace holdfast::instance {

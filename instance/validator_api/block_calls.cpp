@@ -8,7 +8,7 @@
 #include "instance/validator_api/json_body.hpp"
 #include "instance/validator_api/returned_block.hpp"
 #include "shared/base/json_writer.hpp"
-#include "shared/beacon/proposers.hpp"
+#include "shared/beacon/messages/proposers.hpp"
 #include "shared/beacon/ssz_json.hpp"
 #include "shared/distributed/duties/shared_block.hpp"
 #include "shared/duties/proposal/block_choice.hpp"

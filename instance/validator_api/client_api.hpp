@@ -15,8 +15,8 @@
 
 #include "instance/validator_api/delegating_signer.hpp"
 #include "shared/beacon/beacon_nodes.hpp"
-#include "shared/beacon/blocks_types.hpp"
-#include "shared/beacon/proposers.hpp"
+#include "shared/beacon/messages/blocks_types.hpp"
+#include "shared/beacon/messages/proposers.hpp"
 #include "shared/distributed/partial_signatures/share_keys.hpp"
 #include "shared/distributed/qbft/consensus.hpp"
 #include "shared/net/endpoint.hpp"

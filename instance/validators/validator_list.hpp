@@ -10,7 +10,7 @@
 
 #include "healthcheck/stake.hpp"
 #include "shared/base/result.hpp"
-#include "shared/beacon/chain_types.hpp"
+#include "shared/beacon/messages/chain_types.hpp"
 #include "shared/duties/registry/validator_registry.hpp"
 
 namespace holdfast::instance {

@@ -24,10 +24,10 @@ class Section:
 INSTANCE = "Primary and secondary"
 SECTIONS = [
     Section(INSTANCE, "Duties", ("shared/validator/duty_metrics.cpp",)),
-    Section(INSTANCE, "Validators", ("shared/validator/validator_metrics.cpp",)),
-    Section(INSTANCE, "Beacon nodes", ("shared/validator/node_metrics.cpp", "instance/monitoring/measured.cpp")),
+    Section(INSTANCE, "Validators", ("shared/validator/metrics/validator_metrics.cpp",)),
+    Section(INSTANCE, "Beacon nodes", ("shared/validator/metrics/node_metrics.cpp", "instance/monitoring/measured.cpp")),
     Section(INSTANCE, "Remote signers", ("instance/signing/",)),
-    Section(INSTANCE, "Protectors", ("shared/validator/protector_metrics.cpp",)),
+    Section(INSTANCE, "Protectors", ("shared/validator/metrics/protector_metrics.cpp",)),
     Section(INSTANCE, "Failover and health", ("instance/monitoring/ha_metrics.cpp",)),
     Section(INSTANCE, "Distributed validators", ("shared/distributed/",)),
     Section(INSTANCE, "Process", ("instance/monitoring/process_metrics.cpp", "instance/notify/"), ("holdfast",)),

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "shared/beacon/attesting_types.hpp"
+#include "shared/beacon/messages/attesting_types.hpp"
 
 namespace holdfast::beacon {
 

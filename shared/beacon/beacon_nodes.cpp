@@ -6,9 +6,9 @@
 #include "shared/base/assert.hpp"
 #include "shared/beacon/ask_nodes.hpp"
 #include "shared/beacon/branch_check.hpp"
+#include "shared/beacon/messages/proposers.hpp"
 #include "shared/beacon/node_connect.hpp"
 #include "shared/beacon/node_watch.hpp"
-#include "shared/beacon/proposers.hpp"
 
 namespace holdfast::beacon {
 

@@ -14,7 +14,7 @@
 #include "shared/beacon/asking.hpp"
 #include "shared/beacon/beacon_node.hpp"
 #include "shared/beacon/broadcast.hpp"
-#include "shared/beacon/fork_warnings.hpp"
+#include "shared/beacon/clients/fork_warnings.hpp"
 
 namespace holdfast::beacon {
 

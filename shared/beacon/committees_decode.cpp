@@ -6,8 +6,8 @@
 #include <tuple>
 
 #include "shared/beacon/http_link.hpp"
-#include "shared/beacon/large_json.hpp"
-#include "shared/beacon/response_decode.hpp"
+#include "shared/beacon/messages/large_json.hpp"
+#include "shared/beacon/messages/response_decode.hpp"
 #include "shared/ethereum/ssz.hpp"
 
 namespace holdfast::beacon {

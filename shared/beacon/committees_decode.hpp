@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "shared/base/result.hpp"
-#include "shared/beacon/committees_types.hpp"
+#include "shared/beacon/messages/committees_types.hpp"
 #include "shared/ethereum/type_table.hpp"
 #include "shared/net/http.hpp"
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "shared/beacon/committees_types.hpp"
+#include "shared/beacon/messages/committees_types.hpp"
 
 namespace holdfast::beacon {
 

@@ -5,7 +5,7 @@
 #include <iterator>
 #include <utility>
 
-#include "shared/beacon/response_decode.hpp"
+#include "shared/beacon/messages/response_decode.hpp"
 
 namespace holdfast::beacon {
 namespace {

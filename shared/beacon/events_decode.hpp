@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "shared/base/result.hpp"
-#include "shared/beacon/events_types.hpp"
+#include "shared/beacon/messages/events_types.hpp"
 
 namespace holdfast::beacon {
 

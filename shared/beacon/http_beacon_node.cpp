@@ -9,20 +9,20 @@
 
 #include "shared/base/log.hpp"
 #include "shared/base/offload.hpp"
-#include "shared/beacon/attesting_decode.hpp"
 #include "shared/beacon/attesting_encode.hpp"
-#include "shared/beacon/blocks_decode.hpp"
-#include "shared/beacon/chain_decode.hpp"
 #include "shared/beacon/chain_encode.hpp"
+#include "shared/beacon/clients/unsupported_route.hpp"
 #include "shared/beacon/committees_decode.hpp"
 #include "shared/beacon/committees_encode.hpp"
 #include "shared/beacon/event_stream.hpp"
-#include "shared/beacon/exits.hpp"
 #include "shared/beacon/http_link.hpp"
-#include "shared/beacon/proposers.hpp"
-#include "shared/beacon/request_bodies.hpp"
-#include "shared/beacon/rewards.hpp"
-#include "shared/beacon/unsupported_route.hpp"
+#include "shared/beacon/messages/attesting_decode.hpp"
+#include "shared/beacon/messages/blocks_decode.hpp"
+#include "shared/beacon/messages/chain_decode.hpp"
+#include "shared/beacon/messages/exits.hpp"
+#include "shared/beacon/messages/proposers.hpp"
+#include "shared/beacon/messages/request_bodies.hpp"
+#include "shared/beacon/messages/rewards.hpp"
 
 namespace holdfast::beacon {
 

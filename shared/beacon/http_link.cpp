@@ -4,8 +4,8 @@
 #include <array>
 #include <utility>
 
-#include "shared/beacon/response_decode.hpp"
-#include "shared/beacon/unsupported_route.hpp"
+#include "shared/beacon/clients/unsupported_route.hpp"
+#include "shared/beacon/messages/response_decode.hpp"
 #include "shared/net/url.hpp"
 
 namespace holdfast::beacon {

@@ -10,7 +10,7 @@
 #include "shared/base/result.hpp"
 #include "shared/base/task.hpp"
 #include "shared/base/time.hpp"
-#include "shared/beacon/response_types.hpp"
+#include "shared/beacon/messages/response_types.hpp"
 #include "shared/ethereum/chain_spec.hpp"
 #include "shared/net/http_client.hpp"
 

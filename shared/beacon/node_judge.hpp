@@ -28,7 +28,7 @@
 #include <vector>
 
 #include "shared/beacon/beacon_nodes.hpp"
-#include "shared/beacon/chain_types.hpp"
+#include "shared/beacon/messages/chain_types.hpp"
 
 namespace holdfast::beacon {
 

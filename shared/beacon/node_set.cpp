@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "shared/base/log.hpp"
-#include "shared/beacon/response_decode.hpp"
+#include "shared/beacon/messages/response_decode.hpp"
 
 namespace holdfast::beacon {
 namespace {

@@ -17,7 +17,7 @@
 #include "shared/beacon/beacon_node.hpp"
 #include "shared/beacon/beacon_nodes.hpp"
 #include "shared/beacon/chain_vote.hpp"
-#include "shared/beacon/fork_warnings.hpp"
+#include "shared/beacon/clients/fork_warnings.hpp"
 #include "shared/beacon/node_judge.hpp"
 
 namespace holdfast::beacon {

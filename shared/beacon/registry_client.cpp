@@ -4,8 +4,8 @@
 
 #include "shared/base/json_writer.hpp"
 #include "shared/beacon/chain_encode.hpp"
-#include "shared/beacon/large_json.hpp"
-#include "shared/beacon/response_decode.hpp"
+#include "shared/beacon/messages/large_json.hpp"
+#include "shared/beacon/messages/response_decode.hpp"
 
 namespace holdfast::beacon {
 namespace {

@@ -10,7 +10,7 @@
 #include <optional>
 
 #include "shared/base/time.hpp"
-#include "shared/beacon/events_types.hpp"
+#include "shared/beacon/messages/events_types.hpp"
 
 namespace holdfast::duties {
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <utility>
 
-#include "shared/protection/import_check.hpp"
+#include "shared/protection/admin/import_check.hpp"
 #include "shared/protection/rejoin.hpp"
 
 namespace holdfast::protection {

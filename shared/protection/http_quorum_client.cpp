@@ -13,13 +13,13 @@
 #include "shared/ethereum/signing_root.hpp"
 #include "shared/ethereum/ssz.hpp"
 #include "shared/protection/approval_issuer.hpp"
-#include "shared/protection/dispute_messages.hpp"
-#include "shared/protection/halt_messages.hpp"
-#include "shared/protection/halts.hpp"
 #include "shared/protection/key_index.hpp"
 #include "shared/protection/quorum_overlap.hpp"
 #include "shared/protection/quorum_tally.hpp"
 #include "shared/protection/rules.hpp"
+#include "shared/protection/stops/dispute_messages.hpp"
+#include "shared/protection/stops/halt_messages.hpp"
+#include "shared/protection/stops/halts.hpp"
 #include "shared/protection/wire.hpp"
 
 namespace holdfast::protection {

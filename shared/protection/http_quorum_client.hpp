@@ -16,7 +16,7 @@
 #include "shared/base/task_group.hpp"
 #include "shared/net/http_client.hpp"
 #include "shared/protection/cluster.hpp"
-#include "shared/protection/http_heartbeats.hpp"
+#include "shared/protection/heartbeats/http_heartbeats.hpp"
 #include "shared/protection/messages.hpp"
 #include "shared/protection/quorum_client.hpp"
 #include "shared/protection/quorum_member.hpp"

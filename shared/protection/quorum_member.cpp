@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <utility>
 
-#include "shared/protection/dispute_messages.hpp"
-#include "shared/protection/error_message.hpp"
-#include "shared/protection/halt_messages.hpp"
-#include "shared/protection/halts.hpp"
-#include "shared/protection/key_record.hpp"
+#include "shared/protection/admin/key_record.hpp"
+#include "shared/protection/reports/error_message.hpp"
+#include "shared/protection/stops/dispute_messages.hpp"
+#include "shared/protection/stops/halt_messages.hpp"
+#include "shared/protection/stops/halts.hpp"
 #include "shared/protection/wire.hpp"
 
 namespace holdfast::protection {

@@ -14,8 +14,8 @@
 #include "shared/net/http_client.hpp"
 #include "shared/protection/cluster.hpp"
 #include "shared/protection/messages.hpp"
-#include "shared/protection/preview.hpp"
 #include "shared/protection/quorum_client.hpp"
+#include "shared/protection/reports/preview.hpp"
 
 namespace holdfast::protection {
 

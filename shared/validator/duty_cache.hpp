@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "shared/base/worker_pool.hpp"
-#include "shared/beacon/attesting_types.hpp"
-#include "shared/beacon/chain_types.hpp"
-#include "shared/beacon/proposers.hpp"
+#include "shared/beacon/messages/attesting_types.hpp"
+#include "shared/beacon/messages/chain_types.hpp"
+#include "shared/beacon/messages/proposers.hpp"
 
 namespace holdfast::validator {
 

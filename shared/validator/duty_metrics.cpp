@@ -7,7 +7,7 @@
 
 #include "shared/duties/possible_reasons.hpp"
 #include "shared/validator/engine.hpp"
-#include "shared/validator/metric_helpers.hpp"
+#include "shared/validator/metrics/metric_helpers.hpp"
 
 namespace holdfast::validator {
 

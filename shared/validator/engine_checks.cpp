@@ -7,8 +7,8 @@
 
 #include "shared/base/text.hpp"
 #include "shared/duties/duty_parts.hpp"
-#include "shared/validator/clock_comparison.hpp"
-#include "shared/validator/outcome_window.hpp"
+#include "shared/validator/clock/clock_comparison.hpp"
+#include "shared/validator/reports/outcome_window.hpp"
 
 namespace holdfast::validator {
 

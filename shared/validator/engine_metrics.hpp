@@ -9,9 +9,9 @@
 
 #include "shared/base/metrics.hpp"
 #include "shared/validator/duty_metrics.hpp"
-#include "shared/validator/node_metrics.hpp"
-#include "shared/validator/protector_metrics.hpp"
-#include "shared/validator/validator_metrics.hpp"
+#include "shared/validator/metrics/node_metrics.hpp"
+#include "shared/validator/metrics/protector_metrics.hpp"
+#include "shared/validator/metrics/validator_metrics.hpp"
 
 namespace holdfast::validator {
 

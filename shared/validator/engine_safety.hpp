@@ -7,9 +7,9 @@
 
 #include "shared/base/task_group.hpp"
 #include "shared/duties/duty_parts.hpp"
-#include "shared/validator/doppelganger_watch.hpp"
-#include "shared/validator/halt_watch.hpp"
 #include "shared/validator/inclusion.hpp"
+#include "shared/validator/safety/doppelganger_watch.hpp"
+#include "shared/validator/safety/halt_watch.hpp"
 #include "shared/validator/slashing_detection.hpp"
 #include "shared/validator/validator_set.hpp"
 

@@ -10,14 +10,14 @@
 #include <utility>
 #include <vector>
 
-#include "shared/beacon/attesting_types.hpp"
-#include "shared/beacon/blocks_types.hpp"
+#include "shared/beacon/messages/attesting_types.hpp"
+#include "shared/beacon/messages/blocks_types.hpp"
 #include "shared/duties/validator_names.hpp"
 #include "shared/validator/committee_sizes.hpp"
-#include "shared/validator/included_attestation.hpp"
-#include "shared/validator/outcome_window.hpp"
-#include "shared/validator/participation.hpp"
-#include "shared/validator/sighting.hpp"
+#include "shared/validator/reports/included_attestation.hpp"
+#include "shared/validator/reports/outcome_window.hpp"
+#include "shared/validator/reports/participation.hpp"
+#include "shared/validator/safety/sighting.hpp"
 
 namespace holdfast::validator {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "shared/beacon/beacon_nodes.hpp"
-#include "shared/validator/progress.hpp"
+#include "shared/validator/reports/progress.hpp"
 
 namespace holdfast::validator {
 

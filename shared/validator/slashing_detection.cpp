@@ -6,7 +6,7 @@
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
 #include "shared/signing/safety_rule.hpp"
-#include "shared/validator/foreign_signers.hpp"
+#include "shared/validator/safety/foreign_signers.hpp"
 
 namespace holdfast::validator {
 

@@ -15,9 +15,9 @@
 #include "shared/beacon/beacon_nodes.hpp"
 #include "shared/protection/quorum_client.hpp"
 #include "shared/protection/record_source.hpp"
-#include "shared/validator/evidence_watch.hpp"
-#include "shared/validator/halt_watch.hpp"
 #include "shared/validator/health.hpp"
+#include "shared/validator/safety/evidence_watch.hpp"
+#include "shared/validator/safety/halt_watch.hpp"
 
 namespace holdfast::validator {
 

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "shared/base/log.hpp"
-#include "shared/validator/evidence_watch.hpp"
+#include "shared/validator/safety/evidence_watch.hpp"
 
 namespace holdfast::validator {
 

@@ -11,7 +11,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "shared/beacon/chain_types.hpp"
+#include "shared/beacon/messages/chain_types.hpp"
 
 namespace holdfast::validator {
 

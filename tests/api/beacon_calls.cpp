@@ -15,9 +15,9 @@
 #include "shared/base/task_group.hpp"
 #include "shared/beacon/attesting_encode.hpp"
 #include "shared/beacon/committees_encode.hpp"
-#include "shared/beacon/exits.hpp"
 #include "shared/beacon/http_beacon_node.hpp"
-#include "shared/beacon/proposers.hpp"
+#include "shared/beacon/messages/exits.hpp"
+#include "shared/beacon/messages/proposers.hpp"
 #include "shared/beacon/registry_client.hpp"
 #include "tests/shared/ethereum/sample_objects.hpp"
 

@@ -3,14 +3,14 @@
 // again.
 #include <string>
 
-#include "shared/beacon/attesting_decode.hpp"
-#include "shared/beacon/blocks_decode.hpp"
-#include "shared/beacon/chain_decode.hpp"
 #include "shared/beacon/committees_decode.hpp"
 #include "shared/beacon/events_decode.hpp"
 #include "shared/beacon/json_decode.hpp"
-#include "shared/beacon/proposers.hpp"
-#include "shared/beacon/response_decode.hpp"
+#include "shared/beacon/messages/attesting_decode.hpp"
+#include "shared/beacon/messages/blocks_decode.hpp"
+#include "shared/beacon/messages/chain_decode.hpp"
+#include "shared/beacon/messages/proposers.hpp"
+#include "shared/beacon/messages/response_decode.hpp"
 #include "shared/beacon/ssz_json.hpp"
 #include "tests/fuzz/fuzz.hpp"
 #include "tests/shared/beacon/fake_beacon_node.hpp"

@@ -7,7 +7,7 @@
 #include "healthcheck/coordinator.hpp"
 #include "secondary/rules.hpp"
 #include "shared/validator/inclusion_book.hpp"
-#include "shared/validator/outcome_checks.hpp"
+#include "shared/validator/reports/outcome_checks.hpp"
 #include "tests/healthcheck/rules_fixture.hpp"
 #include "tests/shared/validator/chain_blocks.hpp"
 

@@ -1,5 +1,5 @@
 // The outcome figure and its verdicts, from scripted slots.
-#include "shared/validator/outcome_window.hpp"
+#include "shared/validator/reports/outcome_window.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "protector/bootstrap_rules.hpp"
+#include "protector/recovery/bootstrap_rules.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

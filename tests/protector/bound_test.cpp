@@ -11,12 +11,12 @@
 #include <utility>
 #include <vector>
 
-#include "protector/bootstrap_rules.hpp"
-#include "protector/membership_sync.hpp"
+#include "protector/recovery/bootstrap_rules.hpp"
+#include "protector/recovery/membership_sync.hpp"
 #include "protector/rejoining.hpp"
-#include "shared/protection/halt_messages.hpp"
+#include "shared/protection/admin/key_record.hpp"
 #include "shared/protection/interchange.hpp"
-#include "shared/protection/key_record.hpp"
+#include "shared/protection/stops/halt_messages.hpp"
 #include "shared/protection/wire.hpp"
 #include "tests/protector/node_fixture.hpp"
 

@@ -1,6 +1,6 @@
 // Protectors that were all rolled back to one snapshot refuse what may have been signed since, while an outage or a briefly
 // wrong clock costs as little as possible. The cluster is 3 of 4, epochs last 384 s, and the current epoch is 100.
-#include "protector/continuity.hpp"
+#include "protector/recovery/continuity.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Slow decisions are logged with a breakdown of their latency, fast ones are not, and a slow disk does not flood the log.
-#include "protector/decision_times.hpp"
+#include "protector/reports/decision_times.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,13 +1,13 @@
 // Protectors keep halts and lifts, and the flags that verdicts use follow them. Runs real services and the real quorum client
 // in one process.
-#include "protector/halt_store.hpp"
+#include "protector/stops/halt_store.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "shared/base/file.hpp"
-#include "shared/protection/halt_messages.hpp"
 #include "shared/protection/http_quorum_client.hpp"
+#include "shared/protection/stops/halt_messages.hpp"
 #include "tests/protector/node_fixture.hpp"
 #include "tests/shared/protection/json_requests.hpp"
 

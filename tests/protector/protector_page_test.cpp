@@ -1,5 +1,5 @@
 // A protector's page shows its state, its problems and their remedies. Each test breaks one thing in a healthy view.
-#include "protector/protector_page.hpp"
+#include "protector/reports/protector_page.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

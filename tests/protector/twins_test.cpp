@@ -1,5 +1,5 @@
 // Two machines that use one name are distinguished from one machine that has changed its address.
-#include "protector/twins.hpp"
+#include "protector/recovery/twins.hpp"
 
 #include <gtest/gtest.h>
 

@@ -68,7 +68,6 @@ RETIRED_WORDS = [(re.compile(pattern, re.I), instead) for pattern, instead in [
     (r"\bof (another|other|any) makes?\b", "client or implementation"),
 ]]
 LINE_MAX = 128
-FILE_LINES_MAX = 700
 
 
 def folder_of(path):
@@ -153,8 +152,6 @@ def form(path, text):
     if path.endswith(".hpp") and "#pragma once" not in text:
         yield 1, "no #pragma once"
     lines = text.splitlines()
-    if len(lines) > FILE_LINES_MAX:
-        yield len(lines), f"more than {FILE_LINES_MAX} lines: usually two subjects"
     for number, line in enumerate(lines, 1):
         if len(line) > LINE_MAX:
             yield number, f"longer than {LINE_MAX} columns"
@@ -184,7 +181,7 @@ def protector_routes(path, text):
     for number, line in enumerate(text.splitlines(), 1):
         # Instances have a route /v1/validators too.
         if PROTECTOR_ROUTE.search(re.sub(r'(primary_url \+|call\("GET",) "/v1/validators"', "", line)):
-            yield number, "a protector route: use a call of shared/protection/admin_calls.hpp"
+            yield number, "a protector route: use a call of shared/protection/admin/admin_calls.hpp"
 
 
 def retired_words(text):

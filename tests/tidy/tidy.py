@@ -43,10 +43,10 @@ class Tidy(unittest.TestCase):
             if not path.endswith(".cpp"):
                 continue
             source = pathlib.Path(path)
-            places = [(ROOT / folder / "CMakeLists.txt", source.relative_to(folder)) for folder in source.parents[:2]]
+            places = [(ROOT / folder / "CMakeLists.txt", source.relative_to(folder)) for folder in source.parents[:3]]
             if not any(lists.is_file() and re.search(rf"\b{re.escape(str(name))}", lists.read_text()) for lists, name in places):
                 missing.append(path)
-        self.assertEqual([], missing, "no CMakeLists.txt in their folder or its parent names these sources")
+        self.assertEqual([], missing, "no CMakeLists.txt in their folder or above it names these sources")
 
 
 if __name__ == "__main__":

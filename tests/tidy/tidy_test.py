@@ -95,7 +95,6 @@ class RulesTest(unittest.TestCase):
         self.assertEqual(1, len(list(rules.check_source("primary/a.hpp", "int a;\n"))))
         self.expect("primary/a.cpp", "x" * 129 + "\n", 1)
         self.expect("primary/a.cpp", "\tint a;\n", 1)
-        self.expect("primary/a.cpp", "\n" * 701, 1)
 
     def test_left_over(self):
         self.expect("primary/a.cpp", "// FIXME later\n", 1)

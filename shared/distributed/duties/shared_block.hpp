@@ -2,7 +2,7 @@
 // kilobytes instead of megabytes. The contents follow separately.
 #pragma once
 
-#include "shared/beacon/blocks_types.hpp"
+#include "shared/beacon/messages/blocks_types.hpp"
 #include "shared/distributed/qbft/consensus.hpp"
 #include "shared/duties/proposal/block_choice.hpp"
 #include "shared/ethereum/block_types.hpp"

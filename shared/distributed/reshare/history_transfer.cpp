@@ -6,7 +6,7 @@
 #include <unordered_map>
 #include <utility>
 
-#include "shared/protection/import_check.hpp"
+#include "shared/protection/admin/import_check.hpp"
 
 namespace holdfast::distributed {
 namespace {

@@ -24,7 +24,7 @@
 
 #include "shared/base/result.hpp"
 #include "shared/base/time.hpp"
-#include "shared/beacon/events_types.hpp"
+#include "shared/beacon/messages/events_types.hpp"
 #include "shared/duties/attestation/checkpoint_cache.hpp"
 #include "shared/duties/missed_reasons.hpp"
 #include "shared/ethereum/attestation.hpp"

@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "shared/base/types.hpp"
-#include "shared/beacon/events_types.hpp"
+#include "shared/beacon/messages/events_types.hpp"
 #include "shared/ethereum/attestation.hpp"
 
 namespace holdfast::duties {

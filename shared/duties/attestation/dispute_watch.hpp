@@ -16,8 +16,8 @@
 #include "shared/base/notifier.hpp"
 #include "shared/duties/attestation/attestation_consensus.hpp"
 #include "shared/duties/duty_parts.hpp"
-#include "shared/protection/disputes.hpp"
 #include "shared/protection/quorum_client.hpp"
+#include "shared/protection/stops/disputes.hpp"
 
 namespace holdfast::duties {
 

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "shared/base/result.hpp"
-#include "shared/beacon/attesting_types.hpp"
-#include "shared/beacon/events_types.hpp"
+#include "shared/beacon/messages/attesting_types.hpp"
+#include "shared/beacon/messages/events_types.hpp"
 
 namespace holdfast::duties {
 

@@ -4,7 +4,7 @@
 #include <map>
 #include <vector>
 
-#include "shared/beacon/attesting_types.hpp"
+#include "shared/beacon/messages/attesting_types.hpp"
 #include "shared/duties/attestation/slot_report.hpp"
 
 namespace holdfast::duties {

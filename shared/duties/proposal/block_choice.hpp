@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "shared/beacon/blocks_types.hpp"
+#include "shared/beacon/messages/blocks_types.hpp"
 #include "shared/duties/proposal/block_parent.hpp"
 #include "shared/signing/key_settings.hpp"
 

@@ -8,7 +8,7 @@
 #include <set>
 #include <utility>
 
-#include "shared/beacon/blocks_types.hpp"
+#include "shared/beacon/messages/blocks_types.hpp"
 
 namespace holdfast::duties {
 

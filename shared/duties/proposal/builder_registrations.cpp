@@ -7,7 +7,7 @@
 #include <unordered_set>
 #include <utility>
 
-#include "shared/beacon/proposers.hpp"
+#include "shared/beacon/messages/proposers.hpp"
 #include "shared/duties/proposal/signed_ahead.hpp"
 #include "shared/ethereum/signing_root.hpp"
 

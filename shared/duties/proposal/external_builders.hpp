@@ -9,7 +9,7 @@
 #include <tuple>
 #include <vector>
 
-#include "shared/beacon/builder_config.hpp"
+#include "shared/beacon/messages/builder_config.hpp"
 #include "shared/duties/duty_parts.hpp"
 #include "shared/duties/registry/proposer_settings.hpp"
 

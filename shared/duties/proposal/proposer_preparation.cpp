@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "shared/base/log.hpp"
-#include "shared/beacon/proposers.hpp"
+#include "shared/beacon/messages/proposers.hpp"
 #include "shared/duties/proposal/signed_ahead.hpp"
 #include "shared/ethereum/signing_root.hpp"
 #include "shared/ethereum/ssz.hpp"

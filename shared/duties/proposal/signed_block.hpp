@@ -1,7 +1,7 @@
 // What a node gave and what was signed, put together as it is published. Pure.
 #pragma once
 
-#include "shared/beacon/blocks_types.hpp"
+#include "shared/beacon/messages/blocks_types.hpp"
 #include "shared/ethereum/block_types.hpp"
 #include "shared/ethereum/containers.hpp"
 

@@ -12,7 +12,7 @@
 #include "shared/base/config.hpp"
 #include "shared/base/result.hpp"
 #include "shared/base/types.hpp"
-#include "shared/beacon/proposers.hpp"
+#include "shared/beacon/messages/proposers.hpp"
 #include "shared/signing/key_settings.hpp"
 
 namespace holdfast::duties {

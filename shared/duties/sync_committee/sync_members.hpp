@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "shared/base/result.hpp"
-#include "shared/beacon/committees_types.hpp"
+#include "shared/beacon/messages/committees_types.hpp"
 
 namespace holdfast::duties {
 

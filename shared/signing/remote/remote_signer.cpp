@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "shared/base/log.hpp"
-#include "shared/beacon/response_decode.hpp"
+#include "shared/beacon/messages/response_decode.hpp"
 #include "shared/net/failures.hpp"
 #include "shared/net/url.hpp"
 #include "shared/signing/remote/signer_responses.hpp"

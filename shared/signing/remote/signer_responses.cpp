@@ -4,7 +4,7 @@
 
 #include "shared/base/json_tree.hpp"
 #include "shared/beacon/json_decode.hpp"
-#include "shared/beacon/response_decode.hpp"
+#include "shared/beacon/messages/response_decode.hpp"
 
 namespace holdfast::signing {
 

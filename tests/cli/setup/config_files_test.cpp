@@ -1,5 +1,5 @@
 // Goal: options are written in the form that the programs read, and changing one preserves the rest of the file.
-#include "cli/setup/config_files.hpp"
+#include "cli/setup/machine/config_files.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -9,7 +9,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "cli/setup/machine_files.hpp"
+#include "cli/setup/machine/machine_files.hpp"
 
 namespace holdfast::cli {
 namespace {

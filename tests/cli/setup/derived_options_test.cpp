@@ -1,12 +1,12 @@
 // A standby and a secondary inherit every option of the primary that is not tied to it, with the files that the options name.
-#include "cli/setup/derived_options.hpp"
+#include "cli/setup/machine/derived_options.hpp"
 
 #include <gmock/gmock.h>
 #include <unistd.h>
 
 #include <fstream>
 
-#include "cli/setup/rocket_pool.hpp"
+#include "cli/setup/inputs/rocket_pool.hpp"
 #include "shared/base/file.hpp"
 
 namespace holdfast::cli {

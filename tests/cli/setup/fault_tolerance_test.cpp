@@ -1,5 +1,5 @@
 // Goal: the single points of failure that setup and `holdfast check` name follow from the configuration.
-#include "cli/setup/fault_tolerance.hpp"
+#include "cli/setup/check/fault_tolerance.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // Goal: failures and their fixes are listed last.
-#include "cli/setup/findings.hpp"
+#include "cli/setup/check/findings.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Goal: every step from one machine to 2 of 3 or 3 of 4 keeps quorums overlapping, and setup reports what each layout survives.
-#include "cli/setup/growth.hpp"
+#include "cli/setup/growth/growth.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // Goal: an archive copied to the wrong machine is detected by its address.
-#include "cli/setup/local_address.hpp"
+#include "cli/setup/machine/local_address.hpp"
 
 #include <gtest/gtest.h>
 

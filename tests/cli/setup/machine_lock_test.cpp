@@ -1,5 +1,5 @@
 // Goal: two setup commands cannot run at the same time.
-#include "cli/setup/machine_lock.hpp"
+#include "cli/setup/machine/machine_lock.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Goal: a plan survives packing and unpacking, and its archive is private.
-#include "cli/setup/machine_plan.hpp"
+#include "cli/setup/machine/machine_plan.hpp"
 
 #include <gtest/gtest.h>
 #include <sys/stat.h>

@@ -2,7 +2,7 @@
 // the agreed message. Method: the shares of a dealt cluster and client-like requests, in virtual time.
 #include "instance/validator_api/client_api.hpp"
 
-#include "shared/beacon/proposers.hpp"
+#include "shared/beacon/messages/proposers.hpp"
 #include "shared/ethereum/signing_root.hpp"
 #include "tests/shared/distributed/dealt.hpp"
 #include "tests/shared/distributed/test_transport.hpp"

@@ -1,4 +1,4 @@
-#include "shared/beacon/attesting_decode.hpp"
+#include "shared/beacon/messages/attesting_decode.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "shared/beacon/attesting_decode.hpp"
+#include "shared/beacon/messages/attesting_decode.hpp"
 #include "tests/shared/beacon/response_bodies.hpp"
 
 namespace holdfast::beacon {

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "shared/beacon/response_decode.hpp"
+#include "shared/beacon/messages/response_decode.hpp"
 #include "tests/shared/beacon/beacon_nodes_fixture.hpp"
 
 namespace holdfast::beacon {

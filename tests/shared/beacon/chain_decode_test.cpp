@@ -1,4 +1,4 @@
-#include "shared/beacon/chain_decode.hpp"
+#include "shared/beacon/messages/chain_decode.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "shared/beacon/fork_warnings.hpp"
+#include "shared/beacon/clients/fork_warnings.hpp"
 #include "tests/shared/beacon/fake_beacon_node.hpp"
 
 namespace holdfast::beacon {

@@ -1,5 +1,5 @@
 // Goal: each client is identified by its version string, and a missing feature is reported with the flag that enables it.
-#include "shared/beacon/consensus_clients.hpp"
+#include "shared/beacon/clients/consensus_clients.hpp"
 
 #include <gtest/gtest.h>
 

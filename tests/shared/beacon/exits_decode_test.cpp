@@ -1,5 +1,5 @@
 // Goal: voluntary exits in responses and files are decoded, and anything else is rejected.
-#include "shared/beacon/exits.hpp"
+#include "shared/beacon/messages/exits.hpp"
 
 #include <gmock/gmock.h>
 

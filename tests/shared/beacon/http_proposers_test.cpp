@@ -1,7 +1,7 @@
 // Goal: proposer duties use the newest route version that the node supports, and submissions match the API format.
 #include <gmock/gmock.h>
 
-#include "shared/beacon/proposers.hpp"
+#include "shared/beacon/messages/proposers.hpp"
 #include "tests/shared/beacon/http_node_fixture.hpp"
 
 namespace holdfast::beacon {

@@ -1,4 +1,4 @@
-#include "shared/beacon/proposers.hpp"
+#include "shared/beacon/messages/proposers.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 // Goal: every response either conforms to the API or fails with an error that names the fault. Method: a valid response for
 // each request type, corrupted in many ways.
-#include "shared/beacon/response_decode.hpp"
+#include "shared/beacon/messages/response_decode.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -8,11 +8,11 @@
 #include <functional>
 #include <set>
 
-#include "shared/beacon/attesting_decode.hpp"
-#include "shared/beacon/chain_decode.hpp"
 #include "shared/beacon/committees_decode.hpp"
 #include "shared/beacon/events_decode.hpp"
-#include "shared/beacon/proposers.hpp"
+#include "shared/beacon/messages/attesting_decode.hpp"
+#include "shared/beacon/messages/chain_decode.hpp"
+#include "shared/beacon/messages/proposers.hpp"
 #include "tests/shared/beacon/response_bodies.hpp"
 
 namespace holdfast::beacon {

@@ -1,5 +1,5 @@
 // Goal: penalties keep their sign, and a response that would falsify the recorded income is refused.
-#include "shared/beacon/rewards.hpp"
+#include "shared/beacon/messages/rewards.hpp"
 
 #include <gtest/gtest.h>
 

@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "shared/beacon/blocks_types.hpp"
+#include "shared/beacon/messages/blocks_types.hpp"
 #include "shared/beacon/ssz_json.hpp"
 #include "shared/ethereum/block_types.hpp"
 #include "tests/shared/ethereum/default_object.hpp"

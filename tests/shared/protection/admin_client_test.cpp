@@ -1,5 +1,5 @@
 // Goal: administrative calls count each member once, retry what may succeed later, and wait no longer than they need to.
-#include "shared/protection/admin_client.hpp"
+#include "shared/protection/admin/admin_client.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

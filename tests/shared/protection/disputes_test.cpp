@@ -1,10 +1,10 @@
-#include "shared/protection/disputes.hpp"
+#include "shared/protection/stops/disputes.hpp"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 
-#include "shared/protection/dispute_messages.hpp"
+#include "shared/protection/stops/dispute_messages.hpp"
 #include "tests/shared/numbered.hpp"
 
 namespace holdfast::protection {

@@ -1,4 +1,4 @@
-#include "shared/protection/error_message.hpp"
+#include "shared/protection/reports/error_message.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Startup fails immediately if, and only if, waiting cannot produce a quorum.
-#include "shared/protection/foreign_members.hpp"
+#include "shared/protection/reports/foreign_members.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

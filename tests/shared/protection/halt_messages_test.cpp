@@ -1,9 +1,9 @@
 // Pins the JSON of halts, which is stored, sent to other versions and hashed, and how strictly it is read.
-#include "shared/protection/halt_messages.hpp"
+#include "shared/protection/stops/halt_messages.hpp"
 
 #include <gtest/gtest.h>
 
-#include "shared/protection/halts.hpp"
+#include "shared/protection/stops/halts.hpp"
 #include "tests/shared/protection/message_fixtures.hpp"
 
 namespace holdfast::protection {

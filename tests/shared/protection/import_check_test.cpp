@@ -1,5 +1,5 @@
 // Goal: the import check finds keys without history, future records and halted keys, with the protectors' own limits.
-#include "shared/protection/import_check.hpp"
+#include "shared/protection/admin/import_check.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 // Only protectors that would approve now count as available, and it is known until when none may be stopped. The chain has
 // 12-second slots, 8 slots per epoch, and genesis at time 0.
-#include "shared/protection/member_status.hpp"
+#include "shared/protection/reports/member_status.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "shared/protection/own_files.hpp"
+#include "shared/protection/admin/own_files.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,5 +1,5 @@
 // Goal: a preview gives the protectors' verdict on the next unsigned attestation. Method: the pure functions.
-#include "shared/protection/preview.hpp"
+#include "shared/protection/reports/preview.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "shared/validator/block_times.hpp"
+#include "shared/validator/clock/block_times.hpp"
 
 #include <gtest/gtest.h>
 

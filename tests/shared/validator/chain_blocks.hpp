@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "shared/beacon/blocks_types.hpp"
+#include "shared/beacon/messages/blocks_types.hpp"
 #include "shared/ethereum/containers.hpp"
 #include "shared/ethereum/ssz.hpp"
 #include "tests/shared/ethereum/default_object.hpp"

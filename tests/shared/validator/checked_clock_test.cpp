@@ -1,4 +1,4 @@
-#include "shared/validator/checked_clock.hpp"
+#include "shared/validator/clock/checked_clock.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // A wrong clock is distinguished from lagging nodes and from empty slots.
-#include "shared/validator/clock_comparison.hpp"
+#include "shared/validator/clock/clock_comparison.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
 // DoppelgangerWatch in virtual time, with fake nodes and a fake quorum.
 #pragma once
 
-#include "shared/validator/doppelganger_watch.hpp"
+#include "shared/validator/safety/doppelganger_watch.hpp"
 #include "tests/shared/validator/chain_blocks.hpp"
 #include "tests/shared/validator/safety_fixture.hpp"
 

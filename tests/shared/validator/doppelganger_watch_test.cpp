@@ -1,6 +1,6 @@
 // A key does not sign until it is certain that no other client uses it, with any consensus client, and the health check reports
 // when that takes longer than announced. Runs DoppelgangerWatch in virtual time with fake nodes and a fake quorum.
-#include "shared/validator/doppelganger_watch.hpp"
+#include "shared/validator/safety/doppelganger_watch.hpp"
 
 #include "tests/protector/temporary_directory.hpp"
 #include "tests/shared/validator/doppelganger_fixture.hpp"

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "shared/base/virtual_clock.hpp"
-#include "shared/validator/checked_clock.hpp"
+#include "shared/validator/clock/checked_clock.hpp"
 #include "shared/validator/engine.hpp"
 #include "tests/shared/validator/fake_chain.hpp"
 #include "tests/shared/validator/fakes.hpp"

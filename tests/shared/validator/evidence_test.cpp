@@ -1,5 +1,5 @@
 // When evidence is proof, and how it is stored and sent.
-#include "shared/validator/evidence_messages.hpp"
+#include "shared/validator/safety/evidence_messages.hpp"
 #include "tests/shared/validator/safety_fixture.hpp"
 
 namespace holdfast::validator {

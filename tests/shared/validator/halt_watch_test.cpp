@@ -1,5 +1,5 @@
 // An instance obeys a halt until a lift names it, whatever the protectors lose or regain. Runs HaltWatch in virtual time.
-#include "shared/validator/halt_watch.hpp"
+#include "shared/validator/safety/halt_watch.hpp"
 
 #include "shared/base/file.hpp"
 #include "tests/protector/temporary_directory.hpp"

@@ -19,8 +19,8 @@
 
 #include "shared/base/virtual_clock.hpp"
 #include "shared/beacon/beacon_nodes.hpp"
-#include "shared/validator/evidence_watch.hpp"
-#include "shared/validator/halt_watch.hpp"
+#include "shared/validator/safety/evidence_watch.hpp"
+#include "shared/validator/safety/halt_watch.hpp"
 #include "tests/shared/validator/fake_chain.hpp"
 #include "tests/shared/validator/fakes.hpp"
 #include "tests/shared/without_threads.hpp"

@@ -1,4 +1,4 @@
-#include "shared/validator/slot_sequencer.hpp"
+#include "shared/validator/clock/slot_sequencer.hpp"
 
 #include <gtest/gtest.h>
 

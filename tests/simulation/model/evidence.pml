@@ -1,4 +1,4 @@
-/* Evidence of one slashing, as one instance judges it (shared/validator/evidence.hpp). A message in a block is the same without
+/* Evidence of one slashing, as one instance judges it (shared/validator/safety/evidence.hpp). A message in a block is the same without
  * events.
  *
  * Nodes 0 and 1 are the instance's own. Node 2 is the other instance's, and its responses arrive late or never. With -DSHARED it

@@ -1,4 +1,4 @@
-/* Halts of one key, kept by N protectors and one instance (shared/protection/halt_records.hpp).
+/* Halts of one key, kept by N protectors and one instance (shared/protection/stops/halt_records.hpp).
  *
  * Halt 1 is raised by the instance, halt 2 by an operator. Each party stores two sets that only grow: the halts that it knows, and
  * those of them that a lift has named. A protector refuses the key while its flag is set. The operator reaches the protectors one

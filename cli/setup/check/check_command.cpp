@@ -1,0 +1,100 @@
+// `holdfast check`: checks this machine's files against the running protectors and beacon nodes.
+#include <cstdio>
+
+#include "cli/ask.hpp"
+#include "cli/setup/check/check_deployment.hpp"
+#include "cli/setup/check/check_files.hpp"
+#include "cli/setup/check/check_running.hpp"
+#include "cli/setup/growth/growth.hpp"
+#include "cli/setup/machine/config_files.hpp"
+#include "cli/setup/machine/machine_lock.hpp"
+#include "cli/setup/setup_commands.hpp"
+#include "cli/shell_word.hpp"
+#include "shared/base/program.hpp"
+
+namespace holdfast::cli {
+
+namespace fs = std::filesystem;
+
+namespace {
+
+constexpr const char* kCheckProgram = "holdfast check";
+
+std::vector<std::string> parts_here(const Layout& layout) {
+    std::vector<std::string> parts;
+    std::error_code error;
+    for (const char* part : {"protector", "primary", "secondary"}) {
+        if (fs::exists(layout.file_of(part), error)) parts.emplace_back(part);
+    }
+    return parts;
+}
+
+std::string next_growth_step(const Layout& layout, StartMethod starting) {
+    const std::string install =
+        "install each archive in " + (layout.cluster_folder() / "archives").string() + " on its machine, unless that is done";
+    if (MachineLock::is_held(layout)) return "leave it running, and " + install;
+    std::string command =
+        layout.is_system() ? "sudo holdfast setup grow" : "holdfast setup grow --root " + shell_word(layout.root.string());
+    if (starting != StartMethod::kSystemd) command += " --start background";
+    return "it was interrupted: resume it with `" + command + "`, and " + install;
+}
+
+void check_machine(const Layout& layout, const std::vector<std::string>& parts, StartMethod starting, bool test_notifications,
+                   Findings& findings) {
+    const bool has_protector = parts.front() == "protector";
+    const std::string own = has_protector ? value_in(layout.file_of("protector"), "node-id") : "";
+    Services services{layout, starting};
+    check_secrets(layout, findings);
+    check_leftover_secrets(layout, findings);
+    check_certificates(layout, wall_now(), findings);
+    std::error_code error;
+    if (const Growth growth{layout, services}; growth.has_begun()) {
+        const std::string next_step = next_growth_step(layout, starting);
+        findings.note("`holdfast setup grow` is in progress", next_step);
+        if (!MachineLock::is_held(layout) && growth.has_changed_cluster())
+            findings.fail("the growth is unfinished", growth.describe_unfinished());
+        // During a growth, a secondary on this machine is the temporary standby.
+        if (parts.back() == "secondary") return check_duty_during_switch(layout, next_step, findings);
+    } else if (fs::exists(layout.settings() / kFirstClusterFile, error)) {
+        findings.note(
+            "`holdfast setup grow` is in progress",
+            "keep it running on the primary's machine and `holdfast setup install` here; rerun either if it has ended. The "
+            "lines below concern this machine's new cluster; run `holdfast status` on the primary's machine to see its duties");
+    }
+    // Check the instance's cluster, because the instance needs the approvals. During a growth its protector uses another file.
+    check_members(layout, parts.back(), own.empty() ? parts.front() : own, own, services, findings);
+    for (const std::string& part : parts) {
+        if (part == "protector") continue;
+        check_instance(layout, part, services, test_notifications, findings);
+        check_deployment(layout, part, findings);
+    }
+}
+
+}  // namespace
+
+int run_check(const Words& words) {
+    SetupTarget target;
+    OptionSet set{kCheckProgram, "find problems on this machine and suggest fixes",
+                  "Example:\n  sudo holdfast check\n"
+                  "\nThis command changes nothing. It decrypts the keystores, which takes a while with many keys.\n"
+                  "\nExit codes: 0 no problems, 1 problems were found, 2 usage error.\n"};
+    target.declare_for_check(set);
+    bool test_notifications = false;
+    set.toggle(
+        {.name = "test-notifications", .help = "send a test notification to each URL of the option `notify`", .in_file = false},
+        test_notifications);
+    Words none;
+    if (const auto code = read_words(set, {.program = kCheckProgram}, words, none)) return *code;
+    const Layout layout = target.layout();
+    const std::vector<std::string> parts = parts_here(layout);
+    if (parts.empty()) {
+        return fail(kCheckProgram, "neither a protector nor an instance is set up in " + layout.settings().string() +
+                                       "; run `holdfast setup` first");
+    }
+    Findings findings;
+    check_machine(layout, parts, target.how(), test_notifications, findings);
+    std::fputs(findings.text().c_str(), stdout);
+    return findings.failure_count() == 0 ? kExitDone : kExitFailed;
+}
+
+}  // namespace holdfast::cli

@@ -1,0 +1,391 @@
+#include "cli/setup/growth/growth.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <system_error>
+#include <variant>
+
+#include "cli/ask.hpp"
+#include "cli/cluster/cluster_commands.hpp"
+#include "cli/command.hpp"
+#include "cli/keys/installed_keys.hpp"
+#include "cli/setup/advice.hpp"
+#include "cli/setup/growth/member_change.hpp"
+#include "cli/setup/key_transfer.hpp"
+#include "cli/setup/machine/config_files.hpp"
+#include "cli/setup/machine/derived_options.hpp"
+#include "cli/setup/machine/local_address.hpp"
+#include "cli/setup/machine/machine_files.hpp"
+#include "cli/setup/one_machine.hpp"
+#include "cli/setup/protector_cluster_view.hpp"
+#include "healthcheck/times.hpp"
+#include "instance/config/options.hpp"
+#include "shared/base/file.hpp"
+#include "shared/net/browser_guard.hpp"
+#include "shared/signing/keymanager/key_files.hpp"
+
+namespace holdfast::cli {
+
+namespace fs = std::filesystem;
+using protection::Cluster;
+using protection::Role;
+
+namespace {
+
+constexpr const char* kLoopback = "127.0.0.1";
+
+std::uint64_t port_of(const std::string& url) {
+    const auto port = parse_decimal(url.substr(url.rfind(':') + 1));
+    return port ? port.value() : 0;
+}
+
+std::string quorum_text(const Cluster& cluster) {
+    return std::to_string(cluster.quorum) + " of " + std::to_string(cluster.members.size());
+}
+
+// Replaces the installed certificate and key, which keep their owners. Both are written before either is renamed, because a
+// mixed pair would stop the next start.
+Result<void> replace_credential(const Layout& layout, const fs::path& folder, const std::string& name) {
+    constexpr std::size_t kCredentialBytesMax = 1U << 20U;
+    const std::string stem = (layout.settings() / name).string();
+    for (const auto& [extension, mode] : {std::pair{".pem", 0644U}, std::pair{".key", 0600U}}) {
+        HOLDFAST_TRY(const std::string text, read_file((folder / (name + extension)).string(), kCredentialBytesMax));
+        HOLDFAST_TRY(write_file(stem + extension + ".new", text, {mode, stem + extension}));
+    }
+    for (const char* extension : {".pem", ".key"}) fs::rename(stem + extension + ".new", stem + extension);
+    return success();
+}
+
+Result<void> write_cluster_file(const fs::path& file, const Cluster& cluster) {
+    return write_file(file.string(), protection::render_cluster(cluster), {0644});
+}
+
+bool is_installed(const ProtectorProbe& probe) { return probe.answer || probe.elsewhere || probe.waits_to_rejoin; }
+
+}  // namespace
+
+Result<signing::KeystoreLoad> open_folder_keys(const OptionValues& primary) {
+    const KeyChoice choice = key_choice_of(primary);
+    HOLDFAST_TRY(Installation installation, read_installation(choice, primary, {}, true));
+    Prompter no_prompts{false};
+    HOLDFAST_TRY(installation.identify({}, no_prompts));
+    signing::KeyFolder& found = installation.folder;
+    for (auto* files : {&found.keys, &found.disabled_files}) {
+        std::erase_if(*files, [&installation](const signing::FoundKey& key) {
+            return key.origin == keymanager::kStoreOrigin || installation.entry_of(key).status == duties::KeyStatus::kDeleted;
+        });
+    }
+    // The other instance follows proposer-settings itself.
+    found.disabled.erase(found.disabled.begin(),
+                         found.disabled.begin() + static_cast<std::ptrdiff_t>(installation.disabled_by_proposer_settings));
+    HOLDFAST_TRY(signing::KeystoreLoad keys, open_with_disabled(found));
+    if (!keys.fee_recipient_files.empty()) {
+        print_line("Warning: the secondary gets the current address from " + keys.fee_recipient_files.begin()->second +
+                   " in its settings.toml, and does not follow that file; see \"Rocket Pool\" in docs/operate/keys.md");
+    }
+    if (!keys.defaults.empty()) {
+        std::vector<PublicKey> elsewhere = installation.registry.keys();
+        std::erase_if(elsewhere, [&installation](const PublicKey& key) {
+            return installation.registry.location(key) == duties::KeyLocation::kFolder;
+        });
+        apply_folder_defaults(keys, elsewhere);
+        print_line("Warning: the secondary gets the default_config of " + found.proposer_config +
+                   " only for the keys that the primary's files currently list; for other keys, set `proposer-settings` on "
+                   "both instances");
+    }
+    return keys;
+}
+
+Result<GrowthClusters> plan_growth(const Cluster& first, const GrowthPlan& plan) {
+    if (first.members.size() != 1 || !first.tls()) {
+        return failure(ErrorCode::kInvalidArgument,
+                       "only a cluster of one protector, as `holdfast setup` creates it, can grow; this one is " +
+                           quorum_text(first) + ". Add protectors to it with `holdfast cluster add-member`");
+    }
+    GrowthClusters made{first, first};
+    const std::vector<std::string> hosts = plan.hosts.all();
+    made.last.members.clear();
+    made.last.quorum = plan.hosts.quorum();
+    for (std::size_t i = 0; i < hosts.size(); ++i) {
+        const std::uint64_t port = i == 0 ? port_of(first.members.front().url) : plan.protector_port;
+        const bool on_this_host = net::is_loopback_host(hosts[i]) || hosts[i] == "::1";
+        if (i > 0 && on_this_host && port == port_of(first.members.front().url)) {
+            return failure(ErrorCode::kInvalidArgument,
+                           "protector-port: " + hosts[i] + " is on this host, where the first protector will listen on port " +
+                               std::to_string(port) + " of all addresses; choose another port with --protector-port");
+        }
+        made.last.members.push_back({member_name(i), https_url(hosts[i], port)});
+    }
+    made.middle.members = {made.last.members[0], made.last.members[1]};
+    made.middle.quorum = 2;
+    HOLDFAST_TRY(protection::check_cluster_change(first, made.middle));
+    HOLDFAST_TRY(protection::check_cluster_change(made.middle, made.last));
+    return made;
+}
+
+Result<void> check_secondary_times(const fs::path& primary_file, Duration slot_duration) {
+    instance::Settings settings{instance::Part::kPrimary};
+    // Only the times matter here, and they are read even if other options have problems.
+    static_cast<void>(instance::make_options(settings).parse({"--config", primary_file.string()}));
+    const Problems problems = healthcheck::find_problems(settings.failover_times(), slot_duration);
+    if (problems.empty()) return success();
+    return failure(ErrorCode::kInvalidArgument, "the secondary would not start: " + problems.front() +
+                                                    ". It inherits these options from " + primary_file.string() +
+                                                    ": set them there (or as options of `holdfast run`), and run this again; " +
+                                                    "see \"Short slots\" in docs/start/setup.md. Nothing was changed");
+}
+
+Growth::Growth(Layout layout, Services& services)
+    : layout_{std::move(layout)},
+      services_{services},
+      folder_{layout_.cluster_folder()},
+      restart_{layout_, services, folder_} {}
+
+bool Growth::has_begun() const {
+    std::error_code error;
+    return fs::exists(last_file(), error);
+}
+
+bool Growth::is_complete() const {
+    const Result<Cluster> cluster = read_cluster_file(layout_.cluster_file());
+    return !has_begun() && cluster && cluster.value().members.size() > 1;
+}
+
+Result<void> Growth::renew_own(const GrowthPlan& plan) const {
+    const WallTime now = wall_now();
+    // Until the primary has switched clusters, it reaches its protector through the loopback address.
+    HOLDFAST_TRY(folder_.equip({kFirstMember, Role::kMember, {}, kLoopback}, now, kSetupDays, false));
+    HOLDFAST_TRY(folder_.equip({kFirstInstance, Role::kInstance, plan.hosts.primary}, now, kSetupDays, false));
+    HOLDFAST_TRY(replace_credential(layout_, folder_.machine_path(kFirstMember), kFirstMember));
+    return replace_credential(layout_, folder_.machine_path(kFirstInstance), kFirstInstance);
+}
+
+Result<std::vector<SetupBundle>> Growth::pack(const GrowthPlan& plan, const std::string& middle) const {
+    const WallTime now = wall_now();
+    const std::vector<std::string> hosts = plan.hosts.all();
+    HOLDFAST_TRY(const OptionValues primary, read_instance_options(layout_.file_of("primary")));
+    HOLDFAST_TRY(const signing::KeystoreLoad keys, open_folder_keys(primary));
+    std::error_code error;
+    fs::remove_all(bundles_folder(), error);
+    HOLDFAST_TRY(folder_.equip({kSecondInstance, Role::kInstance, plan.hosts.secondary}, now, kSetupDays, false));
+    std::vector<SetupBundle> bundles;
+    for (std::size_t i = 1; i < hosts.size(); ++i) {
+        HOLDFAST_TRY(folder_.equip({member_name(i), Role::kMember}, now, kSetupDays, false));
+        SetupBundle bundle{hosts[i], {.protector = member_name(i), .rejoin = true}};
+        bundle.is_witness = hosts[i] == plan.hosts.witness;
+        if (i == 1) {
+            bundle.plan.instance = kSecondInstance;
+            bundle.plan.operator_name = kFirstOperator;
+            bundle.plan.control_listen = listen_text(hosts[i], plan.control_port);
+            bundle.plan.primary = https_url(plan.hosts.primary, plan.control_port);
+            bundle.plan.fee_recipient = option_text(primary, "fee-recipient");
+            bundle.options = options_for_secondary(primary);
+            bundle.options.erase("fee-recipient");
+            bundle.keys = &keys;
+            bundle.first_cluster = middle;
+        }
+        HOLDFAST_TRY(pack_bundle(folder_, bundles_folder(), bundle));
+        bundle.keys = nullptr;
+        bundles.push_back(std::move(bundle));
+    }
+    return bundles;
+}
+
+Result<std::string> Growth::begin(const GrowthPlan& plan) {
+    if (!may_be_local(https_url(plan.hosts.primary, plan.control_port))) {
+        return failure(ErrorCode::kInvalidArgument,
+                       "address: " + plan.hosts.primary + " is not an address of this machine; nothing was changed");
+    }
+    HOLDFAST_TRY(Cluster first, read_cluster_file(layout_.cluster_file()));
+    if (has_changed_cluster()) {
+        HOLDFAST_TRY(check_correction(plan));
+        first.members.resize(1);
+        first.quorum = 1;
+    }
+    HOLDFAST_TRY(const GrowthClusters clusters, plan_growth(first, plan));
+    HOLDFAST_TRY(const OptionValues primary, read_instance_options(layout_.file_of("primary")));
+    HOLDFAST_TRY(check_option_files(options_for_secondary(primary)));
+    HOLDFAST_TRY(restart_.check_no_doppelganger());
+    HOLDFAST_TRY(check_secondary_times(layout_.file_of("primary"), first.chain.slot_duration));
+    for (const std::string& name : options_to_review(primary)) {
+        print_line("The secondary does not inherit `" + name + "`: set it in its secondary.toml if you need it there");
+    }
+    for (const std::string& note : notes_on_followed(primary)) print_line(note);
+    HOLDFAST_TRY(folder_.write_cluster(clusters.last));
+    HOLDFAST_TRY(renew_own(plan));
+    HOLDFAST_TRY(const std::vector<SetupBundle> bundles, pack(plan, protection::render_cluster(clusters.middle)));
+    const std::uint64_t port = port_of(first.members.front().url);
+    const bool v6 = plan.hosts.primary.find(':') != std::string::npos;
+    HOLDFAST_TRY(
+        set_value_in(layout_.file_of("protector"), "listen", toml_text((v6 ? "[::]:" : "0.0.0.0:") + std::to_string(port))));
+    // Takes effect at the primary's next start.
+    HOLDFAST_TRY(set_value_in(layout_.file_of("primary"), "control-listen",
+                              toml_text(listen_text(plan.hosts.primary, plan.control_port))));
+    HOLDFAST_TRY(write_cluster_file(middle_file(), clusters.middle));
+    HOLDFAST_TRY(write_cluster_file(last_file(), clusters.last));
+    if (has_changed_cluster()) {
+        HOLDFAST_TRY(services_.restart("protector"));
+    }
+    return describe_fault_tolerance(clusters.last.members.size()) + "\n" + bundle_table(bundles_folder(), bundles) + "\n" +
+           copy_commands(bundles_folder(), bundles, ::geteuid() == 0);
+}
+
+bool Growth::has_changed_cluster() const {
+    const std::string file = value_in(layout_.file_of("protector"), "cluster");
+    const Result<Cluster> cluster = read_cluster_file(file);
+    return has_begun() && (!cluster || cluster.value().members.size() > 1);
+}
+
+// A protector that may have approved something keeps its address.
+Result<void> Growth::check_correction(const GrowthPlan& plan) const {
+    HOLDFAST_TRY(const ProtectorClusterView view, ProtectorClusterView::open(layout_, last_file(), kFirstMember));
+    const std::vector<ProtectorProbe> members = view.query();
+    const std::vector<std::string> hosts = plan.hosts.all();
+    if (hosts.size() != members.size())
+        return failure(ErrorCode::kRefused,
+                       "the growth to " + quorum_text(view.cluster()) + " has begun, so the number of machines cannot change");
+    HOLDFAST_TRY(const Cluster followed, read_cluster_file(value_in(layout_.file_of("primary"), "cluster")));
+    for (std::size_t i = 0; i < hosts.size(); ++i) {
+        const std::string host = host_of(view.cluster().members[i].url);
+        const bool joined = followed.members.size() > 1 && i < followed.members.size();
+        if (host == hosts[i] || !(joined || members[i].answer)) continue;
+        return failure(ErrorCode::kRefused,
+                       members[i].member + " at " + host +
+                           " has already joined; finish the growth, and then use `holdfast setup replace --address`");
+    }
+    return success();
+}
+
+Result<void> Growth::cancel() const {
+    if (has_changed_cluster())
+        return failure(ErrorCode::kRefused, "the protector cluster has already changed, so the growth cannot be cancelled");
+    HOLDFAST_TRY(const Cluster first, read_cluster_file(layout_.cluster_file()));
+    HOLDFAST_TRY(folder_.write_cluster(first));
+    HOLDFAST_TRY(const std::vector<Machine> machines, folder_.machines());
+    for (const Machine& machine : machines) {
+        const bool is_new = machine.name == kSecondInstance || (machine.role == Role::kMember && machine.name != kFirstMember);
+        HOLDFAST_TRY(is_new ? folder_.forget(machine.name) : folder_.refresh(machine.name));
+    }
+    HOLDFAST_TRY(set_value_in(layout_.file_of("protector"), "listen", ""));
+    HOLDFAST_TRY(set_value_in(layout_.file_of("primary"), "control-listen", ""));
+    for (const fs::path& path : {bundles_folder(), middle_file(), last_file()}) fs::remove_all(path);
+    return success();
+}
+
+std::string Growth::describe_unfinished() const {
+    if (!has_changed_cluster()) {
+        return "This machine still signs alone. Repeat `holdfast setup grow` with the right addresses, or end it with --cancel";
+    }
+    return "Until the growth is finished, duties may need both of the first two machines, and there is no failover. Repeat "
+           "`holdfast setup grow`; a machine that has not joined may get another address";
+}
+
+// 2 of 2 is less available than one machine, so the growth enters it only when it can also leave it.
+Result<void> Growth::wait_for_machines(Duration limit) const {
+    HOLDFAST_TRY(const ProtectorClusterView view, ProtectorClusterView::open(layout_, last_file(), kFirstMember));
+    const WallTime give_up = wall_now() + limit;
+    for (std::string shown;; pause_for(std::chrono::seconds{1})) {
+        std::string missing;
+        for (const ProtectorProbe& probe : view.query()) {
+            if (probe.member == kFirstMember || is_installed(probe)) continue;
+            missing += (missing.empty() ? "" : ", ") + probe.member + " at " + view.cluster().member(probe.member)->url;
+        }
+        if (missing.empty()) return success();
+        if (std::exchange(shown, missing) != missing) print_line("Waiting for `holdfast setup install` of " + missing);
+        if (wall_now() >= give_up) return failure(ErrorCode::kTimeout, "timed out waiting for " + missing);
+    }
+}
+
+Result<void> Growth::check_same_machines(const GrowthPlan& plan) const {
+    HOLDFAST_TRY(const Cluster last, read_cluster_file(has_begun() ? last_file() : layout_.cluster_file()));
+    const std::vector<std::string> hosts = plan.hosts.all();
+    const bool names_protectors = hosts.size() > 2;
+    bool same = !names_protectors || hosts.size() == last.members.size();
+    std::string begun;
+    for (std::size_t i = 0; i < last.members.size(); ++i) {
+        const std::string& url = last.members[i].url;
+        const bool names_port = i > 0 && plan.protector_port != GrowthPlan{}.protector_port;
+        const std::uint64_t port = names_port ? plan.protector_port : port_of(url);
+        if (i < hosts.size() && !hosts[i].empty() && https_url(hosts[i], port) != url) same = false;
+        begun += (i == 0 ? "" : ", ") + url;
+    }
+    if (same) return success();
+    if (!has_begun()) {
+        return failure(ErrorCode::kInvalidArgument,
+                       "the addresses were not applied: this is already a pair on other machines (" + begun +
+                           "); see `holdfast setup replace --help` for changing them");
+    }
+    return failure(ErrorCode::kInvalidArgument,
+                   "a growth to " + quorum_text(last) + " with other machines is in progress (" + begun +
+                       "); run this without addresses to finish it, or with all addresses to correct them");
+}
+
+Result<void> Growth::run(Duration limit) {
+    for (bool over = false; !over;) {
+        HOLDFAST_TRY(over, step(limit));
+    }
+    return finish();
+}
+
+Result<bool> Growth::step(Duration limit) {
+    HOLDFAST_TRY(const Cluster middle, read_cluster_file(middle_file()));
+    HOLDFAST_TRY(const Cluster last, read_cluster_file(last_file()));
+    HOLDFAST_TRY(const ProtectorClusterView in_middle, ProtectorClusterView::open(layout_, middle_file(), kFirstMember));
+    HOLDFAST_TRY(const ProtectorClusterView in_last, ProtectorClusterView::open(layout_, last_file(), kFirstMember));
+    const auto health = restart_.health_of("primary");
+    const std::string follows = health ? health.value().configuration.cluster : std::string{};
+    const bool standby_running = services_.runs("secondary");
+    if (follows == to_hex(last.id()) && !standby_running) {
+        HOLDFAST_TRY(restart_.end_standby());
+        return true;
+    }
+    if (in_last.own_status()) {
+        HOLDFAST_TRY(follow(last_file(), limit));
+        return true;
+    }
+    if (follows == to_hex(middle.id()) && !standby_running) {
+        print_line("Step 2 of 2: changing the protector cluster to " + quorum_text(last));
+        // The one-protector cluster no longer approves anything, so commands on this machine must use the intermediate one.
+        HOLDFAST_TRY(write_cluster_file(layout_.cluster_file(), middle));
+        HOLDFAST_TRY(change_protector_cluster(layout_, services_, kFirstMember, last_file()));
+    } else if (in_middle.own_status()) {
+        HOLDFAST_TRY(follow(middle_file(), limit));
+    } else {
+        HOLDFAST_TRY(wait_for_machines(limit));
+        print_line("Step 1 of 2: changing the protector cluster to 2 of 2. Keep both machines running until step 2 is done");
+        HOLDFAST_TRY(change_protector_cluster(layout_, services_, kFirstMember, middle_file()));
+    }
+    return false;
+}
+
+Result<void> Growth::follow(const fs::path& cluster_file, Duration limit) {
+    HOLDFAST_TRY(const ProtectorClusterView view, ProtectorClusterView::open(layout_, cluster_file, kFirstMember));
+    HOLDFAST_TRY(view.wait_until_available(view.cluster().members.size(), limit));
+    print_line("All protectors are available; switching the primary to " + quorum_text(view.cluster()));
+    // The secondary starts only after the last switch.
+    if (cluster_file == last_file()) {
+        HOLDFAST_TRY(set_value_in(layout_.file_of("primary"), "expect-secondary", toml_text("yes")));
+    }
+    return restart_.run(cluster_file);
+}
+
+Result<void> Growth::finish() const {
+    HOLDFAST_TRY(const Cluster last, read_cluster_file(last_file()));
+    HOLDFAST_TRY(write_cluster_file(layout_.cluster_file(), last));
+    for (const char* part : {"protector", "primary"}) {
+        HOLDFAST_TRY(set_value_in(layout_.file_of(part), "cluster", toml_text(layout_.cluster_file().string())));
+    }
+    std::error_code error;
+    for (const char* extension : {".pem", ".key"}) {
+        fs::remove(layout_.settings() / (std::string{kStandbyInstance} + extension), error);
+    }
+    // The final cluster's file marks the growth as unfinished, and resuming needs the intermediate one.
+    fs::remove(last_file(), error);
+    if (error) return failure(ErrorCode::kIo, "cannot remove " + last_file().string() + ": " + error.message());
+    fs::remove(middle_file(), error);
+    return success();
+}
+
+}  // namespace holdfast::cli

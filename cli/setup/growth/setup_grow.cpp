@@ -1,0 +1,133 @@
+// `holdfast setup grow`: turns one machine into a pair while it attests.
+#include <cstdio>
+
+#include "cli/setup/advice.hpp"
+#include "cli/setup/growth/growth.hpp"
+#include "cli/setup/machine/machine_lock.hpp"
+#include "cli/setup/one_machine.hpp"
+#include "cli/setup/protector_cluster_view.hpp"
+#include "cli/setup/setup_commands.hpp"
+#include "shared/base/program.hpp"
+
+namespace holdfast::cli {
+
+namespace {
+
+constexpr const char* kGrowProgram = "holdfast setup grow";
+constexpr const char* kGrowExamples =
+    "Examples:\n"
+    "  sudo holdfast setup grow --address 10.0.1.1 --secondary 10.0.1.2 --witness 10.0.1.3\n"
+    "  sudo holdfast setup grow --address 10.0.1.1 --secondary 10.0.1.2 --protector 10.0.1.3 --protector 10.0.1.4\n"
+    "\n"
+    "Run it on the machine where you ran `holdfast setup`, and leave it running. It prints a command for each other machine,\n"
+    "and adds their protectors as they come up. This takes about six epochs, and no duty is missed.\n"
+    "After an interruption, run it again without options to resume, or with all addresses to correct one.\n";
+
+struct GrowOptions {
+    SetupTarget target;
+    GrowthPlan plan;
+    Duration wait{std::chrono::hours{24}};
+    bool cancel{false};
+
+    void declare(OptionSet& set) {
+        set.text({.name = "address", .value = "HOST", .help = "this machine's address or name, as the others reach it"},
+                 plan.hosts.primary);
+        set.text({.name = "secondary", .value = "HOST", .help = "address or name of the secondary's machine"},
+                 plan.hosts.secondary);
+        plan.hosts.declare_protectors(set);
+        set.number({.name = "protector-port",
+                    .value = "PORT",
+                    .help = "port of the new protectors; on one host, it must differ from the first protector's"},
+                   plan.protector_port, {1, 65'535});
+        set.number({.name = "control-port", .value = "PORT", .help = "control port of the instances"}, plan.control_port,
+                   {1, 65'535});
+        set.toggle({.name = "cancel", .help = "stay one machine; possible until all archives are installed", .in_file = false},
+                   cancel);
+        target.declare(set);
+        set.duration({.name = "wait", .help = "how long to wait for the other machines"}, wait, Duration{},
+                     std::chrono::hours{24 * 30});
+    }
+};
+
+Result<void> grow(const GrowOptions& options, Growth& growth) {
+    const bool corrects = growth.has_begun() && !growth.check_same_machines(options.plan);
+    if (!growth.has_begun() || corrects) {
+        HOLDFAST_TRY(const std::string table, growth.begin(options.plan));
+        if (corrects)
+            print_text(
+                "The addresses have changed. Where an earlier archive is being installed, interrupt that and install the new "
+                "one.\n");
+        std::printf(
+            "%s\nIn any order, on machines that have the package holdfast; holdfast-protector is enough where only a\n"
+            "protector runs. Leave this command running: it continues automatically when those machines are ready.\n\n",
+            table.c_str());
+    } else {
+        std::printf("Resuming. The archives for the other machines are in %s\n",
+                    (options.target.layout().cluster_folder() / "archives").c_str());
+    }
+    std::fflush(stdout);
+    return growth.run(options.wait);
+}
+
+}  // namespace
+
+int run_setup_grow(const Words& words) {
+    GrowOptions options;
+    OptionSet set{kGrowProgram, "turn one machine into a pair on three or four machines, without missing a duty",
+                  kGrowExamples};
+    options.declare(set);
+    Words none;
+    if (const auto code = read_words(set, {.program = kGrowProgram, .repeatable = {"protector"}}, words, none)) return *code;
+    const Layout layout = options.target.layout();
+    Services services{layout, options.target.how()};
+    Growth growth{layout, services};
+    Problems problems;
+    std::error_code error;
+    if (!std::filesystem::exists(layout.file_of("primary"), error)) {
+        problems.push_back(layout.file_of("primary").string() + " does not exist: run `holdfast setup` first");
+    } else if (services.starting() == StartMethod::kPrint) {
+        problems.emplace_back("start: growing restarts the services, which needs systemd or --start background");
+    } else if (options.cancel) {
+        if (!growth.has_begun()) problems.emplace_back("cancel: no growth is in progress");
+    } else if (!growth.has_begun() && !growth.is_complete()) {
+        if (options.plan.hosts.primary.empty())
+            problems.emplace_back("address: is required: the address at which the other machines reach this one");
+        if (options.plan.hosts.secondary.empty()) problems.emplace_back("secondary: is required");
+        options.plan.hosts.check(problems);
+    } else if (const auto same = growth.check_same_machines(options.plan); !same) {
+        const PairHosts& hosts = options.plan.hosts;
+        const bool corrects =
+            growth.has_begun() && !hosts.primary.empty() && !hosts.secondary.empty() && hosts.all().size() > 2;
+        if (corrects) hosts.check(problems);
+        if (!corrects) problems.push_back(same.error().message);
+    }
+    if (!problems.empty()) return complain(kGrowProgram, problems);
+    if (growth.is_complete()) {
+        std::printf("This machine is already part of that pair.\n");
+        print_result(false);
+        return kExitDone;
+    }
+    const auto lock = MachineLock::take(layout);
+    if (!lock) return fail(kGrowProgram, lock.error().message);
+    if (const auto done = options.cancel ? growth.cancel() : grow(options, growth); !done)
+        return fail(kGrowProgram, done.error().message + (growth.has_begun() ? "\n" + growth.describe_unfinished() : ""));
+    if (options.cancel) {
+        print_text(
+            "This machine stays alone. On the others, stop `holdfast setup install`, and delete the archives and "
+            "/etc/holdfast.\n");
+        print_result(true);
+        return kExitDone;
+    }
+    const auto view = ProtectorClusterView::open(layout, layout.cluster_file(), kFirstMember);
+    if (!view) return fail(kGrowProgram, view.error().message);
+    std::printf(
+        "\nDone: a pair, and %zu of %zu protectors must agree. Delete the archives on all machines.\n"
+        "Delete all earlier snapshots and images of this machine: a restored one signs alone, and gets you slashed.\n"
+        "Back up %s to a safe place: replacing a machine needs its certificate authority.\n\n%s",
+        view.value().cluster().quorum, view.value().cluster().members.size(), layout.cluster_folder().c_str(),
+        next_steps(layout, kFirstInstance).c_str());
+    print_result(true);
+    return kExitDone;
+}
+
+}  // namespace holdfast::cli

@@ -1,0 +1,100 @@
+#include "cli/setup/maintenance/node_change.hpp"
+
+#include <algorithm>
+#include <cstdio>
+#include <variant>
+
+#include "cli/pair/instance_client.hpp"
+#include "cli/setup/inputs/node_search.hpp"
+#include "cli/setup/inputs/node_threshold.hpp"
+#include "cli/setup/machine/config_files.hpp"
+#include "cli/setup/machine/machine_files.hpp"
+#include "instance/config/options.hpp"
+#include "shared/base/json_tree.hpp"
+#include "shared/net/url.hpp"
+
+namespace holdfast::cli {
+
+namespace {
+
+// Checks the new configuration as the instance will read it, and then the nodes themselves.
+Result<void> check_new_nodes(const std::filesystem::path& file, const LocalInstance& local, const instance::NodeList& wanted,
+                             bool force) {
+    std::string list;
+    for (const std::string& url : wanted.urls) list += (list.empty() ? "" : ",") + url;
+    instance::Settings settings{local.part == "primary" ? instance::Part::kPrimary : instance::Part::kSecondary};
+    const OptionSet::Outcome outcome = instance::make_options(settings).parse(
+        {"--config", file.string(), "--beacon-nodes", list, "--attestation-threshold", std::to_string(wanted.needed())});
+    if (const auto* problems = std::get_if<Problems>(&outcome)) return failure(ErrorCode::kRefused, problems->front());
+    const std::vector<std::string> before = option_list(local.options, "beacon-nodes");
+    for (const ProbedNode& node : probe_nodes(wanted.urls, std::chrono::seconds{5})) {
+        const std::string name = net::redact(node.url);
+        if (node.chain && settings.cluster &&
+            node.chain->genesis_validators_root != settings.cluster->chain.genesis_validators_root) {
+            return failure(ErrorCode::kRefused, name + " is on another chain");
+        }
+        if (!force && !node.responds() && std::ranges::find(before, node.url) == before.end())
+            return failure(ErrorCode::kRefused, name + " does not respond (" + node.problem + "); --force adds it anyway");
+    }
+    return success();
+}
+
+Result<void> write_nodes(const Layout& layout, const LocalInstance& local, const instance::NodeList& wanted) {
+    const std::filesystem::path file = layout.file_of(local.part);
+    std::error_code error;
+    // Node providers put API keys in their URLs.
+    if (std::ranges::any_of(wanted.urls, [](const std::string& url) { return !net::secrets_of(url).empty(); })) {
+        if (layout.is_system()) {
+            HOLDFAST_TRY(change_owner(file, kInstanceUser));
+        }
+        std::filesystem::permissions(file, std::filesystem::perms::owner_read | std::filesystem::perms::owner_write, error);
+        if (error) return failure(ErrorCode::kIo, "cannot make " + file.string() + " private: " + error.message());
+    }
+    const std::string threshold = wanted.threshold > 0 ? std::to_string(wanted.threshold) : "";
+    HOLDFAST_TRY(edit_options_file(file.string(), {{"beacon-nodes", toml_list(wanted.urls)}, {kThresholdOption, threshold}}));
+    const std::string data_dir = option_text(local.options, "data-dir");
+    if (!data_dir.empty()) std::filesystem::remove(instance::stored_nodes_file(data_dir), error);
+    if (error)
+        return failure(ErrorCode::kIo, "cannot remove " + instance::stored_nodes_file(data_dir) + ": " + error.message());
+    return success();
+}
+
+}  // namespace
+
+Result<bool> change_nodes_at(const InstanceAddress& address, const std::string& part, const instance::NodeChange& change) {
+    InstanceClient client{address};
+    const Result<std::string> body = client.call("POST", "/v1/beacon-nodes", render(change), std::chrono::minutes{2});
+    if (!body && body.error().code == ErrorCode::kNotFound)
+        return failure(ErrorCode::kRefused, "it runs an earlier version; upgrade and restart it first");
+    if (!body) return body.error();
+    HOLDFAST_TRY(const Json::Value response, parse_object(body.value()));
+    std::printf("Beacon nodes of the %s: %s\n", part.c_str(), text_in(response, "message").c_str());
+    std::fflush(stdout);
+    return bool_in(response, "changed");
+}
+
+Result<bool> change_local_nodes(const Layout& layout, Services& services, const LocalInstance& local,
+                                const instance::NodeChange& change) {
+    const Result<InstanceStatus> status = fetch_status(local.address);
+    if (!status && status.error().code != ErrorCode::kNobodyThere) {
+        return failure(status.error().code, "cannot get the status of the " + local.part + ", so nothing was changed: " +
+                                                status.error().message + ". If it is stuck, stop it and repeat this command");
+    }
+    const bool running = status && (status.value().health.on_duty || status.value().health.performance);
+    if (running) return change_nodes_at(local.address, local.part, change);
+    const instance::NodeList before{option_list(local.options, "beacon-nodes"), threshold_in(local.options)};
+    HOLDFAST_TRY(const instance::NodeList wanted, changed_list(before, change));
+    if (wanted == before) return false;
+    HOLDFAST_TRY(check_new_nodes(layout.file_of(local.part), local, wanted, change.force));
+    HOLDFAST_TRY(write_nodes(layout, local, wanted));
+    if (status && services.starting() != StartMethod::kPrint) {
+        std::printf("The %s has not finished starting; restarting it with these beacon nodes\n", local.part.c_str());
+        std::fflush(stdout);
+        HOLDFAST_TRY(services.restart(local.part));
+        return true;
+    }
+    std::printf("The %s is not performing duties; it uses these beacon nodes from its next start\n", local.part.c_str());
+    return true;
+}
+
+}  // namespace holdfast::cli

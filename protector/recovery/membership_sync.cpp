@@ -1,0 +1,142 @@
+#include "protector/recovery/membership_sync.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "protector/member_call.hpp"
+#include "shared/base/log.hpp"
+#include "shared/protection/messages.hpp"
+#include "shared/protection/rules.hpp"
+#include "shared/protection/wire.hpp"
+
+namespace holdfast::protector {
+
+using protection::MemberRecords;
+using protection::MembershipChange;
+
+namespace {
+
+constexpr Duration kFollowPause = std::chrono::milliseconds{500};
+
+// Whether a loss bound refuses the highest source that any key has signed. A record without a signing root may be a watermark.
+bool refuses_latest_source(const MemberRecords& records) {
+    Epoch source;
+    protection::Bound highest = records.bound;
+    for (const MemberRecords::Entry& entry : records.entries) {
+        const auto& last = entry.record.attestation;
+        if (last && !last->signing_root.is_zero()) source = std::max(source, last->source);
+        highest = std::max(highest, entry.record.bound);
+    }
+    return highest.refuses_source(source);
+}
+
+}  // namespace
+
+Task<void> MembershipSync::run() {
+    for (;;) {
+        // Nothing may be written until this protector is available (access.hpp).
+        if (dependencies_.membership.votes()) {
+            co_await dependencies_.membership.leave_before(true);
+            const auto executor = co_await boost::asio::this_coro::executor;
+            TaskGroup group{executor};
+            for (const std::string& name : dependencies_.membership.succession().pending_members()) {
+                group.spawn("records of " + name, fetch_records(*dependencies_.membership.member(name)));
+            }
+            co_await group.join();
+        }
+        co_await sleep_for(dependencies_.clock, kFollowPause);
+    }
+}
+
+Task<void> MembershipSync::confirm_late() {
+    for (;;) {
+        std::vector<std::string> peers = dependencies_.membership.late_confirmers();
+        const Duration pause = peers.empty() ? 2 * kFollowPause : dependencies_.membership.cluster().chain.slot_duration;
+        if (!peers.empty()) co_await replace_restart_bound(std::move(peers));
+        co_await sleep_for(dependencies_.clock, pause);
+    }
+}
+
+// Positions prove nothing by now, because a restored database's own writes may have passed what its peers saw. So this copies
+// their records, as a rejoin does. The floor of the restart stays.
+Task<void> MembershipSync::replace_restart_bound(std::vector<std::string> peers) {
+    Membership& membership = dependencies_.membership;
+    const protection::Bound replaced = dependencies_.store.facts().restart_bound;
+    const protection::Cluster cluster = membership.cluster();
+    std::vector<MemberRecords> responses;
+    for (const std::string& name : peers) {
+        Result<MemberRecords> records = co_await fetch_records_in(*cluster.member(name), membership.cluster_id());
+        if (records && !records.value().rejoining) responses.push_back(std::move(records).value());
+    }
+    if (responses.size() < protection::rejoin_answers_needed(cluster.members.size(), cluster.quorum)) co_return;
+    std::vector<const MemberRecords*> sources;
+    sources.reserve(responses.size());
+    for (const MemberRecords& response : responses) sources.push_back(&response);
+    MemberRecords merged = protection::merge_members(sources);
+    if (merged.restart_bound >= replaced || membership.late_confirmers().empty()) co_return;
+    // A peer may have missed `holdfast protection complete`. Its bounds would lock keys out, and the restart bound does not.
+    if (refuses_latest_source(merged)) co_return;
+    // Halts have their own exchange, which knows of lifts.
+    for (MemberRecords::Entry& entry : merged.entries) entry.record.halted = false;
+    Command loss = FloorCommand{{}, false, merged.bound};
+    co_await dependencies_.store.apply(std::move(loss));
+    Command merge = ImportCommand{std::move(merged.entries), false};
+    co_await dependencies_.store.apply(std::move(merge));
+    Command confirm = ConfirmCommand{replaced, merged.restart_bound};
+    co_await dependencies_.store.apply(std::move(confirm));
+    log_info("The records of {} other protectors have replaced the restart bound of epoch {}", responses.size(),
+             replaced.target.value);
+}
+
+Task<void> MembershipSync::fetch_records(protection::ClusterMember member) {
+    const MembershipChange& succession = dependencies_.membership.succession();
+    const MembershipChange::Stage stage = succession.memory().stage;
+    const protection::ClusterId newest = succession.id();
+    Result<MemberRecords> records = failure(ErrorCode::kUnavailable, "");
+    if (stage == MembershipChange::Stage::kAgreeing)
+        records = co_await fetch_records_in(member, succession.memory().before->id());
+    // That protector may already have left the previous cluster.
+    if (!records && succession.memory().cluster.member(member.name) != nullptr) {
+        const Result<MemberRecords> first = std::move(records);
+        records = co_await fetch_records_in(member, newest);
+        if (!records && !first.error().message.empty()) records = first.error();
+    }
+    if (!records) {
+        std::string& last_error = last_errors_[member.name];
+        if (last_error != records.error().message)
+            log_info("Membership change is waiting for {}: {}", member.name, records.error().message);
+        last_error = records.error().message;
+        co_return;
+    }
+    if (!in_force(protection::Rule::kChangeTakesRecords)) records.value().entries.clear();
+    co_await dependencies_.membership.merge_records(std::move(records).value());
+    co_await dependencies_.membership.on_told(member.name, stage);
+}
+
+Task<Result<MemberRecords>> MembershipSync::fetch_records_in(const protection::ClusterMember& member,
+                                                             protection::ClusterId cluster) {
+    const MembershipChange& succession = dependencies_.membership.succession();
+    const MembershipChange::Memory& memory = succession.memory();
+    net::HttpRequest request = records_request(member, cluster, dependencies_.membership.member());
+    const bool agreeing = memory.stage == MembershipChange::Stage::kAgreeing;
+    if (agreeing) {
+        request.headers.push_back({std::string{kNextHeader}, to_hex(succession.id())});
+    } else if (memory.before) {
+        request.headers.push_back({std::string{kLeftHeader}, to_hex(memory.before->id())});
+    }
+    const bool in_newest = cluster == succession.id();
+    const auto sent = co_await dependencies_.http.send(std::move(request), dependencies_.clock.steady() + kRecordsTime);
+    if (!sent) co_return sent.error();
+    if (!sent.value().ok()) co_return not_ok(sent.value());
+    // An older version ignores the header. If it responds in the new cluster, it has left the previous one. If it responds in
+    // the previous cluster, it may still move to any other.
+    if (agreeing && !in_newest && !net::find_header(sent.value().headers, kNextHeader)) {
+        co_return failure(ErrorCode::kUnavailable,
+                          "it runs an older version, so it must also be started with the new cluster file");
+    }
+    HOLDFAST_CO_TRY(auto records, protection::wire::decode_all_records(sent.value().body));
+    HOLDFAST_CO_TRY(check_node(member, records.node));
+    co_return records;
+}
+
+}  // namespace holdfast::protector

@@ -1,0 +1,154 @@
+#include "shared/protection/admin/admin_client.hpp"
+
+#include <boost/asio/this_coro.hpp>
+#include <optional>
+
+#include "shared/base/notifier.hpp"
+#include "shared/base/task_group.hpp"
+#include "shared/protection/quorum_overlap.hpp"
+#include "shared/protection/reports/error_message.hpp"
+
+namespace holdfast::protection {
+
+namespace {
+
+constexpr Duration kRetryPauseFirst = std::chrono::milliseconds{200};
+constexpr Duration kRetryPauseMax = std::chrono::seconds{2};
+constexpr Duration kGraceAfterQuorum = std::chrono::seconds{2};
+
+}  // namespace
+
+struct AdminClient::Round {
+    Clock& clock;
+    net::HttpClient& http;
+    std::string cluster_id;
+    std::size_t quorum;
+    std::vector<AdminRequest> requests;
+    Reader reader;
+    CallOptions options;
+    std::vector<std::string> urls{};  // in the order of `results`
+    std::vector<MemberResult> results{};
+    std::size_t finished{0};
+    std::size_t pausing{0};  // members between two attempts
+    Notifier changed{};
+
+    Round(const AdminClient& client, std::vector<AdminRequest> to_send, Reader read, CallOptions chosen)
+        : clock{client.clock_},
+          http{client.http_},
+          cluster_id{to_hex(client.cluster_.id())},
+          quorum{client.cluster_.quorum},
+          requests{std::move(to_send)},
+          reader{std::move(read)},
+          options{std::move(chosen)} {
+        for (const ClusterMember& member : client.cluster_.members) {
+            if (!options.members.empty() && std::ranges::count(options.members, member.name) == 0) continue;
+            urls.push_back(member.url);
+            results.push_back({.member = member.name, .problem = "no response in time"});
+        }
+    }
+
+    [[nodiscard]] bool satisfied() const {
+        return options.quorum_suffices && static_cast<std::size_t>(std::ranges::count_if(results, &MemberResult::ok)) >= quorum;
+    }
+
+    [[nodiscard]] net::HttpRequest http_request(std::size_t index, const AdminRequest& request) const {
+        net::HttpRequest made;
+        made.method = request.method;
+        made.url = urls[index] + request.path;
+        made.headers.push_back({std::string{kClusterHeader}, cluster_id});
+        if (!request.body.empty()) made.headers.push_back({"content-type", std::string{kJsonType}});
+        made.body = request.body;
+        return made;
+    }
+};
+
+Task<bool> AdminClient::attempt(Round& round, std::size_t index, std::size_t& next_request) {
+    MemberResult& result = round.results[index];
+    const SteadyTime attempt_ends = round.clock.steady() + round.options.timeout;
+    for (; next_request < round.requests.size(); ++next_request) {
+        const AdminRequest& request = round.requests[next_request];
+        const SteadyTime deadline =
+            request.timeout ? std::min(attempt_ends, round.clock.steady() + *request.timeout) : attempt_ends;
+        net::HttpRequest message = round.http_request(index, request);
+        result.status = 0;
+        const Result<net::HttpResponse> response = co_await round.http.send(std::move(message), deadline);
+        if (!response) {
+            result.problem = response.error().message;
+            co_return is_unavailable(response.error().code) || response.error().code == ErrorCode::kTimeout;
+        }
+        result.status = response.value().status;
+        if (result.status == 404 && request.may_be_absent) continue;
+        if (result.status != 200) {
+            result.problem = response_message(response.value());
+            co_return result.status == 503;
+        }
+        const Result<void> accepted = round.reader(result.member, next_request, response.value().body);
+        if (!accepted) {
+            result.problem = accepted.error().message;
+            co_return false;
+        }
+    }
+    result.ok = true;
+    result.problem.clear();
+    co_return false;
+}
+
+Task<void> AdminClient::call_member(std::shared_ptr<Round> round, std::size_t index) {
+    const SteadyTime give_up = round->clock.steady() + round->options.retry_for;
+    std::size_t next_request = 0;
+    Duration pause = kRetryPauseFirst;
+    while (true) {
+        const SteadyTime started = round->clock.steady();
+        const bool retry = co_await attempt(*round, index, next_request);
+        round->results[index].latency = round->clock.steady() - started;
+        if (!retry || round->clock.steady() + pause > give_up) break;
+        ++round->pausing;
+        round->changed.notify_all();
+        co_await sleep_for(round->clock, pause);
+        --round->pausing;
+        if (round->satisfied()) break;
+        pause = std::min(2 * pause, kRetryPauseMax);
+    }
+    ++round->finished;
+    if (round->options.progress) round->options.progress(round->finished, round->results.size());
+    round->changed.notify_all();
+}
+
+Task<std::vector<MemberResult>> AdminClient::fan_out(std::vector<AdminRequest> requests, Reader reader, CallOptions options) {
+    const auto round = std::make_shared<Round>(*this, std::move(requests), std::move(reader), std::move(options));
+    const std::size_t count = round->results.size();
+    const Executor executor = co_await boost::asio::this_coro::executor;
+    TaskGroup group{executor};
+    for (std::size_t i = 0; i < count; ++i) {
+        group.spawn("call protector", call_member(round, i));
+        if (round->options.sequential) co_await group.join();
+    }
+    while (round->finished < count && !round->satisfied()) co_await round->changed.wait();
+    const SteadyTime grace_ends = clock_.steady() + kGraceAfterQuorum;
+    bool in_time = true;
+    while (in_time && round->finished + round->pausing < count) {
+        in_time = co_await round->changed.wait_until(clock_, grace_ends);
+    }
+    group.cancel();
+    co_await group.join();
+    co_return std::move(round->results);
+}
+
+std::string response_message(const net::HttpResponse& response) {
+    std::string sentence = error_message(response.body);
+    return sentence.empty() ? "HTTP status " + std::to_string(response.status) : sentence;
+}
+
+std::set<PublicKey> blocked_keys(const Cluster& cluster, const Replies<std::vector<Halt>>& replies) {
+    const std::size_t needed = blocking_set_size(cluster.members.size(), cluster.quorum);
+    std::map<PublicKey, std::size_t> counts;
+    std::set<PublicKey> blocked;
+    for (const auto& reply : replies) {
+        for (const Halt& halt : reply.value) {
+            if (++counts[halt.key] >= needed) blocked.insert(halt.key);
+        }
+    }
+    return blocked;
+}
+
+}  // namespace holdfast::protection

@@ -1,0 +1,123 @@
+#include "shared/protection/stops/halt_messages.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+
+#include "shared/protection/json_forms.hpp"
+
+namespace holdfast::protection {
+
+namespace {
+
+constexpr std::size_t kEvidenceBytesMax = 1000;
+
+void write_milliseconds(JsonWriter& out, const WallTime& time) {
+    out.decimal(static_cast<std::uint64_t>(time.time_since_epoch() / std::chrono::milliseconds{1}));
+}
+
+WallTime read_milliseconds(JsonReader& reader) {
+    const std::uint64_t count = reader.decimal();
+    if (count / 1000 < kWireTimeMax) return WallTime{std::chrono::milliseconds{count}};
+    reader.fail("timestamp out of range");
+    return {};
+}
+
+constexpr json::Format<WallTime> kUnixMillisecondsJson{read_milliseconds, write_milliseconds};
+
+// Lifted keys are grouped by time.
+using LiftedKeys = std::map<PublicKey, WallTime>;
+using LiftGroup = std::pair<WallTime, std::vector<PublicKey>>;
+
+void lift_fields(json::Fields& fields, LiftGroup& lift) {
+    fields.required("time_ms", lift.first, kUnixMillisecondsJson);
+    fields.required("pubkeys", lift.second, json::List{});
+}
+constexpr json::Object kLiftJson{lift_fields, {"a lift", json::Strictness::kExtensible}};
+
+void write_lifts(JsonWriter& out, const LiftedKeys& lifted) {
+    std::map<WallTime, std::vector<PublicKey>> lifts;
+    for (const auto& [key, time] : lifted) lifts[time].push_back(key);
+    json::List{kLiftJson}.write(out, lifts);
+}
+
+LiftedKeys read_lifts(JsonReader& reader) {
+    LiftedKeys lifted;
+    reader.array([&] {
+        LiftGroup lift;
+        kLiftJson.read(reader, lift);
+        for (const PublicKey& key : lift.second) lifted.emplace(key, lift.first);
+    });
+    return lifted;
+}
+
+constexpr json::Format<HaltReason> kHaltReasonJson{
+    [](JsonReader& reader) { return parse_halt_reason(reader.string()); },
+    [](JsonWriter& out, const HaltReason& reason) { out.value(halt_reason_name(reason)); }};
+
+// The evidence is printed to the operator's terminal.
+void validate_halt_record(JsonReader& reader, const HaltRecord& halt) {
+    const auto is_printable = [](char c) { return c >= ' ' && c <= '~'; };
+    if (halt.evidence.size() > kEvidenceBytesMax || !std::ranges::all_of(halt.evidence, is_printable))
+        reader.fail("evidence: expected at most 1000 printable ASCII characters");
+}
+
+void halt_record_fields(json::Fields& fields, HaltRecord& halt) {
+    fields.required("id", halt.id);
+    fields.required("reason", halt.reason, kHaltReasonJson);
+    fields.required("time_ms", halt.time, kUnixMillisecondsJson);
+    fields.optional("evidence", halt.evidence);
+    fields.optional("installation", halt.installation);
+    fields.required("pubkeys", halt.keys, json::List{});
+    fields.optional("lifts", halt.lifted, json::Format<LiftedKeys>{read_lifts, write_lifts});
+    fields.omit_empty("ended_ms", halt.ended, kUnixMillisecondsJson);
+}
+constexpr json::Object kHaltRecordJson{halt_record_fields, {"a halt", json::Strictness::kExtensible}, validate_halt_record};
+
+void halt_exchange_request_fields(json::Fields& fields, HaltExchangeRequest& request) {
+    request_head_fields(fields, request.head);
+    fields.required("digest", request.digest);
+    fields.required("records", request.records, json::List{kHaltRecordJson});
+}
+constexpr json::Object kHaltExchangeRequestJson{halt_exchange_request_fields, kRequestRules};
+
+void halt_exchange_response_fields(json::Fields& fields, HaltExchangeResponse& response) {
+    fields.required("node", response.node, kNameJson);
+    fields.required("digest", response.digest);
+    fields.required("records", response.records, json::List{kHaltRecordJson});
+    fields.required("flagged", response.flagged, json::List{});
+}
+constexpr json::Object kHaltExchangeResponseJson{halt_exchange_response_fields, kResponseRules};
+
+void halts_file_fields(json::Fields& fields, HaltsFile& file) {
+    fields.required("records", file.records, json::List{kHaltRecordJson});
+    fields.omit_empty("flagged", file.flagged, json::List{});
+    fields.omit_empty("doubt_epoch", file.doubt);
+}
+constexpr json::Object kHaltsFileJson{halts_file_fields, kResponseRules};
+
+}  // namespace
+
+void write_halt_record(JsonWriter& out, const HaltRecord& halt) { kHaltRecordJson.write(out, halt); }
+
+HaltRecord read_halt_record(JsonReader& reader) {
+    HaltRecord halt;
+    kHaltRecordJson.read(reader, halt);
+    return halt;
+}
+
+std::string render(const HaltExchangeRequest& request) { return kHaltExchangeRequestJson.render(request); }
+std::string render(const HaltExchangeResponse& response) { return kHaltExchangeResponseJson.render(response); }
+std::string render(const HaltsFile& file) { return kHaltsFileJson.render(file) + '\n'; }
+
+Result<HaltExchangeRequest> parse_halt_exchange_request(std::string_view text) { return kHaltExchangeRequestJson.parse(text); }
+Result<HaltExchangeResponse> parse_halt_exchange_response(std::string_view text) {
+    return kHaltExchangeResponseJson.parse(text);
+}
+Result<HaltsFile> parse_halts_file(std::string_view text) { return kHaltsFileJson.parse(text); }
+
+std::string halt_target(HaltReason reason, HaltId id) {
+    return "/v1/halts?id=" + std::to_string(id) + "&reason=" + std::string{halt_reason_name(reason)};
+}
+
+}  // namespace holdfast::protection

@@ -1,0 +1,165 @@
+#include "shared/validator/reports/engine_reports.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "shared/distributed/node.hpp"
+#include "shared/validator/reports/checkpoint_check.hpp"
+
+namespace holdfast::validator {
+
+namespace {
+
+constexpr std::size_t kRecentMax = 64;
+
+distributed::Readiness readiness_of(const std::vector<HealthCheck>& checks) {
+    distributed::Readiness readiness;
+    for (const HealthCheck& check : checks) {
+        if (check.ok || check.extent == Extent::kPartial) continue;
+        if (const auto obstacle = health::row_of(check.id).obstacle) readiness.add(*obstacle);
+        if (check.impact() == health::Impact::kLosesDuties || check.id == Check::kProposals) readiness.duties_failing = true;
+    }
+    return readiness;
+}
+
+}  // namespace
+
+EngineReports::EngineReports(const duties::DutyParts& duty_parts, protection::QuorumClient& quorum, EngineChecks::Parts parts,
+                             Sources sources)
+    : parts_{std::move(parts)},
+      sources_{std::move(sources)},
+      preview_{duty_parts, quorum, parts_.validators, parts_.duties.attestation(), [this] {
+                   const std::vector<RecentHead> heads = sources_.heads.all();
+                   return heads.empty() ? Root{} : heads.front().root;
+               }} {}
+
+void EngineReports::on_report(const duties::SlotReport& report) {
+    if (!report.adopted && !report.only_decided) last_report_ = report;
+    checks_.on_report(report);
+    outcomes_.on_report(report);
+    // Without beacon nodes or protectors, duties in progress fail in many ways.
+    const auto explains = [this](Check id) {
+        return std::ranges::any_of(checks(), [id](const HealthCheck& check) {
+            return !check.ok && (check.id == id || check.id == Check::kBeaconNodes || check.id == Check::kProtectors);
+        });
+    };
+    sources_.safety.inclusion().window().on_report(report, explains);
+    remember(report);
+}
+
+void EngineReports::on_duty_report(const duties::DutyReport& report) {
+    if (report.block) sources_.safety.inclusion().expect_block(report.slot, *report.block, report.validators);
+    if (report.block) sources_.heads.on_own_block(*report.block);
+    if (outcomes_.on_duty_report(report)) sources_.safety.inclusion().on_failed_proposal(report.slot);
+    recent_duties_.push_front(report);
+    if (recent_duties_.size() > kRecentMax) recent_duties_.pop_back();
+}
+
+void EngineReports::remember(const duties::SlotReport& report) {
+    // What was only decided is over once it is caught up with.
+    std::erase_if(recent_, [&report](const duties::SlotReport& old) {
+        return report.caught_up && old.only_decided && old.slot == report.slot;
+    });
+    const auto place = std::ranges::find_if(recent_, [&report](const auto& old) { return old.slot <= report.slot; });
+    recent_.insert(place, report);
+    if (recent_.size() > kRecentMax) recent_.pop_back();
+}
+
+HealthCheck EngineReports::check_preparation() const {
+    std::vector<std::string> complaints = parts_.duties.proposal().problems();
+    std::ranges::move(parts_.duties.notices().problems(), std::back_inserter(complaints));
+    if (complaints.empty()) return {Check::kPreparation, true, "fee recipients registered"};
+    const std::string others = complaints.size() > 1 ? " (and " + std::to_string(complaints.size() - 1) + " more)" : "";
+    return {Check::kPreparation, false, complaints.front() + others};
+}
+
+// The other instance of this node would see the same nodes.
+HealthCheck EngineReports::check_cluster(std::optional<WallTime> own_wait) const {
+    const distributed::DistributedNode::Availability now = sources_.node->availability();
+    if (now.stopped) {
+        return {Check::kClusterNodes, false,
+                "this node's key shares are permanently stopped or all halted; start it with the directory of the new"
+                " DV cluster"};
+    }
+    std::string text = std::to_string(now.signers()) + " of " + std::to_string(now.nodes) + " nodes can sign, " +
+                       std::to_string(now.needed) + " are needed";
+    for (const auto& [node, why] : now.unavailable)
+        text.append("; node ").append(std::to_string(node)).append(": ").append(why);
+    HealthCheck check{Check::kClusterNodes, now.signers() >= now.needed, text};
+    // Nodes that start together wait together.
+    if (!check.ok && now.signers() + now.waiting >= now.needed) check.planned_until = own_wait;
+    return check;
+}
+
+std::vector<HealthCheck> EngineReports::checks() const {
+    std::vector<HealthCheck> all = checks_.all();
+    std::ranges::move(sources_.safety.checks(), std::back_inserter(all));
+    const OutcomeChecks::Now now{parts_.slots.slot_at(parts_.clock.now()), sources_.on_duty(), sources_.heads.head_slot(),
+                                 preview_.expected()};
+    std::ranges::move(outcomes_.all(now, sources_.safety.inclusion().window()), std::back_inserter(all));
+    // The doppelganger wait is no fault, but an operator must learn that an instance on duty does not attest.
+    const auto waits = [&](const auto& watched) {
+        const bool late = watched.second < current_epoch() || sources_.safety.doppelganger().cannot_check();
+        return late && parts_.validators.active_on_chain().contains(watched.first);
+    };
+    if (now.on_duty && std::ranges::any_of(sources_.safety.doppelganger().rule().watched(), waits)) {
+        HealthCheck& missed = *std::ranges::find(all, Check::kMissedAttestations, &HealthCheck::id);
+        HealthCheck wait = sources_.safety.doppelganger().check();
+        if (std::exchange(missed.ok, false)) missed.planned_until = wait.planned_until;
+        missed.detail = std::move(wait.detail);
+        missed.cause = Check::kDoppelganger;
+    }
+    // The end of a wait starts no validator that is still pending.
+    if (parts_.validators.held_back() == 0)
+        std::ranges::find(all, Check::kDoppelganger, &HealthCheck::id)->planned_until.reset();
+    all.push_back(check_preparation());
+    all.push_back(sources_.watch.check());
+    all.push_back(check_checkpoints(parts_.duties.disputes()));
+    all.push_back(sources_.safety.halts().check(parts_.validators.active_on_chain()));
+    if (sources_.node != nullptr)
+        all.push_back(check_cluster(std::ranges::max(all, {}, &HealthCheck::planned_until).planned_until));
+    std::optional<HealthCheck> signers = sources_.signers ? sources_.signers() : std::nullopt;
+    if (signers) all.push_back(std::move(*signers));
+    return all;
+}
+
+Progress EngineReports::progress() const {
+    Progress progress;
+    progress.heads = sources_.heads.all();
+    progress.verified = sources_.heads.verified();
+    const std::size_t keys = parts_.validators.keys().size();
+    progress.signable_keys = keys - std::min(keys, sources_.unsignable_keys ? sources_.unsignable_keys() : 0);
+    // Waiting keys cannot sign. But evidence of another signer must not move duty away: a takeover would defeat the wait.
+    const Doppelganger& waits = sources_.safety.doppelganger().rule();
+    progress.waiting_keys = sources_.on_duty() ? waits.doubted() : 0;
+    progress.signable_keys -= std::min(progress.signable_keys, waits.watched().size() - progress.waiting_keys);
+    if (!sources_.on_duty()) return progress;
+    const OutcomeWindow& window = sources_.safety.inclusion().window();
+    progress.included = window.confirmed();
+    const Slot slot = parts_.slots.slot_at(parts_.clock.now());
+    const bool sees_chain =
+        parts_.nodes.fit_count() > 0 && !OutcomeChecks::head_is_old({slot, true, sources_.heads.head_slot()});
+    if (sees_chain && (parts_.validators.active().empty() || parts_.duties.attester_duties().book().knows(current_epoch()))) {
+        progress.outcome = window.figure();
+    }
+    return progress;
+}
+
+void EngineReports::on_clock_set_back(Slot now) {
+    const auto in_future = [now](const auto& report) { return report.slot > now; };
+    std::erase_if(recent_, in_future);
+    std::erase_if(recent_duties_, in_future);
+    outcomes_ = OutcomeChecks{parts_.nodes.spec().slots_per_epoch()};
+}
+
+distributed::Readiness EngineReports::readiness() const {
+    distributed::Readiness readiness = readiness_of(checks());
+    const ExpectedRefusals expected = preview_.expected();
+    if (expected.lasting() || expected.wait_until) readiness.add(distributed::Obstacle::kRecords);
+    if (!sources_.on_duty()) readiness.add(distributed::Obstacle::kOffDuty);
+    const bool lacks_signers = sources_.unsignable_keys && sources_.unsignable_keys() > 0;
+    if (lacks_signers && !readiness.has(distributed::Obstacle::kSigner)) readiness.add(distributed::Obstacle::kMissingShares);
+    return readiness;
+}
+
+}  // namespace holdfast::validator

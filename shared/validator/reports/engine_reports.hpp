@@ -1,0 +1,66 @@
+// What an engine reports of itself: health checks, progress, DV readiness and the recent duties. It signs and permits nothing.
+#pragma once
+
+#include <deque>
+#include <functional>
+
+#include "shared/validator/engine_checks.hpp"
+#include "shared/validator/recent_heads.hpp"
+#include "shared/validator/reports/outcome_checks.hpp"
+#include "shared/validator/reports/preview_watch.hpp"
+#include "shared/validator/reports/progress.hpp"
+#include "shared/validator/validator_watch.hpp"
+
+namespace holdfast::validator {
+
+class EngineReports {
+public:
+    struct Sources {
+        EngineSafety& safety;
+        RecentHeads& heads;
+        const ValidatorWatch& watch;
+        const distributed::DistributedNode* node;  // null unless the validators are distributed
+        std::function<bool()> on_duty;
+        // As in EngineHooks.
+        std::function<std::optional<HealthCheck>()> signers;
+        std::function<std::size_t()> unsignable_keys;
+    };
+
+    // The references must outlive the object.
+    EngineReports(const duties::DutyParts& duty_parts, protection::QuorumClient& quorum, EngineChecks::Parts parts,
+                  Sources sources);
+
+    [[nodiscard]] std::vector<HealthCheck> checks() const;
+    // For the comparison with the other instance.
+    [[nodiscard]] Progress progress() const;
+    [[nodiscard]] distributed::Readiness readiness() const;
+    [[nodiscard]] ExpectedRefusals expected_refusals() const { return preview_.expected(); }
+    // Of the last slots with duties, newest first, at most 64.
+    [[nodiscard]] const std::deque<duties::SlotReport>& recent() const { return recent_; }
+    // Of all other duties.
+    [[nodiscard]] const std::deque<duties::DutyReport>& recent_duties() const { return recent_duties_; }
+    [[nodiscard]] const std::optional<duties::SlotReport>& last_report() const { return last_report_; }
+    void on_report(const duties::SlotReport& report);
+    void on_duty_report(const duties::DutyReport& report);
+    void on_clock_set_back(Slot now);
+    [[nodiscard]] EngineChecks& dependencies() { return checks_; }
+    // Until cancelled.
+    Task<void> run() { return preview_.run(); }
+
+private:
+    EngineChecks::Parts parts_;
+    Sources sources_;
+    EngineChecks checks_{parts_};
+    OutcomeChecks outcomes_{parts_.nodes.spec().slots_per_epoch()};
+    PreviewWatch preview_;
+    std::optional<duties::SlotReport> last_report_;
+    std::deque<duties::SlotReport> recent_;
+    std::deque<duties::DutyReport> recent_duties_;
+
+    void remember(const duties::SlotReport& report);
+    [[nodiscard]] HealthCheck check_preparation() const;
+    [[nodiscard]] HealthCheck check_cluster(std::optional<WallTime> own_wait) const;
+    [[nodiscard]] Epoch current_epoch() const { return parts_.nodes.spec().epoch_of(parts_.slots.slot_at(parts_.clock.now())); }
+};
+
+}  // namespace holdfast::validator
