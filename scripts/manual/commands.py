@@ -1,4 +1,5 @@
 """Generates reference/commands.md from the --help of every program and subcommand."""
+import collections
 import dataclasses
 import pathlib
 import re
@@ -7,11 +8,12 @@ from collections.abc import Iterator
 
 import man_page
 
-from .pages import ROOT, GenerationError, capitalize, escape, table
+from .pages import ROOT, GenerationError, capitalize, escape
 
 PAGE = ROOT / "docs/reference/commands.md"
 # The introduction mentions these once.
 UNIVERSAL_FLAGS = {"--help", "--version"}
+EXAMPLES = r"(?m)^Examples?\b.*:\n(?:(?: .*)?\n)*"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -41,6 +43,8 @@ def programs() -> list[str]:
 
 def parse_option(entry: str, text: str) -> Option:
     flags, _, value = entry.partition(" ")
+    if not text and value.startswith("TEXT "):  # CLI11 leaves only one space after a name that fills its column
+        value, _, text = value.partition(" ")
     # holdfast-sim prints CLI11's notation: TYPE:CONSTRAINT=DEFAULT Excludes: FLAG.
     if cli11 := re.fullmatch(r"(TEXT|U?INT|FLOAT)(?::([^=]+?))?(?:=(\S+))?(?: (?:Excludes|Needs): .*)?", value):
         value, constraint, default = cli11.groups()
@@ -74,24 +78,38 @@ def read_commands(directory: pathlib.Path) -> list[Command]:
     return [command for program in programs() for command in walk(program)]
 
 
-def link(name: str) -> str:
-    return f"[`{name}`](#{name.replace(' ', '-')})"
+def link(name: str, text: str = "") -> str:
+    return f"[`{text or name}`](#{name.replace(' ', '-')})"
 
 
-def section(command: Command) -> Iterator[str]:
+def option_list(command: Command, described_at: dict[Option, str]) -> str:
+    """The command's own options, then the names of those that another section describes."""
+    by_section = collections.defaultdict(list)
+    for option in command.options:
+        if option.flag not in UNIVERSAL_FLAGS:
+            by_section[described_at[option]].append(option)
+    own = [f"- `{f'{option.flag} {option.value}'.strip()}`: {escape(option.text)}" for option in by_section.pop(command.name, [])]
+    shared = [f"- As for {link(name)}: " + ", ".join(f"`{option.flag}`" for option in options)
+              for name, options in by_section.items()]
+    return "\n".join(own + shared)
+
+
+def section(command: Command, described_at: dict[Option, str]) -> Iterator[str]:
     yield f"{'#' * (2 + command.name.count(' '))} {command.name}"
     yield escape(capitalize(command.summary)) + ("" if command.summary.endswith((".", "?")) else ".")
-    yield f"```text\n{command.usage}\n```"
+    if command.usage.removeprefix(command.name).strip() not in ("[OPTIONS]", "COMMAND [OPTIONS]"):
+        yield f"`{command.usage}`"
     if command.subcommands:
-        yield table(["Command", "Description"],
-                    ([link(f"{command.name} {name}"), escape(text)] for name, text in command.subcommands.items()))
-    if options := [option for option in command.options if option.flag not in UNIVERSAL_FLAGS]:
-        yield table(["Option", "Value", "Description"],
-                    ([f"`{option.flag}`", escape(option.value), escape(option.text)] for option in options))
-    if command.notes:
-        yield f"```text\n{command.notes}\n```"
+        yield "Subcommands: " + ", ".join(link(f"{command.name} {name}", name) for name in command.subcommands)
+    yield option_list(command, described_at)
+    yield escape(re.sub(EXAMPLES, "", command.notes + "\n").strip())
 
 
 def render(commands: list[Command]) -> str:
-    index = "\n".join(f"- {link(command.name)}" for command in commands if " " not in command.name)
-    return "\n\n".join([index, *(block for command in commands for block in section(command))])
+    described_at: dict[Option, str] = {}
+    # The primary comes first, because `holdfast run` and the secondary take their options from it.
+    for command in sorted(commands, key=lambda command: command.name != "holdfast-primary"):
+        for option in command.options:
+            described_at.setdefault(option, command.name)
+    index = "Programs: " + ", ".join(link(command.name) for command in commands if " " not in command.name)
+    return "\n\n".join([index, *(block for command in commands for block in section(command, described_at) if block)])

@@ -6,7 +6,7 @@ import dataclasses
 import re
 from collections.abc import Iterator
 
-from .pages import ROOT, GenerationError, capitalize, escape, table
+from .pages import ROOT, GenerationError, capitalize, escape
 
 PAGE = ROOT / "docs/reference/metrics.md"
 SOURCE_DIRECTORIES = ["cli", "extras", "healthcheck", "instance", "primary", "protector", "secondary", "shared"]
@@ -16,7 +16,7 @@ CERTIFICATES = "shared/net/certificate_watch.cpp"
 @dataclasses.dataclass(frozen=True)
 class Section:
     program: str
-    title: str  # empty if the program has only one table
+    title: str  # empty if the program has only one list
     paths: tuple[str, ...]  # prefixes of the files that register its metrics
     certificates: tuple[str, ...] = ()  # the name prefixes that it passes to CertificateWatch
 
@@ -154,6 +154,11 @@ def read_metrics() -> dict[Section, list[Metric]]:
     return {section: sorted(metrics) for section, metrics in found.items()}
 
 
+def list_item(metric: Metric) -> str:
+    labels = "{" + ",".join(metric.labels) + "}" if metric.labels else ""
+    return f"- `{metric.name}{labels}` ({metric.type}): {escape(capitalize(metric.help))}"
+
+
 def render(sections: dict[Section, list[Metric]]) -> str:
     blocks: list[str] = []
     for section, metrics in sections.items():
@@ -161,8 +166,5 @@ def render(sections: dict[Section, list[Metric]]) -> str:
             blocks.append(f"## {section.program}")
         if section.title:
             blocks.append(f"### {section.title}")
-        blocks.append(table(["Metric", "Type", "Labels", "Description"], (
-            [f"`{metric.name}`", metric.type, ", ".join(f"`{label}`" for label in metric.labels),
-             escape(capitalize(metric.help))]
-            for metric in metrics)))
+        blocks.append("\n".join(map(list_item, metrics)))
     return "\n\n".join(blocks)

@@ -78,6 +78,12 @@ class Commands(unittest.TestCase):
 
 
 class Formatting(unittest.TestCase):
+    def test_only_identical_options_are_shared(self) -> None:
+        page = commands.render([commands.Command(name, "", "", [commands.Option("--wait", "TIME", text)], {}, "")
+                                for name, text in (("a", "default: 1s"), ("b", "default: 1s"), ("c", "default: 2s"))])
+        self.assertEqual(["- `--wait TIME`: default: 1s", "- As for [`a`](#a): `--wait`", "- `--wait TIME`: default: 2s"],
+                         [line for line in page.splitlines() if line.startswith("-")])
+
     def test_help_text_is_escaped(self):
         self.assertEqual(r"A\|B &lt;x> \[\[y\]\] \* `[z]` <code>a&#124;b</code>", escape("A|B <x> [[y]] * `[z]` `a|b`"))
 

@@ -24,7 +24,7 @@ def rules():
 
 def known_metrics():
     """The metrics in the generated reference, and those that the rules record."""
-    exposed = re.findall(r"(?m)^\| `(\w+)` \| (?:counter|gauge|histogram) \|", (ROOT / "docs/reference/metrics.md").read_text())
+    exposed = re.findall(r"(?m)^- `(\w+)\S* \((?:counter|gauge|histogram)\)", (ROOT / "docs/reference/metrics.md").read_text())
     return {*exposed, *(rule["record"] for rule in rules() if "record" in rule), "up", "ALERTS"}
 
 
