@@ -26,7 +26,6 @@ nav:
       - operate/exits.md
       - operate/upgrade.md
       - operate/monitoring.md
-      - operate/troubleshooting.md
       - operate/recovery.md
       - operate/alerts.md
   - Integrate:
@@ -57,9 +56,6 @@ nav:
       - reference/validators.md
       - reference/earnings.md
       - reference/status.md
-      - reference/symptoms.md
-      - reference/stops.md
-      - reference/missed-duties.md
       - reference/metrics.md
       - reference/http-api.md
       - reference/protector-cluster.md

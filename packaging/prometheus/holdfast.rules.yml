@@ -36,7 +36,7 @@ groups:
       # The instances that are on duty.
       - record: holdfast:on_duty
         expr: max by (pair, instance) (ha_state{state=~"on_duty|draining|yielding"}) == 1
-      # Failing checks that report a stop (reference/stops.md) without an alert of its own. A standby's count only if they
+      # Failing checks that report a stop (operate/alerts.md) without an alert of its own. A standby's count only if they
       # concern the pair.
       - record: holdfast:stopped
         expr: |

@@ -1,11 +1,11 @@
-"""Generates reference/stops.md from the table in shared/health/checks.cpp."""
+"""Generates the tables of checks and stops in operate/alerts.md from shared/health/checks.cpp."""
 import dataclasses
 import re
 
 from .metrics import arguments, string_value
 from .pages import ROOT, escape, table
 
-PAGE = ROOT / "docs/reference/stops.md"
+PAGE = ROOT / "docs/operate/alerts.md"
 SOURCE = ROOT / "shared/health/checks.cpp"
 NEEDS_OPERATOR = {"kTime": "no", "kCause": "if the cause lasts", "kOperator": "yes", "kStart": "yes"}
 CLASSES = {"kUnable": "unable", "kSafetyStop": "safety stop"}
@@ -67,7 +67,7 @@ def read_stops() -> list[Stop]:
 
 
 def alert_link(alert: str) -> str:
-    return f"[{alert}](../operate/alerts.md#{alert.lower()})"
+    return f"[{alert}](#{alert.lower()})"
 
 
 def render() -> str:
@@ -77,4 +77,4 @@ def render() -> str:
     stops = table(["Stop", "Trigger", "Needs an operator", "Check"], (
         [stop.name, escape(stop.trigger) + (f" {escape(stop.exit)} Alert: {alert_link(stop.alert)}." if stop.exit else ""),
          NEEDS_OPERATOR[stop.end], f"`{stop.check}`"] for stop in read_stops()))
-    return f"## Health checks\n\n{checks.rstrip()}\n\n## Stops\n\n{stops}"
+    return f"{checks.rstrip()}\n\n## Stops\n\n{stops}"

@@ -1,4 +1,4 @@
-// Why a duty was missed: one table for logs, metrics and docs/reference/missed-duties.md (a test compares).
+// Why a duty was missed: one table for logs, metrics and docs/operate/alerts.md (a test compares).
 #pragma once
 
 #include <span>

@@ -1,4 +1,4 @@
-// Which duty can be missed for which reasons: so that metrics show them as 0, and for docs/reference/missed-duties.md (a test
+// Which duty can be missed for which reasons: so that metrics show them as 0, and for docs/operate/alerts.md (a test
 // compares).
 #pragma once
 

@@ -66,6 +66,12 @@ class Pages(unittest.TestCase):
                     wrong.append(f"{page.relative_to(ROOT)}: {link}")
         self.assertEqual([], wrong)
 
+    def test_released_links_resolve(self) -> None:
+        for link in re.findall(r"(?m)^[^#\n].*", (ROOT / "tests/docs/released_links.txt").read_text()):
+            path, _, anchor = link.partition("#")
+            with self.subTest(link=link):
+                self.assertIn(anchor, {"", *anchors(ROOT / "docs" / path)})
+
     def test_flags_are_known(self):
         known = set(FOREIGN)
         for source in tracked("*.cpp", "*.hpp", "*.py", "scripts/*"):

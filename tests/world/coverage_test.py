@@ -6,9 +6,9 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
-PAGES = ("operate/fees-builders", "operate/keys", "operate/pair", "operate/recovery", "operate/troubleshooting",
+PAGES = ("operate/fees-builders", "operate/keys", "operate/pair", "operate/recovery", "operate/alerts",
          "reference/key-folders", "reference/keymanager-api", "reference/proposer-settings", "reference/protector-cluster",
-         "reference/status", "reference/symptoms")
+         "reference/status")
 RULES = {"quorum": "shared/protection/rules.hpp", "safety": "shared/signing/safety_rule.hpp",
          "failover": "healthcheck/failover_rule.hpp"}
 

@@ -12,8 +12,8 @@ namespace holdfast::duties {
 namespace {
 
 TEST(MissedReasons, EachHasItsOwnCodeAndTheDocumentListsIt) {
-    std::ifstream file{HOLDFAST_SOURCE_DIR "/docs/reference/missed-duties.md"};
-    ASSERT_TRUE(file) << "docs/reference/missed-duties.md";
+    std::ifstream file{HOLDFAST_SOURCE_DIR "/docs/operate/alerts.md"};
+    ASSERT_TRUE(file) << "docs/operate/alerts.md";
     std::stringstream text;
     text << file.rdbuf();
     std::set<std::string_view> codes;

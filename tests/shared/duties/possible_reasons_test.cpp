@@ -1,4 +1,4 @@
-// docs/reference/missed-duties.md says which duty knows which reasons.
+// docs/operate/alerts.md says which duty knows which reasons.
 #include "shared/duties/possible_reasons.hpp"
 
 #include <gtest/gtest.h>
@@ -11,7 +11,7 @@ namespace holdfast::duties {
 namespace {
 
 TEST(PossibleReasons, TheDocumentSaysTheSame) {
-    std::ifstream file{HOLDFAST_SOURCE_DIR "/docs/reference/missed-duties.md"};
+    std::ifstream file{HOLDFAST_SOURCE_DIR "/docs/operate/alerts.md"};
     ASSERT_TRUE(file);
     std::set<std::string> lines;
     for (std::string line; std::getline(file, line);) lines.insert(line);
