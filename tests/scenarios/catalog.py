@@ -89,7 +89,7 @@ def quorum_speed(figures: Figures) -> str:
 
 
 def quorum_overload(figures: Figures) -> str:
-    return table("Load | p50 / p99, ms", [(load, ms(one["p50_ms"], one["p99_ms"])) for load, one in figures["measured"].items()])
+    return table("Load | p50 / p99, ms", [(load.replace("_", " "), ms(one["p50_ms"], one["p99_ms"])) for load, one in figures["measured"].items()])
 
 
 def signer_speed(figures: Figures) -> str:
@@ -135,20 +135,55 @@ def distributed_clients(figures: Figures) -> str:
     return table("Phase | Slots | Missed duties", [(part["name"], part["slots"], part["missed"]) for part in figures["stretches"]])
 
 
-def steps(figures: Figures) -> str:
-    """For runs whose result is one flat object per step."""
-    return table("Step | Figures", [(name, ", ".join(f"{key.replace('_', ' ')}: {value}" for key, value in step.items()
-                                                      if key not in ("holds", "version") and not isinstance(value, list | dict)))
-                                    for name, step in figures.items() if isinstance(step, dict)])
+def steps_with(key: str, figures: Figures) -> dict[str, Figures]:
+    return {name: step for name, step in figures.items() if isinstance(step, dict) and key in step}
+
+
+def package(figures: Figures) -> str:
+    return ("Installation took {install[seconds]} s, setup {setup[seconds]} s, the upgrade {upgrade[seconds]} s and growth "
+            "{grown[seconds]} s. The single machine missed {attestations[missed]} of {attestations[due]} attestations, and the pair "
+            "{attestations of the pair[missed]} of {attestations of the pair[due]}. Duty resumed {primary} s after a kill of the "
+            "sole instance, {protector} s after one of its protector, and {primary killed[secondary_on_duty_after_seconds]} s after "
+            "one of the pair's primary. systemd rates the units' exposure at most {exposure} of 10.").format(
+                **figures, exposure=max(figures["security"].values()),
+                **{unit: figures[f"killed holdfast-{unit}.service"]["on_duty_after_seconds"] for unit in ("primary", "protector")})
+
+
+def witness(figures: Figures) -> str:
+    back = max(step["slots_after_boot"] for step in steps_with("slots_after_boot", figures).values())
+    rejoin = max(step["seconds"] for name, step in figures.items() if name.endswith(" rejoined"))
+    return (f"{figures['attestations']['missed']} of {figures['attestations']['due']} attestations were missed. Each machine was back "
+            f"within {back} slots of its boot, and a rejoin took at most {rejoin} s.")
+
+
+def jobs(figures: Figures) -> str:
+    return table("Job | Slots | Missed duties of all kinds",
+                 [(name, step["slots"], step["misses"]) for name, step in steps_with("misses", figures).items()])
+
+
+def outages(figures: Figures) -> str:
+    return table("Phase | Takeovers | Attestations | Blocks", [(name, step.get("moves", ""), step["attestations"], step["blocks"])
+                                                              for name, step in steps_with("blocks", figures).items()])
+
+
+def release(figures: Figures) -> str:
+    return table("File | Included attestations", [(name + (", emulated" if step.get("emulated") else ""), step["included"])
+                                                  for name, step in steps_with("included", figures).items()])
 
 
 def fault_costs(figures: Figures) -> str:
+    """Faults with the same costs share a row."""
     def cell(run: Figures | None, who: str) -> str:
-        return "failed" if run is None else " / ".join(map(str, run[who])) if any(run[who]) else "0"
+        return "failed" if run is None else "/".join(map(str, run[who])) if any(run[who]) else "0"
 
-    return table("Fault | Pair | Plain client | Pair, no finality | Plain client, no finality",
-                 [(row["fault"], *(cell(row[chain], who) for chain in ("with_finality", "without_finality") for who in ("pair", "plain")))
-                  for row in figures["faults"]])
+    groups: dict[tuple[str, ...], dict[str, list[str]]] = {}
+    for row in figures["faults"]:
+        costs = tuple(cell(row[chain], who) for chain in ("with_finality", "without_finality") for who in ("pair", "plain"))
+        fault, _, machine = row["fault"].partition(": ")
+        groups.setdefault(costs, {}).setdefault(machine, []).append(fault.lower())
+    return table("Faults by machine | Pair | Plain client | Pair, no finality | Plain client, no finality",
+                 [(" ".join(f"**{machine.capitalize()}:** {', '.join(faults)}." for machine, faults in machines.items()), *costs)
+                  for costs, machines in groups.items()])
 
 
 SEEDS = sentence("{failed} of {scenarios:,} scenarios failed.")
@@ -192,14 +227,15 @@ PROOFS = [
     Proof("charon", sentence("Behind Charon: {behind_charon[attestations][0]} attestations in {behind_charon[slots]} slots. After the move: "
                              "{moved[attestations][0]} in {moved[slots]}. The move took {move_slots} slots."),
           namespaces=True, third_party="Charon (--charon COMMAND)"),
-    Proof("package", steps, namespaces=True),
-    Proof("witness", steps, "--archives", namespaces=True),
-    Proof("routine", steps, namespaces=True),
-    Proof("planned", steps, namespaces=True),
-    Proof("outages", steps, namespaces=True),
+    Proof("package", package, namespaces=True),
+    Proof("witness", witness, "--archives", namespaces=True),
+    Proof("routine", jobs, namespaces=True),
+    Proof("planned", jobs, namespaces=True),
+    Proof("outages", outages, namespaces=True),
     Proof("units", sentence("{missed} of {due} attestations were missed."), namespaces=True),
-    Proof("release", steps, namespaces=True),
-    Proof("containers", steps, namespaces=True, tools=["docker-compose"]),
+    Proof("release", release, namespaces=True),
+    Proof("containers", sentence("The chain included {single[included]} attestations of the single service, and {pair[included]} of the pair's "
+                                 "{pair[attestations]}."), namespaces=True, tools=["docker-compose"]),
     Proof("kubernetes", sentence("Kubernetes {kubernetes}: {included} of {attestations} attestations were included."),
           namespaces=True, tools=KUBERNETES_TOOLS),
     Proof("followers", followers, "--rounds 3", namespaces=True),
