@@ -12,7 +12,7 @@ from .pages import ROOT, GenerationError, capitalize, escape
 
 PAGE = ROOT / "docs/reference/commands.md"
 # The introduction mentions these once.
-UNIVERSAL_FLAGS = {"--help", "--version"}
+UNIVERSAL_FLAGS = {"--config", "--help", "--version"}
 EXAMPLES = r"(?m)^Examples?\b.*:\n(?:(?: .*)?\n)*"
 
 
@@ -102,7 +102,7 @@ def section(command: Command, described_at: dict[Option, str]) -> Iterator[str]:
     if command.subcommands:
         yield "Subcommands: " + ", ".join(link(f"{command.name} {name}", name) for name in command.subcommands)
     yield option_list(command, described_at)
-    yield escape(re.sub(EXAMPLES, "", command.notes + "\n").strip())
+    yield escape(re.sub(EXAMPLES, "", command.notes + "\n").replace(", 2 usage error.", ".").strip())
 
 
 def render(commands: list[Command]) -> str:

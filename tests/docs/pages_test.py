@@ -95,7 +95,10 @@ class Pages(unittest.TestCase):
                               for found in DEVELOPMENT_DETAIL.findall(page.read_text())])
 
     def test_start_and_operate_stay_short(self):
-        self.assertLessEqual(sum(len(page.read_text().split()) for page in TASK_MANUAL), 10_500)
+        self.assertLessEqual(sum(len(page.read_text().split()) for page in TASK_MANUAL if page.name != "alerts.md"), 7_000)
+
+    def test_the_manual_stays_short(self) -> None:
+        self.assertLessEqual(sum(len(page.read_text().split()) for page in tracked("docs/*.md")), 90_000)
 
     def test_development_details_are_recognized(self):
         for text in ("since `46d078f`", "0.2.0+46d078f", "PairTest", "Status.DocsNameEveryField", "test_exit", "scripts/prove"):
