@@ -14,6 +14,8 @@ PAGE = ROOT / "docs/reference/commands.md"
 # The introduction mentions these once.
 UNIVERSAL_FLAGS = {"--config", "--help", "--version"}
 EXAMPLES = r"(?m)^Examples?\b.*:\n(?:(?: .*)?\n)*"
+# Options that many commands take together, each with a command that has no others.
+OPTION_GROUPS = {"Protector options": "holdfast protection check", "Instance options": "holdfast resume"}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -79,37 +81,62 @@ def read_commands(directory: pathlib.Path) -> list[Command]:
 
 
 def link(name: str, text: str = "") -> str:
-    return f"[`{text or name}`](#{name.replace(' ', '-')})"
+    label = f"the {name.lower()}" if name in OPTION_GROUPS else f"`{text or name}`"
+    return f"[{label}](#{name.lower().replace(' ', '-')})"
 
 
-def option_list(command: Command, described_at: dict[Option, str]) -> str:
+def specific_options(command: Command) -> list[Option]:
+    return [option for option in command.options if option.flag not in UNIVERSAL_FLAGS]
+
+
+def inherited(command: Command, bases: list[Command]) -> tuple[list[str], list[Option]]:
+    """A list item for the first base that shares over two thirds of its options with the command, and the remaining options."""
+    options = specific_options(command)
+    for base in bases:
+        missing = [option.flag for option in specific_options(base) if option not in options]
+        if base is command or 3 * len(missing) >= len(specific_options(base)):
+            continue
+        absent = ", ".join(f"`{flag}`" for flag in missing if all(option.flag != flag for option in options))
+        name = link(base.name) if base.name in OPTION_GROUPS else f"the options of {link(base.name)}"
+        item = f"- All {name}" + (f", except {absent}" if absent else "")
+        return [item], [option for option in options if option not in base.options]
+    return [], options
+
+
+def option_list(command: Command, described_at: dict[Option, str], bases: list[Command]) -> str:
     """The command's own options, then the names of those that another section describes."""
+    base_item, options = inherited(command, bases)
     by_section = collections.defaultdict(list)
-    for option in command.options:
-        if option.flag not in UNIVERSAL_FLAGS:
-            by_section[described_at[option]].append(option)
+    for option in options:
+        by_section[described_at[option]].append(option)
     own = [f"- `{f'{option.flag} {option.value}'.strip()}`: {escape(option.text)}" for option in by_section.pop(command.name, [])]
     shared = [f"- As for {link(name)}: " + ", ".join(f"`{option.flag}`" for option in options)
               for name, options in by_section.items()]
-    return "\n".join(own + shared)
+    return "\n".join(own + shared + base_item)
 
 
-def section(command: Command, described_at: dict[Option, str]) -> Iterator[str]:
+def section(command: Command, described_at: dict[Option, str], bases: list[Command]) -> Iterator[str]:
     yield f"{'#' * (2 + command.name.count(' '))} {command.name}"
     yield escape(capitalize(command.summary)) + ("" if command.summary.endswith((".", "?")) else ".")
     if command.usage.removeprefix(command.name).strip() not in ("[OPTIONS]", "COMMAND [OPTIONS]"):
         yield f"`{command.usage}`"
     if command.subcommands:
         yield "Subcommands: " + ", ".join(link(f"{command.name} {name}", name) for name in command.subcommands)
-    yield option_list(command, described_at)
+    yield option_list(command, described_at, bases)
     yield escape(re.sub(EXAMPLES, "", command.notes + "\n").replace(", 2 usage error.", ".").strip())
 
 
 def render(commands: list[Command]) -> str:
+    by_name = {command.name: command for command in commands}
+    groups = [dataclasses.replace(by_name[example], name=name) for name, example in OPTION_GROUPS.items()]
+    # `holdfast run` and the secondary take their options from the primary.
+    bases = [by_name["holdfast-primary"], *groups]
     described_at: dict[Option, str] = {}
-    # The primary comes first, because `holdfast run` and the secondary take their options from it.
-    for command in sorted(commands, key=lambda command: command.name != "holdfast-primary"):
+    for command in bases + commands:
         for option in command.options:
             described_at.setdefault(option, command.name)
-    index = "Programs: " + ", ".join(link(command.name) for command in commands if " " not in command.name)
-    return "\n\n".join([index, *(block for command in commands for block in section(command, described_at) if block)])
+    blocks = ["Programs: " + ", ".join(link(command.name) for command in commands if " " not in command.name)]
+    for group in groups:
+        blocks += [f"## {group.name}", option_list(group, described_at, [])]
+    blocks += [block for command in commands for block in section(command, described_at, bases) if block]
+    return "\n\n".join(blocks)
