@@ -109,7 +109,8 @@ def option_list(command: Command, described_at: dict[Option, str], bases: list[C
     by_section = collections.defaultdict(list)
     for option in options:
         by_section[described_at[option]].append(option)
-    own = [f"- `{f'{option.flag} {option.value}'.strip()}`: {escape(option.text)}" for option in by_section.pop(command.name, [])]
+    own = [f"- `{f'{option.flag} {option.value}'.strip()}`: {escape(option.text)}"
+           for option in by_section.pop(command.name, [])]
     shared = [f"- As for {link(name)}: " + ", ".join(f"`{option.flag}`" for option in options)
               for name, options in by_section.items()]
     return "\n".join(own + shared + base_item)
@@ -127,10 +128,10 @@ def section(command: Command, described_at: dict[Option, str], bases: list[Comma
 
 
 def render(commands: list[Command]) -> str:
-    by_name = {command.name: command for command in commands}
-    groups = [dataclasses.replace(by_name[example], name=name) for name, example in OPTION_GROUPS.items()]
+    groups = [dataclasses.replace(command, name=name) for name, example in OPTION_GROUPS.items()
+              for command in commands if command.name == example]
     # `holdfast run` and the secondary take their options from the primary.
-    bases = [by_name["holdfast-primary"], *groups]
+    bases = [command for command in commands if command.name == "holdfast-primary"] + groups
     described_at: dict[Option, str] = {}
     for command in bases + commands:
         for option in command.options:

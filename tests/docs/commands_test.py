@@ -78,6 +78,12 @@ class Commands(unittest.TestCase):
 
 
 class Formatting(unittest.TestCase):
+    def test_a_missing_option_of_a_group_is_named(self) -> None:
+        options = [commands.Option(f"--{letter}", "", letter) for letter in "abcd"]
+        page = commands.render([commands.Command("holdfast resume", "", "", options, {}, ""),
+                                commands.Command("holdfast other", "", "", options[1:], {}, "")])
+        self.assertTrue(page.endswith("- All [the instance options](#instance-options), except `--a`"), page)
+
     def test_only_identical_options_are_shared(self) -> None:
         page = commands.render([commands.Command(name, "", "", [commands.Option("--wait", "TIME", text)], {}, "")
                                 for name, text in (("a", "default: 1s"), ("b", "default: 1s"), ("c", "default: 2s"))])
