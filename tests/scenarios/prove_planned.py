@@ -26,7 +26,7 @@ NOTIFIED_WITHIN = 75  # seconds
 class Planned(Routine):
     def go(self) -> dict[str, Any]:
         self._slots = {}
-        self._install()
+        self._install(others=3 * self._options.validators)  # they justify the chain until ours sign
         self._lay_out_keys()
         with Receiver(OUTSIDE) as receiver:
             with self._step("migration"):

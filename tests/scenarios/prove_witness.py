@@ -85,14 +85,17 @@ class Proof:
         self._problems: list[str] = []
         self._outages: dict[str, range] = {}
 
-    def _install(self, *chain_options: str) -> None:
+    def _install(self, *chain_options: str, others: int = 0) -> None:
         """Installs the packages, starts the chain, and gives its keys to the user of the first machine."""
         rig = self._rig
         for machine in self._machines.values():
             rig.apt("update", machine=machine)
             rig.apt("install", "holdfast-protector" if machine is self._witness else "holdfast", machine=machine)
         add_users([self._primary, self._secondary, self._witness])
-        rig.start_chain(self._options.slot_ms, self._options.validators, chain_options)
+        ours = self._options.validators
+        if others:
+            chain_options += ("--keys", f"0:{ours}", "--attest-rest", f"{ours}:{others}")
+        rig.start_chain(self._options.slot_ms, ours + others, chain_options)
         self._primary.must("sh", "-c", f"mv {VALIDATOR_KEYS} {HOME} && chown -R {USER}: {HOME}")
 
     def go(self) -> dict[str, Any]:

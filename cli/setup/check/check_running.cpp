@@ -58,7 +58,7 @@ void report_protector(const Layout& layout, const ProtectorProbe& probe, const p
     if (!probe.answer) return findings.fail(name + ": " + probe.problem, unreachable_advice(layout, probe, own, services));
     if (!probe.available()) {
         const std::string why = probe.answer->detail.empty() ? "" : ": " + probe.answer->detail;
-        if (probe.answer->state == "rejoining")
+        if (probe.answer->state == "rejoining" && !probe.answer->locked_out)
             return findings.note(name + " is syncing slashing protection, and will become available automatically" + why);
         return findings.fail(name + " is not available; its state is " + probe.answer->state + why,
                              "`holdfast protection status` shows when it will be available, or what it needs");
