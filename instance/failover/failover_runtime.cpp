@@ -57,10 +57,18 @@ void FailoverRuntime::on_primary_polled(const healthcheck::PolledAnswer& answer)
 }
 
 Task<Result<std::string>> FailoverRuntime::command(healthcheck::CommandRequest request) {
+    const bool sets_pause = !request.version && (request.command == healthcheck::Command::kPause ||
+                                                 request.command == healthcheck::Command::kResume);
     Result<std::string> said = co_await commands_->run(std::move(request));
     co_await orders_file_.wait_until_saved();
     if (said && !orders_file_.problem().empty())
         said.value() += "; not saved yet, so a restart would undo it: " + orders_file_.problem();
+    // The operator may shut this machine down next. Only the secondary's polls tell it of the change.
+    const Duration polls = 2 * deps_.settings.failover_times().poll_interval;
+    const bool is_polled = deps_.peer_report.redundancy != healthcheck::Redundancy::kUnknown &&
+                           deps_.clock.steady() - deps_.peer_report.received < 2 * polls;
+    if (said && sets_pause && !peer_ && is_polled)
+        co_await sleep_for(deps_.clock, std::min<Duration>(polls, std::chrono::seconds{2}));
     co_return said;
 }
 

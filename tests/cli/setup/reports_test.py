@@ -43,6 +43,13 @@ class Reports(PairTest):
         self.machines["secondary"].end(signal.SIGKILL)
         self.assertEqual(len(self.attested(self.next_epoch() + 3)), self.validators)
 
+    def test_a_pause_arrives_before_the_command_returns(self):
+        self.install()
+        self.begin_epoch()
+        self.instance("primary", "pause", "--for", "1h")
+        self.machines["primary"].end(signal.SIGKILL)
+        self.assertTrue(self.get("secondary", "/healthz")["paused"])
+
     def test_only_resume_ends_a_manual_failover(self):
         self.install()
         self.begin_epoch()
