@@ -167,7 +167,8 @@ void Membership::on_verdicts(const ethereum::AttestationData& data, const Bound&
 
 std::optional<Epoch> Membership::lagging_source() const {
     const bool recent = last_request_.target + 1 >= now().epoch && last_request_.target <= latest().epoch;
-    if (!recent || last_request_.source + 1 >= last_request_.target) return std::nullopt;
+    // No chain justifies an epoch before its epoch 3 begins.
+    if (!recent || last_request_.target < Epoch{3} || last_request_.source + 1 >= last_request_.target) return std::nullopt;
     return last_request_.source;
 }
 
