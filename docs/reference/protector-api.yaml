@@ -236,6 +236,31 @@ paths:
       operationId: getHeartbeats
       summary: List heartbeats
       description: For instances.
+      x-roles: [instance]
+      x-any-time: true
+      parameters:
+        - $ref: '#/components/parameters/Cluster'
+        - $ref: '#/components/parameters/Seen'
+      responses:
+        '200':
+          description: The last heartbeat of each instance, newest first
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/HeartbeatAnswer'
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '405':
+          $ref: '#/components/responses/WrongMethod'
+        '409':
+          $ref: '#/components/responses/Conflict'
+  /v1/instances:
+    get:
+      operationId: getInstances
+      summary: List the instances
+      description: The heartbeats, for `holdfast protection wait`.
       x-roles: [instance, member, operator]
       x-any-time: true
       parameters:

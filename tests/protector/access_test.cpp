@@ -59,15 +59,15 @@ TEST(Access, Instance) {
 }
 
 TEST(Access, Member_ReadsAllRecords) {
-    EXPECT_EQ(allowed("member/p1"), with({"GET /v1/heartbeats", "GET /v1/records", "GET /v1/records?target_epoch=3",
+    EXPECT_EQ(allowed("member/p1"), with({"GET /v1/records", "GET /v1/records?target_epoch=3",
                                           "GET /v1/records?x=1&pubkey=0x00", "POST /v1/peers", "GET /v1/records?halted=true"}));
 }
 
 TEST(Access, Operator) {
     EXPECT_EQ(allowed("operator/anna"),
-              with({"GET /v1/heartbeats", "POST /v1/halts", "DELETE /v1/halts", "POST /v1/validators", "GET /v1/interchange",
-                    "POST /v1/interchange", "POST /v1/check", "POST /v1/complete", "GET /v1/records?x=1&pubkey=0x00",
-                    "GET /v1/records?halted=true", "POST /v1/disputes", "POST /v1/halts/exchange"}));
+              with({"POST /v1/halts", "DELETE /v1/halts", "POST /v1/validators", "GET /v1/interchange", "POST /v1/interchange",
+                    "POST /v1/check", "POST /v1/complete", "GET /v1/records?x=1&pubkey=0x00", "GET /v1/records?halted=true",
+                    "POST /v1/disputes", "POST /v1/halts/exchange"}));
 }
 
 TEST(Access, NoRole_OnlyWhatIsForAll) {

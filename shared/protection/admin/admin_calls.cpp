@@ -212,7 +212,7 @@ AdminCall<std::set<std::string>> heard_instances_call() {
         }
         return success();
     };
-    return {{AdminRequest{.path = "/v1/heartbeats"}}, read};
+    return {{AdminRequest{.path = "/v1/instances"}}, read};
 }
 
 }  // namespace holdfast::protection
