@@ -63,6 +63,8 @@ Task<net::Reply> Service::answer_metrics(net::ServerRequest request) {
 }
 
 Service::Answer Service::perform(Question& question) {
+    // These end refusals. The next preview shows whether any is left.
+    if (question.route.call == Call::kComplete || question.route.call == Call::kEnrol) refusal_ = {};
     switch (question.route.call) {
         case Call::kAttestations: return attestations(question);
         case Call::kPreview: return preview(question);

@@ -194,7 +194,13 @@ Task<Preview> HttpQuorumClient::preview(ethereum::AttestationData data, std::vec
     const std::vector<MemberStatus> states = members();
     dissent_until_.clear();
     for (const std::size_t i : preview.dissenters) {
-        if (states[i].votes()) dissent_until_[i] = clock_.steady() + 2 * options_.cluster.chain.slot_duration;
+        const ChainIdentity& chain = options_.cluster.chain;
+        const auto passes = [&data](const Verdict& verdict) {
+            return verdict.yes() || ends_with_time(verdict, data.target.epoch);
+        };
+        const bool ends_now =
+            (data.slot.value + 1) % chain.slots_per_epoch == 0 && std::ranges::all_of(*(*responses)[i].verdicts, passes);
+        if (states[i].votes() && !ends_now) dissent_until_[i] = clock_.steady() + 2 * chain.slot_duration;
     }
     co_return preview;
 }

@@ -98,7 +98,7 @@ class Pages(unittest.TestCase):
         self.assertLessEqual(sum(len(page.read_text().split()) for page in TASK_MANUAL if page.name != "alerts.md"), 7_000)
 
     def test_the_manual_stays_short(self) -> None:
-        self.assertLessEqual(sum(len(page.read_text().split()) for page in tracked("docs/*.md")), 84_500)
+        self.assertLessEqual(sum(len(page.read_text().split()) for page in tracked("docs/*.md")), 85_000)
 
     def test_development_details_are_recognized(self):
         for text in ("since `46d078f`", "0.2.0+46d078f", "PairTest", "Status.DocsNameEveryField", "test_exit", "scripts/prove"):

@@ -168,7 +168,7 @@ TEST(StatusPage, ProblemsComeFirst) {
     const std::string text = text_of(content.html);
     EXPECT_THAT(text, HasSubstr("On duty, but too few protectors are available"));
     EXPECT_THAT(text, HasSubstr("Quorum latency no quorum 1 of 3 available"));
-    EXPECT_LT(text.find("1 of 3 vote, 2 are needed Nothing is signed without a quorum."), text.find("Instances"));
+    EXPECT_LT(text.find("1 of 3 vote, 2 are needed Run"), text.find("Instances"));
 }
 
 TEST(StatusPage, UntrustedTextIsEscaped) {
