@@ -101,6 +101,7 @@ std::unique_ptr<distributed::ClusterAgreement> EngineDuties::make_cluster(const 
         return known.is_slashable(key,
                                   {header.slot, ethereum::compute_signing_root(ethereum::ssz::hash_tree_root(header), domain)});
     };
+    hooks.attestation.on_conflict = [this](bool conflict) { conflicting_slots_ = conflict ? conflicting_slots_ + 1 : 0; };
     hooks.attestation_data = [this](Slot slot) { return attestation_.vote_of(slot); };
     return std::make_unique<distributed::ClusterAgreement>(parts, options.node->consensus(), options.proposal,
                                                            std::move(hooks));

@@ -98,6 +98,8 @@ public:
     [[nodiscard]] duties::AggregatorList aggregators(Epoch epoch) const { return proofs_.aggregators(epoch); }
     // A sentence for each kind of duty that is not known for this epoch, in the words of the beacon nodes.
     [[nodiscard]] std::vector<std::string> not_known() const;
+    // Of a DV node. One such slot may be due to an epoch's late first block.
+    [[nodiscard]] bool conflicts_with_peers() const { return conflicting_slots_ >= 2; }
     [[nodiscard]] bool in_haste() const { return attestation_.publisher().in_haste(); }
     [[nodiscard]] duties::AttestationDuty& attestation() { return attestation_; }
     [[nodiscard]] const duties::AttestationDuty& attestation() const { return attestation_; }
@@ -117,6 +119,7 @@ private:
     duties::AttesterDutiesService attester_duties_;
     duties::DutyOutlook outlook_;
     duties::DutyCrossCheck cross_check_;
+    std::size_t conflicting_slots_{0};
     KnownHeads heads_;
     duties::ExternalBuilders builders_;
     duties::ProposalDuty proposal_;

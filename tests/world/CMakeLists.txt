@@ -53,6 +53,7 @@ scenario_test(claim_after_resume --claims --replay "seed=11 installed=1 protecto
 scenario_test(claim_of_failover --claims --replay "seed=11 installed=1 protectors=3 cut-links:64@33+20")
 scenario_test(claim_of_protection_wait --claims --replay "seed=10 installed=1 protectors=3 cut-links:4@33+20")
 scenario_test(claim_of_advice --claims --replay "seed=17 installed=1 protectors=3 do-halt:0@32.5k3")
+scenario_test(claim_of_divided_peers --claims --clusters --replay 52)
 scenario_test(claim_of_restart --claims --replay "seed=79 installed=1 protectors=3 cut-links:64@33+20")
 scenario_test(takeover_times --takeovers 2)
 foreach(list pairs clusters)

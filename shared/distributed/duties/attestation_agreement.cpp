@@ -88,6 +88,7 @@ Task<ConsensusOutcome> AttestationAgreement::agree(std::shared_ptr<ConsensusRun>
     }
     const std::optional<Octets> value = co_await consensus_.await_decision(id, run->end());
     if (candidate == nullptr) co_return ours;
+    if (!value) hooks_.on_conflict(refused.has_value());
     if (!value && slashable) {
         co_return GaveUp{MissedReason::kLockedOut,
                          describe_checkpoints(candidate->data) + " would be slashable with the last attestations"};
@@ -108,6 +109,7 @@ Task<ConsensusOutcome> AttestationAgreement::agree(std::shared_ptr<ConsensusRun>
     while (!supported() && cache.confirms_source(data) && parts_.clock.steady() + kTargetPoll < run->end()) {
         co_await sleep_for(parts_.clock, kTargetPoll);
     }
+    hooks_.on_conflict(!supported());
     if (!supported()) {
         co_return GaveUp{MissedReason::kNoAgreement,
                          "not signed: the peers decided on " + describe_difference(data, candidate->data)};

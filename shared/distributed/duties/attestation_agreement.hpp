@@ -34,6 +34,8 @@ struct AttestationHooks {
     std::function<Task<void>(ethereum::AttestationData)> attest_late;
     // For every share that is due, by the records that this node knows.
     std::function<bool(const ethereum::AttestationData&)> is_slashable;
+    // Once a slot: whether different checkpoints of the peers prevented the attestation.
+    std::function<void(bool)> on_conflict;
 };
 
 class AttestationAgreement {
