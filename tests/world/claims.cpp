@@ -235,6 +235,21 @@ std::set<std::uint64_t> promised_keys(const ClaimTrial& trial, const Recording& 
     return keys;
 }
 
+// Then the duties go on there, and nothing can tell the instances that the branch is invalid.
+bool all_follow_invalid_branch(const ClaimTrial& trial) {
+    const Scenario& scenario = trial.scenario;
+    for (std::size_t instance = 0; instance < scenario.instances(); ++instance) {
+        const auto is_split = [&](std::size_t node) {
+            return scenario.find(FaultKind::kSplit, node, trial.time, trial.time) != nullptr;
+        };
+        const bool remains = !scenario.is_cluster() || (trial.stopped & bit_of(instance)) == 0;
+        if (remains &&
+            std::cmp_less(std::ranges::count_if(scenario.nodes_of(instance), is_split), scenario.threshold(instance)))
+            return false;
+    }
+    return true;
+}
+
 // Empty if the problem that `Action` named is gone.
 std::string remaining_problem(const Told& told) {
     const std::string action = text_in(part(told.status, "verdict"), "action");
@@ -263,6 +278,7 @@ std::string evaluate_claim(const ClaimTrial& trial, const Told& told, const Reco
         const std::string payment = judge_payments(Facts{complete, recording});
         if (payment.starts_with("paid: wrong fee recipient")) return failed + ", but " + payment;
     }
+    if (all_follow_invalid_branch(trial)) return "made, on an invalid branch that all follow";
     std::uint64_t first = slot_at(trial.time) + 1;
     const std::uint64_t end = first + kClaimObservedSlots;
     if (const Result<WallTime> stated = parse_time(text_in(part(status, "verdict"), "signing_from")))
