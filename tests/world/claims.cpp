@@ -4,6 +4,7 @@
 #include <array>
 #include <bit>
 #include <set>
+#include <sstream>
 
 #include "shared/base/json_tree.hpp"
 #include "shared/base/time_text.hpp"
@@ -150,7 +151,7 @@ std::string advised_command(const World& world, const ClaimTrial& trial, const J
         return "resume --socket " + (directory_of(world, world.instance_machine(trial.asked)) / "control.sock").string();
     if (std::ranges::any_of(trial.scenario.faults, [&trial](const Fault& fault) { return fault.end() > trial.time; }))
         return {};
-    if (names("holdfast protection lift")) return "protection lift --all" + claim_cluster_option(world);
+    if (names("holdfast protection lift")) return "protection halts" + claim_cluster_option(world);
     if (names("holdfast protection complete"))
         return "protection complete --all --nothing-missing" + claim_cluster_option(world);
     return {};
@@ -181,6 +182,15 @@ Task<void> read_claims(Shell& shell, const ClaimTrial& trial, Told& told) {
     const Shell::Output output = co_await shell.run(machine, command);
     told.command_passed = output.ok();
     if (told.advised.empty()) co_return;
+    if (command.starts_with("protection halts")) {
+        constexpr std::size_t kKeyLength = 98;
+        command = "protection lift --all" + claim_cluster_option(world);
+        co_await shell.run(machine, command);
+        command = "protection lift" + claim_cluster_option(world);
+        std::istringstream words{output.text};
+        for (std::string word; words >> word;) command += word.size() == kKeyLength && word.starts_with("0x") ? " " + word : "";
+        co_await shell.run(machine, command);
+    }
     co_await shell.wait(start_of(kClaimLostSlotsMax));
     told.later = co_await read_status(shell, trial);
 }
