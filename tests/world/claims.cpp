@@ -213,6 +213,10 @@ bool makes_claim(const ClaimTrial& trial, const Told& told) {
     switch (trial.claim) {
         case Claim::kNoAction: return verdict.isObject() && text_in(verdict, "action").empty();
         case Claim::kProtectorsReady:
+            // The operator may have chosen a quorum that needs every protector.
+            if (const Json::Value& all = part(status, "protectors");
+                all.isObject() && part(all, "members").size() <= number_in(all, "quorum"))
+                return false;
             // It says nothing of a failover, so the operator reboots no machine that is on duty.
             return told.command_passed && (trial.scenario.installed == 0 || trial.stopped != bit_of(trial.asked) ||
                                            (status.isObject() && !bool_in(status, "on_duty")));
