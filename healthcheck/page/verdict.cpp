@@ -117,6 +117,10 @@ VerdictLine failover_line(const StatusDocument& status) {
     std::string problem = redundancy_problem(health.redundancy, "this instance");
     if (problem.empty() && status.other) problem = redundancy_problem(status.other->redundancy, other);
     if (!problem.empty()) return {false, std::move(problem)};
+    for (const Check binds_both : {Check::kHalts, Check::kCheckpoints}) {
+        const CheckState* stop = find_failing(health.checks, binds_both);
+        if (stop != nullptr && !stop->partial) return {false, "NOT READY: " + check_summary(*stop)};
+    }
     return {true, "ready: " + (health.on_duty ? other : "this instance") + " can take over"};
 }
 
