@@ -152,7 +152,8 @@ std::string advised_command(const World& world, const ClaimTrial& trial, const J
     if (std::ranges::any_of(trial.scenario.faults, [&trial](const Fault& fault) { return fault.end() > trial.time; }))
         return {};
     if (names("holdfast protection lift")) return "protection halts" + claim_cluster_option(world);
-    if (names("holdfast protection complete"))
+    // That advice is for missing records. After a split, real ones lock the keys out.
+    if (names("holdfast protection complete") && trial.scenario.find(FaultKind::kSplit, Time{}, trial.time) == nullptr)
         return "protection complete --all --nothing-missing" + claim_cluster_option(world);
     return {};
 }
@@ -293,6 +294,12 @@ std::string evaluate_claim(const ClaimTrial& trial, const Told& told, const Reco
         if (payment.starts_with("paid: wrong fee recipient")) return failed + ", but " + payment;
     }
     if (all_follow_invalid_branch(trial)) return "made, on an invalid branch that all follow";
+    const bool only_reboots = trial.claim == Claim::kRestartSafe || trial.claim == Claim::kProtectorsReady;
+    if (only_reboots && text_in(part(status, "verdict"), "signing_text").starts_with("NO:"))
+        return "made, after signing had stopped";
+    const bool names_only_a_gap = text_in(part(status, "restart"), "sentence").find("instance") == std::string::npos;
+    if (trial.claim == Claim::kRestartSafe && trial.scenario.instances() > 1 && bool_in(status, "on_duty") && names_only_a_gap)
+        return "made, for a shorter time than the trial takes";
     std::uint64_t first = slot_at(trial.time) + 1;
     const std::uint64_t end = first + kClaimObservedSlots;
     if (const Result<WallTime> stated = parse_time(text_in(part(status, "verdict"), "signing_from")))
