@@ -98,13 +98,11 @@ void test_node(const NodeResponses& all, std::size_t node, Checklist& list) {
     std::string obstacles = "its release does not report them";
     if (reported->readiness) obstacles = reported->readiness->describe();
     list.add({name + ": beacon nodes, protectors and signer", obstacles});
-    list.add({name + ": links to its peers", first_problem(all, [&all, node](const NodesView& view) -> std::string {
+    list.add({name + ": links to its peers", first_problem(all, [node](const NodesView& view) -> std::string {
                   const distributed::NodeView& seen = view.nodes[node];
                   if (std::string mismatch = distributed::mismatch_of(view, node); !mismatch.empty()) return mismatch;
-                  const std::optional<NodesView>& other = all[node].view;
-                  if (other && seen.heard && !seen.reached && !other->nodes[view.me].reached)
-                      return "neither can connect to the other, so they depend on a third node";
-                  return seen.doubled || !seen.heard || !view.receives(node) ? view.obstacle(node) : "";
+                  return seen.doubled || !seen.heard || !view.receives(node) ? view.obstacle(node)
+                                                                             : view.relay_dependency(node);
               })});
     const std::string difference = first_problem(all, [node](const NodesView& view) { return view.difference(node); });
     list.add({name + ": lock and fee recipients",

@@ -65,8 +65,12 @@ void DistributedNode::set_readiness(Readiness readiness) {
 }
 
 DistributedNode::Availability DistributedNode::availability() const {
-    return {nodes_, std::max(threshold_, quorum_), transport_.unavailable(), of_shares_.has(Obstacle::kStopped),
-            transport_.waiting_for_protectors()};
+    return {nodes_,
+            std::max(threshold_, quorum_),
+            transport_.unavailable(),
+            of_shares_.has(Obstacle::kStopped),
+            transport_.waiting_for_protectors(),
+            transport_.dependent()};
 }
 
 }  // namespace holdfast::distributed

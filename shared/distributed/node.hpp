@@ -68,6 +68,7 @@ public:
         std::map<std::size_t, std::string> unavailable{};  // see Transport::unavailable()
         bool stopped{false};                               // this node's key shares are permanently stopped
         std::size_t waiting{0};                            // see Transport::waiting_for_protectors()
+        std::map<std::size_t, std::string> dependent{};    // see Transport::dependent()
         [[nodiscard]] std::size_t signers() const { return nodes - unavailable.size(); }
     };
     [[nodiscard]] Availability availability() const;

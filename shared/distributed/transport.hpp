@@ -68,6 +68,8 @@ public:
     virtual void report_participation(std::span<const Participation> /*nodes*/) {}
     // How many connected nodes lack only the approval of their protectors.
     [[nodiscard]] virtual std::size_t waiting_for_protectors() const { return 0; }
+    // The nodes that can sign only while others relay their messages, each with an explanation.
+    [[nodiscard]] virtual std::map<std::size_t, std::string> dependent() const { return {}; }
     // The nodes that cannot sign together with this one, each with the reason. May include this node.
     [[nodiscard]] virtual std::map<std::size_t, std::string> unavailable() const {
         std::map<std::size_t, std::string> nodes;

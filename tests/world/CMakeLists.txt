@@ -55,6 +55,7 @@ scenario_test(claim_of_protection_wait --claims --replay "seed=10 installed=1 pr
 scenario_test(claim_of_advice --claims --replay "seed=17 installed=1 protectors=3 do-halt:0@32.5k3")
 scenario_test(claim_of_divided_peers --claims --clusters --replay 52)
 scenario_test(claim_of_relayed_peers --claims --clusters --replay 193)
+scenario_test(claim_of_dependent_peers --claims --clusters --replay 268)
 scenario_test(claim_during_halt --claims --replay 565)
 scenario_test(claim_of_restart --claims --replay "seed=79 installed=1 protectors=3 cut-links:64@33+20")
 scenario_test(takeover_times --takeovers 2)

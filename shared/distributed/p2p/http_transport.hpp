@@ -127,6 +127,7 @@ public:
     void set_readiness(const Readiness& readiness) override;
     void report_participation(std::span<const Participation> nodes) override;
     [[nodiscard]] std::map<std::size_t, std::string> unavailable() const override;
+    [[nodiscard]] std::map<std::size_t, std::string> dependent() const override;
     [[nodiscard]] std::size_t waiting_for_protectors() const override;
 
 private:

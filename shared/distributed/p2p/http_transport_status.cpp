@@ -15,6 +15,14 @@ constexpr std::size_t heartbeats_max(bool is_up, bool is_polled) {
     return is_polled ? 1 : 2;
 }
 
+std::map<std::size_t, std::string> texts_by_node(const NodesView& view, std::string (NodesView::*describe)(std::size_t) const) {
+    std::map<std::size_t, std::string> texts;
+    for (std::size_t node = 0; node < view.nodes.size(); ++node) {
+        if (std::string text = (view.*describe)(node); !text.empty()) texts.emplace(node, std::move(text));
+    }
+    return texts;
+}
+
 }  // namespace
 
 void HttpTransport::set_generation(std::uint64_t generation) {
@@ -230,13 +238,10 @@ std::size_t HttpTransport::waiting_for_protectors() const {
     return seen.signers() - signers;
 }
 
-std::map<std::size_t, std::string> HttpTransport::unavailable() const {
-    const NodesView seen = view();
-    std::map<std::size_t, std::string> nodes;
-    for (std::size_t node = 0; node < seen.nodes.size(); ++node) {
-        if (std::string obstacle = seen.obstacle(node); !obstacle.empty()) nodes.emplace(node, std::move(obstacle));
-    }
-    return nodes;
+std::map<std::size_t, std::string> HttpTransport::unavailable() const { return texts_by_node(view(), &NodesView::obstacle); }
+
+std::map<std::size_t, std::string> HttpTransport::dependent() const {
+    return texts_by_node(view(), &NodesView::relay_dependency);
 }
 
 }  // namespace holdfast::distributed

@@ -18,6 +18,8 @@ void add_node_problems(const NodesView& view, std::size_t index, std::vector<Nod
         if (!obstacle.empty()) problems.push_back({name + " cannot sign: " + obstacle});
         if (node.heard && !node.reached && view.receives(index))
             problems.push_back({name + " has no direct link to this node; other nodes relay our messages"});
+        if (const std::string dependency = view.relay_dependency(index); !dependency.empty())
+            problems.push_back({name + ": " + dependency});
     }
     if (std::string mismatch = mismatch_of(view, index); !mismatch.empty()) problems.push_back({std::move(mismatch)});
     if (std::string difference = view.difference(index); !difference.empty()) problems.push_back({std::move(difference)});
@@ -93,6 +95,24 @@ std::size_t NodesView::signers() const {
 }
 
 std::size_t NodesView::needed() const { return std::max(threshold, nodes.at(me).quorum); }
+
+std::string NodesView::relay_dependency(std::size_t node) const {
+    const auto signs = [this](std::size_t one) { return nodes[one].quorum > 0 && obstacle(one).empty(); };
+    const auto linked = [this](std::size_t from, std::size_t to) {
+        return nodes[from].reaches.contains(static_cast<std::uint16_t>(to));
+    };
+    if (!signs(node)) return "";
+    for (std::size_t other = 0; other < nodes.size(); ++other) {
+        if (other == node || linked(node, other) || !signs(other)) continue;
+        std::size_t relays = 0;
+        for (std::size_t relay = 0; relay < nodes.size(); ++relay) {
+            if (signs(relay) && linked(node, relay) && linked(relay, other)) ++relays;
+        }
+        if (needed() + relays <= signers())
+            return "it signs with " + name_of_node(other) + " only while a third node relays their messages";
+    }
+    return "";
+}
 
 std::string mismatch_of(const NodesView& view, std::size_t node) {
     const NodeView& other = view.nodes[node];

@@ -65,12 +65,15 @@ struct NodesView {
     [[nodiscard]] bool receives(std::size_t node) const;
     // Why the node cannot sign together with this one. Empty if it can.
     [[nodiscard]] std::string obstacle(std::size_t node) const;
-    // The number of nodes without an obstacle, this one included.
     // How the node's lock or fee recipients differ from ours; empty if they do not, or if it has more validators.
     [[nodiscard]] std::string difference(std::size_t node) const;
+    // The number of nodes without an obstacle, this one included.
     [[nodiscard]] std::size_t signers() const;
     // The larger of threshold and quorum. With fewer nodes nothing is signed.
     [[nodiscard]] std::size_t needed() const;
+    // Empty unless the node can sign, but reaches another signer only through relays, of which there are no more than spare
+    // signers. The cluster then tolerates fewer failures than its number of signers suggests.
+    [[nodiscard]] std::string relay_dependency(std::size_t node) const;
 };
 
 // A message if the node's release or fault model does not match ours; else empty.

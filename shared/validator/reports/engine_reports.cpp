@@ -83,8 +83,9 @@ HealthCheck EngineReports::check_cluster(std::optional<WallTime> own_wait) const
     }
     std::string text = std::to_string(now.signers()) + " of " + std::to_string(now.nodes) + " nodes can sign, " +
                        std::to_string(now.needed) + " are needed";
-    for (const auto& [node, why] : now.unavailable)
-        text.append("; node ").append(std::to_string(node)).append(": ").append(why);
+    for (const auto* nodes : {&now.unavailable, &now.dependent}) {
+        for (const auto& [node, why] : *nodes) text.append("; node ").append(std::to_string(node)).append(": ").append(why);
+    }
     HealthCheck check{Check::kClusterNodes, now.signers() >= now.needed, text};
     // Nodes that start together wait together.
     if (!check.ok && now.signers() + now.waiting >= now.needed) check.planned_until = own_wait;

@@ -14,7 +14,7 @@ NodesView healthy_view() {
     for (NodeView& node : view.nodes) {
         node.heard = node.reached = true;
         node.version = "1.0 \"x\"";
-        node.reaches = {0, 2};
+        node.reaches = {0, 1, 2, 3};
         node.quorum = 3;
     }
     view.nodes[0].clock_ahead = 3ms;
@@ -112,9 +112,19 @@ TEST(NodesView, Relay_IsClaimedOnlyIfAPeerHasARoute) {
     view.nodes[2].reached = false;
     EXPECT_THAT(first_problem(view), HasSubstr("other nodes relay our messages"));
     view.nodes[3].reached = false;
+    for (NodeView& node : view.nodes) node.reaches.erase(3);
     EXPECT_EQ(view.obstacle(3), "it does not receive the messages of node 1");
     for (const NodeProblem& problem : node_problems(view))
         EXPECT_THAT(problem.message, testing::Not(HasSubstr("node 3 has no")));
+}
+
+TEST(NodesView, TooFewRelays_AreReported) {
+    NodesView view = ready_views()[0];
+    view.nodes[2].reaches = view.nodes[3].reaches = {0, 1};
+    EXPECT_EQ(first_problem(view), "");
+    view.nodes[1].reaches = view.nodes[2].reaches = view.nodes[3].reaches = {0};
+    EXPECT_EQ(first_problem(view), "node 1: it signs with node 2 only while a third node relays their messages");
+    EXPECT_EQ(view.signers(), 4U);
 }
 
 TEST(ClusterSummary, OneIsolatedNode_DoesNotDecide) {
