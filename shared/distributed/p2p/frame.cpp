@@ -89,6 +89,8 @@ constexpr std::uint8_t kExtensionMarker = 0xff;
 enum class Extension : std::uint8_t { kNodeStatus = 1, kPollRequest = 2 };
 constexpr unsigned kJoiningFlag = 1U;
 constexpr unsigned kDutiesFailingFlag = 2U;
+// Obstacle::kChain. 0.2.0 ignores an unknown flag, but skips a leader with an unknown obstacle.
+constexpr unsigned kChainFlag = 4U;
 
 std::string begin_extension(Extension type) {
     std::string bytes;
@@ -207,9 +209,11 @@ std::uint64_t short_hash(const Root& hash) {
 
 std::string write_node_status(const NodeStatus& status) {
     std::string bytes = begin_extension(Extension::kNodeStatus);
-    const Readiness& readiness = status.readiness;
+    Readiness readiness = status.readiness;
+    readiness.remove(Obstacle::kChain);
     append_number(bytes, readiness.obstacles);
-    const unsigned flags = (readiness.joining ? kJoiningFlag : 0U) | (readiness.duties_failing ? kDutiesFailingFlag : 0U);
+    const unsigned flags = (readiness.joining ? kJoiningFlag : 0U) | (readiness.duties_failing ? kDutiesFailingFlag : 0U) |
+                           (status.readiness.has(Obstacle::kChain) ? kChainFlag : 0U);
     append_number(bytes, static_cast<std::uint8_t>(flags));
     append_nodes(bytes, status.hears);
     append_nodes(bytes, status.signers);
@@ -231,6 +235,7 @@ Result<NodeStatus> read_node_status(std::string_view bytes) {
     const unsigned flags = reader.number<std::uint8_t>();
     status.readiness.joining = (flags & kJoiningFlag) != 0;
     status.readiness.duties_failing = (flags & kDutiesFailingFlag) != 0;
+    if ((flags & kChainFlag) != 0) status.readiness.add(Obstacle::kChain);
     for (std::set<std::uint16_t>* nodes : {&status.hears, &status.signers}) {
         const std::vector<std::uint16_t> read = read_nodes(reader);
         nodes->insert(read.begin(), read.end());

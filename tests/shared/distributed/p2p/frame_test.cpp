@@ -119,6 +119,13 @@ TEST(Extension, NodeStatus_KeepsItsHashesWithoutValidators) {
     EXPECT_EQ(read_node_status(write_node_status(status)).value(), status);
 }
 
+TEST(Extension, ChainGap_IsNoObstacleForReleasedPeers) {
+    NodeStatus status;
+    status.readiness.add(Obstacle::kChain);
+    EXPECT_EQ(write_node_status(status).substr(2, 2), std::string(2, '\0'));
+    EXPECT_EQ(read_node_status(write_node_status(status)).value(), status);
+}
+
 TEST(Extension, UnknownObstacle_StillMeansNotReady) {
     const Readiness read = read_node_status(write_node_status({{.obstacles = 0x4000}, {}, {}})).value().readiness;
     EXPECT_FALSE(read.can_sign());
