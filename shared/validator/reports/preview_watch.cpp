@@ -81,10 +81,17 @@ void PreviewWatch::take(const protection::Preview& preview, const ethereum::Atte
         // The checks `halts` and `clock` report these.
         if (verdict.reason == Reason::kHalted || verdict.reason == Reason::kTargetInFuture) continue;
         const auto* record = std::get_if<protection::AttestationMark>(&verdict.record);
+        const auto* block = std::get_if<protection::BlockMark>(&verdict.record);
+        if (block != nullptr && parts_.epoch_of(block->slot) > data.target.epoch + 1) {
+            if (!expected_.other.empty()) continue;
+            refused_.push_back(key);
+            expected_.other = "the protectors would refuse the blocks of " + to_short_hex(key) + " up to its recorded slot " +
+                              to_string(block->slot);
+            continue;
+        }
         if (ends_with_time(verdict, data.target.epoch)) {
             if (!expected_.wait_until) refused_.push_back(key);
             const Epoch last = record != nullptr ? record->target : data.target.epoch;
-            const auto* block = std::get_if<protection::BlockMark>(&verdict.record);
             const Slot end = block != nullptr ? block->slot + 1 : parts_.nodes.spec().first_slot(last + 1);
             expected_.wait_until = std::max(expected_.wait_until, std::optional{parts_.slots.start_of(end)});
             continue;

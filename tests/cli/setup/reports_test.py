@@ -1,5 +1,7 @@
 """Goal: what an installed pair reports is true. Method: virtual time; a claim is tested by acting on it."""
 import datetime
+import json
+import pathlib
 import signal
 
 from harness import clock, http_json
@@ -131,6 +133,16 @@ class Reports(PairTest):
         self.cluster_command("secondary", "complete", "--all", "--nothing-missing")
         clock.sleep(18)
         self.assertNotIn("locked_out", self.failing("secondary"))
+
+    def test_a_block_record_far_ahead_is_no_planned_wait(self):
+        self.install()
+        history = pathlib.Path(self.run_.path("future.json"))
+        history.write_text(json.dumps({
+            "metadata": {"interchange_format_version": "5", "genesis_validators_root": self.chain.info["genesis_validators_root"]},
+            "data": [{"pubkey": self.pubkeys()[0], "signed_blocks": [{"slot": "5000"}], "signed_attestations": []}]}))
+        self.cluster_command("primary", "import", history)
+        self.assertEqual(len(self.attested(self.next_epoch() + 4)), self.validators)
+        self.assertIn("up to its recorded slot 5000", self.failing("primary").get("refusals", ""))
 
     def test_wait_asks_a_restarted_protector_about_the_keys(self):
         self.install()
