@@ -158,9 +158,10 @@ Task<Result<signing::LoadedKeys>> SignerStack::load_keystores(std::stop_token st
     if (!settings.data_dir.empty()) source.opened = settings.data_dir + "/opened-keystores";
     source.only_read = settings.check;
     source.history = {settings.data_dir, {}, settings.proposer_settings};
-    source.may_be_empty = !settings.remote_signers.empty() || !deps_.registry.disabled_keys().empty() ||
-                          (managed_ && (!settings.keymanager_listen.empty() || settings.ready_without_keys ||
-                                        managed_->has_keys() || managed_->has_deleted_keys()));
+    const bool needs_no_keystore =
+        !settings.remote_signers.empty() || (managed_ && (!settings.keymanager_listen.empty() || settings.ready_without_keys ||
+                                                          managed_->has_keys() || managed_->has_deleted_keys()));
+    source.may_be_empty = needs_no_keystore || !deps_.registry.disabled_keys().empty();
     if (!settings.check) {
         const bool shared = settings.cluster->mode == protection::Mode::kShared;
         const signing::FolderUser user = shared ? signing::FolderUser::kSharedCluster : signing::FolderUser::kFencedCluster;
@@ -173,6 +174,8 @@ Task<Result<signing::LoadedKeys>> SignerStack::load_keystores(std::stop_token st
                                                                                 std::move(what), std::move(on_step));
     if (!result) co_return result.error();
     signing::KeystoreLoad load = std::move(result).value();
+    if (!needs_no_keystore && load.loaded.keys.empty() && load.unused_keystores.empty() && load.disabled.empty())
+        co_return failure(ErrorCode::kNotFound, "no keystore (*.json) in " + settings.keystores);
     signing::log_load(load);
     if (!load.settings.empty()) log_info("Using settings from the key folder for {}", count_text(load.settings.size(), "key"));
     deps_.registry.add_folder(load);

@@ -158,6 +158,14 @@ class Reports(PairTest):
         self.machines["primary"].holdfast(*self.install_words("primary"), "--wait", "30s", code=None)
         self.assertEqual(self.attested(self.next_epoch()), set())
 
+    def test_a_disabled_key_does_not_excuse_missing_keystores(self):
+        self.install()
+        machine, settings = self.machines["primary"], pathlib.Path(self.run_.path("proposers.toml"))
+        settings.write_text(f'[keys."{self.pubkeys()[0]}"]\nenabled = false\n')
+        machine.set_option("primary", "proposer-settings", str(settings))
+        machine.set_option("primary", "keystores", self.make_directory("not-mounted"))
+        self.assertIn("no keystore (*.json) in", machine.check(code=1))
+
     def notified(self):
         receiver = Receiver()
         for name in BOTH:
