@@ -33,6 +33,7 @@ struct Typed {
     std::string key;
     bool init{false};
     bool rejoin{false};
+    bool check{false};
 };
 
 void declare_start(OptionSet& set, Options& options, Typed& typed) {
@@ -65,6 +66,7 @@ void declare(OptionSet& set, Options& options, Typed& typed) {
     set.text({.name = "data-dir", .value = "DIR", .help = "database directory; must not be shared", .required = true},
              options.data_directory);
     declare_start(set, options, typed);
+    set.toggle({.name = "check", .help = "validate the configuration and exit", .in_file = false}, typed.check);
     set.text({.name = "listen",
               .value = "ADDRESS:PORT",
               .help = "listen address of the API",
@@ -169,6 +171,7 @@ std::variant<Options, OptionSet::Answer, Problems> parse_options(const std::vect
     auto outcome = set.parse(arguments);
     if (auto* answer = std::get_if<OptionSet::Answer>(&outcome)) return std::move(*answer);
     if (auto* problems = std::get_if<Problems>(&outcome)) return std::move(*problems);
+    if (typed.check) return OptionSet::Answer{"The configuration is valid.\n"};
     return options;
 }
 

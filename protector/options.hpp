@@ -31,7 +31,7 @@ struct Options {
     LogLevel log_level{LogLevel::kInfo};
 };
 
-// `arguments` without the program's name. An Answer is --help or --version.
+// `arguments` without the program's name. An Answer is --help, --version or --check.
 [[nodiscard]] std::variant<Options, OptionSet::Answer, Problems> parse_options(const std::vector<std::string>& arguments);
 
 // Where a member with this URL listens if it isn't told: at the URL's host and port, or at all addresses where the host is a

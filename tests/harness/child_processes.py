@@ -71,10 +71,13 @@ class ChildProcesses:
                 os.kill(pid, signal.SIGKILL)
         shutil.rmtree(self._folder)
 
-    def prepare_check(self, part: str, config: str) -> None:
-        done = self._simulation.run([f"holdfast-{part}", "--config", config, "--check", "--json"], 600)
-        (self._folder / f"holdfast-{part}.output").write_text(done.stdout + done.stderr)
-        (self._folder / f"holdfast-{part}.code").write_text(str(done.returncode))
+    def prepare_check(self, settings: str) -> None:
+        """`settings` is the folder of the machine's configuration files."""
+        for part, options in (("protector", []), ("primary", ["--json"]), ("secondary", ["--json"])):
+            if os.path.exists(config := os.path.join(settings, part + ".toml")):
+                done = self._simulation.run([f"holdfast-{part}", "--config", config, "--check", *options], 600)
+                (self._folder / f"holdfast-{part}.output").write_text(done.stdout + done.stderr)
+                (self._folder / f"holdfast-{part}.code").write_text(str(done.returncode))
 
     def send_signal(self, pid: int, number: int) -> None:
         """Unlike os.kill(), this reaches the simulated program before any time passes."""

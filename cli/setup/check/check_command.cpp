@@ -61,6 +61,7 @@ void check_machine(const Layout& layout, const std::vector<std::string>& parts, 
             "keep it running on the primary's machine and `holdfast setup install` here; rerun either if it has ended. The "
             "lines below concern this machine's new cluster; run `holdfast status` on the primary's machine to see its duties");
     }
+    if (has_protector) check_protector_configuration(layout, services, findings);
     // Check the instance's cluster, because the instance needs the approvals. During a growth its protector uses another file.
     check_members(layout, parts.back(), own.empty() ? parts.front() : own, own, services, findings);
     for (const std::string& part : parts) {

@@ -225,6 +225,14 @@ void check_duty_during_switch(const Layout& layout, const std::string& next_step
     findings.fail("neither the primary nor the temporary standby is on duty", next_step);
 }
 
+void check_protector_configuration(const Layout& layout, const Services& services, Findings& findings) {
+    Argv argv = services.command("protector");
+    argv.emplace_back("--check");
+    const auto finished = run_program(argv);
+    if (!finished) return findings.fail(finished.error().message, "install the holdfast-protector package");
+    report_check_output(layout, "protector", finished.value(), findings);
+}
+
 void check_instance(const Layout& layout, const std::string& part, const Services& services, bool test_notifications,
                     Findings& findings) {
     if (const Result<InstanceStatus> running = local_status(layout, part); running && running.value().health.keys_removed)

@@ -16,6 +16,8 @@ void check_members(const Layout& layout, const std::string& part, const std::str
 // While `holdfast setup grow` moves the primary to another cluster, the two instances differ and restart by design. Checks only
 // that one of them is on duty and healthy.
 void check_duty_during_switch(const Layout& layout, const std::string& next_step, Findings& findings);
+// Whether the protector would accept its configuration at its next start.
+void check_protector_configuration(const Layout& layout, const Services& services, Findings& findings);
 // Runs `holdfast-PART --check`, then checks that the running instance is healthy and uses the configured cluster.
 void check_instance(const Layout& layout, const std::string& part, const Services& services, bool test_notifications,
                     Findings& findings);

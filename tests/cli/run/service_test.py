@@ -41,7 +41,7 @@ class ServiceTest(RigTest):
         return str(run_program([program("holdfast"), *args, "--data-dir", self.data], LONG, check=True).stdout)
 
     def check(self) -> str:
-        self.run_.children.prepare_check("primary", os.path.join(self.data, "etc", "holdfast", "primary.toml"))
+        self.run_.children.prepare_check(os.path.join(self.data, "etc", "holdfast"))
         return str(run_program([program("holdfast"), "check", "--root", self.data], LONG).stdout)
 
     def probe(self, path: str) -> int:

@@ -68,9 +68,8 @@ class Machine:
 
     def check(self, code=0):
         """Runs `holdfast check`. With `code` None, it may end with any exit code."""
-        for part in ("primary", "secondary"):
-            if getattr(self._run, "children", None) and os.path.exists(self.settings(part + ".toml")):
-                self._run.children.prepare_check(part, self.settings(part + ".toml"))
+        if getattr(self._run, "children", None):
+            self._run.children.prepare_check(self.settings(""))
         return self.holdfast("check", code=code)
 
     def begin(self, *args):

@@ -65,7 +65,7 @@ class OneMachine(OneMachineTest):
         with self.subTest("the closing advice works as printed"):
             commands = re.findall(r"(?m)^  [A-Z][a-z ]+: +holdfast (.*)$", output)
             self.assertEqual([command.split()[0] for command in commands], ["validators", "status", "check"])
-            self.run_.children.prepare_check("primary", self.machine.settings("primary.toml"))
+            self.run_.children.prepare_check(self.machine.settings(""))
             for command in [*commands, f"report --socket {self.machine.socket()}"]:
                 self.holdfast(*shlex.split(command))
             self.assertIn(f"Status page:      http://127.0.0.1:{self.machine.status_port}/\n", output)

@@ -166,6 +166,12 @@ class Reports(PairTest):
         machine.set_option("primary", "keystores", self.make_directory("not-mounted"))
         self.assertIn("no keystore (*.json) in", machine.check(code=1))
 
+    def test_check_finds_a_protector_that_would_not_restart(self):
+        self.install()
+        self.machines["witness"].check()
+        self.machines["witness"].set_option("protector", "metrics-listne", "127.0.0.1:9")
+        self.assertRegex(self.machines["witness"].check(code=1), "WRONG.*metrics-listne")
+
     def notified(self):
         receiver = Receiver()
         for name in BOTH:
