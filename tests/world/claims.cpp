@@ -34,6 +34,7 @@ constexpr std::uint64_t kClaimObservedSlots = kSlotsPerEpoch + kSlotsPerEpoch / 
 constexpr std::size_t kClaimLostSlotsMax = 3;
 constexpr const char* kClaimHeld = "made and held";
 constexpr const char* kClaimNotMade = "not made";
+constexpr const char* kClaimWhileStopped = ", while nothing was said to be signed";
 
 struct ClaimTrial {
     Scenario scenario;
@@ -294,9 +295,6 @@ std::string evaluate_claim(const ClaimTrial& trial, const Told& told, const Reco
         if (payment.starts_with("paid: wrong fee recipient")) return failed + ", but " + payment;
     }
     if (all_follow_invalid_branch(trial)) return "made, on an invalid branch that all follow";
-    const bool only_reboots = trial.claim == Claim::kRestartSafe || trial.claim == Claim::kProtectorsReady;
-    if (only_reboots && text_in(part(status, "verdict"), "signing_text").starts_with("NO:"))
-        return "made, after signing had stopped";
     const bool names_only_a_gap = text_in(part(status, "restart"), "sentence").find("instance") == std::string::npos;
     if (trial.claim == Claim::kRestartSafe && trial.scenario.instances() > 1 && bool_in(status, "on_duty") && names_only_a_gap)
         return "made, for a shorter time than the trial takes";
@@ -314,14 +312,12 @@ std::string evaluate_claim(const ClaimTrial& trial, const Told& told, const Reco
     }
     if (due.size() <= kClaimLostSlotsMax) return "made, with too few duties to test it";
     if (lost.size() <= kClaimLostSlotsMax) return kClaimHeld;
-    return failed + ", but duties were lost in " + std::to_string(lost.size()) + " of " + std::to_string(due.size()) +
-           " slots: " + to_text(trial.scenario);
+    const bool stopped = text_in(part(status, "verdict"), "signing_text").starts_with("NO:");
+    return failed + (stopped ? kClaimWhileStopped : "") + ", but duties were lost in " + std::to_string(lost.size()) + " of " +
+           std::to_string(due.size()) + " slots: " + to_text(trial.scenario);
 }
 
-}  // namespace
-
-Judgement judge_claim(const Scenario& scenario, bool trace) {
-    const ClaimTrial trial = draw_trial(scenario);
+std::string run_trial(const ClaimTrial& trial, bool trace) {
     Told told;
     RunOptions options{.trace = trace};
     options.add_parts = [&](World& world) {
@@ -329,7 +325,23 @@ Judgement judge_claim(const Scenario& scenario, bool trace) {
         shell.spawn(read_claims(shell, trial, told));
     };
     const auto evaluate = [&](const Recording& recording) { return evaluate_claim(trial, told, recording); };
-    const std::string outcome = run_scenario(trial.scenario, evaluate, options);
+    return run_scenario(trial.scenario, evaluate, options);
+}
+
+// The operator was told that nothing is signed, and a run without the reboot confirms it on the chain.
+bool reboot_changes_nothing(ClaimTrial trial, const std::string& outcome) {
+    if (trial.claim != Claim::kRestartSafe && trial.claim != Claim::kProtectorsReady) return false;
+    if (outcome.find(kClaimWhileStopped) == std::string::npos) return false;
+    std::erase_if(trial.scenario.faults, [&trial](const Fault& fault) { return fault.start > trial.time; });
+    return run_trial(trial, false).find(kClaimWhileStopped) != std::string::npos;
+}
+
+}  // namespace
+
+Judgement judge_claim(const Scenario& scenario, bool trace) {
+    const ClaimTrial trial = draw_trial(scenario);
+    std::string outcome = run_trial(trial, trace);
+    if (reboot_changes_nothing(trial, outcome)) outcome = "made, after signing had stopped";
     if (outcome.find(':') != std::string::npos) return {outcome, {}};
     return {"", {{kClaimNames.at(static_cast<std::size_t>(trial.claim)) + (": " + outcome), 1}}};
 }
