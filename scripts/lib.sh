@@ -38,11 +38,13 @@ install_packages() {
     "${become[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
 }
 
-# Installs ruff and mypy into build/linters, and clang-format and clang-tidy if the distribution has version 14. Tests that need
+# Installs ruff and mypy into build/linters, and clang-format 14 and clang-tidy 22 if the distribution has them. Tests that need
 # a missing tool are reported as skipped; the same applies to the functions below.
 install_linters() {
-    local folder=$HOLDFAST_ROOT/build/linters
-    if apt-cache show clang-tidy-14 >/dev/null 2>&1; then install_packages clang-format-14 clang-tidy-14; fi
+    local folder=$HOLDFAST_ROOT/build/linters tool
+    for tool in clang-format-14 clang-tidy-22; do
+        if apt-cache show $tool >/dev/null 2>&1; then install_packages $tool; fi
+    done
     [ -x "$folder/bin/mypy" ] && return 0
     rm -rf "$folder"
     mkdir -p "$HOLDFAST_ROOT/build"

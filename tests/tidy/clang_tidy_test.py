@@ -13,12 +13,11 @@ from concurrent.futures import ThreadPoolExecutor
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 OLDER = pathlib.Path(__file__).with_name("older_sources.txt")
-PROGRAM = "clang-tidy-14"
+PROGRAM = "clang-tidy-22"  # unlike version 14, it does not run the checks on system headers
 # With the lowest priority, and with huge pages for its large syntax trees.
 BACKGROUND = ["env", "GLIBC_TUNABLES=glibc.malloc.hugetlb=1", "nice", "-n", "19"]
 BATCH_SIZE = 250  # sources; takes 2 to 3 GB
-# The first check objects to including .cpp files. The others are aliases of enabled checks.
-DISABLED_CHECKS = "-bugprone-suspicious-include,-cert-dcl51-cpp,-cert-dcl37-c,-cert-dcl16-c,-cert-str34-c"
+DISABLED_CHECKS = "-bugprone-suspicious-include"  # it objects to including .cpp files
 # Fixtures may change shared globals, and the speed of building strings and vectors does not matter in tests.
 DISABLED_IN_TESTS = "-cppcoreguidelines-avoid-non-const-global-variables,-performance-inefficient-*"
 FOUND = re.compile(r"^(?P<file>[^\s:]+):(?P<place>\d+:\d+): (?:warning|error): (?P<text>.*) \[(?P<check>[^\]]+)\]$", re.MULTILINE)
