@@ -3,4 +3,4 @@ holdfast_test(base_test
             toml_editor_test.cpp toml_error_test.cpp types_test.cpp
             worker_pool_test.cpp service_lifecycle_test.cpp parse_limits_test.cpp resource_limits_test.cpp
     LINKS json_tree base PkgConfig::TOMLPLUSPLUS
-    LABELS unit base)
+    LABELS unit threads base)

@@ -3,4 +3,4 @@ holdfast_test(net_test
             test_certificates.cpp tls_reload_test.cpp tls_test.cpp unix_test.cpp url_test.cpp endpoint_test.cpp connections_test.cpp browser_guard_test.cpp
             listener_limits_test.cpp tls_handshake_test.cpp read_rate_test.cpp
     LINKS net
-    LABELS unit net)
+    LABELS unit threads net)

@@ -6,4 +6,4 @@ holdfast_test(signing_test
         remote/listed_keys_test.cpp remote/request_limiter_test.cpp remote/remote_signer_pool_test.cpp
         remote/remote_signer_test.cpp remote/signer_responses_test.cpp remote/signer_requests_test.cpp ../net/net_fixture.cpp
     LINKS signing signing_remote mock_signer beacon_testing
-    LABELS unit signing)
+    LABELS unit threads signing)
