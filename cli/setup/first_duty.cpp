@@ -61,9 +61,20 @@ void print_timestamped(Clock& clock, const std::string& message) {
     std::fflush(stdout);
 }
 
+// Halted keys are held back too, but no wait ends that.
+bool keys_are_waiting(const InstanceStatus& status) {
+    bool halted = false;
+    bool watched = false;
+    for (const healthcheck::CheckState& check : status.health.checks) {
+        if (check.is(health::Check::kHalts)) halted = !check.ok;
+        if (check.is(health::Check::kDoppelganger)) watched = check.planned_until || (!check.ok && check.cause.empty());
+    }
+    return text_in(part(status.all, "validators"), "held_back") != "0" && (watched || !halted);
+}
+
 InstanceProgress readiness_of(const InstanceStatus& status) {
     const healthcheck::HealthDocument& health = status.health;
-    if (health.ready && text_in(part(status.all, "validators"), "held_back") != "0") {
+    if (health.ready && keys_are_waiting(status)) {
         return {check_detail(status, health::Check::kDoppelganger)};
     }
     if (health.on_duty) return {"active since " + clock_text(health.since, health.since), true};

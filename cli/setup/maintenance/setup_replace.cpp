@@ -67,7 +67,9 @@ std::string describe_not_inherited(const LocalInstance& survivor, const SetupBun
     return text +
            "Give `setup install` all its beacon nodes with --beacon-nodes; otherwise it uses only those on its machine.\n"
            "Add other options, also those that only the lost machine had, to its " +
-           bundle.plan.instance + ".toml.\n";
+           bundle.plan.instance +
+           ".toml.\n"
+           "Check the keys and fee recipients with `holdfast keys list`: changes that never reached this machine are lost.\n";
 }
 
 // All pairs on one chain have the same cluster id, so the CA is compared too.

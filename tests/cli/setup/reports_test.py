@@ -172,6 +172,13 @@ class Reports(PairTest):
         self.machines["witness"].set_option("protector", "metrics-listne", "127.0.0.1:9")
         self.assertRegex(self.machines["witness"].check(code=1), "WRONG.*metrics-listne")
 
+    def test_a_halted_key_does_not_delay_a_replacement(self):
+        self.install()
+        self.cluster_command("primary", "halt", self.pubkeys()[0])
+        self.replace("secondary")
+        self.machines["primary"].stop("primary", signal.SIGKILL)
+        self.assertEqual(len(self.attested(self.next_epoch())), self.validators - 1)
+
     def notified(self):
         receiver = Receiver()
         for name in BOTH:
