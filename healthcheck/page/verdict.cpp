@@ -97,8 +97,11 @@ VerdictLine failover_line(const StatusDocument& status) {
     const HealthDocument& health = status.health;
     const bool standby_fails =
         std::ranges::any_of(health.checks, [](const auto& check) { return check.is(Check::kStandby) && !check.ok; });
+    const auto available = static_cast<std::size_t>(std::ranges::count_if(status.protectors, &protection::MemberStatus::votes));
     if (!status.other && !status.peer && !standby_fails) {
-        return {false, health.on_duty ? "none: no other instance is known" : "not known"};
+        // A primary hears of its secondary through the protectors.
+        const bool cut_off = status.protectors.size() > 1 && available < status.quorum;
+        return {false, health.on_duty && !cut_off ? "none: no other instance is known" : "not known"};
     }
     if (health.paused)
         return {false, "PAUSED" + (status.health.paused_until
@@ -108,7 +111,6 @@ VerdictLine failover_line(const StatusDocument& status) {
     if (health.on_duty && (standby_fails || !status.other || !status.other->ready))
         return {false, "NOT READY: " + other + " cannot take over"};
     if (!health.on_duty && !health.ready) return {false, "NOT READY: this instance cannot take over"};
-    const auto available = static_cast<std::size_t>(std::ranges::count_if(status.protectors, &protection::MemberStatus::votes));
     if (available <= status.quorum && status.protectors.size() > status.quorum) {
         return {false, "AT RISK: only " + std::to_string(available) + " of " + std::to_string(status.protectors.size()) +
                            " protectors are available" +

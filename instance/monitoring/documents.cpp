@@ -190,6 +190,9 @@ StatusDocument make_status(const Parts& parts) {
         document.changes.assign(coordinator.changes().begin(), coordinator.changes().end());
         if (document.peer) document.peer->differences = coordinator.differences();
         document.other = find_other(coordinator.sight(), parts.peer);
+        // The protectors remember a removed secondary.
+        if (parts.settings.expect_secondary == healthcheck::ExpectSecondary::kNo && !coordinator.sight().other_lives)
+            document.other.reset();
         if (document.other) document.other->redundancy = peer_redundancy(parts);
     }
     if (parts.engine != nullptr) fill_chain(parts, document);

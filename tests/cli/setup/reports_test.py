@@ -179,6 +179,21 @@ class Reports(PairTest):
         self.machines["primary"].stop("primary", signal.SIGKILL)
         self.assertEqual(len(self.attested(self.next_epoch())), self.validators - 1)
 
+    def test_a_removed_secondary_needs_no_action(self):
+        self.install()
+        self.machines["secondary"].stop("secondary")
+        self.machines["primary"].set_option("primary", "expect-secondary", "no")
+        self.restart("primary")
+        self.attested(self.next_epoch())
+        self.assertEqual(self.verdict("primary")["Action"], "none")
+
+    def test_a_lone_survivor_is_no_single_machine(self):
+        self.install()
+        for name in ("secondary", "witness"):
+            self.machines[name].end(signal.SIGKILL)
+        clock.sleep(60)
+        self.assertEqual(self.verdict("primary")["Failover"], "not known")
+
     def notified(self):
         receiver = Receiver()
         for name in BOTH:
