@@ -1,5 +1,6 @@
 # Sourced by the scripts in proofs/. Each sets some of these variables and calls prove:
 #   targets    the targets to build, unless HOLDFAST_BIN names a directory of programs
+#   baseline   the targets of the baseline release that a benchmark compares with
 #   packages   Debian packages to install, in addition to the build dependencies
 #   tools      functions of lib.sh that install other tools
 #   at_once    options besides --help that need no build
@@ -9,7 +10,7 @@
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 export PYTHONDONTWRITEBYTECODE=1 PYTHONPATH=$HOLDFAST_ROOT/tests:$HOLDFAST_ROOT/packaging
-targets='' packages='' tools='' at_once='' root_for='' loopback='' machines=''
+targets='' baseline='' packages='' tools='' at_once='' root_for='' loopback='' machines=''
 
 # offer_help MODULE ARGUMENT...: prints the module's help and exits if an argument is -h or --help.
 offer_help() {
@@ -26,9 +27,12 @@ in_machines() {
     exec unshare --net --mount --pid --fork --kill-child --mount-proc python3 -m "$@"
 }
 
-# Builds the last release, unless HOLDFAST_OLDER_BIN names a directory of older programs.
+# build_older_release COMMIT [TARGET...]: builds that release in build/older/COMMIT and exports HOLDFAST_OLDER_BIN, unless that is
+# set. The default targets are the programs of a pair.
 build_older_release() {
-    local release=5114cf6 sources
+    local release=$1 sources
+    shift
+    [ $# -gt 0 ] || set -- holdfast-protector holdfast-primary holdfast-secondary holdfast
     [ -z "${HOLDFAST_OLDER_BIN:-}" ] || return 0
     sources=$HOLDFAST_ROOT/build/older/$release
     if [ ! -d "$sources" ]; then
@@ -38,7 +42,7 @@ build_older_release() {
         mv "$sources.new" "$sources"
     fi
     install_packages >&2
-    (HOLDFAST_ROOT=$sources && build release holdfast-protector holdfast-primary holdfast-secondary holdfast) >&2
+    (HOLDFAST_ROOT=$sources && build release "$@") >&2
     export HOLDFAST_OLDER_BIN=$sources/build/release/bin
 }
 
@@ -70,6 +74,7 @@ prove() {
     # shellcheck disable=SC2086
     {
         if [ -z "${HOLDFAST_BIN:-}" ] || [ -n "$packages" ]; then install_packages $packages; fi
+        if [ -n "$baseline" ]; then build_older_release 2644558 $baseline; fi
         for tool in $tools; do "$tool"; done
         if [ -z "${HOLDFAST_BIN:-}" ]; then
             build release $targets
