@@ -45,7 +45,7 @@ Task<void> ask(net::HttpClient& client, Clock& clock, std::string url, std::size
 }
 
 void run(std::size_t requests) {
-    const TrivialServer server{nullptr};
+    const TrivialServer server;
     boost::asio::io_context io;
     RealClock clock{io.get_executor()};
     std::unique_ptr<net::HttpClient> client = net::make_http_client(io.get_executor(), clock, {});

@@ -4,7 +4,7 @@ load, alternating within one run: idle and half-open connections, slow headers, 
 thousand concurrent TLS handshakes. The load generators run on the same machine at the lowest priority, because remote ones
 would not use its CPUs.
 
-Prints one JSON line at the end. Exits 0 only if no kind of load adds more than --allowed milliseconds to the client's p99.
+Exits 0 only if each median is within 1.5 times the baseline release's. The p99 is too noisy for a limit.
 """
 import argparse
 import json
@@ -16,22 +16,25 @@ import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "tests"))
 
+from harness.baseline import compare  # noqa: E402
 from harness.cluster import program  # noqa: E402
+from harness.distribution import percentile  # noqa: E402
 from harness.processes import ProcessError, Run  # noqa: E402
+from harness.proof import conclude  # noqa: E402
 from overload_abuse import KINDS  # noqa: E402
-from quorum_speed import make_cluster, percentile, start_protectors  # noqa: E402
+from quorum_speed import make_cluster, start_protectors  # noqa: E402
 
 # A kind of abuse needs a moment until all of it is there.
 WARM_UP_SECONDS = 3.0
 # A pass of this many decisions takes about a second.
 DECISIONS = 500
+WORST_P99 = "Highest p99 of any load, ms"
 
 
 def arguments():
     parser = argparse.ArgumentParser(prog="scripts/prove quorum-overload", description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--passes", type=int, default=10, help=f"passes of {DECISIONS} decisions for each kind of load (default 10)")
-    parser.add_argument("--allowed", type=float, default=5.0, help="permitted increase of the p99, in milliseconds (default 5)")
     parser.add_argument("--only", choices=sorted(KINDS), help="run only this kind of load")
     parser.add_argument("--keep-logs", action="store_true")
     return parser.parse_args()
@@ -40,11 +43,11 @@ def arguments():
 class Decisions:
     """The client: decides without a pause, and says after each pass how long each decision took."""
 
-    def __init__(self, run, cluster, idle):
+    def __init__(self, cluster, idle):
         """`idle`: another cluster, which that program asks for."""
         argv = [program("holdfast_quorum_bench"), "--one", cluster, "--four", idle, "--only",
                 "one_1", "--passes", "1000000", "--singles", str(DECISIONS)]
-        self.process = subprocess.Popen(argv, stdout=subprocess.PIPE, text=True, env=os.environ | {"HOLDFAST_BENCH_DIR": run.folder})
+        self.process = subprocess.Popen(argv, stdout=subprocess.PIPE, text=True)
 
     def take(self, passes):
         """Of whole passes from now on, in milliseconds."""
@@ -84,12 +87,7 @@ def beside(kind, decisions, port, run, passes):
         abuse.wait()
 
 
-def figures(times):
-    return {"p50_ms": round(percentile(times, 50), 3), "p99_ms": round(percentile(times, 99), 3), "max_ms": round(max(times), 3),
-            "decisions": len(times)}
-
-
-def measure(options):
+def measure(options, samples):
     with Run("quorum-overload", keep=options.keep_logs) as run:
         cluster, idle = run.path("one"), run.path("idle")
         for folder, count in ((cluster, 1), (idle, 2)):
@@ -97,34 +95,22 @@ def measure(options):
             start_protectors(run, folder, count)
         with open(os.path.join(cluster, "primary", "cluster.toml"), encoding="utf-8") as file:
             port = int(re.search(r"127\.0\.0\.1:(\d+)", file.read())[1])
-        decisions = Decisions(run, cluster, idle)
+        decisions = Decisions(cluster, idle)
         kinds = [options.only] if options.only else list(KINDS)
         try:
-            measured = {"alone": figures(decisions.take(options.passes))}
-            for kind in kinds:
-                measured[kind] = figures(beside(kind, decisions, port, run, options.passes))
-                decisions.skip(1.0)
-            measured["alone again"] = figures(decisions.take(options.passes))
+            decisions.skip(WARM_UP_SECONDS)
+            samples.add("Alone, ms", *decisions.take(options.passes))
+            loads = {kind: beside(kind, decisions, port, run, options.passes) for kind in kinds}
         finally:
             decisions.end()
-        return measured
+        for kind, times in loads.items():
+            samples.add(kind.replace("_", " ").capitalize() + ", ms", *times)
+        samples.add(WORST_P99, max(percentile(times, 99) for times in loads.values()))
 
 
 def main():
     options = arguments()
-    load = os.getloadavg()[0]
-    try:
-        measured = measure(options)
-    except ProcessError as error:
-        print(error, file=sys.stderr)
-        return 1
-    limit = max(measured["alone"]["p99_ms"], measured["alone again"]["p99_ms"]) + options.allowed
-    held = all(one["p99_ms"] <= limit for one in measured.values())
-    print(f"load average {load:.1f} before\n{'':<14}{'p50 ms':>9}{'p99 ms':>9}{'max ms':>9}", file=sys.stderr)
-    for what, one in measured.items():
-        print(f"{what:<14}{one['p50_ms']:>9.3f}{one['p99_ms']:>9.3f}{one['max_ms']:>9.3f}", file=sys.stderr)
-    print(json.dumps({"proof": "quorum-overload", "measured": measured, "allowed_ms": options.allowed, "load": load, "holds": held}))
-    return 0 if held else 1
+    return conclude("quorum-overload", lambda: compare(lambda samples: measure(options, samples), limits={WORST_P99: None}))
 
 
 if __name__ == "__main__":

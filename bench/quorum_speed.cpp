@@ -1,4 +1,4 @@
-// Decisions at running protectors as a validator client makes them, and the raw limits to compare with, in passes that take
+// Decisions at running protectors as a validator client makes them, in passes that take
 // turns. Started by scripts/prove quorum-speed (bench/quorum_speed.py), which starts the protectors and judges: this program
 // prints one JSON line a measurement and pass, all latencies in microseconds.
 #include <algorithm>
@@ -11,7 +11,6 @@
 #include <variant>
 #include <vector>
 
-#include "bench/raw_limits.hpp"
 #include "bench/validators.hpp"
 #include "shared/base/config.hpp"
 #include "shared/base/program.hpp"
@@ -123,30 +122,16 @@ void measure(const std::string& only, const char* what, std::uint64_t pass, std:
 }
 
 void run(const Options& options) {
-    const net::TlsFiles server_files = files_of(options.one, "p1");
-    const net::TlsFiles client_files = files_of(options.one, "primary");
-    RawDatabase database{fresh_directory("raw"), kValidators};
-    const TrivialServer plain{nullptr};
-    const TrivialServer secure{&server_files};
-    RoundTrips plain_trips{plain.url(), nullptr};
-    RoundTrips secure_trips{secure.url(), &client_files};
-    plain_trips.make_one();
-    secure_trips.make_one();
     Asker one{options.one};
     Asker four{options.four};
     for (std::uint64_t pass = 0; pass < options.passes; ++pass) {
         const auto turn = [&](const char* what, std::uint64_t times, const std::function<void()>& work) {
             measure(options.only, what, pass, times, work);
         };
-        turn("sqlite_1", options.singles, [&] { database.decide(1); });
-        turn("curl_plain", options.singles, [&] { plain_trips.make_one(); });
-        turn("curl_tls", options.singles, [&] { secure_trips.make_one(); });
         turn("one_1", options.singles, [&] { one.approve(1); });
         turn("four_1", options.singles, [&] { four.approve(1); });
-        turn("sqlite_3000", options.batches, [&] { database.decide(kBatch); });
         turn("one_3000", options.batches, [&] { one.approve(kBatch); });
         turn("four_3000", options.batches, [&] { four.approve(kBatch); });
-        turn("sqlite_100000", options.larges, [&] { database.decide(kValidators); });
         turn("one_100000", options.larges, [&] { one.approve(kValidators); });
         turn("four_100000", options.larges, [&] { four.approve(kValidators); });
     }
@@ -158,7 +143,7 @@ void run(const Options& options) {
 int main(int argc, char** argv) {
     using namespace holdfast;
     bench::Options options;
-    OptionSet set{"holdfast_quorum_bench", "measures decisions at running protectors, and the limits of SQLite and libcurl"};
+    OptionSet set{"holdfast_quorum_bench", "measures decisions at running protectors"};
     set.text({.name = "one", .value = "DIR", .help = "cluster of one protector", .required = true}, options.one);
     set.text({.name = "four", .value = "DIR", .help = "cluster of several", .required = true}, options.four);
     set.number({.name = "passes", .help = "how often all take turns"}, options.passes, {1, 1'000'000});

@@ -1,9 +1,7 @@
 #include "bench/raw_limits.hpp"
 
 #include <arpa/inet.h>
-#include <curl/curl.h>
 #include <netinet/tcp.h>
-#include <openssl/ssl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -21,7 +19,6 @@ namespace holdfast::bench {
 
 namespace {
 
-constexpr std::size_t kPostBytes = 400;
 constexpr std::string_view kAnswer = "HTTP/1.1 200 OK\r\ncontent-type: text/plain\r\ncontent-length: 2\r\n\r\nok";
 
 void must(bool done, const char* what) {
@@ -29,38 +26,6 @@ void must(bool done, const char* what) {
     std::fprintf(stderr, "benchmark: can't %s\n", what);
     std::abort();
 }
-
-// Bytes to and from one peer.
-class Pipe {
-public:
-    Pipe(int socket, SSL_CTX* context) : socket_{socket}, ssl_{context == nullptr ? nullptr : SSL_new(context)} {
-        if (ssl_ == nullptr) return;
-        SSL_set_fd(ssl_, socket);
-        open_ = SSL_accept(ssl_) == 1;
-    }
-    Pipe(const Pipe&) = delete;
-    Pipe& operator=(const Pipe&) = delete;
-    ~Pipe() {
-        SSL_free(ssl_);
-        ::close(socket_);
-    }
-    long read(char* into, std::size_t size) {
-        if (!open_) return 0;
-        return ssl_ == nullptr ? ::recv(socket_, into, size, 0) : SSL_read(ssl_, into, static_cast<int>(size));
-    }
-    void write(std::string_view text) {
-        if (ssl_ == nullptr) {
-            must(::send(socket_, text.data(), text.size(), MSG_NOSIGNAL) == static_cast<long>(text.size()), "answer");
-        } else {
-            must(SSL_write(ssl_, text.data(), static_cast<int>(text.size())) == static_cast<int>(text.size()), "answer");
-        }
-    }
-
-private:
-    int socket_;
-    SSL* ssl_;
-    bool open_{true};
-};
 
 // How long the request at the front is, 0 if it isn't whole yet.
 std::size_t whole_request(std::string_view text) {
@@ -74,31 +39,19 @@ std::size_t whole_request(std::string_view text) {
     return text.size() < size ? 0 : size;
 }
 
-void serve(int socket, SSL_CTX* context) {
-    Pipe pipe{socket, context};
+void serve(int socket) {
     std::string text;
     char buffer[4096];
     while (true) {
-        const long got = pipe.read(buffer, sizeof buffer);
+        const long got = ::recv(socket, buffer, sizeof buffer, 0);
         if (got <= 0) return;
         text.append(buffer, static_cast<std::size_t>(got));
         while (const std::size_t size = whole_request(text)) {
             text.erase(0, size);
-            pipe.write(kAnswer);
+            must(::send(socket, kAnswer.data(), kAnswer.size(), MSG_NOSIGNAL) == static_cast<long>(kAnswer.size()), "answer");
         }
     }
 }
-
-SSL_CTX* make_context(const net::TlsFiles& files) {
-    SSL_CTX* context = SSL_CTX_new(TLS_server_method());
-    must(SSL_CTX_load_verify_locations(context, files.ca_file.c_str(), nullptr) == 1, "read the CA");
-    must(SSL_CTX_use_certificate_chain_file(context, files.certificate_file.c_str()) == 1, "read the certificate");
-    must(SSL_CTX_use_PrivateKey_file(context, files.key_file.c_str(), SSL_FILETYPE_PEM) == 1, "read the key");
-    SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
-    return context;
-}
-
-std::size_t ignore(char*, std::size_t size, std::size_t count, void*) { return size * count; }
 
 }  // namespace
 
@@ -152,24 +105,23 @@ void RawDatabase::decide(std::size_t count) {
     run("COMMIT");
 }
 
-TrivialServer::TrivialServer(const net::TlsFiles* tls) : listener_{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)} {
+TrivialServer::TrivialServer() : listener_{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)} {
     sockaddr_in address{};
     address.sin_family = AF_INET;
     address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
     socklen_t size = sizeof address;
     must(::bind(listener_, reinterpret_cast<sockaddr*>(&address), size) == 0 && ::listen(listener_, 1) == 0, "listen");
     ::getsockname(listener_, reinterpret_cast<sockaddr*>(&address), &size);
-    url_ = (tls == nullptr ? "http://127.0.0.1:" : "https://127.0.0.1:") + std::to_string(ntohs(address.sin_port)) + "/";
-    SSL_CTX* context = tls == nullptr ? nullptr : make_context(*tls);
-    thread_ = std::thread{[listener = listener_, context] {
+    url_ = "http://127.0.0.1:" + std::to_string(ntohs(address.sin_port)) + "/";
+    thread_ = std::thread{[listener = listener_] {
         while (true) {
             const int socket = ::accept(listener, nullptr, nullptr);
             if (socket < 0) break;
             const int on = 1;
             ::setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-            serve(socket, context);
+            serve(socket);
+            ::close(socket);
         }
-        SSL_CTX_free(context);
     }};
 }
 
@@ -178,20 +130,5 @@ TrivialServer::~TrivialServer() {
     thread_.join();
     ::close(listener_);
 }
-
-RoundTrips::RoundTrips(const std::string& url, const net::TlsFiles* tls) : easy_{curl_easy_init()}, body_(kPostBytes, 'x') {
-    curl_easy_setopt(easy_, CURLOPT_URL, url.c_str());
-    curl_easy_setopt(easy_, CURLOPT_POSTFIELDS, body_.data());
-    curl_easy_setopt(easy_, CURLOPT_POSTFIELDSIZE, static_cast<long>(body_.size()));
-    curl_easy_setopt(easy_, CURLOPT_WRITEFUNCTION, &ignore);
-    if (tls == nullptr) return;
-    curl_easy_setopt(easy_, CURLOPT_CAINFO, tls->ca_file.c_str());
-    curl_easy_setopt(easy_, CURLOPT_SSLCERT, tls->certificate_file.c_str());
-    curl_easy_setopt(easy_, CURLOPT_SSLKEY, tls->key_file.c_str());
-}
-
-RoundTrips::~RoundTrips() { curl_easy_cleanup(easy_); }
-
-void RoundTrips::make_one() { must(curl_easy_perform(easy_) == CURLE_OK, "make a round trip"); }
 
 }  // namespace holdfast::bench

@@ -1,5 +1,5 @@
-// The limits that the protector's figures are compared with, measured in the same run: SQLite by itself, and a round trip of
-// libcurl's to a server that does nothing. Blocking; what can't be done ends the process.
+// The limits that the protector's figures are compared with, measured in the same run: SQLite by itself, and a server
+// that does nothing. Blocking; what can't be done ends the process.
 #pragma once
 
 #include <sqlite3.h>
@@ -9,8 +9,6 @@
 #include <string>
 #include <thread>
 #include <vector>
-
-#include "shared/net/http.hpp"
 
 namespace holdfast::bench {
 
@@ -43,11 +41,10 @@ private:
     void run(const char* sql) const;
 };
 
-// A thread that answers every request on one connection with the same few bytes. TLS with files: clients must show a
-// certificate.
+// A thread that answers every request on one connection with the same few bytes.
 class TrivialServer {
 public:
-    explicit TrivialServer(const net::TlsFiles* tls);
+    TrivialServer();
     TrivialServer(const TrivialServer&) = delete;
     TrivialServer& operator=(const TrivialServer&) = delete;
     ~TrivialServer();
@@ -57,20 +54,6 @@ private:
     int listener_{-1};
     std::string url_;
     std::thread thread_;
-};
-
-// One easy handle, used again and again: a POST of 400 bytes on a connection that stays open.
-class RoundTrips {
-public:
-    RoundTrips(const std::string& url, const net::TlsFiles* tls);
-    RoundTrips(const RoundTrips&) = delete;
-    RoundTrips& operator=(const RoundTrips&) = delete;
-    ~RoundTrips();
-    void make_one();
-
-private:
-    void* easy_;
-    std::string body_;
 };
 
 }  // namespace holdfast::bench

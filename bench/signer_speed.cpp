@@ -326,17 +326,10 @@ private:
             for (const std::string& text : texts) static_cast<void>(client_.ask({text}));
             one = since(start) / 1000;
         }
-        constexpr std::uint64_t kAlone = 2000;
-        const auto secret = ethereum::interop_secret(1);
-        const TimePoint start = std::chrono::steady_clock::now();
-        for (std::uint64_t i = 0; i < kAlone; ++i) {
-            static_cast<void>(ethereum::bls_sign(secret, ethereum::HashedMessage{requests_.proof_root(Slot{i})}));
-        }
-        const double alone = since(start) / 1000;
         const auto count = static_cast<double>(texts.size());
-        std::printf(R"({"proofs": %zu, "per_second": %.0f, "again_per_second": %.0f, "bls_per_second": %.0f})"
+        std::printf(R"({"proofs": %zu, "per_second": %.0f, "again_per_second": %.0f})"
                     "\n",
-                    texts.size(), count / seconds[0], count / seconds[1], static_cast<double>(kAlone) / alone);
+                    texts.size(), count / seconds[0], count / seconds[1]);
     }
 
     // Requests all registrations concurrently, each on a new connection, and one attestation when half of them are signed.

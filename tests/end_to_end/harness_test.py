@@ -8,7 +8,6 @@ import unittest
 from harness import block_count
 from harness.cluster import ChainTime, Duties, Score
 from harness.distribution import distribution
-from harness.duty_limits import commit_times, limit_ms, said_of
 from harness.pair import first_move, moves
 from harness.processes import ProcessError, Run
 from harness.slot_book import Entry, SlotBook
@@ -40,25 +39,6 @@ class FakeReader(block_count.ChainReader):
 
 def whole_chain():
     return {0: []} | {slot + 1: [attestation(slot)] for slot in range(SPE)}
-
-
-class DutyLimits(unittest.TestCase):
-    def test_limit_is_what_votes_need_one_after_another(self):
-        parts = {"hash_ms": 0.2, "signature_ms": 0.1, "flush_ms": 0.5, "round_trip_ms": 0.05}
-        self.assertAlmostEqual(limit_ms(parts, 0), 0.85)
-        self.assertAlmostEqual(limit_ms(parts, 300), 30.85)
-
-    def test_commits_between_two_looks(self):
-        before = {0.1: 5, 1.0: 10, float("inf"): 10}
-        after = {0.1: 65, 1.0: 109, float("inf"): 110}
-        self.assertEqual(commit_times(before, after), {"count": 100, "p50_ms": 0.1, "p99_ms": 1.0, "max_ms": None})
-        self.assertEqual(commit_times(before, before)["count"], 0)
-
-
-    def test_the_steps_of_a_slot(self):
-        log = "slot 7 (epoch 0): aggregation\nslot 71 (epoch 2): 3 of 3, approved +5 ms\nslot 7 (epoch 0): 3 of 3, approved +9 ms\n"
-        self.assertEqual(said_of(log, 7), "slot 7 (epoch 0): 3 of 3, approved +9 ms")
-        self.assertEqual(said_of(log, 8), "")
 
 
 class BlockCount(unittest.TestCase):

@@ -4,7 +4,6 @@ import dataclasses
 import io
 import re
 import socket
-import statistics
 import threading
 import time
 import urllib.parse
@@ -18,11 +17,10 @@ CONTENT_LENGTH = re.compile(rb"^content-length: *(\d+)", re.IGNORECASE | re.MULT
 @dataclasses.dataclass
 class Proposal:
     """One slot's block on the wire. Times are seconds since 1970."""
-    response_bytes: list[int] = dataclasses.field(default_factory=list)
+    responses: int = 0
     released: float = 0.0   # the proxies began to send the produce responses
     published: float = 0.0  # the first publish request had been received in full
     released_together: int = 0  # responses
-    request_bytes: int = 0
     ssz: bool = False
     blinded: bool = False
 
@@ -62,7 +60,7 @@ class ProposalTimer:
                 listener.shutdown(socket.SHUT_RDWR)
 
     def _accept(self, listener: socket.socket, port: int) -> None:
-        buffer = memoryview(bytearray(b"x") * (32 << 20))  # faulted in, as in loopback_ms()
+        buffer = memoryview(bytearray(b"x") * (32 << 20))  # faulted in before any timing
         with contextlib.suppress(OSError):
             while True:
                 threading.Thread(target=self._serve, args=(listener.accept()[0], port, buffer), daemon=True).start()
@@ -74,7 +72,7 @@ class ProposalTimer:
             with client.makefile("rb") as requests, node.makefile("rb") as responses:
                 while True:
                     head, body = read_message(requests, buffer)
-                    self._note_request(head, len(body))
+                    self._note_request(head)
                     node.sendall(head)
                     node.sendall(body)
                     if head.startswith(b"GET /eth/v1/events"):
@@ -84,42 +82,26 @@ class ProposalTimer:
                     produce = PRODUCE.match(head)
                     head, body = read_message(responses, buffer)
                     if produce and head.startswith(b"HTTP/1.1 200"):
-                        self._hold(int(produce[1]), len(body))
+                        self._hold(int(produce[1]))
                     client.sendall(head)
                     client.sendall(body)
 
-    def _hold(self, slot: int, size: int) -> None:
+    def _hold(self, slot: int) -> None:
         with self._changed:
             proposal = self.proposals.setdefault(slot, Proposal())
-            proposal.response_bytes.append(size)
-            self._changed.wait_for(lambda: proposal.released or len(proposal.response_bytes) >= len(self.urls),
+            proposal.responses += 1
+            self._changed.wait_for(lambda: proposal.released or proposal.responses >= len(self.urls),
                                    self._hold_seconds)
             if not proposal.released:
-                proposal.released, proposal.released_together = time.time(), len(proposal.response_bytes)
+                proposal.released, proposal.released_together = time.time(), proposal.responses
             self._changed.notify_all()
 
-    def _note_request(self, head: bytes, size: int) -> None:
+    def _note_request(self, head: bytes) -> None:
         now, publish = time.time(), PUBLISH.match(head)
         with self._changed:
             if not publish or not self.proposals:
                 return
             proposal = self.proposals[max(self.proposals)]
             if proposal.released and not proposal.published:
-                proposal.published, proposal.request_bytes = now, size
+                proposal.published = now
                 proposal.ssz, proposal.blinded = b"content-type: application/octet-stream" in head.lower(), bool(publish[1])
-
-
-def loopback_ms(size: int, repeats: int = 9) -> float:
-    """The median time to transfer `size` bytes over an open loopback connection into an allocated buffer."""
-    data, buffer, times = bytes(size), bytearray(size), []
-    with socket.create_server(("127.0.0.1", 0)) as listener, socket.create_connection(listener.getsockname()) as sender:
-        sender.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        with listener.accept()[0] as receiver:
-            for _ in range(repeats):
-                thread = threading.Thread(target=sender.sendall, args=(data,))
-                start = time.perf_counter()
-                thread.start()
-                receiver.recv_into(buffer, size, socket.MSG_WAITALL)
-                times.append((time.perf_counter() - start) * 1000)
-                thread.join()
-    return statistics.median(times)

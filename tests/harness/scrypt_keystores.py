@@ -1,10 +1,8 @@
 """Keystores of the simulated chain's validators with a chosen scrypt cost."""
-import concurrent.futures
 import hashlib
 import json
 import os
 import subprocess
-import time
 
 ORDINARY, LIGHT = 1 << 18, 2  # scrypt's n
 PASSWORD = b"correct horse battery staple"
@@ -14,15 +12,6 @@ ORDER = 0x73EDA753299D7D483339D80809A1D80553BDA402FFFE5BFEFFFFFFFF00000001
 
 def derive(salt: bytes, n: int) -> bytes:
     return hashlib.scrypt(PASSWORD, salt=salt, n=n, r=8, p=1, maxmem=1 << 30, dklen=32)
-
-
-def scrypt_alone(times: int) -> float:
-    """The seconds that this many derivations take on all cores."""
-    with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        begun = time.monotonic()
-        for _ in pool.map(lambda number: derive(number.to_bytes(32, "big"), ORDINARY), range(times)):
-            pass
-        return time.monotonic() - begun
 
 
 def secret(index: int) -> bytes:

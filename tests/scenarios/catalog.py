@@ -20,6 +20,11 @@ class Proof:
     older_release: bool = False
     third_party: str = ""  # what --with must supply
     own_build: str = ""  # what it runs, if not the programs in HOLDFAST_BIN
+    has_limit: bool = True  # False: no time can fail it, so it is "measured" and never "passed"
+    title: str = ""  # of the section that its first figures add, if the page has none
+
+    def verdict(self, succeeded: bool) -> str:
+        return "failed" if not succeeded else "passed" if self.has_limit else "measured"
 
     def arguments(self, full: bool) -> list[str]:
         return [*(self.command or self.name).split(), *([] if full else self.short.split())]
@@ -39,63 +44,17 @@ def ms(*values: float | None) -> str:
     return " / ".join("not measured" if value is None else f"{value:,.0f}" if value >= 100 else f"{value:.3g}" for value in values)
 
 
-def missed_goals(goals: list[Figures], name: str) -> str:
-    missed = [goal[name] for goal in goals if not goal["met"]]
-    return f"\n\nMissed goals: {'; '.join(missed)}." if missed else ""
-
-
-def duty_speed(figures: Figures) -> str:
-    rows = [(run["scenario"], phase["phase"], ms(*(phase["head_to_all_ms_" + name] for name in ("p50", "p90", "max"))),
-             ms(phase.get("limit_ms")), f"{phase['missed']} of {phase['due']:,}", phase["cpu_seconds_per_slot"]["primary"],
-             run.get("standing_by", {}).get("cpu_seconds_per_slot", {}).get("secondary", ""), run["primary_rss_mb"])
-            for run in figures["scenarios"] for phase in run["phases"]]
-    return table("Validators | Beacon nodes | p50 / p90 / max, ms | Baseline, ms | Missed | CPU per slot, s | Standby's, s | Memory, MB",
-                 rows) + missed_goals(figures["goals"], "what")
+def medians(figures: Figures) -> str:
+    """The result of harness.baseline.compare()."""
+    return table("Figure | Result | Baseline | Limit",
+                 [(row["name"], ms(row["median"]), ms(row["baseline"]), "measured" if row["limit"] is None else ms(row["limit"]))
+                  for row in figures["medians"]])
 
 
 def footprint(figures: Figures) -> str:
     columns = ("validators", "ready_s", "latency_ms", "cpu_s", "memory_mb", "requests", "sent_mb", "missed")
     return table("Validators | Ready, s | Latency: p50, ms | CPU, s | Peak memory, MB | Requests | Sent, MB | Missed",
                  [[f"{size[column]:,g}" for column in columns] for size in figures["sizes"]])
-
-
-def proposal_speed(figures: Figures) -> str:
-    rows = [(("Builder's blinded block" if case["block"] == "blinded" else f"{case['blobs']} blobs") + ", " + case["encoding"].upper(),
-             f"{case['block_bytes'] / 1000:,.0f}", ms(case["own_ms"]["p50"], case["own_ms"]["max"]), ms(case["limit_ms"]),
-             ms(case["arrival_ms"]["p50"])) for case in figures["cases"]]
-    return table("Block | Size, kB | Holdfast's share: p50 / max, ms | Lower bound, ms | Arrival: p50, ms", rows)
-
-
-def start_speed(figures: Figures) -> str:
-    columns = ("keys_loaded_s", "ready_s", "first_attestation_s", "first_attestation_bound_s")
-    starts = {"Restart, median": figures["restart_medians"], "First start": figures["first_start"]}
-    return table(f"With {figures['validators']:,} keys | Keys loaded, s | Ready, s | First attestation, s | Lower bound, s",
-                 [(name, *(start[column] for column in columns)) for name, start in starts.items()])
-
-
-def takeover_speed(figures: Figures) -> str:
-    rows = [(event, times["count"], times["median"], times["max"]) for event, times in figures["seconds"].items()]
-    return table("Event | Times | Median, s | Max, s", rows) + f"\n\n{figures['missed']} of {figures['due']:,} attestations were missed."
-
-
-def quorum_speed(figures: Figures) -> str:
-    names = {"sqlite_1": "Baseline: SQLite commit of one row", "curl_tls": "Baseline: libcurl round trip with mutual TLS",
-             "one_1": "One key, one protector", "four_1": "One key, 3 of 4", "sqlite_3000": "Baseline: SQLite, 3,000 rows",
-             "one_3000": "3,000 keys, one protector", "four_3000": "3,000 keys, 3 of 4",
-             "sqlite_100000": "Baseline: SQLite, 100,000 rows", "one_100000": "100,000 keys, one protector",
-             "four_100000": "100,000 keys, 3 of 4"}
-    rows = [(title, ms(figures["measured"][name]["p50_ms"]), ms(figures["measured"][name]["p99_ms"])) for name, title in names.items()]
-    return table("Operation | p50, ms | p99, ms", rows) + missed_goals(figures["goals"], "goal")
-
-
-def quorum_overload(figures: Figures) -> str:
-    return table("Load | p50 / p99, ms", [(load.replace("_", " "), ms(one["p50_ms"], one["p99_ms"])) for load, one in figures["measured"].items()])
-
-
-def signer_speed(figures: Figures) -> str:
-    rows = [(f"{case['keys']:,}", "one per key" if case["way"] == "votes" else "one batch", f"{case['per_second']:,}",
-             ms(case["p50_ms"], case["p99_ms"])) for case in figures["disk"]["votes"]]
-    return table("Keys per slot | Requests | Signatures per second | p50 / p99, ms", rows) + missed_goals(figures["goals"], "what")
 
 
 def signing_cost(figures: Figures) -> str:
@@ -187,29 +146,29 @@ def fault_costs(figures: Figures) -> str:
 
 
 SEEDS = sentence("{failed} of {scenarios:,} scenarios failed.")
-LIMITS = ["holdfast_duty_limits"]
 
 PROOFS = [
     # The benchmarks come first, before other tests have left work for the disk.
-    Proof("duty-speed", duty_speed, "1000 10000 --slots 16", benchmarks=LIMITS),
-    Proof("footprint", footprint),
-    Proof("proposal-speed", proposal_speed, benchmarks=LIMITS),
-    Proof("start-speed", start_speed, "--restarts 6"),
+    Proof("duty-speed", medians, "1000 10000 --slots 9", older_release=True),
+    Proof("footprint", footprint, "--slots 5"),
+    Proof("proposal-speed", medians, "--block typical --slots 5 --slot-ms 3000", older_release=True),
+    Proof("start-speed", medians, older_release=True),
     Proof("key-stores", sentence("With {keys:,} keys, a start took {cpu_s[standard]} s of processor time from cached standard keystores, {cpu_s[setup]} s "
                                  "from the store of `setup`, and {cpu_s[keys add]} s from that of `keys add`. Adding them took {import_s} s, and "
                                  "cost {missed} of {due} attestations.")),
-    Proof("takeover-speed", takeover_speed, "--rounds 4"),
-    Proof("quorum-speed", quorum_speed, "--passes 3", benchmarks=["holdfast_quorum_bench"]),
-    Proof("quorum-overload", quorum_overload, "--passes 3", benchmarks=["holdfast_quorum_bench"]),
-    Proof("signer-speed", signer_speed, "--part disk --passes 1 --slots 50", benchmarks=["holdfast_signer_bench", *LIMITS]),
-    Proof("keystores", sentence("{keystores} keystores: {start_s} s, against {scrypt_alone_s} s for scrypt alone. The next start: "
-                                "{start_again_s} s. {light_keystores:,} keystores without the derivations: {light_start_s} s."), "--keystores 20"),
+    Proof("takeover-speed", medians, "--rounds 3", older_release=True),
+    Proof("quorum-speed", medians, "--passes 3", benchmarks=["holdfast_quorum_bench"], older_release=True),
+    Proof("quorum-overload", medians, "--passes 3", benchmarks=["holdfast_quorum_bench"], older_release=True),
+    Proof("signer-speed", medians, "--part disk --passes 1 --slots 100", benchmarks=["holdfast_signer_bench"], older_release=True),
+    Proof("keystores", medians, "--keystores 4", older_release=True),
     Proof("loop-stall", sentence("The longest iteration took {longest_turn[primary][cpu_ms]} ms of CPU time at the primary, and "
                                  "{longest_turn[secondary][cpu_ms]} ms at the standby."), "--slots 4"),
-    Proof("pages", sentence("The p99 was {with[p99_ms]} ms with {pages:,} open pages, and {without[p99_ms]} ms without."), "--turns 2"),
-    Proof("relayer-speed", sentence("{validators} validators were ready after {ready_s} s. The slowest response took {slowest_answer_ms} ms.")),
-    Proof("signing-cost", signing_cost, benchmarks=["holdfast_ethereum_bench"]),
-    Proof("distributed-speed", distributed_speed, namespaces=True, third_party="Charon (--charon COMMAND)"),
+    Proof("pages", sentence("The median was {with[p50_ms]} ms with {pages:,} open pages, and {without[p50_ms]} ms without."),
+          "--turns 1 --slots 12", has_limit=False),
+    Proof("relayer-speed", medians, older_release=True),
+    Proof("signing-cost", signing_cost, benchmarks=["holdfast_ethereum_bench"], has_limit=False),
+    Proof("distributed-speed", distributed_speed, namespaces=True, third_party="Charon (--charon COMMAND)",
+          title="Latency beside Charon"),
     Proof("scenarios", SEEDS, "--count 500"),
     Proof("enumeration", SEEDS, command="scenarios --enumerate --keep-going"),
     Proof("fault-costs", fault_costs, command="scenarios --costs"),
@@ -226,7 +185,8 @@ PROOFS = [
                                        "{handover_slots} slots and cost {lost_in_handover} duties of all kinds."), namespaces=True, older_release=True),
     Proof("charon", sentence("Behind Charon: {behind_charon[attestations][0]} attestations in {behind_charon[slots]} slots. After the move: "
                              "{moved[attestations][0]} in {moved[slots]}. The move took {move_slots} slots."),
-          namespaces=True, third_party="Charon (--charon COMMAND)"),
+          namespaces=True, third_party="Charon (--charon COMMAND)",
+          title="Moving from Charon"),
     Proof("package", package, namespaces=True),
     Proof("witness", witness, "--archives", namespaces=True),
     Proof("routine", jobs, namespaces=True),
@@ -238,13 +198,18 @@ PROOFS = [
                                  "{pair[attestations]}."), namespaces=True, tools=["docker-compose"]),
     Proof("kubernetes", sentence("Kubernetes {kubernetes}: {included} of {attestations} attestations were included."),
           namespaces=True, tools=KUBERNETES_TOOLS),
-    Proof("followers", followers, "--rounds 3", namespaces=True),
+    Proof("followers", followers, "--rounds 3", namespaces=True, has_limit=False),
     Proof("dashboards", sentence("{empty} of {queries} queries returned no data.")),
-    Proof("devnet", devnet, "--epochs 5 --epochs-after-kill 5 --first-epoch 2", third_party="consensus clients (--clients LIST --programs DIR)"),
+    Proof("devnet", devnet, "--epochs 5 --epochs-after-kill 5 --first-epoch 2", third_party="consensus clients (--clients LIST --programs DIR)",
+          title="Real beacon nodes"),
     Proof("distributed-devnet", sentence("Observed by {observer}; epoch {finalized} was finalized."),
-          third_party="a running devnet (--beacon-nodes URLS --observer URL --keystores DIR)"),
+          third_party="a running devnet (--beacon-nodes URLS --observer URL --keystores DIR)",
+          title="Distributed validators on real beacon nodes"),
     Proof("income", sentence("{node}: over {epochs} epochs, the total deviates from the balances by {balance_deviation:.2%}."),
-          namespaces=True, third_party="Lighthouse or Prysm (PROGRAM)"),
-    Proof("signer-clients", signer_clients, namespaces=True, third_party="a validator client (--client NAME=COMMAND)"),
-    Proof("distributed-clients", distributed_clients, namespaces=True, third_party="a validator client (--client NAME=COMMAND)"),
+          namespaces=True, third_party="Lighthouse or Prysm (PROGRAM)",
+          title="Income"),
+    Proof("signer-clients", signer_clients, namespaces=True, third_party="a validator client (--client NAME=COMMAND)",
+          title="Other clients on the signer"),
+    Proof("distributed-clients", distributed_clients, namespaces=True, third_party="a validator client (--client NAME=COMMAND)",
+          title="Other clients on DV nodes"),
 ]

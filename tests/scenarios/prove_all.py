@@ -1,8 +1,8 @@
 """Runs every long test that this machine can, one after the other and in short form, and writes the figures to the results page.
 
-Each run replaces its own section of the page, and records its command, build and machine there. The section of a test that cannot
-run, or ends without figures, says so instead.
-Use an idle machine. Exits 0 if every test that ran has passed.
+Each run replaces its own section of the page, and records its command, build and machine there. A test that cannot run
+leaves the page as it is, and one that ends without figures is recorded as failed.
+Use an idle machine. Exits 0 if no test has failed.
 """
 import argparse
 import dataclasses
@@ -25,9 +25,8 @@ PAGE = ROOT / "docs" / "develop" / "results.md"
 
 @dataclasses.dataclass(frozen=True)
 class Outcome:
-    passed: bool | None  # None: it could not run
-    figures: str = ""  # Markdown, with their origin
-    reason: str = ""  # why there are none
+    verdict: str
+    text: str  # Markdown: the figures and their origin
 
 
 def arguments() -> argparse.Namespace:
@@ -103,26 +102,26 @@ def run(proof: Proof, options: argparse.Namespace, build: str) -> Outcome:
                               check=False).returncode
     figures = rendered(proof, output.read_text(errors="replace"))
     if not figures:
-        return Outcome(False, reason="the run **failed**")
+        return Outcome("failed", f"`{proof.name}` **failed** without figures.")
     # The page names no path of one machine.
     command = " ".join([*words, *(re.sub(r"(^|(?<==))/\S*/", ".../", word) for word in extra)])
-    return Outcome(code == 0, f"{figures}\n\n`{command}` {'passed' if code == 0 else '**failed**'} on {proof.own_build or build}: "
-                              f"{describe_machine()}, load average {load:.1f} at the start.")
+    verdict = proof.verdict(code == 0)
+    return Outcome(verdict, f"{figures}\n\n`{command}` {'**failed**' if code else verdict} on {proof.own_build or build}: "
+                            f"{describe_machine()}, load {load:.1f}.")
 
 
-def updated(page: str, name: str, outcome: Outcome) -> str:
-    """The page with this outcome between the test's two markers."""
-    section = re.search(rf"(?s)<!-- {name} -->\n(.*?)<!-- /{name} -->", page)
-    if not section:
-        raise ValueError(f"the results page has no section between <!-- {name} --> and <!-- /{name} -->")
-    text = outcome.figures or f"No figures: {outcome.reason}."
-    return f"{page[:section.start(1)]}\n{text}\n\n{page[section.end(1):]}"
+def updated(page: str, proof: Proof, text: str) -> str:
+    """The page with this text between the test's two markers. A test without markers gets a section at the end."""
+    begin, end = f"<!-- {proof.name} -->", f"<!-- /{proof.name} -->"
+    if begin not in page:
+        page += f"\n## {proof.title or proof.name}\n\nMethod: `scripts/prove {proof.arguments(True)[0]} --help`.\n\n{begin}{end}\n"
+    return f"{page[:page.index(begin)]}{begin}\n\n{text}\n\n{page[page.index(end):]}"
 
 
 def main() -> int:
     options = arguments()
     build = describe_build()
-    results: dict[bool | None, list[str]] = {True: [], False: [], None: []}
+    results: dict[str, list[str]] = {"passed": [], "measured": [], "failed": [], "not_run": []}
     for proof in PROOFS:
         if options.names and proof.name not in options.names:
             continue
@@ -131,17 +130,20 @@ def main() -> int:
         if options.list:
             print(f"needs {missing}" if missing else "scripts/prove " + " ".join(proof.arguments(options.full)))
             continue
+        if missing:
+            print(f"not run: the test needs {missing}")
+            results["not_run"].append(proof.name)
+            continue
         options.logs.mkdir(parents=True, exist_ok=True)
         started = time.monotonic()
-        outcome = Outcome(None, reason=f"the test needs {missing}") if missing else run(proof, options, build)
-        took = f"after {time.monotonic() - started:.0f} s"
-        print(f"not run: {outcome.reason}" if missing else f"passed {took}" if outcome.passed
-              else f"FAILED {took}: see {options.logs / proof.name}.out and .log", flush=True)
-        options.page.write_text(updated(options.page.read_text(encoding="utf-8"), proof.name, outcome), encoding="utf-8")
-        results[outcome.passed].append(proof.name)
+        outcome = run(proof, options, build)
+        hint = f": see {options.logs / proof.name}.out and .log" if outcome.verdict == "failed" else ""
+        print(f"{outcome.verdict} after {time.monotonic() - started:.0f} s{hint}", flush=True)
+        options.page.write_text(updated(options.page.read_text(encoding="utf-8"), proof, outcome.text), encoding="utf-8")
+        results[outcome.verdict].append(proof.name)
     if not options.list:
-        print(json.dumps({"proof": "all", "holds": not results[False], "passed": results[True], "failed": results[False], "not_run": results[None]}))
-    return 1 if results[False] else 0
+        print(json.dumps({"proof": "all", "holds": not results["failed"], **results}))
+    return 1 if results["failed"] else 0
 
 
 if __name__ == "__main__":

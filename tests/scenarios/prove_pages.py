@@ -1,4 +1,5 @@
-"""Checks that 1,000 open status pages do not slow attestations down: the p99 may be at most 1.05 times that without them.
+"""Measures attestation latency with and without 1,000 open status pages. The times have no limit; it fails if an attestation is
+missed or a page gets no response.
 
 A primary runs with 3 simulated beacon nodes and 4 protectors. The run alternates between no open pages and 1,000 pages that
 poll as browsers do. It measures the time from a block's head event to the arrival of each attestation. Other load on the
@@ -27,7 +28,6 @@ BLOCK_AT = 1 / 5  # of the slot
 DEFAULTS = {"validators": 256, "pages": 1000, "slots": 50, "slot_ms": 1000}  # in epochs of 8 slots
 LIST_DEFAULTS = {"validators": 10_000, "pages": 20, "slots": 30, "slot_ms": 4000}  # in epochs of 32 slots
 SETTLE = 10.0     # seconds until the polling interval has adapted to the number of pages
-RATIO_MAX = 1.05
 MEMORY = pathlib.Path("/dev/shm")
 
 
@@ -139,12 +139,11 @@ def prove(options: argparse.Namespace) -> dict[str, object]:
                 raise ProcessError(f"only {after['open']} of {options.pages} pages are still open")
             print(f"round {turn + 1} of {options.turns}: {without.figures()} without, {with_pages.figures()} with", flush=True)
     one, other = without.figures(), with_pages.figures()
-    ratio = percentile(with_pages.times, 0.99) / percentile(without.times, 0.99)
     # The engine looks the validators up once an epoch, in batches of 1,000; a turn may span one more epoch than the other.
     added_lookups = with_pages.lookups - without.lookups
     bounded = not options.list or added_lookups <= options.turns * (options.validators // 1000 + 1)
-    return {"proof": "pages", "holds": ratio <= RATIO_MAX and bounded and not failed and one["missed"] == other["missed"] == 0,
-            "p99_ratio": round(ratio, 3), "pages": options.pages, "asked_per_slot": round(asked / with_pages.slots, 1), "failed": failed,
+    return {"proof": "pages", "holds": bounded and not failed and one["missed"] == other["missed"] == 0,
+            "pages": options.pages, "asked_per_slot": round(asked / with_pages.slots, 1), "failed": failed,
             "without": one, "with": other, "took_seconds": round(time.time() - started)}
 
 

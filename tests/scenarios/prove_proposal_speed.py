@@ -1,24 +1,21 @@
 """Measures block proposal latency on the simulator's mainnet profile, with three beacon nodes and a 3-of-4 quorum.
 
-Each kind of block is proposed in SSZ and then in JSON. Per case, in milliseconds:
-  arrival_ms  from the start of the slot until the chain accepts the block, including the simulated nodes' and builder's delays
-  own_ms      from the first byte of the three simultaneous produce responses to the last byte of the first publish request
-  limit_ms    a lower bound on own_ms: the same bytes over loopback, one quorum decision and one signature
-released_early counts blocks for which a node took over a quarter of the slot, so that own_ms includes some of the simulator's
-work; use longer slots then. The run passes if every block is on the chain in the expected form.
-Times do not affect the exit code.
+Each kind of block is proposed in SSZ and then in JSON. The time runs from the first byte of the three simultaneous produce
+responses to the last byte of the first publish request. If a node takes over a quarter of the slot, it includes some of the
+simulator's work, and a warning asks for longer slots.
+
+Exits 0 only if every block is on the chain in the expected form, and each median is within 1.5 times the baseline release's.
 """
 import argparse
 import functools
-import statistics
 import sys
 from typing import Any
 
+from harness.baseline import Samples, compare
 from harness.cluster import Chain, Primary
-from harness.duty_limits import block_limit_ms, measure_parts
 from harness.processes import Run, wait_until
 from harness.proof import conclude
-from harness.proposal_timer import Proposal, ProposalTimer, loopback_ms
+from harness.proposal_timer import Proposal, ProposalTimer
 from harness.rig import FEE_RECIPIENT, MAINNET_EPOCH_START, start_rig
 
 BLOBS = {"typical": 7, "large": 70, "blinded": 7}
@@ -32,7 +29,7 @@ def arguments() -> argparse.Namespace:
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--block", action="append", choices=list(BLOBS),
                         help="a local block with 7 or 70 blobs, or a builder's block; repeatable (default: all)")
-    parser.add_argument("--slots", type=int, default=4, metavar="N", help="blocks to measure per case (default 4)")
+    parser.add_argument("--slots", type=int, default=9, metavar="N", help="blocks to measure per case (default 9)")
     parser.add_argument("--slot-ms", type=int, default=4000, metavar="MS",
                         help="slot duration, which scales the simulated delays (default 4000; mainnet has 12000)")
     parser.add_argument("--keep-logs", action="store_true", help="keep the programs' logs")
@@ -44,14 +41,9 @@ def arguments() -> argparse.Namespace:
     return options
 
 
-def spread(times: list[float]) -> dict[str, float] | None:
-    return {"p50": round(statistics.median(times), 1), "max": round(max(times), 1)} if times else None
-
-
-def measure_case(chain: Chain, timer: ProposalTimer, block: str, ssz: bool, slots: range) -> dict[str, Any]:
+def measure_case(chain: Chain, timer: ProposalTimer, block: str, ssz: bool, slots: range, samples: Samples) -> None:
     """Makes the nodes JSON-only at the end of the last slot. The instance detects that in the next, unmeasured slot."""
-    arrivals, timed = [], []
-    missed: list[str] = []
+    name = ("Blinded block" if block == "blinded" else f"{BLOBS[block]} blobs") + (", SSZ, ms" if ssz else ", JSON, ms")
     for slot in slots:
         if slot == slots[-1]:
             chain.time.wait_slot(slot, 0.9)
@@ -61,20 +53,16 @@ def measure_case(chain: Chain, timer: ProposalTimer, block: str, ssz: bool, slot
         duties = wait_until(functools.partial(chain.kinds, [slot]), SCORE_TIMEOUT, f"the simulator to verify slot {slot}").get("proposal")
         proposal = timer.proposals.get(slot, Proposal())
         if not duties or not duties.accepted:
-            missed += duties.missed if duties else [f"slot {slot}: no proposal was scored"]
+            samples.problems.append(f"slot {slot}: no block was accepted: {duties.missed if duties else 'not scored'}")
         elif not proposal.published or (proposal.ssz, proposal.blinded) != (ssz, block == "blinded"):
-            missed.append(f"slot {slot}: the block was not published in the expected form")
+            samples.problems.append(f"slot {slot}: the block was not published in the expected form")
         else:
-            arrivals.append(duties.last_ms)
-            timed.append(proposal)
-    return {"block": block, "blobs": BLOBS[block], "encoding": "ssz" if ssz else "json", "blocks": len(timed), "missed": missed,
-            "released_early": sum(each.released_together < NODES for each in timed),
-            "block_bytes": statistics.median_low([each.request_bytes for each in timed] or [0]),
-            "wire_bytes": statistics.median_low([sum(each.response_bytes) + each.request_bytes for each in timed] or [0]),
-            "arrival_ms": spread(arrivals), "own_ms": spread([(each.published - each.released) * 1000 for each in timed])}
+            samples.add(name, (proposal.published - proposal.released) * 1000)
+            if proposal.released_together < NODES:
+                print(f"slot {slot}: the time includes a slow node's work; raise --slot-ms", file=sys.stderr)
 
 
-def measure_block(block: str, options: argparse.Namespace) -> list[dict[str, Any]]:
+def measure_block(block: str, options: argparse.Namespace, samples: Samples) -> None:
     builder = block == "blinded"
     with Run(f"proposal-speed-{block}", keep=options.keep_logs) as run:
         rig = start_rig(run, mainnet_slot=MAINNET_EPOCH_START + 2, slot_ms=options.slot_ms, block_at=None, nodes=NODES, validators=VALIDATORS,
@@ -87,24 +75,15 @@ def measure_block(block: str, options: argparse.Namespace) -> list[dict[str, Any
                      "--block-cutoff", f"{options.slot_ms // 3}ms", *(["--builder"] if builder else [])]
             Primary(run, timer.urls, rig.keystores, rig.cluster, flags).wait_ready()
             first = max(chain.time.slot() + 1, chain.info["start_slot"]) + 1
-            cases = [measure_case(chain, timer, block, True, range(first, first + options.slots))]
+            measure_case(chain, timer, block, True, range(first, first + options.slots), samples)
             first += options.slots + 1
-            cases.append(measure_case(chain, timer, block, False, range(first, first + options.slots)))
-        if any(case["missed"] for case in cases):
+            measure_case(chain, timer, block, False, range(first, first + options.slots), samples)
+        if samples.problems:
             run.keep()
-        return cases
 
 
 def prove(options: argparse.Namespace) -> dict[str, Any]:
-    cases = [case for block in options.block or BLOBS for case in measure_block(block, options)]
-    with Run("proposal-speed-limits") as run:
-        parts = measure_parts(run.folder)
-    for case in cases:
-        if case["blocks"]:
-            case["transfer_ms"] = round(loopback_ms(case["wire_bytes"]), 2)
-            case["limit_ms"] = round(block_limit_ms(parts, case["transfer_ms"]), 2) if parts else None
-    return {"holds": not any(case["missed"] for case in cases), "slot_ms": options.slot_ms, "cases": cases,
-            "limit_parts": parts}
+    return compare(*(functools.partial(measure_block, block, options) for block in options.block or BLOBS))
 
 
 def main() -> int:

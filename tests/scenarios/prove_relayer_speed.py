@@ -1,19 +1,20 @@
 """Measures a relayer while a vault registers many validators at once: the time from the last required partial signature until
-the signatures are ready for the operator, and the sidecars' response times meanwhile. It passes if the first takes at most 3 s
-and no response more than 50 ms."""
+the signatures are ready for the operator, and the sidecars' response times meanwhile. It passes if the medians of the first
+and of the slowest response are within 1.5 times the baseline release's and 50 ms, respectively."""
 import argparse
 import sys
 import threading
 import time
-from typing import Any
 
 from harness import http_json
+from harness.baseline import Samples, compare
 from harness.processes import Run, wait_until
 from harness.proof import conclude
 from harness.vault import ETHER, Operator, Relayer, Sidecar, VaultCluster, VaultWorld
 
 NODES, THRESHOLD, ORACLES = 4, 3, 11
-READY_MAX_S, ANSWER_MAX_MS = 3.0, 50.0
+SLOWEST = "Slowest response, ms"
+LIMITS = {SLOWEST: 50.0}
 
 
 class Asker:
@@ -37,7 +38,7 @@ class Asker:
         self.thread.join()
 
 
-def measure(validators: int) -> dict[str, Any]:
+def measure(validators: int, samples: Samples) -> None:
     with Run("relayer-speed") as run:
         cluster = VaultCluster(run.folder, validators, NODES, THRESHOLD)
         world = VaultWorld(cluster.manager, ORACLES)
@@ -63,16 +64,17 @@ def measure(validators: int) -> dict[str, Any]:
         seconds = time.monotonic() - (began or time.monotonic())
         asker.end()
         world.close()
-        slowest = 1000 * max(asker.waited)
-        return {"validators": validators, "oracles": ORACLES, "ready_s": round(seconds, 2), "answers": len(asker.waited),
-                "slowest_answer_ms": round(slowest, 1), "holds": seconds <= READY_MAX_S and slowest <= ANSWER_MAX_MS}
+        samples.add(f"{validators} validators ready, s", seconds)
+        samples.add(SLOWEST, 1000 * max(asker.waited))
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(prog="scripts/prove relayer-speed", description=__doc__)
     parser.add_argument("--validators", type=int, default=100, metavar="N", help="default 100")
+    parser.add_argument("--rounds", type=int, default=5, metavar="N", help="default 5")
     options = parser.parse_args()
-    return int(conclude("relayer-speed", lambda: measure(options.validators)))
+    steps = [lambda samples: measure(options.validators, samples)] * options.rounds
+    return int(conclude("relayer-speed", lambda: compare(*steps, limits=LIMITS)))
 
 
 if __name__ == "__main__":

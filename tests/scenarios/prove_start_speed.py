@@ -10,19 +10,16 @@ The restarts use default settings, standard keystores (scrypt, n = 262,144, r = 
 full epoch of attestations, at evenly spaced points of the slot, and alternate between SIGTERM and SIGKILL. To avoid one
 derivation per key, this script writes the key cache itself.
 
-The lower bound for loading is one standard derivation (restarts only) plus reading the files, both timed in the same run. The
-bound for the first attestation is the later of that and the arrival of the block of the first slot without attestations.
-
-Exits 0 only if attestations reach the chain after every start and nothing is slashable. Times do not affect the exit code.
+Exits 0 only if attestations reach the chain after every start, nothing is slashable, and the restarts' medians are within 1.5
+times the baseline release's. The first start is a single sample, and has no limit.
 """
 import argparse
 import hashlib
 import os
-import statistics
 import sys
 import time
-from typing import Any
 
+from harness.baseline import Samples, compare
 from harness.cluster import Chain, Instance, primary_argv
 from harness.processes import Run, wait_until
 from harness.proof import conclude
@@ -32,18 +29,16 @@ from harness.scrypt_keystores import (
     ORDINARY,
     aes_ctr,
     derive,
-    scrypt_alone,
     secret,
     write_keystores,
 )
-
-Figures = dict[str, Any]
 
 SLOTS_PER_EPOCH = 32
 # The first full epoch. Doppelganger detection is inactive in a chain's first two epochs.
 EPOCH = 4
 BLOCK_MS = 500
 OTHER_VALIDATORS = 100_000
+FIRST_START = "First start: ready, s"
 CACHE_MAGIC = b"holdfast opened keystores 1\n"
 
 
@@ -53,7 +48,6 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--validators", type=int, default=10_000, help="number of keys (default 10,000)")
     parser.add_argument("--restarts", type=int, default=4, help="number of restarts (default 4)")
     parser.add_argument("--slot-ms", type=int, help="slot duration (default 2,000; longer with more than 20,000 keys)")
-    parser.add_argument("--json", action="store_true", help="print only the JSON line")
     parser.add_argument("--keep-logs", action="store_true")
     options = parser.parse_args()
     if not 1000 <= options.validators <= 1_000_000:
@@ -142,16 +136,11 @@ class Starts:
         with open(os.open(self.run.path("data/opened-keystores"), os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "wb") as file:
             file.write(self.cache)
 
-    def reading_seconds(self, keystores: str) -> float:
-        begun = time.monotonic()
-        read_files(self.run.path(keystores))
-        return time.monotonic() - begun
-
     def arrivals(self, slot: int) -> list[float]:
         """The wall-clock times at which the chain accepted the slot's attestations."""
         return [self.chain.time.start_of(slot) + item["us"] / 1e6 for item in self.chain.received(slot)["received"]]
 
-    def measure(self, primary: Instance, name: str, load_bound: float) -> Figures:
+    def measure(self, primary: Instance, samples: Samples, restart: bool) -> None:
         """Starts the primary and returns once a slot that began after it was ready is over."""
         clock = self.chain.time
         begun = time.time()
@@ -161,50 +150,27 @@ class Starts:
         wait_until(lambda: primary.ask("/readyz")[0] == 200, self.timeout, "the primary to be ready",
                    describe=lambda: "\n" + primary.process.last_lines())
         ready = time.time()
-        cpu = primary.process.cpu_seconds()
         wait_until(lambda: self.arrivals(clock.slot()) and clock.slot() > clock.slot(ready), self.timeout, "an attestation",
                    meanwhile=lambda: time.sleep(0.2), describe=lambda: "\n" + primary.process.last_lines())
         last = clock.slot()
         clock.wait_slot(last, 0.9)
         arrivals = {slot: self.arrivals(slot) for slot in range(first, last + 1)}
-        open_slot = first + 1 if any(at < begun for at in arrivals[first]) else first
-        bound = max(load_bound, clock.start_of(open_slot) + BLOCK_MS / 1000 - begun)
         attested = min(at for times in arrivals.values() for at in times if at > begun)
-        seconds = {"keys_loaded_s": loaded - begun, "keys_loaded_bound_s": load_bound, "ready_s": ready - begun,
-                   "first_attestation_s": attested - begun, "first_attestation_bound_s": bound, "cpu_until_ready_s": cpu}
-        missing = [self.chain.slot_totals(slot).due - len(times) for slot, times in arrivals.items()]
-        return {"start": name, "into_slot": round((begun - clock.start_of(first)) * 1000 / clock.slot_ms, 2),
-                **{key: round(value, 2) for key, value in seconds.items()},
-                "slots_missed": sum(count > 0 for count in missing),
-                "attestations_missed": sum(max(0, count) for count in missing)}
+        if restart:
+            for name, moment in (("keys loaded", loaded), ("ready", ready), ("first attestation", attested)):
+                samples.add(f"Restart: {name}, s", moment - begun)
+        else:
+            samples.add(FIRST_START, ready - begun)
 
 
-def describe(start: Figures) -> str:
-    return (f"{start['start']:>13} at {start['into_slot']:.2f} of the slot: keys loaded {start['keys_loaded_s']:.2f} s "
-            f"(bound {start['keys_loaded_bound_s']:.2f}), ready {start['ready_s']:.2f} s "
-            f"({start['cpu_until_ready_s']:.2f} s CPU), "
-            f"first attestation {start['first_attestation_s']:.2f} s (bound {start['first_attestation_bound_s']:.2f}), "
-            f"{start['slots_missed']} slots missed")
-
-
-def prove(options: argparse.Namespace) -> Figures:
-    starts: list[Figures] = []
-
-    def report(start: Figures) -> None:
-        starts.append(start)
-        if not options.json:
-            print(describe(start), flush=True)
-
-    load = os.getloadavg()[0]
+def measure(options: argparse.Namespace, samples: Samples) -> None:
     with Run("start-speed", keep=options.keep_logs) as run:
         rig = Starts(run, options)
         clock = rig.chain.time
         primary = rig.primary("light", "--doppelganger-detection", "off")
-        report(rig.measure(primary, "first start", rig.reading_seconds("light")))
+        rig.measure(primary, samples, restart=False)
         # A restart skips the doppelganger wait only for keys that this installation has signed with.
         full_epoch = clock.epoch_of(clock.slot() - 2) + 1
-        derivation = min(scrypt_alone(1) for _ in range(3))
-        reading = min(rig.reading_seconds("standard") for _ in range(3))
         rig.install_cache()
         clock.wait_slot(clock.first_slot(full_epoch + 1))
         for number in range(options.restarts):
@@ -215,19 +181,15 @@ def prove(options: argparse.Namespace) -> Figures:
             clock.wait_slot(slot + 1 if clock.slot(time.time() - point * clock.slot_ms / 1000) == slot else slot, point)
             primary.kill()
             primary = rig.primary("standard")
-            report(rig.measure(primary, "after SIGKILL" if killed else "after SIGTERM", derivation + reading))
-        slashable = rig.chain.totals([]).slashable
-        if slashable:
+            rig.measure(primary, samples, restart=True)
+        if rig.chain.totals([]).slashable:
+            samples.problems.append("slashable messages")
             run.keep()
-    medians = {key: round(statistics.median(start[key] for start in starts[1:]), 2) for key in starts[0] if key.endswith("_s")}
-    return {"proof": "start-speed", "holds": slashable == 0, "validators": options.validators, "slot_ms": options.slot_ms,
-            "slashable": slashable, "one_derivation_s": round(derivation, 2), "read_files_s": round(reading, 2),
-            "first_start": starts[0], "restart_medians": medians, "restarts": starts[1:], "load_before": round(load, 2)}
 
 
 def main() -> int:
     options = arguments()
-    return conclude("start-speed", lambda: prove(options))
+    return conclude("start-speed", lambda: compare(lambda samples: measure(options, samples), limits={FIRST_START: None}))
 
 
 if __name__ == "__main__":

@@ -2,14 +2,15 @@
 planned handover back takes.
 
 The pair has 256 validators, three beacon nodes and a 3-of-4 quorum. The faults are spread over the slot. It passes if every
-attestation is included and nothing is slashable. Times do not affect the exit code.
+attestation is included, nothing is slashable, and the median after a freeze is within 1.5 times the baseline release's. The
+median after a kill is a few scheduler time slices, so its limit is a fixed 0.1 s. A handover waits for the slot's duties, and
+has no limit.
 """
 import argparse
 import sys
 import time
-from typing import Any
 
-from harness.distribution import distribution
+from harness.baseline import Samples, compare
 from harness.pair import ON_DUTY, first_move
 from harness.processes import Run
 from harness.proof import conclude
@@ -17,12 +18,12 @@ from harness.rig import start_rig
 from harness.slot_book import SlotBook
 
 VALIDATORS = 256
-FAULTS = ("Primary killed", "Primary frozen")
-FAILBACK = "`holdfast failback`"
+FAULTS = ("Primary killed, s", "Primary frozen, s")
+FAILBACK = "`holdfast failback`, s"
+LIMITS = {FAULTS[0]: 0.1, FAILBACK: None}
 
 
-def prove(options: argparse.Namespace) -> dict[str, Any]:
-    seconds: dict[str, list[float]] = {event: [] for event in (*FAULTS, FAILBACK)}
+def measure(options: argparse.Namespace, samples: Samples) -> None:
     with Run("takeover-speed", keep=options.keep_logs) as run:
         rig = start_rig(run, validators=VALIDATORS, slot_ms=options.slot_ms, block_at=1 / 6)
         chain, pair = rig.chain, rig.start_pair(secondary_options=["--failback", "manual"])
@@ -35,19 +36,17 @@ def prove(options: argparse.Namespace) -> dict[str, Any]:
                 begin()
                 pair.secondary.wait_state(ON_DUTY)
                 # The status has whole milliseconds.
-                seconds[fault].append(first_move(pair.secondary.status(), began - 0.001, ON_DUTY).when - began)
+                samples.add(fault, first_move(pair.secondary.status(), began - 0.001, ON_DUTY).when - began)
                 end()
                 pair.wait_primary_standby()
-                seconds[FAILBACK].append(pair.hand_over(pair.primary))
+                samples.add(FAILBACK, pair.hand_over(pair.primary))
                 pair.wait_armed()
         book.close(chain.time.slot())
-        missed = [entry.describe() for entry in book.entries.values() if entry.missing]
-        slashable = chain.totals([]).slashable
-        if missed or slashable:
+        samples.problems += [entry.describe() for entry in book.entries.values() if entry.missing]
+        if chain.totals([]).slashable:
+            samples.problems.append("slashable messages")
+        if samples.problems:
             run.keep()
-    return {"proof": "takeover-speed", "holds": not missed and not slashable, "slot_ms": options.slot_ms,
-            "seconds": {event: distribution(times) for event, times in seconds.items()}, "slashable": slashable, "problems": missed[:20],
-            "due": sum(entry.due for entry in book.entries.values()), "missed": sum(entry.missing for entry in book.entries.values())}
 
 
 def main() -> int:
@@ -59,7 +58,7 @@ def main() -> int:
     options = parser.parse_args()
     if options.rounds < 1:
         parser.error("--rounds must be at least 1")
-    return int(conclude("takeover-speed", lambda: prove(options)))
+    return int(conclude("takeover-speed", lambda: compare(lambda samples: measure(options, samples), limits=LIMITS)))
 
 
 if __name__ == "__main__":
