@@ -287,6 +287,7 @@ private:
         for (std::uint64_t slot = 0; slot < options_.slots; ++slot) {
             const std::string body = requests_.attestation(Epoch{options_.first_target + slot});
             std::vector<std::string> texts;
+            texts.reserve(keys_.size());
             for (const std::string& key : keys_) texts.push_back(post("/" + key, body));
             times.push_back(client_.ask(texts));
         }

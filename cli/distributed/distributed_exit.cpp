@@ -196,6 +196,7 @@ std::vector<std::string> keep_named_parts(const NamedValidators& named,
         }
     }
     std::vector<std::string> lines;
+    lines.reserve(absent.keys.size());
     for (const PublicKey& key : absent.keys) lines.push_back("validator " + to_hex(key) + ": not found in any file");
     for (const ValidatorIndex index : absent.indices)
         lines.push_back("validator " + to_string(index) + ": not found in any file");

@@ -40,6 +40,7 @@ std::vector<std::string_view> reasons_of(const Halts& halts, const PublicKey& ke
 // Includes a halt of the installation that lists no key.
 std::vector<protection::HaltRecord> all_halts(const Halts& halts) {
     std::vector<PublicKey> keys;
+    keys.reserve(halts.validators.size());
     for (const auto& [key, at] : halts.validators) keys.push_back(key);
     std::vector<protection::HaltRecord> all = halts_of(halts, keys);
     for (const protection::HaltRecord* halt : halts.records.active()) {

@@ -87,6 +87,7 @@ LiftPlan plan_lift_of_keys(const Halts& halts, const std::vector<PublicKey>& key
 LiftPlan plan_lift_of_all(const Halts& halts) {
     LiftPlan plan{{{}, std::set<protection::HaltId>{}, true}, {}, {}};
     std::vector<PublicKey> keys;
+    keys.reserve(halts.validators.size());
     for (const auto& [key, at] : halts.validators) keys.push_back(key);
     std::set<PublicKey> staying;
     for (protection::HaltRecord& halt : halts_of(halts, keys)) {

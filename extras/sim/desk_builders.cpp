@@ -13,6 +13,7 @@ Claim Desk::claim_of(const BuilderAddress& address, std::uint64_t proposer) cons
 Task<BuilderConfig> Desk::ask_builders(BuilderConfig config, Slot slot) {
     const std::uint64_t index = proposer(ledger_.head(), slot).value;
     std::vector<Claim> claims;
+    claims.reserve(config.builders.size());
     for (const BuilderEntry& entry : config.builders) claims.push_back(claim_of(entry.address, index));
     const std::vector<bool> valid = co_await claims_.check_now(std::move(claims));
     BuilderConfig answered{config.min_bid, config.boost, {}};

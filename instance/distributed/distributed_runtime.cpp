@@ -164,6 +164,7 @@ Task<void> DistributedRuntime::stop() {
 
 std::unique_ptr<signing::SigningDoor> DistributedRuntime::make_client_signer(Duration slot) {
     std::vector<PublicKey> shares;
+    shares.reserve(folder_.lock.validators.size());
     for (const distributed::DistributedValidator& validator : folder_.lock.validators)
         shares.push_back(validator.public_shares[folder_.node]);
     auto signer =

@@ -57,6 +57,7 @@ Task<ShareWatch::State> ShareWatch::look() {
 // `stop` may have halted them at other protectors than this instance's, and the receipt lets the new shares sign.
 Task<void> ShareWatch::halt_shares() {
     std::vector<PublicKey> keys;
+    keys.reserve(deps_.folder.lock.validators.size());
     for (const distributed::DistributedValidator& validator : deps_.folder.lock.validators) keys.push_back(validator.key);
     const SteadyTime deadline = deps_.clock.steady() + deps_.nodes.spec().slot_duration() / 2;
     const Result<void> halted = co_await deps_.quorum.halt(protection::HaltReason::kReplaced, std::move(keys), deadline);

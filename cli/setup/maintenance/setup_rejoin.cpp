@@ -62,7 +62,7 @@ Result<bool> rejoin(const Layout& layout, Services& services, bool force, Durati
     std::vector<ProtectorProbe> others = view.query();
     const auto found = std::ranges::find(others, name, &ProtectorProbe::member);
     if (found == others.end()) return failure(ErrorCode::kRefused, name + " is not in the cluster file");
-    const ProtectorProbe own = *found;
+    const ProtectorProbe own = std::move(*found);
     others.erase(found);
     if (own.available() && !force) {
         std::printf("%s is available. If it was restored from a backup or snapshot, run this with --force\n", name.c_str());

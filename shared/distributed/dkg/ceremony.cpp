@@ -44,6 +44,7 @@ std::string_view text_at(OctetReader& reader, std::size_t size) {
 
 std::vector<ethereum::Secp256k1PublicKey> enr_keys(const CeremonyPlan& plan) {
     std::vector<ethereum::Secp256k1PublicKey> keys;
+    keys.reserve(plan.nodes.size());
     for (const Participant& node : plan.nodes) keys.push_back(key_of_record(node.record).value());
     return keys;
 }
@@ -51,6 +52,7 @@ std::vector<ethereum::Secp256k1PublicKey> enr_keys(const CeremonyPlan& plan) {
 // The validators of an old lock keep their settings.
 ClusterDefinition define_cluster(const CeremonyPlan& plan, const ClusterLock* old) {
     std::vector<std::string> records;
+    records.reserve(plan.nodes.size());
     for (const Participant& node : plan.nodes) records.push_back(node.record);
     if (old == nullptr) return make_definition(plan.cluster, plan.uuid, records);
     const ClusterDefinition& before = old->definition;
@@ -372,6 +374,7 @@ void Ceremony::verify_checks() {
     for (std::size_t i = 0; i < validators_; ++i) {
         for (const Root& root : signing_roots(lock_.validators[i], plan_.cluster.fork_version)) {
             std::vector<ethereum::SignatureShare> parts;
+            parts.reserve(threshold_);
             for (std::size_t node = 0; node < threshold_; ++node) parts.push_back({node + 1, signatures[node][roots.size()]});
             const auto combined = ethereum::combine_signatures(parts);
             aggregated.push_back(combined ? combined.value() : Signature{});
@@ -424,6 +427,7 @@ void Ceremony::verify_lock_message(std::size_t author) {
     const auto by_shares = reader.bytes<Signature>();
     const auto by_node = reader.bytes<ethereum::Secp256k1Signature>();
     std::vector<ethereum::DecodedPublicKey> shares;
+    shares.reserve(lock_.validators.size());
     for (const DistributedValidator& validator : lock_.validators)
         shares.push_back(ethereum::DecodedPublicKey::decode(validator.public_shares[author]).value());
     if (!ethereum::bls_fast_aggregate_verify(shares, lock_.lock_hash, by_shares))

@@ -97,6 +97,7 @@ std::string Ceremony::write_check() const {
 std::string Ceremony::write_lock() const {
     const ethereum::HashedMessage message{lock_.lock_hash};
     std::vector<Signature> signatures;
+    signatures.reserve(shares_.size());
     for (const SecretKey& share : shares_) signatures.push_back(ethereum::bls_sign(share.view(), message));
     const ClusterNode& link = plan_.nodes[me_].link;
     std::string body;

@@ -81,6 +81,7 @@ void write_validator(JsonWriter& json, const DistributedValidator& validator) {
 
 std::vector<ethereum::PublicKeyShare> DistributedValidator::indexed_shares() const {
     std::vector<ethereum::PublicKeyShare> shares;
+    shares.reserve(public_shares.size());
     for (const PublicKey& share : public_shares) shares.push_back({shares.size() + 1, share});
     return shares;
 }

@@ -31,6 +31,7 @@ Task<BuilderConfig> ExternalBuilders::config(beacon::ProposerDuty duty) {
 Task<std::vector<BuilderPreferences>> ExternalBuilders::preferences(beacon::ProposerDuty duty) {
     const BuilderConfig wanted = co_await config(duty);
     std::vector<BuilderPreferences> all;
+    all.reserve(wanted.builders.size());
     for (const beacon::BuilderEntry& entry : wanted.builders) {
         all.push_back({duty.key, entry.url, entry.auth, entry.max_execution_payment});
     }

@@ -36,6 +36,7 @@ std::vector<RemoteSignerPool*> AddedSigners::pools() const {
 
 std::vector<PublicKey> AddedSigners::keys() const {
     std::vector<PublicKey> all;
+    all.reserve(places_.size());
     for (const auto& [key, pool] : places_) all.push_back(key);
     return all;
 }

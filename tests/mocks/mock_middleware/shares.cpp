@@ -17,6 +17,7 @@ std::optional<Signature> Shares::add(const std::string& what, std::size_t node, 
     mine.of_nodes.emplace(node, share);
     if (mine.whole || mine.of_nodes.size() < threshold_) return std::nullopt;
     std::vector<ethereum::SignatureShare> shares;
+    shares.reserve(mine.of_nodes.size());
     for (const auto& [number, signature] : mine.of_nodes) shares.push_back({number + 1, signature});
     const auto combined = ethereum::combine_signatures(shares);
     if (!combined) return std::nullopt;

@@ -170,6 +170,7 @@ void MockSigner::add(std::span<const std::uint8_t, 32> secret) {
 
 std::vector<PublicKey> MockSigner::keys() const {
     std::vector<PublicKey> result;
+    result.reserve(secrets_.size());
     for (const auto& [key, secret] : secrets_) result.push_back(key);
     return result;
 }

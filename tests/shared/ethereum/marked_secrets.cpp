@@ -40,6 +40,7 @@ std::vector<Signature> sign(std::string_view how, const HashedMessage& message, 
 int main(int count, char** arguments) {
     if (count != 2) return 2;
     std::vector<Secret> secrets;
+    secrets.reserve(3);
     for (std::uint64_t i = 0; i < 3; ++i) secrets.push_back(interop_secret(i));
     const HashedMessage message{Root{{1}}};
     VALGRIND_MAKE_MEM_UNDEFINED(secrets.data(), secrets.size() * sizeof(Secret));

@@ -324,6 +324,7 @@ std::vector<std::uint8_t> fake_signature(const QbftMessage& qbft_message, std::s
           static_cast<std::uint64_t>(qbft_message.value.bytes[0]), qbft_message.prepared_round})
         sum = mix(sum, word);
     std::vector<std::uint8_t> bytes;
+    bytes.reserve(8);
     for (unsigned i = 0; i < 8; ++i) bytes.push_back(static_cast<std::uint8_t>(sum >> (8 * i)));
     return bytes;
 }

@@ -60,7 +60,7 @@ void to_big_endian(byte* bytes, const Number& number) {
 
 // Reduces an integer of any length, most significant byte first.
 template <class Iterator>
-Number reduce_bytes(Iterator first, Iterator last) {
+Number reduce_bytes(Iterator first, const Iterator& last) {
     Number number{};
     for (; first != last; ++first) number = add(multiply(number, {256}), {*first});
     return number;

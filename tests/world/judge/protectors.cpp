@@ -152,6 +152,7 @@ private:
 
 Protectors::Protectors(const Timeline& timeline) : timeline_{timeline} {
     std::vector<const Act*> acts;
+    acts.reserve(timeline.recording.acts.size());
     for (const Act& act : timeline.recording.acts) acts.push_back(&act);
     std::ranges::stable_sort(acts, {}, &Act::end);
     ProtectorModel model{timeline};

@@ -220,6 +220,7 @@ void Process::Impl::begin_main(MainFunction main_function) {
         turn_changed_.wait(lock, [this] { return mains_turn_; });
         lock.unlock();
         std::vector<char*> argv;
+        argv.reserve(options_.arguments.size());
         for (std::string& argument : options_.arguments) argv.push_back(argument.data());
         argv.push_back(nullptr);
         returned_ = main_function(static_cast<int>(options_.arguments.size()), argv.data());
