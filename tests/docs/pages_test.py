@@ -33,6 +33,8 @@ GUIDES = TASK_MANUAL + tracked("docs/integrate/*.md", "docs/reference/*.md", "CH
 COMMIT = r"(?<![\w.…/-])(?=\d*[a-f])(?=[a-f]*\d)(?:[0-9a-f]{7,10}|[0-9a-f]{40})(?![\w…-]|\.\.)"
 TEST_NAME = r"\btest_\w+|\b\w+_test\b|\b[A-Z]\w+Test\b|\b[A-Z][a-z]\w+\.(?:[A-Z][a-z]*){3,}\b"
 DEVELOPMENT_DETAIL = re.compile(f"{COMMIT}|{TEST_NAME}|scripts/prove")
+# Two pairs of releases share a version number, so their names include the commit.
+RELEASE = re.compile(r"0\.1\.0, commit (?:d9951b6|46d078f)|0\.2\.0(?:\+|, commit )(?:5114cf6|2644558)")
 # A page in the source tree or in an installation, but not in a URL.
 PAGE_PATH = re.compile(r"(?:(?<![\w/-])(?:\.\./|\"/)*docs|share/doc/holdfast)/([\w/-]+\.md)\b")
 # Files that are installed next to the pages.
@@ -92,7 +94,7 @@ class Pages(unittest.TestCase):
     def test_guides_contain_no_development_details(self):
         self.assertTrue(GUIDES)
         self.assertEqual([], [f"{page.relative_to(ROOT)}: {found}" for page in GUIDES
-                              for found in DEVELOPMENT_DETAIL.findall(page.read_text())])
+                              for found in DEVELOPMENT_DETAIL.findall(RELEASE.sub("", page.read_text()))])
 
     def test_start_and_operate_stay_short(self):
         self.assertLessEqual(sum(len(page.read_text().split()) for page in TASK_MANUAL if page.name != "alerts.md"), 7_000)
