@@ -1,36 +1,61 @@
-"""A rolling upgrade from an older release while duties continue, with real processes on the simulated chain.
+"""A rolling upgrade of an installed pair while duties continue, with real processes on the simulated chain.
 
-The older release creates the protector cluster, its certificates and its databases, and starts as primary and secondary. The
-programs are then upgraded one at a time, as docs/operate/upgrade.md describes: the protectors, the secondary, the primary. Finally
-the secondary is rolled back. Whenever the instances' versions differ, a failover and a failback are requested at each of them.
-All connections use mutual TLS. Every attestation must be included, and nothing may be slashable. One more
-validator is halted by the older release: it must sign nothing until the end, and attest again after a lift.
+The earlier release installs two machines and a witness with its own `holdfast setup`; each is a folder and a loopback address. It
+adds keys, changes fee recipients, graffiti and beacon nodes, halts a key and pauses failover. A release without `holdfast set`
+adds keys and sets their fee recipients through the Keymanager API. The machines are upgraded in the order of
+docs/operate/upgrade.md, and then the secondary is rolled back and upgraded again. In both mixed states, each instance is asked for a
+failover and a failback.
+
+The chain must receive every duty, nothing from the halted key and nothing slashable. Every block must have its key's settings.
+Finally the primary is killed: nothing may attest until `holdfast resume`, and the halted key must attest after a lift.
 """
 import argparse
 import contextlib
 import json
 import os
-import subprocess
+import pathlib
+import shutil
+import signal
 import sys
 import time
+from collections.abc import Callable, Iterator
+from typing import Any
 
 from harness import http_json
-from harness.cluster import Primary, TlsCluster, program
-from harness.pair import ON_DUTY, STANDBY, Pair, Secondary, times_for
-from harness.processes import Run, free_ports, wait_until
+from harness.cluster import Chain
+from harness.processes import (
+    Process,
+    ProcessError,
+    Run,
+    free_ports,
+    program,
+    run_program,
+    wait_until,
+)
 from harness.proof import conclude
-from harness.rig import start_rig
+from harness.rig import FINALIZING, start_rig
 from harness.slot_book import SlotBook
 
-VALIDATORS = 256  # minimal preset: 32 in every slot
+from cli.setup.machine import FEE_RECIPIENT, Machine
+
+HOSTS = {"witness": "127.0.0.4", "secondary": "127.0.0.3", "primary": "127.0.0.2"}
+INSTANCES = ("primary", "secondary")
+VALIDATORS = 128
 HALTED = VALIDATORS - 1
+ADDED, WITH_OWN_SETTING = range(42), range(42, 84)
+ADDED_RECIPIENT, OWN_RECIPIENT, NEW_DEFAULT_RECIPIENT = ("0x" + byte * 20 for byte in ("11", "22", "33"))
+GRAFFITI = "set before the upgrade"
 GENESIS_DELAY_MS = 12000
 QUIET_SLOTS = 3
+TIMEOUT_SLOTS = 48
 
 
-def arguments():
-    parser = argparse.ArgumentParser(prog="scripts/prove upgrade", description=__doc__,
+def arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="scripts/prove upgrade", description=__doc__, allow_abbrev=False,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--from", metavar="COMMIT",
+                        help="the release to build and upgrade from, unless HOLDFAST_OLDER_BIN is set: 5114cf6 or 2644558 (default)")
+    parser.add_argument("--no-pause", action="store_true", help="leave automatic failover on")
     parser.add_argument("--slot-ms", type=int, default=4000, metavar="MS", help="length of a slot (default 4000)")
     parser.add_argument("--json", action="store_true", help="print only the JSON line")
     parser.add_argument("--keep-logs", action="store_true", help="keep the programs' logs")
@@ -38,7 +63,7 @@ def arguments():
 
 
 @contextlib.contextmanager
-def older():
+def older() -> Iterator[None]:
     """Within the context, program() finds the older release's programs."""
     today = os.environ["HOLDFAST_BIN"]
     os.environ["HOLDFAST_BIN"] = os.environ["HOLDFAST_OLDER_BIN"]
@@ -48,134 +73,311 @@ def older():
         os.environ["HOLDFAST_BIN"] = today
 
 
-class TlsPair(Pair):
-    """A pair in which each instance uses its own machine's cluster file and certificates."""
+def version() -> str:
+    return str(run_program([program("holdfast"), "--version"], check=True).stdout.split()[-1])
 
-    def __init__(self, run, chain, keystores, cluster):  # pylint: disable=super-init-not-called
-        class Machine:
-            def __init__(self, name):
-                self.file = cluster.path(name, "cluster.toml")
 
-        times = times_for(chain.time.slot_ms)
-        self.primary = Primary(run, chain.nodes, keystores, Machine("primary"), times, control=True)
-        url = self.primary.control_url.replace("http:", "https:")
-        self.secondary = Secondary(run, chain.nodes, keystores, Machine("secondary"), url, times).start()
+def attesters(chain: Chain, slot: int) -> set[int]:
+    return {item["validator"] for item in chain.received(slot)["received"]}
+
+
+class Judge:
+    """Compares the chain with the operator's instructions, from the next slot on. Call turn() every few seconds."""
+
+    def __init__(self, chain: Chain, defaults_changed: bool) -> None:
+        self._chain, self._defaults_changed = chain, defaults_changed
+        self._next = chain.time.slot() + 1
+        self.book = SlotBook(chain, self._next)
+        self.expected_recipients: dict[int, str] = {}  # by the slot of each block
+        self.problems: list[str] = []
+
+    def turn(self) -> None:
+        self.book.turn()
+        while self._next < self._chain.time.slot():
+            self._check(self._next)
+            self._next += 1
+
+    def _check(self, slot: int) -> None:
+        if HALTED in attesters(self._chain, slot):
+            self.problems.append(f"slot {slot}: the halted key attested")
+        block = http_json.get_or_none(f"{self._chain.nodes[-1]}/eth/v2/beacon/blocks/{slot}")
+        if not block:
+            self.problems.append(f"slot {slot}: no block")
+            return
+        proposer, body = int(block["data"]["message"]["proposer_index"]), block["data"]["message"]["body"]
+        default = NEW_DEFAULT_RECIPIENT if self._defaults_changed else FEE_RECIPIENT
+        expected = ADDED_RECIPIENT if proposer in ADDED else OWN_RECIPIENT if proposer in WITH_OWN_SETTING else default
+        self.expected_recipients[slot] = expected
+        if (paid := body["execution_payload"]["fee_recipient"]) != expected:
+            self.problems.append(f"slot {slot}: validator {proposer} paid {paid} instead of {expected}")
+        if self._defaults_changed and bytes.fromhex(body["graffiti"][2:]).rstrip(b"\0") != GRAFFITI.encode():
+            self.problems.append(f"slot {slot}: validator {proposer} used the graffiti {body['graffiti']}")
+
+    def all_groups_proposed(self, first: int) -> bool:
+        """Whether the blocks since that slot cover an added key, a key with its own setting, and one with the default."""
+        return len({recipient for slot, recipient in self.expected_recipients.items() if slot >= first}) == 3
+
+    def close(self) -> dict[str, int]:
+        self.turn()
+        self.book.close(self._next - 1)
+        entries = self.book.of(range(self._next))
+        for entry in entries:
+            if entry.missing or not entry.due:
+                self.problems.append(entry.describe())
+            self.problems += [f"slot {entry.slot}: {kind}: {duties.accepted} of {duties.expected}; {duties.missed[:1]}"
+                              for kind, duties in entry.kinds.items() if duties.accepted < duties.expected]
+        return {"slots": len(entries), "due": sum(entry.due for entry in entries),
+                "included": sum(entry.included for entry in entries), "blocks": len(self.expected_recipients)}
 
 
 class Upgrade:
-    def __init__(self, run, options):
-        self._say = (lambda text: None) if options.json else (lambda text: print(text, flush=True))
-        rig = start_rig(run, validators=VALIDATORS, slot_ms=options.slot_ms, block_at=1 / 6, genesis_delay_ms=GENESIS_DELAY_MS, members=0,
-                        sim_options=["--score", f"0:{HALTED}"])
-        self._chain, keystores = rig.chain, rig.keystores
-        with older():
-            self._cluster = TlsCluster(run, "home", self._chain, free_ports(4)).start()
-            found = http_json.post(self._chain.nodes[0] + "/eth/v1/beacon/states/head/validators", {"ids": [str(HALTED)]})
-            self._halted_key = found["data"][0]["validator"]["pubkey"]
-            self._protection("halt", self._halted_key, "--wait", "30s")
-            self._pair = TlsPair(run, self._chain, keystores, self._cluster).wait_armed()
-        self._book = SlotBook(self._chain, max(1, self._chain.time.slot() + 1))
+    def __init__(self, run: Run, machines: dict[str, Machine], options: argparse.Namespace) -> None:
+        self._run, self._machines, self._options = run, machines, options
+        rig = start_rig(run, validators=VALIDATORS, slot_ms=options.slot_ms, block_at=1 / 6, genesis_delay_ms=GENESIS_DELAY_MS,
+                        members=0, nodes=4, proposals_of_ours=1, sim_options=["--score", f"0:{HALTED}", *FINALIZING])
+        self._chain, self._keystores = rig.chain, pathlib.Path(rig.keystores)
+        self._keys = self._chain.public_keys()
+        self._added = pathlib.Path(run.path("added"))
         self._handovers = 0
-
-    def go(self):
-        started = time.time()
-        self._quiet()
-        for member in self._cluster.members:
-            member.process.stop()
-            member.launch().ready()
-            self._wait_voting(member)
-            self._say(f"{member.name} is upgraded")
-        pair = self._pair
-        self._replace(pair.secondary)
-        pair.wait_armed()
-        self._there_and_back("the primary runs the older release")
-        self._hand_over(pair.secondary, pair.secondary)
-        self._replace(pair.primary)
-        pair.wait_primary_standby()
-        self._hand_over(pair.primary, pair.primary)
+        self._while_waiting: Callable[[], None] = lambda: None
         with older():
-            self._replace(pair.secondary)
-        pair.wait_armed()
-        self._there_and_back("the secondary runs the older release")
-        self._quiet()
-        figures = self._figures(time.time() - started)
-        figures["halt_kept"] = self._halt_was_kept()
-        figures["holds"] = figures["holds"] and figures["halt_kept"]
-        return figures
+            self._cli = dict.fromkeys(HOSTS, program("holdfast"))  # each machine uses the release that it has
+            self._has_set = run_program([program("holdfast"), "set", "--help"]).returncode == 0
 
-    def _protection(self, *words):
-        admin = self._cluster.path("admin", "cluster.toml")
-        return subprocess.run([program("holdfast"), "protection", *words, "--cluster", admin, "--operator", "admin"],
-                              check=True, stdout=subprocess.PIPE, text=True).stdout
-
-    def _halted_has_attested(self):
-        return any(entry["pubkey"] == self._halted_key and entry["signed_attestations"]
-                   and "signing_root" in entry["signed_attestations"][0]
-                   for entry in json.loads(self._protection("export", "-"))["data"])
-
-    def _halt_was_kept(self):
-        if self._halted_has_attested() or self._halted_key not in self._protection("halts"):
-            return False
-        self._protection("lift", self._halted_key)
-        wait_until(self._halted_has_attested, 6 * self._chain.time.slots_per_epoch * self._chain.time.slot_ms / 1000,
-                   "an attestation of the lifted key")
-        return True
-
-    def _quiet(self):
-        self._book.sleep_to_slot(self._chain.time.slot() + QUIET_SLOTS)
-
-    def _wait_voting(self, member):
-        self._protection("wait", member.name)
-
-    def _replace(self, instance):
-        """Restarts the instance with the program that program() currently finds."""
-        instance.process.stop()
-        instance.argv[0] = program(os.path.basename(instance.argv[0]))
-        if instance is self._pair.secondary and "--accept-drift" not in instance.argv:
-            instance.argv += ["--accept-drift", "version"]
-        instance.start()
-        self._say(f"the {instance.name} now runs {instance.argv[0]}")
-
-    def _there_and_back(self, state):
-        pair = self._pair
-        for at in pair.both:
-            self._hand_over(pair.secondary, at)
-            pair.wait_primary_standby()
-            self._hand_over(pair.primary, at)
-            pair.wait_armed()
-        self._say(f"completed two failovers and failbacks while {state}")
-
-    def _hand_over(self, to, at):
-        self._pair.other(to).wait_state(ON_DUTY)
-        to.wait_for(lambda health: health["ready"], 60, "to be ready")
-        self._pair.hand_over(to, at)
-        self._pair.other(to).wait_state(STANDBY, "armed")
-        self._handovers += 1
-
-    def _figures(self, seconds):
-        last = self._chain.time.slot()
-        self._book.close(last)
-        entries = [entry for slot, entry in self._book.entries.items() if slot <= last]
-        missed = [entry.describe() for entry in entries if entry.missing or not entry.due]
+    def go(self) -> dict[str, Any]:
+        started = time.time()
+        with older():
+            earlier = version()
+            self._install()
+            self._configure()
+        judge = Judge(self._chain, self._has_set)
+        self._while_waiting = judge.turn
+        try:
+            self._upgrade(judge)
+            self._roll_back_and_upgrade_secondary(judge)
+        finally:
+            figures = judge.close()
+            for problem in judge.problems:
+                self._say("FAILED: " + problem)
+        self._while_waiting = lambda: None
+        problems = judge.problems + self._end_pause_and_halt()
         slashable = self._chain.totals([]).slashable
-        for sentence in missed:
-            self._say("FAILED: " + sentence)
-        return {"proof": "upgrade", "holds": not missed and not slashable, "handovers": self._handovers, "slots": len(entries),
-                "due": sum(entry.due for entry in entries), "included": sum(entry.included for entry in entries),
-                "slashable": slashable, "problems": missed[:20], "took_seconds": round(seconds)}
+        return {"proof": "upgrade", "holds": not problems and not slashable, "from": earlier, "to": version(),
+                "configured_with": "holdfast set" if self._has_set else "Keymanager API", "paused": not self._options.no_pause,
+                "handovers": self._handovers, **figures, "slashable": slashable, "problems": problems[:20],
+                "took_seconds": round(time.time() - started)}
+
+    def _install(self) -> None:
+        self._added.mkdir(0o700)
+        for index in ADDED:
+            for file in self._keystores.glob(f"keystore-{index:04}.*"):
+                shutil.move(file, self._added)
+        protector_port, control_port = free_ports(2)
+        self._holdfast("primary", "setup", "pair", "--yes", "--dir", self._run.path("pair"), "--keystores", self._keystores,
+                       *(f"--{name}={host}" for name, host in HOSTS.items()), "--beacon-nodes", self._chain.nodes[0],
+                       "--fee-recipient", FEE_RECIPIENT, "--slashing-protection-file", "none",
+                       "--protector-port", protector_port, "--control-port", control_port)
+        installs = []
+        for name, machine in self._machines.items():
+            words = ["setup", "install", self._run.path(f"pair/{name}.tar.gz"), "--yes"]
+            if name in INSTANCES:
+                words += ["--status-port", machine.status_port, "--beacon-nodes", self._chain.nodes[INSTANCES.index(name)]]
+            installs.append(machine.begin(*words))
+            installs[-1].wait_line(r"^Protector p\d: started")
+        for install in installs:
+            self._finish(install)
+        self._wait_standby("secondary")
+        self._say(f"{version()} is installed")
+
+    def _configure(self) -> None:
+        if self._has_set:
+            self._configure_with_commands()
+        else:
+            self._configure_with_keymanager_api()
+        self._protection("primary", "halt", self._keys[HALTED])
+        if not self._options.no_pause:
+            self._instance("secondary", "pause")  # 0.2.0 passes a pause on only from the secondary
+        # An upgrade from 5114cf6 treats a key that has never signed as new, which costs it the rest of the epoch.
+        silent = set(range(HALTED))
+
+        def all_have_attested() -> bool:
+            silent.difference_update(self._attesting())
+            return not silent
+
+        self._wait(all_have_attested, "an attestation of every key")
+        self._say("all keys have attested")
+
+    def _configure_with_commands(self) -> None:
+        primary = self._machines["primary"]
+        (self._added / "settings.toml").write_text(
+            "".join(f'[keys."{self._keys[index]}"]\nfee_recipient = "{ADDED_RECIPIENT}"\n' for index in ADDED))
+        self._finish(primary.begin("set", "--yes", "--fee-recipient", NEW_DEFAULT_RECIPIENT, "--graffiti", GRAFFITI))
+        self._finish(primary.begin("set", "--yes", "--fee-recipient", OWN_RECIPIENT, "--validators",
+                                   ",".join(self._keys[index] for index in WITH_OWN_SETTING)))
+        for node, name in enumerate(INSTANCES):
+            self._finish(self._machines[name].begin("set", "--yes", "--beacon-nodes", self._chain.nodes[node + 2]))
+            self._chain.restart(node, 3_600_000)  # an instance that returns to this node misses its duties
+        self._holdfast("primary", "keys", "add", "--from", self._added, "--new-validators", "--cluster", primary.settings("cluster.toml"))
+
+    def _configure_with_keymanager_api(self) -> None:
+        machine, address = self._machines["secondary"], f"127.0.0.1:{free_ports(1)[0]}"
+        machine.set_option("secondary", "keymanager-listen", address)
+        self._restart("secondary", "secondary")
+        self._wait_standby("secondary")
+        token = pathlib.Path(machine.path("var/lib/holdfast/secondary/keymanager-token")).read_text().split()[-1]
+
+        def post(path: str, body: object) -> None:
+            url = f"http://{address}/eth/v1/{path}"
+            status, text = http_json.request("POST", url, body, 60, {"Authorization": "Bearer " + token})
+            if status >= 300:
+                raise http_json.HttpError(url, status, text)
+
+        files = sorted(self._added.glob("*.json"))
+        post("keystores", {"keystores": [file.read_text() for file in files],
+                           "passwords": [file.with_suffix(".txt").read_text().strip() for file in files]})
+        for group, recipient in (ADDED, ADDED_RECIPIENT), (WITH_OWN_SETTING, OWN_RECIPIENT):
+            for index in group:
+                post(f"validator/{self._keys[index]}/feerecipient", {"ethaddress": recipient})
+
+    def _upgrade(self, judge: Judge) -> None:
+        self._wait_slots(QUIET_SLOTS)
+        self._replace_programs("witness", "protector")
+        self._replace_programs("secondary", "protector", "secondary")
+        self._instance("secondary", "drill", "--slots", QUIET_SLOTS)
+        self._hand_over_from_each()
+        self._watch("secondary", judge)
+        self._replace_programs("primary", "protector", "primary")
+        self._watch("primary", judge)
+
+    def _roll_back_and_upgrade_secondary(self, judge: Judge) -> None:
+        with older():
+            self._replace_programs("secondary", "secondary")
+        self._hand_over_from_each()
+        self._replace_programs("secondary", "secondary")
+        self._watch("secondary", judge)
+        self._hand_over("primary", "primary")
+        self._wait_slots(QUIET_SLOTS)
+
+    def _end_pause_and_halt(self) -> list[str]:
+        problems = []
+        self._wait_standby("secondary")
+        self._machines["primary"].stop("primary", signal.SIGKILL)
+        if not self._options.no_pause:
+            self._wait_slots(QUIET_SLOTS + 1)
+            if self._attesting():
+                problems.append("the secondary took over during the pause")
+            self._instance("secondary", "resume")
+        self._wait_slots(2)
+        self._wait(self._attesting, "an attestation of the secondary")
+        self._protection("secondary", "lift", self._keys[HALTED])
+        self._wait(lambda: HALTED in self._attesting(), "an attestation of the lifted key")
+        return problems
+
+    def _replace_programs(self, name: str, *parts: str) -> None:
+        """Restarts a machine's services one at a time, like the packages, with the programs that program() currently finds."""
+        self._cli[name] = program("holdfast")
+        for part in parts:
+            self._restart(name, part)
+            self._protection(name if name in INSTANCES else "primary", "wait")  # the witness has no operator certificate
+        if name in INSTANCES:
+            self._wait_standby(name)
+        for instance in INSTANCES:
+            if (paused := self._status(instance)["paused"]) == self._options.no_pause:
+                raise ProcessError(f"after the restart of the {name}, the {instance} reports paused = {paused}")
+        self._say(f"the {name} runs {version()}")
+
+    def _restart(self, name: str, part: str) -> None:
+        machine = self._machines[name]
+        machine.stop(part)
+        process = self._run.start(f"{name}-{part}", [program("holdfast-" + part), "--config", machine.settings(part + ".toml")])
+        pathlib.Path(machine.path("run", "holdfast", part + ".pid")).write_text(f"{process.pid}\n")
+
+    def _watch(self, name: str, judge: Judge) -> None:
+        """Puts the instance on duty for the length of an epoch, and until each group of keys has proposed."""
+        self._hand_over(name, name)
+        first = self._chain.time.slot() + 1
+        self._wait_slots(self._chain.time.slots_per_epoch)
+        self._wait(lambda: judge.all_groups_proposed(first), "a block of each group of keys")
+
+    def _hand_over_from_each(self) -> None:
+        for at in INSTANCES:
+            self._hand_over("secondary", at)
+            self._hand_over("primary", at)
+
+    def _hand_over(self, to: str, at: str) -> None:
+        self._wait_standby(to)
+        self._instance(at, "failover" if to == "secondary" else "failback")
+        self._wait(lambda: self._status(to).get("state") == "on_duty", f"the {to} to be on duty")
+        self._handovers += 1
+        self._say(f"the {to} is on duty, as requested at the {at}")
+
+    def _wait_standby(self, name: str) -> None:
+        """Until the instance is ready to take over, and the other one knows it."""
+        def is_ready(health: dict[str, Any]) -> bool:
+            return health.get("rules_state") in ("standby", "armed") and health["ready"]
+
+        def is_known() -> bool:
+            if name == "secondary":
+                return "off duty and ready" in self._status("primary").get("seen", "")
+            return is_ready((self._status("secondary").get("peer") or {}).get("health") or {})
+
+        self._wait(lambda: is_ready(self._status(name)) and is_known(), f"the {name} to be ready on standby")
+
+    def _status(self, name: str) -> dict[str, Any]:
+        """Empty while the instance does not respond."""
+        try:
+            return dict(json.loads(http_json.request("GET", f"http://127.0.0.1:{self._machines[name].status_port}/status")[1]))
+        except http_json.HttpError:
+            return {}
+
+    def _attesting(self) -> set[int]:
+        """The validators whose attestations arrived for the previous slot."""
+        return attesters(self._chain, max(0, self._chain.time.slot() - 1))
+
+    def _instance(self, name: str, *words: object) -> None:
+        self._holdfast(name, *words, "--socket", self._machines[name].socket(name))
+
+    def _protection(self, name: str, *words: object) -> None:
+        self._holdfast(name, "protection", *words, "--cluster", self._machines[name].settings("cluster.toml"))
+
+    def _holdfast(self, name: str, *words: object) -> None:
+        self._finish(self._run.start("holdfast", [self._cli[name], *words]))
+
+    def _finish(self, command: Process) -> None:
+        self._wait(lambda: not command.running, " ".join(command.argv))
+        if command.exit_code:
+            raise ProcessError(f"{' '.join(command.argv)} exited with code {command.exit_code}:\n{command.last_lines()}")
+
+    def _wait_slots(self, count: int) -> None:
+        end = self._chain.time.slot() + count
+        self._wait(lambda: self._chain.time.slot() >= end, f"slot {end}")
+
+    def _wait(self, condition: Callable[[], object], what: str) -> None:
+        def meanwhile() -> None:
+            self._while_waiting()
+            time.sleep(0.2)
+
+        wait_until(condition, TIMEOUT_SLOTS * self._chain.time.slot_ms / 1000, what, meanwhile)
+
+    def _say(self, text: str) -> None:
+        if not self._options.json:
+            print(f"slot {self._chain.time.slot()}: {text}", flush=True)
 
 
-def prove(options):
-    with Run("upgrade", keep=options.keep_logs) as run:
-        figures = Upgrade(run, options).go()
+def prove(options: argparse.Namespace) -> dict[str, Any]:
+    with Run("upgrade", keep=options.keep_logs) as run, contextlib.ExitStack() as cleanup:
+        machines = {name: Machine(run, name) for name in HOSTS}
+        for machine in machines.values():
+            cleanup.callback(machine.end, signal.SIGKILL)
+        figures = Upgrade(run, machines, options).go()
         if not figures["holds"]:
             run.keep()
         return figures
 
 
-def main():
+def main() -> int:
     options = arguments()
-    return conclude("upgrade", lambda: prove(options))
+    return int(conclude("upgrade", lambda: prove(options)))
 
 
 if __name__ == "__main__":
