@@ -209,6 +209,9 @@ class Upgrade:
 
     def _configure_with_commands(self) -> None:
         primary = self._machines["primary"]
+        # 2644558 can delay its first key synchronization by 30 s, and until then `holdfast set` exits with 3.
+        self._wait(lambda: "Paired with primary" in self._machines["secondary"].logs(1000), "the instances to pair")
+        self._wait_slots(2)
         (self._added / "settings.toml").write_text(
             "".join(f'[keys."{self._keys[index]}"]\nfee_recipient = "{ADDED_RECIPIENT}"\n' for index in ADDED))
         self._finish(primary.begin("set", "--yes", "--fee-recipient", NEW_DEFAULT_RECIPIENT, "--graffiti", GRAFFITI))
