@@ -145,6 +145,7 @@ def fault_costs(figures: Figures) -> str:
                   for costs, machines in groups.items()])
 
 
+UPGRADE = sentence("From {from}: {included} of {due} attestations and {blocks} blocks in {slots} slots, with {handovers} handovers.")
 SEEDS = sentence("{failed} of {scenarios:,} scenarios failed.")
 
 PROOFS = [
@@ -180,7 +181,8 @@ PROOFS = [
     Proof("key-changes", sentence("{kills} kills interrupted {interrupted[import]} imports and {interrupted[delete]} deletions; {votes} "
                                   "attestations were checked."), "--kills 60"),
     Proof("fuzz", fuzz, "--minutes 0.5", own_build="a sanitizer build"),
-    Proof("upgrade", sentence("{handovers} handovers; {included} of {due} attestations were included."), older_release=True),
+    Proof("upgrade", UPGRADE, older_release=True),
+    Proof("upgrade-5114cf6", UPGRADE, command="upgrade --from 5114cf6", older_release=True),
     Proof("distributed-life", sentence("{slots} slots had {done[attestation]} attestations and {done[proposal]} blocks. The handover took "
                                        "{handover_slots} slots and cost {lost_in_handover} duties of all kinds."), namespaces=True, older_release=True),
     Proof("charon", sentence("Behind Charon: {behind_charon[attestations][0]} attestations in {behind_charon[slots]} slots. After the move: "
