@@ -44,7 +44,8 @@ Preview combine_previews(std::span<const MemberPreview> members, std::size_t quo
             continue;
         }
         // The key signs when the last of the protectors that it still needs approves.
-        std::ranges::stable_partition(refusals, [target](const auto& one) { return ends_with_time(one.second, target); });
+        std::stable_partition(refusals.begin(), refusals.end(),
+                              [target](const auto& one) { return ends_with_time(one.second, target); });
         preview.refusals.push_back({keys[key], refusals.at(quorum - approving - 1).second});
     }
     return preview;
