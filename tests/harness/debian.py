@@ -210,6 +210,11 @@ class Machine:
         os.kill(self.leader(), signal.SIGKILL)
         wait_until(lambda: not self._container.running, STOP_TIMEOUT, f"{self.name} to power off")
 
+    def freeze(self, frozen):
+        """Suspends or resumes all its processes."""
+        with open(os.path.join(self._cgroups[0], "cgroup.freeze"), "w") as file:
+            file.write(str(int(frozen)))
+
     def is_down(self):
         """Whether a reboot has come to where a machine would start anew."""
         if self._container.running:

@@ -61,14 +61,17 @@ def forks():
 class Devnet:
     """Starts the chain and waits until every node responds and is connected to all others. Its processes end with the run."""
 
+    validators = VALIDATORS
+    keys: str | None = None  # FIRST:COUNT of the keystores to write; default: all
+
     def __init__(self, run, clients, programs, slot_seconds, delay):
         self._run, self._programs = run, programs
         self._check(clients)
         self.keystores = run.path("keystores")
-        Chain(run, nodes=1, validators=VALIDATORS, keystores=self.keystores).process.stop()  # it only writes the keys
+        Chain(run, nodes=1, validators=self.validators, keystores=self.keystores, keys=self.keys).process.stop()  # it only writes the keys
         self._write(round(time.time()) + delay, slot_seconds)
         places = self._places(len(clients))
-        self.urls = [f"http://127.0.0.1:{place.http}" for place in places]
+        self.urls = [f"http://{place.host}:{place.http}" for place in places]
         self.metrics = [f"http://127.0.0.1:{place.metrics}/metrics" for place in places]
         self.nodes = [self._start(number, client, place) for number, (client, place) in enumerate(zip(clients, places), 1)]
         for url, node in zip(self.urls, self.nodes):
@@ -94,12 +97,12 @@ class Devnet:
     def _write(self, genesis_time, slot_seconds):
         """Writes the chain configuration, the genesis states and the JWT secret."""
         with open(self._run.path("config.yaml"), "w") as file:
-            file.write(CONFIG.format(validators=VALIDATORS, genesis_time=genesis_time, forks=forks(), slot_seconds=slot_seconds,
+            file.write(CONFIG.format(validators=self.validators, genesis_time=genesis_time, forks=forks(), slot_seconds=slot_seconds,
                                      slot_ms=slot_seconds * 1000))
         with open(self._run.path("jwt.hex"), "w") as file:
             file.write("0x" + secrets.token_hex(32))
         self._do(self._program("prysmctl"), "testnet", "generate-genesis", "--chain-config-file", self._run.path("config.yaml"),
-                 "--num-validators", VALIDATORS, "--fork", "electra", "--genesis-time", genesis_time,
+                 "--num-validators", self.validators, "--fork", "electra", "--genesis-time", genesis_time,
                  "--output-ssz", self._run.path("genesis.ssz"), "--geth-genesis-json-out", self._run.path("genesis.json"))
 
     @staticmethod
@@ -143,6 +146,9 @@ class Devnet:
                                           "--syncmode", "full", "--gcmode", "archive", "--cache", 64, "--nodiscover", "--nat", "none",
                                           "--netrestrict", "127.0.0.0/8", "--ipcdisable", "--authrpc.addr", "127.0.0.1",
                                           "--authrpc.port", place.engine.rpartition(":")[2], "--authrpc.jwtsecret", place.jwt])
+        return self._start_beacon_node(number, client, place)
+
+    def _start_beacon_node(self, number, client, place):
         return self._run.start(f"{client}{number}", CLIENTS[client](self._programs, place))
 
     @staticmethod

@@ -1,4 +1,4 @@
-"""Command lines for each consensus client on a private chain: 127.0.0.1 only, no discovery, and only static peers."""
+"""Command lines for each consensus client on a private chain: 127.0.0.1 by default, no discovery, and only static peers."""
 import dataclasses
 import os
 import urllib.parse
@@ -21,17 +21,20 @@ class Place:
     spare: tuple         # ports for services that need one but are not used
     peers: tuple         # (multiaddress, peer id) of all others
     fee_recipient: str   # the fallback for proposers that set none; no block may pay it
+    host: str = "127.0.0.1"    # the address at which others reach it; only Prysm supports another one
+    listen: str = "127.0.0.1"  # of its APIs and P2P port
+    sync_peers: int = 1        # with 0, Prysm also works without peers
 
 
 def prysm(programs, place):
     argv = [os.path.join(programs, "beacon-chain"), "--accept-terms-of-use", "--datadir", place.folder,
             "--chain-config-file", place.config, "--genesis-state", place.genesis, "--jwt-secret", place.jwt,
             "--execution-endpoint", place.engine, "--contract-deployment-block", 0, "--chain-id", 1337, "--network-id", 1337,
-            "--deposit-contract", "0x" + "42" * 20, "--http-host", "127.0.0.1", "--http-port", place.http,
-            "--rpc-host", "127.0.0.1", "--rpc-port", place.spare[0], "--monitoring-host", "127.0.0.1", "--monitoring-port", place.metrics,
-            "--no-discovery", "--disable-quic", "--p2p-local-ip", "127.0.0.1", "--p2p-host-ip", "127.0.0.1",
+            "--deposit-contract", "0x" + "42" * 20, "--http-host", place.listen, "--http-port", place.http,
+            "--rpc-host", place.listen, "--rpc-port", place.spare[0], "--monitoring-host", "127.0.0.1", "--monitoring-port", place.metrics,
+            "--no-discovery", "--disable-quic", "--p2p-local-ip", place.listen, "--p2p-host-ip", place.host,
             "--p2p-tcp-port", place.p2p, "--p2p-udp-port", place.spare[1], "--p2p-priv-key", place.key_file,
-            "--p2p-colocation-whitelist", "127.0.0.0/8", "--min-sync-peers", 1, "--minimum-peers-per-subnet", 0,
+            "--p2p-colocation-whitelist", place.host + "/8", "--min-sync-peers", place.sync_peers, "--minimum-peers-per-subnet", 0,
             "--subscribe-all-subnets", "--suggested-fee-recipient", place.fee_recipient, "--disable-log-colors"]
     for address, _ in place.peers:
         argv += ["--peer", address]

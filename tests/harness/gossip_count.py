@@ -22,6 +22,8 @@ TOPICS = "attestation,contribution_and_proof,block"
 class GossipCount:
     """Listens in a thread of its own from now until stop()."""
 
+    topics = TOPICS
+
     def __init__(self, url):
         address = urllib.parse.urlsplit(url)
         self._host, self._port = address.hostname, address.port
@@ -59,7 +61,7 @@ class GossipCount:
 
     def _listen(self):
         connection = http.client.HTTPConnection(self._host, self._port, timeout=30)
-        connection.request("GET", "/eth/v1/events?topics=" + TOPICS, headers={"Accept": "text/event-stream"})
+        connection.request("GET", "/eth/v1/events?topics=" + self.topics, headers={"Accept": "text/event-stream"})
         answer = connection.getresponse()
         topic = ""
         while not self._stopped.is_set():

@@ -76,7 +76,7 @@ class PackageRig:
     """Boots the machine alpha with the repository configured, but installs nothing. add_machine() adds more."""
 
     def __init__(self, proof_run, machines, release, packages):
-        self._run, self._release, self.packages = proof_run, release, packages
+        self.run, self._release, self.packages = proof_run, release, packages
         make_bridge(OUTSIDE + PREFIX)
         self._machines, self._booted = machines, []
         self._make_key()
@@ -100,7 +100,7 @@ class PackageRig:
         return machine
 
     def _make_key(self):
-        home = self._run.path("gnupg")
+        home = self.run.path("gnupg")
         os.makedirs(home, mode=0o700)
         os.environ["GNUPGHOME"] = home
         run(["gpg", "--batch", "--passphrase", "", "--quick-generate-key", "proof", "default", "default", "never"])
@@ -125,13 +125,13 @@ class PackageRig:
         """Starts the packaged simulator with the libraries of the machines' Debian release."""
         tree = self._chain_tree.tree
         run(["dpkg-deb", "--extract", self.packages["holdfast-sim"], tree])
-        folder = self._run.path("bin")
+        folder = self.run.path("bin")
         os.makedirs(folder)
         with open(os.path.join(folder, "holdfast-sim"), "w") as file:
             file.write(f'#!/bin/sh\nexec chroot {tree} /usr/bin/holdfast-sim "$@"\n')
         os.chmod(file.name, 0o755)
         os.environ["HOLDFAST_BIN"] = folder
-        self.chain = Chain(self._run, validators=validators, slot_ms=slot_ms, keystores="/keystores",
+        self.chain = Chain(self.run, validators=validators, slot_ms=slot_ms, keystores="/keystores",
                            genesis_delay_ms=GENESIS_DELAY_MS, options=["--address", OUTSIDE, "--block-ms", slot_ms // 6, *options])
         self.alpha.copy(self.path_of_keys(), VALIDATOR_KEYS)
 

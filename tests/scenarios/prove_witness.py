@@ -43,16 +43,21 @@ TOOLS = ["apt", "nftables", "sudo", "openssh-client", "openssh-server"]
 WAIT = 600.0
 
 
-def arguments(name: str, description: str | None, **defaults: object) -> argparse.Namespace:
+def make_parser(name: str, description: str | None) -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="scripts/prove " + name, description=description,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--packages", metavar="DIR", default=os.path.join(ROOT, "build", "packages", own_release()),
                         help="test the packages in DIR (default: build them)")
-    parser.add_argument("--archives", action="store_true", help="start as a pair instead of growing one machine")
     parser.add_argument("--slot-ms", type=int, default=4000, metavar="MS", help="length of a slot (default %(default)s)")
-    parser.add_argument("--validators", type=int, default=16, metavar="N", help="how many (default 16)")
     parser.add_argument("--keep-logs", action="store_true", help="keep the programs' logs")
     parser.add_argument("--prepare", action="store_true", help=argparse.SUPPRESS)
+    return parser
+
+
+def arguments(name: str, description: str | None, **defaults: object) -> argparse.Namespace:
+    parser = make_parser(name, description)
+    parser.add_argument("--archives", action="store_true", help="start as a pair instead of growing one machine")
+    parser.add_argument("--validators", type=int, default=16, metavar="N", help="how many (default 16)")
     parser.set_defaults(**defaults)
     return parser.parse_args()
 
@@ -85,14 +90,17 @@ class Proof:
         self._problems: list[str] = []
         self._outages: dict[str, range] = {}
 
-    def _install(self, *chain_options: str, others: int = 0) -> None:
-        """Installs the packages, starts the chain, and gives its keys to the user of the first machine."""
+    def _install_packages(self) -> None:
         rig = self._rig
         for machine in self._machines.values():
             rig.apt("update", machine=machine)
             rig.apt("install", "holdfast-protector" if machine is self._witness else "holdfast", machine=machine)
         add_users([self._primary, self._secondary, self._witness])
-        ours = self._options.validators
+
+    def _install(self, *chain_options: str, others: int = 0) -> None:
+        """Installs the packages, starts the chain, and gives its keys to the user of the first machine."""
+        self._install_packages()
+        rig, ours = self._rig, self._options.validators
         if others:
             chain_options += ("--keys", f"0:{ours}", "--attest-rest", f"{ours}:{others}")
         rig.start_chain(self._options.slot_ms, ours + others, chain_options)
