@@ -1,0 +1,96 @@
+"""The counting, verdict and table of `scripts/prove comparison`."""
+import unittest
+from typing import Any
+from unittest import mock
+
+from harness import http_json
+from harness.duty_count import (
+    ATTESTATIONS,
+    BLOCKS,
+    KINDS,
+    SYNC_MESSAGES,
+    Attestation,
+    Duty,
+    DutyReader,
+    excess_losses,
+    slashable,
+    totals,
+)
+
+from scenarios.prove_comparison import render
+
+SLOTS = 10
+
+
+def block(slot: int, attestations: list[dict[str, Any]]) -> dict[str, Any]:
+    body = {"attestations": attestations, "graffiti": "0x", "execution_payload": {"fee_recipient": "0x"},
+            "sync_aggregate": {"sync_committee_bits": "0x05"}}
+    return {f"beacon/headers/{slot}": {"root": "0x01"}, f"beacon/blocks/{slot}": {"message": {"proposer_index": "0", "body": body}}}
+
+
+def reward(validator: int, each: int, inactivity: int = 0) -> dict[str, int]:
+    return {"validator_index": validator, "source": each, "target": each, "head": max(each, 0), "inactivity": inactivity}
+
+
+def duties(kind: str, lost: int, keys: int = 1) -> list[Duty]:
+    """All kinds of duty in each slot. Those of `kind` are missed in the first `lost` slots."""
+    return [Duty(one, slot, key, one != kind or slot >= lost) for one in KINDS for slot in range(SLOTS) for key in range(keys)]
+
+
+class Counting(unittest.TestCase):
+    def test_reads_duties_and_rewards_from_the_chain(self) -> None:
+        late = {"data": {"slot": "2", "target": {"epoch": "1"}}, "committee_bits": "0x01", "aggregation_bits": "0x06"}
+        responses = {
+            "config/spec": {"SLOTS_PER_EPOCH": "2", "SECONDS_PER_SLOT": "4"},
+            "beacon/genesis": {"genesis_time": "0", "genesis_validators_root": "0x"},
+            "validator/duties/proposer/1": [{"slot": "2", "validator_index": "0"}, {"slot": "3", "validator_index": "1"}],
+            "beacon/states/2/sync_committees": {"validators": list("01099999")},
+            "beacon/states/head/committees?epoch=1": [{"slot": "2", "index": "0", "validators": ["9", "0"]},
+                                                      {"slot": "3", "index": "0", "validators": ["1"]}],
+            "beacon/rewards/attestations/1": {"ideal_rewards": [reward(0, 5)], "total_rewards": [reward(0, 4), reward(1, -4, -1)]},
+            "beacon/rewards/blocks/2": {"total": "70"},
+            "beacon/rewards/sync_committee/2": [{"validator_index": "0", "reward": "6"}, {"validator_index": "1", "reward": "-3"}],
+            **block(2, []), **block(5, [late])}
+
+        def respond(url: str, *_: object, **__: object) -> dict[str, Any]:
+            if (path := url.split("/", 3)[3]) not in responses:
+                raise http_json.HttpError(url, 404, "")
+            return {"data": responses[path]}
+
+        with mock.patch.multiple(http_json, get=respond, post=respond):
+            reader = DutyReader(["node"])
+            found = reader.duties(reader.assignments(1), {0, 1})
+        self.assertEqual(totals(found), {ATTESTATIONS: {"due": 2, "included": 1, "gwei": 3, "ideal_gwei": 30, "missed_in_slots": [3]},
+                                         BLOCKS: {"due": 2, "included": 1, "gwei": 70, "missed_in_slots": [3]},
+                                         SYNC_MESSAGES: {"due": 3, "included": 2, "gwei": 3, "missed_in_slots": [2]}})
+
+    def test_the_table_marks_a_failed_phase_and_adds_up(self) -> None:
+        phase = {"title": "Fault", "holds": True, "holdfast": totals([Duty(ATTESTATIONS, 0, 0, True, 9, 10)]),
+                 "plain": totals([Duty(ATTESTATIONS, 0, 1, False, -5, 10), Duty(BLOCKS, 0, 1, True, 70)])}
+        text = render({"phases": {"a": phase, "b": phase | {"holds": False}}, "slashable": 0, "messages_checked": 4})
+        self.assertIn("| Fault (failed) | 1/1, 0/1 | 0/0, 1/1 | 0/0, 0/0 | 90%, -50% |\n| Total | 2/2, 0/2 | 0/0, 2/2 |", text)
+
+
+class Verdict(unittest.TestCase):
+    def test_allows_three_slots_beyond_the_plain_client(self) -> None:
+        for kind in KINDS:
+            self.assertEqual(excess_losses(duties(kind, 5), duties(kind, 2), SLOTS), [])
+            self.assertEqual(excess_losses(duties(kind, 6), duties(kind, 2), SLOTS), [f"{kind}: Holdfast lost 6.0 slots, the plain client 2.0"])
+
+    def test_the_number_of_sync_committee_seats_does_not_matter(self) -> None:
+        self.assertFalse(excess_losses(duties(SYNC_MESSAGES, 3, keys=5), duties(SYNC_MESSAGES, 0), SLOTS))
+        self.assertTrue(excess_losses(duties(SYNC_MESSAGES, 6), duties(SYNC_MESSAGES, 2, keys=5), SLOTS))
+
+    def test_a_client_that_never_attests_fails_the_phase(self) -> None:
+        self.assertTrue(excess_losses(duties(ATTESTATIONS, 0), duties(ATTESTATIONS, SLOTS), SLOTS))
+        self.assertTrue(excess_losses([], duties(ATTESTATIONS, 0), SLOTS))
+
+    def test_finds_double_and_surround_votes(self) -> None:
+        first = Attestation(0, 2, 5, "a")
+        for other in (Attestation(0, 2, 5, "b"), Attestation(0, 1, 6, "b"), Attestation(0, 3, 4, "b")):
+            self.assertEqual(len(slashable([first, other], [])), 1, other)
+        self.assertEqual(slashable([first, first, Attestation(0, 2, 6, "b"), Attestation(1, 2, 5, "c")], []), [])
+
+    def test_finds_double_proposals(self) -> None:
+        self.assertEqual(slashable([], [(0, 1, "a"), (0, 1, "a"), (1, 1, "b"), (0, 2, "c")]), [])
+        self.assertEqual(len(slashable([], [(0, 1, "a"), (0, 1, "b")])), 1)
