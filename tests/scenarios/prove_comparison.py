@@ -83,6 +83,8 @@ def say(text: str) -> None:
 
 
 class Comparison(Proof):
+    _devnet: MachineDevnet
+
     def go(self) -> Figures:
         self._start()
         messages = [SignedMessages(url) for url in self._devnet.urls]
@@ -164,15 +166,17 @@ class Comparison(Proof):
         return True
 
     def _synced(self, machine: Machine) -> bool:
-        head = self._reader.head_slot()
+        """Compares roots, because a node without peers reports itself as synced on a branch of its own."""
+        url, head = f"http://{machine.address}:{HTTP_PORT}", "/eth/v1/beacon/headers/head"
         try:
-            state = http_json.get(f"http://{machine.address}:{HTTP_PORT}/eth/v1/node/syncing", timeout=2)["data"]
+            state = http_json.get(url + "/eth/v1/node/syncing", timeout=2)["data"]
+            root = http_json.get(url + head, timeout=2)["data"]["root"]
         except http_json.HttpError:
             return False
-        return not (state["is_syncing"] or state["is_optimistic"]) and int(state["head_slot"]) >= head
+        return not (state["is_syncing"] or state["is_optimistic"]) and root == self._reader.get(head)["data"]["root"]
 
     def _wait_for_node(self, machine: Machine) -> None:
-        """Prysm sometimes never ends its initial sync. It is then restarted, which the phase's figures report."""
+        """Prysm sometimes never ends its initial sync, or stays without peers. It is then restarted, which the phase's figures report."""
         for _ in range(3):
             if self._within(NODE_SYNC_SECONDS, lambda: self._synced(machine)):
                 return
@@ -185,10 +189,17 @@ class Comparison(Proof):
             self._wait_for_node(machine)
         self._notes["nodes_synced"] = self._time.slot()
         self._primary.must("holdfast", "protection", "wait", "--wait", f"{RECOVERY_SECONDS:.0f}s", timeout=2 * RECOVERY_SECONDS)
-        self._notes["failback"] = not self._rig.primary.active()
-        if not self._within(RECOVERY_SECONDS, lambda: self._rig.primary.active() or self._primary.call("holdfast", "failback")[0] == 0):
+        if not self._within(RECOVERY_SECONDS, self._fail_back):
             raise ProcessError("the primary does not return to duty:\n" + self._primary.call("holdfast", "status")[1])
+
+    def _fail_back(self) -> bool:
+        """Whether the primary stays on duty. Otherwise the next fault would hit only a standby."""
+        if not self._rig.primary.active():
+            if self._primary.call("holdfast", "failback")[0] != 0:
+                return False
+            self._notes["failbacks"] = self._notes.get("failbacks", 0) + 1
         self._wait_slots(SETTLE_SLOTS)
+        return bool(self._rig.primary.active())
 
     def no_fault(self) -> None:
         self._wait_slots(FAULT_SLOTS)
