@@ -82,9 +82,13 @@ def totals(duties: Sequence[Duty]) -> dict[str, Any]:
 
 
 def slots_lost(duties: Sequence[Duty], kind: str, slots: int) -> float:
-    """The missed share of the duties, times the `slots` in which they were counted. Blocks are too rare for that: each is one slot."""
-    missed = [not duty.included for duty in duties if duty.kind == kind]
-    return sum(missed) if kind == BLOCKS else sum(missed) * slots / max(1, len(missed))
+    """For attestations, the missed share times the `slots` in which they were counted. For other duties, the sum of each slot's
+    missed share, because a client's number of sync committee seats changes."""
+    due = collections.Counter(duty.slot for duty in duties if duty.kind == kind)
+    missed = collections.Counter(duty.slot for duty in duties if duty.kind == kind and not duty.included)
+    if kind == ATTESTATIONS:
+        return missed.total() * slots / max(1, due.total())
+    return sum(count / due[slot] for slot, count in missed.items())
 
 
 def excess_losses(ours: Sequence[Duty], plain: Sequence[Duty], slots: int) -> list[str]:

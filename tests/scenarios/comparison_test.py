@@ -81,6 +81,10 @@ class Verdict(unittest.TestCase):
         self.assertFalse(excess_losses(duties(SYNC_MESSAGES, 3, keys=5), duties(SYNC_MESSAGES, 0), SLOTS))
         self.assertTrue(excess_losses(duties(SYNC_MESSAGES, 6), duties(SYNC_MESSAGES, 2, keys=5), SLOTS))
 
+    def test_a_change_of_the_sync_committee_does_not_matter(self) -> None:
+        more_seats = [Duty(SYNC_MESSAGES, slot, key, False) for slot in range(3) for key in range(1, 9)]
+        self.assertFalse(excess_losses(duties(SYNC_MESSAGES, 3) + more_seats, duties(SYNC_MESSAGES, 3), SLOTS))
+
     def test_a_client_that_never_attests_fails_the_phase(self) -> None:
         self.assertTrue(excess_losses(duties(ATTESTATIONS, 0), duties(ATTESTATIONS, SLOTS), SLOTS))
         self.assertTrue(excess_losses([], duties(ATTESTATIONS, 0), SLOTS))
