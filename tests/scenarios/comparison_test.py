@@ -65,10 +65,10 @@ class Counting(unittest.TestCase):
                                          SYNC_MESSAGES: {"due": 3, "included": 2, "gwei": 3, "missed_in_slots": [2]}})
 
     def test_the_table_marks_a_failed_phase_and_adds_up(self) -> None:
-        phase = {"title": "Fault", "holds": True, "holdfast": totals([Duty(ATTESTATIONS, 0, 0, True, 9, 10)]),
-                 "plain": totals([Duty(ATTESTATIONS, 0, 1, False, -5, 10), Duty(BLOCKS, 0, 1, True, 70)])}
+        phase = {"title": "Fault", "holds": True, "holdfast": totals([Duty(ATTESTATIONS, 0, 0, True, 9000)]),
+                 "plain": totals([Duty(ATTESTATIONS, 0, 1, False, -5000), Duty(BLOCKS, 0, 1, True, 70)])}
         text = render({"phases": {"a": phase, "b": phase | {"holds": False}}, "slashable": 0, "messages_checked": 4})
-        self.assertIn("| Fault (failed) | 1/1, 0/1 | 0/0, 1/1 | 0/0, 0/0 | 90%, -50% |\n| Total | 2/2, 0/2 | 0/0, 2/2 |", text)
+        self.assertIn("| Fault (failed) | 1/1, 0/1 | 0/0, 1/1 | 0/0, 0/0 | 9, -5 |\n| Total | 2/2, 0/2 | 0/0, 2/2 |", text)
 
 
 class Verdict(unittest.TestCase):

@@ -400,14 +400,13 @@ def render(figures: Figures) -> str:
             return sum(phase[client][kind][name] for phase in phases)
 
         def reward(client: str) -> str:
-            ideal = total(client, ATTESTATIONS, "ideal_gwei")
-            return f"{total(client, ATTESTATIONS, 'gwei') / ideal:.0%}" if ideal else "n/a"
+            return f"{total(client, ATTESTATIONS, 'gwei') / max(1, total(client, ATTESTATIONS, 'due')) / 1000:.0f}"
 
         cells = [", ".join(f"{total(client, kind, 'included')}/{total(client, kind, 'due')}" for client in CLIENTS) for kind in KINDS]
         return "| " + " | ".join([title, *cells, ", ".join(map(reward, CLIENTS))]) + " |"
 
     phases = list(figures["phases"].values())
-    return "\n".join(["| Fault | Attestations: Holdfast, Prysm | Blocks | Sync messages | Attestation rewards, of ideal |", "| --- " * 5 + "|",
+    return "\n".join(["| Fault | Attestations: Holdfast, Prysm | Blocks | Sync messages | Reward per attestation due, µETH |", "| --- " * 5 + "|",
                       *(row(phase["title"] + ("" if phase["holds"] else " (failed)"), [phase]) for phase in phases), row("Total", phases),
                       "", f"Slashable messages: {figures['slashable']} of {figures['messages_checked']:,}."])
 
