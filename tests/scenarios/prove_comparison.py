@@ -64,7 +64,7 @@ FAULT_SLOTS = 10  # more than an epoch
 LATE_SLOTS = 20  # more than the outcome window
 SETTLE_SLOTS = 4
 IMPORT_DELAY = 0.35  # of a slot: just after attestations are due
-NODE_SYNC_SECONDS = 60.0
+NODE_SYNC_SECONDS = (60.0, 150.0, 150.0)  # for each attempt; a sync without finality is slow
 RECOVERY_SECONDS = 240.0
 CLOCK_LIBRARY, CLOCK_FILE = "/usr/lib/clock_offset.so", "/etc/clock-offset"
 NETWORK_UNITS = ("systemd-networkd.service", "systemd-networkd-wait-online.service")
@@ -177,8 +177,8 @@ class Comparison(Proof):
 
     def _wait_for_node(self, machine: Machine) -> None:
         """Prysm sometimes never ends its initial sync, or stays without peers. It is then restarted, which the phase's figures report."""
-        for _ in range(3):
-            if self._within(NODE_SYNC_SECONDS, lambda: self._synced(machine)):
+        for seconds in NODE_SYNC_SECONDS:
+            if self._within(seconds, lambda: self._synced(machine)):
                 return
             self._notes["node_restarts"] = self._notes.get("node_restarts", 0) + 1
             machine.must("systemctl", "kill", "--signal=KILL", BEACON_NODE)
