@@ -5,6 +5,8 @@ from typing import Any
 
 from harness.control_plane import TOOLS as KUBERNETES_TOOLS
 
+from .prove_comparison import render as comparison
+
 Figures = dict[str, Any]
 
 
@@ -202,6 +204,7 @@ PROOFS = [
           namespaces=True, tools=KUBERNETES_TOOLS),
     Proof("followers", followers, "--rounds 3", namespaces=True, has_limit=False),
     Proof("dashboards", sentence("{empty} of {queries} queries returned no data.")),
+    Proof("comparison", comparison, namespaces=True, third_party="Prysm and geth (--programs DIR)"),
     Proof("devnet", devnet, "--epochs 5 --epochs-after-kill 5 --first-epoch 2", third_party="consensus clients (--clients LIST --programs DIR)",
           title="Real beacon nodes"),
     Proof("distributed-devnet", sentence("Observed by {observer}; epoch {finalized} was finalized."),
