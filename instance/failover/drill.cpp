@@ -66,7 +66,8 @@ std::string note_on(const std::optional<DrillVote>& ours, const std::optional<Dr
     if (ours->head.empty()) return "the secondary decided no attestation";
     if (primary->head.empty()) return "the primary decided no attestation";
     if (!ours->same_vote(*primary)) return "the attestation differs from the primary's";
-    return ours->due == primary->due ? "" : "the number of duties differs from the primary's";
+    // 0.2.0+5114cf6 also counts halted keys as due.
+    return ours->due == primary->due || ours->due == primary->attested ? "" : "the number of duties differs from the primary's";
 }
 
 struct Compared {
