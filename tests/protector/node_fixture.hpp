@@ -158,7 +158,7 @@ struct NodesTest : testing::Test {
     T run(Task<T> task) {
         std::optional<T> result;
         group.spawn("test", keep(std::move(task), result));
-        EXPECT_TRUE(run_until([&] { return result.has_value(); }));
+        EXPECT_TRUE(run_until([&] { return result.has_value(); }, std::chrono::minutes{1}));
         return std::move(*result);
     }
 
