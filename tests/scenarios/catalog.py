@@ -82,6 +82,15 @@ def devnet(figures: Figures) -> str:
                   for part in figures["parts"]])
 
 
+def distributed_devnet(figures: Figures) -> str:
+    def total(kind: str) -> str:
+        return " of ".join(f"{sum(epoch[kind][side] for epoch in figures['epochs']):,}" for side in (0, 1))
+
+    change = figures["fee_recipient_change"]
+    return (f"The chain has {total('attestations')} attestations, {total('blocks')} blocks and {total('sync_committee_messages')} sync "
+            f"committee messages. A later change of the fee recipient cost {change['empty_rollout_slots']} blocks.")
+
+
 def fuzz(figures: Figures) -> str:
     targets = figures["targets"]
     return (f"{sum(target['executions'] for target in targets):,} executions of {len(targets)} targets; "
@@ -207,9 +216,8 @@ PROOFS = [
     Proof("comparison", comparison, namespaces=True, third_party="Prysm and geth (--programs DIR)"),
     Proof("devnet", devnet, "--epochs 5 --epochs-after-kill 5 --first-epoch 2", third_party="consensus clients (--clients LIST --programs DIR)",
           title="Real beacon nodes"),
-    Proof("distributed-devnet", sentence("Observed by {observer}; epoch {finalized} was finalized."),
-          third_party="a running devnet (--beacon-nodes URLS --observer URL --keystores DIR)",
-          title="Distributed validators on real beacon nodes"),
+    Proof("distributed-devnet", distributed_devnet,
+          third_party="a running devnet (--beacon-nodes URLS --observer URL --keystores DIR)"),
     Proof("income", sentence("{node}: over {epochs} epochs, the total deviates from the balances by {balance_deviation:.2%}."),
           namespaces=True, third_party="Lighthouse or Prysm (PROGRAM)",
           title="Income"),
