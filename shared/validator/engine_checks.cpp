@@ -169,7 +169,10 @@ HealthCheck EngineChecks::check_loop() const {
 
 HealthCheck EngineChecks::check_last_duties() const {
     if (last_reports_.empty()) return {Check::kLastDuties, true, "no duties yet"};
-    const bool bad = last_reports_.size() == 2 && std::ranges::all_of(last_reports_, failed);
+    // Every key has a duty in each epoch, so any other report is from before a step of the clock or a stop of all keys.
+    const Epoch now = parts_.nodes.spec().epoch_of(parts_.slots.slot_at(parts_.clock.now()));
+    const bool current = last_reports_.front().epoch <= now && now <= last_reports_.front().epoch + 1;
+    const bool bad = current && last_reports_.size() == 2 && std::ranges::all_of(last_reports_, failed);
     return {Check::kLastDuties, !bad, describe(last_reports_.front())};
 }
 
@@ -208,7 +211,10 @@ HealthCheck EngineChecks::check_clock() const {
         return {Check::kClock, false, "the system clock is behind: a block arrived " + ms(-first) + " before its slot"};
     }
     const Duration earliest = std::ranges::min(came);
-    if (came.size() == kAnnouncedMax && earliest > parts_.nodes.spec().slot_duration() / 2) {
+    // A node that catches up announces old blocks in quick succession.
+    const Duration span = announced_.front().received.front() - announced_.back().received.front();
+    const bool caught_up = span < static_cast<int>(kAnnouncedMax / 2) * slot;
+    if (came.size() == kAnnouncedMax && earliest > slot / 2 && !caught_up) {
         return {Check::kClock, false,
                 "no block arrived earlier than " + ms(earliest) +
                     " into its slot: the system clock is ahead, or all blocks are late"};

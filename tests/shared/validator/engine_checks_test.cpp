@@ -154,6 +154,33 @@ TEST_F(EngineChecksTest, AClockThatIsFarAhead) {
     EXPECT_FALSE(named("clock").ok) << named("clock").detail;
 }
 
+TEST_F(EngineChecksTest, NodesThatCatchUpAreNotMistakenForAWrongClock) {
+    begin_warm();
+    go_to(20, 0s);
+    for (FakeNode::Control& control : controls) control.block_delay = 8 * kSlotTime + 7s;
+    go_to(20, 1s);
+    for (FakeNode::Control& control : controls) {
+        control.block_delay = 300ms;
+        control.last_block = Slot{20};
+    }
+    go_to(29, 6900ms);
+    for (FakeNode::Control& control : controls) control.last_block.reset();
+    go_to(29, 11s);
+    EXPECT_EQ(named("clock").detail, "the last block arrived 7000 ms into its slot");
+}
+
+TEST_F(EngineChecksTest, FailuresFromBeforeAClockStepNoLongerCount) {
+    begin();
+    for (std::uint64_t index = 0; index < kKeys; ++index) door->missing.insert(key_of(index));
+    go_to(20, 6s);
+    ASSERT_FALSE(named("last_duties").ok);
+    for (const int slots : {24, -8}) {
+        clock.set_wall_error(slots * kSlotTime);
+        EXPECT_TRUE(named("last_duties").ok) << slots;
+    }
+    clock.set_wall_error(0s);
+}
+
 TEST_F(EngineChecksTest, AClockThatWasAheadAtTheStart_BlindsNoCheck) {
     nodes_have_their_own_clock = true;
     clock.set_wall_error(2h);
