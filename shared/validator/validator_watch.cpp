@@ -21,10 +21,14 @@ std::string name_validators(const std::vector<ValidatorIndex>& indices) {
 }  // namespace
 
 Task<Result<void>> ValidatorWatch::find(SteadyTime deadline, Duration retry) {
+    std::optional<SteadyTime> logged;
     for (;;) {
         const Result<void> found = co_await refresh();
         if (found || parts_.clock.steady() + retry >= deadline) co_return found;
-        log_warn("Cannot look up the validators yet: {}", found.error().message);
+        if (!logged || parts_.clock.steady() >= *logged + parts_.nodes.spec().slot_duration()) {
+            logged = parts_.clock.steady();
+            log_warn("Cannot look up the validators yet: {}", found.error().message);
+        }
         co_await sleep_for(parts_.clock, retry);
     }
 }
