@@ -42,6 +42,7 @@ struct Faults {
     bool syncing{false};              // reports is_syncing, and still serves duties
     bool zero_sync_distance{false};   // reports sync_distance 0 however old its head is
     bool zero_head_slot{false};       // reports head_slot 0, as Teku does without networking
+    bool no_peers{false};             // reports that its peers have disconnected
     // Added to the latency of each request whose path contains the key.
     std::map<std::string, std::uint64_t> path_latency_ms{};
 

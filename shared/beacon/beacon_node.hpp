@@ -38,6 +38,7 @@ public:
     virtual Task<Result<ethereum::Genesis>> genesis(SteadyTime deadline) = 0;
     virtual Task<Result<std::string>> version(SteadyTime deadline) = 0;
     virtual Task<Result<SyncStatus>> syncing(SteadyTime deadline) = 0;
+    virtual Task<Result<PeerCount>> peer_count(SteadyTime deadline) = 0;
     virtual Task<Result<Root>> block_root(std::string block_id, SteadyTime deadline) = 0;
     virtual Task<Result<std::vector<Validator>>> validators(std::vector<PublicKey> keys, SteadyTime deadline) = 0;
     virtual Task<Result<AttesterDuties>> attester_duties(Epoch epoch, std::vector<ValidatorIndex> indices,

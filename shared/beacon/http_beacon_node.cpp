@@ -39,6 +39,7 @@ public:
     Task<Result<ethereum::ChainSpec>> spec(SteadyTime deadline) override;
     Task<Result<ethereum::Genesis>> genesis(SteadyTime deadline) override;
     Task<Result<std::string>> version(SteadyTime deadline) override;
+    Task<Result<PeerCount>> peer_count(SteadyTime deadline) override;
     Task<Result<SyncStatus>> syncing(SteadyTime deadline) override;
     Task<Result<Root>> block_root(std::string block_id, SteadyTime deadline) override;
     Task<Result<std::vector<Validator>>> validators(std::vector<PublicKey> keys, SteadyTime deadline) override;
@@ -188,6 +189,9 @@ Task<Result<ethereum::Genesis>> HttpBeaconNode::genesis(SteadyTime deadline) {
 }
 Task<Result<std::string>> HttpBeaconNode::version(SteadyTime deadline) {
     co_return co_await ask("/eth/v1/node/version", decode_version, deadline);
+}
+Task<Result<PeerCount>> HttpBeaconNode::peer_count(SteadyTime deadline) {
+    co_return co_await ask("/eth/v1/node/peer_count", decode_peer_count, deadline);
 }
 Task<Result<SyncStatus>> HttpBeaconNode::syncing(SteadyTime deadline) {
     const std::string path = "/eth/v1/node/syncing";

@@ -29,6 +29,9 @@ struct NodeSet {
         std::string version;
         std::optional<SteadyTime> version_asked;
         std::optional<SteadyTime> chain_asked;
+        std::optional<SteadyTime> peers_asked;
+        bool had_peers{false};
+        bool lost_peers{false};
         std::optional<std::pair<Slot, Slot>> branch_compared;  // the clock's slot and the node's head then
         std::size_t sending{0};                                // sends that have no answer yet
         std::size_t events{0};

@@ -68,6 +68,16 @@ class Outcome(RigTest):
         self.chain.faults(1)
         self.assert_takes_over(self.secondary, "the beacon nodes of the primary are at slot")
 
+    def test_no_failback_to_a_node_that_lost_its_peers(self):
+        self.chain.faults(0, stale_head=True, no_peers=True)
+        self.assert_takes_over(self.secondary, "primary")
+        self.wait_until_the_primary_knows()
+        # Its own clients keep its head moving.
+        self.chain.faults(0, no_peers=True)
+        self.chain.time.wait_slot(self.next_slot() + 2)
+        self.assertNotEqual(self.primary.command("failback")[0], 0)
+        self.assertIn("it has lost all its peers", self.primary.command("status", "--verbose")[1])
+
     def test_attestations_that_are_never_gossiped(self):
         self.chain.faults(0, drop_posts=True)
         self.assert_takes_over(self.secondary, "the primary is missing duties: inclusion")

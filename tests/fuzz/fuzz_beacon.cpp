@@ -117,6 +117,7 @@ void look_at_answers(std::string_view body) {
     static_cast<void>(accepted(decode_spec(body)));
     static_cast<void>(accepted(decode_genesis(body)));
     static_cast<void>(accepted(decode_version(body)));
+    static_cast<void>(accepted(decode_peer_count(body)));
     static_cast<void>(accepted(decode_syncing(body)));
     static_cast<void>(accepted(decode_block_root(body)));
     static_cast<void>(accepted(decode_validators(body, std::vector<PublicKey>(1))));

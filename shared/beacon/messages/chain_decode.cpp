@@ -109,6 +109,15 @@ Result<SyncStatus> decode_syncing(std::string_view body) {
     return status;
 }
 
+Result<PeerCount> decode_peer_count(std::string_view body) {
+    HOLDFAST_TRY(const Json::Value root, parse_json_object(body));
+    HOLDFAST_TRY(const Json::Value* data, object_field(root, "data"));
+    PeerCount count;
+    HOLDFAST_TRY(count.connected, number_field(*data, "connected"));
+    HOLDFAST_TRY(count.disconnected, number_field(*data, "disconnected"));
+    return count;
+}
+
 Result<Root> decode_block_root(std::string_view body) {
     HOLDFAST_TRY(const Json::Value root, parse_json_object(body));
     HOLDFAST_TRY(refuse_optimistic(root));

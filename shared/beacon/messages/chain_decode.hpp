@@ -16,6 +16,7 @@ namespace holdfast::beacon {
 [[nodiscard]] Result<ethereum::Genesis> decode_genesis(std::string_view body);
 // Printable characters only, at most 200.
 [[nodiscard]] Result<std::string> decode_version(std::string_view body);
+[[nodiscard]] Result<PeerCount> decode_peer_count(std::string_view body);
 [[nodiscard]] Result<SyncStatus> decode_syncing(std::string_view body);
 [[nodiscard]] Result<Root> decode_block_root(std::string_view body);
 

@@ -19,6 +19,12 @@ struct SyncStatus {
     std::uint64_t distance{0};
 };
 
+// GET /eth/v1/node/peer_count
+struct PeerCount {
+    std::uint64_t connected{0};
+    std::uint64_t disconnected{0};  // not every client remembers former peers
+};
+
 // POST /eth/v1/beacon/states/head/validators
 struct Validator {
     ValidatorIndex index;

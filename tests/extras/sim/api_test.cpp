@@ -214,6 +214,7 @@ TEST_F(Api, ShapesAreThoseOfARealNode) {
                  {"beacon_genesis", "GET", "/eth/v1/beacon/genesis", ""},
                  {"node_version", "GET", "/eth/v1/node/version", ""},
                  {"node_syncing", "GET", "/eth/v1/node/syncing", ""},
+                 {"node_peer_count", "GET", "/eth/v1/node/peer_count", ""},
                  {"state_finality_checkpoints_head", "GET", "/eth/v1/beacon/states/head/finality_checkpoints", ""},
                  {"block_root_head", "GET", "/eth/v1/beacon/blocks/head/root", ""},
                  {"block_header_head", "GET", "/eth/v1/beacon/headers/head", ""},

@@ -319,6 +319,28 @@ TEST_F(BeaconNodesTest, ANodeIsIsolatedWhenOthersLackItsHeadASlotLater_UntilThey
     EXPECT_FALSE(nodes->isolated(0));
 }
 
+TEST_F(BeaconNodesTest, ANodeThatLostItsPeersIsExcluded_EvenIfItsHeadMoves) {
+    fakes[0]->peers = PeerCount{.connected = 50};
+    fakes[1]->peers = PeerCount{.disconnected = 50};
+    connect_and_start();
+    time.advance(seconds{1});
+    EXPECT_TRUE(nodes->fit(1)) << "it has every block so far";
+    fakes[0]->peers = PeerCount{};
+    time.advance(seconds{30});
+    EXPECT_EQ(nodes->states()[0].detail, "it has lost all its peers");
+    EXPECT_FALSE(nodes->fit(1));
+    EXPECT_TRUE(nodes->fit(2)) << "it never had peers";
+    fakes[0]->sync.head_slot = Slot{2};
+    fakes[0]->emit(head(2));
+    time.advance(seconds{3});
+    EXPECT_FALSE(nodes->fit(0));
+    fakes[0]->sync.head_slot = Slot{1};
+    fakes[0]->peers = PeerCount{.connected = 1};
+    fakes[1]->peers = failure(ErrorCode::kNotFound, "no such route");
+    time.advance(seconds{2});
+    EXPECT_EQ(nodes->fit_count(), 3U);
+}
+
 TEST_F(BeaconNodesTest, EventsOfAForeignNodeAreNotHeard) {
     fakes[0]->genesis_said = other_genesis();
     connect_and_start();

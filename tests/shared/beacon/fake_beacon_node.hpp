@@ -44,6 +44,7 @@ public:
     ethereum::Genesis genesis_said{chain_genesis()};
     std::string version_said{"Fake/v1"};
     SyncStatus sync;
+    Result<PeerCount> peers{PeerCount{}};
     Root head;
     std::function<Result<std::vector<Validator>>(const std::vector<PublicKey>&)> on_validators;
     std::function<Result<AttesterDuties>(Epoch, const std::vector<ValidatorIndex>&)> on_attester_duties;
@@ -89,6 +90,7 @@ public:
     Task<Result<ethereum::ChainSpec>> spec(SteadyTime deadline) override;
     Task<Result<ethereum::Genesis>> genesis(SteadyTime deadline) override;
     Task<Result<std::string>> version(SteadyTime deadline) override;
+    Task<Result<PeerCount>> peer_count(SteadyTime /*deadline*/) override { co_return peers; }
     Task<Result<SyncStatus>> syncing(SteadyTime deadline) override;
     Task<Result<Root>> block_root(std::string block_id, SteadyTime deadline) override;
     Task<Result<std::vector<Validator>>> validators(std::vector<PublicKey> keys, SteadyTime deadline) override;

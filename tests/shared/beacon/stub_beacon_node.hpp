@@ -9,6 +9,7 @@ class StubBeaconNode : public BeaconNode {
 public:
     void use_types(ethereum::TypeTablePtr /*types*/) override {}
 
+    Task<Result<PeerCount>> peer_count(SteadyTime /*deadline*/) override { co_return unsupported(); }
     Task<Result<ProducedBlock>> produce_block(BlockRequest /*request*/, SteadyTime /*deadline*/) override {
         co_return unsupported();
     }
