@@ -123,7 +123,11 @@ VerdictLine failover_line(const StatusDocument& status) {
         const CheckState* stop = find_failing(health.checks, binds_both);
         if (stop != nullptr && !stop->partial) return {false, "NOT READY: " + check_summary(*stop)};
     }
-    return {true, "ready: " + (health.on_duty ? other : "this instance") + " can take over"};
+    // A secondary before 0.3.0 does not report its pause.
+    const bool may_be_paused =
+        health.on_duty && !status.peer && status.other && status.other->redundancy == Redundancy::kUnknown;
+    return {true, "ready: " + (health.on_duty ? other : "this instance") + " can take over" +
+                      (may_be_paused ? ", unless holdfast status shows a pause there" : "")};
 }
 
 std::string action_line(const StatusDocument& status) {

@@ -93,7 +93,8 @@ healthcheck::CommandText Commands::for_primary(Command command) const {
 
 std::string Commands::answer(Command command) const {
     const bool primary = part_ == Part::kPrimary;
-    const std::string alone = primary ? "; a secondary applies it at its next poll" : "";
+    const std::string alone =
+        primary ? "; a secondary applies it at its next poll. If it runs a version before 0.3.0, repeat the command there" : "";
     switch (command) {
         case Command::kFailover: return "the primary drains, then the secondary takes duty";
         case Command::kForceFailover: return "the secondary takes duty now";

@@ -35,6 +35,15 @@ TEST(StatusVerdict, HealthyPair) {
     EXPECT_EQ(verdict.action, "");
 }
 
+TEST(StatusVerdict, ASecondaryThatDoesNotReportItsPause_QualifiesTheClaim) {
+    StatusDocument status = some_status();
+    status.peer.reset();
+    status.other.value().redundancy = Redundancy::kUnknown;
+    EXPECT_THAT(verdict_for(status).failover_text, HasSubstr("unless holdfast status shows a pause there"));
+    status.other.value().redundancy = Redundancy::kReady;
+    EXPECT_THAT(verdict_for(status).failover_text, testing::EndsWith("can take over"));
+}
+
 TEST(StatusVerdict, EveryStop_IsNotGreenAndHasItsRemedy) {
     for (const health::CheckRow& row : health::check_rows()) {
         if (!row.stop) continue;
