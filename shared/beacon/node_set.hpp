@@ -19,6 +19,7 @@
 #include "shared/beacon/chain_vote.hpp"
 #include "shared/beacon/clients/fork_warnings.hpp"
 #include "shared/beacon/node_judge.hpp"
+#include "shared/beacon/peer_loss.hpp"
 
 namespace holdfast::beacon {
 
@@ -30,8 +31,7 @@ struct NodeSet {
         std::optional<SteadyTime> version_asked;
         std::optional<SteadyTime> chain_asked;
         std::optional<SteadyTime> peers_asked;
-        bool had_peers{false};
-        bool lost_peers{false};
+        PeerLoss peers;
         std::optional<std::pair<Slot, Slot>> branch_compared;  // the clock's slot and the node's head then
         std::size_t sending{0};                                // sends that have no answer yet
         std::size_t events{0};

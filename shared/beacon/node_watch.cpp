@@ -122,26 +122,21 @@ Task<bool> refuses_duties(std::shared_ptr<NodeSet> set, std::size_t node, SyncSt
     co_return true;
 }
 
-// A node that has lost its peers may report itself as synced, and extends a private branch with the blocks of its own clients.
-// One that never had any is a single-node devnet, or a provider that hides its peers.
 Task<void> check_peers(std::shared_ptr<NodeSet> set, std::size_t node) {
     NodeSet::Seen& seen = set->seen[node];
     const bool lacks_block = set->judge.head_slot(node) + 1 < set->current_slot();
     const Duration every = lacks_block ? set->chain->spec.slot_duration() : kPeerCountEvery;
-    if (!seen.lost_peers && seen.peers_asked && set->clock.steady() < *seen.peers_asked + every) co_return;
+    if (!seen.peers.lost() && seen.peers_asked && set->clock.steady() < *seen.peers_asked + every) co_return;
     seen.peers_asked = set->clock.steady();
     const Result<PeerCount> count = co_await set->nodes[node]->peer_count(set->clock.steady() + set->poll_timeout(node));
-    if (count && (count.value().connected > 0 || count.value().disconnected > 0)) seen.had_peers = true;
-    seen.lost_peers = count && count.value().connected == 0 && seen.had_peers && (lacks_block || seen.lost_peers);
-    if (seen.lost_peers) set->on_poll_failure(node, failure(ErrorCode::kRefused, "it has lost all its peers"));
+    if (count) seen.peers.on_count(count.value(), lacks_block);
+    if (seen.peers.lost()) set->on_poll_failure(node, failure(ErrorCode::kRefused, "it has lost all its peers"));
 }
 
 // Each request has a deadline of its own.
 Task<void> poll(std::shared_ptr<NodeSet> set, std::size_t node) {
     const bool ours = co_await check_chain(set, node);
     if (!ours) co_return;
-    if (set->seen[node].lost_peers) co_await check_peers(set, node);
-    if (set->seen[node].lost_peers) co_return;
     const SteadyTime asked = set->clock.steady();
     const Result<SyncStatus> status = co_await set->nodes[node]->syncing(asked + set->poll_timeout(node));
     if (!status) {
@@ -149,6 +144,10 @@ Task<void> poll(std::shared_ptr<NodeSet> set, std::size_t node) {
         co_return;
     }
     const Duration took = set->clock.steady() - asked;
+    PeerLoss& peers = set->seen[node].peers;
+    peers.on_head(status.value().head_slot);
+    if (peers.lost()) co_await check_peers(set, node);
+    if (peers.lost()) co_return;
     const bool refuses = co_await refuses_duties(set, node, status.value());
     if (refuses) co_return;
     set->on_sync(node, status.value(), took);

@@ -72,9 +72,10 @@ class Outcome(RigTest):
         self.chain.faults(0, stale_head=True, no_peers=True)
         self.assert_takes_over(self.secondary, "primary")
         self.wait_until_the_primary_knows()
-        # Its own clients keep its head moving.
+        # A block of one of its own clients makes its head current.
+        self.next_slot()
         self.chain.faults(0, no_peers=True)
-        self.chain.time.wait_slot(self.next_slot() + 2)
+        self.chain.time.wait_slot(self.chain.time.slot() + 1)
         self.assertNotEqual(self.primary.command("failback")[0], 0)
         self.assertIn("it has lost all its peers", self.primary.command("status", "--verbose")[1])
 

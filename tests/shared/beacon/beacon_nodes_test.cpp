@@ -336,9 +336,24 @@ TEST_F(BeaconNodesTest, ANodeThatLostItsPeersIsExcluded_EvenIfItsHeadMoves) {
     EXPECT_FALSE(nodes->fit(0));
     fakes[0]->sync.head_slot = Slot{1};
     fakes[0]->peers = PeerCount{.connected = 1};
-    fakes[1]->peers = failure(ErrorCode::kNotFound, "no such route");
+    fakes[1]->peers = failure(ErrorCode::kUnavailable, "restarting");
     time.advance(seconds{2});
-    EXPECT_EQ(nodes->fit_count(), 3U);
+    EXPECT_TRUE(nodes->fit(0));
+    EXPECT_FALSE(nodes->fit(1)) << "a failed request shows no peer";
+}
+
+TEST_F(BeaconNodesTest, ConsecutiveBlocksRefuteAPeerCountOfZero) {
+    fakes[0]->peers = PeerCount{.disconnected = 50};
+    connect_and_start();
+    time.advance(seconds{30});
+    for (std::uint64_t slot = 2; slot < 6; ++slot) {
+        EXPECT_FALSE(nodes->fit(0)) << slot;
+        for (const auto& fake : fakes) fake->sync.head_slot = Slot{slot};
+        time.advance(seconds{12});
+    }
+    EXPECT_TRUE(nodes->fit(0));
+    time.advance(seconds{36});
+    EXPECT_TRUE(nodes->fit(0)) << "also after further empty slots";
 }
 
 TEST_F(BeaconNodesTest, EventsOfAForeignNodeAreNotHeard) {
