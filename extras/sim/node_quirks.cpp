@@ -123,6 +123,9 @@ std::optional<HttpResponse> Node::post_of_make(const net::ServerRequest& request
     if ((prepares || registers) && gloas && manners_.is(Client::kPrysm)) return empty_reply();
     if (registers && world_.builder_every == 0 && manners_.of(Quirk::kNoBuilder) > 0)
         return net::make_error(manners_.of(Quirk::kNoBuilder), "External builder not configured");
+    // OffchainLabs/prysm v7.1.6 rpc/eth/validator/handlers.go.
+    if (registers && manners_.is(Client::kPrysm) && request.message.body == "[]")
+        return net::make_error(400, "Validator registration request is empty");
     if (path.starts_with("/eth/v1/validator/duties/")) return duties_of_make(request);
     if (path == "/eth/v1/validator/beacon_committee_subscriptions") return subscribe_of_make(request);
     if (manners_.of(Quirk::kMalformedAlone) > 0) return take_singly(request);

@@ -87,7 +87,7 @@ private:
     Task<void> probe_data() {
         const auto data = co_await node_.attestation_data(plan_.slot, until());
         note(Ability::kAttestationData, data);
-        // No node produces a block for a past slot.
+        // Has no RANDAO reveal, so no node starts to build. Prysm would delete the current slot's attestations from its pool.
         beacon::BlockRequest request;
         request.slot = Slot{plan_.slot.value - std::min<std::uint64_t>(plan_.slot.value, 1)};
         request.fork = plan_.fork;
@@ -102,6 +102,8 @@ private:
         }
         if (plan_.options.builders) {
             const Result<void> registered = co_await node_.register_validators(none_, until());
+            // Prysm checks first that it has a builder.
+            if (!registered && registered.error().message.find("registration request is empty") != std::string::npos) co_return;
             note(Ability::kBuilders, registered);
         }
     }

@@ -370,8 +370,10 @@ using ethereum::ForkName;
 
 std::string path_of(const BlockRequest& request) {
     const bool gloas = request.fork >= ForkName::kGloas;
+    // A request without a reveal only probes the route. Prysm would build a block with a zero one.
+    const std::string reveal = request.randao_reveal == Signature{} ? "" : to_hex(request.randao_reveal);
     std::string path = std::string{gloas ? "/eth/v4" : "/eth/v3"} + "/validator/blocks/" + to_string(request.slot) +
-                       "?randao_reveal=" + to_hex(request.randao_reveal);
+                       "?randao_reveal=" + reveal;
     if (request.graffiti) path += "&graffiti=" + to_hex(*request.graffiti);
     // With the payload, so that every node can publish what any of them has made.
     if (gloas) path += "&include_payload=true";

@@ -220,6 +220,7 @@ private:
         BlockRequest request;
         request.slot = kSlot;
         request.fork = fork;
+        request.randao_reveal.bytes.fill(1);
         std::ranges::copy(to_string(fork), request.graffiti.emplace().bytes.begin());  // tells the server which one
         request.builder_boost_factor = 100;
         const auto made = co_await node_.produce_block(request, soon());

@@ -1,6 +1,8 @@
 """The checks of /healthz: each fault fails those that name it, and no others."""
 from harness import clock
-from harness.rig import FEE_RECIPIENT, NO_DETECTION, RigTest, check_of
+from harness.cluster import primary_argv
+from harness.processes import free_port, run_program
+from harness.rig import FEE_RECIPIENT, NO_DETECTION, TIMEOUT, RigTest, check_of
 
 
 class Checks(RigTest):
@@ -80,3 +82,14 @@ class Checks(RigTest):
         self.assertEqual(self.failing(16)["duties"], "the attester duties of epoch 2 are not known")
         self.chain.fault_all()
         self.assertNotIn("duties", self.failing(19))
+
+
+class PrysmWithBuilder(RigTest):
+    makes = ("prysm",)
+    sim_options = ("--builder-every", "1")
+
+    def test_check_finds_the_builder(self) -> None:
+        options = ("--listen", f"127.0.0.1:{free_port()}", "--fee-recipient", FEE_RECIPIENT, "--builder", "--check")
+        check = run_program(primary_argv(self.chain.nodes, self.keystores, self.cluster.file, *options), TIMEOUT)
+        self.assertEqual(check.returncode, 0, check.stdout + check.stderr)
+        self.assertNotIn("--http-mev-relay", check.stdout)

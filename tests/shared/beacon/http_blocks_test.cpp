@@ -98,6 +98,14 @@ protected:
 
 // --- blocks to be signed ---
 
+TEST_F(HttpBlocksTest, AProbeHasNoRevealThatANodeCouldBuildWith) {
+    answer_always(ssz(contents()));
+    BlockRequest probe = request();
+    probe.randao_reveal = {};
+    static_cast<void>(run(node->produce_block(probe, soon())));
+    EXPECT_THAT(requests.back().message.url, HasSubstr("?randao_reveal=&"));
+}
+
 TEST_F(HttpBlocksTest, ABlockIsTheSameInBothForms) {
     for (const bool as_json : {false, true}) {
         answer_always(as_json ? json(contents()) : ssz(contents()));
