@@ -89,6 +89,7 @@ class PrysmWithBuilder(RigTest):
     sim_options = ("--builder-every", "1")
 
     def test_check_finds_the_builder(self) -> None:
+        self.chain.time.wait_slot(2)  # nodes are not probed before genesis
         options = ("--listen", f"127.0.0.1:{free_port()}", "--fee-recipient", FEE_RECIPIENT, "--builder", "--check")
         check = run_program(primary_argv(self.chain.nodes, self.keystores, self.cluster.file, *options), TIMEOUT)
         self.assertEqual(check.returncode, 0, check.stdout + check.stderr)
