@@ -3,6 +3,7 @@ import collections
 import dataclasses
 import itertools
 import json
+import sys
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import Any
 
@@ -47,13 +48,23 @@ class DutyReader(ChainReader):
         for slot, proposer in assigned.proposers.items():
             block = self.block(slot)
             if proposer in validators:
-                gwei = int(self.get(f"/eth/v1/beacon/rewards/blocks/{slot}")["data"]["total"]) if block else 0
+                gwei = self._block_reward(slot) if block else 0
                 duties.append(Duty(BLOCKS, slot, proposer, bool(block), gwei))
             if block:
                 rewards = {int(one["validator_index"]): int(one["reward"]) for one in self._rewards(f"sync_committee/{slot}")}
                 duties += [Duty(SYNC_MESSAGES, slot, member, bool(bit), rewards[member] / assigned.sync_committee.count(member))
                            for member, bit in zip(assigned.sync_committee, block.sync_bits, strict=True) if member in validators]
         return duties
+
+    def _block_reward(self, slot: int) -> int:
+        """Prysm 7.1.6 fails to replay some canonical blocks. No verdict depends on this reward."""
+        try:
+            return int(self.get(f"/eth/v1/beacon/rewards/blocks/{slot}")["data"]["total"])
+        except http_json.HttpError as error:
+            if error.status != 500:
+                raise
+            print(f"the totals omit the reward of block {slot}: {error}", file=sys.stderr)
+            return 0
 
     def _attestations(self, assigned: Assignments, validators: Collection[int]) -> Iterator[Duty]:
         def total(reward: dict[str, str]) -> int:
