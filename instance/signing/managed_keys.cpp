@@ -20,6 +20,7 @@ namespace holdfast::instance {
 namespace {
 
 constexpr Duration kKeySyncTimeout = std::chrono::seconds{10};
+constexpr Duration kExitLookupTimeout = std::chrono::seconds{10};
 constexpr Duration kKeySyncPause = std::chrono::seconds{1};
 constexpr Duration kKeySyncPatience = 4 * kKeySyncPause;
 // On a refusal: the primary has keys or settings to synchronize.
@@ -261,7 +262,16 @@ Task<Result<ethereum::SignedVoluntaryExit>> ManagedKeys::sign_exit(PublicKey key
     if (engine == nullptr || engine->slots() == nullptr || !engine->validators().known()) {
         co_return failure(ErrorCode::kUnavailable, "starting: no beacon node has reported the validators yet");
     }
-    const std::optional<beacon::Validator> validator = engine->validators().find(key);
+    std::optional<beacon::Validator> validator = engine->validators().find(key);
+    if (!validator) {
+        // The key may have been imported since the last lookup.
+        std::vector<PublicKey> wanted(1, key);
+        const SteadyTime deadline = clock_.steady() + kExitLookupTimeout;
+        const Result<std::vector<beacon::Validator>> found =
+            co_await hooks_.nodes()->first(&beacon::BeaconNode::validators, deadline, std::move(wanted));
+        if (!found) co_return failure(ErrorCode::kUnavailable, "cannot look up the validator: " + found.error().message);
+        if (!found.value().empty()) validator = found.value().front();
+    }
     if (!validator) co_return failure(ErrorCode::kNotFound, "no validator on the chain has the key " + to_hex(key));
     const ethereum::ChainSpec spec = hooks_.nodes()->spec();
     const Epoch now = spec.epoch_of(engine->slots()->slot_at(clock_.now()));

@@ -153,6 +153,14 @@ class Keymanager(RigTest):
         published = http_json.request("POST", self.chain.nodes[0] + "/eth/v1/beacon/pool/voluntary_exits", document["data"])
         self.assertEqual(200, published[0], published)
 
+    def test_an_exit_is_signed_before_the_imported_key_was_looked_up(self):
+        self.chain.time.wait_slot(self.chain.time.first_slot(2) + 1)
+        for node in range(len(self.chain.nodes)):
+            self.chain.faults(node, path_latency_ms={"states/head/validators": 3000})
+        self.import_keys()
+        status, document = self.ask("primary", "POST", f"/eth/v1/validator/{self.keys()[1]}/voluntary_exit")
+        self.assertEqual(200, status, document)
+
     def test_a_deleted_key_stops_attesting(self):
         self.import_keys()
         self.epoch_after(self.chain.time.slot())
