@@ -93,6 +93,8 @@ private:
         print("genesis", genesis);
         const auto version = co_await node_.version(soon());
         print("version", version);
+        const auto peers = co_await node_.peer_count(soon());
+        print("peer_count", peers);
         const auto syncing = co_await node_.syncing(soon());
         print("syncing", syncing);
         std::string head = "head";
