@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "healthcheck/sight.hpp"
 #include "instance/keymanager/access.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/random.hpp"
