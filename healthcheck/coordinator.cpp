@@ -296,6 +296,7 @@ bool Coordinator::well() const {
     // handover.
     const bool unsuited = comparison_ && (comparison_->peer_is_better.misses_duties() || !comparison_->conflict.empty());
     if (!role_.on_duty()) return role_.ready() && !unsuited;
+    if (role_.awaits_recovery()) return true;
     // A secondary that can compare the instances hands duty over itself. Otherwise the heartbeats ask for a takeover.
     return checks_.able() && (peer_compared_ || checks_.first_bad(Impact::kLosesDuties) == nullptr);
 }

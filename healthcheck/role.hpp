@@ -81,6 +81,8 @@ public:
     [[nodiscard]] virtual bool other_ready() const = 0;
     // Whether it hands duty over by itself when it loses duties. If not, its heartbeats ask for a takeover.
     [[nodiscard]] virtual bool compares() const { return false; }
+    // It cannot sign, but its heartbeats must not ask for a takeover yet: the other instance follows another branch.
+    [[nodiscard]] virtual bool awaits_recovery() const { return false; }
     // The time of the planned failback, if any.
     [[nodiscard]] virtual std::optional<SteadyTime> failback_at() const { return std::nullopt; }
 

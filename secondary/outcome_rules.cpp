@@ -39,7 +39,7 @@ void OutcomeRules::observe(const Comparison& comparison, bool we_are_on_duty, bo
 std::optional<OutcomeRules::Move> OutcomeRules::take_over(const Comparison& comparison, SteadyTime now) const {
     if (comparison.diverged || comparison.we_are_unable) return std::nullopt;
     const Advantage& better = comparison.ours_is_better;
-    if (better.kind == Advantage::Kind::kHead) return Move{Move::Cause::kHead, better.why};
+    if (better.kind == Advantage::Kind::kHead) return Move{Move::Cause::kOther, better.why};
     if (!comparison.we_lose.empty()) return std::nullopt;
     if (!comparison.peer_loses.empty() && !comparison.we_are_behind && now >= next_trial_ &&
         in_force(FailoverRule::kPoorOutcomeStartsTrial)) {
@@ -51,13 +51,9 @@ std::optional<OutcomeRules::Move> OutcomeRules::take_over(const Comparison& comp
 }
 
 std::optional<OutcomeRules::Move> OutcomeRules::hand_back(const Comparison& comparison, SteadyTime now) const {
-    // A longer branch does not mean a better node: in a chain split the branch with few blocks may be the valid one.
-    if (replaced_for_head_ && !comparison.conflict.empty()) {
-        return Move{Move::Cause::kOther, "the beacon nodes of the primary were not behind, but follow another branch"};
-    }
     if (comparison.diverged) return std::nullopt;
     const Advantage& better = comparison.peer_is_better;
-    if (better.kind == Advantage::Kind::kHead) return Move{Move::Cause::kHead, better.why};
+    if (better.kind == Advantage::Kind::kHead) return Move{Move::Cause::kOther, better.why};
     if (!comparison.peer_loses.empty()) return std::nullopt;
     if (!comparison.we_lose.empty() && !comparison.peer_is_behind && now >= next_trial_ &&
         in_force(FailoverRule::kPoorOutcomeStartsTrial)) {
@@ -70,14 +66,12 @@ std::optional<OutcomeRules::Move> OutcomeRules::hand_back(const Comparison& comp
 }
 
 void OutcomeRules::on_taken_over(const std::optional<Move>& move, SteadyTime now) {
-    replaced_for_head_ = move && move->cause == Move::Cause::kHead;
     if (!move || move->cause != Move::Cause::kTrial) return;
     primary_failed_ = true;
     count_trial(now);
 }
 
 void OutcomeRules::on_handed_back(const std::optional<Move>& move, SteadyTime now) {
-    replaced_for_head_ = false;
     if (!move || move->cause != Move::Cause::kTrial) return;
     we_failed_ = true;
     count_trial(now);

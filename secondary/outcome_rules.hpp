@@ -14,8 +14,7 @@ class OutcomeRules {
 public:
     struct Move {
         enum class Cause : std::uint8_t {
-            kHead,   // the instance on duty is behind
-            kOther,  // it is worse in another way that both can see
+            kOther,  // the instance on duty is worse in a way that both can see
             kTrial,  // it loses duties, and only a trial can show whether the other one does too
         };
         Cause cause;
@@ -36,7 +35,6 @@ public:
 
 private:
     healthcheck::FailoverTimes times_;
-    bool replaced_for_head_{false};
     // That instance lost duties when it was last on duty, so looking better on standby does not win duty back.
     bool primary_failed_{false};
     bool we_failed_{false};

@@ -90,6 +90,8 @@ void Rules::on_started(SteadyTime now) {
 
 void Rules::on_readiness(const Readiness& readiness, SteadyTime now) {
     readiness_ = readiness;
+    if (readiness.ready) last_ready_ = now;
+    awaits_recovery_ = !readiness.ready && !comparison_.conflict.empty() && now - last_ready_ < kConflictPatience;
     if (state() == State::kStandby && !readiness.ready) reason_ = readiness.why_not;
     think(now);
 }
@@ -182,7 +184,8 @@ void Rules::on_duty_begun(SteadyTime now) {
         relapsed_ = true;
     }
     ready_since_.reset();
-    took_over_in_conflict_ = !comparison_.conflict.empty();
+    // Until a branch has its first block, its nodes only seem to be behind.
+    may_have_changed_branch_ = comparison_.unknown_head || comparison_.peer_is_behind;
     outcome_.on_taken_over(std::exchange(move_, std::nullopt), now);
     const char* lasting = planned_ ? "took over at the request of the primary or the operator" : "took over from the primary";
     move(State::kOnDuty, reason_, lasting, planned_);
@@ -253,6 +256,7 @@ Result<void> Rules::on_command(Command command, SteadyTime now) {
 
 // The protectors alone can refuse it.
 Result<void> Rules::force_failover(SteadyTime now) {
+    may_have_changed_branch_ = false;
     if (on_duty() || state() == State::kTakingOver) return success();
     if (state() == State::kStarting) return failure(ErrorCode::kRefused, "the secondary is still starting");
     held_ = true;
@@ -461,6 +465,8 @@ void Rules::look_if_due(SteadyTime now) {
 }
 
 void Rules::think_on_duty(SteadyTime now) {
+    // The operator has chosen this branch, or the primary has long followed it too.
+    if (held_ || (ready_since_ && now - *ready_since_ >= kConflictPatience)) may_have_changed_branch_ = false;
     if (now < yield_not_before_) return;
     if (last_poll_.asks_for_duty) {
         held_ = false;
@@ -469,11 +475,11 @@ void Rules::think_on_duty(SteadyTime now) {
     // Also against the failback policy and after `holdfast failover`: those don't cover a secondary that fails.
     // A primary that we hear through the protectors alone sees there that duty is vacant.
     const bool primary_ready = last_poll_.ready || comparison_.by_heartbeats;
-    move_ = primary_ready && !paused_ && !last_poll_.paused ? outcome_.hand_back(comparison_, now) : std::nullopt;
+    const bool may_hand_back = primary_ready && !paused_ && !last_poll_.paused;
+    move_ = may_hand_back ? outcome_.hand_back(comparison_, now) : std::nullopt;
     if (move_) return yield(move_->why, now);
-    // A restart of the primary or of its node must not decide which branch the validators follow.
-    took_over_in_conflict_ = took_over_in_conflict_ && !comparison_.conflict.empty();
-    if (took_over_in_conflict_ && last_poll_.wants_duty && !held_ && !paused_) {
+    // A fault of the primary or of its node must not decide which branch the validators follow.
+    if (may_have_changed_branch_ && may_hand_back && !comparison_.conflict.empty()) {
         return yield("the primary is ready again, on the branch that it followed before", now);
     }
     const std::optional<SteadyTime> at = failback_at();

@@ -49,6 +49,7 @@ public:
         return last_poll_.ready && !comparison_.ours_is_better.misses_duties() && comparison_.conflict.empty();
     }
     [[nodiscard]] bool compares() const override { return true; }
+    [[nodiscard]] bool awaits_recovery() const override { return awaits_recovery_; }
     [[nodiscard]] std::optional<SteadyTime> failback_at() const override;
 
     [[nodiscard]] static std::span<const healthcheck::Transition<State>> transitions();
@@ -75,8 +76,10 @@ private:
     OutcomeRules outcome_;
     std::optional<OutcomeRules::Move> move_;  // why it is taking over or yielding, if by the comparison
     SteadyTime suspecting_since_{};
-    bool took_over_in_conflict_{false};  // the primary was on duty on another branch
-    bool primary_lost_duties_{false};    // while able to sign, by its last response
+    SteadyTime last_ready_{};
+    bool awaits_recovery_{false};
+    bool may_have_changed_branch_{false};  // by taking over
+    bool primary_lost_duties_{false};      // while able to sign, by its last response
     // On duty, and failback.
     bool planned_{false};   // duty came by a planned handover
     bool relapsed_{false};  // there was a takeover since the primary's last long healthy period

@@ -10,4 +10,5 @@ foreach(name
     holdfast_python_test(end_to_end_${name} MODULE ${name}_test LABELS process end_to_end)
 endforeach()
 holdfast_python_test(end_to_end_bounds MODULE bounds_test LABELS process end_to_end)
+holdfast_python_test(end_to_end_chain_split MODULE chain_split_test LABELS process end_to_end)
 holdfast_python_test(incident_verdict MODULE incident_verdict_test LABELS unit end_to_end)
