@@ -159,8 +159,8 @@ Comparison Comparer::compare(const Performance& ours, const std::optional<Perfor
     result.peer_included = peer->progress.included;
     result.we_are_behind = is_behind(peer->progress, ours.progress, our_lag_, slot, now) && !result.diverged;
     // Without a usable beacon node, a missing block is not merely late.
-    const bool peer_lags = is_behind(ours.progress, peer->progress, peer_lag_, slot, now) || (!peer->able && peer_lag_.head);
-    result.peer_is_behind = peer_lags && !result.diverged;
+    if (!peer->able && peer_lag_.head) peer_lag_.since = now - kBehindBlocks * slot;
+    result.peer_is_behind = is_behind(ours.progress, peer->progress, peer_lag_, slot, now) && !result.diverged;
     const bool comparable = !result.diverged && ours.able && peer->able;
     Advantage our_lead;
     Advantage peer_lead;

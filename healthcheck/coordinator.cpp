@@ -202,6 +202,12 @@ void Coordinator::on_sight(const Sight& sight, Moment now) {
         sight_.other_on_duty = sight_.other_performs = true;
         sight_.sentence = "another process uses this instance's name";
     }
+    // The primary does not poll, so it detects a chain split from the heads in the heartbeats.
+    if (!role_.compares()) {
+        const Performance ours = performance();
+        role_.on_comparison(
+            comparer_.compare(ours, peer_by_heartbeats(ours), duty_.slot_duration(), duty_.slots_per_epoch(), now.steady));
+    }
     role_.on_sight(sight_, now.steady);
     process_role_output(now);
 }
@@ -296,7 +302,6 @@ bool Coordinator::well() const {
     // handover.
     const bool unsuited = comparison_ && (comparison_->peer_is_better.misses_duties() || !comparison_->conflict.empty());
     if (!role_.on_duty()) return role_.ready() && !unsuited;
-    if (role_.awaits_recovery()) return true;
     // A secondary that can compare the instances hands duty over itself. Otherwise the heartbeats ask for a takeover.
     return checks_.able() && (peer_compared_ || checks_.first_bad(Impact::kLosesDuties) == nullptr);
 }

@@ -41,7 +41,7 @@ public:
     virtual void on_readiness(const Readiness& readiness, SteadyTime now) = 0;
     // Secondary only.
     virtual void on_poll(const Poll& /*poll*/, SteadyTime /*now*/) {}
-    // Secondary only. Called before each on_poll().
+    // Called before each on_poll() of a secondary, and each on_sight() of a primary.
     virtual void on_comparison(const Comparison& /*comparison*/) {}
     // The connection between the two instances has closed: the other process may have ended.
     virtual void on_peer_disconnected(SteadyTime now) = 0;
@@ -81,8 +81,6 @@ public:
     [[nodiscard]] virtual bool other_ready() const = 0;
     // Whether it hands duty over by itself when it loses duties. If not, its heartbeats ask for a takeover.
     [[nodiscard]] virtual bool compares() const { return false; }
-    // It cannot sign, but its heartbeats must not ask for a takeover yet: the other instance follows another branch.
-    [[nodiscard]] virtual bool awaits_recovery() const { return false; }
     // The time of the planned failback, if any.
     [[nodiscard]] virtual std::optional<SteadyTime> failback_at() const { return std::nullopt; }
 

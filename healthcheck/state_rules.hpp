@@ -12,6 +12,9 @@
 
 namespace holdfast::healthcheck {
 
+// One attestation on an invalid branch can lock a validator out of the valid one, so a beacon node's restart is waited for.
+inline constexpr Duration kConflictPatience = std::chrono::minutes{5};
+
 // `State` is an enum with a to_string() overload. Its first value is the initial state.
 template <class State>
 class StateRules : public Role {

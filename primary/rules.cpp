@@ -72,6 +72,11 @@ void Rules::on_readiness(const Readiness& readiness, SteadyTime now) {
     think(now);
 }
 
+// A conflict that appears only after the other instance has failed may be an old head that our nodes skipped.
+void Rules::on_comparison(const healthcheck::Comparison& comparison) {
+    on_other_branch_ = !comparison.conflict.empty() && (on_other_branch_ || sight_.other_performs);
+}
+
 void Rules::on_peer_disconnected(SteadyTime now) {
     if (state() != State::kStandby) return;
     // A look that is under way began before the connection closed, so another one begins now.
@@ -290,6 +295,12 @@ void Rules::think_standby(SteadyTime now) {
     if (!in_force(FailoverRule::kUnwellHolderReplaced)) return;
     // Neither sign is enough alone: a network device can reset the connections of a live process.
     const bool ended = now < disconnected_until_ && sight_.other_hung_up;
+    const bool may_recover = on_other_branch_ && sight_.other_lives && sight_.other_on_duty && unserved_since_;
+    if (may_recover && !for_long(unserved_since_, healthcheck::kConflictPatience, now)) {
+        follows_sight_ = true;
+        reason_ = sight_.sentence + "; waiting for it to recover, because this instance follows another branch";
+        return;
+    }
     if (ended || for_long(unserved_since_, options_.times.patience, now)) {
         go_on_duty("no healthy instance is on duty: " + sight_.sentence, "took over after the other instance failed");
     }

@@ -26,6 +26,7 @@ public:
     // Checks whether another instance is on duty before going on duty.
     void on_started(SteadyTime now) override;
     void on_readiness(const healthcheck::Readiness& readiness, SteadyTime now) override;
+    void on_comparison(const healthcheck::Comparison& comparison) override;
     void on_peer_disconnected(SteadyTime now) override;
     void on_sight(const healthcheck::Sight& sight, SteadyTime now) override;
     void on_duty_begun(SteadyTime now) override;
@@ -59,6 +60,7 @@ private:
     std::optional<SteadyTime> unserved_since_;  // since when no other instance has been on duty and healthy
     SteadyTime disconnected_until_{};           // its connection to us has just closed
     Duration look_pause_{};                     // between queries until `disconnected_until_`
+    bool on_other_branch_{false};               // the other instance has performed duties on a branch that conflicts with ours
     // Going on duty.
     bool acquiring_{false};
     std::string why_on_duty_;

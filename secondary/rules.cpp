@@ -11,6 +11,7 @@ namespace holdfast::secondary {
 using healthcheck::Action;
 using healthcheck::Command;
 using healthcheck::FailoverRule;
+using healthcheck::kConflictPatience;
 using healthcheck::Poll;
 using healthcheck::Readiness;
 using healthcheck::Sight;
@@ -24,9 +25,6 @@ constexpr int kYieldPause = 10;
 constexpr int kYieldPauseAfterNothing = 1;
 // A process that has just ended may still be connected in the eyes of protectors.
 constexpr Duration kFirstLookPause = std::chrono::milliseconds{10};
-
-// One attestation on an invalid branch can lock a validator out of the valid one, so a beacon node's restart is waited for.
-constexpr Duration kConflictPatience = std::chrono::minutes{5};
 
 constexpr std::array kTransitions{
     Transition<State>{State::kStarting, State::kStandby, "the engine has started"},
@@ -90,8 +88,6 @@ void Rules::on_started(SteadyTime now) {
 
 void Rules::on_readiness(const Readiness& readiness, SteadyTime now) {
     readiness_ = readiness;
-    if (readiness.ready) last_ready_ = now;
-    awaits_recovery_ = !readiness.ready && !comparison_.conflict.empty() && now - last_ready_ < kConflictPatience;
     if (state() == State::kStandby && !readiness.ready) reason_ = readiness.why_not;
     think(now);
 }
@@ -185,7 +181,7 @@ void Rules::on_duty_begun(SteadyTime now) {
     }
     ready_since_.reset();
     // Until a branch has its first block, its nodes only seem to be behind.
-    may_have_changed_branch_ = comparison_.unknown_head || comparison_.peer_is_behind;
+    branch_in_doubt_until_ = comparison_.unknown_head || comparison_.peer_is_behind ? now + kConflictPatience : SteadyTime{};
     outcome_.on_taken_over(std::exchange(move_, std::nullopt), now);
     const char* lasting = planned_ ? "took over at the request of the primary or the operator" : "took over from the primary";
     move(State::kOnDuty, reason_, lasting, planned_);
@@ -256,7 +252,7 @@ Result<void> Rules::on_command(Command command, SteadyTime now) {
 
 // The protectors alone can refuse it.
 Result<void> Rules::force_failover(SteadyTime now) {
-    may_have_changed_branch_ = false;
+    branch_in_doubt_until_ = {};
     if (on_duty() || state() == State::kTakingOver) return success();
     if (state() == State::kStarting) return failure(ErrorCode::kRefused, "the secondary is still starting");
     held_ = true;
@@ -464,22 +460,30 @@ void Rules::look_if_due(SteadyTime now) {
     ask(Action::kLook);
 }
 
+// A split that begins after the primary has caught up, or late in its outage, has nothing to do with the takeover.
+void Rules::update_branch_doubt(SteadyTime now) {
+    if (now >= branch_in_doubt_until_) return;
+    const bool caught_up = primary_ready() && !comparison_.peer_is_behind && !comparison_.diverged;
+    if (held_ || caught_up) {
+        branch_in_doubt_until_ = {};
+    } else if (primary_ready() || comparison_.unknown_head) {
+        branch_in_doubt_until_ = now + kConflictPatience;
+    }
+}
+
 void Rules::think_on_duty(SteadyTime now) {
-    // The operator has chosen this branch, or the primary has long followed it too.
-    if (held_ || (ready_since_ && now - *ready_since_ >= kConflictPatience)) may_have_changed_branch_ = false;
+    update_branch_doubt(now);
     if (now < yield_not_before_) return;
     if (last_poll_.asks_for_duty) {
         held_ = false;
         return yield("the operator requested a failback at the primary", now);
     }
     // Also against the failback policy and after `holdfast failover`: those don't cover a secondary that fails.
-    // A primary that we hear through the protectors alone sees there that duty is vacant.
-    const bool primary_ready = last_poll_.ready || comparison_.by_heartbeats;
-    const bool may_hand_back = primary_ready && !paused_ && !last_poll_.paused;
+    const bool may_hand_back = primary_ready() && !paused_ && !last_poll_.paused;
     move_ = may_hand_back ? outcome_.hand_back(comparison_, now) : std::nullopt;
     if (move_) return yield(move_->why, now);
     // A fault of the primary or of its node must not decide which branch the validators follow.
-    if (may_have_changed_branch_ && may_hand_back && !comparison_.conflict.empty()) {
+    if (now < branch_in_doubt_until_ && may_hand_back && !comparison_.conflict.empty()) {
         return yield("the primary is ready again, on the branch that it followed before", now);
     }
     const std::optional<SteadyTime> at = failback_at();

@@ -49,7 +49,6 @@ public:
         return last_poll_.ready && !comparison_.ours_is_better.misses_duties() && comparison_.conflict.empty();
     }
     [[nodiscard]] bool compares() const override { return true; }
-    [[nodiscard]] bool awaits_recovery() const override { return awaits_recovery_; }
     [[nodiscard]] std::optional<SteadyTime> failback_at() const override;
 
     [[nodiscard]] static std::span<const healthcheck::Transition<State>> transitions();
@@ -76,10 +75,8 @@ private:
     OutcomeRules outcome_;
     std::optional<OutcomeRules::Move> move_;  // why it is taking over or yielding, if by the comparison
     SteadyTime suspecting_since_{};
-    SteadyTime last_ready_{};
-    bool awaits_recovery_{false};
-    bool may_have_changed_branch_{false};  // by taking over
-    bool primary_lost_duties_{false};      // while able to sign, by its last response
+    SteadyTime branch_in_doubt_until_;  // the takeover may have moved the validators to another branch
+    bool primary_lost_duties_{false};   // while able to sign, by its last response
     // On duty, and failback.
     bool planned_{false};   // duty came by a planned handover
     bool relapsed_{false};  // there was a takeover since the primary's last long healthy period
@@ -93,6 +90,9 @@ private:
     // One poll got no response, so the protectors should be queried.
     [[nodiscard]] bool in_doubt() const;
     [[nodiscard]] bool unheard() const;
+    // A primary that we hear through the protectors alone sees there that duty is vacant.
+    [[nodiscard]] bool primary_ready() const { return last_poll_.ready || comparison_.by_heartbeats; }
+    void update_branch_doubt(SteadyTime now);
     [[nodiscard]] bool primary_fails() const;
     [[nodiscard]] std::optional<OutcomeRules::Move> reason_to_replace(SteadyTime now) const;
     [[nodiscard]] bool suspicious(SteadyTime now) const { return primary_fails() || reason_to_replace(now); }

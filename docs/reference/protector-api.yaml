@@ -1116,7 +1116,6 @@ components:
           type: boolean
         well:
           type: boolean
-          description: On duty, false asks for a takeover. In a chain split, a secondary that cannot sign delays that by five minutes
     KeysRequest:
       type: object
       description: The field `generation` is ignored

@@ -121,8 +121,22 @@ private:
         }
     }
 
+    // A primary does not see the secondary's checks. In a chain split, it does not take over at once either.
+    void add_unhealthy_secondary() {
+        if (status_.peer || status_.health.on_duty || !status_.health.ready || !status_.other) return;
+        const OtherInstance& other = *status_.other;
+        if (!other.answers || !other.on_duty || other.ready) return;
+        add({false,
+             other.instance + " is on duty, but not healthy",
+             status_.health.reason,
+             "Run holdfast status on its machine.",
+             {},
+             "peer"});
+    }
+
     void add_peer_problems() {
         add_checks_of_primary();
+        add_unhealthy_secondary();
         if (status_.peer) {
             for (const Difference& difference : status_.peer->differences) {
                 if (difference.accepted) continue;

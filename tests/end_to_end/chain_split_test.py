@@ -59,6 +59,7 @@ class ChainSplit(RigTest):
         self.split(PRIMARY_NODE)
         self.secondary.wait_for(lambda health: not check_of(health, "pair_chain")["ok"], TIMEOUT, "the split")
         self.secondary.must("failover", "--force")
+        self.pass_slots(1)
 
     def test_secondary_keeps_duty_while_its_node_restarts(self) -> None:
         self.choose_the_secondary()
@@ -70,7 +71,9 @@ class ChainSplit(RigTest):
         # Keeps the heads within two epochs of each other.
         self.branch(branch=1, block_percent=0)
         self.chain.faults(SECONDARY_NODE, down=True)
-        self.pass_slots(23)
+        self.pass_slots(2)
+        self.assertRegex(self.primary.command("status")[1], r"Action: +secondary is on duty, but not healthy")
+        self.pass_slots(21)
         self.assertIs(self.pair.holder(), self.secondary)
         self.pass_slots(4)
         self.assertIs(self.pair.holder(), self.primary)
@@ -78,4 +81,24 @@ class ChainSplit(RigTest):
     def test_resume_does_not_undo_the_choice_of_a_branch(self) -> None:
         self.choose_the_secondary()
         self.secondary.must("resume")
+        self.assert_no_lockout()
+
+    def test_split_after_the_primary_has_recovered_moves_no_duty(self) -> None:
+        self.pass_slots(1)
+        self.chain.faults(PRIMARY_NODE, stuck=True)
+        self.pass_slots(5)
+        self.chain.faults(PRIMARY_NODE)
+        self.pass_slots(8)
+        self.split(PRIMARY_NODE)
+        self.branch(branch=0, block_percent=100)
+        self.assert_no_lockout()
+
+    def test_split_late_in_an_outage_of_the_primary_moves_no_duty(self) -> None:
+        self.pass_slots(1)
+        self.chain.faults(PRIMARY_NODE, stuck=True, no_peers=True)
+        self.pass_slots(30)
+        self.split(PRIMARY_NODE)
+        self.branch(branch=0, block_percent=100)
+        self.pass_slots(2)
+        self.chain.faults(PRIMARY_NODE)
         self.assert_no_lockout()
