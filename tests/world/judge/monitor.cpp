@@ -42,6 +42,12 @@ ReportedOutcome parse_outcome(const Json::Value& json) {
     return outcome;
 }
 
+// A wait that needs no action has no "!". The status must then say that signing has stopped, until when, and what was missed.
+bool reports_wait(const std::string& status) {
+    const auto says = [&status](std::string_view words) { return status.find(words) != std::string::npos; };
+    return says("Signing:   NOT YET") && says("signing starts by") && says(" missed in slot");
+}
+
 class Monitor {
 public:
     explicit Monitor(World& world) : world_{world}, process_{world.system.start_loop(operator_machine(world), {"monitor"})} {
@@ -89,7 +95,8 @@ private:
             outcome.time = world_.now();
             outcome.instance = instance;
         }
-        co_return cli::show(seen, process_.clock().now(), false).text(false).find("\n! ") != std::string::npos;
+        const std::string text = cli::show(seen, process_.clock().now(), false).text(false);
+        co_return text.find("\n! ") != std::string::npos || reports_wait(text);
     }
 
     // At the end of each epoch, and before a restart resets the counters.
