@@ -171,7 +171,7 @@ PROOFS = [
     Proof("takeover-speed", medians, "--rounds 3", older_release=True),
     Proof("quorum-speed", medians, "--passes 3", benchmarks=["holdfast_quorum_bench"], older_release=True),
     Proof("quorum-overload", medians, "--passes 3", benchmarks=["holdfast_quorum_bench"], older_release=True),
-    Proof("signer-speed", medians, "--part disk --passes 1 --slots 100", benchmarks=["holdfast_signer_bench"], older_release=True),
+    Proof("signer-speed", medians, "--part disk --passes 3 --slots 100", benchmarks=["holdfast_signer_bench"], older_release=True),
     Proof("keystores", medians, "--keystores 4", older_release=True),
     Proof("loop-stall", sentence("The longest iteration took {longest_turn[primary][cpu_ms]} ms of CPU time at the primary, and "
                                  "{longest_turn[secondary][cpu_ms]} ms at the standby."), "--slots 4"),
