@@ -1,7 +1,14 @@
 """In a chain split, a short fault of a beacon node must not decide which branch the validators follow (invariant A1)."""
 
 from harness import http_json
-from harness.rig import FEE_RECIPIENT, FINALIZING, NO_DETECTION, TIMEOUT, RigTest, check_of
+from harness.rig import (
+    FEE_RECIPIENT,
+    FINALIZING,
+    NO_DETECTION,
+    TIMEOUT,
+    RigTest,
+    check_of,
+)
 
 PRIMARY_NODE, SECONDARY_NODE = 0, 1
 
