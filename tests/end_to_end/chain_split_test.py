@@ -62,6 +62,21 @@ class ChainSplit(RigTest):
         self.pass_slots(3)
         self.assertIs(self.pair.holder(), self.primary)
 
+    def test_duty_returns_to_a_branch_with_a_single_block(self) -> None:
+        """A node stuck on an orphaned block looks the same, but waiting for a second block would lock the validators out."""
+        self.pass_slots(1)
+        self.split(SECONDARY_NODE)
+        self.branch(branch=0, block_percent=100)
+        self.pass_slots(1)
+        self.branch(branch=0, block_percent=0)
+        self.chain.faults(PRIMARY_NODE, down=True)
+        self.pass_slots(1)
+        self.assertIs(self.pair.holder(), self.secondary)
+        self.chain.faults(PRIMARY_NODE)
+        self.pass_slots(12)
+        self.branch(branch=0, block_percent=100)
+        self.assert_no_lockout()
+
     def choose_the_secondary(self) -> None:
         self.split(PRIMARY_NODE)
         self.secondary.wait_for(lambda health: not check_of(health, "pair_chain")["ok"], TIMEOUT, "the split")
