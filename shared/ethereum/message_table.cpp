@@ -74,9 +74,9 @@ unsigned window_count(std::size_t signatures) {
 }
 
 // Points are read in vector lanes of 16 bytes, or of 32 bytes if the processor supports AVX2.
-using Lane = std::uint64_t __attribute__((vector_size(16), may_alias));
-using WideLane = std::uint64_t __attribute__((vector_size(32), may_alias, aligned(16)));
-static_assert(sizeof(blst_p2_affine) % sizeof(WideLane) == 0 && __STDCPP_DEFAULT_NEW_ALIGNMENT__ >= 16);
+using Lane = std::uint64_t __attribute__((vector_size(16)));
+using WideLane = std::uint64_t __attribute__((vector_size(32)));
+static_assert(sizeof(blst_p2_affine) % sizeof(WideLane) == 0);
 using Lanes = std::make_index_sequence<sizeof(blst_p2_affine) / sizeof(Lane)>;
 using WideLanes = std::make_index_sequence<sizeof(blst_p2_affine) / sizeof(WideLane)>;
 
@@ -84,41 +84,33 @@ using WideLanes = std::make_index_sequence<sizeof(blst_p2_affine) / sizeof(WideL
 std::uint64_t mask_if_same(std::uint64_t a, std::uint64_t b) { return 0 - (((a ^ b) - 1) >> 63U); }
 
 // Constant-time lookup that reads every point. It is unrolled by lane, so that the accumulators stay in registers.
-template <std::size_t... kLane>
-void pick(std::span<const blst_p2_affine> points, std::uint64_t wanted, blst_p2_affine& into,
-          std::index_sequence<kLane...> /*lanes*/) {
-    Lane found[sizeof...(kLane)]{};
+// Points are not aligned like vectors, so each lane is copied.
+template <class Vector, std::size_t... kLane>
+[[gnu::always_inline]] inline void pick_lanes(std::span<const blst_p2_affine> points, std::uint64_t wanted,
+                                              blst_p2_affine& into, std::index_sequence<kLane...> /*lanes*/) {
+    Vector found[sizeof...(kLane)]{};
     for (std::uint64_t i = 0; i < points.size(); ++i) {
         const std::uint64_t mask = mask_if_same(i, wanted);
-        const Lane all{mask, mask};
-        const auto* from = reinterpret_cast<const Lane*>(&points[i]);
-        ((found[kLane] |= from[kLane] & all), ...);
+        const auto* from = reinterpret_cast<const std::uint8_t*>(&points[i]);
+        Vector lane{};
+        ((std::memcpy(&lane, from + kLane * sizeof lane, sizeof lane), found[kLane] |= lane & mask), ...);
     }
     std::memcpy(&into, found, sizeof into);
 }
 
 #ifdef __x86_64__
 // The AVX2 version, with half as many lanes.
-template <std::size_t... kLane>
-[[gnu::target("avx2")]] void pick_wide(std::span<const blst_p2_affine> points, std::uint64_t wanted, blst_p2_affine& into,
-                                       std::index_sequence<kLane...> /*lanes*/) {
-    WideLane found[sizeof...(kLane)]{};
-    for (std::uint64_t i = 0; i < points.size(); ++i) {
-        const std::uint64_t mask = mask_if_same(i, wanted);
-        const WideLane all{mask, mask, mask, mask};
-        const auto* from = reinterpret_cast<const WideLane*>(&points[i]);
-        ((found[kLane] |= from[kLane] & all), ...);
-    }
-    std::memcpy(&into, found, sizeof into);
+[[gnu::target("avx2")]] void pick_wide(std::span<const blst_p2_affine> points, std::uint64_t wanted, blst_p2_affine& into) {
+    pick_lanes<WideLane>(points, wanted, into, WideLanes{});
 }
 const bool kWide = __builtin_cpu_supports("avx2") != 0;
 #endif
 
 void pick(std::span<const blst_p2_affine> points, std::uint64_t wanted, blst_p2_affine& into) {
 #ifdef __x86_64__
-    if (kWide) return pick_wide(points, wanted, into, WideLanes{});
+    if (kWide) return pick_wide(points, wanted, into);
 #endif
-    pick(points, wanted, into, Lanes{});
+    pick_lanes<Lane>(points, wanted, into, Lanes{});
 }
 
 blst_fp field_element(const std::array<std::uint64_t, 6>& value) {
