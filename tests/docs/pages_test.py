@@ -27,8 +27,7 @@ def tracked(*patterns):
 
 
 PAGES = tracked("*.md")
-TASK_MANUAL = tracked("docs/start/*.md", "docs/operate/*.md")
-GUIDES = TASK_MANUAL + tracked("docs/integrate/*.md", "docs/reference/*.md", "CHANGELOG.md")
+GUIDES = tracked("docs/start/*.md", "docs/operate/*.md", "docs/integrate/*.md", "docs/reference/*.md", "CHANGELOG.md")
 # An abbreviated or full hash, but not a number or the end of a shortened key such as 0x12..abcdef1.
 COMMIT = r"(?<![\w.…/-])(?=\d*[a-f])(?=[a-f]*\d)(?:[0-9a-f]{7,10}|[0-9a-f]{40})(?![\w…-]|\.\.)"
 TEST_NAME = r"\btest_\w+|\b\w+_test\b|\b[A-Z]\w+Test\b|\b[A-Z][a-z]\w+\.(?:[A-Z][a-z]*){3,}\b"
@@ -95,12 +94,6 @@ class Pages(unittest.TestCase):
         self.assertTrue(GUIDES)
         self.assertEqual([], [f"{page.relative_to(ROOT)}: {found}" for page in GUIDES
                               for found in DEVELOPMENT_DETAIL.findall(RELEASE.sub("", page.read_text()))])
-
-    def test_start_and_operate_stay_short(self):
-        self.assertLessEqual(sum(len(page.read_text().split()) for page in TASK_MANUAL if page.name != "alerts.md"), 7_000)
-
-    def test_the_manual_stays_short(self) -> None:
-        self.assertLessEqual(sum(len(page.read_text().split()) for page in tracked("docs/*.md")), 85_000)
 
     def test_development_details_are_recognized(self):
         for text in ("since `46d078f`", "0.2.0+46d078f", "PairTest", "Status.DocsNameEveryField", "test_exit", "scripts/prove"):

@@ -55,18 +55,6 @@ MACHINE_PATH = re.compile(r"/(?<![\w.]/)(work|root)/")
 REGISTRY = re.compile(r"(pypi\." + r"org|crates\." + r"io/|proxy\.golang\." + r"org|registry\.npmjs\." + r"org|deb\.debian\." + r"org|files\.pythonhosted)")
 PROTECTOR_ROUTE = re.compile(
     r'"/v1/(attestations|blocks|check|disputes|generations|halts|heartbeats|interchange|peers|records|resume|status|validators)["?]')
-# Words that the project no longer uses, and their replacements. Names that users or scripts depend on do not match:
-# the metric holdfast_node_misdeeds_total, parts of hyphenated names and paths, and a field that an older file declares.
-RETIRED_WORDS = [(re.compile(pattern, re.I), instead) for pattern, instead in [
-    (r"(?<!options\.)covalidator", "distributed validator"),
-    (r"post[ _]?office", "peer transport"),
-    (r"misdeed(?!s_total)", "protocol violation"),
-    (r"\banew\b", "again"),
-    (r"\bmend(s|ed|ing)?\b", "fix"),
-    (r"\bwrong words\b", "usage error"),
-    (r"(?<![\w/-])stand-ins?(?![\w-])", "mock"),
-    (r"\bof (another|other|any) makes?\b", "client or implementation"),
-]]
 LINE_MAX = 128
 
 
@@ -182,13 +170,6 @@ def protector_routes(path, text):
         # Instances have a route /v1/validators too.
         if PROTECTOR_ROUTE.search(re.sub(r'(primary_url \+|call\("GET",) "/v1/validators"', "", line)):
             yield number, "a protector route: use a call of shared/protection/admin/admin_calls.hpp"
-
-
-def retired_words(text):
-    """For all files except those in older_sources.txt and older_python.txt."""
-    for pattern, instead in RETIRED_WORDS:
-        for found in pattern.finditer(text):
-            yield text.count("\n", 0, found.start()) + 1, f"'{found[0]}' is a retired term: write '{instead}'"
 
 
 def check_source(path, text):

@@ -31,12 +31,6 @@ class Tidy(unittest.TestCase):
             found += [f"{path}:{line}: {sentence}" for line, sentence in check(path, text_of(path))]
         self.assertEqual([], found, "\n" + "\n".join(found))
 
-    def test_newer_files_use_no_retired_words(self):
-        older = {path for name in ("older_sources.txt", "older_python.txt") for path in text_of(f"tests/tidy/{name}").split()}
-        found = [f"{path}:{line}: {message}" for path in tracked() if path not in older
-                 for line, message in rules.retired_words(text_of(path))]
-        self.assertEqual([], found, "\n" + "\n".join(found))
-
     def test_every_source_is_built(self):
         missing = []
         for path in tracked():

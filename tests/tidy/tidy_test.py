@@ -99,16 +99,6 @@ class RulesTest(unittest.TestCase):
     def test_left_over(self):
         self.expect("primary/a.cpp", "// FIXME later\n", 1)
 
-    def test_retired_words(self):
-        for text in ("Covalidators", "PostOffice", "the post office", "a misdeed", "Starts anew.", "mended", "2 wrong words",
-                     "a stand-in for it", "clients of other makes"):
-            self.assertEqual([2], [line for line, _ in rules.retired_words("\n" + text)], text)
-
-    def test_frozen_names_and_ordinary_words_are_not_retired(self):
-        for text in ("holdfast_node_misdeeds_total", "holdfast-stand-in-signer", "stand_in_vault_cluster", "recommended",
-                     "options.covalidator", "amend", "a new key", "aNewKey", "the other makes a request"):
-            self.assertEqual([], list(rules.retired_words(text)), text)
-
     def test_machine_path_and_registry(self):
         self.expect("primary/a.cpp", 'open("/work/x");\n', 1)
         self.expect("primary/a.cpp", 'get("https://pypi.org/x");\n', 1)
