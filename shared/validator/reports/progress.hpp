@@ -18,6 +18,13 @@ struct RecentHead {
     friend bool operator==(const RecentHead&, const RecentHead&) = default;
 };
 
+struct KeyCounts {
+    std::size_t loaded{0};
+    std::size_t signable{0};  // as Progress::signable_keys
+    std::size_t waiting{0};   // as Progress::waiting_keys
+    friend bool operator==(const KeyCounts&, const KeyCounts&) = default;
+};
+
 struct Progress {
     // The blocks that its beacon nodes have had as their head, the current one first.
     std::vector<RecentHead> heads;
@@ -30,6 +37,8 @@ struct Progress {
     std::size_t waiting_keys{0};
     // Empty on standby, and while the chain or the duties are unknown. Not sent to the other instance.
     std::optional<Outcome> outcome{};
+    // Counts only keys with duties: active validators and sync committee members. Empty until the validators are known.
+    std::optional<KeyCounts> duty_keys{};
     friend bool operator==(const Progress&, const Progress&) = default;
 };
 
