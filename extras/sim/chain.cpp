@@ -51,6 +51,7 @@ Chain::Chain(ChainConfig config) : config_{std::move(config)} {
     BranchState state{epoch, finality_before(config_, epoch), nobody, nobody};
     state.leaked_epochs = std::min(config_.epochs_without_finality, epoch.value);
     blocks_.push_back({digest("genesis", {config_.seed}), config_.anchor_slot(), nullptr, std::move(state), true});
+    blocks_.back().participation = config_.participation;
     by_root_[genesis().root] = &genesis();
     branches_.push_back({&genesis(), config_.participation});
 }
@@ -158,7 +159,7 @@ const Block& Chain::add_block(const Block& parent, Slot slot, const Root& root, 
         for (const ValidatorIndex validator : leaving) exits->initiate(config_, validator.value, state.epoch);
         state.exits = std::move(exits);
     }
-    blocks_.push_back({root, slot, &parent, std::move(state), true, branch});
+    blocks_.push_back({root, slot, &parent, std::move(state), true, branch, false, branches_.at(branch).participation});
     by_root_[root] = &blocks_.back();
     const std::uint64_t kept = kEpochsWithVotes * config_.slots_per_epoch;
     if (slot.value > kept) forget_votes_before(slot - kept);

@@ -59,6 +59,8 @@ struct Block {
     bool payload{true};     // from Gloas on: its payload has come
     std::size_t branch{0};  // on which it was made
     bool late{false};       // published after the attestation deadline
+    // Of its branch when it was made: this share of the other validators' sync committee seats signs it.
+    std::uint64_t participation{100};
 
     // The head at the attestation deadline of `at`, which is this block's slot or a later one.
     [[nodiscard]] const Block& head_at_deadline(Slot at) const { return late && at == slot ? *parent : *this; }
@@ -67,7 +69,7 @@ struct Block {
 // A part of the network that builds its own blocks and rejects those of all others. Branch 0 is the valid, scored chain.
 struct Branch {
     const Block* head{nullptr};
-    std::uint64_t participation{100};  // percent of the simulated attesters who attest on it
+    std::uint64_t participation{100};  // percent of the simulated attesters and sync committee members who follow it
     std::uint64_t block_percent{100};  // of the slots of other proposers have a block
 };
 

@@ -34,7 +34,7 @@ BlockDraft Desk::draft(const Block& parent, Slot slot, Inclusion& inclusion, std
     }
     draft.exits = exits_.waiting(*parent.state.exits);
     if (draft.exits.size() > kExitsInBlock) draft.exits.resize(kExitsInBlock);
-    draft.sync_bits = sync_.bits(slot - 1, parent.root);
+    draft.sync_bits = sync_.bits(slot - 1, parent);
     draft.payload_size = payload_size(config, slot);
     draft.graffiti.bytes[0] = static_cast<std::uint8_t>(branch);  // the first blocks of two branches must differ
     draft.by_builder = gloas(slot);                               // a block that nobody of ours proposes

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "extras/sim/digest.hpp"
 #include "extras/sim/proposers.hpp"
+#include "shared/base/random.hpp"
 
 namespace holdfast::sim {
 namespace {
@@ -93,10 +95,16 @@ Object SyncBook::give(Slot slot, std::uint64_t subcommittee, const Root& block, 
     return object;
 }
 
-std::vector<bool> SyncBook::bits(Slot slot, const Root& block) {
+// Each seat draws its percentile of the stake once per period. Branch 0 has the lowest percentiles and the others the highest,
+// so the two sides of a split have different seats.
+std::vector<bool> SyncBook::bits(Slot slot, const Block& block) {
+    SeededRandom random{draw("seats", {config_.seed, period(slot)})};
     std::vector<bool> bits;
-    for (const ValidatorIndex validator : committee(slot))
-        bits.push_back(is_stranger(config_, validator) || signature_of(slot, validator.value, block) != nullptr);
+    for (const ValidatorIndex validator : committee(slot)) {
+        const std::uint64_t percentile = random.below(100);
+        const bool follows = (block.branch == 0 ? percentile : 99 - percentile) < block.participation;
+        bits.push_back(is_stranger(config_, validator) ? follows : signature_of(slot, validator.value, block.root) != nullptr);
+    }
     return bits;
 }
 

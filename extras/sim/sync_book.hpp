@@ -40,7 +40,7 @@ public:
     [[nodiscard]] Object give(Slot slot, std::uint64_t subcommittee, const Root& block, const Draft& draft,
                               const Signature& sum);
     // The bits of the whole committee for `block`: what the next block says.
-    [[nodiscard]] std::vector<bool> bits(Slot slot, const Root& block);
+    [[nodiscard]] std::vector<bool> bits(Slot slot, const Block& block);
 
     struct Received {
         Slot slot;
