@@ -15,4 +15,4 @@ function(holdfast_rule_switches)
 endfunction()
 
 holdfast_rule_switches(holdfast_signing holdfast_protection holdfast_distributed holdfast_duties holdfast_validator
-    holdfast_healthcheck holdfast_instance holdfast_protector holdfast_primary holdfast_secondary)
+    holdfast_healthcheck holdfast_instance holdfast_protector)

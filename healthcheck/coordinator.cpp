@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "healthcheck/pair/rules.hpp"
 #include "shared/base/tick.hpp"
 #include "shared/base/time_text.hpp"
 
@@ -24,7 +25,8 @@ constexpr Duration kDriftGrace = std::chrono::seconds{3};
 constexpr Duration kForkDriftGrace = std::chrono::minutes{15};
 constexpr Duration kStandbyGrace = std::chrono::seconds{10};
 constexpr Duration kDrainStep = std::chrono::milliseconds{50};
-constexpr std::size_t kPeerHeadsMax = 16;
+constexpr int kReportValidPolls = 3;
+constexpr std::uint64_t kReportValidMsMax = 180'000;
 constexpr Duration kPauseResend = std::chrono::seconds{2};
 constexpr Duration kAlarmRepeat = std::chrono::seconds{30};
 
@@ -34,15 +36,6 @@ std::string format_utc(WallTime when) {
     text.resize(text.find('.'));
     text[text.find('T')] = ' ';
     return text + " UTC";
-}
-
-bool has_failing_check(const std::vector<CheckState>& checks, Check id) { return find_failing(checks, id) != nullptr; }
-
-// Which of two fee recipients is right is known only if exactly one instance cannot read its source. The primary's Keymanager
-// settings are outdated while the instance on duty refuses to synchronize with it.
-bool has_outdated_settings(const std::vector<CheckState>& primary, const std::vector<CheckState>& ours) {
-    return (has_failing_check(primary, Check::kProposerSettings) && !has_failing_check(ours, Check::kProposerSettings)) ||
-           has_failing_check(ours, Check::kKeymanager);
 }
 
 }  // namespace
@@ -64,11 +57,12 @@ Coordinator::Coordinator(Role& role, const DutyView& duty, CoordinatorOptions op
       duty_{duty},
       options_{std::move(options)},
       checks_{options_.times.rise, options_.times.fall},
+      observer_{duty, checks_, options_.configuration, options_.accepted_drift, role.names()},
+      unversioned_pause_{options_.orders.has_value()},
       since_{now.wall},
       moved_at_{now.steady},
       started_at_{now.steady} {
     if (!options_.orders) return;
-    overrides_known_ = true;
     overrides_ = *options_.orders;
     // A pause that an earlier release stored.
     if (overrides_.paused_since && overrides_.pause_version == PauseVersion{}) own_pause_number() = 1;
@@ -89,94 +83,77 @@ void Coordinator::on_poll(const PolledAnswer& answer, Moment now) {
         compare(now.steady);
     }
     if (answer.health) other_ = answer.health->instance;
-    primary_on_duty_ = answer.poll.holds_duty();
     sync_pause(answer, now);
     // Not before the first sample.
-    if (sample_at_ != SteadyTime::max()) {
-        compare_performance(answer, now.steady);
+    if (!checks_.all().empty()) {
         update_readiness(now);
+        compare_performance(answer, now.steady);
     }
-    role_.on_poll(answer.poll, now.steady);
+    Poll poll = answer.poll;
+    poll.keeps_branches_apart =
+        answer.health ? older_peers::forbids_moves_across_branches(answer) : role_.last_poll().keeps_branches_apart;
+    if (answer.report) {
+        poll.last_move = answer.report->reason;
+        poll.branch_chosen = answer.report->branch_chosen;
+    }
+    role_.on_poll(poll, now.steady);
     process_role_output(now);
 }
 
-Performance Coordinator::performance() const {
-    const auto first_bad = [this](Impact impact) {
-        const CheckState* check = checks_.first_bad(impact);
-        return check == nullptr ? std::string{} : check->name + ": " + check->detail;
-    };
-    const auto disputes = [](const CheckState& check) { return !check.ok && check.is(Check::kCheckpoints); };
-    validator::Progress progress = duty_.progress();
-    // The protectors that this instance reaches refuse all attestations. The other instance may reach more of them.
-    const auto refused = [](const CheckState& check) {
-        return !check.ok && check.is(Check::kProtectors) && check.impact == Impact::kSafetyStop;
-    };
-    if (std::ranges::any_of(checks_.all(), refused)) progress.signable_keys = 0;
-    return {checks_.able(), first_bad(Impact::kLosesDuties), first_bad(Impact::kImpaired),
-            std::ranges::any_of(checks_.all(), disputes), std::move(progress)};
-}
-
-// Heartbeats carry the head only, so the two instances count as equal in all else.
-std::optional<Performance> Coordinator::peer_by_heartbeats(const Performance& ours) {
-    const std::optional<Sight> seen = duty_.glance();
-    if (!seen || !seen->other_head) return std::nullopt;
-    const validator::RecentHead head{seen->other_head->slot, seen->other_head->root, seen->other_head->own};
-    // A node that catches up imports blocks between two heartbeats. Our head among them must not look like another branch.
-    if (!peer_heads_.empty() && !ours.progress.heads.empty()) {
-        const Slot own = ours.progress.heads.front().slot;
-        if (peer_heads_.front().slot < own && own < head.slot) peer_heads_.clear();
-    }
-    std::erase_if(peer_heads_, [&head](const validator::RecentHead& known) { return known.root == head.root; });
-    peer_heads_.insert(peer_heads_.begin(), head);
-    if (peer_heads_.size() > kPeerHeadsMax) peer_heads_.pop_back();
-    return Performance{
-        seen->other_performs || seen->other_ready, {}, ours.impaired, false, {peer_heads_, ours.progress.signable_keys}};
-}
-
-// Keys that only one instance has make it the better one only if they should sign and can.
-void Coordinator::discount_keys(const Configuration& primary, validator::Progress& ours, validator::Progress& theirs) const {
-    const Configuration& here = options_.configuration;
-    const std::size_t more_here = here.key_count - std::min(here.key_count, primary.key_count);
-    const std::size_t more_there = primary.key_count - std::min(here.key_count, primary.key_count);
-    // Until we know which keys are disabled at the primary, any of our additional ones may be.
-    const bool informed = !primary.excluded.empty() && primary.excluded == here.peer_excluded;
-    ours.signable_keys -= std::min(ours.signable_keys, informed ? std::min(more_here, ours.waiting_keys) : more_here);
-    const std::size_t removed = more_there - keys_missing_here(here, primary, options_.accepted_drift);
-    theirs.signable_keys -= std::min(theirs.signable_keys, removed);
-}
-
 void Coordinator::compare_performance(const PolledAnswer& answer, SteadyTime now) {
-    Performance ours = performance();
-    // The two instances detect a shared outage at different times, so an unhealthy primary is compared with a fresh sample.
-    if (answer.health && answer.poll.on_duty && !answer.poll.healthy) {
-        for (const validator::HealthCheck& check : duty_.checks()) {
-            if (check.ok) continue;
-            const Impact impact = check.impact();
-            ours.able = ours.able && impact != Impact::kUnable;
-            if (impact == Impact::kLosesDuties)
-                ours.losing_duties = std::string{health::row_of(check.id).name} + ": " + check.detail;
-        }
+    const Standing& primary = observer_.comparison().peer;
+    const bool was_late = primary.late;
+    const bool was_outdated = primary.outdated;
+    if (answer.health) {
+        observer_.on_response(*answer.health, answer.report, now);
+    } else {
+        observer_.on_silence(now);
     }
-    std::optional<Performance> peer = answer.health ? answer.health->performance : peer_by_heartbeats(ours);
-    if (peer && answer.health) discount_keys(answer.health->configuration, ours.progress, peer->progress);
-    peer_compared_ = peer.has_value();
-    if (peer) peer_heads_ = peer->progress.heads;
-    const bool was_better = comparison_ && comparison_->ours_is_better.exists();
-    const bool was_late = comparison_ && comparison_->peer_is_late;
-    comparison_ = comparer_.compare(ours, peer, duty_.slot_duration(), duty_.slots_per_epoch(), now);
-    if (comparison_->peer_is_late && !was_late) {
+    if (primary.late && !was_late)
         emit_log(false, "The beacon nodes of the primary import blocks late; there is no automatic failback while they do");
+    if (primary.outdated && !was_outdated && role_.on_duty()) {
+        emit_log(true,
+                 "Automatic failback is suspended: the primary has different fee recipients and cannot update its proposer "
+                 "settings");
     }
-    if (role_.on_duty() && answer.health && !comparison_->ours_is_better.exists() &&
-        answer.health->configuration.fee_recipients != options_.configuration.fee_recipients &&
-        has_outdated_settings(answer.health->checks, checks_.all())) {
-        comparison_->ours_is_better = {Advantage::Kind::kNotImpaired,
-                                       "the primary has different fee recipients and cannot update its proposer settings"};
-        if (!was_better) emit_log(true, "Automatic failback is suspended: " + comparison_->ours_is_better.why);
+    role_.on_comparison(observer_.comparison());
+}
+
+void Coordinator::on_polled(const PairReport& report, Moment now) {
+    if (checks_.all().empty()) return;
+    const PollerState& peer = *report.poller;
+    polled_until_ = now.steady + std::chrono::milliseconds{std::min(peer.valid_ms, kReportValidMsMax)};
+    peer_has_had_head_ = true;
+    observer_.on_request(peer, now.steady);
+    role_.on_comparison(observer_.comparison());
+    role_.on_poll({.outcome = Poll::Outcome::kAnswered,
+                   .on_duty = peer.on_duty,
+                   .draining = peer.draining,
+                   .ready = peer.ready,
+                   .sentence = peer.summary,
+                   .able = peer.performance.able,
+                   .mutual = true,
+                   .last_move = report.reason,
+                   .branch_chosen = report.branch_chosen},
+                  now.steady);
+    process_role_output(now);
+}
+
+PairReport Coordinator::report() const {
+    PairReport report{role_.last_move(), role_.branch_chosen()};
+    if (checks_.all().empty()) return report;
+    if (!role_.polls()) {
+        report.duty_keys = observer_.own_performance().progress.duty_keys;
+        return report;
     }
-    comparison_->both_stuck = has_failing_check(checks_.all(), Check::kChainHead) && !comparison_->we_are_behind;
-    comparison_->by_heartbeats = peer && !answer.health && peer->able;
-    role_.on_comparison(*comparison_);
+    PollerState& state = report.poller.emplace(observer_.poller_state());
+    state.on_duty = role_.on_duty();
+    state.ready = role_.ready();
+    state.draining = role_.draining();
+    state.summary = checks_.able() ? role_.reason() : checks_.why_not();
+    state.valid_ms =
+        static_cast<std::uint64_t>(kReportValidPolls * options_.times.poll_interval / std::chrono::milliseconds{1});
+    return report;
 }
 
 void Coordinator::on_peer_disconnected(Moment now) {
@@ -188,25 +165,25 @@ void Coordinator::on_sight(const Sight& sight, Moment now) {
     sight_ = sight;
     const bool temporary = sight.other == kTemporaryStandby;
     if (!sight.other.empty() && !temporary) other_ = sight.other;
-    if (!role_.compares()) {
+    if (!role_.polls()) {
         const bool seen = options_.expect_secondary != ExpectSecondary::kNo &&
                           (overrides_.secondary_seen || (sight.other_lives && !temporary));
         if (std::exchange(overrides_.secondary_seen, seen) != seen) order(What::kPersist);
     }
     // A copy would fence the original, and then sign nothing during its doppelganger wait. Heartbeats reveal the original soon.
     const bool twin_unknown = options_.maybe_cloned && now.steady < started_at_ + 2 * options_.times.witness_age;
-    if (twin_unknown && sight_.under_our_name) sight_.enough = false;
+    if (twin_unknown && sight_.under_our_name) sight_.enough = sight_.vacant = sight_.other_on_duty = false;
     if (sight_.enough && sight_.under_our_name && !role_.on_duty() && duty_.has_twin()) {
         // The other process is the one on duty. Otherwise the two would take duty from each other indefinitely.
         sight_.vacant = false;
         sight_.other_on_duty = sight_.other_performs = true;
         sight_.sentence = "another process uses this instance's name";
     }
-    // The primary does not poll, so it detects a chain split from the heads in the heartbeats.
-    if (!role_.compares()) {
-        const Performance ours = performance();
-        role_.on_comparison(
-            comparer_.compare(ours, peer_by_heartbeats(ours), duty_.slot_duration(), duty_.slots_per_epoch(), now.steady));
+    peer_has_had_head_ = peer_has_had_head_ || sight.other_head;
+    if (!role_.polls() && now.steady >= polled_until_) {
+        observer_.on_silence(now.steady);
+        role_.on_comparison(observer_.comparison());
+        role_.on_poll({}, now.steady);
     }
     role_.on_sight(sight_, now.steady);
     process_role_output(now);
@@ -227,11 +204,10 @@ void Coordinator::on_duty_failed(const std::string& why, Moment now) {
 }
 
 Result<void> Coordinator::command(Command command, Moment now, std::optional<Duration> limit) {
-    overrides_known_ = true;
+    unversioned_pause_.on_command(command);
     Result<void> taken = role_.on_command(command, now.steady);
     process_role_output(now);
     if ((command != Command::kPause && command != Command::kResume) || !taken) return taken;
-    resume_pending_ = command == Command::kResume;
     overrides_.paused_until = limit ? std::optional{now.wall + *limit} : std::nullopt;
     // The time keeps the number new after a lost or restored data directory. It is odd for `pause`, even for `resume`.
     const auto time = static_cast<std::uint64_t>(now.wall.time_since_epoch() / std::chrono::milliseconds{1});
@@ -242,7 +218,7 @@ Result<void> Coordinator::command(Command command, Moment now, std::optional<Dur
 }
 
 std::uint64_t& Coordinator::own_pause_number() {
-    return role_.compares() ? overrides_.pause_version.secondary : overrides_.pause_version.primary;
+    return role_.polls() ? overrides_.pause_version.secondary : overrides_.pause_version.primary;
 }
 
 void Coordinator::on_peer_pause(const Pause& theirs, Moment now) {
@@ -255,7 +231,8 @@ void Coordinator::on_peer_pause(const Pause& theirs, Moment now) {
     const auto is_new_resume = [](std::uint64_t number, std::uint64_t known) { return number > known && number % 2 == 0; };
     const bool resumed = is_new_resume(theirs.version.primary, ours.version.primary) ||
                          is_new_resume(theirs.version.secondary, ours.version.secondary);
-    role_.restore(merged.active, role_.held() && !resumed);
+    role_.restore(merged.active, role_.held());
+    if (resumed) role_.on_resumed();
     process_role_output(now);
     overrides_.paused_until = merged.until;
     overrides_.pause_version = merged.version;
@@ -290,8 +267,7 @@ std::optional<Order> Coordinator::next() {
 }
 
 bool Coordinator::healthy() const {
-    // A secondary of a release without heads in its heartbeats replaces any unhealthy primary, and a halt binds it too.
-    const bool older_secondary = !role_.compares() && sight_.other_lives && !sight_.other_head;
+    const bool older_secondary = !role_.polls() && older_peers::replaces_halted_primary(sight_, peer_has_had_head_);
     if (!checks_.healthy(older_secondary ? std::optional{Check::kHalts} : std::nullopt)) return false;
     if (role_.on_duty() || role_.drained()) return true;
     return role_.word() != state::kStarting && readiness_.ready;
@@ -300,10 +276,10 @@ bool Coordinator::healthy() const {
 bool Coordinator::well() const {
     // A standby that would miss duties, or is on another branch, still replaces a dead instance. But it gets no planned
     // handover.
-    const bool unsuited = comparison_ && (comparison_->peer_is_better.misses_duties() || !comparison_->conflict.empty());
-    if (!role_.on_duty()) return role_.ready() && !unsuited;
-    // A secondary that can compare the instances hands duty over itself. Otherwise the heartbeats ask for a takeover.
-    return checks_.able() && (peer_compared_ || checks_.first_bad(Impact::kLosesDuties) == nullptr);
+    if (!role_.on_duty()) return role_.suited();
+    // Where the instances are compared, that decides about a loss of duties. Otherwise the heartbeats ask for a takeover.
+    const bool compared = observer_.compared() && role_.informed();
+    return checks_.able() && (compared || checks_.first_bad(Impact::kLosesDuties) == nullptr);
 }
 
 void Coordinator::describe(HealthDocument& document) const {
@@ -313,7 +289,7 @@ void Coordinator::describe(HealthDocument& document) const {
     document.pause_version = overrides_.pause_version;
     document.healthy = healthy();
     document.checks = checks_.all();
-    if (!document.checks.empty()) document.performance = performance();
+    if (!document.checks.empty()) document.performance = observer_.own_performance();
     if (document.ready) return;
     if (!readiness_.ready) {
         document.why_not_ready = readiness_.why_not;
@@ -339,19 +315,20 @@ validator::HealthCheck Coordinator::check_standby(SteadyTime now) {
     const bool recorded = options_.expect_secondary == ExpectSecondary::kYes || overrides_.secondary_seen;
     const bool expected = options_.expect_secondary != ExpectSecondary::kNo && (recorded || !other_.empty());
     // A secondary always has a primary. A primary knows of the secondary through a quorum only.
-    const bool known = role_.compares() || (expected && sight_.enough);
+    const bool known = role_.polls() || (expected && sight_.enough);
     const bool missing = known && role_.on_duty() && !role_.draining() && !role_.other_ready();
     if (!missing) no_standby_since_.reset();
     if (missing && !no_standby_since_) no_standby_since_ = now;
     if (!missing || now - *no_standby_since_ < kStandbyGrace) {
         return {Check::kStandby, true, other_.empty() ? "no other instance is known" : "the other instance is " + other_};
     }
-    if (other_.empty() && !role_.compares()) {
+    if (other_.empty() && !role_.polls()) {
         return {Check::kStandby, false,
                 "the secondary has not reported to the protectors, so a failure of this instance is not covered; if it was "
                 "removed on purpose, set expect-secondary to no"};
     }
-    if (comparison_ && comparison_->by_heartbeats && !comparison_->peer_is_worse()) {
+    const Comparison& comparison = observer_.comparison();
+    if (role_.polls() && comparison.by_heartbeats && !is_worse(comparison.peer) && comparison.conflict.empty()) {
         return {Check::kStandby, false,
                 other_ + " does not respond: it would take over after a failure, but commands cannot reach it"};
     }
@@ -373,8 +350,7 @@ validator::HealthCheck Coordinator::check_configuration() const {
 
 validator::HealthCheck Coordinator::check_missing_keys() const {
     const bool differs = role_.on_duty() && !std::ranges::all_of(differences_, &Difference::is_tolerated);
-    const std::size_t missing =
-        differs ? keys_missing_here(options_.configuration, *primary_configuration_, options_.accepted_drift) : 0;
+    const std::size_t missing = differs ? observer_.keys_missing(*primary_configuration_) : 0;
     if (missing == 0) return {Check::kMissingKeys, true, "no key of the primary is known to be left without duties"};
     return {Check::kMissingKeys, false,
             "this instance is on duty without " + std::to_string(missing) + " of the primary's " +
@@ -385,8 +361,8 @@ void Coordinator::sample(Moment now) {
     std::vector<validator::HealthCheck> raw = duty_.checks();
     raw.push_back(check_standby(now.steady));
     raw.push_back({Check::kAlarm, alarm_.empty(), alarm_.empty() ? "no alarm is raised" : alarm_});
-    if (role_.compares()) {
-        const std::string conflict = comparison_ ? comparison_->conflict : "";
+    if (role_.polls()) {
+        const std::string& conflict = observer_.comparison().conflict;
         raw.push_back(
             {Check::kPairChain, conflict.empty(), conflict.empty() ? "no conflict with the primary's chain" : conflict});
         compare(now.steady);
@@ -404,29 +380,23 @@ void Coordinator::sample(Moment now) {
 }
 
 void Coordinator::sync_pause(const PolledAnswer& answer, Moment now) {
-    if (!answer.health || !answer.health->pause_version) return sync_unversioned_pause(answer, now);
+    if (!answer.health || !answer.health->pause_version) {
+        const older_peers::UnversionedPause::Steps steps = unversioned_pause_.on_poll(answer, role_.paused());
+        if (steps.adopt) {
+            emit_log(true, "Paused because the primary is paused; holdfast resume ends the pause on both instances");
+            role_.restore(true, role_.held());
+            overrides_.paused_since = now.wall;
+            overrides_.paused_until = answer.health->paused_until;
+        }
+        if (steps.send) order(role_.paused() ? What::kPause : What::kResume);
+        if (steps.persist) order(What::kPersist);
+        return;
+    }
     const Pause theirs{answer.health->paused, answer.health->paused_until, *answer.health->pause_version};
     on_peer_pause(theirs, now);
     if ((theirs.version == overrides_.pause_version && theirs.active == role_.paused()) || now.steady < send_pause_at_) return;
     send_pause_at_ = now.steady + kPauseResend;
     order(role_.paused() ? What::kPause : What::kResume);
-}
-
-// With a primary of 0.2.0 or earlier, only an instance that has restarted learns the pause from the other.
-void Coordinator::sync_unversioned_pause(const PolledAnswer& answer, Moment now) {
-    const bool primary_started = answer.health && answer.health->state != state::kStarting;
-    if (primary_started && answer.health->paused && !overrides_known_ && !role_.paused()) {
-        emit_log(true, "Paused because the primary is paused; holdfast resume ends the pause on both instances");
-        static_cast<void>(role_.on_command(Command::kPause, now.steady));
-        overrides_.paused_since = now.wall;
-        overrides_.paused_until = answer.health->paused_until;
-    }
-    if (primary_started && !answer.health->paused && role_.paused() && primary_may_have_restarted_) order(What::kPause);
-    if (primary_started && answer.health->paused && resume_pending_ && primary_may_have_restarted_) order(What::kResume);
-    if (primary_started && !answer.health->paused) resume_pending_ = false;
-    // Stored even if there are none. A restart would otherwise look like a lost file, and adopt a pause of the primary alone.
-    if (primary_started && !std::exchange(overrides_known_, true)) order(What::kPersist);
-    primary_may_have_restarted_ = !primary_started;
 }
 
 // Each instance ends a timed pause itself. A manual failover stays in effect.
@@ -441,7 +411,7 @@ void Coordinator::expire_pause(Moment now) {
 void Coordinator::update_alarm(Moment now) {
     const bool heard = !sight_.enough || (sight_.other_performs && !sight_.other_hung_up);
     const bool moving = role_.draining() || role_.word() == state::kStarting;
-    const bool served = role_.on_duty() || moving || primary_on_duty_ || heard;
+    const bool served = role_.on_duty() || moving || role_.last_poll().holds_duty() || heard;
     if (served || !role_.paused()) {
         unserved_since_.reset();
     } else if (!unserved_since_) {
@@ -456,8 +426,9 @@ void Coordinator::update_alarm(Moment now) {
                         format_utc(overrides_.paused_since.value_or(now.wall)) + (until ? " until " + format_utc(*until) : "") +
                         "; holdfast resume ends the pause",
                     now);
-    } else if (role_.paused() && !role_.on_duty() && comparison_ && comparison_->ours_is_better.misses_duties()) {
-        raise_alarm("the primary is behind or lacks signers, and the pause keeps duty there; holdfast resume ends the pause",
+    } else if (role_.paused() && !role_.on_duty() && role_.informed() && observer_.comparison().peer.deficit.misses_duties()) {
+        raise_alarm(std::string{role_.names().peer} +
+                        " is behind or lacks signers, and the pause keeps duty there; holdfast resume ends the pause",
                     now);
     } else if (!alarm_.empty()) {
         emit_log(false, "Alarm cleared: " + std::exchange(alarm_, ""));
@@ -529,6 +500,7 @@ void Coordinator::process_role_output(Moment now) {
 
 void Coordinator::record_change(Change change, Moment now) {
     emit_log(false, "State change: " + change.from + " -> " + change.to + ": " + change.why);
+    if (change.from == state::kOnDuty || change.to == state::kOnDuty) observer_.on_duty_moved();
     since_ = now.wall;
     moved_at_ = now.steady;
     changes_.push_front({since_, std::move(change)});

@@ -18,6 +18,8 @@
 #include "healthcheck/document.hpp"
 #include "healthcheck/drain.hpp"
 #include "healthcheck/operator_overrides.hpp"
+#include "healthcheck/pair/observer.hpp"
+#include "healthcheck/pair/older_peers.hpp"
 #include "healthcheck/role.hpp"
 #include "healthcheck/times.hpp"
 
@@ -27,27 +29,6 @@ namespace holdfast::healthcheck {
 struct Moment {
     SteadyTime steady;
     WallTime wall;
-};
-
-// The current state of the duty engine and the protector quorum.
-class DutyView {
-public:
-    DutyView() = default;
-    DutyView(const DutyView&) = delete;
-    DutyView& operator=(const DutyView&) = delete;
-    virtual ~DutyView() = default;
-
-    [[nodiscard]] virtual std::vector<validator::HealthCheck> checks() const = 0;
-    [[nodiscard]] virtual validator::Progress progress() const { return {}; }
-    [[nodiscard]] virtual Duration slot_duration() const { return std::chrono::seconds{12}; }
-    [[nodiscard]] virtual std::uint64_t slots_per_epoch() const { return 32; }
-    [[nodiscard]] virtual DrainView drain_view() const = 0;
-    // If this instance is fenced, a message that names the instance on duty.
-    [[nodiscard]] virtual std::optional<std::string> fenced_by() const = 0;
-    // Another process uses this instance's name, for example on a cloned machine.
-    [[nodiscard]] virtual bool has_twin() const = 0;
-    // The protectors' view of the instances, from their responses to our last heartbeats. Empty without a quorum of responses.
-    [[nodiscard]] virtual std::optional<Sight> glance() const { return std::nullopt; }
 };
 
 struct Order {
@@ -96,6 +77,8 @@ public:
     // Call when the engine has started.
     void start(Moment now);
     void on_poll(const PolledAnswer& answer, Moment now);
+    // The other instance has polled this one. `report` must have a PollerState.
+    void on_polled(const PairReport& report, Moment now);
     void on_sight(const Sight& sight, Moment now);
     // The connection between the two instances has closed.
     void on_peer_disconnected(Moment now);
@@ -130,10 +113,8 @@ public:
     [[nodiscard]] const std::string& alarm() const { return alarm_; }
     // The protectors' latest view of the other instance.
     [[nodiscard]] const Sight& sight() const { return sight_; }
-    // See Comparison::unknown_head.
-    [[nodiscard]] std::optional<validator::RecentHead> unknown_head() const {
-        return comparison_ ? comparison_->unknown_head : std::nullopt;
-    }
+    // For the other instance, with the next poll or response.
+    [[nodiscard]] PairReport report() const;
     // Fills in the coordinator's and the role's fields of /healthz.
     void describe(HealthDocument& document) const;
 
@@ -148,19 +129,15 @@ private:
     std::vector<Difference> differences_;
     std::optional<SteadyTime> same_at_;  // when the configurations last matched
     std::optional<SteadyTime> forks_same_at_;
-    bool primary_on_duty_{false};
-    Comparer comparer_;
-    bool peer_compared_{false};                      // at the last poll, by its response or its heartbeats
-    std::optional<Comparison> comparison_;           // secondary only
-    std::vector<validator::RecentHead> peer_heads_;  // from the last response, and from heartbeats since
+    PairObserver observer_;
+    SteadyTime polled_until_{};  // the last poll that this instance received is current
+    bool peer_has_had_head_{false};
     // The other instance's name, once known, and since when it has been unable to take over.
     std::string other_;
     std::optional<SteadyTime> no_standby_since_;
     Sight sight_;
     OperatorOverrides overrides_;
-    bool overrides_known_{false};
-    bool primary_may_have_restarted_{false};  // it may have been restarted since its last valid response
-    bool resume_pending_{false};              // the pause has ended, but the primary has not been seen unpaused since
+    older_peers::UnversionedPause unversioned_pause_;
     SteadyTime send_pause_at_{SteadyTime::min()};
     std::optional<Moment> unserved_since_;
     std::string alarm_;
@@ -188,10 +165,7 @@ private:
     [[nodiscard]] validator::HealthCheck check_standby(SteadyTime now);
     [[nodiscard]] validator::HealthCheck check_configuration() const;
     [[nodiscard]] validator::HealthCheck check_missing_keys() const;
-    [[nodiscard]] Performance performance() const;
-    [[nodiscard]] std::optional<Performance> peer_by_heartbeats(const Performance& ours);
     void compare_performance(const PolledAnswer& answer, SteadyTime now);
-    void discount_keys(const Configuration& primary, validator::Progress& ours, validator::Progress& theirs) const;
     void compare(SteadyTime now);
     // Determines whether this instance could go on duty right now.
     void update_readiness(Moment now);
@@ -200,7 +174,6 @@ private:
     void expire_pause(Moment now);
     void raise_alarm(std::string text, Moment now);
     void sync_pause(const PolledAnswer& answer, Moment now);
-    void sync_unversioned_pause(const PolledAnswer& answer, Moment now);
     [[nodiscard]] std::uint64_t& own_pause_number();
     void step_drain(Moment now);
     // Call after every call into the role.

@@ -151,6 +151,14 @@ std::string summary(const HealthDocument& document) {
 
 void append_members(JsonWriter& text, const HealthDocument& document) { kHealthJson.write_fields(text, document); }
 
+void write_performance(JsonWriter& out, const Performance& performance) { kPerformanceJson.write(out, performance); }
+
+Performance read_performance(JsonReader& reader) {
+    Performance performance;
+    kPerformanceJson.read(reader, performance);
+    return performance;
+}
+
 std::string render(const HealthDocument& document) { return kHealthJson.render(document) + '\n'; }
 
 Result<HealthDocument> parse_health(std::string_view json) {
@@ -180,6 +188,10 @@ Poll poll_of(const HealthDocument& document) {
     poll.wants_duty = poll.ready && document.wants_duty && !document.paused;
     poll.asks_for_duty = poll.ready && document.asks_for_duty;
     poll.sentence = summary(document);
+    for (const CheckState& check : document.checks) {
+        if (check.ok && check.is(Check::kBeaconNodes)) poll.recoveries[0] = check.since;
+        if (check.ok && check.is(Check::kClock)) poll.recoveries[1] = check.since;
+    }
     return poll;
 }
 

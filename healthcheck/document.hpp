@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "healthcheck/check.hpp"
-#include "healthcheck/comparison.hpp"
 #include "healthcheck/drift.hpp"
 #include "healthcheck/failover.hpp"
+#include "healthcheck/pair/report.hpp"
 #include "healthcheck/poll.hpp"
 #include "healthcheck/redundancy.hpp"
 #include "healthcheck/restart_advice.hpp"
@@ -63,7 +63,8 @@ struct PolledAnswer {
     Duration round_trip{};
     // Of kAnswered; nothing if what it answered was no such document: then it doesn't count as healthy either.
     std::optional<HealthDocument> health;
-    bool repeated{false};  // `health` is what the answer before this one said, too
+    bool repeated{false};                // `health` is what the answer before this one said, too
+    std::optional<PairReport> report{};  // beside `health`, unless it is from an older release
 };
 
 // What the secondary found out of the primary.

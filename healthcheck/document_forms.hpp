@@ -2,11 +2,15 @@
 #pragma once
 
 #include "healthcheck/document.hpp"
+#include "shared/base/json_reader.hpp"
 #include "shared/base/json_writer.hpp"
 
 namespace holdfast::healthcheck {
 
 // Members of an object that text has begun.
 void append_members(JsonWriter& text, const HealthDocument& document);
+
+void write_performance(JsonWriter& out, const Performance& performance);
+[[nodiscard]] Performance read_performance(JsonReader& reader);
 
 }  // namespace holdfast::healthcheck

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "healthcheck/operator_overrides.hpp"
+#include "healthcheck/pair/poll_exchange.hpp"
 #include "shared/base/json_reader.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/net/browser_guard.hpp"
@@ -262,8 +263,17 @@ void take_redundancy(const EndpointSources& sources, const ServerRequest& reques
     if (reported && sources.on_peer_redundancy) sources.on_peer_redundancy(parse_redundancy(*reported));
 }
 
+HttpResponse answer_poll(const EndpointSources& sources, PolledSide& exchange, const net::Headers& request) {
+    // A report can move duty, so it needs the same access as a command.
+    const bool accepts = sources.on_peer_report && (sources.mutual_tls || !net::refuse_web_page(request));
+    if (const PairReport* report = accepts ? exchange.receive(request) : nullptr) sources.on_peer_report(*report);
+    HttpResponse response = healthy(sources.health());
+    exchange.complete(response, request, sources.own_report(), accepts);
+    return response;
+}
+
 Task<net::Reply> find_answer(std::shared_ptr<const EndpointSources> sources, std::shared_ptr<const net::LongPolls> reports,
-                             ServerRequest request) {
+                             std::shared_ptr<PolledSide> exchange, ServerRequest request) {
     if (auto refused = refuse_caller(*sources, request)) co_return std::move(*refused);
     if (request.path == "/v1/commands" && sources->command) {
         HttpResponse done = co_await command(*sources, request);
@@ -294,6 +304,9 @@ Task<net::Reply> find_answer(std::shared_ptr<const EndpointSources> sources, std
     if (request.path == "/v1/aggregators" && sources->aggregators) co_return aggregators(*sources, request);
     if (request.path == "/v1/validators" && sources->validators) co_return validators_page(*sources, request);
     take_redundancy(*sources, request);
+    const bool is_poll =
+        request.path == "/healthz" && request.message.method == "GET" && PolledSide::is_poll(request.message.headers);
+    if (is_poll && sources->own_report) co_return answer_poll(*sources, *exchange, request.message.headers);
     std::optional<HttpResponse> response = document(*sources, request.path);
     if (!response) co_return net::make_error(404, what_there_is(*sources));
     const std::string& method = request.message.method;
@@ -303,8 +316,8 @@ Task<net::Reply> find_answer(std::shared_ptr<const EndpointSources> sources, std
 }
 
 Task<net::Reply> answer(std::shared_ptr<const EndpointSources> sources, std::shared_ptr<const net::LongPolls> reports,
-                        ServerRequest request) {
-    Task<net::Reply> work = find_answer(std::move(sources), std::move(reports), std::move(request));
+                        std::shared_ptr<PolledSide> exchange, ServerRequest request) {
+    Task<net::Reply> work = find_answer(std::move(sources), std::move(reports), std::move(exchange), std::move(request));
     net::Reply reply = co_await std::move(work);
     // What is true now isn't a second later.
     auto* response = std::get_if<HttpResponse>(&reply);
@@ -318,7 +331,8 @@ Task<net::Reply> answer(std::shared_ptr<const EndpointSources> sources, std::sha
 net::HttpHandler make_handler(EndpointSources sources) {
     auto shared = std::make_shared<const EndpointSources>(std::move(sources));
     auto reports = std::make_shared<const net::LongPolls>(net::HttpServerOptions{});
-    return [shared, reports](ServerRequest request) { return answer(shared, reports, std::move(request)); };
+    auto exchange = std::make_shared<PolledSide>();
+    return [shared, reports, exchange](ServerRequest request) { return answer(shared, reports, exchange, std::move(request)); };
 }
 
 Result<CommandText> parse_command(std::string_view json) {

@@ -72,6 +72,9 @@ struct EndpointSources {
     std::function<Result<std::string>(std::string_view)> exchange_evidence{};
     // Takes the report in a secondary's poll. Empty where commands are not accepted.
     std::function<void(Redundancy)> on_peer_redundancy{};
+    std::function<void(const PairReport&)> on_peer_report{};
+    // The report for the response to a poll. Empty at an instance that is not polled.
+    std::function<PairReport()> own_report{};
 };
 
 inline constexpr std::string_view kExcludedKeysPath = "/v1/excluded-keys";

@@ -63,15 +63,6 @@ struct CommandText {
     friend bool operator==(const CommandText&, const CommandText&) = default;
 };
 
-// One possible change of state: the table of these is the state diagram in docs/concepts/failover.md (a test compares them).
-template <class State>
-struct Transition {
-    State from;
-    State to;
-    std::string_view when;
-    friend bool operator==(const Transition&, const Transition&) = default;
-};
-
 // A change that has happened; the driver logs it and keeps the last ones for the status.
 struct Change {
     std::string from;

@@ -12,7 +12,7 @@ enum class FailoverRule : std::uint8_t {
     // health
     kFallNeedsSeveral,  // one bad sample is nothing
     kRiseNeedsSeveral,
-    // secondary
+    // takeover and handover
     kOnlyArmedTakesOver,
     kWitnessesAsked,
     kWitnessesBelieved,
@@ -24,11 +24,10 @@ enum class FailoverRule : std::uint8_t {
     kStartGrace,
     kFencedStandsDown,
     kFailbackWaits,
-    kFailbackWaitsLonger,  // after each takeover
-    kFailbackOnlyIfReady,
+    kFailbackWaitsLonger,     // after each takeover
+    kFailbackWaitsForRepair,  // after a try
     kUnansweredHandoverGoesOn,
     kPausedDoesNothing,
-    // primary
     kLooksBeforeDuty,
     kVacancyTaken,
     kUnwellHolderReplaced,
@@ -41,9 +40,8 @@ enum class FailoverRule : std::uint8_t {
     kFewerKeysMoveDuty,
     kImpairmentMovesDuty,
     kAdvantageMustLast,
-    kDivergenceMovesNoDuty,
-    kRivalBranchExpires,
-    kNoFailbackToLateNodes,
+    kBranchWithMoreBlocksIsBetter,
+    kLateNodesAreWorse,
     kPoorOutcomeStartsTrial,
     kTrialsBackOff,
     kLast = kTrialsBackOff,

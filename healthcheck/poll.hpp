@@ -1,13 +1,20 @@
-// The result of a secondary's poll of the primary, as input to its rules.
+// What a poll says about the other instance, as input to the failover rules. Polls carry state in both directions.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <string>
+
+#include "healthcheck/pair/reason.hpp"
+#include "shared/base/time.hpp"
 
 namespace holdfast::healthcheck {
 
 struct Poll {
     enum class Outcome : std::uint8_t { kAnswered, kRefused, kSilent };
+    // Since when its beacon nodes have been usable, and its clock right. A restart changes both.
+    using Recoveries = std::array<WallTime, 2>;
+
     Outcome outcome{Outcome::kSilent};
     // Valid with kAnswered.
     bool on_duty{false};
@@ -19,10 +26,15 @@ struct Poll {
     bool asks_for_duty{false};  // the operator has requested a failback
     std::string sentence;       // a summary of the response, or why there is none
     bool paused{false};
-    bool able{false};  // reports that it can sign, healthy or not; older versions do not report this
+    bool able{false};                 // reports that it can sign, healthy or not; older versions do not report this
+    bool mutual{false};               // the polled instance has the state of the polling one
+    Reason last_move{Reason::kNone};  // PairReport::reason
+    bool branch_chosen{false};
+    bool keeps_branches_apart{false};  // see older_peers::forbids_moves_across_branches()
+    Recoveries recoveries{};
 
     [[nodiscard]] bool performs() const { return outcome == Outcome::kAnswered && on_duty && healthy; }
-    // If true, comparison.hpp decides whether the secondary would do better.
+    // If true, comparison.hpp decides whether this instance would do better.
     [[nodiscard]] bool holds_duty() const { return outcome == Outcome::kAnswered && on_duty && (healthy || able); }
 };
 

@@ -66,26 +66,25 @@ Task<void> Poller::wait_for_next() {
     schedule_.begin(clock_.steady());
 }
 
-const PolledAnswer& Poller::read(const net::HttpResponse& response, Duration round_trip) {
+void Poller::read(const net::HttpResponse& response, Duration round_trip) {
     const bool usual = response.status == kHealthy || response.status == kUnhealthy;
     known_.round_trip = round_trip;
-    known_.repeated = usual && known_.health && response.body == text_;
-    if (known_.repeated) return known_;
+    known_.repeated = known_.health && (usual ? response.body == text_ : response.status == kPollUnchanged && known_.report);
+    if (known_.repeated) return;
     known_.health.reset();
     if (!usual) {
         known_.poll = useless_answer(url_ + " responded with status " + std::to_string(response.status));
         if (response.status == kBadGateway || response.status == kGatewayTimeout) known_.poll.outcome = Poll::Outcome::kSilent;
-        return known_;
+        return;
     }
     auto health = parse_health(response.body);
     if (!health) {
         known_.poll = useless_answer(url_ + " returned an invalid health document: " + health.error().message);
-        return known_;
+        return;
     }
     known_.poll = poll_of(health.value());
     known_.health = std::move(health.value());
     text_ = response.body;
-    return known_;
 }
 
 // A distant primary must not look dead, and a dead one must still be noticed at the configured pace.
@@ -101,6 +100,7 @@ Task<void> Poller::poll_once() {
     net::HttpRequest request;
     request.url = url_;
     if (redundancy_ != Redundancy::kUnknown) request.headers.push_back({kRedundancyHeader, std::string{name_of(redundancy_)}});
+    if (report_source_) exchange_.prepare(request.headers, report_source_());
     auto response = co_await http_.send(std::move(request), begun + timeout);
     const Duration round_trip = clock_.steady() - begun;
     if (response && round_trip > timeout) {
@@ -110,7 +110,12 @@ Task<void> Poller::poll_once() {
     silent_polls_ = !response && response.error().code == ErrorCode::kTimeout ? silent_polls_ + 1 : 0;
     round_trip_ = response ? round_trip : Duration{};
     if (response) {
-        on_poll_(read(response.value(), round_trip));
+        read(response.value(), round_trip);
+        exchange_.on_response(response.value());
+        if (!known_.health) exchange_.forget();
+        known_.report = exchange_.report();
+        known_.poll.mutual = exchange_.delivered();
+        on_poll_(known_);
         co_return;
     }
     const Error& error = response.error();

@@ -4,8 +4,10 @@
 
 #include <functional>
 #include <string>
+#include <utility>
 
 #include "healthcheck/document.hpp"
+#include "healthcheck/pair/poll_exchange.hpp"
 #include "healthcheck/poll_schedule.hpp"
 #include "shared/base/notifier.hpp"
 #include "shared/base/task.hpp"
@@ -28,6 +30,8 @@ public:
     void poll_now();
     // For the following polls.
     void report(Redundancy own) { redundancy_ = own; }
+    // Each poll then carries what `source` returns.
+    void exchange_reports(std::function<PairReport()> source) { report_source_ = std::move(source); }
 
 private:
     Clock& clock_;
@@ -40,6 +44,8 @@ private:
     OnPoll on_poll_;
     Notifier changed_;
     Redundancy redundancy_{Redundancy::kUnknown};
+    std::function<PairReport()> report_source_;
+    PollingSide exchange_;
 
     // The last document, and its text: most polls bring the same once more, and reading it costs more than asking for it.
     PolledAnswer known_;
@@ -47,7 +53,7 @@ private:
 
     [[nodiscard]] Duration next_timeout() const;
     Task<void> poll_once();
-    [[nodiscard]] const PolledAnswer& read(const net::HttpResponse& response, Duration round_trip);
+    void read(const net::HttpResponse& response, Duration round_trip);
     Task<void> wait_for_next();
 };
 

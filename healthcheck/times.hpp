@@ -30,11 +30,12 @@ struct FailoverTimes {
     Duration patience{std::chrono::seconds{2}};     // how long the other may be on duty without being well
 
     // Giving duty back, or away.
-    Duration failback_after{std::chrono::minutes{5}};    // the primary must have been ready for so long
-    Duration failback_after_max{std::chrono::hours{1}};  // the delay doubles with each takeover, up to this
-    Duration handover_timeout{std::chrono::seconds{4}};  // so long the one that has drained waits for the other
-    Duration stop_timeout{std::chrono::seconds{60}};     // so long a stop waits for the handover
-    Duration acquire_timeout{std::chrono::seconds{5}};   // one attempt to go on duty
+    Duration failback_after{std::chrono::minutes{5}};     // the primary must have been ready for so long
+    Duration failback_after_max{std::chrono::hours{1}};   // the delay doubles with each takeover, up to this
+    Duration handover_timeout{std::chrono::seconds{4}};   // so long the one that has drained waits for the other
+    Duration stop_timeout{std::chrono::seconds{60}};      // so long a stop waits for the handover
+    Duration acquire_timeout{std::chrono::seconds{5}};    // one attempt to go on duty
+    Duration failback_after_try{std::chrono::hours{24}};  // unless the primary shows a sign of a repair
 };
 
 // What is wrong, one sentence each, beginning with the option that is to blame ("poll-timeout: ..."): times that contradict

@@ -47,6 +47,7 @@ net::HttpHandler Listeners::plain() const {
     sources.drill = {};
     sources.exchange_evidence = {};
     sources.on_peer_redundancy = {};
+    sources.on_peer_report = {};
     sources.take_excluded_keys = {};
     return make_handler(std::move(sources));
 }

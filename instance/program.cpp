@@ -256,6 +256,12 @@ Result<void> Program::Impl::listen() {
     if (settings_.part == Part::kPrimary) {
         all.sources.exchange_evidence = [this](std::string_view body) { return evidence_.respond(body); };
         all.sources.on_peer_redundancy = [this](healthcheck::Redundancy its) { peer_report_ = {its, clock_.steady()}; };
+        all.sources.on_peer_report = [this](const healthcheck::PairReport& its) {
+            if (running_) running_->driver().on_polled(its);
+        };
+        all.sources.own_report = [this] {
+            return running_ ? running_->driver().coordinator().report() : healthcheck::PairReport{};
+        };
         all.sources.excluded_keys = [this] { return exclusions_.own(); };
         all.sources.take_excluded_keys = [this](std::string json) { return exclusions_.take(std::move(json)); };
     }

@@ -1,2 +1,2 @@
-holdfast_module(secondary SOURCES outcome_rules.cpp role.cpp rules.cpp LINKS instance healthcheck base)
+holdfast_module(secondary SOURCES role.cpp LINKS instance healthcheck base)
 holdfast_program(holdfast-secondary SOURCES main.cpp LINKS secondary)

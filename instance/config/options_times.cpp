@@ -60,9 +60,10 @@ void add_polls(OptionSet& options, Settings& settings) {
                      times.start_grace, Duration{}, hours{1});
     options.duration({.name = "failback-after", .help = "time that the primary must stay ready before an automatic failback"},
                      times.failback_after, Duration{}, hours{24});
-    options.duration(
-        {.name = "failback-after-max", .help = "upper limit for --failback-after, which doubles with each takeover"},
-        times.failback_after_max, Duration{}, hours{24 * 7});
+    options.duration({.name = "failback-after-max",
+                      .help = "upper limit for --failback-after, which doubles with each takeover; if given, it also limits "
+                              "the wait of one day after the primary has lost duties"},
+                     times.failback_after_max, Duration{}, hours{24 * 7});
 }
 
 }  // namespace

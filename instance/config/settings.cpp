@@ -265,6 +265,8 @@ healthcheck::FailoverTimes Settings::failover_times() const {
     all.fall = static_cast<std::uint32_t>(fall);
     all.rise = static_cast<std::uint32_t>(rise);
     all.polls_to_suspect = static_cast<std::uint32_t>(polls_to_suspect);
+    if (option_sources.contains("failback-after-max"))
+        all.failback_after_try = std::min(all.failback_after_try, all.failback_after_max);
     return all;
 }
 

@@ -30,7 +30,11 @@ Task<void> Driver::stop() {
 
 void Driver::on_poll(const healthcheck::PolledAnswer& answer) {
     coordinator_.on_poll(answer, now());
-    duty_.verify_block(coordinator_.unknown_head());
+    follow_up();
+}
+
+void Driver::on_polled(const healthcheck::PairReport& report) {
+    coordinator_.on_polled(report, now());
     follow_up();
 }
 

@@ -42,6 +42,7 @@ public:
         coordinator_.use_configuration(std::move(configuration));
     }
     void on_poll(const healthcheck::PolledAnswer& answer);
+    void on_polled(const healthcheck::PairReport& report);
     // The connection between the two instances has closed.
     void on_peer_disconnected();
     // `limit`: of a pause, which then ends by itself.

@@ -23,7 +23,6 @@ public:
     virtual void reopen() = 0;
     // Whom the protectors hear.
     virtual Task<healthcheck::Sight> look(SteadyTime deadline) = 0;
-    virtual void verify_block(const std::optional<validator::RecentHead>& /*block*/) {}
     // What heartbeats say has changed.
     virtual void beat_now() = 0;
 };
@@ -55,7 +54,6 @@ public:
     [[nodiscard]] bool has_twin() const override { return quorum_.heartbeats().has_twin(); }
     Task<healthcheck::Sight> look(SteadyTime deadline) override;
     [[nodiscard]] std::optional<healthcheck::Sight> glance() const override;
-    void verify_block(const std::optional<validator::RecentHead>& block) override { engine_.verify_block(block); }
     void beat_now() override { quorum_.heartbeats().beat_now(); }
 
 private:

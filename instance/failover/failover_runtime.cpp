@@ -37,6 +37,7 @@ void FailoverRuntime::make_peer() {
     auto on_poll = [this](const healthcheck::PolledAnswer& answer) { on_primary_polled(answer); };
     peer_ = std::make_unique<Peer>(deps_.clock, deps_.http, deps_.settings.primary_url, deps_.settings.failover_times(),
                                    std::move(on_poll));
+    peer_->exchange_reports([this] { return driver_.coordinator().report(); });
     deps_.background.spawn("polls of the primary", peer_->run());
     deps_.background.spawn("connection to the primary", peer_->stay_connected([this] { driver_.on_peer_disconnected(); }));
     auto on_examples = [this](DifferenceExamples examples) { deps_.configuration.set_examples(std::move(examples)); };

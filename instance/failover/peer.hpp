@@ -27,6 +27,7 @@ public:
     Task<void> stay_connected(std::function<void()> on_closed = {});
     [[nodiscard]] const healthcheck::PeerDocument& document() const { return document_; }
     void report(healthcheck::Redundancy own) { poller_.report(own); }
+    void exchange_reports(std::function<healthcheck::PairReport()> source) { poller_.exchange_reports(std::move(source)); }
     // Since its last answer; nothing if it never answered.
     [[nodiscard]] std::optional<Duration> silence() const;
 

@@ -43,7 +43,7 @@ groups:
           min by (pair, check) (
             (holdfast_check_good{check=~"checkpoints|doppelganger|halts|locked_out|missing_keys|refusals|slashing"}
              and on (pair, instance) holdfast:on_duty)
-            or holdfast_check_good{check=~"alarm|pair_chain"}
+            or holdfast_check_good{check="alarm"}
             or (holdfast_check_good{check="configuration"} and on (pair, instance) (ha_ready == 0 and holdfast_able == 1))
           ) == 0
       # Instances that lost their protectors or beacon nodes while the secondary was on duty. Their misses are not counted.

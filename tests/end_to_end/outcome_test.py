@@ -1,4 +1,7 @@
 """Failover by outcome. Each instance has one beacon node of its own, and the tests count what reaches the chain."""
+import json
+
+from harness import http_json
 from harness.pair import moves
 from harness.processes import wait_until
 from harness.rig import FINALIZING, NO_DETECTION, TIMEOUT, RigTest
@@ -58,7 +61,20 @@ class Outcome(RigTest):
         self.chain.faults(0)
         self.next_slot()
         self.chain.faults(1, stale_head=True)
-        self.assert_takes_over(self.primary, "no instance is active")
+        self.assert_takes_over(self.primary, "the beacon nodes of the secondary are at slot")
+
+    def test_only_the_control_listener_takes_a_report(self) -> None:
+        self.pair.hand_over(self.secondary)
+        self.next_slot()
+        performance = self.secondary.health()["performance"] | {"losing_duties": "invented"}
+        poller = {"on_duty": True, "ready": False, "draining": False, "summary": "", "valid_ms": 1500,
+                  "performance": performance, "peer_signable_keys": self.validators}
+        headers = {"holdfast-tag": "1", "holdfast-report": json.dumps({"reason": "none", "poller": poller})}
+        control = self.secondary.status()["peer"]["url"]
+        for url, more, moves_duty in ((self.primary.url, {}, False), (control, {"origin": "https://example.org"}, False), (control, {}, True)):
+            self.assertEqual(http_json.request("GET", url + "/healthz", headers=headers | more)[0], 200)
+            self.chain.time.wait_slot(self.next_slot())
+            self.assertEqual(self.primary.active(), moves_duty, (url, more))
 
     def test_head_that_jumps_is_not_mistaken_for_another_branch(self):
         self.chain.faults(1, stale_head=True)
@@ -127,12 +143,16 @@ class LateBlocks(RigTest):
     def takeovers(self) -> int:
         return sum(move.after == "on_duty" for move in moves(self.secondary.status()))
 
-    def test_a_late_node_loses_duty_until_it_is_prompt_again(self) -> None:
+    def test_a_late_node_loses_duty_until_it_is_restarted(self) -> None:
         self.chain.faults(0, lag_ms=4000)
         self.assert_all_right(range(26, 70), by=self.secondary)
         self.assertEqual(self.takeovers(), 1)
         self.chain.faults(0)
-        self.assert_all_right(range(73, 115))
+        self.assert_all_right(range(73, 115), by=self.secondary)
+        self.chain.faults(0, down=True)
+        self.chain.time.wait_slot(self.next_slot() + 1)
+        self.chain.faults(0)
+        self.assert_all_right(range(122, 150))
         self.assertTrue(self.primary.active())
 
     def test_late_blocks_of_the_whole_network_move_nothing(self) -> None:

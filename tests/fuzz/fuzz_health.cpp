@@ -22,6 +22,14 @@ void expect_settled_health(std::string_view text) {
     if (again) fuzz::require(render(again.value()) == once, "it does not settle");
 }
 
+void expect_settled_report(std::string_view text) {
+    const auto report = parse_pair_report(text);
+    if (!report) return;
+    const std::string once = render(report.value());
+    const auto again = parse_pair_report(once);
+    fuzz::require(again.has_value() && render(again.value()) == once, "a report does not settle");
+}
+
 void expect_settled_command(std::string_view text) {
     const auto command = parse_command(text);
     if (!command) return fuzz::require(!command.error().message.empty(), "a failure without a sentence");
@@ -45,7 +53,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     using namespace holdfast::healthcheck;
     const holdfast::fuzz::Input input{data, size};
     switch (input.choice % 3) {
-        case 0: expect_settled_health(input.rest); break;
+        case 0:
+            expect_settled_health(input.rest);
+            expect_settled_report(input.rest);
+            break;
         case 1: expect_settled_command(input.rest); break;
         default: expect_settled_time(input.rest); break;
     }

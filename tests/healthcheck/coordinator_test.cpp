@@ -2,8 +2,8 @@
 // engine and simulated time.
 #include "healthcheck/coordinator.hpp"
 
-#include "primary/rules.hpp"
-#include "secondary/rules.hpp"
+#include "primary/traits.hpp"
+#include "secondary/traits.hpp"
 #include "tests/healthcheck/rules_fixture.hpp"
 
 namespace holdfast::healthcheck {
@@ -59,7 +59,7 @@ protected:
         return *coordinator;
     }
     Coordinator& make_secondary(std::optional<OperatorOverrides> orders = {}) {
-        return make(std::make_unique<secondary::Rules>(secondary::RulesOptions{}), orders);
+        return make(std::make_unique<Role>(secondary::kTraits, RoleOptions{}), orders);
     }
     // Executes the pending orders that matter to these tests, and returns the kinds of all of them.
     std::vector<What> run_orders() {
@@ -97,7 +97,7 @@ protected:
     }
     void start_primary_on_duty(std::optional<OperatorOverrides> orders = {}) {
         sight = vacant();
-        make(std::make_unique<primary::Rules>(primary::RulesOptions{}), orders);
+        make(std::make_unique<Role>(primary::kTraits, RoleOptions{}), orders);
         run_orders();
         run_orders();
         coordinator->on_duty_begun(now);
@@ -370,7 +370,7 @@ TEST_F(CoordinatorTest, PauseEndedWhileThePrimaryWasDown_EndsThereToo) {
 
 TEST_F(CoordinatorTest, ProcessWithTheSameName_IsReportedAndLeftOnDuty) {
     sight = vacant();
-    make(std::make_unique<primary::Rules>(primary::RulesOptions{}));
+    make(std::make_unique<Role>(primary::kTraits, RoleOptions{}));
     run_orders();
     run_orders();
     coordinator->on_duty_begun(now);
@@ -379,7 +379,7 @@ TEST_F(CoordinatorTest, ProcessWithTheSameName_IsReportedAndLeftOnDuty) {
     pass(100ms);
     EXPECT_THAT(coordinator->alarm(), HasSubstr("another process has the name"));
     sight.under_our_name = true;
-    make(std::make_unique<primary::Rules>(primary::RulesOptions{}));
+    make(std::make_unique<Role>(primary::kTraits, RoleOptions{}));
     pass(1min);
     EXPECT_EQ(role->rules_state(), "standby") << "otherwise the two would take duty from each other indefinitely";
     view.twin = false;
@@ -390,7 +390,7 @@ TEST_F(CoordinatorTest, ProcessWithTheSameName_IsReportedAndLeftOnDuty) {
 // healthy() selects 200 or 503 for /healthz. A 0.1.0 secondary, whose heartbeats have no head, replaces any unhealthy primary.
 TEST_F(CoordinatorTest, AllValidatorsHalted_PrimaryIsHealthyOnlyBesideAnOlderSecondary) {
     sight = vacant();
-    make(std::make_unique<primary::Rules>(primary::RulesOptions{}));
+    make(std::make_unique<Role>(primary::kTraits, RoleOptions{}));
     run_orders();
     run_orders();
     coordinator->on_duty_begun(now);
@@ -401,12 +401,14 @@ TEST_F(CoordinatorTest, AllValidatorsHalted_PrimaryIsHealthyOnlyBesideAnOlderSec
     EXPECT_FALSE(coordinator->healthy()) << "without a secondary";
     sight.other = "secondary";
     sight.other_lives = true;
+    coordinator->on_sight(sight, now);
+    EXPECT_TRUE(coordinator->healthy()) << "beside a 0.1.0 secondary";
     sight.other_head = protection::ChainHead{};
     coordinator->on_sight(sight, now);
     EXPECT_FALSE(coordinator->healthy()) << "beside a current secondary";
     sight.other_head.reset();
     coordinator->on_sight(sight, now);
-    EXPECT_TRUE(coordinator->healthy()) << "beside a 0.1.0 secondary";
+    EXPECT_FALSE(coordinator->healthy()) << "beside a current secondary whose beacon node is down";
     EXPECT_TRUE(role->on_duty());
 }
 

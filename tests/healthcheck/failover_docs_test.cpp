@@ -1,48 +1,36 @@
-// docs/concepts/failover.md draws the state machines as they are in the code: every arrow, and none that isn't there.
+// The table in docs/concepts/failover.md has the rules of the code, in their order and with their results.
 #include <gtest/gtest.h>
 
 #include <fstream>
-#include <regex>
-#include <set>
+#include <map>
 #include <string>
+#include <vector>
 
-#include "primary/rules.hpp"
-#include "secondary/rules.hpp"
+#include "healthcheck/pair/rules.hpp"
 
 namespace holdfast::healthcheck {
 namespace {
 
-using Arrows = std::set<std::string>;
-
-// The arrows "from --> to: when" of the diagram below the heading.
-Arrows drawn(const std::string& heading) {
+// The first and the last cell of each row.
+std::vector<std::string> documented_rules() {
     std::ifstream file{HOLDFAST_SOURCE_DIR "/docs/concepts/failover.md"};
-    EXPECT_TRUE(file) << "docs/concepts/failover.md is not there";
-    const std::regex arrow{R"(\s*(\w+) --> (\w+): (.+))"};
-    Arrows arrows;
+    std::vector<std::string> rows;
     bool below = false;
     for (std::string line; std::getline(file, line);) {
-        if (line.starts_with("#")) below = line == heading;
-        std::smatch match;
-        if (below && std::regex_match(line, match, arrow)) {
-            arrows.insert(match[1].str() + " --> " + match[2].str() + ": " + match[3].str());
-        }
+        if (line.starts_with("#")) below = line == "## What moves duty";
+        if (below && line.starts_with("| `")) rows.push_back(line.substr(0, line.find(" | ")) + line.substr(line.rfind(" | ")));
     }
-    return arrows;
+    return rows;
 }
 
-template <class Rules>
-Arrows coded() {
-    Arrows arrows;
-    for (const auto& transition : Rules::transitions()) {
-        arrows.insert(std::string{to_string(transition.from)} + " --> " + std::string{to_string(transition.to)} + ": " +
-                      std::string{transition.when});
-    }
-    return arrows;
+TEST(FailoverDocs, TableFollowsTheRules) {
+    const std::map<Step, std::string> results{{Step::kStay, "stay"},          {Step::kTake, "take"},
+                                              {Step::kHandOver, "hand over"}, {Step::kMove, "move"},
+                                              {Step::kResume, "resume"},      {Step::kStandDown, "stand down"}};
+    std::vector<std::string> rows;
+    for (const RuleRow& row : rule_rows()) rows.push_back("| `" + std::string{row.name} + "` | " + results.at(row.step) + " |");
+    EXPECT_EQ(documented_rules(), rows);
 }
-
-TEST(FailoverDocs, SecondaryDiagramIsTheCodes) { EXPECT_EQ(drawn("## The secondary"), coded<secondary::Rules>()); }
-TEST(FailoverDocs, PrimaryDiagramIsTheCodes) { EXPECT_EQ(drawn("## The primary"), coded<primary::Rules>()); }
 
 }  // namespace
 }  // namespace holdfast::healthcheck

@@ -5,7 +5,7 @@
 #include <tuple>
 
 #include "healthcheck/coordinator.hpp"
-#include "secondary/rules.hpp"
+#include "secondary/traits.hpp"
 #include "shared/validator/inclusion_book.hpp"
 #include "shared/validator/reports/outcome_checks.hpp"
 #include "tests/healthcheck/rules_fixture.hpp"
@@ -146,7 +146,7 @@ private:
     validator::OutcomeChecks outcomes_{kEpochSlots};
     Moment now_{SteadyTime{std::chrono::hours{1}}, WallTime{}};
     HealthyStandby standby_;
-    secondary::Rules rules_{{}};
+    Role rules_{secondary::kTraits, {}};
     Coordinator secondary_{rules_, standby_, {}, now_};
 
     [[nodiscard]] PolledAnswer primary_answer() const {

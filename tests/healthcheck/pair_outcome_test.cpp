@@ -1,7 +1,7 @@
 // Which of two live instances performs the duties. Runs the real coordinator and the secondary's rules against a scripted
-// primary, whose health document passes through JSON.
+// primary of 0.3.0, which takes no reports. Its health document passes through JSON.
 #include "healthcheck/coordinator.hpp"
-#include "secondary/rules.hpp"
+#include "secondary/traits.hpp"
 #include "tests/healthcheck/rules_fixture.hpp"
 
 namespace holdfast::healthcheck {
@@ -138,7 +138,7 @@ protected:
     std::uint64_t slot{0};
     int moves{0};
     Moment now{SteadyTime{1h}, WallTime{1'800'000'000s}};
-    secondary::Rules rules{{}};
+    Role rules{secondary::kTraits, {}};
     Coordinator coordinator{rules, secondary, {.times = {}, .accepted_drift = {"keys"}}, now};
 };
 
@@ -292,19 +292,6 @@ TEST_F(PairOutcomeTest, WithoutTheLink_MovesThatDoNotHelpBackOff) {
     EXPECT_EQ(moves, 3);
 }
 
-TEST_F(PairOutcomeTest, ConflictEndsWhenThePrimarysLastHeadIsFoundInOurChain) {
-    secondary.branch = 1;
-    pass_slots(4);
-    primary.stuck = true;
-    primary.bad = "beacon_nodes";
-    pass_slots(3);
-    EXPECT_EQ(moves, 0);
-    ASSERT_EQ(coordinator.unknown_head(), primary.state.heads.front());
-    secondary.state.verified = primary.state.heads.front().root;
-    pass(2s);
-    EXPECT_TRUE(rules.on_duty());
-}
-
 TEST_F(PairOutcomeTest, ConflictEndsWhenThePrimarysBranchHasNoBlockForTwoEpochs) {
     secondary.branch = 1;
     pass_slots(4);
@@ -357,7 +344,7 @@ TEST_F(PairOutcomeTest, StuckSecondaryHandsBackAtOnce_EvenAfterAForcedFailover) 
     EXPECT_TRUE(rules.ready());
 }
 
-TEST_F(PairOutcomeTest, LongerBranchIsNotABetterNode) {
+TEST_F(PairOutcomeTest, BesideAnOlderPrimary_ALongerBranchMovesNoDuty) {
     secondary.branch = 1;
     pass_slots(1);
     primary.stuck = true;
@@ -374,46 +361,6 @@ TEST_F(PairOutcomeTest, LongerBranchIsNotABetterNode) {
     secondary.branch = 0;
     pass_slots(1);
     EXPECT_TRUE(check_named("pair_chain").ok);
-}
-
-TEST_F(PairOutcomeTest, PrimaryThatOnlySeemedStuckGetsDutyBack) {
-    secondary.branch = 1;
-    primary.stuck = true;
-    pass_slots(4);
-    ASSERT_TRUE(rules.on_duty());
-    primary.stuck = false;
-    pass_slots(3);
-    EXPECT_TRUE(primary_on_duty);
-    primary.stuck = true;
-    pass_slots(60);
-    EXPECT_EQ(moves, 2);
-}
-
-TEST_F(PairOutcomeTest, RestartDuringASplitDoesNotLeaveDutyOnTheOtherBranch) {
-    secondary.branch = 1;
-    pass_slots(4);
-    EXPECT_FALSE(coordinator.well()) << "so the primary does not report a restart as safe";
-    EXPECT_FALSE(coordinator.command(Command::kFailover, now));
-    unreachable = Poll::Outcome::kRefused;
-    pass_slots(1);
-    EXPECT_TRUE(rules.on_duty());
-    EXPECT_FALSE(check_named("pair_chain").ok);
-    unreachable.reset();
-    pass(5s);
-    EXPECT_TRUE(primary_on_duty);
-    ASSERT_TRUE(coordinator.command(Command::kForceFailover, now));
-    pass_slots(50);
-    EXPECT_TRUE(rules.on_duty()) << "the operator has chosen the branch";
-}
-
-TEST_F(PairOutcomeTest, RestartOfThePrimarysNodeDuringASplitIsWaitedFor) {
-    secondary.branch = 1;
-    pass_slots(4);
-    primary.bad = "beacon_nodes";
-    pass_slots(24);
-    EXPECT_EQ(moves, 0);
-    pass_slots(2);
-    EXPECT_TRUE(rules.on_duty());
 }
 
 TEST_F(PairOutcomeTest, PauseThatKeepsDutyAtAStuckPrimaryIsAnAlarm) {

@@ -1,5 +1,5 @@
 // The primary's rules, situation by situation.
-#include "primary/rules.hpp"
+#include "primary/traits.hpp"
 
 #include "tests/healthcheck/rules_fixture.hpp"
 
@@ -16,12 +16,12 @@ using testing::Not;
 
 class PrimaryRulesTest : public testing::Test {
 protected:
-    RulesOptions options;
+    RoleOptions options;
     SteadyTime now{1h};
-    std::optional<Rules> made;
+    std::optional<Role> made;
 
-    Rules& rules() {
-        if (!made) made.emplace(options);
+    Role& rules() {
+        if (!made) made.emplace(kTraits, options);
         return *made;
     }
     // What was asked for, besides looking.
@@ -46,12 +46,12 @@ protected:
         see(vacant());
         ASSERT_THAT(actions(), ElementsAre(Action::kGoOnDuty));
         rules().on_duty_begun(now);
-        ASSERT_EQ(rules().state(), State::kOnDuty);
+        ASSERT_EQ(rules().rules_state(), "on_duty");
     }
     void be_fenced() {
         go_on_duty();
         rules().on_fenced("fenced by generation 2, held by other", now);
-        ASSERT_EQ(rules().state(), State::kStandby);
+        ASSERT_EQ(rules().rules_state(), "standby");
         ASSERT_THAT(actions(), ElementsAre(Action::kStandDown));
     }
 };
@@ -59,7 +59,7 @@ protected:
 TEST_F(PrimaryRulesTest, LooksBeforeItGoesOnDuty) {
     start();
     EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kLook));
-    EXPECT_EQ(rules().state(), State::kStarting);
+    EXPECT_EQ(rules().rules_state(), "starting");
     see(vacant());
     EXPECT_THAT(actions(), ElementsAre(Action::kGoOnDuty));
     rules().on_duty_begun(now);
@@ -71,7 +71,7 @@ TEST_F(PrimaryRulesTest, AnotherOnDuty_StaysOnStandby) {
         made.reset();
         start();
         see(sight);
-        EXPECT_EQ(rules().state(), State::kStandby);
+        EXPECT_EQ(rules().rules_state(), "standby");
         EXPECT_THAT(actions(), IsEmpty());
         EXPECT_EQ(rules().reason(), sight.sentence);
     }
@@ -99,9 +99,9 @@ TEST_F(PrimaryRulesTest, LostTheRace_LooksAgain) {
     see(vacant());
     take_actions(rules());
     rules().on_duty_failed("another instance went on duty", now);
-    EXPECT_EQ(rules().state(), State::kStarting);
+    EXPECT_EQ(rules().rules_state(), "starting");
     see(other_performs());
-    EXPECT_EQ(rules().state(), State::kStandby);
+    EXPECT_EQ(rules().rules_state(), "standby");
 }
 
 TEST_F(PrimaryRulesTest, SharedMode_OnDutyWithoutLooking) {
@@ -120,7 +120,7 @@ TEST_F(PrimaryRulesTest, FencedStandsDownAndBecomesStandby) {
     be_fenced();
     EXPECT_EQ(rules().word(), "fenced");
     see_for(other_performs(), 1h);
-    EXPECT_EQ(rules().state(), State::kStandby);
+    EXPECT_EQ(rules().rules_state(), "standby");
     EXPECT_THAT(actions(), IsEmpty());
     EXPECT_TRUE(rules().wants_duty()) << "it would take it back";
 }
@@ -147,7 +147,7 @@ TEST_F(PrimaryRulesTest, DutyFromARunningInstanceThatIsNotReadyYet_IsReportedAsA
     sight.other_lives = true;
     see(sight);
     rules().on_duty_begun(now);
-    EXPECT_EQ(rules().reason(), "the other instance handed over duty");
+    EXPECT_EQ(rules().reason(), "took over at the request of the secondary or the operator");
 }
 
 TEST_F(PrimaryRulesTest, VacantDutyUnderOurOwnName_IsNotReportedAsAHandover) {
@@ -157,7 +157,7 @@ TEST_F(PrimaryRulesTest, VacantDutyUnderOurOwnName_IsNotReportedAsAHandover) {
     sight.under_our_name = true;
     see(sight);
     rules().on_duty_begun(now);
-    EXPECT_EQ(rules().reason(), "took over while no instance was on duty");
+    EXPECT_EQ(rules().reason(), "this instance was on duty last, and no other has taken over");
 }
 
 TEST_F(PrimaryRulesTest, DutyFromAReadyInstance_IsReportedAsAHandover) {
@@ -166,7 +166,7 @@ TEST_F(PrimaryRulesTest, DutyFromAReadyInstance_IsReportedAsAHandover) {
     sight.other_ready = true;
     see(sight);
     rules().on_duty_begun(now);
-    EXPECT_EQ(rules().reason(), "the other instance handed over duty");
+    EXPECT_EQ(rules().reason(), "took over at the request of the secondary or the operator");
 }
 
 TEST_F(PrimaryRulesTest, HolderThatIsUnwellOrGone_IsReplacedAfterAWhile) {
@@ -203,16 +203,17 @@ TEST_F(PrimaryRulesTest, Failover_DrainsAndIsRelieved) {
     go_on_duty();
     see(other_ready());
     ASSERT_TRUE(rules().on_command(Command::kFailover, now));
-    EXPECT_EQ(rules().state(), State::kDraining);
+    EXPECT_EQ(rules().rules_state(), "draining");
     EXPECT_TRUE(rules().on_duty());
     EXPECT_THAT(actions(), ElementsAre(Action::kDrain));
     rules().on_drained(now);
     EXPECT_TRUE(rules().drained());
     EXPECT_FALSE(rules().on_duty());
     rules().on_fenced("held by other", now);
-    EXPECT_EQ(rules().state(), State::kStandby);
+    EXPECT_EQ(rules().rules_state(), "standby");
     EXPECT_EQ(rules().word(), "standby") << "that was planned";
     EXPECT_FALSE(rules().wants_duty()) << "the operator has moved it away";
+    rules().tick(now);
     EXPECT_TRUE(rules().ready()) << "but it would take it from one who gives it up";
     ASSERT_TRUE(rules().on_command(Command::kFailback, now));
     EXPECT_TRUE(rules().asks_for_duty());
@@ -225,11 +226,11 @@ TEST_F(PrimaryRulesTest, SecondaryThatIsQuickerThanOurDrain_HasTakenDuty) {
     ASSERT_TRUE(rules().on_command(Command::kFailover, now));
     actions();
     see(other_performs());
-    EXPECT_EQ(rules().state(), State::kDraining);
+    EXPECT_EQ(rules().rules_state(), "draining");
     EXPECT_THAT(actions(), IsEmpty());
     rules().on_drained(now);
     rules().on_fenced("held by other", now);
-    EXPECT_EQ(rules().state(), State::kStandby);
+    EXPECT_EQ(rules().rules_state(), "standby");
 }
 
 TEST_F(PrimaryRulesTest, FailoverWithNobodyReady_IsRefused) {
@@ -238,7 +239,7 @@ TEST_F(PrimaryRulesTest, FailoverWithNobodyReady_IsRefused) {
     const auto result = rules().on_command(Command::kFailover, now);
     ASSERT_FALSE(result);
     EXPECT_THAT(result.error().message, HasSubstr("no other instance is ready"));
-    EXPECT_EQ(rules().state(), State::kOnDuty);
+    EXPECT_EQ(rules().rules_state(), "on_duty");
 }
 
 TEST_F(PrimaryRulesTest, HandoverThatNobodyTakes_GoesOn) {
@@ -250,7 +251,7 @@ TEST_F(PrimaryRulesTest, HandoverThatNobodyTakes_GoesOn) {
     rules().tick(now + 3900ms);
     EXPECT_TRUE(rules().drained());
     rules().tick(now + 4s);
-    EXPECT_EQ(rules().state(), State::kOnDuty);
+    EXPECT_EQ(rules().rules_state(), "on_duty");
     EXPECT_THAT(actions(), ElementsAre(Action::kGoOnAgain));
 }
 
@@ -260,7 +261,7 @@ TEST_F(PrimaryRulesTest, SecondaryLostBeforeTheHandover_GoesOn) {
     ASSERT_TRUE(rules().on_command(Command::kFailover, now));
     actions();
     see(nobody_heard());
-    EXPECT_EQ(rules().state(), State::kOnDuty);
+    EXPECT_EQ(rules().rules_state(), "on_duty");
     EXPECT_THAT(actions(), ElementsAre(Action::kGoOnAgain));
 }
 
@@ -340,7 +341,7 @@ TEST_F(PrimaryRulesTest, SecondaryWhoseProcessHasEnded_IsReplacedAtOnce) {
     see(hung_up, 10ms);
     EXPECT_THAT(actions(), ElementsAre(Action::kGoOnDuty));
     rules().on_duty_begun(now);
-    EXPECT_EQ(rules().reason(), "took over after the other instance failed");
+    EXPECT_EQ(rules().reason(), "took over from the secondary");
 }
 
 TEST_F(PrimaryRulesTest, ReasonOnStandby_FollowsWhatIsHeard) {

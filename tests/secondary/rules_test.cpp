@@ -1,5 +1,5 @@
 // The secondary's rules, situation by situation.
-#include "secondary/rules.hpp"
+#include "secondary/traits.hpp"
 
 #include "tests/healthcheck/rules_fixture.hpp"
 
@@ -24,12 +24,12 @@ Poll wanting() {
 
 class SecondaryRulesTest : public testing::Test {
 protected:
-    RulesOptions options;
+    RoleOptions options;
     SteadyTime now{1h};
-    std::optional<Rules> made;
+    std::optional<Role> made;
 
-    Rules& rules() {
-        if (!made) made.emplace(options);
+    Role& rules() {
+        if (!made) made.emplace(kTraits, options);
         return *made;
     }
     void poll(const Poll& poll, Duration after = 500ms) {
@@ -43,7 +43,7 @@ protected:
         rules().on_started(now);
         rules().on_readiness(kReady, now);
         poll(performing());
-        ASSERT_EQ(rules().state(), State::kArmed);
+        ASSERT_EQ(rules().rules_state(), "armed");
         ASSERT_THAT(take_actions(rules()), IsEmpty());
     }
     void wait(Duration time) {
@@ -59,30 +59,30 @@ protected:
         rules().on_sight(nobody_heard(), now);
         ASSERT_THAT(take_actions(rules()), ElementsAre(Action::kGoOnDuty));
         rules().on_duty_begun(now);
-        ASSERT_EQ(rules().state(), State::kOnDuty);
+        ASSERT_EQ(rules().rules_state(), "on_duty");
     }
 };
 
 TEST_F(SecondaryRulesTest, ArmedOnlyWhileReady) {
     rules().on_started(now);
-    EXPECT_EQ(rules().state(), State::kStandby);
+    EXPECT_EQ(rules().rules_state(), "standby");
     rules().on_readiness(kNotReady, now);
-    EXPECT_EQ(rules().state(), State::kStandby);
+    EXPECT_EQ(rules().rules_state(), "standby");
     EXPECT_EQ(rules().reason(), kNotReady.why_not);
     rules().on_readiness(kReady, now);
-    EXPECT_EQ(rules().state(), State::kArmed);
+    EXPECT_EQ(rules().rules_state(), "armed");
     rules().on_readiness(kNotReady, now);
-    EXPECT_EQ(rules().state(), State::kStandby);
+    EXPECT_EQ(rules().rules_state(), "standby");
 }
 
 TEST_F(SecondaryRulesTest, OneSlowPollIsNothing_AsLongAsTheProtectorsHearIt) {
     arm();
     for (int i = 0; i < 3; ++i) {
         polls(silent(), 2);
-        EXPECT_EQ(rules().state(), State::kArmed);
+        EXPECT_EQ(rules().rules_state(), "armed");
         EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kLook));
         rules().on_sight(other_performs(), now);
-        EXPECT_EQ(rules().state(), State::kArmed);
+        EXPECT_EQ(rules().rules_state(), "armed");
         poll(performing());
     }
     wait(10s);
@@ -93,10 +93,10 @@ TEST_F(SecondaryRulesTest, OneSilentPollIsEnough_IfNobodyHearsItEither) {
     arm();
     poll(silent());
     rules().on_sight(too_few_answers(), now);
-    EXPECT_EQ(rules().state(), State::kArmed);
+    EXPECT_EQ(rules().rules_state(), "armed");
     take_actions(rules());
     rules().on_sight(nobody_heard(), now);
-    EXPECT_EQ(rules().state(), State::kTakingOver);
+    EXPECT_EQ(rules().rules_state(), "taking_over");
     EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kGoOnDuty));
 }
 
@@ -106,9 +106,9 @@ TEST_F(SecondaryRulesTest, WhatProtectorsSaidOfAnEarlierSilence_DoesntCount) {
     take_actions(rules());
     poll(performing());
     rules().on_sight(nobody_heard(), now);
-    EXPECT_EQ(rules().state(), State::kArmed);
+    EXPECT_EQ(rules().rules_state(), "armed");
     poll(silent());
-    EXPECT_EQ(rules().state(), State::kArmed);
+    EXPECT_EQ(rules().rules_state(), "armed");
     EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kLook));
 }
 
@@ -119,10 +119,10 @@ TEST_F(SecondaryRulesTest, PrimaryThatRefusesAndHasHungUp_IsNotWaitedFor) {
     polls(silent(), 3);
     take_actions(rules());
     rules().on_sight(hung_up, now);
-    EXPECT_EQ(rules().state(), State::kSuspecting) << "connections may be reset, and a poll lost";
+    EXPECT_EQ(rules().rules_state(), "suspecting") << "connections may be reset, and a poll lost";
     poll(refused());
     rules().on_sight(hung_up, now);
-    EXPECT_EQ(rules().state(), State::kTakingOver);
+    EXPECT_EQ(rules().rules_state(), "taking_over");
 }
 
 TEST_F(SecondaryRulesTest, LooksAgainWhenItCanHaveChanged) {
@@ -148,10 +148,10 @@ TEST_F(SecondaryRulesTest, LooksAgainWhenItCanHaveChanged) {
 TEST_F(SecondaryRulesTest, SilenceIsWitnessedBeforeATakeover) {
     arm();
     polls(silent(), 3);
-    EXPECT_EQ(rules().state(), State::kSuspecting);
+    EXPECT_EQ(rules().rules_state(), "suspecting");
     EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kLook));
     rules().on_sight(nobody_heard(), now);
-    EXPECT_EQ(rules().state(), State::kTakingOver);
+    EXPECT_EQ(rules().rules_state(), "taking_over");
     EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kGoOnDuty));
     EXPECT_THAT(rules().reason(), HasSubstr("is unreachable: no answer in 400 ms"));
 }
@@ -159,27 +159,27 @@ TEST_F(SecondaryRulesTest, SilenceIsWitnessedBeforeATakeover) {
 TEST_F(SecondaryRulesTest, RefusedConnectionCountsAtOnce) {
     arm();
     poll(refused());
-    EXPECT_EQ(rules().state(), State::kSuspecting);
+    EXPECT_EQ(rules().rules_state(), "suspecting");
     EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kLook));
 }
 
 TEST_F(SecondaryRulesTest, PrimaryThatIsBackOnDutyBeforeTheTakeover_GetsItsPolls) {
     arm();
     poll(refused());
-    ASSERT_EQ(rules().state(), State::kSuspecting);
+    ASSERT_EQ(rules().rules_state(), "suspecting");
     poll(unwell());
-    EXPECT_EQ(rules().state(), State::kArmed);
+    EXPECT_EQ(rules().rules_state(), "armed");
     polls(unwell(), 2);
-    EXPECT_EQ(rules().state(), State::kSuspecting) << "but no more than these";
+    EXPECT_EQ(rules().rules_state(), "suspecting") << "but no more than these";
 }
 
 TEST_F(SecondaryRulesTest, PrimaryThatIsBackButNotOnDuty_IsReplaced) {
     arm();
     poll(refused());
     poll(starting());
-    EXPECT_EQ(rules().state(), State::kSuspecting);
+    EXPECT_EQ(rules().rules_state(), "suspecting");
     poll(unwell());
-    EXPECT_EQ(rules().state(), State::kArmed) << "until it goes on duty";
+    EXPECT_EQ(rules().rules_state(), "armed") << "until it goes on duty";
 }
 
 TEST_F(SecondaryRulesTest, UnwellAndStartingPrimariesAreReplaced) {
@@ -187,10 +187,10 @@ TEST_F(SecondaryRulesTest, UnwellAndStartingPrimariesAreReplaced) {
         made.reset();
         arm();
         polls(bad, 3);
-        ASSERT_EQ(rules().state(), State::kSuspecting) << bad.sentence;
+        ASSERT_EQ(rules().rules_state(), "suspecting") << bad.sentence;
         take_actions(rules());
         rules().on_sight(other_unwell(), now);
-        EXPECT_EQ(rules().state(), State::kTakingOver) << bad.sentence;
+        EXPECT_EQ(rules().rules_state(), "taking_over") << bad.sentence;
     }
 }
 
@@ -200,13 +200,13 @@ TEST_F(SecondaryRulesTest, WitnessesContradict_NoTakeover) {
     for (int i = 0; i < 20; ++i) {
         EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kLook));
         rules().on_sight(other_performs(), now);
-        EXPECT_EQ(rules().state(), State::kSuspecting);
+        EXPECT_EQ(rules().rules_state(), "suspecting");
         EXPECT_THAT(rules().reason(), HasSubstr("but other is on duty and well"));
         wait(500ms);
     }
     take_actions(rules());
     rules().on_sight(nobody_heard(), now);
-    EXPECT_EQ(rules().state(), State::kTakingOver);
+    EXPECT_EQ(rules().rules_state(), "taking_over");
 }
 
 TEST_F(SecondaryRulesTest, WithoutAnswersOfAQuorum_NoTakeover) {
@@ -214,7 +214,7 @@ TEST_F(SecondaryRulesTest, WithoutAnswersOfAQuorum_NoTakeover) {
     poll(refused());
     take_actions(rules());
     rules().on_sight(too_few_answers(), now);
-    EXPECT_EQ(rules().state(), State::kSuspecting);
+    EXPECT_EQ(rules().rules_state(), "suspecting");
 }
 
 TEST_F(SecondaryRulesTest, AnOldSightDoesntCount) {
@@ -223,10 +223,10 @@ TEST_F(SecondaryRulesTest, AnOldSightDoesntCount) {
     take_actions(rules());
     rules().on_sight(other_performs(), now);
     poll(performing());
-    ASSERT_EQ(rules().state(), State::kArmed);
+    ASSERT_EQ(rules().rules_state(), "armed");
     wait(1s);
     poll(refused());
-    EXPECT_EQ(rules().state(), State::kSuspecting);
+    EXPECT_EQ(rules().rules_state(), "suspecting");
     EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kLook));
 }
 
@@ -234,13 +234,13 @@ TEST_F(SecondaryRulesTest, NeverIntoTheSameOutage) {
     arm();
     rules().on_readiness(kNotReady, now);
     polls(unwell(), 20);
-    EXPECT_EQ(rules().state(), State::kStandby);
+    EXPECT_EQ(rules().rules_state(), "standby");
     EXPECT_THAT(take_actions(rules()), IsEmpty());
     EXPECT_EQ(rules().reason(), kNotReady.why_not);
     rules().on_readiness(kReady, now);
-    EXPECT_EQ(rules().state(), State::kArmed) << "the outage may be over for the primary, too";
+    EXPECT_EQ(rules().rules_state(), "armed") << "the outage may be over for the primary, too";
     polls(unwell(), 3);
-    EXPECT_EQ(rules().state(), State::kSuspecting);
+    EXPECT_EQ(rules().rules_state(), "suspecting");
 }
 
 TEST_F(SecondaryRulesTest, PrimaryThatWasGoneWhileNotReady_IsReplacedAtOnce) {
@@ -248,20 +248,20 @@ TEST_F(SecondaryRulesTest, PrimaryThatWasGoneWhileNotReady_IsReplacedAtOnce) {
     rules().on_readiness(kNotReady, now);
     poll(refused());
     rules().on_readiness(kReady, now);
-    EXPECT_EQ(rules().state(), State::kSuspecting);
+    EXPECT_EQ(rules().rules_state(), "suspecting");
 }
 
 TEST_F(SecondaryRulesTest, NoLongerReadyWhileSuspecting) {
     arm();
     poll(refused());
     rules().on_readiness(kNotReady, now);
-    EXPECT_EQ(rules().state(), State::kStandby);
+    EXPECT_EQ(rules().rules_state(), "standby");
 }
 
 TEST_F(SecondaryRulesTest, PrimaryThatHasDrainedIsRelievedAtOnce) {
     arm();
     poll(drained(), 100ms);
-    EXPECT_EQ(rules().state(), State::kTakingOver);
+    EXPECT_EQ(rules().rules_state(), "taking_over");
     EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kGoOnDuty));
 }
 
@@ -269,7 +269,7 @@ TEST_F(SecondaryRulesTest, PrimaryNeverSeen_GetsItsGrace) {
     rules().on_started(now);
     rules().on_readiness(kReady, now);
     poll(refused());
-    EXPECT_EQ(rules().state(), State::kSuspecting);
+    EXPECT_EQ(rules().rules_state(), "suspecting");
     wait(9s);
     EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kLook));
     rules().on_sight(nobody_heard(), now);
@@ -278,7 +278,7 @@ TEST_F(SecondaryRulesTest, PrimaryNeverSeen_GetsItsGrace) {
     wait(1s);
     EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kLook));
     rules().on_sight(nobody_heard(), now);
-    EXPECT_EQ(rules().state(), State::kTakingOver);
+    EXPECT_EQ(rules().rules_state(), "taking_over");
 }
 
 TEST_F(SecondaryRulesTest, OnDutyBeforeItsRestart_ResumesWithoutTheGrace) {
@@ -288,7 +288,7 @@ TEST_F(SecondaryRulesTest, OnDutyBeforeItsRestart_ResumesWithoutTheGrace) {
     Sight still_ours = nobody_heard();
     still_ours.vacant = still_ours.under_our_name = true;
     rules().on_sight(still_ours, now);
-    EXPECT_EQ(rules().state(), State::kTakingOver);
+    EXPECT_EQ(rules().rules_state(), "taking_over");
 }
 
 TEST_F(SecondaryRulesTest, PrimarySeenOnDutyButUnhealthy_GetsNoGrace) {
@@ -298,7 +298,7 @@ TEST_F(SecondaryRulesTest, PrimarySeenOnDutyButUnhealthy_GetsNoGrace) {
     poll(refused());
     rules().on_readiness(kReady, now);
     rules().on_sight(nobody_heard(), now);
-    EXPECT_EQ(rules().state(), State::kTakingOver);
+    EXPECT_EQ(rules().rules_state(), "taking_over");
 }
 
 TEST_F(SecondaryRulesTest, ForcedInVain_ThePrimarysStartIsNotWaitedForAfterwards) {
@@ -312,7 +312,7 @@ TEST_F(SecondaryRulesTest, ForcedInVain_ThePrimarysStartIsNotWaitedForAfterwards
     rules().on_readiness(kReady, now);
     EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kLook));
     rules().on_sight(nobody_heard(), now);
-    EXPECT_EQ(rules().state(), State::kTakingOver);
+    EXPECT_EQ(rules().rules_state(), "taking_over");
 }
 
 TEST_F(SecondaryRulesTest, NoGenerationToBeHad_TriesAgain) {
@@ -322,38 +322,38 @@ TEST_F(SecondaryRulesTest, NoGenerationToBeHad_TriesAgain) {
     rules().on_sight(nobody_heard(), now);
     take_actions(rules());
     rules().on_duty_failed("another instance went on duty", now);
-    EXPECT_EQ(rules().state(), State::kStandby);
+    EXPECT_EQ(rules().rules_state(), "standby");
     rules().on_readiness(kReady, now);
-    EXPECT_EQ(rules().state(), State::kSuspecting);
+    EXPECT_EQ(rules().rules_state(), "suspecting");
     EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kLook)) << "the protectors are asked anew";
 }
 
 TEST_F(SecondaryRulesTest, FencedStandsDown) {
     go_on_duty();
     rules().on_fenced("fenced by generation 3, held by primary", now);
-    EXPECT_EQ(rules().state(), State::kStandby);
+    EXPECT_EQ(rules().rules_state(), "standby");
     EXPECT_FALSE(rules().on_duty());
     EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kStandDown));
     rules().on_readiness(kReady, now);
-    EXPECT_EQ(rules().state(), State::kArmed) << "polls of the time on duty don't count against the primary";
+    EXPECT_EQ(rules().rules_state(), "armed") << "polls of the time on duty don't count against the primary";
 }
 
 TEST_F(SecondaryRulesTest, FailbackWaitsUntilThePrimaryWasReadyForLong) {
     go_on_duty();
     polls(wanting(), 599);
-    EXPECT_EQ(rules().state(), State::kOnDuty);
+    EXPECT_EQ(rules().rules_state(), "on_duty");
     poll(starting());
     polls(wanting(), 600);
-    EXPECT_EQ(rules().state(), State::kOnDuty) << "it begins again";
+    EXPECT_EQ(rules().rules_state(), "on_duty") << "it begins again";
     polls(wanting(), 2);
-    EXPECT_EQ(rules().state(), State::kYielding);
+    EXPECT_EQ(rules().rules_state(), "yielding");
     EXPECT_TRUE(rules().on_duty());
     EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kDrain));
     rules().on_drained(now);
     EXPECT_TRUE(rules().drained());
     EXPECT_FALSE(rules().on_duty());
     rules().on_fenced("held by primary", now);
-    EXPECT_EQ(rules().state(), State::kStandby);
+    EXPECT_EQ(rules().rules_state(), "standby");
     EXPECT_THAT(rules().reason(), HasSubstr("handed over"));
 }
 
@@ -370,7 +370,7 @@ TEST_F(SecondaryRulesTest, FailbackDelayDoublesWithEachTakeover) {
         poll(refused());
         rules().on_sight(nobody_heard(), now);
         rules().on_duty_begun(now);
-        ASSERT_EQ(rules().state(), State::kOnDuty);
+        ASSERT_EQ(rules().rules_state(), "on_duty");
         delay = std::min<Duration>(2 * delay, 1h);
     }
     rules().on_fenced("held by primary", now);
@@ -387,9 +387,9 @@ TEST_F(SecondaryRulesTest, ManualFailbackPolicy_NeverByItself) {
     options.automatic_failback = false;
     go_on_duty();
     polls(wanting(), 10'000);
-    EXPECT_EQ(rules().state(), State::kOnDuty);
+    EXPECT_EQ(rules().rules_state(), "on_duty");
     EXPECT_TRUE(rules().on_command(Command::kFailback, now));
-    EXPECT_EQ(rules().state(), State::kYielding);
+    EXPECT_EQ(rules().rules_state(), "yielding");
 }
 
 TEST_F(SecondaryRulesTest, PrimaryThatWasToldToStayOff_IsNotGivenDuty) {
@@ -397,10 +397,10 @@ TEST_F(SecondaryRulesTest, PrimaryThatWasToldToStayOff_IsNotGivenDuty) {
     Poll held = wanting();
     held.wants_duty = false;
     polls(held, 10'000);
-    EXPECT_EQ(rules().state(), State::kOnDuty);
+    EXPECT_EQ(rules().rules_state(), "on_duty");
     held.asks_for_duty = true;
     poll(held);
-    EXPECT_EQ(rules().state(), State::kYielding) << "the operator asks at the primary";
+    EXPECT_EQ(rules().rules_state(), "yielding") << "the operator asks at the primary";
 }
 
 TEST_F(SecondaryRulesTest, HandoverThatNobodyTakes_GoesOn) {
@@ -412,14 +412,14 @@ TEST_F(SecondaryRulesTest, HandoverThatNobodyTakes_GoesOn) {
     wait(3900ms);
     EXPECT_TRUE(rules().drained());
     wait(200ms);
-    EXPECT_EQ(rules().state(), State::kOnDuty);
+    EXPECT_EQ(rules().rules_state(), "on_duty");
     EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kGoOnAgain));
     Poll asking = wanting();
     asking.asks_for_duty = true;
     poll(asking);
-    EXPECT_EQ(rules().state(), State::kOnDuty) << "not again at once";
+    EXPECT_EQ(rules().rules_state(), "on_duty") << "not again at once";
     polls(asking, 80);
-    EXPECT_EQ(rules().state(), State::kYielding);
+    EXPECT_EQ(rules().rules_state(), "yielding");
 }
 
 // Protectors tell it that we are off duty before our own engine does.
@@ -429,11 +429,11 @@ TEST_F(SecondaryRulesTest, PrimaryThatIsQuickerThanOurDrain_HasTakenDuty) {
     ASSERT_TRUE(rules().on_command(Command::kFailback, now));
     take_actions(rules());
     poll(performing());
-    EXPECT_EQ(rules().state(), State::kYielding);
+    EXPECT_EQ(rules().rules_state(), "yielding");
     EXPECT_THAT(take_actions(rules()), IsEmpty());
     rules().on_drained(now);
     rules().on_fenced("held by primary", now);
-    EXPECT_EQ(rules().state(), State::kStandby);
+    EXPECT_EQ(rules().rules_state(), "standby");
 }
 
 TEST_F(SecondaryRulesTest, HandoverThatASlowPollEnds_ComesSoonAgain) {
@@ -441,13 +441,13 @@ TEST_F(SecondaryRulesTest, HandoverThatASlowPollEnds_ComesSoonAgain) {
     Poll asking = wanting();
     asking.asks_for_duty = true;
     poll(asking);
-    ASSERT_EQ(rules().state(), State::kYielding);
+    ASSERT_EQ(rules().rules_state(), "yielding");
     poll(silent());
-    EXPECT_EQ(rules().state(), State::kOnDuty);
+    EXPECT_EQ(rules().rules_state(), "on_duty");
     polls(asking, 7);
-    EXPECT_EQ(rules().state(), State::kOnDuty) << "not again at once";
+    EXPECT_EQ(rules().rules_state(), "on_duty") << "not again at once";
     polls(asking, 2);
-    EXPECT_EQ(rules().state(), State::kYielding) << "the operator still waits for it";
+    EXPECT_EQ(rules().rules_state(), "yielding") << "the operator still waits for it";
 }
 
 TEST_F(SecondaryRulesTest, ForcedWhenItHasDrained_GoesOn) {
@@ -457,7 +457,7 @@ TEST_F(SecondaryRulesTest, ForcedWhenItHasDrained_GoesOn) {
     rules().on_drained(now);
     take_actions(rules());
     ASSERT_TRUE(rules().on_command(Command::kForceFailover, now));
-    EXPECT_EQ(rules().state(), State::kOnDuty);
+    EXPECT_EQ(rules().rules_state(), "on_duty");
     EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kGoOnAgain));
 }
 
@@ -470,7 +470,7 @@ TEST_F(SecondaryRulesTest, PrimaryThatEndsAfterTheDrain_IsNotWaitedFor) {
     poll(silent());
     EXPECT_TRUE(rules().drained());
     poll(refused());
-    EXPECT_EQ(rules().state(), State::kOnDuty);
+    EXPECT_EQ(rules().rules_state(), "on_duty");
     EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kGoOnAgain));
 }
 
@@ -480,7 +480,7 @@ TEST_F(SecondaryRulesTest, PrimaryThatFailsBeforeTheHandover_IsNotWaitedFor) {
     ASSERT_TRUE(rules().on_command(Command::kFailback, now));
     take_actions(rules());
     poll(silent());
-    EXPECT_EQ(rules().state(), State::kOnDuty);
+    EXPECT_EQ(rules().rules_state(), "on_duty");
     EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kGoOnAgain));
 }
 
@@ -490,10 +490,10 @@ TEST_F(SecondaryRulesTest, ForcedFailover_AtOnceAndNoAutomaticFailback) {
     EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kGoOnDuty));
     rules().on_duty_begun(now);
     polls(wanting(), 10'000);
-    EXPECT_EQ(rules().state(), State::kOnDuty);
+    EXPECT_EQ(rules().rules_state(), "on_duty");
     ASSERT_TRUE(rules().on_command(Command::kResume, now));
     polls(wanting(), 2);
-    EXPECT_EQ(rules().state(), State::kYielding);
+    EXPECT_EQ(rules().rules_state(), "yielding");
 }
 
 TEST_F(SecondaryRulesTest, ByForceReadinessIsNotNeeded) {
@@ -507,7 +507,7 @@ TEST_F(SecondaryRulesTest, ByForceReadinessIsNotNeeded) {
     EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kGoOnDuty));
     rules().on_duty_begun(now);
     rules().on_readiness(kNotReady, now);
-    EXPECT_EQ(rules().state(), State::kOnDuty);
+    EXPECT_EQ(rules().rules_state(), "on_duty");
 }
 
 TEST_F(SecondaryRulesTest, CommandsThatCantBe_SayWhy) {
@@ -533,10 +533,10 @@ TEST_F(SecondaryRulesTest, PausedDoesNothingByItself) {
     arm();
     ASSERT_TRUE(rules().on_command(Command::kPause, now));
     polls(refused(), 10);
-    EXPECT_EQ(rules().state(), State::kArmed);
+    EXPECT_EQ(rules().rules_state(), "armed");
     EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kLook)) << "whether nobody performs must be known";
     ASSERT_TRUE(rules().on_command(Command::kResume, now));
-    EXPECT_EQ(rules().state(), State::kSuspecting);
+    EXPECT_EQ(rules().rules_state(), "suspecting");
 }
 
 TEST_F(SecondaryRulesTest, PausedAndRestarted_ResumesOnlyItsOwnGeneration) {
@@ -546,11 +546,11 @@ TEST_F(SecondaryRulesTest, PausedAndRestarted_ResumesOnlyItsOwnGeneration) {
     auto sight = nobody_heard();
     sight.vacant = true;
     rules().on_sight(sight, now);
-    EXPECT_EQ(rules().state(), State::kArmed);
+    EXPECT_EQ(rules().rules_state(), "armed");
     wait(2s);
     sight.under_our_name = true;
     rules().on_sight(sight, now);
-    EXPECT_EQ(rules().state(), State::kTakingOver);
+    EXPECT_EQ(rules().rules_state(), "taking_over");
 }
 
 TEST_F(SecondaryRulesTest, PausedResumedAndFenced_LeavesDutyWithAFailingPrimary) {
@@ -561,28 +561,28 @@ TEST_F(SecondaryRulesTest, PausedResumedAndFenced_LeavesDutyWithAFailingPrimary)
     sight.vacant = sight.under_our_name = true;
     rules().on_sight(sight, now);
     rules().on_duty_begun(now);
-    ASSERT_EQ(rules().state(), State::kOnDuty);
+    ASSERT_EQ(rules().rules_state(), "on_duty");
     rules().on_fenced("generation 3", now);
     rules().on_readiness(kReady, now);
     healthcheck::Comparison comparison;
-    comparison.peer_loses = "its attestations are not in the chain";
+    comparison.peer.loses = "its attestations are not in the chain";
     rules().on_comparison(comparison);
     polls(performing(), 3);
-    EXPECT_EQ(rules().state(), State::kArmed);
+    EXPECT_EQ(rules().rules_state(), "armed");
 }
 
 TEST_F(SecondaryRulesTest, PausedTakesWhatIsHandedOver) {
     arm();
     ASSERT_TRUE(rules().on_command(Command::kPause, now));
     poll(drained());
-    EXPECT_EQ(rules().state(), State::kTakingOver);
+    EXPECT_EQ(rules().rules_state(), "taking_over");
 }
 
 TEST_F(SecondaryRulesTest, PausedWhileSuspecting) {
     arm();
     poll(refused());
     ASSERT_TRUE(rules().on_command(Command::kPause, now));
-    EXPECT_EQ(rules().state(), State::kArmed);
+    EXPECT_EQ(rules().rules_state(), "armed");
 }
 
 TEST_F(SecondaryRulesTest, StopOffDuty_NothingToWaitFor) {
@@ -639,7 +639,7 @@ TEST_F(SecondaryRulesTest, ClosedConnection_AsksTheProtectorsWhileThePollIsUnder
     rules().on_peer_disconnected(now);
     EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kLook));
     rules().on_sight(hung_up, now);
-    EXPECT_EQ(rules().state(), State::kArmed);
+    EXPECT_EQ(rules().rules_state(), "armed");
     poll(refused(), 1ms);
     EXPECT_THAT(take_actions(rules()), ElementsAre(Action::kGoOnDuty));
 }

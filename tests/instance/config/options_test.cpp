@@ -322,6 +322,8 @@ TEST_F(OptionsTest, TimesOfTheFailover) {
     EXPECT_EQ(times.rise, 5U);
     EXPECT_EQ(times.polls_to_suspect, 2U);
     EXPECT_EQ(times.failback_after, std::chrono::seconds{30});
+    EXPECT_EQ(times.failback_after_try, std::chrono::seconds{60});
+    EXPECT_EQ(settings(good_with({})).failover_times().failback_after_try, std::chrono::hours{24});
     expect_one(problems(good_with({"--poll-interval", "5"})), {"poll-interval", "'5'", "500ms"});
     expect_one(problems(good_with({"--fall", "0"})), {"fall"});
     expect_one(problems(good_with({"--vacancy", "1s"})), {"vacancy", "witness-age"});

@@ -1,0 +1,150 @@
+#include "healthcheck/pair/observer.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "healthcheck/pair/older_peers.hpp"
+
+namespace holdfast::healthcheck {
+
+namespace {
+
+constexpr std::size_t kPeerHeadsMax = 16;
+
+bool has_failing_check(const std::vector<CheckState>& checks, Check id) { return find_failing(checks, id) != nullptr; }
+
+// Which of two fee recipients is right is known only if exactly one instance cannot read its source. The primary's Keymanager
+// settings are outdated while the instance on duty refuses to synchronize with it.
+bool has_outdated_settings(const std::vector<CheckState>& primary, const std::vector<CheckState>& ours) {
+    return (has_failing_check(primary, Check::kProposerSettings) && !has_failing_check(ours, Check::kProposerSettings)) ||
+           has_failing_check(ours, Check::kKeymanager);
+}
+
+std::size_t excess(std::size_t count, std::size_t over) { return count - std::min(count, over); }
+
+}  // namespace
+
+Performance PairObserver::own_performance() const {
+    const auto first_bad = [this](Impact impact) {
+        const CheckState* check = checks_.first_bad(impact);
+        return check == nullptr ? std::string{} : check->name + ": " + check->detail;
+    };
+    validator::Progress progress = duty_.progress();
+    // The protectors that this instance reaches refuse all attestations. The other instance may reach more of them.
+    const CheckState* protectors = find_failing(checks_.all(), Check::kProtectors);
+    if (protectors != nullptr && protectors->impact == Impact::kSafetyStop) {
+        progress.signable_keys = 0;
+        if (progress.duty_keys) progress.duty_keys->signable = 0;
+    }
+    return {checks_.able(), first_bad(Impact::kLosesDuties), first_bad(Impact::kImpaired),
+            has_failing_check(checks_.all(), Check::kCheckpoints), std::move(progress)};
+}
+
+// The two instances detect a shared outage at different times, so a failing instance on duty is compared with a fresh sample.
+Performance PairObserver::own_performance_beside(const std::optional<Performance>& peer, bool peer_on_duty) const {
+    Performance ours = own_performance();
+    if (!peer_on_duty || (peer && peer->able && peer->losing_duties.empty())) return ours;
+    for (const validator::HealthCheck& check : duty_.checks()) {
+        if (check.ok) continue;
+        ours.able = ours.able && check.impact() != Impact::kUnable;
+        if (check.impact() == Impact::kLosesDuties)
+            ours.losing_duties = std::string{health::row_of(check.id).name} + ": " + check.detail;
+    }
+    return ours;
+}
+
+std::size_t PairObserver::keys_missing(const Configuration& polled) const {
+    const std::optional<validator::KeyCounts> ours = duty_.progress().duty_keys;
+    if (!ours || !peer_duty_keys_) return keys_missing_here(configuration_, polled, accepted_drift_);
+    // With the same keys, the counts differ only by when each instance saw an activation or an exit.
+    if (configuration_.keys == polled.keys) return 0;
+    Configuration here = configuration_;
+    Configuration there = polled;
+    here.key_count = ours->loaded;
+    there.key_count = peer_duty_keys_->loaded;
+    return keys_missing_here(here, there, accepted_drift_);
+}
+
+// Keys that only one instance has make it the better one only if they should sign and can.
+PairObserver::SignableKeys PairObserver::count_keys(const validator::Progress& ours, const HealthDocument& polled) const {
+    const Configuration& theirs = polled.configuration;
+    const bool by_duties = ours.duty_keys && peer_duty_keys_;
+    const validator::KeyCounts here = by_duties ? *ours.duty_keys : older_peers::all_keys(configuration_, ours);
+    const validator::KeyCounts there =
+        by_duties ? *peer_duty_keys_ : older_peers::all_keys(theirs, polled.performance->progress);
+    const std::size_t more_here = excess(here.loaded, there.loaded);
+    const std::size_t more_there = excess(there.loaded, here.loaded);
+    // Until we know which keys are disabled there, any of our additional ones may be.
+    const bool informed = !theirs.excluded.empty() && theirs.excluded == configuration_.peer_excluded;
+    const bool same_keys = by_duties && configuration_.keys == theirs.keys;
+    return {excess(here.signable, informed && !same_keys ? std::min(more_here, here.waiting) : more_here),
+            excess(there.signable, more_there == 0 ? 0 : excess(more_there, keys_missing(theirs)))};
+}
+
+void PairObserver::on_response(const HealthDocument& health, const std::optional<PairReport>& report, SteadyTime now) {
+    std::optional<Performance> peer = health.performance;
+    Performance ours = own_performance_beside(peer, health.on_duty);
+    keys_ = {};
+    if (peer) {
+        peer_duty_keys_ = report ? report->duty_keys : std::nullopt;
+        keys_ = count_keys(ours.progress, health);
+        ours.progress.signable_keys = keys_.here;
+        peer->progress.signable_keys = keys_.there;
+    }
+    compare(ours, peer, now);
+    comparison_.peer.outdated = health.configuration.fee_recipients != configuration_.fee_recipients &&
+                                has_outdated_settings(health.checks, checks_.all());
+}
+
+PollerState PairObserver::poller_state() const {
+    PollerState state;
+    state.performance = own_performance();
+    state.performance.progress.signable_keys = keys_.here;
+    state.peer_signable_keys = keys_.there;
+    state.peer_outdated = comparison_.peer.outdated;
+    return state;
+}
+
+void PairObserver::on_request(const PollerState& poller, SteadyTime now) {
+    const std::optional<Performance> peer = poller.performance;
+    Performance ours = own_performance_beside(peer, poller.on_duty);
+    ours.progress.signable_keys = poller.peer_signable_keys;
+    compare(ours, peer, now);
+    comparison_.ours.outdated = poller.peer_outdated;
+}
+
+// Heartbeats carry the head only, so the two instances count as equal in all else.
+std::optional<Performance> PairObserver::peer_by_heartbeats(const Performance& ours) {
+    const std::optional<Sight> seen = duty_.glance();
+    if (!seen || !seen->other_head) return std::nullopt;
+    const std::vector<validator::RecentHead>& here = ours.progress.heads;
+    const validator::RecentHead head{seen->other_head->slot, seen->other_head->root, seen->other_head->own};
+    // A node that catches up imports blocks between two heartbeats. Our head among them must not look like another branch.
+    // If it skipped only the slot of our head, that is far more likely an orphaned block.
+    const Slot previous = peer_heads_.empty() ? head.slot : peer_heads_.front().slot;
+    if (!here.empty() && previous < here.front().slot && here.front().slot < head.slot && head.slot - previous > 2)
+        peer_heads_.clear();
+    std::erase_if(peer_heads_, [&head](const validator::RecentHead& known) { return known.root == head.root; });
+    peer_heads_.insert(peer_heads_.begin(), head);
+    if (peer_heads_.size() > kPeerHeadsMax) peer_heads_.pop_back();
+    return Performance{
+        seen->other_performs || seen->other_ready, {}, ours.impaired, false, {peer_heads_, ours.progress.signable_keys}};
+}
+
+void PairObserver::on_silence(SteadyTime now) {
+    const Performance ours = own_performance();
+    const std::optional<Performance> peer = peer_by_heartbeats(ours);
+    keys_ = {};
+    comparer_.restart_lateness();
+    compare(ours, peer, now);
+    comparison_.by_heartbeats = peer && peer->able;
+}
+
+void PairObserver::compare(const Performance& ours, const std::optional<Performance>& peer, SteadyTime now) {
+    compared_ = peer.has_value();
+    if (peer) peer_heads_ = peer->progress.heads;
+    comparison_ = comparer_.compare(ours, peer, duty_.slot_duration(), duty_.slots_per_epoch(), now);
+    comparison_.both_stuck = has_failing_check(checks_.all(), Check::kChainHead) && !comparison_.ours.behind;
+}
+
+}  // namespace holdfast::healthcheck

@@ -1,0 +1,62 @@
+#include "healthcheck/pair/report.hpp"
+
+#include <algorithm>
+
+#include "healthcheck/document_forms.hpp"
+#include "shared/base/json_fields.hpp"
+
+namespace holdfast::healthcheck {
+
+namespace {
+
+constexpr std::size_t kReportTextMax = 300;
+constexpr json::Rules kReportRules{"the other instance's report", json::Strictness::kExtensible, true};
+constexpr json::Format<Reason> kReasonJson{[](JsonReader& reader) { return parse_reason(reader.string()); },
+                                           [](JsonWriter& out, const Reason& reason) { out.value(to_string(reason)); }};
+
+void key_counts_fields(json::Fields& fields, validator::KeyCounts& keys) {
+    fields.required("loaded", keys.loaded, json::kCount);
+    fields.required("signable", keys.signable, json::kCount);
+}
+constexpr json::Object kKeyCountsJson{key_counts_fields, kReportRules};
+
+void poller_fields(json::Fields& fields, PollerState& state) {
+    fields.required("on_duty", state.on_duty);
+    fields.required("ready", state.ready);
+    fields.required("draining", state.draining);
+    fields.required("summary", state.summary);
+    fields.required("valid_ms", state.valid_ms, json::kCount);
+    fields.required("performance", state.performance, json::Format<Performance>{read_performance, write_performance});
+    fields.required("peer_signable_keys", state.peer_signable_keys, json::kCount);
+    fields.omit_empty("peer_outdated", state.peer_outdated);
+}
+constexpr json::Object kPollerJson{poller_fields, kReportRules};
+
+void pair_report_fields(json::Fields& fields, PairReport& report) {
+    fields.required("reason", report.reason, kReasonJson);
+    fields.omit_empty("branch_chosen", report.branch_chosen);
+    fields.omit_empty("duty_keys", report.duty_keys, kKeyCountsJson);
+    fields.omit_empty("poller", report.poller, kPollerJson);
+}
+constexpr json::Object kPairReportJson{pair_report_fields, kReportRules};
+
+void fit_into_header(std::string& text) {
+    if (text.size() > kReportTextMax) text.replace(kReportTextMax - 3, std::string::npos, "...");
+    const auto is_unprintable = [](char c) { return c < ' ' || c > '~'; };
+    std::ranges::replace_if(text, is_unprintable, '?');
+}
+
+}  // namespace
+
+std::string render(PairReport report) {
+    if (report.poller) {
+        fit_into_header(report.poller->summary);
+        fit_into_header(report.poller->performance.losing_duties);
+        fit_into_header(report.poller->performance.impaired);
+    }
+    return kPairReportJson.render(report);
+}
+
+Result<PairReport> parse_pair_report(std::string_view json) { return kPairReportJson.parse(json); }
+
+}  // namespace holdfast::healthcheck

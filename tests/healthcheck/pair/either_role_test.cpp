@@ -1,0 +1,285 @@
+// The rules give the same result whichever instance is on duty, and whether or not the primary takes the secondary's reports.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <tuple>
+
+#include "tests/healthcheck/pair/simulated_pair.hpp"
+
+namespace holdfast::healthcheck {
+namespace {
+
+using namespace std::chrono_literals;
+using testing::HasSubstr;
+
+class RunningPair : public testing::Test, protected SimulatedPair {
+protected:
+    RunningPair() {
+        first.start();
+        second.start();
+        pass_slots(4);
+        moves = 0;
+    }
+
+    Result<void> request_duty(Instance& target) {
+        return &target == &first ? second.coordinator->command(Command::kFailback, now)
+                                 : first.coordinator->command(Command::kFailover, now);
+    }
+    Result<void> force_duty(Instance& target) {
+        return target.coordinator->command(&target == &first ? Command::kForceFailback : Command::kForceFailover, now);
+    }
+    void lose_duties_at_the_primary() {
+        first.loses_on_duty = true;
+        pass_slots(1);
+        ASSERT_TRUE(second.on_duty());
+        first.loses_on_duty = false;
+    }
+};
+
+// Whether the secondary is on duty, and whether the primary accepts reports.
+class EitherRole : public RunningPair, public testing::WithParamInterface<std::tuple<bool, bool>> {
+protected:
+    void SetUp() override {
+        accepts_reports = std::get<1>(GetParam());
+        if (&active == &second) {
+            ASSERT_TRUE(request_duty(second));
+        }
+        pass_slots(2);
+        ASSERT_TRUE(active.on_duty());
+        moves = 0;
+    }
+
+    // 20 if duty stays.
+    int slots_until_move() {
+        int slots = 0;
+        for (; slots < 20 && !standby.on_duty(); ++slots) pass_slots(1);
+        return slots;
+    }
+
+    Instance& active{std::get<0>(GetParam()) ? second : first};
+    Instance& standby{std::get<0>(GetParam()) ? first : second};
+};
+
+TEST_P(EitherRole, StuckNodeLosesDutyAtTheThirdBlock) {
+    active.block_every = 0;
+    EXPECT_EQ(slots_until_move(), 3);
+    pass_slots(40);
+    EXPECT_EQ(moves, 1);
+    EXPECT_FALSE(request_duty(active));
+}
+
+TEST_P(EitherRole, NodeOnAnOrphanLosesDutyAtTheFourthBlock) {
+    active.branch = 1;
+    active.block_every = 0;
+    active.import_block(++slot);
+    EXPECT_EQ(slots_until_move(), 4);
+    pass_slots(80);
+    EXPECT_EQ(moves, 1);
+}
+
+TEST_P(EitherRole, NodeOnAnOrphanLosesDutyWithoutTheLink) {
+    linked = false;
+    active.branch = 1;
+    active.block_every = 0;
+    active.import_block(++slot);
+    EXPECT_EQ(slots_until_move(), 4);
+}
+
+TEST_P(EitherRole, DutyDoesNotReturnToABranchWithFewerBlocks) {
+    active.branch = 1;
+    active.block_every = 4;
+    EXPECT_LE(slots_until_move(), 5);
+    pass_slots(80);
+    EXPECT_EQ(moves, 1);
+}
+
+TEST_P(EitherRole, OwnProposalsDoNotCountForABranch) {
+    active.branch = 1;
+    pass_slots(1);
+    active.block_every = 0;
+    for (int i = 0; i < 3; ++i) {
+        active.import_block(++slot, true);
+        pass_slots(1);
+    }
+    EXPECT_TRUE(standby.on_duty());
+}
+
+TEST_P(EitherRole, BranchesThatLeadInTurnMoveDutyWithBackoff) {
+    active.branch = 1;
+    active.state.included = standby.state.included = true;
+    pass_slots(1);
+    for (int turn = 0; turn < 5; ++turn) {
+        active.block_every = turn % 2 == 0 ? 0 : 1;
+        standby.block_every = 1 - active.block_every;
+        pass_slots(12);
+    }
+    EXPECT_EQ(moves, 2);
+}
+
+TEST_P(EitherRole, InabilityMovesDutyAtOnceInASplit) {
+    standby.branch = 1;
+    standby.block_every = 4;
+    pass_slots(8);
+    ASSERT_EQ(moves, 0);
+    active.failing = {Check::kBeaconNodes};
+    EXPECT_EQ(slots_until_move(), 1);
+}
+
+TEST_P(EitherRole, LossOnAnotherBranchStartsNoTry) {
+    standby.branch = 1;
+    pass_slots(1);
+    active.loses_on_duty = true;
+    pass_slots(10);
+    EXPECT_EQ(moves, 0);
+}
+
+TEST_P(EitherRole, ForcedBranchKeepsDutyUntilTheBranchesJoin) {
+    standby.branch = 1;
+    standby.block_every = 4;
+    pass_slots(8);
+    EXPECT_FALSE(request_duty(standby));
+    ASSERT_TRUE(force_duty(standby));
+    pass_slots(20);
+    active.start();
+    pass_slots(20);
+    EXPECT_EQ(moves, 1);
+    standby.branch = 0;
+    standby.block_every = 1;
+    pass_slots(1);
+    standby.block_every = 0;
+    pass_slots(3);
+    EXPECT_TRUE(active.on_duty());
+}
+
+TEST_P(EitherRole, LateNodeLosesDutyAtTheThirdBlock) {
+    active.late = true;
+    EXPECT_EQ(slots_until_move(), 3);
+}
+
+TEST_P(EitherRole, BlocksThatAreLateEverywhereMoveNothing) {
+    active.late = standby.late = true;
+    pass_slots(5);
+    linked = false;
+    pass_slots(5);
+    linked = true;
+    pass_slots(2);
+    // A process that starts, or gets no events, does not know when blocks arrived.
+    standby.coordinator.reset();
+    pass_slots(1);
+    for (validator::RecentHead& head : standby.state.heads) head.late = false;
+    standby.start();
+    pass_slots(5);
+    standby.failing = {Check::kHeadEvents};
+    standby.late = false;
+    pass_slots(5);
+    standby.failing.clear();
+    standby.late = true;
+    pass_slots(5);
+    EXPECT_EQ(moves, 0);
+}
+
+TEST_P(EitherRole, ImpairedInstanceLosesDutyUnlessTheOperatorAcceptsIt) {
+    active.failing = {Check::kHeadEvents};
+    EXPECT_EQ(slots_until_move(), 11);
+    pass_slots(1);
+    ASSERT_TRUE(request_duty(active));
+    pass_slots(20);
+    EXPECT_EQ(moves, 2);
+}
+
+TEST_P(EitherRole, EachGetsOneTryBeforeTheBackoff) {
+    active.loses_on_duty = standby.loses_on_duty = true;
+    pass_slots(20);
+    EXPECT_EQ(moves, 2);
+}
+
+TEST_P(EitherRole, OnlyKeysWithDutiesAreCompared) {
+    active.state.duty_keys = standby.state.duty_keys = validator::KeyCounts{2, 2, 0};
+    active.state.signable_keys = 3;
+    pass_slots(4);
+    EXPECT_EQ(moves, 0);
+    active.state.duty_keys->signable = 1;
+    EXPECT_EQ(slots_until_move(), 2);
+}
+
+TEST_P(EitherRole, DisputeMovesNothing) {
+    standby.failing = {Check::kCheckpoints};
+    active.block_every = 0;
+    pass_slots(10);
+    EXPECT_EQ(moves, 0);
+}
+
+TEST_P(EitherRole, ShutdownHandsOverDuringAPauseWithoutTheLink) {
+    ASSERT_TRUE(first.coordinator->command(Command::kPause, now));
+    pass_slots(1);
+    linked = false;
+    pass_slots(1);
+    active.coordinator->request_stop(now);
+    pass(3s);
+    EXPECT_TRUE(standby.on_duty());
+    EXPECT_TRUE(active.role->may_stop());
+}
+
+INSTANTIATE_TEST_SUITE_P(Pair, EitherRole, testing::Combine(testing::Bool(), testing::Bool()));
+
+TEST_F(RunningPair, HandoverCarriesItsReason) {
+    ASSERT_TRUE(request_duty(second));
+    pass_slots(1);
+    second.coordinator->request_stop(now);
+    pass(3s);
+    ASSERT_TRUE(first.on_duty());
+    EXPECT_THAT(first.coordinator->changes().front().change.why, HasSubstr("it has handed over duty: stopping"));
+}
+
+TEST_F(RunningPair, AfterATryFailbackWaitsForADay) {
+    const SteadyTime begun = now.steady;
+    lose_duties_at_the_primary();
+    pass_slots(40);
+    EXPECT_EQ(moves, 1);
+    ASSERT_TRUE(second.role->failback_at());
+    EXPECT_EQ(std::chrono::round<std::chrono::minutes>(*second.role->failback_at() - begun), 24h);
+}
+
+TEST_F(RunningPair, AfterATryARestartOfThePrimaryAllowsFailback) {
+    lose_duties_at_the_primary();
+    first.start();
+    pass_slots(27);
+    EXPECT_TRUE(first.on_duty());
+}
+
+TEST_F(RunningPair, AfterATryTheReturnOfThePrimarysNodeAllowsFailback) {
+    lose_duties_at_the_primary();
+    first.failing = {Check::kBeaconNodes};
+    pass_slots(1);
+    first.failing.clear();
+    pass_slots(27);
+    EXPECT_TRUE(first.on_duty());
+}
+
+TEST_F(RunningPair, AfterATryResumeAllowsFailback) {
+    lose_duties_at_the_primary();
+    ASSERT_TRUE(first.coordinator->command(Command::kResume, now));
+    pass_slots(27);
+    EXPECT_TRUE(first.on_duty());
+}
+
+TEST_F(RunningPair, AfterATryALostLinkIsNoRepair) {
+    lose_duties_at_the_primary();
+    linked = false;
+    pass_slots(2);
+    linked = true;
+    pass_slots(30);
+    EXPECT_EQ(moves, 1);
+}
+
+TEST_F(RunningPair, CorrectedClockAllowsFailback) {
+    first.failing = {Check::kClock};
+    pass_slots(30);
+    ASSERT_EQ(moves, 1);
+    first.failing.clear();
+    pass_slots(27);
+    EXPECT_TRUE(first.on_duty());
+}
+
+}  // namespace
+}  // namespace holdfast::healthcheck
