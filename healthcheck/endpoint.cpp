@@ -142,16 +142,31 @@ HttpResponse exchange_evidence(const EndpointSources& sources, const ServerReque
     return net::make_error(response.error().code == ErrorCode::kUnavailable ? 503 : 400, response.error().message);
 }
 
+HttpResponse command_response(const Result<std::string>& done) {
+    if (!done) return net::make_error(status_of(done.error().code), done.error().message);
+    JsonWriter text;
+    text.object([&] { text.member("message", done.value()); });
+    return json_response(200, text.take_line());
+}
+
 Task<HttpResponse> command(const EndpointSources& sources, const ServerRequest& request) {
     if (auto refused = refuse_command(request)) co_return std::move(*refused);
     const Result<CommandText> wanted = parse_command(request.message.body);
     if (!wanted) co_return net::make_error(400, wanted.error().message);
     CommandRequest asked{wanted.value().command, asker(sources, request), wanted.value().limit, wanted.value().version};
     const Result<std::string> done = co_await sources.command(std::move(asked));
-    if (!done) co_return net::make_error(status_of(done.error().code), done.error().message);
-    JsonWriter text;
-    text.object([&] { text.member("message", done.value()); });
-    co_return json_response(200, text.take_line());
+    co_return command_response(done);
+}
+
+Task<HttpResponse> accept_branch(const EndpointSources& sources, const ServerRequest& request) {
+    if (auto refused = refuse_command(request)) co_return std::move(*refused);
+    JsonReader body{request.message.body};
+    body.object([&body](std::string_view) { body.fail("unknown field"); });
+    body.end();
+    if (!body.result()) co_return net::make_error(400, request.path + " expects the body {}");
+    std::string by = asker(sources, request);
+    const Result<std::string> done = co_await sources.accept_branch(std::move(by));
+    co_return command_response(done);
 }
 
 net::Reply drill(const std::shared_ptr<const EndpointSources>& sources, const ServerRequest& request) {
@@ -230,6 +245,7 @@ std::string what_there_is(const EndpointSources& sources) {
     if (sources.excluded_keys) all += ", /v1/excluded-keys";
     if (sources.exchange_evidence) all += ", /v1/evidence";
     if (sources.command) all += ", /v1/commands";
+    if (sources.accept_branch) all += ", /v1/accept-branch";
     if (sources.change_nodes) all += ", /v1/beacon-nodes";
     if (sources.drill) all += ", /v1/drill";
     return all;
@@ -277,6 +293,10 @@ Task<net::Reply> find_answer(std::shared_ptr<const EndpointSources> sources, std
     if (auto refused = refuse_caller(*sources, request)) co_return std::move(*refused);
     if (request.path == "/v1/commands" && sources->command) {
         HttpResponse done = co_await command(*sources, request);
+        co_return std::move(done);
+    }
+    if (request.path == kAcceptBranchPath && sources->accept_branch) {
+        HttpResponse done = co_await accept_branch(*sources, request);
         co_return std::move(done);
     }
     if (request.path == "/v1/beacon-nodes" && sources->change_nodes) {

@@ -66,6 +66,8 @@ struct EndpointSources {
     std::function<std::string()> excluded_keys{};
     // Takes the body of POST /v1/excluded-keys. Empty where commands are not accepted.
     std::function<Task<Result<void>>(std::string)> take_excluded_keys{};
+    // Takes the caller of POST /v1/accept-branch, and returns a message. Empty where commands are not accepted.
+    std::function<Task<Result<std::string>>(std::string)> accept_branch{};
     // Takes the body of POST /v1/beacon-nodes, and returns that of the response. Empty where commands are not accepted.
     std::function<Task<Result<std::string>>(std::string)> change_nodes{};
     // The same for POST /v1/evidence.
@@ -79,6 +81,7 @@ struct EndpointSources {
 
 inline constexpr std::string_view kExcludedKeysPath = "/v1/excluded-keys";
 inline constexpr std::size_t kExcludedKeysBytesMax = 16U << 20U;
+inline constexpr std::string_view kAcceptBranchPath = "/v1/accept-branch";
 inline constexpr std::string_view kEvidencePath = "/v1/evidence";
 inline constexpr std::size_t kEvidenceBytesMax = 16U << 20U;
 

@@ -116,6 +116,11 @@ void consider_other_instance(RestartAdvice& advice, Redundancy other) {
                       "the other instance reaches no spare protector; restarting only this instance: " + advice.sentence;
 }
 
+void consider_hold(RestartAdvice& advice) {
+    advice.safe_now = false;
+    advice.sentence = std::string{kRestartUnsafe} + "the instances cannot replace each other during a chain split";
+}
+
 void note_never_attested(RestartAdvice& advice, std::size_t count) {
     if (count == 0) return;
     advice.sentence += "; " + count_text(count, "validator has", "validators have") +

@@ -47,6 +47,9 @@ void mind_protectors(RestartAdvice& advice, const std::vector<protection::Member
 // The other instance may depend on this machine's protector.
 void consider_other_instance(RestartAdvice& advice, Redundancy other);
 
+// Either instance holds in a chain split, so the two cannot replace each other.
+void consider_hold(RestartAdvice& advice);
+
 // Adds to the message that `count` validators would repeat the doppelganger wait. The verdict does not change.
 void note_never_attested(RestartAdvice& advice, std::size_t count);
 

@@ -42,6 +42,7 @@ Task<void> Listeners::close(SteadyTime deadline) {
 
 net::HttpHandler Listeners::plain() const {
     healthcheck::EndpointSources sources = sources_.sources;
+    sources.accept_branch = {};
     sources.command = {};
     sources.change_nodes = {};
     sources.drill = {};

@@ -49,6 +49,7 @@
 #include "shared/validator/cluster_chain.hpp"
 #include "shared/validator/engine_metrics.hpp"
 #include "shared/validator/metrics/validator_metrics.hpp"
+#include "shared/validator/split/split_watch.hpp"
 
 namespace holdfast::instance {
 
@@ -158,6 +159,7 @@ private:
     Task<void> close();
     Task<Result<std::string>> command(healthcheck::CommandRequest request);
     Task<Result<std::string>> change_nodes(std::string body);
+    Task<Result<std::string>> accept_branch(std::string by);
     Task<net::HttpResponse> report_earnings(net::ServerRequest request);
     [[nodiscard]] std::string refuse_drill() const;
     Task<net::Reply> manage_keys(net::ServerRequest request, bool local);
@@ -267,6 +269,7 @@ Result<void> Program::Impl::listen() {
     }
     all.sources.command = [this](healthcheck::CommandRequest request) { return command(std::move(request)); };
     all.sources.change_nodes = [this](std::string body) { return change_nodes(std::move(body)); };
+    all.sources.accept_branch = [this](std::string by) { return accept_branch(std::move(by)); };
     all.sources.drill = [this](std::uint64_t slots, net::StreamWriter& writer) { return running_->drill(slots, writer); };
     if (settings_.ready_without_keys && !settings_.keymanager_listen.empty()) {
         all.sources.awaits_keys = [this] { return running_ && !stopping_ && signer_->guarded().key_count() == 0; };
@@ -358,6 +361,7 @@ Task<Result<void>> Program::Impl::check() {
     std::vector<PublicKey> keys = signer_->validator_keys();
     const bool ok = co_await run_check(executor_, clock_, *nodes_, std::move(maker), keys, wishes, limits, peer, out);
     if (const std::string unpaid = find_unpaid(settings_, registry_, keys); !unpaid.empty()) out.warn(unpaid);
+    if (const std::string risk = find_split_risk(settings_); !risk.empty()) out.warn(risk);
     const RemoteSigners all_signers = signers();
     const bool signers_ok = co_await print_signers(all_signers, out);
     bool vault_ok = true;
@@ -539,6 +543,13 @@ Task<Result<std::string>> Program::Impl::command(healthcheck::CommandRequest req
 Task<Result<std::string>> Program::Impl::change_nodes(std::string body) {
     if (!running_ || stopping_) co_return failure(ErrorCode::kUnavailable, stopping_ ? "stopping" : "starting: " + step_);
     co_return co_await configured_nodes_.change(std::move(body));
+}
+
+Task<Result<std::string>> Program::Impl::accept_branch(std::string by) {
+    if (!running_) co_return failure(ErrorCode::kUnavailable, "starting: " + step_);
+    if (engine_->split() == nullptr)
+        co_return failure(ErrorCode::kRefused, "there are no holds in shared mode or for distributed validators");
+    co_return co_await engine_->split()->accept_branch(std::move(by));
 }
 
 Task<net::HttpResponse> Program::Impl::report_earnings(net::ServerRequest request) {

@@ -69,7 +69,9 @@ Service::Answer Service::beat(Question& question) {
     if (head) parts_.membership.on_chain_head(head->slot, head->own);
     if (const auto others = net::find_header(question.request.message.headers, protection::kSeenOthersHeader))
         parts_.membership.on_relayed(protection::parse_positions(*others));
-    heartbeats_.on_beat({name, request.head.generation, request.on_duty, request.well, head}, now, question.request.peer,
+    const protection::SplitNote split{protection::SplitNote::clean(question.request.parameter("hold").value_or("")),
+                                      protection::SplitNote::clean(question.request.parameter("nodes").value_or(""))};
+    heartbeats_.on_beat({name, request.head.generation, request.on_duty, request.well, head, split}, now, question.request.peer,
                         request.head.request_id);
     co_return json_response(render(protection::HeartbeatAnswer{answer_head(request.head.request_id), heartbeats_.heard(now)}));
 }

@@ -92,7 +92,11 @@ Result<std::string> InstanceClient::call(const std::string& method, const std::s
 }
 
 Result<std::string> InstanceClient::command(const healthcheck::CommandText& command, Duration limit) {
-    auto answer = call("POST", "/v1/commands", healthcheck::render_command(command), limit);
+    return command_at("/v1/commands", healthcheck::render_command(command), limit);
+}
+
+Result<std::string> InstanceClient::command_at(const std::string& path, std::string request, Duration limit) {
+    auto answer = call("POST", path, std::move(request), limit);
     if (!answer && answer.error().code == ErrorCode::kNotFound) {
         return failure(ErrorCode::kRefused,
                        name() + " does not accept commands; use the instance's --control-listen address or --socket");

@@ -29,6 +29,7 @@ public:
     Result<std::string> call(const std::string& method, const std::string& path, std::string body, Duration limit);
     // The instance's sentence about a command.
     Result<std::string> command(const healthcheck::CommandText& command, Duration limit);
+    Result<std::string> command_at(const std::string& path, std::string request, Duration limit);
     // GET /healthz, whether healthy or not.
     Result<healthcheck::HealthDocument> health(Duration limit);
     // Each line of an endless answer, until its end or `on_line` returns false.

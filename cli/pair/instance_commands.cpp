@@ -5,6 +5,7 @@
 
 #include "cli/pair/instance_client.hpp"
 #include "cli/pair/status_text.hpp"
+#include "healthcheck/endpoint.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/program.hpp"
@@ -168,6 +169,15 @@ int run_handover(const Typed& typed, const Words& words) {
     return wait_for(client, story, before.value(), before.value().role == typed.to_role, wait);
 }
 
+int print_response(const char* program, bool json, const Result<std::string>& said) {
+    if (!said) return fail_with(program, json, said.error().message);
+    if (json) return print_outcome(true, said.value());
+    Screen screen;
+    screen.line(said.value());
+    std::fputs(screen.text(false).c_str(), stdout);
+    return kExitDone;
+}
+
 int run_switch(const char* program, const char* summary, healthcheck::Command command, const Words& words) {
     InstanceOptions options;
     const bool pause = command == healthcheck::Command::kPause;
@@ -187,12 +197,7 @@ int run_switch(const char* program, const char* summary, healthcheck::Command co
     if (const auto code = read_instance_words(set, program, words, options, addresses)) return *code;
     InstanceClient client{addresses.front()};
     const auto said = client.command({command, limit > Duration{} ? std::optional{limit} : std::nullopt}, kAskLimit);
-    if (!said) return fail_with(program, json, said.error().message);
-    if (json) return print_outcome(true, said.value());
-    Screen screen;
-    screen.line(said.value());
-    std::fputs(screen.text(false).c_str(), stdout);
-    return kExitDone;
+    return print_response(program, json, said);
 }
 
 }  // namespace
@@ -204,6 +209,7 @@ std::vector<Command> instance_commands() {
             {"failback", "hand duty back to the primary", run_failback},
             {"pause", "suspend automatic failover and failback", run_pause},
             {"resume", "re-enable automatic failover and failback", run_resume},
+            {"accept-branch", "end an instance's hold in a chain split, if its branch is the valid one", run_accept_branch},
             {"drill", "rehearse duties on the secondary without signing, and compare with the primary", run_drill},
             {"report", "show the validators' earnings, compared with the network average", run_report}};
 }
@@ -238,6 +244,23 @@ int run_pause(const Words& words) {
 
 int run_resume(const Words& words) {
     return run_switch("holdfast resume", "re-enable automatic failover and failback", healthcheck::Command::kResume, words);
+}
+
+int run_accept_branch(const Words& words) {
+    constexpr const char* kName = "holdfast accept-branch";
+    InstanceOptions options;
+    bool json = false;
+    OptionSet set{
+        kName, "end an instance's hold in a chain split, if its branch is the valid one",
+        "Validators that attest on an invalid branch can be locked out of the valid one, and lose most of their\n"
+        "stake. Read `holdfast status` first. The command applies to one instance, until both share a newer block.\n\n"
+        "Example:\n  holdfast accept-branch\n\nExit codes: 0 done, 1 no hold or failed, 2 usage error.\n"};
+    options.declare(set);
+    declare_json(set, json);
+    std::vector<InstanceAddress> addresses;
+    if (const auto code = read_instance_words(set, kName, words, options, addresses)) return *code;
+    InstanceClient client{addresses.front()};
+    return print_response(kName, json, client.command_at(std::string{healthcheck::kAcceptBranchPath}, "{}", kAskLimit));
 }
 
 }  // namespace holdfast::cli

@@ -13,6 +13,7 @@ int run_failover(const Words& words);
 int run_failback(const Words& words);
 int run_pause(const Words& words);
 int run_resume(const Words& words);
+int run_accept_branch(const Words& words);
 int run_drill(const Words& words);
 int run_report(const Words& words);
 int run_validators(const Words& words);

@@ -151,7 +151,8 @@ std::string describe_pair(const SetupPairOptions& options, const SetupInputs& in
         deployment.instances.push_back(
             {deployment.protector_hosts[i], nodes, nodes.size() > 1 ? inputs.threshold : 0, inputs.signers.urls});
     }
-    return "Fault tolerance: " + describe_single_failures(deployment) + ".\n";
+    return "Fault tolerance: " + describe_single_failures(deployment) + ".\nClient bugs: " + describe_client_bugs(deployment) +
+           ".\n";
 }
 
 // A digest of each input, by the name of its option. Some of the inputs are secret.

@@ -40,6 +40,7 @@ public:
     std::vector<Problem> find() {
         add_override_problems();
         add_check_problems();
+        add_other_hold();
         add_peer_problems();
         add_protector_problems();
         add_node_problems();
@@ -48,6 +49,7 @@ public:
         add_certificate_problems();
         std::stable_partition(problems_.begin(), problems_.end(), std::not_fn(&Problem::planned));
         std::stable_partition(problems_.begin(), problems_.end(), std::mem_fn(&Problem::urgent));
+        std::ranges::stable_partition(problems_, [](const Problem& problem) { return concerns(problem, Check::kChainSplit); });
         return std::move(problems_);
     }
 
@@ -87,6 +89,13 @@ private:
         add({false, "Not ready for duty", health.why_not_ready, {}, {}, "not_ready"});
     }
 
+    void add_other_hold() {
+        std::string detail = other_hold_of(status_);
+        if (detail.empty()) return;
+        const health::CheckRow& row = health::row_of(Check::kChainSplit);
+        add({true, std::string{row.what}, std::move(detail), std::string{row.advice}, {}, std::string{row.name}, true});
+    }
+
     // A secondary handles an unresponsive primary itself, but the operator should see why it has not taken over.
     void add_unresponsive_primary() {
         if (!status_.other || status_.other->answers || !status_.peer || status_.health.state == "starting") return;
@@ -114,6 +123,7 @@ private:
         if (!primary.on_duty) return;
         for (Problem& problem : find_check_problems(primary)) {
             if (concerns(problem, Check::kStandby)) continue;  // it concerns this instance
+            if (concerns(problem, Check::kChainSplit)) continue;
             const CheckState& check = *std::ranges::find(primary.checks, problem.id, &CheckState::name);
             add({!check.remedy.empty(), "At the primary: " + problem.what, problem.detail,
                  "On the primary's machine: " + problem.advice, clock(check.since), "primary/" + problem.id, true,
@@ -316,6 +326,17 @@ std::vector<Problem> find_check_problems(const HealthDocument& health) {
         problem.advice = "No action needed.";
     }
     return problems;
+}
+
+std::string other_hold_of(const StatusDocument& status) {
+    // Protectors of 0.3.0 and earlier do not relay a hold, but the secondary also sees the primary's checks.
+    const bool polled = status.peer && status.peer->health && status.peer->last_poll.outcome == Poll::Outcome::kAnswered;
+    const CheckState* check = polled ? find_failing(status.peer->health->checks, Check::kChainSplit) : nullptr;
+    return status.other_hold.empty() && check != nullptr ? check->detail : status.other_hold;
+}
+
+bool has_hold(const StatusDocument& status) {
+    return fails(status.health, Check::kChainSplit) || !other_hold_of(status).empty();
 }
 
 std::vector<Problem> find_problems(const StatusDocument& status) {

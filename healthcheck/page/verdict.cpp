@@ -4,11 +4,14 @@
 #include <string>
 #include <utility>
 
+#include "healthcheck/page/problems.hpp"
 #include "shared/base/time_text.hpp"
 
 namespace holdfast::healthcheck {
 
 namespace {
+
+constexpr const char* kHeldLine = "HELD: a chain split stops attestations with a new source at ";
 
 struct VerdictLine {
     bool good{false};
@@ -35,6 +38,7 @@ std::string check_summary(const CheckState& check) {
 
 VerdictLine own_signing_line(const HealthDocument& health, std::size_t signers, std::size_t held_back) {
     const Performance performance = health.performance.value_or(Performance{});
+    if (find_failing(health.checks, Check::kChainSplit) != nullptr) return {false, kHeldLine + health.instance};
     // Only a check that reports a stop has a remedy.
     const auto stop =
         std::ranges::find_if(health.checks, [](const CheckState& check) { return !check.ok && !check.remedy.empty(); });
@@ -67,6 +71,7 @@ VerdictLine signing_line(const StatusDocument& status) {
         const auto lacks_quorum = [](const CheckState& check) { return !check.ok && check.is(Check::kProtectors); };
         if (std::ranges::any_of(status.health.checks, lacks_quorum))
             return {false, "NOT CONFIRMED: " + status.other->instance + " is on duty, but this instance sees no quorum"};
+        if (!other_hold_of(status).empty()) return {false, kHeldLine + status.other->instance};
         if (status.other->ready) return {true, "yes, by " + status.other->instance + ", which reports that it is healthy"};
         return {false, "NOT CONFIRMED: " + status.other->instance + " is on duty, but not healthy"};
     }
@@ -94,6 +99,7 @@ std::string redundancy_problem(Redundancy redundancy, const std::string& instanc
 }
 
 VerdictLine failover_line(const StatusDocument& status) {
+    if (has_hold(status)) return {false, "NOT READY: " + std::string{health::row_of(Check::kChainSplit).what}};
     const HealthDocument& health = status.health;
     const bool standby_fails =
         std::ranges::any_of(health.checks, [](const auto& check) { return check.is(Check::kStandby) && !check.ok; });
@@ -133,6 +139,8 @@ VerdictLine failover_line(const StatusDocument& status) {
 std::string action_line(const StatusDocument& status) {
     const auto first = std::ranges::find(status.problems, false, &page::Problem::planned);
     if (first == status.problems.end()) return {};
+    // The advice needs the names of the instances and their nodes.
+    if (first->id == health::row_of(Check::kChainSplit).name) return first->what + ": " + first->detail + ". " + first->advice;
     return first->what + ". " + (first->advice.empty() ? first->detail : first->advice);
 }
 

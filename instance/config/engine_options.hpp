@@ -1,6 +1,7 @@
 // The engine's options, from an instance's settings.
 #pragma once
 
+#include "healthcheck/sight.hpp"
 #include "instance/config/settings.hpp"
 #include "shared/base/worker_pool.hpp"
 #include "shared/validator/engine.hpp"
@@ -22,6 +23,10 @@ namespace holdfast::instance {
     options.safety.doppelganger.check_gaps = settings.doppelganger_checks_gaps;
     options.safety.slashing.on_slashing = settings.on_slashing;
     options.safety.has_peer = !settings.primary_url.empty() || !settings.control_listen.empty();
+    if (settings.watches_for_splits()) {
+        options.split = {settings.chain_split_hold && settings.instance != healthcheck::kTemporaryStandby,
+                         healthcheck::kTemporaryStandby};
+    }
     return options;
 }
 

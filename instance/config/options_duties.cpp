@@ -72,6 +72,10 @@ void add_duties(OptionSet& options, Settings& settings) {
                     .help = "check or wait: after more than two epochs without signing, check the recent blocks for another "
                             "client, or wait two more epochs"},
                    settings.doppelganger_checks_gaps, {{"check", true}, {"wait", false}});
+    options.choice({.name = "chain-split-hold",
+                    .help = "on or off: in a pair, sign no new source checkpoint if the chain lost stake where the other "
+                            "instance stopped following it"},
+                   settings.chain_split_hold, {{"on", true}, {"off", false}});
     options.toggle({.name = "require-history",
                     .help = "refuse to start if the slashing-protection data of an active validator is missing or outdated"},
                    settings.require_history);

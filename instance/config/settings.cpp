@@ -407,6 +407,16 @@ std::vector<std::string> find_risks(const Settings& settings) {
     return risks;
 }
 
+std::string find_split_risk(const Settings& settings) {
+    using healthcheck::ExpectSecondary;
+    const bool in_pair = settings.part == Part::kSecondary || settings.expect_secondary == ExpectSecondary::kYes ||
+                         (settings.expect_secondary == ExpectSecondary::kAuto && !settings.control_listen.empty());
+    if (!in_pair || !settings.watches_for_splits()) return {};
+    if (!settings.chain_split_hold)
+        return "chain-split-hold is off, so this instance attests on a branch that the other one's beacon nodes reject";
+    return settings.data_dir.empty() ? "without data-dir, a restart during a chain split can end this instance's hold" : "";
+}
+
 std::string find_unpaid(const Settings& settings, const duties::ValidatorRegistry& registry,
                         const std::vector<PublicKey>& keys) {
     if (settings.in_shares()) return {};  // the cluster's lock says it

@@ -134,6 +134,7 @@ struct Settings : BeaconNodeSettings, KeySourceSettings, ListenerSettings, Block
 
     bool doppelganger_detection{true};
     bool doppelganger_checks_gaps{true};
+    bool chain_split_hold{true};
     bool distributed{false};   // behind a middleware of distributed validators, with shares of keys
     std::string cluster_node;  // folder of the node that this is, in a cluster with shares of keys; empty: keys are whole
     std::string
@@ -158,6 +159,10 @@ struct Settings : BeaconNodeSettings, KeySourceSettings, ListenerSettings, Block
     // A distributed validator is alive on the chain while we sign nothing: the other nodes of its cluster see to that.
     [[nodiscard]] bool watches_for_doppelgangers() const { return doppelganger_detection && !in_shares(); }
     [[nodiscard]] bool in_shares() const { return distributed || !cluster_node.empty(); }
+    // Whether invariant S6 concerns this kind of instance.
+    [[nodiscard]] bool watches_for_splits() const {
+        return !in_shares() && cluster && cluster->mode != protection::Mode::kShared;
+    }
     // proposal_nodes by their place among the beacon nodes.
     [[nodiscard]] std::vector<std::size_t> proposal_node_indices() const;
     [[nodiscard]] std::size_t threads() const;
@@ -198,5 +203,7 @@ void choose_token_file(Settings& settings);
 [[nodiscard]] std::vector<std::string> find_node_problems(const Settings& settings);
 // What the settings risk, though they can be used.
 [[nodiscard]] std::vector<std::string> find_risks(const Settings& settings);
+// What weakens a pair's protection in a chain split; empty if nothing does.
+[[nodiscard]] std::string find_split_risk(const Settings& settings);
 
 }  // namespace holdfast::instance

@@ -7,6 +7,7 @@
 #include "instance/failover/registry_comparison.hpp"
 #include "instance/notify/ping.hpp"
 #include "shared/base/program.hpp"
+#include "shared/validator/split/split_watch.hpp"
 
 namespace holdfast::instance {
 
@@ -52,6 +53,8 @@ void fill_chain(const Parts& parts, StatusDocument& document) {
     healthcheck::mind_protectors(document.restart, document.protectors, document.quorum, now);
     if (document.other && document.other->answers)
         healthcheck::consider_other_instance(document.restart, document.other->redundancy);
+    if (parts.engine->split() != nullptr) document.other_hold = parts.engine->split()->other_hold();
+    if (healthcheck::has_hold(document)) healthcheck::consider_hold(document.restart);
     if (parts.engine->safety() != nullptr) {
         healthcheck::note_never_attested(document.restart, parts.engine->safety()->doppelganger().never_attested());
     }

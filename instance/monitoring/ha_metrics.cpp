@@ -86,6 +86,8 @@ void HaMetrics::read(const healthcheck::HealthDocument& health, const std::optio
     generation_.set(static_cast<double>(health.generation));
     ready_.set(health.ready ? 1 : 0);
     healthy_.set(health.healthy ? 1 : 0);
+    // This check is listed only during a hold.
+    metrics_.gauge("holdfast_check_good", "1 if this health check of /healthz passes", {{"check", "chain_split"}}).set(1);
     for (const healthcheck::CheckState& check : health.checks) {
         metrics_.gauge("holdfast_check_good", "1 if this health check of /healthz passes", {{"check", check.name}})
             .set(check.ok ? 1 : 0);

@@ -27,6 +27,8 @@ Task<std::string> send_ping(Clock& clock, net::HttpClient& http, std::string url
 
 bool performs_duties(const healthcheck::HealthDocument& health) {
     if (!health.on_duty || !health.performance) return false;
+    // Held attestations are not part of the outcome.
+    if (healthcheck::find_failing(health.checks, health::Check::kChainSplit) != nullptr) return false;
     const healthcheck::Performance& performance = *health.performance;
     const std::optional<validator::Outcome>& outcome = performance.progress.outcome;
     return performance.able && performance.losing_duties.empty() &&

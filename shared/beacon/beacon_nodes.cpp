@@ -164,6 +164,7 @@ std::vector<NodeState> BeaconNodes::states() const {
         result[i].syncing = set.judge.syncing(i);
         result[i].removed = set.judge.removed(i);
         result[i].isolated = set.isolated(i);
+        if (set.seen[i].responds && result[i].fitness != Fitness::kForeign) result[i].verified_slot = set.seen[i].verified;
         if (fit(i) && result[i].isolated) result[i].detail += ", on a branch that too few other nodes follow";
     }
     return result;

@@ -44,6 +44,8 @@ struct NodeState {
     bool isolated{false};  // BeaconNodes::isolated()
     bool syncing{false};   // says so and has an old head: if fit, only because no node is better
     bool removed{false};   // BeaconNodes::remove(); it is kForeign from then on
+    // Its last head that was not optimistic, whatever its fitness. Nothing while it does not respond to polls.
+    std::optional<Slot> verified_slot{};
 };
 
 // An event with the node it came from and when it was received.

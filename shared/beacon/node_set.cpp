@@ -200,6 +200,8 @@ void NodeSet::on_event(std::size_t node, const NodeEvent& event) {
             seen[node].look->notify_all();
         } else {
             heads.add(node, head->slot, head->block);
+            // Events can be late, so only a poll lowers it.
+            seen[node].verified = std::max(seen[node].verified.value_or(Slot{}), head->slot);
         }
         report_change(node, before);
     }

@@ -43,6 +43,8 @@ struct NodeSet {
         bool resubscribed{false};       // since its genesis was last read
         bool usable{false};             // as last reported through `usable_changed`
         std::optional<Slot> announced;  // the head of its last event
+        std::optional<Slot> verified;   // its last head that was not optimistic
+        bool responds{false};           // to the last request for its sync status
         // Something has happened: it is polled as soon as those of whom nothing is heard.
         std::unique_ptr<Notifier> look{std::make_unique<Notifier>()};
     };

@@ -136,13 +136,20 @@ Task<void> check_peers(std::shared_ptr<NodeSet> set, std::size_t node) {
 // Each request has a deadline of its own.
 Task<void> poll(std::shared_ptr<NodeSet> set, std::size_t node) {
     const bool ours = co_await check_chain(set, node);
+    NodeSet::Seen& seen = set->seen[node];
+    seen.responds = seen.responds && ours;
     if (!ours) co_return;
+    const std::optional<Slot> verified_before = seen.verified;
     const SteadyTime asked = set->clock.steady();
     const Result<SyncStatus> status = co_await set->nodes[node]->syncing(asked + set->poll_timeout(node));
+    seen.responds = status.has_value();
     if (!status) {
         set->on_poll_failure(node, status.error());
         co_return;
     }
+    // An event that arrived meanwhile may be newer than the response.
+    if (!status.value().is_optimistic && (seen.verified == verified_before || seen.verified < status.value().head_slot))
+        seen.verified = status.value().head_slot;
     const Duration took = set->clock.steady() - asked;
     PeerLoss& peers = set->seen[node].peers;
     peers.on_head(status.value().head_slot);

@@ -95,6 +95,9 @@ constexpr std::array kReasons{
     MissedReasonText{MissedReason::kBelowFloor, "below_floor", "the protectors' records may be incomplete up to this epoch",
                      "After an import, a lift, a new key, a new protector database or a restart of most protectors, they "
                      "refuse for the rest of the epoch. Signing resumes by itself."},
+    MissedReasonText{MissedReason::kChainSplit, "chain_split", "the source checkpoint may belong to an invalid branch",
+                     "The chain lost stake where the other instance stopped following it, so this instance signs no new "
+                     "source. While that lasts, the health check `chain_split` names the beacon nodes and says how to decide."},
 };
 
 }  // namespace

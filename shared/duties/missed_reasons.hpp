@@ -29,6 +29,7 @@ enum class MissedReason {
     kUnknownFork,
     kDisputedCheckpoints,
     kBelowFloor,
+    kChainSplit,
 };
 
 struct MissedReasonText {

@@ -10,7 +10,7 @@ using enum MissedReason;
 
 constexpr std::array kOfAttestation{kTooFewNodes, kNoData,      kNoAgreement,         kNoQuorum,      kRefused,
                                     kLockedOut,   kFenced,      kNotAdoptable,        kSigningFailed, kPublishFailed,
-                                    kTooLate,     kUnknownFork, kDisputedCheckpoints, kBelowFloor};
+                                    kTooLate,     kUnknownFork, kDisputedCheckpoints, kBelowFloor,    kChainSplit};
 constexpr std::array kOfProposal{kNoRandao,      kNoBlock,       kNoQuorum, kRefused,     kAlreadyRecorded, kFenced,
                                  kSigningFailed, kPublishFailed, kTooLate,  kUnknownFork, kBelowFloor};
 constexpr std::array kOfEnvelope{kNoPayload, kSigningFailed, kPublishFailed};

@@ -265,6 +265,20 @@ constexpr std::array kCheckRows{
              .alert = "HoldfastSigningStopped",
              .stop = Stop{"Checkpoint dispute", StopEnd::kCause,
                           "An instance's beacon nodes follow two live branches, and neither has a threshold of them."}},
+    CheckRow{.id = Check::kChainSplit,
+             .name = "chain_split",
+             .impact = Impact::kSafetyStop,
+             .standby_reports = true,
+             .passes = "this instance has not held for eight slots. It is listed only during a hold, and after `accept-branch`",
+             .what = "a chain split needs your decision",
+             .advice = "Find out which branch is valid: look for a rejected block in the logs of both sides' consensus and "
+                       "execution clients, and read the client teams' announcements. The majority can be wrong. If the holding "
+                       "instance's beacon node is wrong, stop that node. If it is right, run `holdfast accept-branch` at that "
+                       "instance. Waiting costs little; accepting an invalid branch can cost most of the stake.",
+             .alert = "HoldfastChainSplit",
+             .stop = Stop{"Chain split hold", StopEnd::kCause,
+                          "The chain lost more than a tenth of its stake where the other instance stopped following it. "
+                          "Attestations with a newer source are not signed."}},
     CheckRow{
         .id = Check::kLockedOut,
         .name = "locked_out",

@@ -38,6 +38,7 @@ enum class Check : std::uint8_t {
     kKeymanager,
     kDataDir,
     kCheckpoints,
+    kChainSplit,
     kLockedOut,
     kHalts,
     kConfiguration,

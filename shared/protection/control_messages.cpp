@@ -24,6 +24,8 @@ constexpr json::Format<std::optional<ChainHead>> kChainHeadJson{
     [](JsonReader& reader) { return parse_chain_head(reader.plain_string()); },
     [](JsonWriter& out, const std::optional<ChainHead>& head) { out.value(to_string(*head)); }};
 
+constexpr json::Format<std::string> kSplitNoteJson{[](JsonReader& reader) { return SplitNote::clean(reader.string()); }};
+
 void heard_fields(json::Fields& fields, Heard& heard) {
     fields.required("instance", heard.beat.instance, kNameJson);
     fields.required("generation", heard.beat.generation);
@@ -33,6 +35,8 @@ void heard_fields(json::Fields& fields, Heard& heard) {
     fields.optional("closed", heard.closed);
     fields.optional("twins", heard.twins);
     fields.written_if(heard.beat.head.has_value(), "head", heard.beat.head, kChainHeadJson);
+    fields.omit_empty("hold", heard.beat.split.hold, kSplitNoteJson);
+    fields.omit_empty("nodes", heard.beat.split.nodes, kSplitNoteJson);
 }
 constexpr json::Object kHeardJson{heard_fields, {"a heartbeat", json::Strictness::kExtensible}};
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "shared/net/url.hpp"
 #include "shared/protection/admin/key_record.hpp"
 #include "shared/protection/reports/error_message.hpp"
 #include "shared/protection/stops/dispute_messages.hpp"
@@ -236,10 +237,13 @@ Task<Result<KeysAnswer>> QuorumMember::halt(std::string target, std::shared_ptr<
     co_return note(std::move(answer));
 }
 
-Task<Result<HeartbeatAnswer>> QuorumMember::beat(std::shared_ptr<const std::string> body, std::uint64_t request_id,
-                                                 std::optional<ChainHead> head, Positions others, SteadyTime deadline) {
+Task<Result<HeartbeatAnswer>> QuorumMember::beat(std::shared_ptr<const std::string> body, std::uint64_t request_id, Beat beat,
+                                                 Positions others, SteadyTime deadline) {
     // In the query, because older protectors refuse unknown members in the body.
-    std::string path = head ? "/v1/heartbeats?head=" + to_string(*head) : "/v1/heartbeats";
+    std::string query = beat.head ? "&head=" + to_string(*beat.head) : "";
+    if (!beat.split.hold.empty()) query += "&hold=" + net::query_encode(beat.split.hold);
+    if (!beat.split.nodes.empty()) query += "&nodes=" + net::query_encode(beat.split.nodes);
+    std::string path = query.empty() ? "/v1/heartbeats" : "/v1/heartbeats?" + query.substr(1);
     Question question{"POST", std::move(path), std::move(body), kJsonType, false, true, std::move(others)};
     const auto text = co_await send(std::move(question), deadline);
     // An outage explains the timeouts, and is reported as such.

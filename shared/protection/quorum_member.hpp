@@ -13,6 +13,7 @@
 #include "shared/base/time.hpp"
 #include "shared/net/http_client.hpp"
 #include "shared/protection/cluster.hpp"
+#include "shared/protection/heartbeats/heartbeat_channel.hpp"
 #include "shared/protection/messages.hpp"
 #include "shared/protection/quorum_client.hpp"
 #include "shared/protection/reports/preview.hpp"
@@ -55,8 +56,8 @@ public:
     // Once; answered with all disputes that the protector knows.
     Task<Result<std::vector<Dispute>>> disputes(std::shared_ptr<const std::string> body, SteadyTime deadline);
     // Once, without repetition: the next heartbeat comes soon.
-    Task<Result<HeartbeatAnswer>> beat(std::shared_ptr<const std::string> body, std::uint64_t request_id,
-                                       std::optional<ChainHead> head, Positions others, SteadyTime deadline);
+    Task<Result<HeartbeatAnswer>> beat(std::shared_ptr<const std::string> body, std::uint64_t request_id, Beat beat,
+                                       Positions others, SteadyTime deadline);
     Task<Result<HeartbeatAnswer>> heard(SteadyTime deadline);
     // Once. kRefused if it protects another chain or belongs to another cluster.
     Task<Result<StatusAnswer>> ask_status(SteadyTime deadline);

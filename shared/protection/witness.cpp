@@ -34,6 +34,13 @@ std::optional<ChainHead> parse_chain_head(std::string_view text) {
     return ChainHead{Slot{slot.value()}, root.value(), own};
 }
 
+std::string SplitNote::clean(std::string_view text) {
+    std::string cleaned{text.substr(0, kBytesMax)};
+    const auto unprintable = [](char c) { return c < ' ' || c > '~'; };
+    std::ranges::replace_if(cleaned, unprintable, '?');
+    return cleaned;
+}
+
 void Heartbeats::on_beat(Heartbeat beat, SteadyTime now, std::string connection, std::uint64_t request) {
     std::string instance = beat.instance;
     Last next{std::move(beat), now, std::move(connection), request};

@@ -24,12 +24,24 @@ struct ChainHead {
 [[nodiscard]] std::string to_string(const ChainHead& head);
 [[nodiscard]] std::optional<ChainHead> parse_chain_head(std::string_view text);
 
+// What an instance tells the other one while either holds in a chain split. Protectors relay it without interpreting it.
+struct SplitNote {
+    static constexpr std::size_t kBytesMax = 400;  // of each text
+
+    std::string hold{};   // empty without a hold
+    std::string nodes{};  // its beacon nodes, for people
+
+    // Cuts the text to the limit, and replaces all but printable ASCII.
+    [[nodiscard]] static std::string clean(std::string_view text);
+};
+
 struct Heartbeat {
     std::string instance;
     std::uint64_t generation{0};
     bool on_duty{false};
     bool well{false};
     std::optional<ChainHead> head{};  // older instances and protectors have none
+    SplitNote split{};
 };
 
 // One instance as a protector last heard it.

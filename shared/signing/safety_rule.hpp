@@ -35,6 +35,12 @@ enum class SafetyRule : std::uint8_t {
     kKeyRegistryHasCopy,
     kLaterChangeWins,
     kPeerExclusionsApply,
+    // S6: chain splits
+    kHoldRefusesNewSource,
+    kHoldNeedsReport,
+    kHoldOutlastsSilence,
+    kHoldIsStored,
+    kLaterLossIsNoSplit,
     // Disputes
     kDisagreementOpensDispute,
     kDisputeNeedsLiveBranch,

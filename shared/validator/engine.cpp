@@ -11,6 +11,7 @@
 #include "shared/base/text.hpp"
 #include "shared/base/tick.hpp"
 #include "shared/distributed/node.hpp"
+#include "shared/validator/split/split_watch.hpp"
 
 namespace holdfast::validator {
 
@@ -39,6 +40,20 @@ Engine::Engine(Executor executor, Clock& clock, beacon::BeaconNodes& nodes, sign
       background_{executor_},
       opening_{executor_} {}
 
+Engine::~Engine() = default;
+
+protection::Beat Engine::heartbeat() const {
+    protection::Beat beat{on_duty(), !hooks_.well || hooks_.well()};
+    if (split_) {
+        beat.head = split_->head();
+        beat.split = split_->note();
+    } else if (const std::vector<RecentHead> heads = heads_->all(); !heads.empty()) {
+        beat.head = {heads.front().slot, heads.front().root};
+    }
+    if (beat.head) beat.head->own = heads_->is_own(beat.head->root);
+    return beat;
+}
+
 Task<void> Engine::run() {
     HOLDFAST_ASSERT(duties_ != nullptr);
     state_ = State::kRunning;
@@ -53,16 +68,13 @@ Task<void> Engine::run() {
     background_.spawn("validators", watch_->run(lookup_due_));
     background_.spawn("protectors", watch_quorum());
     if (cache_.on()) background_.spawn("duty cache", keep_duties());
-    quorum_.heartbeats().start_heartbeats([this] {
-        protection::Beat beat{on_duty(), !hooks_.well || hooks_.well()};
-        const std::vector<RecentHead> heads = heads_->all();
-        if (!heads.empty()) beat.head = {heads.front().slot, heads.front().root, heads.front().own};
-        return beat;
-    });
+    if (split_) split_->follow(background_);
+    quorum_.heartbeats().start_heartbeats([this] { return heartbeat(); });
     co_await loop_slots();
     state_ = State::kDraining;
     co_await finish();
     quorum_.heartbeats().stop_heartbeats();
+    if (split_) co_await split_->finish();
     background_.cancel();
     co_await background_.join();
     co_await nodes_.stop();
@@ -200,6 +212,7 @@ Task<void> Engine::follow_events() {
         const auto* head = std::get_if<beacon::HeadEvent>(&at.event);
         if (head != nullptr) reports_->dependencies().on_head(at.node, *head, at.received);
         if (head != nullptr) heads_->on_head(at.node, *head);
+        if (head != nullptr && split_) split_->on_head(at.node, *head);
         if (!hooks_.on_event) continue;
         std::optional<Duration> into_slot;
         if (head != nullptr) into_slot = clock_.now() - (clock_.steady() - at.received) - slots_->start_of(head->slot);
@@ -228,7 +241,10 @@ Task<void> Engine::watch_quorum() {
 }
 
 std::vector<HealthCheck> Engine::checks() const {
-    return reports_ ? reports_->checks() : std::vector<HealthCheck>{{Check::kDuties, false, "the engine has not started"}};
+    if (!reports_) return {{Check::kDuties, false, "the engine has not started"}};
+    std::vector<HealthCheck> all = reports_->checks();
+    if (std::optional<HealthCheck> hold = split_ ? split_->check() : std::nullopt) all.push_back(std::move(*hold));
+    return all;
 }
 
 Upcoming Engine::upcoming() const { return duties_ ? duties_->upcoming() : Upcoming{}; }
@@ -248,6 +264,11 @@ Task<Result<void>> Engine::start(SteadyTime deadline) {
         HOLDFAST_CO_TRY(found);
     }
     co_await safety_->begin(std::min(deadline, clock_.steady() + options_.read_records));
+    if (options_.split) {
+        split_ = std::make_unique<SplitWatch>(clock_, nodes_, *slots_, quorum_, *options_.split, options_.data_dir);
+        options_.attestation.source_guard = split_.get();
+        co_await split_->load();
+    }
     make_duties();
     if (kept) duties_->restore(std::move(*kept));
     co_return success();

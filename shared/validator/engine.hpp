@@ -29,6 +29,7 @@
 #include "shared/validator/health.hpp"
 #include "shared/validator/reports/engine_reports.hpp"
 #include "shared/validator/safety/signing_guard.hpp"
+#include "shared/validator/split/split_options.hpp"
 #include "shared/validator/takeover.hpp"
 #include "shared/validator/validator_set.hpp"
 #include "shared/validator/validator_watch.hpp"
@@ -38,6 +39,8 @@ class DistributedNode;
 }  // namespace holdfast::distributed
 
 namespace holdfast::validator {
+
+class SplitWatch;
 
 struct EngineOptions {
     duties::AttestationOptions attestation;
@@ -52,6 +55,7 @@ struct EngineOptions {
     // What the instance before has recorded in its last two slots is published once more, and of older slots as long as it is
     // no more than so many signatures: those were published long ago.
     std::size_t old_votes_max{2048};
+    std::optional<SplitOptions> split{};  // nothing in shared mode and for distributed validators
 };
 
 struct EngineHooks {
@@ -90,6 +94,7 @@ public:
            protection::QuorumClient& quorum, EngineOptions options, EngineHooks hooks);
     Engine(const Engine&) = delete;
     Engine& operator=(const Engine&) = delete;
+    ~Engine();
 
     // Watches the nodes, which must be connected, and finds our validators on the chain, until `deadline`. A protector that is
     // down only warns.
@@ -146,6 +151,8 @@ public:
     [[nodiscard]] const EngineDuties* duties() const { return duties_.get(); }
     [[nodiscard]] EvidenceWatch* evidence() const { return safety_ ? &safety_->evidence() : nullptr; }
     [[nodiscard]] const EngineSafety* safety() const { return safety_.get(); }
+    // Null before start(), and without EngineOptions::split.
+    [[nodiscard]] SplitWatch* split() const { return split_.get(); }
 
 private:
     enum class State { kStarting, kRunning, kDraining };
@@ -171,6 +178,7 @@ private:
     std::unique_ptr<EngineSafety> safety_;
     SigningGuard door_;
     std::unique_ptr<ValidatorWatch> watch_;
+    std::unique_ptr<SplitWatch> split_;
     std::unique_ptr<EngineDuties> duties_;
     std::unique_ptr<Takeover> takeover_;
     std::unique_ptr<RecentHeads> heads_;
@@ -198,6 +206,7 @@ private:
     void on_clock_set_back(Slot now);
     Task<void> open_gate();
     Task<void> finish();
+    [[nodiscard]] protection::Beat heartbeat() const;
     void tell_protectors();
     [[nodiscard]] bool gate_open_now() const;
     [[nodiscard]] bool on_duty() const;

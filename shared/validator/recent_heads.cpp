@@ -35,9 +35,11 @@ void RecentHeads::on_own_block(const Root& root) {
     if (own_.size() > kKept) own_.pop_back();
 }
 
+bool RecentHeads::is_own(const Root& root) const { return std::ranges::find(own_, root) != own_.end(); }
+
 std::vector<RecentHead> RecentHeads::all() const {
     std::vector<RecentHead> heads{heads_.begin(), heads_.end()};
-    for (RecentHead& head : heads) head.own = std::ranges::find(own_, head.root) != own_.end();
+    for (RecentHead& head : heads) head.own = is_own(head.root);
     return heads;
 }
 

@@ -26,6 +26,7 @@ public:
     Task<void> run();
     void on_head(std::size_t node, const beacon::HeadEvent& event);
     void on_own_block(const Root& root);
+    [[nodiscard]] bool is_own(const Root& root) const;
     // Looks this block up at each new head until it is found in the chain: a reorg brings blocks that were never our head.
     void verify(const std::optional<RecentHead>& block) { to_verify_ = block; }
     [[nodiscard]] const std::optional<Root>& verified() const { return verified_; }

@@ -11,4 +11,5 @@ foreach(name
 endforeach()
 holdfast_python_test(end_to_end_bounds MODULE bounds_test LABELS process end_to_end)
 holdfast_python_test(end_to_end_chain_split MODULE chain_split_test LABELS process end_to_end)
+holdfast_python_test(end_to_end_hold MODULE hold_test LABELS process end_to_end)
 holdfast_python_test(incident_verdict MODULE incident_verdict_test LABELS unit end_to_end)

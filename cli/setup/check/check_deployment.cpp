@@ -21,10 +21,15 @@ struct FoundDeployment {
     Deployment deployment;
     bool other_unknown{false};  // a second instance is expected, and does not respond
     std::optional<InstanceAddress> other{};
+    bool distributed{false};
 
     [[nodiscard]] std::string text() const {
         return (other_unknown ? "the other instance does not respond; without it, " : "") +
                describe_single_failures(deployment);
+    }
+    // Empty if it depends on beacon nodes that are not known here.
+    [[nodiscard]] std::string client_bugs() const {
+        return other_unknown || distributed ? "" : describe_client_bugs(deployment);
     }
 };
 
@@ -53,12 +58,13 @@ Result<FoundDeployment> find_deployment(const Layout& layout, const std::string&
     const auto option = [&options](const char* name) { return option_text(options, name); };
     HOLDFAST_TRY(const protection::Cluster cluster, read_cluster_file(option("cluster")));
     FoundDeployment found{{{}, cluster.quorum}};
+    found.distributed = options.contains("dv-node-dir") || options.contains("cluster-node") || option("distributed") == "true";
     for (const protection::ClusterMember& member : cluster.members)
         found.deployment.protector_hosts.push_back(net::host_of(member.url));
     const protection::ClusterMember* own = cluster.member(value_in(layout.file_of("protector"), "node-id"));
     const std::string host = own == nullptr ? "of this instance" : net::host_of(own->url);
-    found.deployment.instances.push_back(
-        {host, option_list(options, "beacon-nodes"), threshold_in(options), option_list(options, "remote-signer")});
+    found.deployment.instances.push_back({host, option_list(options, "beacon-nodes"), threshold_in(options),
+                                          option_list(options, "remote-signer"), option("chain-split-hold") != "off"});
     if (part == "primary" && (option("expect-secondary") == "no" || !options.contains("control-listen"))) return found;
     const std::string name = options.contains("instance") ? option("instance") : part;
     net::TlsFiles tls;
@@ -83,7 +89,9 @@ Result<FoundDeployment> find_deployment(const Layout& layout, const std::string&
 
 std::string describe_deployment(const Layout& layout, const std::string& part) {
     const Result<FoundDeployment> found = find_deployment(layout, part);
-    return found ? "Fault tolerance: " + found.value().text() + ".\n" : "";
+    if (!found) return {};
+    const std::string bugs = found.value().client_bugs();
+    return "Fault tolerance: " + found.value().text() + ".\n" + (bugs.empty() ? "" : "Client bugs: " + bugs + ".\n");
 }
 
 Result<std::optional<InstanceAddress>> find_other_instance(const Layout& layout, const std::string& part) {
@@ -102,6 +110,7 @@ void check_deployment(const Layout& layout, const std::string& part, Findings& f
                                                                                     : "with `holdfast set`, ";
         findings.fail("the " + part + " has " + kTwoNodesProblem, std::string{command} + kTwoNodesChoice);
     }
+    if (const std::string bugs = found.value().client_bugs(); !bugs.empty()) findings.note("client bugs: " + bugs);
     if (!single_points_of_failure(found.value().deployment).empty()) return findings.note(found.value().text());
     const Result<InstanceStatus> status = local_status(layout, part);
     const Json::Value verdict = status ? holdfast::part(status.value().all, "verdict") : Json::Value{};

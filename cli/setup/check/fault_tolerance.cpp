@@ -27,6 +27,21 @@ Server server_at(const std::string& url, const DeployedInstance& instance) {
     return {host, shown + ":" + std::to_string(net::port_of(url))};
 }
 
+std::uint64_t nodes_needed(const DeployedInstance& instance) {
+    return instance.threshold > 0 ? instance.threshold : instance.beacon_nodes.size() / 2 + 1;
+}
+
+// Whether one beacon node can lead an instance to an invalid branch without a hold.
+bool one_node_decides(const Deployment& deployment) {
+    std::map<std::string, std::size_t> followers;  // by node
+    for (const DeployedInstance& instance : deployment.instances) {
+        if (nodes_needed(instance) > 1) continue;
+        if (!instance.may_hold) return true;
+        for (const std::string& url : instance.beacon_nodes) ++followers[server_at(url, instance).address];
+    }
+    return std::ranges::any_of(followers, [&](const auto& node) { return node.second >= deployment.instances.size(); });
+}
+
 bool survives(const Deployment& deployment, const Server& failed) {
     const auto is_up = [&failed](const std::string& host) { return !failed.address.empty() || host != failed.host; };
     const auto can_sign = [&](const DeployedInstance& instance) {
@@ -34,9 +49,8 @@ bool survives(const Deployment& deployment, const Server& failed) {
             const Server server = server_at(url, instance);
             return is_up(server.host) && server.address != failed.address;
         };
-        const std::uint64_t needed = instance.threshold > 0 ? instance.threshold : instance.beacon_nodes.size() / 2 + 1;
         return is_up(instance.host) &&
-               static_cast<std::uint64_t>(std::ranges::count_if(instance.beacon_nodes, responds)) >= needed &&
+               static_cast<std::uint64_t>(std::ranges::count_if(instance.beacon_nodes, responds)) >= nodes_needed(instance) &&
                (instance.remote_signers.empty() || std::ranges::any_of(instance.remote_signers, responds));
     };
     return static_cast<std::size_t>(std::ranges::count_if(deployment.protector_hosts, is_up)) >= deployment.quorum &&
@@ -81,6 +95,21 @@ std::string describe_single_failures(const Deployment& deployment) {
     for (const std::string& failure : single_points_of_failure(deployment)) list += (list.empty() ? "" : ", ") + failure;
     return list.empty() ? "no single failure of a machine, beacon node or remote signer stops the duties"
                         : "duties stop if one of these fails: " + list;
+}
+
+std::string describe_client_bugs(const Deployment& deployment) {
+    const auto outvotes_one = [](const DeployedInstance& instance) {
+        return nodes_needed(instance) > 1 && nodes_needed(instance) < instance.beacon_nodes.size();
+    };
+    if (std::ranges::all_of(deployment.instances, outvotes_one)) {
+        return "a beacon node on an invalid branch is outvoted; three nodes of different consensus and execution clients "
+               "need no decision";
+    }
+    const std::string effect =
+        one_node_decides(deployment)
+            ? "the validators follow a beacon node that accepts an invalid block"
+            : "if the beacon nodes run different clients and the chain splits between them, attestations stop until you decide";
+    return effect + "; three nodes of different consensus and execution clients, with a threshold of 2, need no decision";
 }
 
 }  // namespace holdfast::cli

@@ -13,6 +13,7 @@ struct DeployedInstance {
     std::vector<std::string> beacon_nodes{};  // URLs; one on loopback is on `host`
     std::uint64_t threshold{0};               // 0: more than half
     std::vector<std::string> remote_signers{};
+    bool may_hold{true};  // the option chain-split-hold
 };
 
 struct Deployment {
@@ -26,5 +27,7 @@ struct Deployment {
 [[nodiscard]] std::vector<std::string> single_points_of_failure(const Deployment& deployment);
 // One sentence with that list.
 [[nodiscard]] std::string describe_single_failures(const Deployment& deployment);
+// What happens if a client bug makes one of the beacon nodes follow an invalid branch.
+[[nodiscard]] std::string describe_client_bugs(const Deployment& deployment);
 
 }  // namespace holdfast::cli

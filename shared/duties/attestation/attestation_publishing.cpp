@@ -99,7 +99,7 @@ Task<void> AttestationPublisher::approve_and_publish(SlotReport& report, Work& w
         const bool blocked = disputed(work).has_value();
         if (blocked && (report.caught_up || report.adopted)) break;
         if (!blocked) co_await attempt(report, work);
-        if (work.pending.empty() || !may_go_on(work)) co_return;
+        if (work.pending.empty() || work.postponed || !may_go_on(work)) co_return;
         // The protectors may have refused because of a dispute that is news to us, or it may be over.
         disputes_.refresh();
         // No quorum yet: the same question again is harmless, and a protector may come back.
@@ -116,7 +116,16 @@ Task<void> AttestationPublisher::approve_and_publish(SlotReport& report, Work& w
 
 Task<void> AttestationPublisher::attempt(SlotReport& report, Work& work) {
     const Slot live_slot = co_await live_chain_.waiver_for(work.data);
+    std::optional<HeldSource> held;
+    if (options_.source_guard != nullptr) held = co_await options_.source_guard->review(work.data, work.end);
     if (!may_go_on(work) || disputed(work)) co_return;
+    if (held) {
+        work.postponed = held->retry && !report.adopted;
+        if (work.postponed) co_return;
+        report.miss(MissedReason::kChainSplit, names_of_duties(work.pending), held->why);
+        work.pending.clear();
+        co_return;
+    }
     std::vector<PublicKey> keys;
     keys.reserve(work.pending.size());
     for (const auto& [key, duty] : work.pending) keys.push_back(key);

@@ -14,6 +14,7 @@
 #include "shared/duties/attestation/late_delivery.hpp"
 #include "shared/duties/attestation/live_chain.hpp"
 #include "shared/duties/attestation/slot_report.hpp"
+#include "shared/duties/attestation/source_guard.hpp"
 #include "shared/duties/parallel_signing.hpp"
 
 namespace holdfast::duties {
@@ -23,6 +24,7 @@ struct PublishingOptions {
         std::chrono::milliseconds{500}};                    // one request to the quorum: a sixth of the slot, at least this
     Duration quorum_retry{std::chrono::milliseconds{250}};  // between two requests for keys that got no quorum
     Duration publish_timeout{std::chrono::seconds{10}};
+    SourceGuard* source_guard{nullptr};  // may be null
 };
 
 class AttestationPublisher {
@@ -55,6 +57,7 @@ public:
         SteadyTime end;
         bool before_opening{false};      // also while the gate is opening
         std::vector<Offered> offered{};  // signed, and not taken by any node at once
+        bool postponed{false};           // by the SourceGuard
     };
 
     // The references must outlive the object.
@@ -69,7 +72,7 @@ public:
           observer_{std::move(observer)} {}
 
     // The four steps of an attestation. After perform_vote(), `work.pending` has the duties that were left because the instance
-    // is off duty.
+    // is off duty, or that were postponed.
     [[nodiscard]] Work make_work(const SlotReport& report, Pending pending, SteadyTime end) const;
     Task<void> perform_vote(SlotReport& report, Work& work);
     Task<void> settle(SlotReport& report, Work& work, SteadyTime until);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 namespace holdfast::duties {
 
@@ -18,17 +19,24 @@ constexpr std::uint64_t kAdoptedSlotsKept = 2;
 void CatchUp::begin_slot(Slot slot) {
     kept_.forget_before(slot);
     std::erase_if(adopted_, [slot](const auto& data) { return data.first + kAdoptedSlotsKept < slot; });
+    if (postponed_.empty()) return;
+    for (KeptVote& vote : std::exchange(postponed_, {})) to_catch_up_.push_back(std::move(vote));
+    catching_up_.spawn("postponed attestations", process_queue());
 }
 
-// The gate was closed before these could be signed.
+// The gate was closed before these could be signed, or they were postponed.
 void CatchUp::keep(SlotReport& report, const Work& work) {
     if (work.pending.empty()) return;
     if (!report.adopted) {
         KeptVote vote{report, {}};
         for (const auto& [key, duty] : work.pending) vote.duties.push_back(duty);
-        kept_.keep(std::move(vote));
+        if (work.postponed) {
+            postponed_.push_back(std::move(vote));
+        } else {
+            kept_.keep(std::move(vote));
+        }
     }
-    if (report.attested + report.missed_count() == 0 && !report.adopted) {
+    if (report.attested + report.missed_count() == 0 && !report.adopted && !work.postponed) {
         report.only_decided = true;
     } else {
         report.due -= work.pending.size();

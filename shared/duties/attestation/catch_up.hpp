@@ -47,6 +47,7 @@ private:
     AttestationPublisher& publisher_;
     KeptVotes kept_{parts_.nodes.spec().slots_per_epoch()};
     std::deque<KeptVote> to_catch_up_;
+    std::vector<KeptVote> postponed_;  // until the next slot
     std::map<Slot, ethereum::AttestationData> adopted_;
     TaskGroup catching_up_{parts_.executor};
 

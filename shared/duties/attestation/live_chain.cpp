@@ -65,14 +65,17 @@ std::vector<LiveChain::OtherHeads> LiveChain::update_other_heads() {
     std::map<std::string, protection::Heard> youngest;
     for (const std::vector<protection::Heard>& at_protector : quorum_.heartbeats().heard_with_beats()) {
         for (const protection::Heard& heard : at_protector) {
-            if (!heard.beat.head || heard.beat.instance == quorum_.instance() || heard.age > spec.slot_duration()) continue;
+            if (heard.beat.instance == quorum_.instance() || heard.age > spec.slot_duration()) continue;
             protection::Heard& known = youngest.try_emplace(heard.beat.instance, heard).first->second;
-            if (heard.age < known.age) known = heard;
+            if (heard.beat.head && (!known.beat.head || heard.age < known.age)) known = heard;
         }
     }
     std::vector<OtherHeads> live;
     for (const auto& [instance, heard] : youngest) {
-        const protection::ChainHead& head = *heard.beat.head;
+        // An outage of its beacon nodes does not end a split.
+        const auto last = other_heads_.find(instance);
+        if (!heard.beat.head && last == other_heads_.end()) continue;
+        const protection::ChainHead head = heard.beat.head ? *heard.beat.head : last->second.newest;
         if (head.slot > now() + 1 || head.slot + kRivalBranchEpochs * spec.slots_per_epoch() < now()) continue;
         OtherHeads& heads = other_heads_.try_emplace(instance, OtherHeads{head, std::nullopt}).first->second;
         if (heads.newest.root != head.root) heads.previous = std::exchange(heads.newest, head);

@@ -16,6 +16,7 @@ struct Beat {
     bool on_duty{false};
     bool well{false};
     std::optional<ChainHead> head{};
+    SplitNote split{};
 };
 
 class HeartbeatChannel {

@@ -54,7 +54,7 @@ Task<void> HttpHeartbeats::beat_for_ever(MemberPtr member, std::function<Beat()>
         for (const auto& [name, told] : told_) {
             if (name != member->status().name && begun - told.when <= heard_lately()) others.emplace(name, told.position);
         }
-        auto answer = co_await member->beat(body, head.request_id, now.head, std::move(others), begun + kBeatTimeout);
+        auto answer = co_await member->beat(body, head.request_id, now, std::move(others), begun + kBeatTimeout);
         // The member's status has the generation in force.
         const auto is_twin = [&head](const Heard& heard) { return heard.twins && heard.beat.instance == head.instance; };
         if (answer && std::ranges::any_of(answer.value().heard, is_twin)) twin_heard_ = group_.clock.steady();

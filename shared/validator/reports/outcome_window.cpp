@@ -59,6 +59,7 @@ std::optional<Check> check_of(duties::MissedReason reason) {
     using enum duties::MissedReason;
     switch (reason) {
         case kFenced:
+        case kChainSplit:
         case kNotAdoptable: return {};
         case kTooFewNodes: return Check::kBeaconNodes;
         case kNoQuorum: return Check::kProtectors;

@@ -1,0 +1,59 @@
+#include "shared/validator/split/hold_rule.hpp"
+
+#include <algorithm>
+
+#include "shared/signing/safety_rule.hpp"
+
+namespace holdfast::validator {
+
+HoldRule::HoldRule(std::uint64_t slots_per_epoch, HoldState state) : slots_per_epoch_{slots_per_epoch}, state_{state} {
+    if (state_.hold) lowest_refused_ = state_.first_new_source(slots_per_epoch_);
+}
+
+void HoldRule::on_common_head(Slot slot) {
+    if (state_.common_slot && slot <= *state_.common_slot) return;
+    state_.common_slot = slot;
+    state_.suspended = false;
+}
+
+bool HoldRule::needs_test(bool other_reports) const {
+    if (state_.hold) return true;
+    return state_.common_slot && !state_.suspended && (other_reports || !in_force(SafetyRule::kHoldNeedsReport));
+}
+
+void HoldRule::on_test(const StakeResult& result, bool other_reports, Slot now) {
+    if (!needs_test(other_reports)) return;
+    if (state_.hold || result.kind == StakeResult::Kind::kLost) last_held_ = now;
+    if (result.kind == StakeResult::Kind::kUnreadable) return;
+    if (result.kind != StakeResult::Kind::kLost) return state_.hold.reset();
+    if (state_.hold && !other_reports && !in_force(SafetyRule::kHoldOutlastsSilence)) return state_.hold.reset();
+    // The clock may have been ahead when the hold began.
+    state_.hold = Hold{state_.hold ? std::min(state_.hold->since, now) : now, result.lost_percent};
+    lowest_refused_ = std::min(lowest_refused_, state_.first_new_source(slots_per_epoch_));
+}
+
+bool HoldRule::suspend() {
+    if (!state_.hold) return false;
+    state_.hold.reset();
+    state_.suspended = true;
+    return true;
+}
+
+bool HoldRule::is_new(Epoch source) const { return source >= state_.first_new_source(slots_per_epoch_); }
+
+bool HoldRule::refuses(Epoch source) const {
+    return state_.hold && is_new(source) && in_force(SafetyRule::kHoldRefusesNewSource);
+}
+
+bool HoldRule::may_be_abandoned(Slot slot, Epoch source) const {
+    return source >= lowest_refused_ && (state_.hold || (last_held_ && slot <= *last_held_));
+}
+
+bool HoldRule::needs_storing(const HoldState& stored) const {
+    if (state_.hold.has_value() != stored.hold.has_value() || state_.suspended != stored.suspended) return true;
+    if (state_.hold || state_.suspended || !state_.common_slot || !stored.common_slot)
+        return state_.common_slot != stored.common_slot;
+    return state_.common_slot->value / slots_per_epoch_ != stored.common_slot->value / slots_per_epoch_;
+}
+
+}  // namespace holdfast::validator

@@ -1,0 +1,64 @@
+// The common slot and the hold of invariant S6 (docs/concepts/chain-splits.md). Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "shared/validator/split/stake_loss.hpp"
+
+namespace holdfast::validator {
+
+struct Hold {
+    // A younger hold may come from a few poor sync aggregates, and needs no operator.
+    static constexpr std::uint64_t kCriticalSlots = 8;
+
+    Slot since{};
+    std::uint64_t lost_percent{0};
+
+    [[nodiscard]] bool is_critical(Slot now) const { return now >= since && now - since >= kCriticalSlots; }
+    friend bool operator==(const Hold&, const Hold&) = default;
+};
+
+// What survives a restart. A hold without a common slot stands for a damaged file, and refuses every source.
+struct HoldState {
+    std::optional<Slot> common_slot{};
+    std::optional<Hold> hold{};
+    bool suspended{false};  // by the operator, until the common slot rises
+
+    // The first epoch whose last slot exceeds the common slot.
+    [[nodiscard]] Epoch first_new_source(std::uint64_t slots_per_epoch) const {
+        return Epoch{common_slot ? (common_slot->value + 1) / slots_per_epoch : 0};
+    }
+    friend bool operator==(const HoldState&, const HoldState&) = default;
+};
+
+class HoldRule {
+public:
+    HoldRule(std::uint64_t slots_per_epoch, HoldState state);
+
+    // A head that the other instance reports was found on our chain.
+    void on_common_head(Slot slot);
+    // Whether a test could begin or end a hold.
+    [[nodiscard]] bool needs_test(bool other_reports) const;
+    void on_test(const StakeResult& result, bool other_reports, Slot now);
+    // False if there is no hold.
+    bool suspend();
+
+    // Whether the epoch may have been justified by blocks that the other instance has not followed.
+    [[nodiscard]] bool is_new(Epoch source) const;
+    [[nodiscard]] bool refuses(Epoch source) const;
+    // Whether attestation data may have a source that a hold refused, from a branch that our nodes have left since.
+    [[nodiscard]] bool may_be_abandoned(Slot slot, Epoch source) const;
+    [[nodiscard]] const HoldState& state() const { return state_; }
+    // Whether the state should replace `stored`: at each change of the hold, and otherwise once per epoch.
+    [[nodiscard]] bool needs_storing(const HoldState& stored) const;
+
+private:
+    std::uint64_t slots_per_epoch_;
+    HoldState state_;
+    // Of the holds of this process.
+    std::optional<Slot> last_held_;
+    Epoch lowest_refused_{kFarFutureEpoch};
+};
+
+}  // namespace holdfast::validator

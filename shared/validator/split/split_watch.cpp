@@ -1,0 +1,229 @@
+#include "shared/validator/split/split_watch.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "shared/base/log.hpp"
+#include "shared/base/tick.hpp"
+
+namespace holdfast::validator {
+
+namespace {
+
+// Several heartbeats, and far less than the two blocks that a hold needs.
+constexpr Duration kCurrentHeartbeatAge = std::chrono::seconds{3};
+constexpr Duration kHoldFlushMax = std::chrono::seconds{2};
+// While an attestation waits for heartbeats or our head.
+constexpr Duration kTestInputPoll = std::chrono::milliseconds{20};
+
+}  // namespace
+
+SplitWatch::SplitWatch(Clock& clock, beacon::BeaconNodes& nodes, const ethereum::SlotClock& slots,
+                       protection::QuorumClient& quorum, SplitOptions options, const std::string& data_dir)
+    : clock_{clock},
+      nodes_{nodes},
+      slots_{slots},
+      quorum_{quorum},
+      options_{std::move(options)},
+      file_{clock, options_.may_hold ? data_dir : "", nodes.genesis().validators_root} {}
+
+Task<void> SplitWatch::load() {
+    co_await file_.load(now());
+    rule_ = HoldRule{nodes_.spec().slots_per_epoch(), file_.content().state};
+    other_side_ = file_.content().other;
+    if (rule_.state().hold && rule_.state().common_slot) log_warn("Chain split: holding as before the restart");
+}
+
+void SplitWatch::follow(TaskGroup& background) {
+    const Duration period = std::max<Duration>(nodes_.spec().slot_duration() / 8, std::chrono::milliseconds{250});
+    background.spawn("verified head", head_.run(period));
+    background.spawn("chain split watch", watch(period));
+    background.spawn("chain split file", file_.run());
+    if (options_.may_hold) background.spawn("chain split test", run_tests());
+}
+
+Task<void> SplitWatch::finish() {
+    if (rule_.state().hold) co_await file_.flush(clock_.steady() + kHoldFlushMax);
+}
+
+void SplitWatch::read_heartbeats() {
+    if (clock_.steady() > other_expires_) other_.reset();
+    std::vector<protection::Heard> current;
+    for (std::vector<protection::Heard>& at_protector : quorum_.heartbeats().heard_with_beats()) {
+        heard_protectors_ = true;
+        for (protection::Heard& heard : at_protector) {
+            const bool is_other = heard.beat.instance != quorum_.instance() && heard.beat.instance != options_.ignored_instance;
+            if (is_other && heard.age <= kCurrentHeartbeatAge) current.push_back(std::move(heard));
+        }
+    }
+    if (current.empty()) return;
+    std::ranges::stable_sort(current, {}, &protection::Heard::age);
+    protection::Heartbeat beat = current.front().beat;
+    // Protectors of earlier releases relay no note, and the first release no head.
+    for (const protection::Heard& heard : current) {
+        if (heard.beat.instance != beat.instance) continue;
+        if (!beat.head) beat.head = heard.beat.head;
+        if (beat.split.nodes.empty()) beat.split = heard.beat.split;
+    }
+    if (beat.head) beat.head->own = false;
+    if (beat.instance != other_side_.instance || !beat.split.nodes.empty()) other_side_ = {beat.instance, beat.split.nodes};
+    other_expires_ = clock_.steady() + kCurrentHeartbeatAge - current.front().age;
+    other_ = std::move(beat);
+}
+
+SplitWatch::Heads SplitWatch::heads() const { return {head_.head(), other_ ? other_->head : std::nullopt}; }
+
+// Apart from the tests, which a slow beacon node can delay.
+Task<void> SplitWatch::watch(Duration period) {
+    for (;;) {
+        read_heartbeats();
+        store();
+        const bool retry = result_.kind == StakeResult::Kind::kUnreadable && tested_in_ != now();
+        if (heads() != tested_ || retry) test_wanted_.raise();
+        co_await sleep_until(clock_, next_aligned_tick(clock_.steady(), period));
+    }
+}
+
+void SplitWatch::store() {
+    const SplitSide other = rule_.state().hold ? other_side_ : SplitSide{};
+    if (rule_.needs_storing(file_.content().state) || other != file_.content().other) file_.save(rule_.state(), other);
+}
+
+Task<void> SplitWatch::run_tests() {
+    for (;;) {
+        co_await test_wanted_.wait_until(clock_, clock_.steady() + std::chrono::hours{1});
+        const Heads current = heads();
+        if (current == tested_ && tested_in_ == now()) continue;
+        testing_ = true;
+        const StakeResult result = co_await test(current);
+        testing_ = false;
+        const bool was_held = rule_.state().hold.has_value();
+        rule_.on_test(result, current.other_reports(), now());
+        if (!was_held && rule_.state().hold) log_warn("Chain split: holding, because {}", describe_own_hold());
+        if (was_held && !rule_.state().hold) log_info("Chain split: the hold has ended");
+        store();
+        tested_ = current;
+        tested_in_ = now();
+        result_ = result;
+        first_test_done_ = first_test_done_ || current.other_reports();
+        test_done_.notify_all();
+    }
+}
+
+Task<StakeResult> SplitWatch::test(Heads heads) {
+    const StakeResult passed{StakeResult::Kind::kNoBlocks};
+    if (!heads.ours) co_return StakeResult{};
+    reader_.follow(*heads.ours, head_.sources());
+    bool on_chain = false;
+    if (heads.theirs && heads.other_reports()) {
+        const protection::ChainHead theirs = *heads.theirs;
+        const std::optional<Slot> common = rule_.state().common_slot;
+        // The usual case: our nodes were the first to import a block.
+        if (theirs.slot == common && heads.ours->slot == theirs.slot + 1) co_return passed;
+        const Result<std::optional<Root>> root = co_await reader_.root_at(theirs.slot);
+        if (!root) co_return StakeResult{};
+        // A node that syncs again may report a block that is older than any that ours has.
+        on_chain = root.value() ? root.value() == theirs.root : theirs.slot < common;
+        if (on_chain) rule_.on_common_head(theirs.slot);
+        if (theirs == *heads.ours) co_return passed;
+    }
+    if (!rule_.needs_test(heads.other_reports())) co_return passed;
+    const StakeTest stake{rule_.state().common_slot, on_chain, nodes_.types()->preset().sync_committee_size};
+    const StakeResult result = co_await reader_.run(stake);
+    if (result.kind == StakeResult::Kind::kUnreadable && result_.kind != result.kind)
+        log_warn("Cannot test for a chain split: {}", reader_.problem());
+    co_return result;
+}
+
+// Whether a test that has yet to run could change the answer of review().
+bool SplitWatch::test_is_due() const {
+    if (!heard_protectors_) return true;
+    const Heads current = heads();
+    if (!current.theirs && !rule_.state().hold) return false;
+    // A stuck spare must not delay every attestation.
+    if (result_.kind == StakeResult::Kind::kKept && current.theirs == tested_.theirs) return false;
+    return !current.ours || current != tested_;
+}
+
+// False while the process's first test is outstanding. Later tests get a short wait, after which the last result applies.
+Task<bool> SplitWatch::wait_for_test(Epoch source, SteadyTime deadline) {
+    const SteadyTime start = clock_.steady();
+    const SteadyTime first_review = first_review_.value_or(start);
+    first_review_ = first_review;
+    deadline = std::min(deadline, start + (first_test_done_ ? 1 : 4) * nodes_.fair_wait());
+    read_heartbeats();
+    while (rule_.is_new(source) && test_is_due()) {
+        if (clock_.steady() >= deadline) {
+            // Heads that stay unknown are like unreadable blocks.
+            if (!testing_ && clock_.steady() > first_review + nodes_.spec().slot_duration()) first_test_done_ = true;
+            co_return first_test_done_;
+        }
+        if (!head_.head()) head_.update_now();
+        test_wanted_.raise();
+        co_await test_done_.wait_until(clock_, std::min(deadline, clock_.steady() + kTestInputPoll));
+        read_heartbeats();
+    }
+    first_test_done_ = true;
+    co_return true;
+}
+
+Task<std::optional<duties::HeldSource>> SplitWatch::review(ethereum::AttestationData data, SteadyTime deadline) {
+    if (!options_.may_hold) co_return std::nullopt;
+    // A delayed attestation still earns most of its reward.
+    const bool is_recent = now() < data.slot + Hold::kCriticalSlots;
+    bool tested = true;
+    if (rule_.is_new(data.source.epoch)) tested = co_await wait_for_test(data.source.epoch, deadline);
+    if (const std::optional<Hold> hold = rule_.state().hold; hold && rule_.refuses(data.source.epoch))
+        co_return duties::HeldSource{describe_own_hold(), is_recent && !hold->is_critical(now())};
+    if (!tested) co_return duties::HeldSource{"the first test for a chain split has not finished", is_recent};
+
+    const std::optional<protection::ChainHead> ours = head_.head();
+    const bool is_current = ours && ours->root == data.beacon_block_root;
+    if (is_current || !rule_.may_be_abandoned(data.slot, data.source.epoch)) co_return std::nullopt;
+    bool canonical = false;
+    if (ours) canonical = co_await is_canonical(nodes_.node(head_.sources().front()), data.beacon_block_root, deadline);
+    if (canonical) co_return std::nullopt;
+    co_return duties::HeldSource{"the attestation dates from a hold, and its block is not on the beacon nodes' chain",
+                                 is_recent};
+}
+
+Task<Result<std::string>> SplitWatch::accept_branch(std::string by) {
+    if (!rule_.suspend() && !rule_.state().suspended) {
+        const bool other_holds = other_ && !other_->split.hold.empty();
+        co_return failure(
+            ErrorCode::kRefused,
+            quorum_.instance() + " has no hold" +
+                (other_holds ? "; " + other_side_.instance + " has one, so run this there if its branch is valid" : ""));
+    }
+    log_warn("Chain split: {} has accepted this instance's branch", by);
+    store();
+    const std::string problem = co_await file_.flush(clock_.steady() + kHoldFlushMax);
+    co_return quorum_.instance() + " may attest on its branch; it begins no hold until both instances share a newer block" +
+        (problem.empty() ? "" : "; not saved, so a restart may undo it: " + problem);
+}
+
+SplitSide SplitWatch::own_side() const { return {quorum_.instance(), describe_split_nodes(nodes_.states())}; }
+
+std::string SplitWatch::describe_own_hold() const {
+    return describe_hold(rule_.state(), own_side(), other_side_, nodes_.spec().slots_per_epoch());
+}
+
+protection::SplitNote SplitWatch::note() const {
+    if (!rule_.state().hold && (!other_ || other_->split.hold.empty())) return {};
+    return {render_hold_note(rule_.state()), own_side().nodes};
+}
+
+std::optional<HealthCheck> SplitWatch::check() const {
+    const HoldState& state = rule_.state();
+    if (state.hold) return HealthCheck{Check::kChainSplit, !state.hold->is_critical(now()), describe_own_hold()};
+    if (!state.suspended) return std::nullopt;
+    return HealthCheck{Check::kChainSplit, true, "the operator has accepted this instance's branch"};
+}
+
+std::string SplitWatch::other_hold() const {
+    const HoldState state = other_ ? parse_hold_note(other_->split.hold) : HoldState{};
+    if (!state.hold || !state.hold->is_critical(now())) return {};
+    return describe_hold(state, other_side_, own_side(), nodes_.spec().slots_per_epoch());
+}
+
+}  // namespace holdfast::validator

@@ -1,0 +1,90 @@
+// Invariant S6: if the chain lost stake where the other instance stopped following it, sign no new source
+// (docs/concepts/chain-splits.md). Runs on duty and on standby, and takes the other instance's head from the heartbeats. While
+// both instances follow the chain, it reads no block and delays no attestation.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "shared/duties/attestation/source_guard.hpp"
+#include "shared/protection/quorum_client.hpp"
+#include "shared/validator/health.hpp"
+#include "shared/validator/split/chain_reader.hpp"
+#include "shared/validator/split/hold_file.hpp"
+#include "shared/validator/split/split_options.hpp"
+#include "shared/validator/split/verified_head.hpp"
+
+namespace holdfast::validator {
+
+class SplitWatch final : public duties::SourceGuard {
+public:
+    // The references must outlive the object, and the nodes must be connected.
+    SplitWatch(Clock& clock, beacon::BeaconNodes& nodes, const ethereum::SlotClock& slots, protection::QuorumClient& quorum,
+               SplitOptions options, const std::string& data_dir);
+
+    // Before anything else.
+    Task<void> load();
+    void follow(TaskGroup& background);
+    // Waits briefly for a pending write, before `background` is cancelled.
+    Task<void> finish();
+    void on_head(std::size_t node, const beacon::HeadEvent& event) { head_.on_head(node, event); }
+
+    Task<std::optional<duties::HeldSource>> review(ethereum::AttestationData data, SteadyTime deadline) override;
+    // The operator's command. Returns a message, or kRefused if there is no hold.
+    Task<Result<std::string>> accept_branch(std::string by);
+
+    // For our heartbeats.
+    [[nodiscard]] const std::optional<protection::ChainHead>& head() const { return head_.head(); }
+    [[nodiscard]] protection::SplitNote note() const;
+    // Nothing unless there is a hold or a suspension.
+    [[nodiscard]] std::optional<HealthCheck> check() const;
+    // Describes the other instance's hold, if that is critical; otherwise empty.
+    [[nodiscard]] std::string other_hold() const;
+
+private:
+    struct Heads {
+        std::optional<protection::ChainHead> ours;
+        std::optional<protection::ChainHead> theirs;
+
+        [[nodiscard]] bool other_reports() const { return ours && theirs && theirs->slot <= ours->slot; }
+        friend bool operator==(const Heads&, const Heads&) = default;
+    };
+
+    Clock& clock_;
+    beacon::BeaconNodes& nodes_;
+    const ethereum::SlotClock& slots_;
+    protection::QuorumClient& quorum_;
+    SplitOptions options_;
+    VerifiedHead head_{clock_, nodes_, slots_};
+    ChainReader reader_{clock_, nodes_};
+    HoldFile file_;
+    HoldRule rule_{nodes_.spec().slots_per_epoch(), {}};
+
+    bool heard_protectors_{false};
+    std::optional<protection::Heartbeat> other_;  // while it is current
+    SteadyTime other_expires_{};
+    SplitSide other_side_;  // the last that is known
+
+    Heads tested_{};
+    StakeResult result_{StakeResult::Kind::kNoBlocks};  // for `tested_`
+    Slot tested_in_{};
+    bool testing_{false};
+    bool first_test_done_{false};
+    std::optional<SteadyTime> first_review_;
+    WorkSignal test_wanted_;
+    Notifier test_done_;
+
+    [[nodiscard]] Slot now() const { return slots_.slot_at(clock_.now()); }
+    [[nodiscard]] Heads heads() const;
+    [[nodiscard]] SplitSide own_side() const;
+    [[nodiscard]] std::string describe_own_hold() const;
+    [[nodiscard]] bool test_is_due() const;
+    void read_heartbeats();
+    void store();
+    Task<void> watch(Duration period);
+    Task<void> run_tests();
+    Task<StakeResult> test(Heads heads);
+    Task<bool> wait_for_test(Epoch source, SteadyTime deadline);
+};
+
+}  // namespace holdfast::validator

@@ -1,0 +1,199 @@
+#include "shared/validator/split/hold_rule.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <random>
+
+#include "shared/validator/split/hold_messages.hpp"
+
+namespace holdfast::validator {
+namespace {
+
+using StakeKind = StakeResult::Kind;
+
+constexpr int kNoBlock = -1;
+constexpr StakeResult kStakeLost{StakeKind::kLost, 25};
+constexpr StakeResult kStakeKept{StakeKind::kKept};
+
+struct StakeRun {
+    StakeResult result;
+    std::size_t blocks_read{0};
+};
+
+// `bits`: by slot, from slot 0 on.
+StakeRun run_stake_test(const std::vector<int>& bits, std::optional<std::uint64_t> common, bool on_chain = false) {
+    const StakeTest test{common ? std::optional{Slot{*common}} : std::nullopt, on_chain, 512};
+    KnownChain chain{Slot{bits.size() - 1}};
+    for (;;) {
+        const StakeStep step = next_step(test, chain);
+        if (const auto* result = std::get_if<StakeResult>(&step)) return {*result, chain.sync_bits.size()};
+        if (const auto* block = std::get_if<Root>(&step)) {
+            chain.sync_bits[*block] = static_cast<std::uint64_t>(bits.at(block->bytes[0]));
+            continue;
+        }
+        const Slot slot = std::get<Slot>(step);
+        Root root;
+        root.bytes[0] = static_cast<std::uint8_t>(slot.value);
+        chain.roots[slot] = bits.at(slot.value) == kNoBlock ? std::nullopt : std::optional{root};
+    }
+}
+
+HoldRule held_since_slot_100(std::uint64_t common) {
+    HoldRule rule{32, {}};
+    rule.on_common_head(Slot{common});
+    rule.on_test(kStakeLost, true, Slot{100});
+    return rule;
+}
+
+TEST(StakeLoss, FailsBelowNineTenths) {
+    EXPECT_EQ(run_stake_test({400, 400, 360}, 0).result, kStakeKept);
+    EXPECT_EQ(run_stake_test({400, 400, 359}, 0).result.kind, StakeKind::kLost);
+    EXPECT_EQ(run_stake_test({400, 400, 300}, 0).result, kStakeLost);
+    EXPECT_EQ(run_stake_test({0, 0, 0}, 0).result, kStakeKept);
+}
+
+TEST(StakeLoss, SkipsTheNextBlockWhateverItsSlot) {
+    EXPECT_EQ(run_stake_test({400, 0}, 0).result.kind, StakeKind::kNoBlocks);
+    EXPECT_EQ(run_stake_test({400, kNoBlock, kNoBlock, 0}, 0).result.kind, StakeKind::kNoBlocks);
+    EXPECT_EQ(run_stake_test({400, kNoBlock, 400, 300}, 0).result, kStakeLost);
+}
+
+TEST(StakeLoss, ALaterLossCountsOnlyAgainstAnotherBranch) {
+    const std::vector bits{400, 400, 0, 0, 0, 400, 300, 300, 300, 300};
+    EXPECT_EQ(run_stake_test(bits, 0, true).result, kStakeKept);
+    EXPECT_EQ(run_stake_test(bits, 0, false).result, kStakeLost);
+}
+
+TEST(StakeLoss, MissingHistoryDecidesNothing) {
+    EXPECT_EQ(run_stake_test({kNoBlock, kNoBlock, kNoBlock, 300, 300, 300}, 1).result.kind, StakeKind::kUnreadable);
+    EXPECT_EQ(run_stake_test({400, 400}, 5).result.kind, StakeKind::kUnreadable);
+}
+
+TEST(StakeLoss, ALostCommonSlotNeedsNineTenthsOfAllSeats) {
+    EXPECT_EQ(run_stake_test({0, 0, 461, 0}, std::nullopt).result, kStakeKept);
+    EXPECT_EQ(run_stake_test({384, 384, 384, 384}, std::nullopt).result, kStakeLost);
+}
+
+TEST(StakeLoss, AHealthyChainCostsOneBlock) {
+    EXPECT_EQ(run_stake_test(std::vector(40, 500), 10, true).blocks_read, 1U);
+    EXPECT_EQ(run_stake_test({500, kNoBlock, 500}, 0, true).blocks_read, 0U);
+}
+
+TEST(StakeLoss, ReadingFewerBlocksChangesNoResult) {
+    std::mt19937 random{1};  // NOLINT(cert-msc32-c,cert-msc51-cpp,bugprone-random-generator-seed)
+    const std::vector values{kNoBlock, kNoBlock, 100, 300, 300, 350, 380, 400, 500};
+    for (int run = 0; run < 2000; ++run) {
+        std::vector<int> bits(2 + random() % 24);
+        for (int& value : bits) value = values[random() % values.size()];
+        bits.front() = bits.back() = 300;
+        const std::size_t common = random() % bits.size();
+        const bool on_chain = random() % 2 == 0;
+        std::vector<int> earlier;
+        std::vector<int> later;
+        for (std::size_t slot = 0; slot < bits.size(); ++slot) {
+            if (bits[slot] != kNoBlock) (slot <= common ? earlier : later).push_back(bits[slot]);
+        }
+        int before = 0;
+        int after = 0;
+        for (std::size_t i = 0; i < earlier.size(); ++i) before = std::max(before, i + 4 >= earlier.size() ? earlier[i] : 0);
+        for (std::size_t i = 1; i < later.size(); ++i)
+            after = std::max(after, i + 4 >= later.size() || (on_chain && i <= 4) ? later[i] : 0);
+        ASSERT_EQ(run_stake_test(bits, common, on_chain).result.kind == StakeKind::kLost,
+                  later.size() > 1 && 10 * after < 9 * before)
+            << run;
+    }
+}
+
+TEST(HoldRule, BeginsOnlyWithACommonSlotAndAReport) {
+    HoldRule rule{32, {}};
+    rule.on_test(kStakeLost, true, Slot{100});
+    EXPECT_FALSE(rule.state().hold);
+    rule.on_common_head(Slot{90});
+    rule.on_test(kStakeLost, false, Slot{100});
+    rule.on_test({}, true, Slot{100});
+    EXPECT_FALSE(rule.state().hold);
+    rule.on_test(kStakeLost, true, Slot{101});
+    EXPECT_EQ(rule.state().hold, (Hold{Slot{101}, 25}));
+}
+
+TEST(HoldRule, EndsOnlyWhenTheTestPasses) {
+    HoldRule rule = held_since_slot_100(90);
+    rule.on_test(kStakeLost, false, Slot{9000});
+    rule.on_test({}, true, Slot{9001});
+    EXPECT_EQ(rule.state().hold, (Hold{Slot{100}, 25}));
+    rule.on_test(kStakeKept, false, Slot{9002});
+    EXPECT_FALSE(rule.refuses(Epoch{280}));
+    EXPECT_TRUE(rule.may_be_abandoned(Slot{9002}, Epoch{2}));
+    EXPECT_FALSE(rule.may_be_abandoned(Slot{9002}, Epoch{1}));
+    EXPECT_FALSE(rule.may_be_abandoned(Slot{9003}, Epoch{280}));
+}
+
+TEST(HoldRule, RefusesEpochsThatEndAfterTheCommonSlot) {
+    EXPECT_FALSE(held_since_slot_100(94).refuses(Epoch{1}));
+    EXPECT_TRUE(held_since_slot_100(94).refuses(Epoch{2}));
+    EXPECT_FALSE(held_since_slot_100(95).refuses(Epoch{2}));
+    EXPECT_TRUE(held_since_slot_100(95).refuses(Epoch{3}));
+    EXPECT_TRUE((HoldRule{32, {std::nullopt, Hold{}}}.refuses(Epoch{0})));
+}
+
+TEST(HoldRule, IsCriticalAfterEightSlotsOfACorrectedClock) {
+    EXPECT_FALSE(Hold{Slot{100}}.is_critical(Slot{107}));
+    EXPECT_TRUE(Hold{Slot{100}}.is_critical(Slot{108}));
+    HoldRule rule = held_since_slot_100(10);
+    rule.on_test(kStakeLost, true, Slot{20});
+    EXPECT_EQ(rule.state().hold, (Hold{Slot{20}, 25}));
+}
+
+TEST(HoldRule, ASuspensionLastsUntilTheCommonSlotRises) {
+    EXPECT_FALSE((HoldRule{32, {}}.suspend()));
+    HoldRule rule = held_since_slot_100(90);
+    EXPECT_TRUE(rule.suspend());
+    for (const std::uint64_t slot : {5U, 90U, 91U}) {
+        rule.on_common_head(Slot{slot});
+        rule.on_test(kStakeLost, true, Slot{110});
+        EXPECT_EQ(rule.refuses(Epoch{3}), slot == 91);
+    }
+}
+
+TEST(HoldRule, IsStoredAtEachChangeOfTheHoldAndOncePerEpoch) {
+    const HoldRule free{32, {Slot{95}}};
+    EXPECT_TRUE(free.needs_storing({}));
+    EXPECT_TRUE(free.needs_storing({Slot{63}}));
+    EXPECT_FALSE(free.needs_storing({Slot{64}}));
+    EXPECT_TRUE(free.needs_storing({Slot{95}, Hold{}}));
+    EXPECT_TRUE(free.needs_storing({Slot{95}, std::nullopt, true}));
+    EXPECT_TRUE(held_since_slot_100(95).needs_storing(free.state()));
+    EXPECT_TRUE(held_since_slot_100(95).needs_storing(held_since_slot_100(94).state()));
+}
+
+TEST(HoldMessages, TheFileIsUsedWholeOrNotAtAll) {
+    const StoredHold stored{Root{}, held_since_slot_100(90).state(), {"secondary", "Teku at http://b:1"}};
+    const std::string text = R"({"version":1,"genesis_validators_root":")" + to_hex(Root{}) +
+                             R"(","common_slot":"90","hold":{"since_slot":"100","lost_percent":"25"},"suspended":false,)"
+                             R"("other_instance":"secondary","other_nodes":"Teku at http://b:1"})";
+    EXPECT_EQ(render_stored_hold(stored), text + "\n");
+    EXPECT_EQ(parse_stored_hold(text).value().state, stored.state);
+    for (std::size_t size = 0; size < text.size(); ++size) EXPECT_FALSE(parse_stored_hold(text.substr(0, size)));
+    EXPECT_FALSE(parse_stored_hold(std::string{text}.replace(text.find('1'), 1, "2")));
+    EXPECT_FALSE(parse_stored_hold(std::string{text}.replace(text.find("hold"), 1, "x")));
+}
+
+TEST(HoldMessages, AMalformedNoteIsNoHold) {
+    const HoldState state = held_since_slot_100(90).state();
+    EXPECT_EQ(render_hold_note(state), "100-25-90");
+    EXPECT_EQ(parse_hold_note("100-25-90"), state);
+    EXPECT_EQ(parse_hold_note("100-25"), (HoldState{std::nullopt, state.hold}));
+    for (const char* text : {"", "100", "-", "100-101-90", "a-b"}) EXPECT_FALSE(parse_hold_note(text).hold) << text;
+}
+
+TEST(HoldMessages, NodesAreNamedWithoutCredentials) {
+    beacon::NodeState node;
+    node.url = "https://user:password@node.example:5052/key?token=secret";
+    node.version = "teku/v25.9.0";
+    EXPECT_EQ(describe_split_nodes({node}), "Teku at https://node.example:5052");
+    EXPECT_EQ(describe_split_nodes(std::vector(50, node)).size(), 400U);
+}
+
+}  // namespace
+}  // namespace holdfast::validator
