@@ -44,6 +44,7 @@ nav:
   - Concepts:
       - concepts/slashing-protection.md
       - concepts/failover.md
+      - concepts/chain-splits.md
       - concepts/duties.md
       - concepts/security.md
       - concepts/glossary.md

@@ -207,6 +207,25 @@ paths:
           description: The positions at which the caller has just seen the other protectors, as `p2:1.980,p3:2.1041`.
           schema:
             type: string
+        - name: head
+          in: query
+          description: >-
+            The newest block that a threshold of the caller's beacon nodes have verified, as `SLOT-0xROOT`, followed by `-own` if
+            the caller proposed it. Absent if too few nodes respond. A malformed value counts as absent.
+          schema:
+            type: string
+        - name: hold
+          in: query
+          description: >-
+            Only while the caller holds in a chain split: `SINCE_SLOT-LOST_PERCENT-COMMON_SLOT`, without the last part if that is
+            unknown. Relayed as at most 400 printable ASCII characters. Protectors of 0.3.0 and earlier ignore it.
+          schema:
+            type: string
+        - name: nodes
+          in: query
+          description: Only while either instance holds. The caller's beacon nodes and their clients, relayed like `hold`.
+          schema:
+            type: string
       requestBody:
         required: true
         content:
@@ -1361,6 +1380,15 @@ components:
                 type: boolean
               twins:
                 type: boolean
+              head:
+                description: The heartbeat's parameter of this name, if it had one.
+                type: string
+              hold:
+                description: The heartbeat's parameter of this name, if it had one.
+                type: string
+              nodes:
+                description: The heartbeat's parameter of this name, if it had one.
+                type: string
     KeysAnswer:
       type: object
       required: [node, changed]

@@ -112,6 +112,14 @@ groups:
           summary: "Signing or failover has stopped: the health check {{ $labels.check }} is failing."
           description: "Run `holdfast status`. It shows the reason and how to end the stop."
           runbook: "operate/alerts.md#holdfastsigningstopped"
+      - alert: HoldfastChainSplit
+        # The check has already waited for eight slots.
+        expr: holdfast_check_good{check="chain_split"} == 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A chain split needs your decision: {{ $labels.instance }} signs no attestation with a new source."
+          description: "Run `holdfast status`. It names both sides' beacon nodes and says how to decide."
+          runbook: "operate/alerts.md#holdfastchainsplit"
       - alert: HoldfastAttestationsLost
         # With an old head or duties that fail before signing, the outcome may be unknown.
         expr: |
@@ -279,7 +287,7 @@ groups:
           runbook: "operate/alerts.md#holdfastdistributedlowparticipation"
       - alert: HoldfastCheckBad
         expr: |
-          holdfast_check_good{check!~"beacon_nodes|protectors|slashing|last_duties|standby|cluster_nodes"} == 0
+          holdfast_check_good{check!~"beacon_nodes|protectors|slashing|last_duties|standby|cluster_nodes|chain_split"} == 0
           unless on (pair, check) holdfast:stopped
           unless on (pair, instance, check) holdfast_check_planned == 1
           unless on (pair, instance) holdfast_check_good{check="beacon_nodes"} == 0

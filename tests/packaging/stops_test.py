@@ -69,6 +69,9 @@ class Alerts(unittest.TestCase):
             with self.subTest(stop=stop.name):
                 self.assert_fires(special.get(stop.check) or series_of(stop.check), stop.alert, *also)
 
+    def test_the_hold_of_a_standby_is_critical(self) -> None:
+        self.assert_fires(series_of("chain_split", "standby"), "HoldfastChainSplit")
+
     def test_a_healthy_instance_fires_nothing(self) -> None:
         self.assert_fires(series_of())
 

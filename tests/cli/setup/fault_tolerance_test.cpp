@@ -21,6 +21,22 @@ TEST(FaultTolerance, PairWithOwnNodes_HasNone) {
     EXPECT_THAT(single_points_of_failure(pair_with({kLocal}, {kLocal})), IsEmpty());
 }
 
+TEST(FaultTolerance, ClientBugs_DependOnNodesAndThreshold) {
+    using testing::HasSubstr;
+    const std::vector<std::string> two{"http://10.0.0.1:5052", "http://10.0.0.2:5052"};
+    const std::vector<std::string> three{two[0], two[1], "http://10.0.0.3:5052"};
+    Deployment own = pair_with({kLocal}, {kLocal});
+    EXPECT_THAT(describe_client_bugs(own), HasSubstr("until you decide; three nodes of different"));
+    EXPECT_THAT(describe_client_bugs(pair_with(two, two, 2)), HasSubstr("until you decide"));
+    EXPECT_THAT(describe_client_bugs(pair_with(three, three)), HasSubstr("is outvoted"));
+    EXPECT_THAT(describe_client_bugs(pair_with(two, two, 1)), HasSubstr("the validators follow"));
+    EXPECT_THAT(describe_client_bugs(pair_with({kLocal}, {two[0]})), HasSubstr("the validators follow"));
+    own.instances.back().may_hold = false;
+    EXPECT_THAT(describe_client_bugs(own), HasSubstr("the validators follow"));
+    own.instances.pop_back();
+    EXPECT_THAT(describe_client_bugs(own), HasSubstr("the validators follow"));
+}
+
 TEST(FaultTolerance, BothNodesRequired_NeitherMachineMayFail) {
     const std::vector<std::string> both{"http://10.0.0.1:5052", "http://10.0.0.2:5052"};
     EXPECT_THAT(single_points_of_failure(pair_with(both, both)), ElementsAre("the machine 10.0.0.1", "the machine 10.0.0.2"));

@@ -203,6 +203,7 @@ class Settings(PairTest):
         primary, secondary = self.machines["primary"], self.machines["secondary"]
         first, second, third = self.chain.nodes
         self.assertIn("Fault tolerance: no single failure", self.made)
+        self.assertEqual(self.made.count("attestations stop until you decide; three nodes"), 1)
         begun = self.begin_epoch()
         self.assertTrue(self.holdfast(*self.pair_words("--fee-recipient", FEE_RECIPIENT)).endswith("Result: unchanged\n"))
         self.assertIn("fee-recipient: not applied", self.holdfast(*self.pair_words("--fee-recipient", NEW), code=2))

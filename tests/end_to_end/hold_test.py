@@ -1,0 +1,357 @@
+"""If the chain lost stake where the other instance stopped following it, no new source is signed (invariant S6)."""
+import json
+import pathlib
+import re
+from collections.abc import Sequence
+
+from harness import http_json, simulation
+from harness.cluster import Instance
+from harness.http_server import Handler, Server
+from harness.pair import Secondary
+from harness.processes import run_program
+from harness.rig import FEE_RECIPIENT, NO_DETECTION, TIMEOUT, RigTest, check_of
+from harness.webhook import Receiver
+
+EPOCH = 100
+START = 32 * EPOCH  # the tests count slots from here
+
+
+class SyncingNode(Server):
+    """A beacon node without events that lacks the slots before `oldest`, and reports `head` as its head if that is set."""
+
+    def __init__(self, node: str) -> None:
+        self.node, self.oldest, self.head = node, 0, 0
+        super().__init__(_SyncingHandler)
+
+
+class _SyncingHandler(Handler):
+    server: SyncingNode
+
+    def do_GET(self) -> None:
+        slot = re.search(r"/blocks/(\d+)(/root)?$", self.path)
+        if "/events" in self.path or (slot and int(slot[1]) < self.server.oldest):
+            self.respond(404, '{"code":404,"message":"not found"}')
+        elif self.path.endswith("/syncing") and self.server.head:
+            self.respond(200, json.dumps({"data": {"head_slot": str(self.server.head), "sync_distance": "30", "is_syncing": True,
+                                                   "is_optimistic": False, "el_offline": False}}))
+        else:
+            self.do_POST()
+
+    def do_POST(self) -> None:
+        simulated = simulation.current()
+        assert simulated
+        self.forward(simulated, self.server.node)
+
+
+class SplitTest(RigTest):
+    """Branch 0 is the valid one. From slot 32 on, the source is EPOCH wherever that epoch was justified."""
+
+    preset = "mainnet"
+    nodes = 2
+    makes: Sequence[str] = ("lighthouse", "teku")
+    validators = 32
+    members = 1
+    quorum = 1
+    sim_options = ("--others", 3200, "--start-slot", START - 1)
+
+    def start_instances(self) -> None:
+        self.receiver = Receiver()
+        self.addCleanup(self.receiver.close)
+        options = [*NO_DETECTION, "--fee-recipient", FEE_RECIPIENT, "--notify", self.receiver.url]
+        urls = [url.replace("//", "//user:hunter2@") for url in self.chain.nodes]
+        self.start_pair(primary_nodes=urls[0::2], secondary_nodes=urls[1::2],
+                        primary_options=[*options, "--data-dir", self.make_directory("primary")],
+                        secondary_options=[*options, "--data-dir", self.make_directory("secondary")])
+
+    def until(self, slot: int) -> None:
+        self.chain.time.wait_slot(START + slot, 0.9)
+
+    def branch(self, number: int, **fields: object) -> None:
+        http_json.post(self.chain.admin + "/branch", {"branch": number, **fields})
+
+    def split(self, *invalid_nodes: int, valid_blocks: int = 0) -> None:
+        self.branch(1, nodes=invalid_nodes, participation=75, block_percent=100)
+        self.branch(0, participation=25, block_percent=valid_blocks)
+
+    def restart(self, instance: Instance) -> None:
+        instance.kill()
+        instance.start()
+
+    def restart_on_syncing_node(self, instance: Instance) -> SyncingNode:
+        node = SyncingNode(self.chain.nodes[self.pair.both.index(instance)])
+        self.addCleanup(node.close)
+        instance.argv[instance.argv.index("--beacon-nodes") + 1] = node.url
+        self.restart(instance)
+        return node
+
+    def file_of(self, instance: Instance) -> pathlib.Path:
+        return pathlib.Path(self.run_.path(instance.name), "chain-split.json")
+
+    def hold_of(self, instance: Instance) -> str:
+        return {None: "none", True: "young", False: "critical"}[check_of(instance.health(), "chain_split")["ok"]]
+
+    def notified(self) -> list[str]:
+        return [one["severity"] for one in self.receiver.of("check") if one["message"].startswith("chain_split")]
+
+    def sources(self, first: int, last: int) -> list[int | None]:
+        """For each attestation that was due in these slots, its source, or None."""
+        self.until(last)
+        sources = []
+        for slot in range(START + first, START + last + 1):
+            found = http_json.get(f"{self.chain.admin}/attestations?slot={slot}")
+            signed = {index: int(group["data"]["source"]["epoch"]) for group in found["signed"] for index in group["validators"]}
+            sources += [signed.get(index) for index in {*found["due"], *signed}]
+        self.assertTrue(sources, "no attestation was due")
+        return sources
+
+    def assert_held(self, first: int, last: int) -> None:
+        self.assertNotIn(EPOCH, self.sources(first, last))
+
+    def assert_attests(self, first: int, last: int) -> None:
+        self.assertNotIn(None, self.sources(first, last))
+
+
+class InvalidMajority(SplitTest):
+    def test_the_operator_is_told_and_stops_the_wrong_node(self) -> None:
+        self.until(12)
+        self.split(0)
+        self.until(21)
+        self.assertEqual((self.hold_of(self.primary), self.notified()), ("young", []))
+        self.assertNotIn("chain split", self.secondary.status()["verdict"]["action"] or "")
+        self.assert_attests(13, 31)
+        self.assert_held(32, 44)
+        self.assertEqual(self.notified(), ["critical"])
+        self.assertEqual((self.pair.holder(), self.primary.ask("/healthz")[0]), (self.primary, 200))
+        self.assertLessEqual({check["name"] for check in self.primary.health()["checks"] if not check["ok"]}, {"chain_split", "standby"})
+        self.assertIn('holdfast_check_good{check="chain_split"} 0', self.primary.metrics())
+        self.assertRegex(self.primary.metrics(), r'duty_missed_total{duty="attestation",reason="chain_split"} [1-9]')
+        self.assert_both_report(f"primary \\(Lighthouse at {self.chain.nodes[0]}\\) lost 2. % .* slot {START + 12}, "
+                                f"where secondary \\(Teku at {self.chain.nodes[1]}\\).*accept-branch")
+        self.assertIn("primary has one", self.holdfast("accept-branch", "--socket", self.secondary.socket, code=1))
+
+        self.chain.faults(0, down=True)
+        self.branch(0, block_percent=100)
+        self.assert_attests(47, 52)
+        self.assertEqual(self.hold_of(self.primary), "critical")
+        self.branch(0, nodes=[0])
+        self.chain.faults(0)
+        self.assert_held(32, 54)
+        self.assertEqual((self.hold_of(self.primary), self.notified()), ("none", ["critical", "info"]))
+        self.assertIn('holdfast_check_good{check="chain_split"} 1', self.primary.metrics())
+
+    def assert_both_report(self, action: str) -> None:
+        for instance in self.pair.both:
+            status = instance.status()
+            self.assertRegex(status["verdict"]["action"], action)
+            self.assertIn("chain split", status["verdict"]["failover_text"])
+            self.assertIn("HELD", status["verdict"]["signing_text"])
+            self.assertFalse(status["restart"]["safe_now"])
+            self.assertNotIn("hunter2", json.dumps(status))
+
+    def test_a_hold_outlives_the_other_instance_until_the_command(self) -> None:
+        self.until(12)
+        self.split(1)
+        self.chain.faults(0, syncing=True, refuses_duties=True)
+        self.until(30)
+        self.assert_both_report("the chain of secondary .Teku.*primary .Lighthouse")
+        self.primary.kill()
+        self.restart(self.secondary)
+        self.assert_held(32, 38)
+        self.assertIn("primary (Lighthouse", check_of(self.secondary.health(), "chain_split")["detail"])
+        for url, body, status in (self.secondary.url, {}, 404), (self.secondary.control_url, {"all": True}, 400):
+            self.assertEqual(http_json.request("POST", url + "/v1/accept-branch", body)[0], status)
+        self.secondary.must("accept-branch")
+        self.restart(self.secondary)
+        self.until(39)
+        self.chain.faults(0)
+        self.primary.start()
+        self.assertEqual(set(self.sources(41, 48)), {EPOCH})
+
+    def test_a_new_process_tests_before_it_attests(self) -> None:
+        self.until(3)
+        self.secondary.kill()
+        self.file_of(self.secondary).unlink()
+        self.until(12)
+        self.split(1)
+        self.chain.faults(0, syncing=True, refuses_duties=True)
+        self.chain.faults(1, path_latency_ms={"v2/beacon/blocks": 5000})
+        self.until(32)
+        self.secondary.start()
+        self.assert_held(32, 44)
+        self.assertIs(self.pair.holder(), self.secondary)
+
+    def test_a_standby_does_not_catch_up_on_a_branch_that_it_left(self) -> None:
+        self.until(12)
+        self.secondary.must("pause")
+        self.split(1, valid_blocks=100)
+        self.until(31)
+        self.chain.faults(0, down=True)
+        self.until(40)
+        self.branch(0, nodes=[1])
+        self.chain.faults(0, syncing=True, refuses_duties=True)
+        self.until(42)
+        self.assertEqual(self.hold_of(self.secondary), "none")
+        self.secondary.must("resume")
+        self.assert_attests(44, 48)
+        self.assert_held(32, 48)
+
+    def test_a_damaged_file_does_not_end_a_hold_but_the_option_does(self) -> None:
+        self.until(12)
+        self.split(0)
+        self.until(30)
+        self.secondary.kill()
+        self.file_of(self.primary).write_text("")
+        self.restart(self.primary)
+        self.assert_held(32, 40)
+        self.assertRegex(self.primary.status()["verdict"]["action"], "chain-split.json was unreadable")
+        self.primary.argv += ["--chain-split-hold", "off"]
+        self.restart(self.primary)
+        self.assertEqual(set(self.sources(42, 46)), {EPOCH})
+
+    def test_a_hold_outlasts_a_resync_of_its_own_node(self) -> None:
+        self.until(5)
+        self.split(0)
+        self.until(16)
+        self.secondary.kill()
+        node = self.restart_on_syncing_node(self.primary)
+        for slot, node.head, node.oldest in (18, START + 1, 0), (20, 0, START + 12):
+            self.until(slot)
+            self.assertEqual(self.hold_of(self.primary), "critical")
+
+    def test_check_warns_without_a_data_directory(self) -> None:
+        argv = self.secondary.argv
+        at = argv.index("--data-dir")
+        self.assertNotIn("chain split", run_program([*argv, "--check"], TIMEOUT).stdout)
+        self.assertIn("warning without data-dir", run_program([*argv[:at], *argv[at + 2:], "--check"], TIMEOUT).stdout)
+
+
+class TwoNodesEach(SplitTest):
+    nodes = 4
+
+    def test_one_rejecting_node_holds_the_other_instance(self) -> None:
+        self.until(12)
+        self.split(1, 2, 3, valid_blocks=50)
+        self.until(23)
+        self.assertRegex(check_of(self.secondary.health(), "chain_split")["detail"], f"after slot {START + 12},")
+
+
+class OneValidator(SplitTest):
+    validators = 1
+
+    def test_both_instances_restart(self) -> None:
+        self.until(2)
+        self.pair.hand_over(self.secondary)
+        self.until(12)
+        self.split(1, valid_blocks=25)
+        self.until(28)
+        for instance in self.pair.both:
+            self.restart(instance)
+        self.assert_held(32, 63)
+        self.assertEqual(self.hold_of(self.secondary), "critical")
+
+
+class OrdinaryFaults(SplitTest):
+    def tearDown(self) -> None:
+        self.assertEqual(self.notified(), [])
+        super().tearDown()
+
+    def assert_never_held(self) -> None:
+        self.assertNotIn("Chain split", self.primary.process.log())
+
+    def test_faults_of_the_other_node_at_a_steady_80_percent(self) -> None:
+        self.branch(0, participation=80)
+        slot = 6
+        for fault in {"stuck": True}, {"lag_ms": 40_000}, {"optimistic": True}, {"down": True}:
+            self.until(slot)
+            self.chain.faults(1, **fault)
+            self.until(slot + 4)
+            self.chain.faults(1)
+            slot += 6
+        self.until(29)
+        self.chain.command(skip=START + 30)
+        self.branch(1, nodes=[1], participation=0, block_percent=100)
+        self.until(30)
+        self.branch(1, block_percent=0)
+        self.assert_attests(6, 42)
+        self.assert_never_held()
+
+    def test_stake_goes_offline_with_the_other_node_or_after_it_stuck(self) -> None:
+        self.until(5)
+        self.chain.faults(1, stuck=True)
+        self.until(9)
+        self.branch(0, participation=75)
+        self.until(18)
+        self.chain.faults(1)
+        self.branch(0, participation=100)
+        self.until(24)
+        self.chain.faults(1, hang=True)
+        self.branch(0, participation=75)
+        self.assert_attests(5, 38)
+        self.assert_never_held()
+
+    def test_stale_or_damaged_state_without_the_other_instance(self) -> None:
+        self.until(5)
+        self.secondary.kill()
+        self.branch(0, participation=75)
+        self.until(30)
+        self.restart(self.primary)
+        self.assert_attests(32, 36)
+        self.assert_never_held()
+        self.branch(0, participation=100)
+        stored = json.loads(self.file_of(self.primary).read_text())
+        old_hold = json.dumps({**stored, "hold": {"since_slot": str(START + 7), "lost_percent": "25"}})
+        for slot, text in (38, old_hold), (43, "{"):
+            self.until(slot)
+            self.file_of(self.primary).write_text(text)
+            self.restart(self.primary)
+            self.assert_attests(slot + 1, slot + 5)
+        self.assertIn("chain-split.json", self.primary.process.log())
+
+    def test_the_other_node_syncs_from_far_behind_and_ours_from_a_checkpoint(self) -> None:
+        self.until(5)
+        self.branch(0, participation=75)
+        self.until(28)
+        self.secondary.must("pause")
+        theirs = self.restart_on_syncing_node(self.secondary)
+        self.until(29)
+        for slot, theirs.head in (31, START + 2), (33, START + 5), (35, START + 9):
+            self.until(slot)
+        self.assert_never_held()
+        self.restart_on_syncing_node(self.primary).oldest = START + 32
+        self.secondary.must("resume")
+        self.assert_attests(28, 41)
+        self.assert_never_held()
+
+    def test_an_idle_pair_sends_and_reads_nothing_more(self) -> None:
+        def block_requests() -> int:
+            return sum(count for path, count in self.chain.status()["nodes"][1]["requests"].items() if "/blocks/" in path)
+
+        def heartbeat() -> set[str]:
+            heard = http_json.get(self.protectors[0].url + "/v1/instances", headers=cluster)["heard"]
+            return next(set(one) for one in heard if one["instance"] == "secondary") & {"head", "hold", "nodes"}
+
+        self.until(2)
+        cluster = {"holdfast-cluster": self.primary.health()["configuration"]["cluster"]}
+        before = block_requests()
+        self.until(8)
+        self.assertEqual((block_requests(), heartbeat(), self.hold_of(self.primary)), (before, {"head"}, "none"))
+        self.chain.faults(1, down=True)
+        self.until(9)
+        self.assertEqual(heartbeat(), set())
+
+    def test_a_brief_hold_only_delays_attestations(self) -> None:
+        self.until(28)
+        self.chain.faults(1, stuck=True)
+        self.branch(0, participation=75)
+        self.assert_held(32, 35)
+        self.chain.faults(1)
+        self.assert_attests(29, 40)
+
+    def test_the_temporary_standby_of_a_single_instance_does_not_count(self) -> None:
+        self.secondary.kill()
+        Secondary(self.run_, self.chain.nodes[1:], self.keystores, self.cluster, self.primary.control_url, NO_DETECTION,
+                  "temporary-standby").start()
+        self.until(5)
+        self.split(0)
+        self.until(9)
+        self.assert_never_held()
