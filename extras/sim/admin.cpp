@@ -4,6 +4,7 @@
 
 #include "extras/sim/attestation_json.hpp"
 #include "extras/sim/branch_admin.hpp"
+#include "extras/sim/life_admin.hpp"
 
 namespace holdfast::sim {
 namespace {
@@ -107,6 +108,8 @@ Task<Result<Json::Value>> Admin::post(net::ServerRequest request) {
     if (request.path == "/restart") co_return post_restart(command.value());
     if (request.path == "/branch") co_return post_branch(command.value());
     if (request.path == "/stall") co_return post_stall(command.value());
+    if (request.path == "/validator")
+        co_return post_life_cycle(simulation_.chain().life(), command.value(), simulation_.slot());
     const bool of_validator =
         request.path == "/slash" || request.path == "/live" || request.path == "/withdraw" || request.path == "/key";
     if (of_validator) co_return post_validator(request.path, command.value());

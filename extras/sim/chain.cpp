@@ -6,6 +6,7 @@
 #include <limits>
 
 #include "extras/sim/digest.hpp"
+#include "extras/sim/proposers.hpp"
 #include "shared/base/assert.hpp"
 #include "shared/base/random.hpp"
 
@@ -49,6 +50,7 @@ Chain::Chain(ChainConfig config) : config_{std::move(config)} {
     const auto nobody = std::make_shared<const Votes>(config_.validators);
     const Epoch epoch = config_.epoch_of(config_.anchor_slot());
     BranchState state{epoch, finality_before(config_, epoch), nobody, nobody};
+    state.exits = std::make_shared<const ExitQueue>(ExitQueue{{}, {}, 0, life_});
     state.leaked_epochs = std::min(config_.epochs_without_finality, epoch.value);
     blocks_.push_back({digest("genesis", {config_.seed}), config_.anchor_slot(), nullptr, std::move(state), true});
     blocks_.back().participation = config_.participation;
@@ -86,7 +88,7 @@ bool Chain::justifies(const BranchState& state, Epoch epoch) const {
     const Votes& votes = current ? *state.current : *state.previous;
     const auto right = static_cast<double>(std::ranges::count_if(votes, &Vote::right_target)) +
                        static_cast<double>(current ? state.others_current : state.others_previous);
-    const auto active = static_cast<double>(votes.size() - state.exits->left_by(epoch).size() + config_.others_in(epoch));
+    const auto active = static_cast<double>(votes.size() - state.exits->inactive_in(epoch).size() + config_.others_in(epoch));
     return right >= 2 * (active - right) * stake_after_leak(state.leaked_epochs);
 }
 
@@ -134,11 +136,15 @@ ethereum::AttestationData Chain::attestation_data(const Block& head, Slot slot) 
             target(head, epoch)};
 }
 
+std::vector<ValidatorIndex> Chain::sync_committee(Epoch epoch) const {
+    return sim::sync_committee(config_, epoch, *branches_.front().head->state.exits);
+}
+
 const Committees& Chain::committees(const Block& head, Epoch epoch) {
     const Root dependent = dependent_root(head, epoch);
     std::unique_ptr<Committees>& entry = committees_[{epoch, dependent}];
     // Whoever has left by then has been leaving since before the dependent root's block: MAX_SEED_LOOKAHEAD sees to that.
-    if (!entry) entry = std::make_unique<Committees>(config_, epoch, dependent, head.state.exits->left_by(epoch));
+    if (!entry) entry = std::make_unique<Committees>(config_, epoch, dependent, head.state.exits->inactive_in(epoch));
     while (committees_.size() > 16 && committees_.begin()->first.first + kEpochsWithVotes < epoch)
         committees_.erase(committees_.begin());
     return *entry;
@@ -154,6 +160,7 @@ const Block& Chain::add_block(const Block& parent, Slot slot, const Root& root, 
     HOLDFAST_ASSERT(parent.slot < slot);
     BranchState state = state_at(parent, config_.epoch_of(slot));
     include(parent, slot, inclusion, state);
+    life_->on_block(slot, state.finality.finalized.epoch);
     if (!leaving.empty()) {
         auto exits = std::make_shared<ExitQueue>(*state.exits);
         for (const ValidatorIndex validator : leaving) exits->initiate(config_, validator.value, state.epoch);

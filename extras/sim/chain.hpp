@@ -127,9 +127,13 @@ public:
     [[nodiscard]] ethereum::AttestationData attestation_data(const Block& head, Slot slot) const;
     // Of `epoch` on the branch of `head`; cached.
     [[nodiscard]] const Committees& committees(const Block& head, Epoch epoch);
+    // The validator at each seat. All branches have the committee of branch 0.
+    [[nodiscard]] std::vector<ValidatorIndex> sync_committee(Epoch epoch) const;
+    [[nodiscard]] LifeCycle& life() { return *life_; }
 
 private:
     ChainConfig config_;
+    std::shared_ptr<LifeCycle> life_{std::make_shared<LifeCycle>(config_)};
     std::deque<Block> blocks_;
     std::vector<Branch> branches_;
     std::unordered_map<Root, const Block*> by_root_;

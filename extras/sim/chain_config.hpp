@@ -62,6 +62,11 @@ struct ChainConfig {
     std::optional<ForkVersion> genesis_fork_version{};  // instead of the simulator's own
     bool mainnet_genesis{false};                        // mainnet's genesis time and validators root
 
+    // Validators with keys that are not active at the start (life_cycle.hpp).
+    IndexRange undeposited{};
+    IndexRange queued{};  // in the deposit queue
+    IndexRange exited{};
+
     // The nodes and builders behave as in the mainnet profile, without its sizes and latencies. A node also drops attestations
     // for blocks that it cannot import.
     bool realistic_nodes{false};

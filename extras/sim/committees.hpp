@@ -22,7 +22,7 @@ struct Duty {
 
 class Committees {
 public:
-    // `left`: who is no longer active in this epoch.
+    // `left`: who is not active in this epoch.
     Committees(const ChainConfig& config, Epoch epoch, const Root& dependent_root, const std::set<std::uint64_t>& left = {});
 
     // Whether this validator, which must exist, is active; each that is attests exactly once in the epoch.

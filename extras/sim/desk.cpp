@@ -27,7 +27,7 @@ Desk::Desk(Chain& chain, Ledger& ledger, ChainTime time, Clock& clock, WorkerPoo
       domains_{chain.config()},
       claims_{time, clock, pool, keys},
       aggregates_{chain, types_, domains_},
-      sync_{chain.config(), types_, domains_},
+      sync_{chain, types_, domains_},
       preparation_{chain.config()},
       payloads_{chain, domains_} {}
 

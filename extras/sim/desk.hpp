@@ -61,7 +61,7 @@ public:
     [[nodiscard]] ValidatorFacts facts(const Block& head, std::uint64_t validator) const {
         const auto slashed = slashed_.find(validator);
         const bool known = slashed != slashed_.end() && slashed->second <= head.slot;
-        return facts_of(*head.state.exits, validator, known, head.state.epoch);
+        return head.state.exits->facts(validator, head.slot, known);
     }
 
     // From Gloas on: a signed_execution_payload_envelope.

@@ -5,7 +5,6 @@
 namespace holdfast::sim {
 namespace {
 
-constexpr std::uint64_t kMaxSeedLookahead = 4;
 constexpr std::uint64_t kIncrement = 1'000'000'000;
 
 // get_balance_churn_limit, with MIN_PER_EPOCH_CHURN_LIMIT_ELECTRA and CHURN_LIMIT_QUOTIENT
@@ -20,20 +19,25 @@ std::uint64_t churn_of(const ChainConfig& config) {
 
 std::optional<Epoch> ExitQueue::exit_of(std::uint64_t validator) const {
     const auto found = exits.find(validator);
-    return found == exits.end() ? std::nullopt : std::optional{found->second};
+    const Epoch exit = std::min(life->record(validator).exit.epoch, found == exits.end() ? kFarFutureEpoch : found->second);
+    return exit == kFarFutureEpoch ? std::nullopt : std::optional{exit};
 }
 
-bool ExitQueue::has_left(std::uint64_t validator, Epoch epoch) const {
-    const auto found = exits.find(validator);
-    return found != exits.end() && found->second <= epoch;
+bool ExitQueue::is_active(std::uint64_t validator, Epoch epoch) const {
+    return life->record(validator).activation.epoch <= epoch && epoch < exit_of(validator).value_or(kFarFutureEpoch);
 }
 
-std::set<std::uint64_t> ExitQueue::left_by(Epoch epoch) const {
+std::set<std::uint64_t> ExitQueue::inactive_in(Epoch epoch) const {
     std::set<std::uint64_t> all;
-    for (const auto& [validator, exit] : exits) {
-        if (exit <= epoch) all.insert(validator);
-    }
+    for (const auto& [validator, exit] : exits) all.insert(validator);
+    for (const auto& [validator, record] : life->records()) all.insert(validator);
+    std::erase_if(all, [&](std::uint64_t validator) { return is_active(validator, epoch); });
     return all;
+}
+
+ValidatorFacts ExitQueue::facts(std::uint64_t validator, Slot slot, bool slashed) const {
+    const auto found = exits.find(validator);
+    return life->facts(validator, slot, found == exits.end() ? std::nullopt : std::optional{found->second}, slashed);
 }
 
 void ExitQueue::initiate(const ChainConfig& config, std::uint64_t validator, Epoch now) {
@@ -55,10 +59,11 @@ std::optional<std::string_view> ExitPool::fault_of(const ethereum::VoluntaryExit
                                                    const ExitQueue& queue, Epoch now) const {
     const std::uint64_t validator = exit.validator_index.value;
     if (!config.keyed().contains(validator)) return "validator index out of range";
-    if (queue.has_left(validator, now)) return "validator is not active";
+    if (!queue.is_active(validator, now)) return "validator is not active";
     if (queue.exit_of(validator)) return "validator has already initiated exit";
     if (now < exit.epoch) return "voluntary exit epoch is in the future";
-    if (now.value < kShardCommitteePeriod) return "validator has not been active long enough";
+    if (now < queue.life->record(validator).activation.epoch + kShardCommitteePeriod)
+        return "validator has not been active long enough";
     if (withdrawals_.contains(validator)) return "validator has pending partial withdrawals";
     return std::nullopt;
 }
@@ -69,15 +74,6 @@ std::vector<ethereum::SignedVoluntaryExit> ExitPool::waiting(const ExitQueue& qu
         if (!queue.exit_of(validator)) all.push_back(exit);
     }
     return all;
-}
-
-ValidatorFacts facts_of(const ExitQueue& queue, std::uint64_t validator, bool slashed, Epoch now) {
-    const std::optional<Epoch> exit = queue.exit_of(validator);
-    if (!exit) return {slashed ? "active_slashed" : "active_ongoing"};
-    const Epoch withdrawable = *exit + kWithdrawabilityDelay;
-    if (now < *exit) return {slashed ? "active_slashed" : "active_exiting", *exit, withdrawable};
-    if (now < withdrawable) return {slashed ? "exited_slashed" : "exited_unslashed", *exit, withdrawable};
-    return {"withdrawal_possible", *exit, withdrawable};
 }
 
 }  // namespace holdfast::sim

@@ -4,32 +4,33 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string_view>
 #include <vector>
 
-#include "extras/sim/chain_config.hpp"
+#include "extras/sim/life_cycle.hpp"
 #include "shared/ethereum/containers.hpp"
 
 namespace holdfast::sim {
 
-// All validators have 32 ETH, and are active from epoch 0 on.
+// The churn counts this balance for every validator.
 inline constexpr std::uint64_t kBalanceGwei = 32'000'000'000;
-inline constexpr std::uint64_t kWithdrawabilityDelay = 256;  // MIN_VALIDATOR_WITHDRAWABILITY_DELAY
-inline constexpr std::uint64_t kShardCommitteePeriod = 2;    // SHARD_COMMITTEE_PERIOD, which is longer on real chains
-inline constexpr std::size_t kExitsInBlock = 16;             // MAX_VOLUNTARY_EXITS
+inline constexpr std::size_t kExitsInBlock = 16;  // MAX_VOLUNTARY_EXITS
 
 // The part of a branch's state that exits change.
 struct ExitQueue {
     std::map<std::uint64_t, Epoch> exits;  // exit_epoch of the validators that have initiated their exit
     Epoch earliest;                        // earliest_exit_epoch
     std::uint64_t left_gwei{0};            // exit_balance_to_consume
+    std::shared_ptr<const LifeCycle> life{std::make_shared<const LifeCycle>(ChainConfig{})};  // shared by all branches
 
+    // These combine the branch's voluntary exits with `life`.
     [[nodiscard]] std::optional<Epoch> exit_of(std::uint64_t validator) const;
-    // Whether the validator is no longer active in `epoch`.
-    [[nodiscard]] bool has_left(std::uint64_t validator, Epoch epoch) const;
-    [[nodiscard]] std::set<std::uint64_t> left_by(Epoch epoch) const;
+    [[nodiscard]] bool is_active(std::uint64_t validator, Epoch epoch) const;
+    [[nodiscard]] std::set<std::uint64_t> inactive_in(Epoch epoch) const;
+    [[nodiscard]] ValidatorFacts facts(std::uint64_t validator, Slot slot, bool slashed) const;
     // initiate_validator_exit in epoch `now`. Has no effect if the validator is already exiting.
     void initiate(const ChainConfig& config, std::uint64_t validator, Epoch now);
 };
@@ -52,13 +53,5 @@ private:
     std::map<std::uint64_t, ethereum::SignedVoluntaryExit> waiting_;
     std::set<std::uint64_t> withdrawals_;
 };
-
-// A validator's status and exit epochs, as the Beacon API reports them.
-struct ValidatorFacts {
-    std::string_view status;
-    Epoch exit{kFarFutureEpoch};
-    Epoch withdrawable{kFarFutureEpoch};
-};
-[[nodiscard]] ValidatorFacts facts_of(const ExitQueue& queue, std::uint64_t validator, bool slashed, Epoch now);
 
 }  // namespace holdfast::sim

@@ -144,6 +144,7 @@ private:
     // Empty if the validator has none of the statuses.
     [[nodiscard]] std::string validator_entry(std::uint64_t index, const std::vector<std::string>& statuses) const;
     [[nodiscard]] net::HttpResponse validator(const std::string& id) const;
+    [[nodiscard]] bool in_registry(std::uint64_t index) const;
     net::HttpResponse validators(const net::ServerRequest& request) const;
     // What is about voluntary exits.
     Task<net::HttpResponse> post_exit(net::ServerRequest request);

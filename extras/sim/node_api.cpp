@@ -27,27 +27,10 @@ std::string checkpoint_json(const Checkpoint& checkpoint) {
     return fmt::format(R"({{"epoch":"{}","root":"{}"}})", checkpoint.epoch.value, to_hex(checkpoint.root));
 }
 
-std::string validator_json(std::uint64_t index, const PublicKey& key, const ValidatorFacts& facts, std::uint64_t eth) {
-    const Root credentials{{eth > 32 ? std::uint8_t{2} : std::uint8_t{1}}};  // to an address; 2: compounding
-    return fmt::format(R"({{"index":"{}","balance":"{}000000000","status":"{}","validator":{{"pubkey":"{}",)"
-                       R"("withdrawal_credentials":"{}","effective_balance":"{}000000000","slashed":{},)"
-                       R"("activation_eligibility_epoch":"0","activation_epoch":"0","exit_epoch":"{}",)"
-                       R"("withdrawable_epoch":"{}"}}}})",
-                       index, eth, facts.status, to_hex(key), to_hex(credentials), eth, facts.status.ends_with("_slashed"),
-                       facts.exit.value, facts.withdrawable.value);
-}
-
 std::string data_json(const AttestationData& data) {
     return fmt::format(R"({{"slot":"{}","index":"{}","beacon_block_root":"{}","source":{},"target":{}}})", data.slot.value,
                        data.index.value, to_hex(data.beacon_block_root), checkpoint_json(data.source),
                        checkpoint_json(data.target));
-}
-
-// A part of the status before its first '_' names all of that kind.
-bool says(const std::vector<std::string>& statuses, std::string_view is) {
-    return statuses.empty() || std::any_of(statuses.begin(), statuses.end(), [is](const std::string& status) {
-               return status == is || status == is.substr(0, is.find('_'));
-           });
 }
 
 // The strings of a list in an object, or none. False if it is something else.
@@ -285,17 +268,9 @@ HttpResponse Node::post_attestations(const net::ServerRequest& request) {
     return empty_reply();
 }
 
-std::string Node::validator_entry(std::uint64_t index, const std::vector<std::string>& statuses) const {
-    const bool lies = index - config().first_index < faults_.false_slashings;
-    const ValidatorFacts facts =
-        lies ? facts_of(*head_->state.exits, index, true, head_->state.epoch) : world_.desk.facts(*head_, index);
-    if (!says(statuses, facts.status)) return {};
-    return validator_json(index, world_.keys.key(index), facts, effective_balance_eth(config(), index));
-}
-
 HttpResponse Node::validator(const std::string& id) const {
     const auto index = world_.keys.index_of(id);
-    if (!index) return net::make_error(404, "Validator not found");
+    if (!index || !in_registry(*index)) return net::make_error(404, "Validator not found");
     return json_reply(wrapped(faults_.optimistic, validator_entry(*index, {})));
 }
 

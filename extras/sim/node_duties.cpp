@@ -54,7 +54,7 @@ Result<std::vector<std::uint64_t>> Node::asked_validators(const std::string& bod
     std::vector<std::uint64_t> indices;
     for (const std::string& text : texts) {
         const auto index = parse_decimal(text);
-        if (!index || !world_.keys.has(index.value())) {
+        if (!index || !in_registry(index.value())) {
             return failure(ErrorCode::kInvalidArgument, "Invalid validator index " + text);
         }
         indices.push_back(index.value());
@@ -111,7 +111,7 @@ HttpResponse Node::sync_duties(const net::ServerRequest& request, const std::str
     const auto indices = asked_validators(request.message.body);
     if (!indices) return net::make_error(400, indices.error().message);
     std::map<std::uint64_t, std::string> positions;
-    const std::vector<ValidatorIndex> members = sync_committee(config, epoch.value());
+    const std::vector<ValidatorIndex> members = world_.chain.sync_committee(epoch.value());
     for (std::size_t position = 0; position < members.size(); ++position) {
         std::string& list = positions[members[position].value];
         list += (list.empty() ? "\"" : ",\"") + std::to_string(position) + "\"";

@@ -31,7 +31,7 @@ std::optional<HttpResponse> Node::duties_of_make(const net::ServerRequest& reque
     for (const std::string& one : requested.value()) {
         const auto index = parse_decimal(one);
         if (!index) return std::nullopt;
-        if (world_.keys.has(index.value())) {
+        if (in_registry(index.value())) {
             known.append(one);
         } else if (manners_.of(Quirk::kUnknownValidator) != 200) {
             if (manners_.of(Quirk::kUnknownValidator) == 0) return std::nullopt;

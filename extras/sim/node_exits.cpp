@@ -1,5 +1,4 @@
-// Voluntary exits at a simulated node. Paths and responses: beacon-APIs, apis/beacon/pool/voluntary_exits.yaml and
-// apis/beacon/states/pending_*.yaml.
+// Voluntary exits at a simulated node. Paths and responses: beacon-APIs, apis/beacon/pool/voluntary_exits.yaml.
 #include <spdlog/fmt/fmt.h>
 
 #include "extras/sim/attestation_json.hpp"
@@ -45,21 +44,6 @@ HttpResponse Node::waiting_exits() const {
                             exit.message.epoch.value, exit.message.validator_index.value, to_hex(exit.signature));
     }
     return json_reply(R"({"data":)" + list + "]}");
-}
-
-// There are no consolidations or deposits on this chain.
-HttpResponse Node::pending(const std::string& what) const {
-    if (what != "pending_partial_withdrawals" && what != "pending_consolidations" && what != "pending_deposits")
-        return plain_reply(404, "404 page not found\n");
-    std::string list = "[";
-    if (what == "pending_partial_withdrawals") {
-        for (const std::uint64_t validator : world_.desk.exits().withdrawals()) {
-            if (list.back() == '}') list += ',';
-            list += fmt::format(R"({{"validator_index":"{}","amount":"1000000000","withdrawable_epoch":"1000"}})", validator);
-        }
-    }
-    return json_reply(fmt::format(R"({{"version":"{}","execution_optimistic":{},"finalized":false,"data":{}]}})",
-                                  fork_at(config(), head_->state.epoch).name, faults_.optimistic, list));
 }
 
 }  // namespace holdfast::sim

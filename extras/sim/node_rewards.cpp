@@ -8,7 +8,6 @@
 #include <set>
 
 #include "extras/sim/node.hpp"
-#include "extras/sim/proposers.hpp"
 #include "extras/sim/replies.hpp"
 
 namespace holdfast::sim {
@@ -126,15 +125,16 @@ net::HttpResponse Node::attestation_rewards(const net::ServerRequest& request, c
     std::set<std::uint64_t> balances;
     std::string total;
     for (const std::uint64_t index : indices.value()) {
-        const std::uint64_t eth = effective_balance_eth(config(), index);
+        const std::uint64_t eth = state.exits->facts(index, slot, false).balance_eth;
         balances.insert(eth);
-        const bool active = epoch < world_.desk.facts(*head_, index).exit;
+        const bool active = state.exits->is_active(index, epoch);
         if (!active && manners_.of(Quirk::kOmitsInactive) > 0) continue;
         const std::string members = rewards.members(active ? eth : 0, rewards.flags_of(index));
         append_row(total, fmt::format(R"({{"validator_index":"{}",{}}})", index, members));
     }
     std::string ideal;
-    for (std::uint64_t eth = 1; eth <= (config().mainnet ? kEthMax : kEthOfEach); ++eth) {
+    const std::uint64_t largest = config().mainnet ? kEthMax : std::max(kEthOfEach, *balances.rbegin());
+    for (std::uint64_t eth = 1; eth <= largest; ++eth) {
         if (!lists_ideal_reward(manners_.of(Quirk::kFewIdealRewards), eth, balances)) continue;
         append_row(ideal,
                    fmt::format(R"({{"effective_balance":"{}000000000",{}}})", eth, rewards.members(eth, {true, true, true})));
@@ -168,7 +168,7 @@ net::HttpResponse Node::sync_rewards(const net::ServerRequest& request, const st
     if (auto missing = missing_state(block->parent->slot, false)) return *missing;
     const std::int64_t reward = reward_per_block(config(), kSyncWeight) / signed_number(config().sync_committee_size);
     const auto bits = object->find({"message", "body", "sync_aggregate", "sync_committee_bits"}).bytes;
-    const std::vector<ValidatorIndex> members = sync_committee(config(), config().epoch_of(block->slot));
+    const std::vector<ValidatorIndex> members = world_.chain.sync_committee(config().epoch_of(block->slot));
     std::map<std::uint64_t, std::int64_t> rewards;
     for (std::size_t position = 0; position < members.size(); ++position) {
         rewards[members[position].value] += (bits[position / 8] & (1U << (position % 8))) != 0 ? reward : -reward;

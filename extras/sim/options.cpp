@@ -31,6 +31,10 @@ struct Texts {
     std::string genesis_fork_version;
     std::string score;
     std::string attest_rest;
+    std::string undeposited;
+    std::string queued;
+    std::string exited;
+    std::optional<std::uint64_t> sync_seats;
     std::optional<std::uint64_t> validators;
     std::optional<std::uint64_t> slot_ms;
     std::uint64_t seed{1};
@@ -84,6 +88,10 @@ void add_chain_options(CLI::App& app, Texts& texts) {
     app.add_option("--validators", texts.validators,
                    "number of validators with interop keys (default: 64, or 1000 in the mainnet profile)")
         ->check(CLI::Range(1, 1'000'000));
+    app.add_option("--undeposited", texts.undeposited, "range (FIRST:COUNT) of validators that start without a deposit");
+    app.add_option("--queued", texts.queued, "range (FIRST:COUNT) of validators that start in the deposit queue");
+    app.add_option("--exited", texts.exited, "range (FIRST:COUNT) of validators that exited in epoch 0");
+    app.add_option("--sync-seats", texts.sync_seats, "sync committee seats of the validators with keys (default: drawn)");
     app.add_option("--preset", texts.preset, "consensus preset")
         ->check(CLI::IsMember({"minimal", "mainnet", "gnosis"}))
         ->capture_default_str();
@@ -206,6 +214,24 @@ Result<void> complete_scenario(ChainConfig& config, const Texts& texts) {
     return success();
 }
 
+Result<void> complete_validators(ChainConfig& config, const Texts& texts) {
+    std::vector<IndexRange> earlier;
+    const auto read = [&](const std::string& name, const std::string& text) -> Result<IndexRange> {
+        if (text.empty()) return IndexRange{};
+        HOLDFAST_TRY(const IndexRange range, range_within(name, text, config.validators));
+        if (std::ranges::any_of(earlier,
+                                [&](IndexRange other) { return other.first < range.end() && range.first < other.end(); }))
+            return failure(ErrorCode::kInvalidArgument, "--undeposited, --queued and --exited must not overlap");
+        earlier.push_back(range);
+        return IndexRange{config.first_index + range.first, range.count};
+    };
+    HOLDFAST_TRY(config.undeposited, read("--undeposited", texts.undeposited));
+    HOLDFAST_TRY(config.queued, read("--queued", texts.queued));
+    HOLDFAST_TRY(config.exited, read("--exited", texts.exited));
+    config.sync_seats = texts.sync_seats;
+    return success();
+}
+
 // Ranges on the command line count from the first validator with a key.
 void shift_ranges(Options& options) {
     SimulationOptions& simulation = options.simulation;
@@ -221,6 +247,7 @@ Result<void> complete(Options& options, const Texts& texts) {
     config.validators = texts.validators.value_or(config.validators);
     config.slot_ms = texts.slot_ms.value_or(config.slot_ms);
     HOLDFAST_TRY(complete_scenario(config, texts));
+    HOLDFAST_TRY(complete_validators(config, texts));
     config.seed = texts.seed;
     config.proposals_of_ours = texts.proposals_of_ours;
     HOLDFAST_TRY(complete_forks(config, texts));

@@ -35,7 +35,7 @@ ValidatorIndex proposer_of(const ChainConfig& config, Slot slot, const Root& dep
     const bool ours = config.proposals_of_ours > 0 && slot.value % config.proposals_of_ours == 0 && slot >= config.start_slot;
     if (!ours || config.slots_of_others.contains(slot)) return stranger;
     const ValidatorIndex drawn = one_of_ours(config, number).value_or(stranger);
-    return exits.has_left(drawn.value, config.epoch_of(slot)) ? stranger : drawn;
+    return exits.is_active(drawn.value, config.epoch_of(slot)) ? drawn : stranger;
 }
 
 PublicKey key_of_stranger(ValidatorIndex index) {
@@ -47,7 +47,7 @@ PublicKey key_of_stranger(ValidatorIndex index) {
     return key;
 }
 
-std::vector<ValidatorIndex> sync_committee(const ChainConfig& config, Epoch epoch) {
+std::vector<ValidatorIndex> sync_committee(const ChainConfig& config, Epoch epoch, const ExitQueue& exits) {
     const std::uint64_t period = epoch.value / config.epochs_per_sync_period;
     SeededRandom random{number_of(digest("sync", {config.seed, period}))};
     std::vector<ValidatorIndex> members(config.sync_committee_size);
@@ -56,6 +56,10 @@ std::vector<ValidatorIndex> sync_committee(const ChainConfig& config, Epoch epoc
     for (std::uint64_t seat = 0; config.sync_seats && seat < members.size(); ++seat) {
         const bool ours = seat < *config.sync_seats;
         members[seat] = ValidatorIndex{ours ? config.first_index + seat % config.validators : config.keyed().end() + seat};
+    }
+    const Epoch selected{(std::max<std::uint64_t>(period, 1) - 1) * config.epochs_per_sync_period};
+    for (std::uint64_t seat = 0; seat < members.size(); ++seat) {
+        if (!exits.is_active(members[seat].value, selected)) members[seat] = ValidatorIndex{config.keyed().end() + seat};
     }
     return members;
 }

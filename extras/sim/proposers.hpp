@@ -10,7 +10,7 @@
 
 namespace holdfast::sim {
 
-// `dependent_root` is that of the epoch's attester duties. Slots that would fall to a validator that has left are strangers'.
+// `dependent_root` is that of the epoch's attester duties. Slots that would fall to an inactive validator are strangers'.
 [[nodiscard]] ValidatorIndex proposer_of(const ChainConfig& config, Slot slot, const Root& dependent_root,
                                          const ExitQueue& exits = {});
 [[nodiscard]] inline bool is_stranger(const ChainConfig& config, ValidatorIndex index) {
@@ -19,6 +19,7 @@ namespace holdfast::sim {
 [[nodiscard]] PublicKey key_of_stranger(ValidatorIndex index);
 
 // The validator at each position; one may be there several times, as on a real chain with few validators.
-[[nodiscard]] std::vector<ValidatorIndex> sync_committee(const ChainConfig& config, Epoch epoch);
+// Members were active when the previous period began, and may have exited since.
+[[nodiscard]] std::vector<ValidatorIndex> sync_committee(const ChainConfig& config, Epoch epoch, const ExitQueue& exits = {});
 
 }  // namespace holdfast::sim

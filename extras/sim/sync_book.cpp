@@ -14,8 +14,8 @@ constexpr std::uint64_t kTargetAggregators = 16;  // TARGET_AGGREGATORS_PER_SYNC
 
 }  // namespace
 
-SyncBook::SyncBook(const ChainConfig& config, const Types& types, const Domains& domains)
-    : config_{config}, types_{types}, domains_{domains} {}
+SyncBook::SyncBook(const Chain& chain, const Types& types, const Domains& domains)
+    : chain_{chain}, config_{chain.config()}, types_{types}, domains_{domains} {}
 
 std::uint64_t SyncBook::subcommittee_size() const { return config_.sync_committee_size / kSubcommittees; }
 std::uint64_t SyncBook::modulo() const { return std::max<std::uint64_t>(1, subcommittee_size() / kTargetAggregators); }
@@ -25,7 +25,7 @@ std::uint64_t SyncBook::period(Slot slot) const { return config_.epoch_of(slot +
 
 const std::vector<ValidatorIndex>& SyncBook::committee(Slot slot) {
     std::vector<ValidatorIndex>& committee = committees_[period(slot)];
-    if (committee.empty()) committee = sync_committee(config_, config_.epoch_of(slot + 1));
+    if (committee.empty()) committee = chain_.sync_committee(config_.epoch_of(slot + 1));
     return committee;
 }
 

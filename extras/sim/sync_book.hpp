@@ -25,7 +25,7 @@ struct SyncMessage {
 
 class SyncBook {
 public:
-    SyncBook(const ChainConfig& config, const Types& types, const Domains& domains);
+    SyncBook(const Chain& chain, const Types& types, const Domains& domains);
 
     // What is wrong with a message before its signature is looked at, and the claim that it makes.
     [[nodiscard]] std::optional<std::string> fault_of(const SyncMessage& message, Slot now);
@@ -77,6 +77,7 @@ private:
         std::map<std::uint64_t, std::string> refused_messages;
         std::map<Aggregator, std::string> refused_contributions;
     };
+    const Chain& chain_;
     ChainConfig config_;
     const Types& types_;
     const Domains& domains_;
