@@ -314,6 +314,12 @@ void append_outcome(JsonWriter& text, const std::optional<Performance>& performa
         text.count("network_due", outcome.network_due);
         text.count("network_included", outcome.network_included);
         text.member("poor", outcome.poor);
+        text.object("sync_committee", [&] {
+            text.count("due", outcome.sync.due);
+            text.count("included", outcome.sync.included);
+            text.count("network_due", outcome.sync.network_due);
+            text.count("network_included", outcome.sync.network_included);
+        });
         text.member("sentence", outcome.text());
     });
 }

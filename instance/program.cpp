@@ -468,7 +468,11 @@ void Program::Impl::make_engine() {
     if (settings_.part == Part::kSecondary) {
         hooks.ask_who_aggregates = [this](Epoch epoch) { return peer()->aggregators(epoch); };
     }
-    hooks.unsignable_keys = [this] { return signers().unsignable_keys(); };
+    hooks.unsignable_keys = [this] {
+        std::vector<PublicKey> keys = signers().unsignable_keys();
+        for (PublicKey& key : keys) key = registry_.validator_key(key);
+        return keys;
+    };
     hooks.well = [this] { return running_ != nullptr && running_->driver().coordinator().well(); };
     signing::SigningDoor& door = signer_->make_duty_signer();
     protection::QuorumClient* quorum = quorum_.get();

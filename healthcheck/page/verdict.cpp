@@ -55,6 +55,10 @@ VerdictLine own_signing_line(const HealthDocument& health, std::size_t signers, 
         return {false, (signers == 0 ? "NOT YET: " : "NOT YET FOR ALL VALIDATORS: ") + std::to_string(held_back) + " of " +
                            all + " in the doppelganger check"};
     }
+    const std::size_t with_duties = performance.progress.duty_keys.value_or(validator::KeyCounts{}).signable;
+    if (signers == 0 && with_duties > 0)
+        return {true, "yes, by " + health.instance + ", for " + count_text(with_duties, "exited validator") +
+                          " in the sync committee"};
     if (signers == 0) return {false, "NOT YET: no validator is active on the chain"};
     if (end_of_planned_waits(health)) {
         const bool all_wait = find_failing(health.checks, Check::kProtectors) != nullptr;

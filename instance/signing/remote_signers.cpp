@@ -49,11 +49,11 @@ std::vector<signing::RemoteSignerPool*> backends_of(const RemoteSigners& signers
 // How many of the remote keys have a usable signer.
 struct Coverage {
     std::size_t keys{0};
-    std::size_t out_of_reach{0};  // of `keys`
+    std::vector<PublicKey> out_of_reach;  // of `keys`
     std::vector<PublicKey> vanished;
     std::size_t without_signer{0};
 
-    [[nodiscard]] bool complete() const { return out_of_reach == 0 && vanished.empty() && without_signer == 0; }
+    [[nodiscard]] bool complete() const { return out_of_reach.empty() && vanished.empty() && without_signer == 0; }
 };
 
 Coverage coverage_of(const RemoteSigners& signers) {
@@ -65,7 +65,7 @@ Coverage coverage_of(const RemoteSigners& signers) {
             return !overridden && !(signers.needs_no_signer && signers.needs_no_signer(key));
         };
         coverage.keys += backend->key_count();
-        coverage.out_of_reach += static_cast<std::size_t>(std::ranges::count_if(backend->out_of_reach(), counts));
+        std::ranges::copy_if(backend->out_of_reach(), std::back_inserter(coverage.out_of_reach), counts);
         std::ranges::copy_if(backend->vanished(), std::back_inserter(coverage.vanished), counts);
     }
     if (signers.added != nullptr) coverage.without_signer = signers.added->without_signer().size();
@@ -75,7 +75,8 @@ Coverage coverage_of(const RemoteSigners& signers) {
 // Each part begins with "; ".
 std::string describe_gaps(const Coverage& coverage) {
     std::string text;
-    if (coverage.out_of_reach > 0) text += "; no signer is available for " + std::to_string(coverage.out_of_reach) + " of them";
+    if (!coverage.out_of_reach.empty())
+        text += "; no signer is available for " + std::to_string(coverage.out_of_reach.size()) + " of them";
     if (!coverage.vanished.empty()) {
         text += "; " + std::to_string(coverage.vanished.size()) + " keys of active validators are no longer listed, such as " +
                 to_hex(coverage.vanished.front()) + ": load them at the signer, or restart this instance if that is intended";
@@ -192,7 +193,7 @@ std::vector<signing::RemoteSignerState> RemoteSigners::states() const {
     return all;
 }
 
-std::size_t RemoteSigners::unsignable_keys() const { return coverage_of(*this).out_of_reach; }
+std::vector<PublicKey> RemoteSigners::unsignable_keys() const { return coverage_of(*this).out_of_reach; }
 
 std::optional<validator::HealthCheck> RemoteSigners::check(const signing::SigningDoor& all) const {
     const Coverage coverage = coverage_of(*this);
@@ -200,7 +201,7 @@ std::optional<validator::HealthCheck> RemoteSigners::check(const signing::Signin
     if (known.empty() && coverage.complete()) return std::nullopt;
     validator::HealthCheck result{health::Check::kRemoteSigners, true, ""};
     result.ok = coverage.complete() && std::ranges::none_of(backends_of(*this), &signing::RemoteSignerPool::has_health_warning);
-    result.extent = validator::total_if(coverage.out_of_reach > 0 && coverage.out_of_reach >= all.key_count());
+    result.extent = validator::total_if(!coverage.out_of_reach.empty() && coverage.out_of_reach.size() >= all.key_count());
     result.detail = std::to_string(std::ranges::count_if(known, &signing::RemoteSignerState::well)) + " of " +
                     std::to_string(known.size()) + " healthy, " + count_text(coverage.keys, "key") + describe_gaps(coverage);
     for (const signing::RemoteSignerState& state : known) {

@@ -70,8 +70,8 @@ struct RemoteSigners {
     KeyFilter needs_no_signer{};
 
     [[nodiscard]] std::vector<signing::RemoteSignerState> states() const;
-    // How many keys no signer can sign for now.
-    [[nodiscard]] std::size_t unsignable_keys() const;
+    // The keys that no signer can sign for now.
+    [[nodiscard]] std::vector<PublicKey> unsignable_keys() const;
     // The check "remote_signers"; nothing without signers. It fails if a key cannot be signed for, an active key has vanished
     // or a usable signer reports a fault. It moves duty only if none of the keys of `all` can be signed for.
     [[nodiscard]] std::optional<validator::HealthCheck> check(const signing::SigningDoor& all) const;

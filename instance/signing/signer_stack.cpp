@@ -123,7 +123,7 @@ SignerHooks SignerStack::signer_hooks() {
     hooks.is_active = [this](const PublicKey& key) {
         const validator::Engine* engine = deps_.engine();
         if (engine == nullptr || !engine->validators().known()) return true;
-        return engine->validators().active_on_chain().contains(deps_.registry.validator_key(key));
+        return engine->has_duties(deps_.registry.validator_key(key));
     };
     return hooks;
 }

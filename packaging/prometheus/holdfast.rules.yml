@@ -122,10 +122,11 @@ groups:
           runbook: "operate/alerts.md#holdfastchainsplit"
       - alert: HoldfastAttestationsLost
         # With an old head or duties that fail before signing, the outcome may be unknown.
+        # Lost sync committee messages show only in the check `inclusion`.
         expr: |
           max by (pair) (
             holdfast_outcome_poor == 1
-            or (holdfast_check_good{check=~"chain_head|last_duties"} == 0 and on (pair, instance) holdfast:on_duty))
+            or (holdfast_check_good{check=~"chain_head|inclusion|last_duties"} == 0 and on (pair, instance) holdfast:on_duty))
           unless on (pair) holdfast:outage == 1
           unless on (pair) max by (pair) (holdfast_able) == 0
           unless on (pair) holdfast_check_good{check="cluster_nodes"} == 0
@@ -133,7 +134,7 @@ groups:
         for: 3m
         labels: {severity: critical}
         annotations:
-          summary: "Validators are active, but their attestations are not reaching the chain."
+          summary: "Validators are active, but their attestations or sync committee messages are not reaching the chain."
           description: "Run `holdfast status` on the instance on duty. Its first lines give the number of misses for each reason."
           runbook: "operate/alerts.md#holdfastattestationslost"
       - alert: HoldfastNoSigner

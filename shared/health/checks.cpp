@@ -99,7 +99,7 @@ constexpr std::array kCheckRows{
         .name = "inclusion",
         .impact = Impact::kLosesDuties,
         .passes = "on duty: the outcome shows no continuing loss, apart from misses that another failing check accounts for",
-        .what = "attestations are not reaching the chain, or have a wrong head",
+        .what = "attestations or sync committee messages are not reaching the chain, or have a wrong head",
         .advice = "If the beacon nodes accept them and no block includes them, check the nodes' peer counts and P2P ports. "
                   "Wrong head votes mean that the nodes import blocks late: check their disks and load. The status page's "
                   "table of missed duties has all other reasons.",

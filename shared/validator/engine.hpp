@@ -79,8 +79,8 @@ struct EngineHooks {
     std::function<void()> on_keys;
     // How the keys' signers are, if there is more to it than that keys are loaded; else nothing.
     std::function<std::optional<HealthCheck>()> signers;
-    // For how many keys no signer is available. May be empty.
-    std::function<std::size_t()> unsignable_keys;
+    // The validators for which no signer is available. May be empty.
+    std::function<std::vector<PublicKey>()> unsignable_keys;
     // Asks the other instance, while it is on duty, who of ours aggregates in an epoch. May be empty.
     duties::SelectionProofs::AskOther ask_who_aggregates;
     // What heartbeats say of this instance: well on duty, or ready for it.
@@ -136,6 +136,10 @@ public:
     void verify_block(const std::optional<RecentHead>& block) { heads_->verify(block); }
     [[nodiscard]] Upcoming upcoming() const;
     [[nodiscard]] const ValidatorSet& validators() const { return validators_; }
+    // Whether the validator is active or in the sync committee.
+    [[nodiscard]] bool has_duties(const PublicKey& key) const {
+        return reports_ ? reports_->has_duties(key) : validators_.active_on_chain().contains(key);
+    }
     // When a beacon node last reported validators(). Nothing while they are known only from the previous run.
     [[nodiscard]] std::optional<WallTime> validators_updated() const { return watch_ ? watch_->updated() : std::nullopt; }
     [[nodiscard]] std::vector<beacon::NodeState> node_states() const { return nodes_.states(); }

@@ -61,6 +61,11 @@ void InclusionCheck::look_for_first_vote() {
         first_vote_->slot.value, count_text(first_vote_->validators, "validator", "validators"), first_vote_->block_slot.value);
 }
 
+void InclusionCheck::judge_sync_messages() {
+    for (const auto& [slot, bits] : book_.sync_aggregates(slots_.slot_at(clock_.now())))
+        window_.sync().on_aggregate(slot, bits);
+}
+
 // Once a slot, when its own duties are done.
 Task<void> InclusionCheck::run() {
     const Duration slot_duration = nodes_.spec().slot_duration();
@@ -68,6 +73,7 @@ Task<void> InclusionCheck::run() {
         const Slot slot = slots_.slot_at(clock_.now());
         co_await sleep_until(clock_, slots_.start_of(slot) + slot_duration * 3 / 4);
         co_await fetch_missing();
+        judge_sync_messages();
         window_.update(book_.latest(window_.since()), slots_.slot_at(clock_.now()));
         look_who_votes();
         look_for_first_vote();

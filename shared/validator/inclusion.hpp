@@ -32,6 +32,11 @@ public:
         book_.expect_block(slot, root, proposer);
     }
     void on_failed_proposal(Slot slot) { book_.on_failed_proposal(slot); }
+    // Sync committee messages that we have published, or failed to.
+    void expect_sync_messages(Slot slot, const std::vector<beacon::SyncDuty>& members) {
+        book_.expect_sync_messages(slot);
+        window_.sync().expect(slot, members);
+    }
     // Who votes at all, by the same blocks: as InclusionBook has it.
     void watch(Epoch epoch, std::vector<beacon::AttesterDuty> duties);
     [[nodiscard]] std::optional<InclusionBook::Presence> presence(Epoch epoch) const;
@@ -83,6 +88,7 @@ private:
     Slot ask_again_{};                // for that one
 
     Task<void> fetch_missing();
+    void judge_sync_messages();
     void look_who_votes();
     void look_for_first_vote();
     void settle(Slot now);

@@ -91,6 +91,7 @@ std::optional<Slot> InclusionBook::first_needed() const {
     const auto need = [&first](Slot slot) { first = first ? std::min(*first, slot) : slot; };
     if (!open_.empty()) need(first_slot_of(open_.begin()->first));
     if (!watched_.empty()) need(Slot{watched_.begin()->first.value * slots_per_epoch_});
+    if (!sync_slots_.empty()) need(*sync_slots_.begin() + 1);
     if (examine_from_) need(*examine_from_);
     if (!tallies_.empty()) need(first_slot_of(tallies_.begin()->second.next));
     return first;
@@ -168,6 +169,7 @@ void InclusionBook::on_block(const Root& root, const beacon::ChainBlock& block) 
     known.slot = Slot{block.object.find({"message", "slot"}).as_uint()};
     known.parent = block.object.find({"message", "parent_root"}).as_bytes<Root>();
     known.proposer = ValidatorIndex{block.object.find({"message", "proposer_index"}).as_uint()};
+    known.sync_bits = copy(block.object.find({"message", "body", "sync_aggregate", "sync_committee_bits"}).bytes);
     if (block.fork >= ethereum::ForkName::kGloas) {
         const auto of_bid = [&block](const char* name) {
             return block.object.find({"message", "body", "signed_execution_payload_bid", "message", name});
@@ -188,6 +190,19 @@ void InclusionBook::on_block(const Root& root, const beacon::ChainBlock& block) 
         known.attestations.push_back(std::move(carried));
     }
     blocks_.insert_or_assign(root, std::move(known));
+}
+
+std::map<Slot, std::vector<std::uint8_t>> InclusionBook::sync_aggregates(Slot now) {
+    // Older blocks come from nodes that have just caught up, and would show a loss that is already over.
+    constexpr std::uint64_t kAgeMax = 3;
+    std::erase_if(sync_slots_, [now](Slot slot) { return slot + kAgeMax < now || slot > now; });
+    std::map<Slot, std::vector<std::uint8_t>> aggregates;
+    for (const Slot slot : sync_slots_) {
+        const Branch chain = branch(slot + 1);
+        if (!chain.blocks.empty() && chain.blocks.back()->slot == slot + 1)
+            aggregates.emplace(slot, chain.blocks.back()->sync_bits);
+    }
+    return aggregates;
 }
 
 // A head that has not passed the slot shows nothing about it: the nodes may be stuck.

@@ -55,6 +55,10 @@ public:
     void expect_block(Slot slot, const Root& root, const duties::ValidatorNames& proposer = {});
     // No node gave or accepted our block of that slot.
     void on_failed_proposal(Slot slot) { open_[slot].proposal_failed = true; }
+    // We had sync committee messages in that slot, so the next slot's block is needed.
+    void expect_sync_messages(Slot slot) { sync_slots_.insert(slot); }
+    // For each of the latest such slots, the sync committee bits of the chain's block in the next slot, if there is one.
+    [[nodiscard]] std::map<Slot, std::vector<std::uint8_t>> sync_aggregates(Slot now);
 
     // Validators of which it is to be found out whether they vote at all: their duties of one epoch. Its blocks are needed from
     // then on, and those after it in which its last votes may be; until end_watch().
@@ -116,6 +120,7 @@ private:
         Root parent;
         ValidatorIndex proposer;
         std::vector<Carried> attestations;
+        std::vector<std::uint8_t> sync_bits;
         bool examined{false};
         // From Gloas on, of its bid.
         Root payload{};
@@ -166,6 +171,7 @@ private:
     std::uint64_t slots_per_epoch_;
     std::uint64_t settle_slots_;
     std::map<Slot, Open> open_;
+    std::set<Slot> sync_slots_;
     std::map<Epoch, std::vector<beacon::AttesterDuty>> watched_;
     std::map<Epoch, Tally> tallies_;
     std::optional<Epoch> last_tally_;

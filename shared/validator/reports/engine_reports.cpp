@@ -51,8 +51,22 @@ void EngineReports::on_duty_report(const duties::DutyReport& report) {
     if (report.block) sources_.safety.inclusion().expect_block(report.slot, *report.block, report.validators);
     if (report.block) sources_.heads.on_own_block(*report.block);
     if (outcomes_.on_duty_report(report)) sources_.safety.inclusion().on_failed_proposal(report.slot);
+    if (report.kind == duties::DutyKind::kSyncMessage) on_sync_messages(report);
     recent_duties_.push_front(report);
     if (recent_duties_.size() > kRecentMax) recent_duties_.pop_back();
+}
+
+// Other checks account for messages that were not even tried.
+void EngineReports::on_sync_messages(const duties::DutyReport& report) {
+    const bool tried = report.done > 0 || report.missed.contains(duties::MissedReason::kPublishFailed) ||
+                       report.missed.contains(duties::MissedReason::kSigningFailed);
+    const auto& members = parts_.duties.sync_members().at(parts_.nodes.spec().epoch_of(report.slot + 1));
+    // The numbers differ in a slot in which a member is suspended or released.
+    if (tried && members.size() == report.due) sources_.safety.inclusion().expect_sync_messages(report.slot, members);
+}
+
+std::vector<PublicKey> EngineReports::unsignable_keys() const {
+    return sources_.unsignable_keys ? sources_.unsignable_keys() : std::vector<PublicKey>{};
 }
 
 void EngineReports::remember(const duties::SlotReport& report) {
@@ -129,15 +143,18 @@ Progress EngineReports::progress() const {
     progress.heads = sources_.heads.all();
     progress.verified = sources_.heads.verified();
     const std::size_t keys = parts_.validators.keys().size();
-    progress.signable_keys = keys - std::min(keys, sources_.unsignable_keys ? sources_.unsignable_keys() : 0);
+    const std::vector<PublicKey> without_signer = unsignable_keys();
+    progress.signable_keys = keys - std::min(keys, without_signer.size());
     // Waiting keys cannot sign. But evidence of another signer must not move duty away: a takeover would defeat the wait.
     const Doppelganger& waits = sources_.safety.doppelganger().rule();
     progress.waiting_keys = sources_.on_duty() ? waits.doubted() : 0;
     progress.signable_keys -= std::min(progress.signable_keys, waits.watched().size() - progress.waiting_keys);
+    const Slot slot = parts_.slots.slot_at(parts_.clock.now());
+    duty_keys_.update_seats(parts_.duties.sync_members(), parts_.nodes.spec().epoch_of(slot + 1));
+    if (parts_.validators.known()) progress.duty_keys = duty_keys_.count(waits, without_signer, sources_.on_duty());
     if (!sources_.on_duty()) return progress;
     const OutcomeWindow& window = sources_.safety.inclusion().window();
     progress.included = window.confirmed();
-    const Slot slot = parts_.slots.slot_at(parts_.clock.now());
     const bool sees_chain =
         parts_.nodes.fit_count() > 0 && !OutcomeChecks::head_is_old({slot, true, sources_.heads.head_slot()});
     if (sees_chain && (parts_.validators.active().empty() || parts_.duties.attester_duties().book().knows(current_epoch()))) {
@@ -159,7 +176,7 @@ distributed::Readiness EngineReports::readiness() const {
     if (expected.lasting() || expected.wait_until) readiness.add(distributed::Obstacle::kRecords);
     if (parts_.duties.conflicts_with_peers()) readiness.add(distributed::Obstacle::kChain);
     if (!sources_.on_duty()) readiness.add(distributed::Obstacle::kOffDuty);
-    const bool lacks_signers = sources_.unsignable_keys && sources_.unsignable_keys() > 0;
+    const bool lacks_signers = std::ranges::any_of(unsignable_keys(), [this](const PublicKey& key) { return has_duties(key); });
     if (lacks_signers && !readiness.has(distributed::Obstacle::kSigner)) readiness.add(distributed::Obstacle::kMissingShares);
     return readiness;
 }

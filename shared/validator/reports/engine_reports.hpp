@@ -6,6 +6,7 @@
 
 #include "shared/validator/engine_checks.hpp"
 #include "shared/validator/recent_heads.hpp"
+#include "shared/validator/reports/duty_keys.hpp"
 #include "shared/validator/reports/outcome_checks.hpp"
 #include "shared/validator/reports/preview_watch.hpp"
 #include "shared/validator/reports/progress.hpp"
@@ -23,7 +24,7 @@ public:
         std::function<bool()> on_duty;
         // As in EngineHooks.
         std::function<std::optional<HealthCheck>()> signers;
-        std::function<std::size_t()> unsignable_keys;
+        std::function<std::vector<PublicKey>()> unsignable_keys;
     };
 
     // The references must outlive the object.
@@ -33,6 +34,7 @@ public:
     [[nodiscard]] std::vector<HealthCheck> checks() const;
     // For the comparison with the other instance.
     [[nodiscard]] Progress progress() const;
+    [[nodiscard]] bool has_duties(const PublicKey& key) const { return duty_keys_.contains(key); }
     [[nodiscard]] distributed::Readiness readiness() const;
     [[nodiscard]] ExpectedRefusals expected_refusals() const { return preview_.expected(); }
     // Of the last slots with duties, newest first, at most 64.
@@ -53,10 +55,13 @@ private:
     EngineChecks checks_{parts_};
     OutcomeChecks outcomes_{parts_.nodes.spec().slots_per_epoch()};
     PreviewWatch preview_;
+    mutable DutyKeys duty_keys_{parts_.validators};  // progress() updates its seats
     std::optional<duties::SlotReport> last_report_;
     std::deque<duties::SlotReport> recent_;
     std::deque<duties::DutyReport> recent_duties_;
 
+    void on_sync_messages(const duties::DutyReport& report);
+    [[nodiscard]] std::vector<PublicKey> unsignable_keys() const;
     void remember(const duties::SlotReport& report);
     [[nodiscard]] HealthCheck check_preparation() const;
     [[nodiscard]] HealthCheck check_cluster(std::optional<WallTime> own_wait) const;

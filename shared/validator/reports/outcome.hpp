@@ -9,6 +9,27 @@
 
 namespace holdfast::validator {
 
+// Sync committee messages, one for each seat and block.
+struct SyncCounts {
+    std::size_t due{0};
+    std::size_t included{0};
+    std::size_t network_due{0};  // of all other seats
+    std::size_t network_included{0};
+
+    void add(const SyncCounts& other) {
+        due += other.due;
+        included += other.included;
+        network_due += other.network_due;
+        network_included += other.network_included;
+    }
+    [[nodiscard]] std::string text() const {
+        return std::to_string(included) + " of the last " + std::to_string(due) +
+               " sync committee messages are on the chain (network: " +
+               (network_due == 0 ? "unknown" : std::to_string(100 * network_included / network_due) + " %") + ")";
+    }
+    friend bool operator==(const SyncCounts&, const SyncCounts&) = default;
+};
+
 struct Outcome {
     Slot first_slot{};
     Slot last_slot{};
@@ -24,6 +45,8 @@ struct Outcome {
     bool poor{false};
     // Those of `included` with a wrong head vote, in slots in which the network voted for the correct head.
     std::size_t wrong_head{0};
+    // All other members are about attestations only.
+    SyncCounts sync{};
 
     // "12 of 32 attestations of slots 10 to 17 are on the chain (network: 99 %); missed: 20 not_included"
     [[nodiscard]] std::string text() const {
@@ -36,6 +59,7 @@ struct Outcome {
             separator = ", ";
         }
         if (wrong_head > 0) all += "; " + std::to_string(wrong_head) + " with a wrong head vote";
+        if (sync.included < sync.due) all += "; " + sync.text();
         return all;
     }
     friend bool operator==(const Outcome&, const Outcome&) = default;

@@ -23,8 +23,9 @@ HealthCheck check_chain_head(const OutcomeChecks::Now& now) {
 
 HealthCheck check_inclusion(const OutcomeChecks::Now& now, const OutcomeWindow& window) {
     if (!now.on_duty) return {Check::kInclusion, true, "off duty"};
-    if (window.loss().empty()) return {Check::kInclusion, true, "no loss beyond the network's is unaccounted for"};
-    return {Check::kInclusion, false, window.loss()};
+    const std::string& loss = window.loss().empty() ? window.sync().loss() : window.loss();
+    if (loss.empty()) return {Check::kInclusion, true, "no loss beyond the network's is unaccounted for"};
+    return {Check::kInclusion, false, loss};
 }
 
 }  // namespace

@@ -145,6 +145,7 @@ void OutcomeWindow::update(const std::vector<SlotInclusion>& slots, Slot now) {
         if (slot.slot >= since_ && !SlotSequencer::too_early(slot.slot, now)) entries_[slot.slot].chain = slot;
     }
     trim();
+    sync_.update(now);
     evaluate();
 }
 
@@ -174,7 +175,7 @@ void OutcomeWindow::evaluate() {
         figure_->poor = !loss_.empty() || (all.excessive && all.continues);
     }
     const bool whole = figure_ && figure_->included >= kDueMin && now_ >= since_ + kEpochs * slots_per_epoch_;
-    confirmed_ = whole && loss_.empty() && !unexplained.excessive;
+    confirmed_ = whole && loss_.empty() && !unexplained.excessive && sync_.loss().empty();
 }
 
 std::optional<Outcome> OutcomeWindow::sum() const {
@@ -198,6 +199,7 @@ std::optional<Outcome> OutcomeWindow::sum() const {
         if (sum.due > before) sum.last_slot = slot;
     }
     if (sum.due == 0) return std::nullopt;
+    sum.sync = sync_.counts();
     return sum;
 }
 

@@ -17,6 +17,7 @@
 #include "shared/duties/attestation/slot_report.hpp"
 #include "shared/validator/health.hpp"
 #include "shared/validator/reports/outcome.hpp"
+#include "shared/validator/reports/sync_outcome.hpp"
 
 namespace holdfast::validator {
 
@@ -54,10 +55,14 @@ public:
     // Call once a slot. A slot that is no longer reported keeps its last result. The window restarts if the clock was set back.
     void update(const std::vector<SlotInclusion>& slots, Slot now);
 
+    // The sync committee messages of the same period on duty. update() evaluates them.
+    [[nodiscard]] SyncOutcome& sync() { return sync_; }
+    [[nodiscard]] const SyncOutcome& sync() const { return sync_; }
+
     [[nodiscard]] Slot since() const { return since_; }
     // Empty until something was due.
     [[nodiscard]] const std::optional<Outcome>& figure() const { return figure_; }
-    // Describes a continuing loss that no other check accounts for; empty if there is none.
+    // Describes a continuing loss of attestations that no other check accounts for; empty if there is none.
     [[nodiscard]] const std::string& loss() const { return loss_; }
     // The latest slot with such a miss.
     [[nodiscard]] Slot last_loss() const { return last_loss_; }
@@ -98,6 +103,7 @@ private:
     Slot since_;
     Slot now_;
     std::map<Slot, Entry> entries_;
+    SyncOutcome sync_;
     // The first and the last of the latest consecutive epochs with refusals below the protectors' floor.
     std::optional<Epoch> floor_first_;
     Epoch floor_last_{};

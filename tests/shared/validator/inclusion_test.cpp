@@ -84,6 +84,19 @@ TEST_P(InclusionBookTest, InTheNextBlock_CountedWithItsDistance) {
     EXPECT_EQ(report.target_right, 2U);
 }
 
+TEST_P(InclusionBookTest, SyncAggregates_ComeFromTheNextSlotsBlockWhileItIsRecent) {
+    for (const std::uint64_t slot : {85U, 86U, 87U}) book.expect_sync_messages(Slot{slot});
+    book.on_head(0, root_of(88), Slot{88});
+    EXPECT_EQ(book.missing_block(), root_of(88)) << "also without attestations";
+    add(86);
+    add(87);
+    add_as(root_of(88), 88, root_of(86), {});
+    using ::testing::Key;
+    EXPECT_THAT(book.sync_aggregates(Slot{88}), ::testing::ElementsAre(Key(Slot{85}), Key(Slot{87}))) << "87 is orphaned";
+    EXPECT_EQ(book.sync_aggregates(Slot{90}).at(Slot{87}).size(), 64U);
+    EXPECT_TRUE(book.sync_aggregates(Slot{91}).empty());
+}
+
 TEST_P(InclusionBookTest, FirstVoteInTheChain_IsKnownWithItsBlock) {
     book.expect(vote_for(kSlot), {duty(kSlot, 1, 0, 2), duty(kSlot, 2, 1, 3), duty(kSlot, 3, 1, 2)});
     fill(80, 86);
