@@ -4,7 +4,7 @@ holdfast_local_names(node_payloads.cpp read_list)
 holdfast_local_names(node_preparation.cpp read_list)
 holdfast_module(sim
     SOURCES aggregate_book.cpp block_forge.cpp chain.cpp chain_config.cpp committees.cpp digest.cpp duty_score.cpp exits.cpp
-        life_admin.cpp life_cycle.cpp node_registry.cpp
+        fork_choice.cpp life_admin.cpp life_cycle.cpp node_registry.cpp
         fork_view.cpp forms.cpp ledger.cpp merkle.cpp payload_book.cpp pool.cpp preparation_book.cpp proposal_book.cpp
         proposers.cpp signature_check.cpp slashing_watch.cpp slot_plan.cpp spec_values.cpp sync_book.cpp mainnet_profile.cpp
         admin.cpp arrivals.cpp attestation_json.cpp builder_bids.cpp claim_queue.cpp desk.cpp desk_blocks.cpp desk_builders.cpp

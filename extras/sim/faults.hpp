@@ -54,6 +54,8 @@ struct Faults {
     bool false_liveness{false};        // reports all validators as live
     bool false_attestations{false};    // adds an attestation that nobody signed to the blocks that it serves
     std::uint64_t false_slashings{0};  // reports so many validators as slashed, from the first one on
+    bool disconnected{false};          // has no peers and no gossip in either direction, but imports its clients' blocks
+    bool drop_sync_messages{false};    // 200 for sync committee messages, which are then lost
 
     friend bool operator==(const Faults&, const Faults&) = default;
 };

@@ -23,16 +23,6 @@ std::string without_ids(const std::string& path) {
     return result;
 }
 
-const Block& common_ancestor(const Block& one, const Block& other) {
-    const Block* a = &one;
-    const Block* b = &other;
-    while (a != b) {
-        const Block*& later = a->slot > b->slot ? a : b;
-        later = later->parent;
-    }
-    return *a;
-}
-
 const char* text(bool value) { return value ? "true" : "false"; }
 
 Root state_root(const Block& block) { return digest("state", {}, block.root); }
@@ -98,22 +88,33 @@ void Node::follow(std::size_t branch) {
 void Node::stall(Duration length) { stalled_until_ = std::max(stalled_until_, world_.clock.steady() + length); }
 
 bool Node::has_block(const Block& block) const {
-    const bool not_imported = (faults_.stuck || config().realistic()) && block.slot > head_->slot;
-    return &block == head_ || (world_.chain.on_branch(block, branch_) && !not_imported);
+    if (&block == head_) return true;
+    if (!world_.chain.on_branch(block, branch_)) return false;
+    if (imported_.contains(block)) return true;
+    const bool only_imported = faults_.stuck || faults_.disconnected || config().realistic();
+    return !only_imported && &world_.chain.ancestor(*world_.chain.branch(branch_).head, block.slot) == &block;
+}
+
+void Node::import_later(const Block& block) {
+    if (missed_ == nullptr || outweighs(block, *missed_, world_.chain.branch(branch_))) missed_ = &block;
 }
 
 void Node::receive(const Block& block) {
     if (!world_.chain.on_branch(block, branch_)) return;
+    faults_.disconnected ? import_later(block) : import_block(block);
+}
+
+void Node::import_block(const Block& block) {
+    if (!world_.chain.on_branch(block, branch_)) return;
     if (world_.clock.steady() < stalled_until_) {
-        world_.clock.call_at(stalled_until_, [this, &block] { receive(block); });
+        world_.clock.call_at(stalled_until_, [this, &block] { import_block(block); });
         return;
     }
-    if (head_is_stuck() || !follows(block)) {
-        if (missed_ == nullptr || missed_->slot < block.slot) missed_ = &block;
-        return;
-    }
+    const bool lacks_parent = faults_.disconnected && block.parent != nullptr && !imported_.contains(*block.parent);
+    if (head_is_stuck() || !follows(block) || lacks_parent) return import_later(block);
+    imported_.add(block);
     const bool genesis = &block == head_ && block.parent == nullptr;
-    if (block.slot <= head_->slot && !genesis && world_.chain.on_branch(*head_, branch_)) return;
+    if (!genesis && world_.chain.on_branch(*head_, branch_) && !outweighs(block, *head_, world_.chain.branch(branch_))) return;
     const Block& old_head = *std::exchange(head_, &block);
     if (&common_ancestor(old_head, block) != &old_head) send_reorg_event(old_head, block);
     send_head_event(block);

@@ -14,6 +14,7 @@
 #include "extras/sim/desk.hpp"
 #include "extras/sim/event_hub.hpp"
 #include "extras/sim/faults.hpp"
+#include "extras/sim/fork_choice.hpp"
 #include "extras/sim/fork_view.hpp"
 #include "extras/sim/intake.hpp"
 #include "extras/sim/quirks.hpp"
@@ -51,8 +52,11 @@ public:
     [[nodiscard]] std::uint16_t port() const { return port_; }
     [[nodiscard]] std::string url() const { return "http://" + world_.address + ":" + std::to_string(port_); }
 
-    // A block reaches the node: it becomes the head if its slot is later, and the events go out.
+    // A block reaches the node by gossip.
     void receive(const Block& block);
+    // The same from a validator client. If the block outweighs the head, it replaces it, and the events go out.
+    void import_block(const Block& block);
+    [[nodiscard]] bool can_extend(const Block& parent) const { return !head_is_stuck() && has_block(parent); }
     // An attestation with a valid signature reaches the node by gossip, unless a fault prevents that.
     void receive(const ethereum::SingleAttestation& attestation);
     // It has seen an attestation of the validator with this target.
@@ -89,7 +93,8 @@ private:
     std::uint16_t port_{0};
     std::unique_ptr<net::HttpServer> server_;
     const Block* head_;
-    const Block* missed_{nullptr};  // the latest block that came while the head was stale, or of a fork unknown here
+    const Block* missed_{nullptr};  // the heaviest block that it could not import yet
+    ImportedBlocks imported_;
     Faults faults_;
     Quirks manners_;
     ForkView forks_;
@@ -157,6 +162,7 @@ private:
     [[nodiscard]] const ChainConfig& config() const { return forks_.config(); }
     [[nodiscard]] const ethereum::BlockTypes& types_at(Epoch epoch) const { return world_.desk.types().at(config(), epoch); }
     [[nodiscard]] bool follows(const Block& block) const { return forks_.follows(config().epoch_of(block.slot)); }
+    void import_later(const Block& block);
     void catch_up();
     [[nodiscard]] bool is_live(std::uint64_t validator, Epoch epoch) const;
     // False for a block of another branch, or one after a stuck head.
@@ -179,7 +185,8 @@ private:
     // A request that the node or, for a blinded block, the relay rejects for its size or its time.
     [[nodiscard]] std::optional<net::HttpResponse> over_limit(const net::ServerRequest& request) const;
     // Whether the chain never sees what is posted here.
-    [[nodiscard]] bool loses_posts() const { return faults_.drop_posts || !forks_.follows(current_epoch()); }
+    [[nodiscard]] bool loses_posts() const { return faults_.disconnected || discards_posts(); }
+    [[nodiscard]] bool discards_posts() const { return faults_.drop_posts || !forks_.follows(current_epoch()); }
     [[nodiscard]] Epoch current_epoch() const;
     [[nodiscard]] Result<Epoch> epoch_up_to(const std::string& text, Epoch last) const;
     [[nodiscard]] Result<std::vector<std::uint64_t>> asked_validators(const std::string& body) const;

@@ -95,7 +95,7 @@ std::optional<HttpResponse> Node::route_config(const std::string& path) {
     if (path == "/eth/v1/node/version") return json_reply(R"({"data":{"version":"holdfast-sim/0.1"}})");
     if (path == "/eth/v1/node/syncing") return syncing();
     if (path == "/eth/v1/node/peer_count") {
-        return json_reply(faults_.no_peers
+        return json_reply(faults_.no_peers || faults_.disconnected
                               ? R"({"data":{"disconnected":"2","connecting":"0","connected":"0","disconnecting":"0"}})"
                               : R"({"data":{"disconnected":"0","connecting":"0","connected":"2","disconnecting":"0"}})");
     }

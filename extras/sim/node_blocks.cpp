@@ -58,6 +58,11 @@ Offer Node::make_offer(const BlockWish& wish, bool blinded, const std::optional<
     offer.branch = branch_;
     const Epoch epoch = config().epoch_of(wish.slot);
     if (!forks_.follows(epoch)) draft.attestations.clear();  // those of the chain aren't its own
+    if (faults_.disconnected) {
+        offer.inclusion.clear();
+        draft.attestations.clear();
+        draft.sync_bits.assign(draft.sync_bits.size(), false);
+    }
     offer.proposer = draft.proposer;
     offer.payee = payee_of(draft.proposer, wish.slot);
     if (blinded && config().realistic()) {
@@ -152,7 +157,7 @@ Task<HttpResponse> Node::post_block(net::ServerRequest request, bool is_blinded)
     Result<Object> read = read_block(request, std::string{*version}, is_blinded);
     if (!read) co_return net::make_error(400, read.error().message);
     // A relay publishes its block itself.
-    if (loses_posts() || (faults_.gossip_loss_percent >= 100 && !is_blinded)) co_return empty_reply();
+    if (discards_posts() || (faults_.gossip_loss_percent >= 100 && !is_blinded)) co_return empty_reply();
     Object signed_block = std::move(read.value());
     const Block* const parent = world_.chain.find(signed_block.find({"message", "parent_root"}).as_bytes<Root>());
     const bool importable = parent == nullptr || world_.chain.on_branch(*parent, branch_);

@@ -94,7 +94,7 @@ HttpResponse Node::post_sync_messages(const net::ServerRequest& request) {
                             ValidatorIndex{one.find({"validator_index"}).as_uint()},
                             one.find({"signature"}).as_bytes<Signature>()});
     }
-    if (!loses_posts()) world_.desk.submit_sync_messages(std::move(messages));
+    if (!loses_posts() && !faults_.drop_sync_messages) world_.desk.submit_sync_messages(std::move(messages));
     return empty_reply();
 }
 

@@ -31,7 +31,8 @@ void Node::gossip(std::vector<ethereum::SingleAttestation> attestations) {
 }
 
 void Node::receive(const ethereum::SingleAttestation& attestation) {
-    if (faults_.down || loses_gossip(attestation) || !can_import(attestation.data.beacon_block_root)) return;
+    if (faults_.down || faults_.disconnected) return;
+    if (loses_gossip(attestation) || !can_import(attestation.data.beacon_block_root)) return;
     set_live(attestation.attester_index.value, attestation.data.target.epoch);
 }
 

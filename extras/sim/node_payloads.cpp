@@ -53,6 +53,7 @@ void Node::send_head_v2(const Block& block) {
 }
 
 void Node::receive_payload(const Block& block) {
+    if (faults_.disconnected) return;
     if (head_is_stuck() || !follows(block) || !world_.chain.on_branch(block, branch_)) return;
     publish("execution_payload_available",
             fmt::format(R"({{"slot":"{}","block_root":"{}"}})", block.slot.value, to_hex(shown(block.root))));

@@ -72,7 +72,7 @@ HttpResponse Node::register_validators(const net::ServerRequest& request) {
              one.find({"signature"}).as_bytes<Signature>()});
     }
     for (const Desk::SignedRegistration& one : registrations) registered_.insert(one.message.pubkey);
-    if (!loses_posts()) world_.desk.submit_registrations(std::move(registrations));
+    if (!discards_posts()) world_.desk.submit_registrations(std::move(registrations));
     return empty_reply();
 }
 

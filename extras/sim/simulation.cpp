@@ -205,29 +205,38 @@ void Simulation::reveal(const Block& block) {
     }
 }
 
-// A block of a client: it is the chain's at once. The node that got it sends it on; one that gets it, too, has it then.
+// A node imports its client's block on any parent that it has. The branch's stake follows only one that extends its head.
 bool Simulation::propose(std::size_t number, const Offer& offer, const Root& root) {
-    if (const Block* const known = chain_.find(root)) {
-        nodes_[number]->receive(*known);
-        return true;
-    }
+    Node& node = *nodes_[number];
     const Block* const parent = chain_.find(offer.forged.block.find({"parent_root"}).as_bytes<Root>());
-    if (parent != chain_.branch(offer.branch).head) return false;
-    const Block& block = chain_.add_block(*parent, offer.slot, root, offer.inclusion, offer.leaving, offer.branch);
+    const bool connected = !node.faults().disconnected;
+    const bool extends = connected && parent == chain_.branch(offer.branch).head;
+    const Block* const known = chain_.find(root);
+    if (parent == nullptr || (known == nullptr && !extends && !node.can_extend(*parent))) return false;
+    const Block& block = known != nullptr ? *known : add_proposal(*parent, offer, root);
+    if (extends) arrive(block);
+    node.import_block(block);
+    if (extends || (connected && known == nullptr)) gossip(block);
+    return true;
+}
+
+const Block& Simulation::add_proposal(const Block& parent, const Offer& offer, const Root& root) {
+    const Block& block = chain_.add_block(parent, offer.slot, root, offer.inclusion, offer.leaving, offer.branch);
     if (chain_.config().epoch_of(offer.slot) >= chain_.config().gloas_epoch) {
         chain_.set_payload(block, false);
         const auto into = std::chrono::duration_cast<std::chrono::milliseconds>(clock_.now() - time_.start_of(offer.slot));
         if (!offer.forged.envelope) reveal_later(block, static_cast<std::uint64_t>(std::max<std::int64_t>(0, into.count())));
     }
-    arrive(block);
-    nodes_[number]->receive(block);
+    return block;
+}
+
+void Simulation::gossip(const Block& block) {
     const std::uint64_t hop_ms = std::min(options_.block_ms, options_.config.slot_ms / 16);
     for (std::size_t other = 0; other < nodes_.size(); ++other) {
         Node& node = *nodes_[other];
         const std::chrono::milliseconds lag = std::chrono::milliseconds{hop_ms} + lag_of(other, block);
         clock_.call_at(clock_.steady() + lag, [&node, &block] { node.receive(block); });
     }
-    return true;
 }
 
 Task<void> Simulation::close_later(Slot slot) {
@@ -238,7 +247,7 @@ Task<void> Simulation::close_later(Slot slot) {
 void Simulation::slash(std::uint64_t validator, bool by_blocks) {
     desk_.slash(validator, head().slot);
     for (const auto& node : nodes_) {
-        if (!node->head_is_stuck()) node->send_slashing_event(validator, by_blocks);
+        if (!node->head_is_stuck() && !node->faults().disconnected) node->send_slashing_event(validator, by_blocks);
     }
 }
 
@@ -269,7 +278,11 @@ void Simulation::announce(const Block& block, std::uint64_t into_slot_ms) {
     clock_.call_at(arrival, [this, &block] { arrive(block); });
     for (std::size_t number = 0; number < nodes_.size(); ++number) {
         Node& node = *nodes_[number];
-        clock_.call_at(arrival + lag_of(number, block), [&node, &block] { node.receive(block); });
+        clock_.call_at(arrival + lag_of(number, block), [this, &node, &block] {
+            // Timers of the same instant fire in any order, and fork choice needs the branch's head.
+            if (chain_.branch(block.branch).head->slot < block.slot) arrive(block);
+            node.receive(block);
+        });
     }
 }
 

@@ -107,6 +107,8 @@ private:
     [[nodiscard]] std::chrono::milliseconds lag_of(std::size_t node, const Block& block) const;
     void announce(const Block& block, std::uint64_t into_slot_ms);
     bool propose(std::size_t node, const Offer& offer, const Root& root);
+    const Block& add_proposal(const Block& parent, const Offer& offer, const Root& root);
+    void gossip(const Block& block);
     Task<void> close_later(Slot slot);
     void reveal(const Block& block);
     void reveal_later(const Block& block, std::uint64_t into_slot_ms);

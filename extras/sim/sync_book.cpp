@@ -99,10 +99,12 @@ Object SyncBook::give(Slot slot, std::uint64_t subcommittee, const Root& block, 
 // so the two sides of a split have different seats.
 std::vector<bool> SyncBook::bits(Slot slot, const Block& block) {
     SeededRandom random{draw("seats", {config_.seed, period(slot)})};
+    // In the slot of a late block, the members sign its parent.
+    const std::uint64_t participation = &block.head_at_deadline(slot) == &block ? block.participation : 0;
     std::vector<bool> bits;
     for (const ValidatorIndex validator : committee(slot)) {
         const std::uint64_t percentile = random.below(100);
-        const bool follows = (block.branch == 0 ? percentile : 99 - percentile) < block.participation;
+        const bool follows = (block.branch == 0 ? percentile : 99 - percentile) < participation;
         bits.push_back(is_stranger(config_, validator) ? follows : signature_of(slot, validator.value, block.root) != nullptr);
     }
     return bits;

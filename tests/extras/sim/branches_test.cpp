@@ -1,4 +1,6 @@
 // Branches, participation, the inactivity leak, slow and stuck nodes, and incidents, in virtual time.
+#include <bit>
+
 #include "extras/sim/incidents.hpp"
 #include "tests/extras/sim/client.hpp"
 
@@ -20,6 +22,13 @@ protected:
         return ask(node, "GET", "/eth/v2/beacon/blocks/" + to_hex(block.root)).status;
     }
     const Block& head_of(std::size_t node) { return simulation->node(node).head(); }
+    int sync_bits(std::size_t node) {
+        const Object& block = *simulation->desk().signed_block(head_of(node).root);
+        int count = 0;
+        for (const std::uint8_t byte : block.find({"message", "body", "sync_aggregate", "sync_committee_bits"}).bytes)
+            count += std::popcount(byte);
+        return count;
+    }
     // Virtual time until the node responds, in steps of 10 ms.
     std::int64_t answer_ms(std::size_t node, const std::string& url) {
         const Replies reply = ask_later(simulation->node(node), "GET", url);
@@ -88,6 +97,58 @@ TEST_F(Branches, AProposalExtendsTheBranchOfTheNodeThatMadeIt) {
     EXPECT_EQ(branch(1)["own_blocks"], 1);
     EXPECT_EQ(branch(0)["head_slot"], 0);
     EXPECT_EQ(head_of(0).slot, Slot{0});
+}
+
+TEST_F(Branches, SyncBitsFollowTheStakeFromTheSecondBlock) {
+    SimulationOptions options = with_others();
+    options.config.sync_seats = 0;
+    start(options);
+    go_to(Slot{2}, 1000);
+    command("/branch", R"({"branch":1,"nodes":[2],"participation":75})");
+    command("/branch", R"({"participation":25})");
+    go_to(Slot{3}, 1000);
+    EXPECT_EQ(sync_bits(2), 32);
+    go_to(Slot{4}, 1000);
+    EXPECT_EQ(sync_bits(0) + sync_bits(2), 32);
+    EXPECT_GT(sync_bits(2), sync_bits(0));
+    EXPECT_GT(sync_bits(0), 0);
+    command("/chain", R"({"late":5,"ms":1500})");
+    go_to(Slot{6}, 1000);
+    EXPECT_EQ(sync_bits(0), 0) << "nobody signed the late block";
+}
+
+TEST_F(Branches, ADisconnectedNodeGrowsAPrivateBranch_AndLeavesItForAnOlderHeavierHead) {
+    start(proposing());
+    faults(2, R"({"disconnected":true})");
+    EXPECT_EQ(get(2, "/eth/v1/node/peer_count")["data"]["connected"], "0");
+    for (const Slot slot : {Slot{1}, Slot{2}, Slot{3}}) {
+        go_to(slot, 50);
+        EXPECT_EQ(propose(slot == Slot{2} ? 0 : 2, slot), 200);
+    }
+    go_to(Slot{3}, 1000);
+    EXPECT_EQ(head_of(2).slot, Slot{3});
+    EXPECT_EQ(head_of(2).parent->slot, Slot{1});
+    EXPECT_EQ(head_of(0).parent->slot, Slot{0});
+    EXPECT_EQ(block_status(0, head_of(2)), 404);
+    EXPECT_EQ(block_status(2, head_of(0)), 404);
+    faults(2, "{}");
+    EXPECT_EQ(head_of(2).slot, Slot{2});
+}
+
+TEST_F(Branches, ABlockOnAnOldParentIsImportedAndOrphaned) {
+    start(proposing());
+    faults(2, R"({"lag_ms":3000})");
+    go_to(Slot{1}, 50);
+    EXPECT_EQ(propose(0, Slot{1}), 200);
+    go_to(Slot{2}, 50);
+    EXPECT_EQ(propose(2, Slot{2}), 200);
+    go_to(Slot{2}, 600);
+    EXPECT_EQ(head_of(2).slot, Slot{2});
+    EXPECT_EQ(head_of(0).slot, Slot{1});
+    EXPECT_EQ(block_status(0, head_of(2)), 200);
+    go_to(Slot{4}, 0);
+    EXPECT_EQ(head_of(2).slot, Slot{1});
+    EXPECT_EQ(kinds(Slot{2})["proposal"]["missed"][0]["why"], "orphaned");
 }
 
 TEST_F(Branches, InvalidCommandsChangeNothing) {
