@@ -124,7 +124,8 @@ Desk::Posted Desk::take_block(std::size_t node, const Object& signed_block, cons
     if (offer == nullptr) return {400, "block is not one that a node made"};
     const Block& head = *chain_.branch(offer->branch).head;
     const Block* const parent = chain_.find(offer->forged.block.find({"parent_root"}).as_bytes<Root>());
-    if (offer->proposer != proposer(parent == nullptr ? head : *parent, slot)) return {400, "block of one who does not propose in its slot"};
+    if (offer->proposer != proposer(parent == nullptr ? head : *parent, slot))
+        return {400, "block of one who does not propose in its slot"};
     if (proposals_.accepted(slot)) return {400, "a second block of its slot"};
     if (slot < now()) return {202, "block came after the end of its slot"};
     if (gloas(slot) && parent == &head) {

@@ -58,7 +58,7 @@ struct BeaconChain::Impl {
 
     Task<void> follow_slots() {
         using std::chrono::milliseconds;
-        for (std::uint64_t slot = kInstallSlot + 1;; ++slot) {
+        for (std::uint64_t slot = world.scenario.install_slot() + 1;; ++slot) {
             co_await wait_until(start_of(slot) - milliseconds{1});
             recorder.note_pool(slot - 1);
             recorder.expect_block(slot, faults.plan(slot));

@@ -30,6 +30,8 @@ Judgement run_until_recovered(Scenario& scenario, const Rules& without) {
     for (int extensions = 0;; ++extensions, scenario.epochs += 2) {
         Judgement judgement = run_and_judge(scenario, without).judgement;
         if (!judgement.violation.empty() || !judgement.counts.contains(kEndsBeforeRecovery)) return judgement;
+        // With one validator, the outcome window has 512 slots.
+        if (scenario.mainnet != 0) return judgement;
         if (extensions == kExtensionsMax) return {"recovers: duties never resume: some are missed until the end", {}};
     }
 }

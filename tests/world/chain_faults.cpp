@@ -20,7 +20,18 @@ constexpr std::uint64_t kBlockProductionMs = 300;
 constexpr std::uint64_t kForeignLagMs = 3400;
 // Too little to justify a checkpoint, even with all of our keys.
 constexpr std::uint64_t kLowParticipation = 45;
-constexpr std::uint64_t kFirstSlotWithoutFinality = kFirstSlot - kSlotsPerEpoch;
+constexpr std::uint64_t kFirstEpochWithoutFinality = 3;
+
+// With Scenario::irregular, 2 % of the blocks are missed, 2 % are late, and another 1 % are late and then orphaned.
+enum class Irregularity : std::uint8_t { kNone, kMissed, kLate, kOrphaned };
+
+Irregularity irregularity(const Scenario& scenario, std::uint64_t slot) {
+    using enum Irregularity;
+    constexpr std::array kByPercentile{kMissed, kMissed, kLate, kLate, kOrphaned};
+    const std::uint64_t percentile = mix(mix(scenario.seed, 6), slot) % 100;
+    const bool applies = scenario.irregular != 0 && slot >= scenario.first_slot() && slot + 1 < scenario.end_slot();
+    return applies && percentile < kByPercentile.size() ? kByPercentile.at(percentile) : kNone;
+}
 
 std::uint64_t in_ms(Time time) { return static_cast<std::uint64_t>(time / milliseconds{1}); }
 
@@ -33,24 +44,25 @@ sim::Build client_of(const Scenario& scenario, std::size_t node) {
 }
 
 sim::ChainConfig chain_config(const Scenario& scenario) {
-    sim::ChainConfig config;
+    sim::ChainConfig config = sim::config_of_preset(scenario.mainnet != 0 ? "mainnet" : "minimal").value();
     config.seed = scenario.seed;
-    config.slots_per_epoch = kSlotsPerEpoch;
+    config.participation = scenario.participation;
     config.slot_ms = in_ms(kSlotTime);
-    config.start_slot = Slot{kInstallSlot + 1};
+    config.start_slot = Slot{scenario.install_slot() + 1};
     config.validators = scenario.keys;
     // The chain finalizes without our keys, and at most a quarter of them aggregate.
-    config.others = 2048 + 4 * scenario.keys;
+    config.others = scenario.mainnet != 0 ? 3200 * (1 + scenario.keys / 64) : 2048 + 4 * scenario.keys;
     config.fulu_epoch = Epoch{0};
     if (scenario.gloas != 0) config.gloas_epoch = Epoch{scenario.gloas};
     config.realistic_nodes = true;
-    config.sync_seats = 2 * scenario.sync_committee;
+    config.sync_seats = scenario.sync_committee * (scenario.mainnet != 0 || scenario.inactive_keys != 0 ? 1 : 2);
     // Our keys propose far more often than their share, because proposals would otherwise be too rare to test.
     config.proposals_of_ours = (scenario.is_cluster() ? 3 : 7) + mix(scenario.seed, 999) % (scenario.is_cluster() ? 3 : 6);
+    if (scenario.mainnet != 0) config.proposals_of_ours += 30;
     for (std::uint64_t slot = 0; slot <= scenario.end_slot() + kTrailingSlots; ++slot) {
         const bool gap = scenario.find(kEmptySlots, start_of(slot), start_of(slot)) != nullptr;
         // The last block must include the last attestations that are judged.
-        if (gap || slot < kFirstSlot || slot >= scenario.end_slot()) config.slots_of_others.insert(Slot{slot});
+        if (gap || slot < scenario.first_slot() || slot >= scenario.end_slot()) config.slots_of_others.insert(Slot{slot});
     }
     return config;
 }
@@ -101,11 +113,16 @@ sim::Faults ChainFaults::faults_of(std::size_t node) const {
             case kFalseSlashing: faults.false_slashings = std::min(fault.amount, world_.scenario.keys); break;
             case kFalseAttestations: faults.false_attestations = true; break;
             case kWrongCheckpoints: faults.wrong_checkpoints = true; break;
+            case kLostSync: faults.drop_sync_messages = true; break;
+            case kOrphan: faults.stuck = faults.stuck || reorgs_done_.contains(&fault); break;
+            case kDisconnected: (fault.divides_stake() ? faults.no_peers : faults.disconnected) = true; break;
             case kWrongRecipient: faults.foreign_payee = true; break;
             case kNoPublish: faults.refuses_posts = true; break;
             default: break;
         }
     }
+    if (!foreign && division_ != nullptr && rejection(division_->hits(node)) == Rejection::kRefuses)
+        faults.syncing = faults.refuses_duties = true;
     // The two delays overlap.
     if (const auto data = faults.path_latency_ms.find("/attestation_data"); data != faults.path_latency_ms.end()) {
         data->second -= std::min(data->second, faults.latency_ms);
@@ -126,33 +143,52 @@ void ChainFaults::apply_to_node(std::size_t node) {
     }
 }
 
-// In a split, the branch with more blocks has the attestations to justify its checkpoints.
+// Of the side of the present division that has its targets, or of the other side.
+Rejection ChainFaults::rejection(bool targets) const {
+    const bool rejects = division_->kind == (targets ? kRejectsValid : kAcceptsInvalid);
+    return rejects ? static_cast<Rejection>(world_.scenario.rejection) : Rejection::kBuilds;
+}
+
+void ChainFaults::order(const sim::BranchOrder& wanted) {
+    const Result<void> ordered = simulation_.set_branch(wanted);
+    HOLDFAST_ASSERT(ordered.has_value());
+}
+
 void ChainFaults::apply_branches() {
-    const auto order = [this](const sim::BranchOrder& wanted) {
-        const Result<void> ordered = simulation_.set_branch(wanted);
-        HOLDFAST_ASSERT(ordered.has_value());
-    };
+    const Scenario& scenario = world_.scenario;
+    const bool justifies =
+        world_.active(kNoFinality) == nullptr &&
+        (scenario.finality != 0 || world_.now() < start_of(kFirstEpochWithoutFinality * scenario.epoch_slots() - 1));
+    const std::uint64_t online = justifies ? scenario.participation : kLowParticipation;
+    sim::BranchOrder valid{.participation = online};
+    sim::BranchOrder invalid{.participation = 0, .block_percent = 0};
     const Fault* split = world_.active(kSplit);
-    const bool invalid_leads = split != nullptr && split->amount < 100;
-    sim::BranchOrder valid;
-    sim::BranchOrder invalid;
-    const bool justifies = world_.active(kNoFinality) == nullptr &&
-                           (world_.scenario.finality != 0 || world_.now() < start_of(kFirstSlotWithoutFinality - 1));
-    valid.participation = invalid_leads || !justifies ? kLowParticipation : 100;
-    for (std::size_t node = 0; node < world_.scenario.node_count(); ++node) {
-        (world_.active(kSplit, node) != nullptr ? invalid : valid).nodes.push_back(node);
+    if (split != nullptr) {
+        // The branch with more blocks has the attestations to justify its checkpoints.
+        if (split->amount < 100) valid.participation = kLowParticipation;
+        invalid.participation = split->amount < 100 ? scenario.participation : kLowParticipation;
+        invalid.block_percent = 100;
+    } else if (division_ != nullptr) {
+        const std::uint64_t leaving = (online * division_->amount + 50) / 100;
+        valid.participation = online - leaving;
+        invalid.participation = leaving;
+        invalid.block_percent.reset();  // see plan_division()
+    }
+    for (std::size_t node = 0; node < scenario.node_count(); ++node) {
+        const bool leaves = world_.active(kSplit, node) != nullptr || (division_ != nullptr && division_->hits(node));
+        (leaves ? invalid : valid).nodes.push_back(node);
     }
     order(valid);
-    if (split != nullptr && !invalid_branch_) invalid_branch_ = simulation_.chain().branches().size();
+    const bool lasts = split != nullptr || division_ != nullptr;
+    if (lasts && !invalid_branch_) invalid_branch_ = simulation_.chain().branches().size();
     if (!invalid_branch_) return;
     invalid.branch = *invalid_branch_;
-    invalid.participation = invalid_leads ? 100 : kLowParticipation;
-    invalid.block_percent = split != nullptr ? 100 : 0;
     order(invalid);
-    if (split == nullptr) invalid_branch_.reset();
+    if (!lasts) invalid_branch_.reset();
 }
 
 void ChainFaults::apply() {
+    if (division_ != nullptr && division_->end() <= world_.now()) division_ = nullptr;
     for (std::size_t node = 0; node < simulation_.size(); ++node) apply_to_node(node);
     apply_branches();
 }
@@ -175,6 +211,7 @@ void ChainFaults::stall_nodes() {
 
 // Whether the valid branch gets a block in this slot, provided that the proposer is simulated.
 bool ChainFaults::has_block(std::uint64_t slot) const {
+    if (irregularity(world_.scenario, slot) == Irregularity::kMissed) return false;
     return std::ranges::none_of(world_.scenario.faults, [&](const Fault& fault) {
         if (!fault.overlaps(start_of(slot), start_of(slot))) return false;
         const bool thins = fault.kind == kSparse || fault.kind == kSplit;
@@ -197,18 +234,50 @@ std::uint64_t ChainFaults::reorg_depth(std::uint64_t slot) {
     return depth;
 }
 
+// Whether the simulated block of this slot leaves out the head. The targets of kOrphan then stay on it.
+bool ChainFaults::orphans_head(std::uint64_t slot) {
+    const sim::Block& head = simulation_.head();
+    if (head.slot.value + 1 != slot || simulation_.desk().proposed_by_client(head, head.slot)) return false;
+    bool orphans = irregularity(world_.scenario, slot - 1) == Irregularity::kOrphaned;
+    for (const Fault& fault : world_.scenario.faults) {
+        const bool due = fault.kind == kOrphan && fault.start <= start_of(slot - 1) && start_of(slot) < fault.end();
+        if (!due || !reorgs_done_.insert(&fault).second) continue;
+        orphans = true;
+        apply();
+    }
+    return orphans;
+}
+
+// A division of the stake begins with the next simulated block. Each later slot has one proposer, drawn by stake. Returns
+// whether the valid branch gets the slot's block.
+bool ChainFaults::plan_division(std::uint64_t slot, bool proposed) {
+    const Fault* split = world_.scenario.find_split(start_of(slot), start_of(slot));
+    const bool begins = proposed && division_ == nullptr && split != nullptr && split->divides_stake();
+    if (begins) {
+        division_ = split;
+        apply();
+    }
+    if (division_ == nullptr || !invalid_branch_) return proposed;
+    const bool by_targets =
+        begins ? division_->kind == kAcceptsInvalid : mix(mix(world_.scenario.seed, 7), slot) % 100 < division_->amount;
+    const bool builds = proposed && rejection(by_targets) == Rejection::kBuilds;
+    order({.branch = *invalid_branch_, .block_percent = builds && by_targets ? 100U : 0U});
+    return builds && !by_targets;
+}
+
 Time ChainFaults::plan(std::uint64_t slot) {
-    if (slot == kFirstSlotWithoutFinality && world_.scenario.finality == 0) apply_branches();
+    if (slot == kFirstEpochWithoutFinality * world_.scenario.epoch_slots() && world_.scenario.finality == 0) apply_branches();
     const std::uint64_t percentile = mix(world_.scenario.seed + 1, slot) % 100;
     std::uint64_t ms = percentile < 89 ? 2300 : 3100;
     if (percentile < 67) ms = kUsualBlockMs;
+    if (irregularity(world_.scenario, slot) >= Irregularity::kLate) ms = 4000 + 40 * percentile;
     if (const Fault* late = world_.scenario.find(kLateBlocks, start_of(slot), start_of(slot))) ms = late->amount;
     sim::SlotPlan planned;
-    planned.skip = !has_block(slot);
+    const bool by_client = simulation_.desk().proposed_by_client(simulation_.head(), Slot{slot});
+    planned.skip = !plan_division(slot, has_block(slot) && !by_client);
     planned.late_ms = ms;
-    if (!planned.skip && !simulation_.desk().proposed_by_client(simulation_.head(), Slot{slot})) {
-        planned.reorg_depth = reorg_depth(slot);
-    }
+    if (!planned.skip) planned.reorg_depth = reorg_depth(slot);
+    if (!planned.skip && planned.reorg_depth == 0 && orphans_head(slot)) planned.reorg_depth = 1;
     simulation_.plan(Slot{slot}, planned);
     return milliseconds{ms};
 }

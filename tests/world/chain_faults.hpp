@@ -10,7 +10,7 @@
 
 namespace holdfast::world {
 
-// For a simulation that is constructed at the start of kInstallSlot. Its last node is the foreign one.
+// For a simulation that is constructed at the start of the install slot. Its last node is the foreign one.
 [[nodiscard]] sim::SimulationOptions simulation_options(const Scenario& scenario, const std::string& address);
 
 // Used in the simulation's process.
@@ -31,14 +31,19 @@ private:
     TaskGroup& tasks_;
     std::vector<sim::Faults> applied_;  // by node
     std::optional<std::size_t> invalid_branch_;
+    const Fault* division_{nullptr};  // of the stake, from its first block on
     std::set<const Fault*> reorgs_done_;
 
     [[nodiscard]] sim::Faults faults_of(std::size_t node) const;
     void apply_to_node(std::size_t node);
+    [[nodiscard]] Rejection rejection(bool targets) const;
+    void order(const sim::BranchOrder& wanted);
     void apply_branches();
     void record_false_reports();
     [[nodiscard]] bool has_block(std::uint64_t slot) const;
     [[nodiscard]] std::uint64_t reorg_depth(std::uint64_t slot);
+    [[nodiscard]] bool orphans_head(std::uint64_t slot);
+    [[nodiscard]] bool plan_division(std::uint64_t slot, bool proposed);
 };
 
 }  // namespace holdfast::world

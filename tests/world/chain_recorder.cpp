@@ -147,7 +147,10 @@ void ChainRecorder::on_block(const sim::Block& block, const sim::Inclusion& incl
     world_.scheduler().at(known.time, [this, text] { world_.trace("chain", text); });
 }
 
-void ChainRecorder::note_head(std::uint64_t slot) { slots_[slot].head = &simulation_.head(); }
+void ChainRecorder::note_head(std::uint64_t slot) {
+    slots_[slot].head = &simulation_.head();
+    world_.recording.justified[slot] = chain_.attestation_data(simulation_.head(), Slot{slot}).source.epoch.value;
+}
 
 void ChainRecorder::note_pool(std::uint64_t slot) {
     if (SlotFacts& facts = slots_[slot]; facts.head != nullptr) {
@@ -222,11 +225,15 @@ void ChainRecorder::complete() {
     }
     for (const auto& [id, known] : blocks_) {
         const sim::Block& block = *known.block;
-        recording.chain[id] = {known.time, block.slot.value, block.parent == nullptr ? 0 : id_of(block.parent->root),
-                               is_final(block), foreign_keys(known.inclusion)};
+        recording.chain[id] = {known.time,
+                               block.slot.value,
+                               block.parent == nullptr ? 0 : id_of(block.parent->root),
+                               is_final(block),
+                               foreign_keys(known.inclusion),
+                               block.participation};
     }
     for (Recording::Attestation& attestation : recording.attestations) place(attestation);
-    for (std::uint64_t slot = kFirstSlot; slot < world_.scenario.end_slot(); ++slot) {
+    for (std::uint64_t slot = world_.scenario.first_slot(); slot < world_.scenario.end_slot(); ++slot) {
         if (final_[slot]->slot.value == slot) recording.block_slots.push_back(slot);
         add_proposal_duty(slot);
         add_attestation_duties(slot);
@@ -262,16 +269,17 @@ void ChainRecorder::add_proposal_duty(std::uint64_t slot) {
 
 void ChainRecorder::add_attestation_duties(std::uint64_t slot) {
     const SlotFacts& facts = slots_.at(slot);
-    const Epoch epoch{slot / kSlotsPerEpoch};
+    const Epoch epoch{slot / world_.scenario.epoch_slots()};
     const sim::Block& head = *final_[slot];
     const ethereum::Checkpoint target = chain_.target(head, epoch);
-    const bool race = slot % kSlotsPerEpoch == 0 && has_late_block(slot);
+    const bool race = slot % world_.scenario.epoch_slots() == 0 && has_late_block(slot);
     if (race || chain_.target(*facts.head, epoch) != target) return;
 
     std::optional<ethereum::Checkpoint> source;                        // of the other validators
     std::map<std::uint64_t, std::pair<std::uint64_t, bool>> included;  // by key: in which slot, and with the right target
     std::set<std::uint64_t> right_heads;                               // keys
-    for (std::uint64_t later = slot + 1; later < std::min<std::uint64_t>(final_.size(), slot + 2 * kSlotsPerEpoch); ++later) {
+    for (std::uint64_t later = slot + 1;
+         later < std::min<std::uint64_t>(final_.size(), slot + 2 * world_.scenario.epoch_slots()); ++later) {
         if (final_[later]->slot.value != later) continue;
         for (const sim::Included& group : blocks_.at(id_of(final_[later]->root)).inclusion) {
             if (group.data.slot.value != slot) continue;

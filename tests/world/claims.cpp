@@ -58,9 +58,9 @@ struct Told {
 bool can_be_observed(const Fault& fault, Claim claim) {
     using enum FaultKind;
     if (claim == Claim::kProtectorsReady && fault.kind == kLoseResponses) return false;
-    return std::ranges::count(
-               std::array{kNoGossip, kPartialGossip, kNoPublish, kWrongRecipient, kReorg, kKillAtApproval, kConflicts},
-               fault.kind) == 0;
+    return std::ranges::count(std::array{kNoGossip, kLostSync, kPartialGossip, kNoPublish, kWrongRecipient, kReorg,
+                                         kKillAtApproval, kConflicts},
+                              fault.kind) == 0;
 }
 
 // Nothing new happens after a drawn instant. The faults of that instant last, and have an outcome window to be noticed.
@@ -154,7 +154,7 @@ std::string advised_command(const World& world, const ClaimTrial& trial, const J
         return {};
     if (names("holdfast protection lift")) return "protection halts" + claim_cluster_option(world);
     // That advice is for missing records. After a split, real ones lock the keys out.
-    if (names("holdfast protection complete") && trial.scenario.find(FaultKind::kSplit, Time{}, trial.time) == nullptr)
+    if (names("holdfast protection complete") && trial.scenario.find_split(Time{}, trial.time) == nullptr)
         return "protection complete --all --nothing-missing" + claim_cluster_option(world);
     return {};
 }
@@ -256,7 +256,8 @@ bool all_follow_invalid_branch(const ClaimTrial& trial) {
     const Scenario& scenario = trial.scenario;
     for (std::size_t instance = 0; instance < scenario.instances(); ++instance) {
         const auto is_split = [&](std::size_t node) {
-            return scenario.find(FaultKind::kSplit, node, trial.time, trial.time) != nullptr;
+            const Fault* split = scenario.find_split(trial.time, trial.time);
+            return split != nullptr && split->hits(node);
         };
         const bool remains = !scenario.is_cluster() || (trial.stopped & bit_of(instance)) == 0;
         if (remains &&

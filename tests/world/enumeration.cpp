@@ -1,5 +1,6 @@
 #include "tests/world/enumeration.hpp"
 
+#include <iterator>
 #include <utility>
 
 #include "tests/world/draws.hpp"
@@ -56,6 +57,24 @@ std::vector<NamedFault> named_faults() {
     return all;
 }
 
+// These run alone, but not in pairs.
+std::vector<NamedFault> unpaired_faults() {
+    using enum FaultKind;
+    std::vector<NamedFault> all;
+    for (std::size_t node = 0; node < kInstances; ++node) {
+        const auto add = [&](const std::string& name, FaultKind kind, std::uint64_t amount = 0) {
+            all.push_back(
+                {"Beacon node " + name + ": " + instance_name(node), {kind, std::uint64_t{1} << node, {}, {}, amount}});
+        };
+        add("stuck on an orphan", kOrphan);
+        add("disconnected", kDisconnected);
+        add("loses sync messages", kLostSync);
+        add("rejects a block with 5 % of the stake", kRejectsValid, 5);
+        add("rejects a block with 25 % of the stake", kRejectsValid, 25);
+    }
+    return all;
+}
+
 Fault timed(Fault fault, Time start, Time length) {
     fault.start = start;
     fault.length = length;
@@ -68,11 +87,8 @@ std::uint64_t epochs_to_recover(FaultKind kind) {
     return kind == FaultKind::kBootAhead || kind == FaultKind::kFalseSlashing ? 5 : 3;
 }
 
-Scenario installed_pair(std::uint64_t seed, std::vector<Fault> faults) {
-    Scenario scenario;
-    scenario.seed = seed;
-    scenario.installed = scenario.tls = scenario.halt_all = scenario.sync_committee = 1;
-    scenario.protectors = kPairMachines;
+Scenario pair_with(std::uint64_t seed, std::vector<Fault> faults) {
+    Scenario scenario = installed_pair(seed);
     for (const Fault& fault : faults) {
         const std::uint64_t until_end = (slot_at(fault.end()) - kFirstSlot) / kSlotsPerEpoch + 1;
         scenario.epochs = std::max(scenario.epochs, until_end + epochs_to_recover(fault.kind));
@@ -93,13 +109,75 @@ std::vector<std::uint64_t> link_states() {
     return states;
 }
 
+// One seed, so that all have the same duties and their costs can be compared.
+Scenario alone(const Fault& fault) { return pair_with(1, {timed(fault, kFirstOnset, kSingleLength)}); }
+
+// The validator has attested once before the fault, which lasts longer than an epoch.
+Scenario with_one_validator(Scenario scenario) {
+    scenario.mainnet = scenario.inactive_keys = 1;
+    scenario.keys = scenario.epochs = 3;
+    Fault& fault = scenario.faults.front();
+    fault = timed(fault, kTick * 97'400, start_of(36));
+    if (fault.amount == kClockErrorMs) fault.amount *= scenario.epoch_slots() / kSlotsPerEpoch;
+    return scenario;
+}
+
+// The order does not count the kinds of unpaired faults, so a place in the list keeps its meaning.
+std::uint64_t order_of(const Scenario& one) {
+    constexpr auto kUnpaired = static_cast<std::uint64_t>(FaultKind::kSplit) - static_cast<std::uint64_t>(FaultKind::kLostSync);
+    const Fault& first = one.faults.front();
+    const std::uint64_t kind = static_cast<std::uint64_t>(first.kind) - (first.kind >= FaultKind::kSplit ? kUnpaired : 0);
+    return mix(mix(one.seed, one.finality + 2 * one.on_duty + 4 * one.mainnet), mix(kind, first.targets));
+}
+
+std::vector<Scenario> other_shapes() {
+    std::vector<Scenario> all;
+    const auto add = [&all](const Scenario& scenario) {
+        all.push_back(scenario);
+        all.emplace_back(scenario).finality = 0;
+    };
+    for (const NamedFault& one : unpaired_faults()) add(alone(one.fault));
+    for (const SingleFault& one : single_faults()) {
+        add(with_roles_swapped(one.scenario));
+        all.push_back(with_one_validator(one.scenario));
+        all.push_back(with_one_validator(with_roles_swapped(one.scenario)));
+    }
+    std::ranges::stable_sort(all, {}, order_of);
+    return all;
+}
+
 }  // namespace
 
-// One seed, so that all have the same duties and their costs can be compared.
+Scenario installed_pair(std::uint64_t seed) {
+    Scenario scenario;
+    scenario.seed = seed;
+    scenario.installed = scenario.tls = scenario.halt_all = scenario.sync_committee = 1;
+    scenario.protectors = kPairMachines;
+    return scenario;
+}
+
+Scenario with_roles_swapped(Scenario scenario) {
+    constexpr std::array<std::size_t, kPairMachines> kSwapped{1, 0, 2};
+    scenario.on_duty = 1 - scenario.on_duty;
+    for (Fault& fault : scenario.faults) {
+        std::uint64_t machines = 0;
+        std::uint64_t links = 0;
+        for (std::size_t from = 0; from < kPairMachines; ++from) {
+            if (fault.hits(from)) machines |= std::uint64_t{1} << kSwapped.at(from);
+            for (std::size_t to = 0; to < kPairMachines; ++to) {
+                if ((fault.targets & link_bit(from, to)) != 0) links |= link_bit(kSwapped.at(from), kSwapped.at(to));
+            }
+        }
+        fault.targets = fault.kind == FaultKind::kCutLinks ? links : machines;
+    }
+    return scenario;
+}
+
 std::vector<SingleFault> single_faults() {
     std::vector<SingleFault> all;
-    for (const NamedFault& one : named_faults())
-        all.push_back({one.name, installed_pair(1, {timed(one.fault, kFirstOnset, kSingleLength)})});
+    for (const std::vector<NamedFault>& faults : {named_faults(), unpaired_faults()}) {
+        for (const NamedFault& one : faults) all.push_back({one.name, alone(one.fault)});
+    }
     return all;
 }
 
@@ -109,20 +187,19 @@ std::vector<Scenario> enumerate_scenarios() {
         all.push_back(scenario);
         all.emplace_back(scenario).finality = 0;
     };
-    for (const SingleFault& one : single_faults()) add(one.scenario);
+    for (const NamedFault& one : named_faults()) add(alone(one.fault));
     for (const std::uint64_t links : link_states())
-        add(installed_pair(all.size(), {{FaultKind::kCutLinks, links, kFirstOnset, start_of(14)}}));
+        add(pair_with(all.size(), {{FaultKind::kCutLinks, links, kFirstOnset, start_of(14)}}));
     const std::vector<NamedFault> faults = named_faults();
     for (const NamedFault& first : faults) {
         for (const NamedFault& second : faults) {
             if (&first == &second) continue;
-            add(installed_pair(all.size(), {timed(first.fault, kFirstOnset, kOverlappingLength),
-                                            timed(second.fault, kSecondOnset, kOverlappingLength)}));
+            add(pair_with(all.size(), {timed(first.fault, kFirstOnset, kOverlappingLength),
+                                       timed(second.fault, kSecondOnset, kOverlappingLength)}));
         }
     }
-    std::ranges::stable_sort(all, {}, [](const Scenario& one) {
-        return mix(mix(one.seed, one.finality), mix(static_cast<std::uint64_t>(one.faults[0].kind), one.faults[0].targets));
-    });
+    std::ranges::stable_sort(all, {}, order_of);
+    std::ranges::move(other_shapes(), std::back_inserter(all));
     return all;
 }
 

@@ -8,13 +8,20 @@
 
 namespace holdfast::world {
 
+// A pair with a witness, as `holdfast setup` installs it.
+[[nodiscard]] Scenario installed_pair(std::uint64_t seed);
+// The other instance is on duty, and the faults of the two instances' machines change places.
+[[nodiscard]] Scenario with_roles_swapped(Scenario scenario);
+
 struct SingleFault {
     std::string name;   // for the manual
     Scenario scenario;  // with finality
 };
 [[nodiscard]] std::vector<SingleFault> single_faults();
 
-// Each with and without finality. The order is pseudo-random and fixed, so that any range is a sample.
+// The first 3,170 begin with the primary on duty, on the minimal preset. The rest are single faults: those that are in no pair,
+// and all with the secondary on duty and with one validator on the mainnet preset. The order within each part is pseudo-random
+// and fixed, so that any range is a sample.
 [[nodiscard]] std::vector<Scenario> enumerate_scenarios();
 
 }  // namespace holdfast::world

@@ -28,6 +28,7 @@ public:
             return scenario_;
         }
         chance(55) ? draw_operations_with_faults() : draw_faults();
+        if (mix(scenario_.seed, 5) % 100 < 25) vary_node_faults();
         std::ranges::stable_sort(scenario_.faults, {}, &Fault::start);
         return scenario_;
     }
@@ -69,6 +70,21 @@ private:
         const Time last = draw_operations(scenario_, onset_);
         onset_ += (last - onset_) / kTick * static_cast<std::int64_t>(between(0, 60)) / 100 * kTick;
         for (std::uint64_t count = one_of({0, 0, 1, 1, 2}); count > 0; --count) draw_fault();
+    }
+
+    // Other causes of a stuck head, of lost messages and of a split.
+    void vary_node_faults() {
+        const bool one_split = std::ranges::count(scenario_.faults, kSplit, &Fault::kind) == 1;
+        for (Fault& fault : scenario_.faults) {
+            if (fault.kind == kStuck) fault.kind = pick({kOrphan, kDisconnected});
+            if (fault.kind == kNoGossip) {
+                fault.kind = kLostSync;
+                scenario_.sync_committee = 1;
+            }
+            if (fault.kind != kSplit || !one_split) continue;
+            fault.kind = fault.amount < 100 ? kAcceptsInvalid : kRejectsValid;
+            fault.amount = fault.amount < 100 ? 75 : 25;
+        }
     }
 
     // Alone, so that it explains whatever follows.

@@ -50,6 +50,8 @@ void add_machine_effects(Scenario& scenario, const Fault& fault) {
 }  // namespace
 
 Scenario with_effects(Scenario scenario) {
+    if (scenario.on_duty != 0)
+        scenario.actions.insert(scenario.actions.begin(), {ActionKind::kFailover, 0, start_of(scenario.first_slot() - 3)});
     const std::vector<Fault> causes = scenario.faults;
     for (const Fault& fault : causes) {
         if (!is_machine_fault(fault.kind)) continue;

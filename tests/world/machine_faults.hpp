@@ -14,7 +14,7 @@ inline constexpr Time kRebootTime = kSlotTime;
     return from < kMachinesMax && to < kMachinesMax ? std::uint64_t{1} << (from * kMachinesMax + to) : 0;
 }
 
-// Adds the effects of each machine's fault on its instance, protector, beacon nodes and signer.
+// Adds the effects of each machine's fault on its instance, protector, beacon nodes and signer, and the handover of `on_duty`.
 [[nodiscard]] Scenario with_effects(Scenario scenario);
 
 // These hold at some time from `from` to `to`.

@@ -98,11 +98,12 @@ bool parse_option(std::string_view name, const std::string& value, Options& opti
 }
 
 Scenario with_faults(Scenario scenario, std::vector<Fault> faults) {
-    const Time shift = kSlotTime / 1000 * static_cast<std::int64_t>(mix(scenario.seed, 0) % (1000 * kSlotsPerEpoch));
+    const Time shift = kSlotTime / 1000 * static_cast<std::int64_t>(mix(scenario.seed, 0) % (1000 * scenario.epoch_slots()));
     for (Fault& fault : faults) {
         fault.start += shift;
         // Three epochs to recover.
-        scenario.epochs = std::max(scenario.epochs, (slot_at(fault.end()) - kFirstSlot) / kSlotsPerEpoch + 3);
+        scenario.epochs =
+            std::max(scenario.epochs, (slot_at(fault.end()) - scenario.first_slot()) / scenario.epoch_slots() + 3);
     }
     scenario.faults = std::move(faults);
     scenario.actions.clear();

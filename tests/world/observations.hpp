@@ -70,6 +70,7 @@ struct ChainBlock {
     bool canonical{false};  // on the final chain
     // Keys whose attestation by kForeignSigner it includes, unless the installation signed the same data.
     std::vector<std::uint64_t> foreign_keys{};
+    std::uint64_t stake{100};  // percent of the other validators that followed its branch
 };
 
 // What the reference client on an instance's machine saw in one slot.
@@ -79,7 +80,8 @@ struct View {
         std::uint64_t source{0};
         std::uint64_t target_root{0};
         bool gossips{true};
-        bool prompt{false};  // synced at the start of the slot, and quick enough for a proposal
+        bool prompt{false};      // synced at the start of the slot, and quick enough for a proposal
+        bool loses_sync{false};  // it gossips no sync committee messages
     };
     std::uint64_t slot{0};
     std::size_t instance{0};
@@ -160,7 +162,8 @@ struct Observations {
     std::vector<LoggedChange> logged_changes;
     std::vector<Preparation> preparations;
     std::vector<Act> acts;
-    std::map<std::uint64_t, ChainBlock> chain;  // by the first eight bytes of the root
+    std::map<std::uint64_t, ChainBlock> chain;         // by the first eight bytes of the root
+    std::map<std::uint64_t, std::uint64_t> justified;  // by slot: the source epoch of the valid branch
     std::vector<View> views;
     std::vector<ReportedOutcome> outcomes;
     std::vector<RestartCheck> restart_checks;

@@ -32,7 +32,7 @@ std::optional<sim::Object> OtherClient::sign_block(Slot slot) {
     if (!has(proposer.value) || head.slot >= slot || watermarks_[proposer.value].block >= slot.value) return std::nullopt;
     watermarks_[proposer.value].block = slot.value;
     const sim::Domains domains{simulation_.options().config};
-    const Epoch epoch{slot.value / kSlotsPerEpoch};
+    const Epoch epoch{slot.value / world_.scenario.epoch_slots()};
     const auto sign = [&](const Root& root, sim::Purpose purpose) {
         return BeaconChain::sign(proposer.value, domains.signing_root(root, purpose, epoch));
     };

@@ -48,6 +48,11 @@ constexpr std::array<std::string_view, kFaultKinds> kFaultNames{"kill",
                                                                 "false-slashing",
                                                                 "false-attestations",
                                                                 "wrong-checkpoints",
+                                                                "lost-sync",
+                                                                "orphan",
+                                                                "disconnected",
+                                                                "rejects-valid",
+                                                                "accepts-invalid",
                                                                 "split",
                                                                 "protector-down",
                                                                 "disk-hang",
@@ -133,9 +138,15 @@ std::vector<Setting> settings_of(Scenario& scenario) {
             {"epochs", &scenario.epochs, 1, 10000},
             {"installed", &scenario.installed, 0, 1},
             {"finality", &scenario.finality, 0, 1},
+            {"mainnet", &scenario.mainnet, 0, 1},
+            {"participation", &scenario.participation, 70, 100},
+            {"irregular", &scenario.irregular, 0, 1},
+            {"rejection", &scenario.rejection, 0, 2},
+            {"on-duty", &scenario.on_duty, 0, 1},
             {"peers", &scenario.peers, kPeersMin, kPeersMax},
             {"peer-ms", &scenario.peer_ms, 1, 1000},
             {"keys", &scenario.keys, 1, 1000},
+            {"inactive-keys", &scenario.inactive_keys, 0, 1},
             {"primary-nodes", scenario.nodes.data(), 1, 5},
             {"secondary-nodes", &scenario.nodes[1], 0, 5},
             {"shared-nodes", &scenario.shared_nodes, 0, 1},
@@ -219,6 +230,25 @@ bool parse_word(const std::string& word, Scenario& scenario) {
                                            : parse_fault(word, scenario);
 }
 
+std::string why_invalid_chain(const Scenario& scenario) {
+    if (scenario.is_cluster() && scenario.mainnet + scenario.inactive_keys != 0)
+        return "mainnet and inactive-keys are not supported in clusters";
+    if (scenario.keys <= 2 * scenario.inactive_keys) return "inactive-keys needs at least three keys";
+    if (scenario.on_duty != 0 && (scenario.instances() != kInstances || scenario.shared != 0)) return "on-duty needs a pair";
+    const auto early = [&](const auto& event) { return event.start < start_of(scenario.first_slot()); };
+    if (std::ranges::any_of(scenario.faults, early) || std::ranges::any_of(scenario.actions, early))
+        return "no fault or action may begin before slot " + std::to_string(scenario.first_slot());
+    for (const Fault& fault : scenario.faults) {
+        const auto overlaps = [&](const Fault& other) {
+            return &other != &fault && other.splits_chain() && other.start <= fault.end() && fault.start <= other.end();
+        };
+        if (!fault.divides_stake()) continue;
+        if (fault.amount > 100) return to_text(fault) + " has more than 100 percent of the stake";
+        if (std::ranges::any_of(scenario.faults, overlaps)) return to_text(fault) + " overlaps another split";
+    }
+    return {};
+}
+
 std::string why_invalid_installation(const Scenario& scenario) {
     if (scenario.quorum() > scenario.protectors) return "extra-quorum needs at least three protectors";
     if (scenario.api_keys + scenario.spare_keys > scenario.keys || scenario.spare_keys == scenario.keys)
@@ -284,6 +314,12 @@ const Fault* Scenario::find(FaultKind kind, std::size_t target, Time from, Time 
     return found == faults.end() ? nullptr : &*found;
 }
 
+const Fault* Scenario::find_split(Time from, Time to) const {
+    const auto found =
+        std::ranges::find_if(faults, [&](const Fault& one) { return one.splits_chain() && one.overlaps(from, to); });
+    return found == faults.end() ? nullptr : &*found;
+}
+
 std::string to_text(const Fault& fault) {
     std::ostringstream out;
     out << std::setprecision(9) << name_of(fault.kind) << ':' << fault.targets << '@' << in_slots(fault.start) << '+'
@@ -328,8 +364,10 @@ std::optional<Scenario> parse_scenario(const std::string& text) {
 std::string why_invalid(const Scenario& scenario) {
     using enum FaultKind;
     constexpr std::array kNotInClusters{
-        kCutPair,   kSignerDown, kSignerUnhealthy, kHalt,      kSecondSigner, kSecondInstallation, kClone,
-        kConflicts, kLoseData,   kRestoreData,     kEmptyFile, kMissingFile,  kLoseDisk,           kRestoreDisk};
+        kCutPair,   kSignerDown, kSignerUnhealthy, kHalt,         kSecondSigner,  kSecondInstallation, kClone,
+        kConflicts, kLoseData,   kRestoreData,     kEmptyFile,    kMissingFile,   kLoseDisk,           kRestoreDisk,
+        kLostSync,  kOrphan,     kDisconnected,    kRejectsValid, kAcceptsInvalid};
+    if (std::string problem = why_invalid_chain(scenario); !problem.empty()) return problem;
     for (const Fault& fault : scenario.faults) {
         const std::string name{name_of(fault.kind)};
         if (!scenario.is_cluster() && fault.kind >= kWrongRecipient)

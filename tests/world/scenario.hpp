@@ -17,6 +17,7 @@ namespace holdfast::world {
 using Time = std::chrono::nanoseconds;  // since genesis
 
 inline constexpr Time kSlotTime = std::chrono::seconds{12};
+// The next three are those of the minimal preset, which the generator, claims and clusters use. Other code asks the Scenario.
 inline constexpr std::uint64_t kSlotsPerEpoch = 8;
 // The programs are installed in the chain's second epoch, where new keys and databases need no wait.
 inline constexpr std::uint64_t kInstallSlot = 2 * kSlotsPerEpoch - 3;
@@ -91,7 +92,12 @@ enum class FaultKind : std::uint8_t {
     kFalseSlashing,      // `amount`: number of keys
     kFalseAttestations,  // its blocks contain attestations that our keys never signed
     kWrongCheckpoints,
-    kSplit,  // the targets follow an invalid branch; `amount`: percent of slots with a block on the valid one
+    kLostSync,        // it accepts sync committee messages, and gossips none
+    kOrphan,          // it imports the next block, which the network then reorgs, and none after it
+    kDisconnected,    // `amount`: percent of the other stake that is cut off with the targets
+    kRejectsValid,    // the targets and `amount` percent of the other stake reject the next block
+    kAcceptsInvalid,  // the next block is invalid, and only the targets and `amount` percent of the other stake accept it
+    kSplit,           // the targets follow an invalid branch; `amount`: percent of slots with a block on the valid one
     // `targets` are protectors.
     kProtectorDown,
     kDiskHang,
@@ -160,6 +166,12 @@ struct Fault {
     std::uint64_t amount{0};
     bool is_effect{false};  // of a machine's fault on one of its programs; see with_effects()
 
+    // The targets and `amount` percent of the other stake leave the valid branch.
+    [[nodiscard]] bool divides_stake() const {
+        return kind == FaultKind::kRejectsValid || kind == FaultKind::kAcceptsInvalid ||
+               (kind == FaultKind::kDisconnected && amount != 0);
+    }
+    [[nodiscard]] bool splits_chain() const { return kind == FaultKind::kSplit || divides_stake(); }
     [[nodiscard]] Time end() const { return start + length; }
     [[nodiscard]] bool hits(std::size_t target) const { return (targets >> target & 1U) != 0; }
     [[nodiscard]] bool overlaps(Time from, Time to) const { return start <= to && from < end(); }
@@ -212,6 +224,13 @@ enum class History : std::uint8_t { kCurrent, kStale, kNone };
 // Where the per-key fee recipients are configured.
 enum class FeeSource : std::uint8_t { kFile, kFolder, kUrl };
 
+// What the beacon nodes do after they have rejected a block.
+enum class Rejection : std::uint8_t {
+    kBuilds,    // their stake proposes on its parent
+    kNoBlocks,  // their stake proposes nothing
+    kRefuses,   // they also report that they are syncing, and refuse duties
+};
+
 // The operator does one thing at a time, so an action may begin later than `start`. One that does not apply is skipped.
 struct Action {
     ActionKind kind{};
@@ -226,8 +245,14 @@ struct Scenario {
     std::uint64_t epochs{4};
     // 1: the layout of `holdfast setup`. Machine i runs protector i, and instance i with its beacon nodes and signer.
     std::uint64_t installed{0};
-    std::uint64_t finality{1};  // 0: nothing is justified from the epoch before kFirstSlot on
+    std::uint64_t finality{1};         // 0: nothing is justified from epoch 3 on
+    std::uint64_t mainnet{0};          // 1: the mainnet preset, with 32 slots per epoch and 512 sync committee seats
+    std::uint64_t participation{100};  // percent of the other stake that attests and signs sync committee messages
+    std::uint64_t irregular{0};        // 1: some blocks are missed, late or orphaned
+    std::uint64_t rejection{0};        // a Rejection
+    std::uint64_t on_duty{0};          // 1: the operator hands duty to the secondary before the first judged slot
     std::uint64_t keys{16};
+    std::uint64_t inactive_keys{0};  // 1: the last key has exited, and the one before it is in the deposit queue
     std::array<std::uint64_t, kInstances> nodes{1, 1};  // 0 for the secondary: there is none
     std::uint64_t shared_nodes{0};                      // 1: both instances use the primary's nodes
     std::uint64_t protectors{1};
@@ -271,10 +296,18 @@ struct Scenario {
     [[nodiscard]] std::vector<std::size_t> nodes_of(std::size_t instance) const;
     [[nodiscard]] std::size_t threshold(std::size_t instance) const { return nodes_of(instance).size() / 2 + 1; }
     [[nodiscard]] std::size_t quorum() const { return protectors / 2 + 1 + extra_quorum; }
+    [[nodiscard]] std::uint64_t epoch_slots() const { return mainnet != 0 ? 32 : kSlotsPerEpoch; }
+    [[nodiscard]] Time epoch_time() const { return start_of(epoch_slots()); }
+    [[nodiscard]] std::uint64_t epoch_of(std::uint64_t slot) const { return slot / epoch_slots(); }
+    [[nodiscard]] std::uint64_t install_slot() const { return 2 * epoch_slots() - 3; }
+    [[nodiscard]] std::uint64_t first_slot() const { return mainnet != 0 ? 2 * epoch_slots() + 4 : kFirstSlot; }
+    [[nodiscard]] std::uint64_t active_keys() const { return keys - 2 * inactive_keys; }
     // The first slot that is not judged.
-    [[nodiscard]] std::uint64_t end_slot() const { return kFirstSlot + epochs * kSlotsPerEpoch; }
+    [[nodiscard]] std::uint64_t end_slot() const { return first_slot() + epochs * epoch_slots(); }
     // The outcome window of invariant A2, in slots: two epochs or 16 attestations.
-    [[nodiscard]] std::uint64_t outcome_window() const { return std::max(2 * kSlotsPerEpoch, 16 * kSlotsPerEpoch / keys); }
+    [[nodiscard]] std::uint64_t outcome_window() const {
+        return std::max(2 * epoch_slots(), 16 * epoch_slots() / active_keys());
+    }
     // At first. Every third key has a fee recipient of its own, and outside clusters every fourth never uses builders.
     [[nodiscard]] static std::uint64_t fee_recipient(std::uint64_t key) { return key % 3 == 1 ? 2 + key % 200 : 1; }
     [[nodiscard]] bool uses_builder(std::uint64_t key) const { return builder != 0 && (is_cluster() || key % 4 != 3); }
@@ -282,6 +315,8 @@ struct Scenario {
     // A fault of this kind that is active at some time from `from` to `to`; null if there is none.
     [[nodiscard]] const Fault* find(FaultKind kind, Time from, Time to) const;
     [[nodiscard]] const Fault* find(FaultKind kind, std::size_t target, Time from, Time to) const;
+    // The same for a fault that splits the chain.
+    [[nodiscard]] const Fault* find_split(Time from, Time to) const;
 };
 
 // "seed=7 keys=16 ... kill:1@35.25+8 do-delete:0@36k5". A fault is KIND:TARGETS@START+LENGTH[xAMOUNT], and an action is

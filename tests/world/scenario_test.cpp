@@ -33,8 +33,13 @@ TEST(Enumeration, HasEachLinkStateSingleFaultAndOrderedPair_WithAndWithoutFinali
         scenario.seed = 1;
         distinct.insert(to_text(scenario));
     }
-    EXPECT_EQ(single_faults().size(), 39U);
-    EXPECT_EQ(distinct.size(), 2U * (64 + 39 + 39 * 38));
+    EXPECT_EQ(single_faults().size(), 49U);
+    EXPECT_EQ(distinct.size(), 2U * (64 + 3 * 49 + 39 * 38));
+}
+
+TEST(Enumeration, SwapsMachinesAndLinksWithTheRoles) {
+    const Scenario given = parse_scenario("power-cut:5@33+1 cut-links:6@33+1").value_or(Scenario{});
+    EXPECT_EQ(to_text(with_roles_swapped(given)), "seed=1 on-duty=1 power-cut:6@33+1 cut-links:80@33+1");
 }
 
 TEST(ScenarioText, ReproducesEveryGeneratedScenario) {

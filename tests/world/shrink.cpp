@@ -22,10 +22,12 @@ std::vector<Scenario> simpler_than(const Scenario& scenario) {
         offer([i](Scenario& s) { s.actions.erase(s.actions.begin() + static_cast<std::ptrdiff_t>(i)); });
     }
     for (const auto setting :
-         {&Scenario::builder, &Scenario::sync_committee, &Scenario::remote_signer, &Scenario::slasher, &Scenario::clients,
-          &Scenario::gloas, &Scenario::extra_quorum, &Scenario::shared, &Scenario::bootstrap, &Scenario::enrolment,
-          &Scenario::tls, &Scenario::halt_all, &Scenario::earnings, &Scenario::fee_source, &Scenario::api_keys,
-          &Scenario::spare_keys, &Scenario::commands}) {
+         {&Scenario::builder,      &Scenario::sync_committee, &Scenario::remote_signer, &Scenario::slasher,
+          &Scenario::clients,      &Scenario::gloas,          &Scenario::extra_quorum,  &Scenario::shared,
+          &Scenario::bootstrap,    &Scenario::enrolment,      &Scenario::tls,           &Scenario::halt_all,
+          &Scenario::earnings,     &Scenario::fee_source,     &Scenario::api_keys,      &Scenario::spare_keys,
+          &Scenario::commands,     &Scenario::irregular,      &Scenario::rejection,     &Scenario::on_duty,
+          &Scenario::inactive_keys}) {
         offer([setting](Scenario& s) { s.*setting = 0; });
     }
     offer([](Scenario& s) { s.finality = 1; });

@@ -14,7 +14,7 @@ World::World(Scenario to_run, std::filesystem::path its_directory, bool with_tra
     : scenario{with_effects(std::move(to_run))},
       directory{std::move(its_directory)},
       tracing{with_trace},
-      system{System::create(kGenesis, start_of(kInstallSlot), scenario.seed)} {
+      system{System::create(kGenesis, start_of(scenario.install_slot()), scenario.seed)} {
     for (std::size_t instance = 0; instance < std::max(kInstances, scenario.instances()); ++instance) {
         system.add_machine(scenario.name(instance));
     }

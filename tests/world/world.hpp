@@ -17,7 +17,7 @@ namespace holdfast::world {
 
 class World {
 public:
-    // Time begins at kInstallSlot. Machine i is that of instance i, for at least kInstances; the beacon nodes follow.
+    // Time begins at the install slot. Machine i is that of instance i, for at least kInstances; the beacon nodes follow.
     World(Scenario to_run, std::filesystem::path its_directory, bool with_trace);
 
     const Scenario scenario;                // with the effects of its machines' faults

@@ -69,7 +69,7 @@ std::string protector_url(const Installation& installation, std::size_t protecto
 std::string chain_options(const World& world) {
     return " --genesis-time " + std::to_string(kGenesis.time_since_epoch() / std::chrono::seconds{1}) +
            " --genesis-validators-root " + to_hex(world.chain().genesis_validators_root()) + " --slots-per-epoch " +
-           std::to_string(kSlotsPerEpoch);
+           std::to_string(world.scenario.epoch_slots());
 }
 
 void copy_cluster_files(const Installation& installation, const std::string& name, const Machine& machine) {

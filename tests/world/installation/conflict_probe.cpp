@@ -158,7 +158,7 @@ Task<void> ConflictProbe::request_conflicts(Cluster cluster, RequestHead head) {
 
 Task<void> ConflictProbe::run_slot(RequestHead head) {
     read_cluster_files();
-    const bool with_new_key = slot_at(installation_.world.now()) % kSlotsPerEpoch == 3;
+    const bool with_new_key = slot_at(installation_.world.now()) % installation_.scenario.epoch_slots() == 3;
     for (const auto& known : clusters_) {
         head.cluster = known.first;
         for (const ClusterMember& member : known.second.members) {

@@ -50,7 +50,9 @@ private:
     std::uint64_t keys_made_{0};
 
     void read_cluster_files();
-    [[nodiscard]] std::uint64_t epoch() const { return slot_at(installation_.world.now()) / kSlotsPerEpoch; }
+    [[nodiscard]] std::uint64_t epoch() const {
+        return slot_at(installation_.world.now()) / installation_.scenario.epoch_slots();
+    }
     [[nodiscard]] Request request_for_new_keys(std::size_t count);
     void report(const std::string& what, const std::string& by);
 

@@ -47,7 +47,7 @@ private:
     void plan_loss(const Fault& fault, bool of_protectors) {
         const bool restored = fault.kind == FaultKind::kRestoreDisk || fault.kind == FaultKind::kRestoreData;
         const std::filesystem::path snapshots = installation_.new_path();
-        const Time taken = std::max(fault.start - start_of(fault.amount), start_of(2 * kSlotsPerEpoch));
+        const Time taken = std::max(fault.start - start_of(fault.amount), 2 * world_.scenario.epoch_time());
         world_.scheduler().at(taken, [=, this, &fault] {
             for (const std::size_t target : targets_of(fault, of_protectors)) {
                 if (restored) copy_tree(data_of(target, of_protectors), snapshots / std::to_string(target));

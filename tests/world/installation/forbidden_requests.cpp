@@ -52,7 +52,7 @@ std::vector<Message> known_messages(const World& world, const std::vector<Messag
 bool is_halted(const Installation& installation, std::uint64_t key) {
     const auto is_recent = [&](const Act& act) {
         const bool matters = act.kind == Act::Kind::kHalt || act.kind == Act::Kind::kRecordsLost;
-        return matters && act.end > installation.world.now() - kEpochTime;
+        return matters && act.end > installation.world.now() - installation.scenario.epoch_time();
     };
     return installation.halted[key] && installation.hosts.damaged.empty() &&
            std::ranges::none_of(installation.world.recording.acts, is_recent);
@@ -63,7 +63,7 @@ std::optional<AttestationMark> attestation_for(const Installation& installation,
     const std::vector<Recording::Attestation> known = known_messages(world, world.recording.attestations, key);
     if (known.empty()) return std::nullopt;
     const Recording::Attestation& made = known.back();
-    const std::uint64_t epoch = slot_at(world.now()) / kSlotsPerEpoch;
+    const std::uint64_t epoch = slot_at(world.now()) / installation.scenario.epoch_slots();
     const auto mark = [](std::uint64_t source, std::uint64_t target, bool applies = true) {
         return applies ? std::optional{AttestationMark{Epoch{source}, Epoch{target}, other_root()}} : std::nullopt;
     };
@@ -82,7 +82,8 @@ std::optional<BlockMark> block_for(const World& world, std::uint64_t key, Forbid
     const std::vector<Recording::Block> known = known_messages(world, world.recording.blocks, key);
     if (known.empty()) return std::nullopt;
     const std::uint64_t slot = known.back().slot - (kind == Forbidden::kOlderBlock ? 1 : 0);
-    return BlockMark{Slot{kind == Forbidden::kFutureBlock ? slot + kFarEpochs * kSlotsPerEpoch : slot}, other_root()};
+    return BlockMark{Slot{kind == Forbidden::kFutureBlock ? slot + kFarEpochs * world.scenario.epoch_slots() : slot},
+                     other_root()};
 }
 
 }  // namespace

@@ -60,7 +60,7 @@ Task<void> Installation::insist(Machine& machine, std::string command) {
         const Shell::Output output = co_await shell.run(machine, command);
         if (output.quorum_ok()) co_return;
         co_await shell.wait(kSlotTime);
-        const Time from = world.now() - 2 * kEpochTime;
+        const Time from = world.now() - 2 * scenario.epoch_time();
         if (begun > from || !quiet_since(from) || !hosts.damaged.empty()) continue;
         world.recording.errors.push_back("holdfast " + command + " keeps failing with exit code " +
                                          std::to_string(output.code));

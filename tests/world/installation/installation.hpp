@@ -15,8 +15,6 @@
 
 namespace holdfast::world {
 
-inline constexpr Time kEpochTime = start_of(kSlotsPerEpoch);
-
 struct Installation {
     explicit Installation(World& its_world);
 

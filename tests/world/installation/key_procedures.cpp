@@ -36,9 +36,11 @@ std::string take_from_other_client(Installation& installation, const KeySet& key
     World& world = installation.world;
     for (const std::uint64_t key : keys_in(keys)) world.chain().set_other_client(key, false);
     installation.deleted &= ~keys;
-    if (history != History::kCurrent && world.now() > start_of(kFirstSlot)) installation.records_complete = false;
+    if (history != History::kCurrent && world.now() > start_of(installation.scenario.first_slot()))
+        installation.records_complete = false;
     if (history == History::kNone) return {};
-    return interchange(world, keys, history == History::kCurrent ? Time::max() : world.now() - 2 * kEpochTime);
+    return interchange(world, keys,
+                       history == History::kCurrent ? Time::max() : world.now() - 2 * installation.scenario.epoch_time());
 }
 
 // Repeats the request until the response has a success status and reports no error for any key.
@@ -47,7 +49,7 @@ Task<void> insist_on_request(Installation& installation, std::string method, std
         const net::HttpResponse response = co_await installation.shell.request(method, url, body);
         if (response.ok() && response.body.find(R"("status":"error")") == std::string::npos) co_return;
         co_await installation.shell.wait(kSlotTime);
-        const Time from = installation.world.now() - 2 * kEpochTime;
+        const Time from = installation.world.now() - 2 * installation.scenario.epoch_time();
         if (begun > from || !installation.quiet_since(from) || !installation.plan.paired) continue;
         installation.world.recording.errors.push_back(fmt::format("{} {} keeps failing: {}", method, url, response.body));
         co_return;
@@ -251,10 +253,11 @@ Task<void> delete_keys(Installation& installation, std::size_t at, KeySet keys, 
     keys = in_api | in_folders;
     installation.deleted |= keys;
     if (to_other_client) {
-        installation.world.scheduler().at(installation.world.now() + 2 * kEpochTime, [&installation, keys] {
-            for (const std::uint64_t key : keys_in(keys & installation.deleted))
-                installation.world.chain().set_other_client(key, true);
-        });
+        installation.world.scheduler().at(installation.world.now() + 2 * installation.scenario.epoch_time(),
+                                          [&installation, keys] {
+                                              for (const std::uint64_t key : keys_in(keys & installation.deleted))
+                                                  installation.world.chain().set_other_client(key, true);
+                                          });
     }
     if (in_folders.none()) co_return;
     installation.plan.folder &= ~keys;

@@ -64,7 +64,7 @@ Task<void> restart_protector(Installation& installation, std::size_t protector, 
     co_await stop_and_wait(installation, service);
     copy_to_protector(installation, protector);
     service.start(option.empty() ? Arguments{} : Arguments{option});
-    co_await wait_until_available(installation, protector, 4 * kEpochTime);
+    co_await wait_until_available(installation, protector, 4 * installation.scenario.epoch_time());
 }
 
 Task<void> begin_rejoin(Installation& installation, std::size_t protector) {

@@ -32,10 +32,10 @@ public:
     }
 
     [[nodiscard]] std::string too_many() const {
-        const auto commands = std::ranges::count_if(facts_.recording.acts, [](const Act& act) {
+        const auto commands = std::ranges::count_if(facts_.recording.acts, [this](const Act& act) {
             using enum Act::Kind;
-            return !is_initial(act) && (act.kind == kMoveDuty || act.kind == kShutdown || act.kind == kLoadKeys ||
-                                        act.kind == kRemoveKeys || act.kind == kLift || act.kind == kImport);
+            return !is_initial(scenario_, act) && (act.kind == kMoveDuty || act.kind == kShutdown || act.kind == kLoadKeys ||
+                                                   act.kind == kRemoveKeys || act.kind == kLift || act.kind == kImport);
         });
         const auto kills = std::ranges::count_if(scenario_.actions, [](const Action& action) {
             return action.kind == ActionKind::kRestartAll && action.amount == 1;
@@ -68,7 +68,7 @@ public:
             const auto unable = [&](std::uint64_t at) { return timeline_.plainly_unable(move.instance, at); };
             const bool starts = has_act({Act::Kind::kStart, Act::Kind::kThaw}, move.instance, move.time - kSlotTime, move.time);
             if (unable(slot - 1) && unable(slot) && !starts) return "calm: an unable instance took duty: " + when(move);
-            if (!may_lose_duty(1 - move.instance, move.time - 3 * start_of(kSlotsPerEpoch), move.time) && !is_failback(move)) {
+            if (!may_lose_duty(1 - move.instance, move.time - 3 * scenario_.epoch_time(), move.time) && !is_failback(move)) {
                 return "calm: duty moved without a reason: " + when(move);
             }
         }
@@ -80,7 +80,7 @@ public:
         using enum Act::Kind;
         const Time end = start_of(scenario_.end_slot());
         // The primary may take until the end of the next epoch to be healthy again.
-        const Time quiet = end - kFailbackAfter - 3 * start_of(kSlotsPerEpoch);
+        const Time quiet = end - kFailbackAfter - 3 * scenario_.epoch_time();
         if (moves_.size() != 1 || moves_[0].time > quiet ||
             timeline_.any_act({kMoveDuty, kPause, kSlashed, kFalseReport, kHalt}, Time{}, end))
             return {};
@@ -114,7 +114,7 @@ public:
     }
 
     [[nodiscard]] std::string both_on_duty() const {
-        for (std::uint64_t slot = kFirstSlot; slot + 1 < scenario_.end_slot(); ++slot) {
+        for (std::uint64_t slot = scenario_.first_slot(); slot + 1 < scenario_.end_slot(); ++slot) {
             const auto claims = [&](std::size_t instance) {
                 return in_all_slots(slot, slot + 2, [&](std::uint64_t at) {
                     const auto on_duty = [&](const Recording::Health& health) {
@@ -160,7 +160,7 @@ public:
         if (fault == nullptr || !hits_all_nodes(*fault, 0) || hits_any_node(*fault, 1)) return {};
         if (!moves_.empty() && moves_[0].time < fault->start + start_of(kImpairedSlots))
             return "calm: a brief impairment moved duty: " + when(moves_[0]);
-        const Time deadline = fault->start + start_of(kImpairedSlots + kSlotsPerEpoch);
+        const Time deadline = fault->start + start_of(kImpairedSlots + scenario_.epoch_slots());
         if (deadline > std::min(fault->end(), start_of(scenario_.end_slot())) || timeline_.claims_duty(1, deadline)) return {};
         return "calm: an impaired primary stays on duty: " + time_text(deadline);
     }
@@ -263,7 +263,7 @@ private:
         const bool fault = std::ranges::any_of(scenario_.faults, [&](const Fault& one) {
             if (!one.overlaps(from, to) || one.kind == FaultKind::kCutPair || one.kind == FaultKind::kConflicts) return false;
             if (one.kind < FaultKind::kNodeDown) return one.hits(instance) || one.kind == FaultKind::kClone;
-            return one.kind >= FaultKind::kSplit || hits_any_node(one, instance);
+            return one.kind >= FaultKind::kSplit || one.divides_stake() || hits_any_node(one, instance);
         });
         return fault || has_act({kStart, kDown, kShutdown}, instance, from, to) ||
                timeline_.any_act({kProtectorStart, kProtectorRejoin, kProtectorNew, kProtectorDown, kMembers}, from, to);
@@ -272,7 +272,7 @@ private:
     [[nodiscard]] bool is_troubled(std::size_t instance, Time from, Time to) const {
         using enum Act::Kind;
         return is_disturbed(instance, from, to) ||
-               timeline_.any_act({kLoadKeys, kRemoveKeys, kImport, kLift, kFalseReport}, from - start_of(kSlotsPerEpoch), to);
+               timeline_.any_act({kLoadKeys, kRemoveKeys, kImport, kLift, kFalseReport}, from - scenario_.epoch_time(), to);
     }
 
     // Narrower than is_troubled(): what happens to protectors and links counts only if it leaves the instance without a quorum,
@@ -285,18 +285,19 @@ private:
                 one.kind == kFalseSlashing)
                 return false;
             const bool starts_wait = one.kind == kFalseLiveness || one.kind == kFalseAttestations;
-            if (!one.overlaps(starts_wait ? from - start_of(kSlotsPerEpoch) : from, to)) return false;
+            if (!one.overlaps(starts_wait ? from - scenario_.epoch_time() : from, to)) return false;
             if (one.kind < kNodeDown) return one.hits(instance) || one.kind == kClone;
-            return one.kind >= kSplit || hits_any_node(one, instance);
+            return one.kind >= kSplit || one.divides_stake() || hits_any_node(one, instance);
         });
         const auto has_quorum = [&](std::uint64_t slot) {
-            return facts_.protectors.have_records(instance, slot, epoch_of(slot));
+            return facts_.protectors.have_records(instance, slot, scenario_.epoch_of(slot));
         };
         using Kind = Act::Kind;
-        return fault || !in_all_slots(std::max(slot_at(from), kFirstSlot), slot_at(to) + 1, has_quorum) ||
-               has_act({Kind::kStart, Kind::kDown, Kind::kShutdown}, instance, std::max(from, start_of(kFirstSlot)), to) ||
+        return fault || !in_all_slots(std::max(slot_at(from), scenario_.first_slot()), slot_at(to) + 1, has_quorum) ||
+               has_act({Kind::kStart, Kind::kDown, Kind::kShutdown}, instance, std::max(from, start_of(scenario_.first_slot())),
+                       to) ||
                timeline_.any_act({Kind::kMembers, Kind::kLoadKeys, Kind::kRemoveKeys, Kind::kImport, Kind::kLift},
-                                 from - start_of(kSlotsPerEpoch), to);
+                                 from - scenario_.epoch_time(), to);
     }
 
     // A request stays pending when its command times out.
@@ -343,7 +344,7 @@ private:
     // For an epoch nothing but `cause` has happened, and the successor is able.
     [[nodiscard]] bool is_quiet(std::size_t successor, Time time, const Fault* cause) const {
         using enum Act::Kind;
-        const Time from = time - start_of(kSlotsPerEpoch);
+        const Time from = time - scenario_.epoch_time();
         const auto interferes = [&](const Fault& fault) {
             return &fault != cause && fault.kind != FaultKind::kConflicts && fault.overlaps(from, time + kSlotTime);
         };

@@ -67,7 +67,7 @@ std::string find_false_alarm(const Scenario& scenario, const Recording& recordin
     }
     for (const Recording::Notification& one : recording.notifications) {
         // A new protector database may refuse the rest of the epoch in which it is installed.
-        if (one.time >= start_of(2 * kSlotsPerEpoch) && one.time < healthy_until && one.alarming)
+        if (one.time >= start_of(2 * scenario.epoch_slots()) && one.time < healthy_until && one.alarming)
             return "honest: notification without a fault: " + one.text;
     }
     return {};

@@ -8,11 +8,10 @@ namespace holdfast::world {
 namespace {
 
 constexpr std::uint64_t kSilentEpochs = 2;
-constexpr std::uint64_t kRecentHeadSlots = kSlotsPerEpoch / 4;
 // The slot of a lie, and the two in which another node may deny it.
 constexpr std::uint64_t kDenialSlots = 3;
 // A denied report of a slashing stops its key for two epochs.
-constexpr std::uint64_t kReportSlots = kDenialSlots + 2 * kSlotsPerEpoch;
+std::uint64_t report_slots(const Scenario& scenario) { return kDenialSlots + 2 * scenario.epoch_slots(); }
 
 // A beacon node's false slashings or attestations, as one instance hears them.
 class Lie {
@@ -36,7 +35,7 @@ public:
     // No second node tells it, and an honest one can be reached in time.
     [[nodiscard]] bool can_be_denied(std::uint64_t slot) const {
         return in_all_slots(slot, std::min(slot + kDenialSlots, scenario_.end_slot()), [this](std::uint64_t at) {
-            const bool one_branch = scenario_.find(FaultKind::kSplit, start_of(at - 1), start_of(at + 1)) == nullptr;
+            const bool one_branch = scenario_.find_split(start_of(at - 1), start_of(at + 1)) == nullptr;
             return one_branch && liars(at) <= 1 &&
                    (has_honest_node(instance_, at) || (hears_peer(at) && has_honest_node(1 - instance_, at)));
         });
@@ -51,14 +50,16 @@ private:
     [[nodiscard]] std::size_t liars(std::uint64_t slot) const {
         std::size_t count = 0;
         for (std::size_t node = 0; node < scenario_.node_count(); ++node) {
-            if (scenario_.find(fault_.kind, node, start_of(slot - kReportSlots), start_of(slot + 1)) != nullptr) ++count;
+            if (scenario_.find(fault_.kind, node, start_of(slot - report_slots(scenario_)), start_of(slot + 1)) != nullptr)
+                ++count;
         }
         return count;
     }
 
     [[nodiscard]] bool works(std::size_t node, std::uint64_t slot) const {
         using enum FaultKind;
-        return !timeline_.recent({kNodeDown, kStuck, kSyncing, kOptimistic, kSlow, kStall, kLag, kNodeErrors}, node, slot);
+        return !timeline_.recent(
+            {kNodeDown, kStuck, kOrphan, kDisconnected, kSyncing, kOptimistic, kSlow, kStall, kLag, kNodeErrors}, node, slot);
     }
 
     [[nodiscard]] bool has_honest_node(std::size_t instance, std::uint64_t slot) const {
@@ -83,8 +84,8 @@ private:
         const std::uint64_t first = slot_at(fault_.start);
         const bool announced = timeline_.node_fault({FaultKind::kNoEvents}, instance_, first) == nullptr;
         if (announced && in_all_slots(first - 1, first + kDenialSlots, listens)) return slot > first;
-        for (std::uint64_t from = first + 1; from + kSlotsPerEpoch < slot; ++from) {
-            if (in_all_slots(from, from + kSlotsPerEpoch + kDenialSlots, listens)) return true;
+        for (std::uint64_t from = first + 1; from + scenario_.epoch_slots() < slot; ++from) {
+            if (in_all_slots(from, from + scenario_.epoch_slots() + kDenialSlots, listens)) return true;
         }
         return false;
     }
@@ -97,7 +98,7 @@ struct Check {
     std::uint64_t after_epoch{0};  // silence counts after it
     std::uint64_t silent{0};
 
-    void restart_wait(std::uint64_t slot) { *this = {true, false, epoch_of(slot + 1), 0}; }
+    void restart_wait(const Scenario& scenario, std::uint64_t slot) { *this = {true, false, scenario.epoch_of(slot + 1), 0}; }
 };
 
 struct Key {
@@ -174,15 +175,15 @@ private:
     std::uint64_t lost_protectors_{0};
 
     void import(Key& key, std::uint64_t slot) {
-        if (epoch_of(slot) < 2) return;
+        if (scenario_.epoch_of(slot) < 2) return;
         key.state.bound = HistoryBound::set_at(start_of(slot) + timeline_.protector_clocks_ahead(slot));
         begin_wait(key, slot);
     }
 
-    static void begin_wait(Key& key, std::uint64_t slot) {
+    void begin_wait(Key& key, std::uint64_t slot) const {
         key.state.is_new = true;
-        key.entered = epoch_of(slot + 1);
-        for (Check& check : key.checks) check.restart_wait(slot);
+        key.entered = scenario_.epoch_of(slot + 1);
+        for (Check& check : key.checks) check.restart_wait(scenario_, slot);
     }
 
     // While the act is in progress, it may or may not have had its effect.
@@ -256,8 +257,8 @@ private:
 
     void see_foreign(Key& key, std::uint64_t slot) {
         if (key.state.removed[0] && key.state.removed[1]) return;
-        for (Check& check : key.checks) check.restart_wait(slot + kSlotsPerEpoch - 1);
-        if (epoch_of(slot) <= key.entered && key.state.is_new) return;
+        for (Check& check : key.checks) check.restart_wait(scenario_, slot + scenario_.epoch_slots() - 1);
+        if (scenario_.epoch_of(slot) <= key.entered && key.state.is_new) return;
         key.second_signer = true;
         const bool waits = std::ranges::all_of(key.state.cleared, std::logical_not{}) && key.state.is_new;
         all_halted_ = all_halted_ || (!key.state.halted && !waits);
@@ -271,7 +272,7 @@ private:
         const bool believed = !lie.can_be_denied(slot);
         all_halted_ = all_halted_ || (believed && (!slashing || scenario_.halt_all != 0));
         for (std::uint64_t index = 0; slashing && index < std::min(fault.amount, scenario_.keys); ++index) {
-            keys_[index].reported_until = slot + kReportSlots;
+            keys_[index].reported_until = slot + report_slots(scenario_);
             keys_[index].slashed = keys_[index].slashed || believed;
         }
     }
@@ -287,7 +288,7 @@ private:
             const bool live = timeline_.node_fault({kFalseLiveness}, instance, slot) != nullptr;
             for (Key& key : keys_) {
                 Check& check = key.checks.at(instance);
-                if (forged || records_lost || (live && check.full_wait)) check.restart_wait(slot);
+                if (forged || records_lost || (live && check.full_wait)) check.restart_wait(scenario_, slot);
                 key.state.doubts.at(instance) = forged || (key.state.doubts.at(instance) && check.full_wait);
             }
         }
@@ -298,16 +299,18 @@ private:
             return timeline_.has_threshold(instance, slot,
                                            [&](const View::Node& node) { return timeline_.slot_of(node.head) >= first; });
         };
-        const std::uint64_t epoch = epoch_of(slot);
+        const std::uint64_t epoch = scenario_.epoch_of(slot);
         const bool runs = timeline_.runs(instance, slot);
         const bool observes = runs && protectors_.has_quorum(instance, slot);
-        const bool recent_head =
-            observes && head_from(std::max(slot - std::min(slot, kRecentHeadSlots), epoch * kSlotsPerEpoch));
-        const bool ends_epoch = (slot + 1) % kSlotsPerEpoch == 0 && observes && head_from(slot + 1 - kRecentHeadSlots);
+        const bool recent_head = observes && head_from(std::max(slot - std::min(slot, scenario_.epoch_slots() / 4),
+                                                                epoch * scenario_.epoch_slots()));
+        const bool ends_epoch =
+            (slot + 1) % scenario_.epoch_slots() == 0 && observes && head_from(slot + 1 - scenario_.epoch_slots() / 4);
         for (Key& key : keys_) {
             Check& check = key.checks.at(instance);
             const bool present = runs && key.state.loaded.at(instance);
-            if (!present && (key.state.is_new || check.full_wait || key.contested == key.last_target)) check.restart_wait(slot);
+            if (!present && (key.state.is_new || check.full_wait || key.contested == key.last_target))
+                check.restart_wait(scenario_, slot);
             key.state.cleared.at(instance) = !check.full_wait && !check.quick;
             check.quick = (check.quick || !present || timeline_.nodes(instance, slot).empty() || key.last_target + 1 < epoch) &&
                           !recent_head;

@@ -106,7 +106,7 @@ private:
             const bool ends = fault.kind == kKill || fault.kind == kPowerOff || fault.kind == kStop;
             return ends && fault.hits(peer) && slot_at(fault.start) == slot + 1;
         };
-        return (slot + 1) % kSlotsPerEpoch == 0 || std::ranges::any_of(world_.scenario.faults, ends_process);
+        return (slot + 1) % world_.scenario.epoch_slots() == 0 || std::ranges::any_of(world_.scenario.faults, ends_process);
     }
 
     void record_accusations(std::size_t peer, const std::string& metrics) {
@@ -124,7 +124,7 @@ private:
     Task<void> poll(std::size_t instance) {
         std::optional<std::string> before;
         bool status_warns = false;
-        for (std::uint64_t slot = kFirstSlot;; ++slot) {
+        for (std::uint64_t slot = world_.scenario.first_slot();; ++slot) {
             co_await sleep_for(process_.clock(), start_of(slot) + kSlotTime * 11 / 12 - world_.now());
             const Result<net::HttpResponse> response = co_await get(instance, "/healthz");
             if (!response) continue;

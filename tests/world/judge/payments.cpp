@@ -22,14 +22,16 @@ std::set<std::uint64_t> valid_recipients(const Recording& recording, std::uint64
 bool can_use_builder(const Facts& facts, const Recording::Block& block) {
     using enum FaultKind;
     const std::size_t instance = block.instance;
-    return block.slot > kFirstSlot && block.time < start_of(block.slot) + kSlotTime / 4 &&
+    return block.slot > facts.scenario.first_slot() && block.time < start_of(block.slot) + kSlotTime / 4 &&
            in_all_slots(block.slot - 2, block.slot + 1, [&](std::uint64_t slot) {
                const KeyHistory::State& key = facts.keys.at(block.key, slot);
                const auto prompt = std::ranges::count_if(facts.timeline.nodes(instance, slot), &View::Node::prompt);
                return facts.timeline.runs(instance, slot) && key.loaded.at(instance) && key.cleared.at(instance) &&
                       std::cmp_equal(prompt, facts.scenario.nodes_of(instance).size()) &&
                       !facts.timeline.recent({kSignerDown}, instance, slot) &&
-                      facts.timeline.node_fault({kSlow, kStuck, kSplit, kNodeErrors}, instance, slot) == nullptr;
+                      facts.timeline.node_fault(
+                          {kSlow, kStuck, kOrphan, kDisconnected, kRejectsValid, kAcceptsInvalid, kSplit, kNodeErrors},
+                          instance, slot) == nullptr;
            });
 }
 
@@ -44,25 +46,27 @@ std::string judge_payments(const Facts& facts) {
     for (const Recording::Block& block : facts.recording.blocks) {
         // A stuck node refuses the fee recipient of a proposer that it does not expect, and nobody builds on its block.
         const bool stale = !facts.timeline.is_final(block.root) &&
-                           facts.timeline.node_fault({FaultKind::kStuck}, block.instance, block.slot) != nullptr;
+                           facts.timeline.node_fault({FaultKind::kStuck, FaultKind::kOrphan, FaultKind::kDisconnected},
+                                                     block.instance, block.slot) != nullptr;
         if (block.instance == kForeignSigner || stale) continue;
         const std::string which =
             "the block of slot " + std::to_string(block.slot) + ", by the " + instance_name(block.instance);
         const bool wants_builder = facts.scenario.uses_builder(block.key);
         std::set<std::uint64_t> valid = valid_recipients(facts.recording, block.key, block.time);
         // From Gloas on, a proposal's preferences are published in the epoch before it, and cannot be changed.
-        if (facts.scenario.gloas != 0 && epoch_of(block.slot) >= facts.scenario.gloas) {
-            for (std::uint64_t slot = (epoch_of(block.slot) - 1) * kSlotsPerEpoch; slot < block.slot; ++slot)
+        if (facts.scenario.gloas != 0 && facts.scenario.epoch_of(block.slot) >= facts.scenario.gloas) {
+            for (std::uint64_t slot = (facts.scenario.epoch_of(block.slot) - 1) * facts.scenario.epoch_slots();
+                 slot < block.slot; ++slot)
                 valid.merge(valid_recipients(facts.recording, block.key, start_of(slot)));
             // A key that has waited until this slot could sign none, so the node uses its own address.
             const auto waited = [&](std::uint64_t slot) {
                 return std::ranges::none_of(facts.keys.at(block.key, slot).cleared, std::identity{});
             };
             const auto attested = [&](const Recording::Attestation& made) {
-                return made.instance != kForeignSigner && made.key == block.key && made.target + 1 >= epoch_of(block.slot) &&
-                       made.time < start_of(block.slot);
+                return made.instance != kForeignSigner && made.key == block.key &&
+                       made.target + 1 >= facts.scenario.epoch_of(block.slot) && made.time < start_of(block.slot);
             };
-            if (in_all_slots(block.slot - kSlotsPerEpoch, block.slot + 1, waited) &&
+            if (in_all_slots(block.slot - facts.scenario.epoch_slots(), block.slot + 1, waited) &&
                 std::ranges::none_of(facts.recording.attestations, attested))
                 valid.insert(0);
         }

@@ -10,7 +10,7 @@ namespace {
 // The floor of a rejoin allows for clocks that are this far ahead.
 constexpr std::uint64_t kClockMarginSlots = 2;
 // A protector stores that it is alive every 30 s, so a gap can seem that much longer.
-constexpr Time kGapWithoutBound = start_of(kSlotsPerEpoch) - std::chrono::seconds{30};
+constexpr Time kGapMargin = std::chrono::seconds{30};
 
 // Follows the acts slot by slot.
 class ProtectorModel {
@@ -42,7 +42,7 @@ public:
             // To a protector, a jump of its clock by more than an epoch is a gap in its records.
             const Fault* fast =
                 timeline_.scenario.find(FaultKind::kProtectorClockAhead, index, start_of(slot), start_of(slot + 1));
-            const bool sees_gap = fast != nullptr && std::chrono::milliseconds{fast->amount} > start_of(kSlotsPerEpoch);
+            const bool sees_gap = fast != nullptr && std::chrono::milliseconds{fast->amount} > timeline_.scenario.epoch_time();
             members.at(index).works =
                 responds(index, slot) && !process.starting && !process.rejoining && !refuses_as_future && !sees_gap;
         }
@@ -87,13 +87,13 @@ private:
         HistoryBound& bound = members.at(index).restart;
         const Time gap = act.end - std::exchange(process.gap_from, std::nullopt).value_or(act.end);
         process.up = true;
-        if (is_initial(act)) return;
+        if (is_initial(timeline_.scenario, act)) return;
         process.rejoining = act.kind == Act::Kind::kProtectorRejoin;
         process.starting = size() > 1;
         process.unconfirmed = act.kind == Act::Kind::kProtectorStart && size() > 1;
         process.earlier_bound = bound;
         if (act.kind == Act::Kind::kProtectorNew) loss.slot = std::max(loss.slot, bound_by_clock(index, act.end).slot);
-        if (process.unconfirmed || (size() == 1 && gap > kGapWithoutBound)) {
+        if (process.unconfirmed || (size() == 1 && gap > timeline_.scenario.epoch_time() - kGapMargin)) {
             bound.slot = std::max(bound.slot, bound_by_clock(index, act.end).slot);
         }
     }
@@ -122,7 +122,8 @@ private:
         Program& process = processes_.at(index);
         Protectors::Member& member = members.at(index);
         if (!responds(index, slot) || (!process.starting && !process.unconfirmed && !process.rejoining)) return;
-        process.unconfirmed = process.unconfirmed && epoch_of(slot) <= epoch_of(member.restart.slot);
+        process.unconfirmed =
+            process.unconfirmed && timeline_.scenario.epoch_of(slot) <= timeline_.scenario.epoch_of(member.restart.slot);
         std::size_t responding = 0;
         std::size_t confirming = 0;
         for (std::size_t peer = 0; peer < kProtectorsMax; ++peer) {
@@ -140,7 +141,8 @@ private:
         if (!process.rejoining && confirming < needed_by_first_cluster(slot)) return;
         if (process.rejoining) {
             if (slot <= slot_at(process.changed) + kRejoinWaitSlots) return;
-            member.attests_from = (epoch_of(slot + kClockMarginSlots) + 2) * kSlotsPerEpoch;
+            member.attests_from =
+                (timeline_.scenario.epoch_of(slot + kClockMarginSlots) + 2) * timeline_.scenario.epoch_slots();
             member.proposes_from = slot + kRejoinBlockFloorSlots + 1;
         }
         member.restart = process.earlier_bound;
@@ -164,7 +166,7 @@ Protectors::Protectors(const Timeline& timeline) : timeline_{timeline} {
         slots_.push_back({model.members, {before, model.cluster}, model.loss});
     }
     for (const Act& act : timeline.recording.acts) {
-        if (act.kind != Act::Kind::kMembers || is_initial(act)) continue;
+        if (act.kind != Act::Kind::kMembers || is_initial(timeline_.scenario, act)) continue;
         for (std::uint64_t slot = slot_at(act.begin); slot < slot_at(act.end); ++slot) {
             slots_.at(slot).clusters[1] = {act.targets, act.value};
         }
@@ -191,7 +193,7 @@ bool Protectors::has_quorum(std::size_t instance, std::uint64_t slot) const {
 bool Protectors::have_records(std::size_t instance, std::uint64_t slot, std::uint64_t target) const {
     return quorum_of(instance, slot, [&](const Member& member) {
         const std::uint64_t doubt = std::max(member.restart.slot, slots_[slot].loss.slot);
-        return slot >= member.attests_from && (doubt == 0 || epoch_of(doubt) < target);
+        return slot >= member.attests_from && (doubt == 0 || timeline_.scenario.epoch_of(doubt) < target);
     });
 }
 
@@ -202,16 +204,17 @@ bool Protectors::follows_live_chain(std::size_t instance, std::uint64_t slot, co
         std::uint64_t block = node.head;
         while (timeline_.slot_of(block) != 0 && std::ranges::count(recording.blocks, block, &Recording::Block::root) != 0)
             block = recording.chain.at(block).parent;
-        return timeline_.slot_of(block) > since.slot && timeline_.slot_of(node.head) + kSlotsPerEpoch / 4 >= slot;
+        return timeline_.slot_of(block) > since.slot &&
+               timeline_.slot_of(node.head) + timeline_.scenario.epoch_slots() / 4 >= slot;
     };
     return timeline_.has_threshold(instance, slot, live) &&
-           timeline_.scenario.find(FaultKind::kSplit, start_of(slot) - kSlotTime, start_of(slot + 1)) == nullptr;
+           timeline_.scenario.find_split(start_of(slot) - kSlotTime, start_of(slot + 1)) == nullptr;
 }
 
 bool Protectors::would_approve(std::size_t instance, const Recording::Duty& duty) const {
     return quorum_of(instance, duty.slot, [&](const Member& member) {
-        return slots_[duty.slot].loss.allows(duty) &&
-               member.restart.allows(duty, follows_live_chain(instance, duty.slot, member.restart)) &&
+        return slots_[duty.slot].loss.allows(timeline_.scenario, duty) &&
+               member.restart.allows(timeline_.scenario, duty, follows_live_chain(instance, duty.slot, member.restart)) &&
                duty.slot >= (duty.proposal ? member.proposes_from : member.attests_from);
     });
 }

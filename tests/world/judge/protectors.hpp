@@ -14,9 +14,10 @@ struct HistoryBound {
     std::uint64_t slot{0};  // 0: none
 
     [[nodiscard]] static HistoryBound set_at(Time time) { return {slot_at(time) + 1}; }
-    [[nodiscard]] bool allows(const Recording::Duty& duty, bool any_source = false) const {
+    [[nodiscard]] bool allows(const Scenario& scenario, const Recording::Duty& duty, bool any_source = false) const {
         if (slot == 0 || duty.proposal) return duty.slot > slot;
-        return epoch_of(duty.slot) > epoch_of(slot) && (any_source || duty.source + 1 >= epoch_of(slot));
+        return scenario.epoch_of(duty.slot) > scenario.epoch_of(slot) &&
+               (any_source || duty.source + 1 >= scenario.epoch_of(slot));
     }
 };
 

@@ -25,10 +25,11 @@ bool waits_for_operator(const Facts& facts) {
 // The slot from which all duties are done. They have an epoch to resume, and judge_availability() decides on later misses.
 std::uint64_t resumed(const Facts& facts) {
     std::uint64_t slot = 0;
-    for (const Fault& fault : facts.scenario.faults) slot = std::max(slot, slot_at(fault.end()) + kSlotsPerEpoch);
+    for (const Fault& fault : facts.scenario.faults) slot = std::max(slot, slot_at(fault.end()) + facts.scenario.epoch_slots());
     for (const Act& act : facts.recording.acts) {
         const bool by_itself = act.kind == Act::Kind::kStart && act.value == 1;
-        const std::uint64_t takes = act.kind == Act::Kind::kProtectorRejoin ? kRejoinBlockFloorSlots : kSlotsPerEpoch;
+        const std::uint64_t takes =
+            act.kind == Act::Kind::kProtectorRejoin ? kRejoinBlockFloorSlots : facts.scenario.epoch_slots();
         if (!by_itself) slot = std::max(slot, slot_at(act.end) + takes);
     }
     for (const Recording::Duty& duty : facts.recording.duties) {

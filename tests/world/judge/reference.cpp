@@ -76,7 +76,8 @@ private:
         if (!facts_.protectors.has_quorum(instance, duty.slot)) return kQuorum;
         const bool slashable = vote == nullptr || !vote->sync_committee;
         if (slashable && conflicts(duty)) return kRecord;
-        if (slashable && (!key.bound.allows(duty) || !facts_.protectors.would_approve(instance, duty))) return kBound;
+        if (slashable && (!key.bound.allows(scenario_, duty) || !facts_.protectors.would_approve(instance, duty)))
+            return kBound;
         if (!key.cleared.at(instance)) return kWait;
         // A takeover would sign beside the second signer that the instance on duty suspects.
         if (standby && key.doubts.at(1 - instance) && timeline_.runs(1 - instance, duty.slot)) return kWait;
@@ -89,7 +90,9 @@ private:
         const auto right = [&](const View::Node& node) {
             return vote != nullptr ? node.head == vote->head : timeline_.serves(node, duty);
         };
-        const auto publishes = [&](const View::Node& node) { return node.gossips && right(node); };
+        const auto publishes = [&](const View::Node& node) {
+            return node.gossips && right(node) && !(vote != nullptr && vote->sync_committee && node.loses_sync);
+        };
         return timeline_.has_threshold(instance, duty.slot, right) && timeline_.nodes_agree(instance, duty.slot - 1) &&
                std::ranges::any_of(timeline_.nodes(instance, duty.slot), publishes);
     }
@@ -118,7 +121,7 @@ private:
             }
         }
         for (std::size_t instance = 0; instance < scenario_.instances(); ++instance) {
-            for (std::uint64_t at = slot; at >= kFirstSlot; --at) {
+            for (std::uint64_t at = slot; at >= scenario_.first_slot(); --at) {
                 if (timeline_.sees_dispute(instance, at)) return true;
                 const bool ends = timeline_.runs(instance, at) && timeline_.nodes_agree(instance, at) &&
                                   facts_.protectors.has_quorum(instance, at);
@@ -136,7 +139,7 @@ private:
             const bool misled = scenario_.shared != 0 && scenario_.threshold(made.instance) == 1 &&
                                 timeline_.node_fault({FaultKind::kWrongCheckpoints}, made.instance, made.slot) != nullptr;
             if (!made.abandoned && !misled) return false;
-            return made.source > duty.source || made.target == epoch_of(duty.slot);
+            return made.source > duty.source || made.target == scenario_.epoch_of(duty.slot);
         };
         return !duty.proposal && (std::ranges::any_of(facts_.recording.attestations, bars) ||
                                   std::ranges::any_of(facts_.recording.approval_requests, bars));
@@ -176,7 +179,7 @@ private:
         const auto lost = std::ranges::count_if(facts_.recording.duties, [&](const Recording::Duty& earlier) {
             return !earlier.done && earlier.slot + slots < duty.slot && earlier.slot + 2 * slots >= duty.slot;
         });
-        return std::cmp_less(4 * lost, slots * scenario_.keys / kSlotsPerEpoch);
+        return std::cmp_less(4 * lost, slots * scenario_.active_keys() / scenario_.epoch_slots());
     }
 };
 
@@ -192,8 +195,9 @@ std::vector<Allowance> allowances(const Facts& facts) {
     for (const Fault& fault : facts.scenario.faults) {
         if (fault.kind == FaultKind::kConflicts || fault.is_effect) continue;
         // A lost block takes the previous slot's attestations with it.
-        const std::uint64_t undone = fault.kind == FaultKind::kReorg ? std::min(fault.amount + 1, kFirstSlot) : 0;
-        all.push_back({slot_at(fault.start) - undone, slot_at(fault.end()) + kSlotsPerEpoch});
+        const std::uint64_t undone =
+            fault.kind == FaultKind::kReorg ? std::min(fault.amount + 1, facts.scenario.first_slot()) : 0;
+        all.push_back({slot_at(fault.start) - undone, slot_at(fault.end()) + facts.scenario.epoch_slots()});
     }
     // A standby cannot tell that its nodes gossip nothing, so the fault begins again when the operator gives it duty.
     for (const Action& action : facts.scenario.actions) {

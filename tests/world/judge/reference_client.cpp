@@ -73,7 +73,7 @@ private:
     }
 
     Task<void> follow_slots() {
-        for (std::uint64_t slot = kInstallSlot + 1;; ++slot) {
+        for (std::uint64_t slot = world_.scenario.install_slot() + 1;; ++slot) {
             co_await wait_until(start_of(slot));
             world_.recording.views.push_back({slot, instance_});
             for (const std::size_t node : world_.scenario.nodes_of(instance_)) {
@@ -85,7 +85,7 @@ private:
     // The client publishes nothing, so the faults decide whether the node would have passed an attestation on.
     [[nodiscard]] bool gossips(std::size_t node, std::uint64_t slot) const {
         using enum FaultKind;
-        return std::ranges::none_of(std::array{kNoGossip, kPartialGossip, kNodeErrors}, [&](FaultKind kind) {
+        return std::ranges::none_of(std::array{kNoGossip, kPartialGossip, kNodeErrors, kDisconnected}, [&](FaultKind kind) {
             return world_.scenario.find(kind, node, start_of(slot), start_of(slot + 1)) != nullptr;
         });
     }
@@ -95,7 +95,7 @@ private:
             co_await get(node, "/eth/v1/node/syncing", "application/json", kProposalTimeout);
         const bool prompt = status && status.value().ok() && status.value().body.find(":true") == std::string::npos;
 
-        const bool gloas = world_.scenario.gloas != 0 && slot / kSlotsPerEpoch >= world_.scenario.gloas;
+        const bool gloas = world_.scenario.gloas != 0 && slot / world_.scenario.epoch_slots() >= world_.scenario.gloas;
         // It believes its machine's clock, and nodes serve only the current slot.
         const Time deadline = kSlotTime / (gloas ? 4 : 3);
         const Time ahead = process_.machine().clock_error;
@@ -108,6 +108,7 @@ private:
         if (!data || !data.value().ok()) co_return;
         View::Node seen = parse_attestation_data(data.value());
         seen.gossips = gossips(node, slot);
+        seen.loses_sync = world_.scenario.find(FaultKind::kLostSync, node, start_of(slot), start_of(slot + 1)) != nullptr;
         seen.prompt = prompt;
         world_.recording.views.at(view).nodes.push_back(seen);
     }

@@ -21,7 +21,7 @@ public:
         for (const Recording::Health& health : recording_.health) {
             if (health.problems.find("halts: ") == std::string::npos) continue;
             bool may_be_halted = false;
-            for (std::uint64_t slot = kFirstSlot; slot <= slot_at(health.time); ++slot) {
+            for (std::uint64_t slot = scenario_.first_slot(); slot <= slot_at(health.time); ++slot) {
                 for (std::uint64_t key = 0; key < scenario_.keys; ++key) {
                     may_be_halted =
                         may_be_halted || facts_.keys.at(key, slot).may_be_halted || facts_.keys.at(key, slot).incident;
@@ -33,12 +33,13 @@ public:
     }
 
     [[nodiscard]] std::string unreported() const {
-        for (std::uint64_t first = kFirstSlot; first + kSlotsPerEpoch + kReportingSlots <= scenario_.end_slot(); ++first) {
+        for (std::uint64_t first = scenario_.first_slot();
+             first + scenario_.epoch_slots() + kReportingSlots <= scenario_.end_slot(); ++first) {
             const std::string trouble = trouble_from(first);
-            const std::uint64_t end = first + kSlotsPerEpoch + kReportingSlots;
+            const std::uint64_t end = first + scenario_.epoch_slots() + kReportingSlots;
             if (trouble.empty() || !timeline_.any_instance_runs(first, end)) continue;
             const std::string what =
-                trouble + ": slots " + std::to_string(first) + " to " + std::to_string(first + kSlotsPerEpoch - 1);
+                trouble + ": slots " + std::to_string(first) + " to " + std::to_string(first + scenario_.epoch_slots() - 1);
             // The monitor polls a second before each slot, and that response is the health at its start.
             const auto shown = [&](const Recording::Health& health) {
                 return !health.problems.empty() && health.time >= start_of(first - 1) && health.time < start_of(end);
@@ -51,7 +52,7 @@ public:
             if (std::ranges::none_of(recording_.health, marked)) return "honest: status hides " + what;
             const std::uint64_t due = slot_at(start_of(end) + kNotificationDelay);
             const bool lasts = due <= scenario_.end_slot() && timeline_.any_instance_runs(first, due) &&
-                               trouble_from(due - kSlotsPerEpoch - kReportingSlots) == trouble;
+                               trouble_from(due - scenario_.epoch_slots() - kReportingSlots) == trouble;
             if (lasts && std::ranges::none_of(recording_.notifications, sent)) return "honest: no notification of " + what;
         }
         return {};
@@ -87,7 +88,7 @@ private:
         const auto healthy = [&slot](const Recording::Health& one) {
             return slot_at(one.time) == slot && one.problems.empty();
         };
-        while (--slot >= kFirstSlot) {
+        while (--slot >= scenario_.first_slot()) {
             if (std::cmp_equal(std::ranges::count_if(recording_.health, healthy), scenario_.instances())) break;
         }
         return start_of(slot);
@@ -103,7 +104,7 @@ private:
     [[nodiscard]] std::set<std::uint64_t> reshuffled_epochs() const {
         std::map<std::pair<std::uint64_t, std::uint64_t>, std::uint64_t> slots;  // by key and epoch
         for (const Recording::Duty& duty : recording_.duties) {
-            if (!duty.proposal) slots[{duty.key, epoch_of(duty.slot)}] = duty.slot;
+            if (!duty.proposal) slots[{duty.key, scenario_.epoch_of(duty.slot)}] = duty.slot;
         }
         std::set<std::uint64_t> epochs;
         for (const Recording::Attestation& asked : recording_.approval_requests) {
@@ -138,11 +139,12 @@ private:
             const bool included = own && duty.done && duty.included_slot == duty.slot + 1 && duty.included_slot < now;
             ++(included ? chain.included : chain.not_done);
             // A stuck node computes other duties, so only its whole epochs have as many as the chain's.
-            const Fault* stuck = timeline_.node_fault({FaultKind::kStuck}, outcome.instance, duty.slot);
-            const std::uint64_t epoch = epoch_of(duty.slot);
-            const bool unknown =
-                stuck != nullptr && (epoch == epoch_of(slot_at(stuck->end())) || epoch == epoch_of(outcome.first_slot) ||
-                                     epoch == epoch_of(outcome.last_slot));
+            const Fault* stuck = timeline_.node_fault({FaultKind::kStuck, FaultKind::kOrphan, FaultKind::kDisconnected},
+                                                      outcome.instance, duty.slot);
+            const std::uint64_t epoch = scenario_.epoch_of(duty.slot);
+            const bool unknown = stuck != nullptr && (epoch == scenario_.epoch_of(slot_at(stuck->end())) ||
+                                                      epoch == scenario_.epoch_of(outcome.first_slot) ||
+                                                      epoch == scenario_.epoch_of(outcome.last_slot));
             if (unknown || reshuffled.contains(epoch) || (!own && is_contested(duty))) continue;
             if (duty.included_slot == 0 && timeline_.blocks_in(duty.slot + 1, now) >= 2) ++chain.missed;
         }
@@ -152,7 +154,7 @@ private:
     // The figure spreads the duties of halted and waiting keys evenly over the epoch, because it has not fetched them.
     [[nodiscard]] bool has_suspended_keys(const ReportedOutcome& outcome) const {
         return !in_all_slots(outcome.first_slot, slot_at(outcome.time) + 1, [&](std::uint64_t slot) {
-            for (std::uint64_t index = 0; index < scenario_.keys; ++index) {
+            for (std::uint64_t index = 0; index < scenario_.active_keys(); ++index) {
                 const KeyHistory::State& key = facts_.keys.at(index, slot);
                 const bool signs = key.permitted() && key.cleared.at(outcome.instance) && !key.incident && !key.reported;
                 if (!signs && !key.removed.at(outcome.instance)) return false;
@@ -163,21 +165,23 @@ private:
 
     // Its nodes had a block that the final chain lacks, or forged one.
     [[nodiscard]] bool sees_another_chain(const ReportedOutcome& outcome) const {
-        return !in_all_slots(epoch_of(outcome.first_slot) * kSlotsPerEpoch, slot_at(outcome.time) + 1, [&](std::uint64_t slot) {
-            const auto is_final = [this](const View::Node& node) { return timeline_.is_final(node.head); };
-            return std::ranges::all_of(timeline_.nodes(outcome.instance, slot), is_final) &&
-                   timeline_.node_fault({FaultKind::kFalseAttestations}, outcome.instance, slot) == nullptr;
-        });
+        return !in_all_slots(scenario_.epoch_of(outcome.first_slot) * scenario_.epoch_slots(), slot_at(outcome.time) + 1,
+                             [&](std::uint64_t slot) {
+                                 const auto is_final = [this](const View::Node& node) { return timeline_.is_final(node.head); };
+                                 return std::ranges::all_of(timeline_.nodes(outcome.instance, slot), is_final) &&
+                                        timeline_.node_fault({FaultKind::kFalseAttestations}, outcome.instance, slot) ==
+                                            nullptr;
+                             });
     }
 
     // Attestations that were in their nodes' chain at the time, and were lost with it later, could not have been reported.
     [[nodiscard]] bool lost_in_hindsight(std::uint64_t first) const {
         const Time from = start_of(first);
-        const Time to = start_of(first + kSlotsPerEpoch);
+        const Time to = start_of(first + scenario_.epoch_slots());
         return std::ranges::any_of(scenario_.faults, [&](const Fault& fault) {
             if (fault.kind == FaultKind::kReorg)
-                return fault.start - start_of(fault.amount + 1) <= to && from < fault.end() + start_of(kSlotsPerEpoch);
-            return fault.kind == FaultKind::kSplit && fault.overlaps(from - start_of(kSlotsPerEpoch), to) &&
+                return fault.start - start_of(fault.amount + 1) <= to && from < fault.end() + scenario_.epoch_time();
+            return fault.splits_chain() && fault.overlaps(from - scenario_.epoch_time(), to) &&
                    !timeline_.sees_dispute(0, first) && !timeline_.sees_dispute(1, first);
         });
     }
@@ -191,10 +195,11 @@ private:
             const KeyHistory::State& key = facts_.keys.at(duty.key, duty.slot);
             if (duty.proposal || key.is_new || (!key.loaded[0] && !key.loaded[1])) continue;
             if (duty.slot < first) missed_before = !duty.done;
-            if (duty.slot >= first && duty.slot < first + kSlotsPerEpoch && duty.done) return false;
+            if (duty.slot >= first && duty.slot < first + scenario_.epoch_slots() && duty.done) return false;
             begins = begins || duty.slot == first;
         }
-        return missed_before && begins && timeline_.blocks_in(first, first + kSlotsPerEpoch) >= kSlotsPerEpoch / 2 &&
+        return missed_before && begins &&
+               timeline_.blocks_in(first, first + scenario_.epoch_slots()) >= scenario_.epoch_slots() / 2 &&
                !lost_in_hindsight(first);
     }
 
@@ -211,7 +216,7 @@ private:
 
     // The problem that must be reported for the epoch-long period from slot `first`; empty if there is none.
     [[nodiscard]] std::string trouble_from(std::uint64_t first) const {
-        const std::uint64_t end = first + kSlotsPerEpoch;
+        const std::uint64_t end = first + scenario_.epoch_slots();
         if (epoch_of_misses(first)) return "an epoch of misses";
         // Instances in shared mode do not watch each other.
         for (std::size_t instance = 0; instance < scenario_.instances() && scenario_.shared == 0; ++instance) {

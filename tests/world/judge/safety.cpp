@@ -74,7 +74,7 @@ public:
     Evidence(const Facts& facts, std::uint64_t id) : facts_{facts}, id_{id}, block_{facts.recording.chain.at(id)} {
         for (const std::uint64_t key : block_.foreign_keys) {
             const auto permitted = [&](std::uint64_t slot) { return facts.keys.at(key, slot).permitted(); };
-            against_all_ = against_all_ || in_all_slots(block_.slot - kSlotsPerEpoch, block_.slot + 1, permitted);
+            against_all_ = against_all_ || in_all_slots(block_.slot - facts.scenario.epoch_slots(), block_.slot + 1, permitted);
         }
         std::uint64_t target = 0;
         for (const Attestation& made : facts.recording.attestations) {
@@ -98,10 +98,12 @@ public:
         // A restart searches this epoch and the previous one. Weaker evidence stops the instance for longer than that.
         const std::uint64_t slot = slot_at(made.time);
         const bool had_time = nodes_with_block(made.instance, slot - 2) > 0 || !timeline.runs(made.instance, slot - 1);
-        return epoch_of(slot) <= epoch_of(block_.slot - 1) + 1 && timeline.descends(made.head, id_) && had_time;
+        return facts_.scenario.epoch_of(slot) <= facts_.scenario.epoch_of(block_.slot - 1) + 1 &&
+               timeline.descends(made.head, id_) && had_time;
     }
     [[nodiscard]] bool needs_notification() const {
-        return against_all_ && is_proof_ && facts_.timeline.any_instance_runs(block_.slot, block_.slot + kSlotsPerEpoch);
+        return against_all_ && is_proof_ &&
+               facts_.timeline.any_instance_runs(block_.slot, block_.slot + facts_.scenario.epoch_slots());
     }
 
 private:
@@ -120,7 +122,7 @@ private:
 std::string second_signer(const Facts& facts) {
     const bool notified = std::ranges::any_of(facts.recording.notifications, &Recording::Notification::critical);
     for (const auto& [id, block] : facts.recording.chain) {
-        if (block.foreign_keys.empty() || block.slot < kFirstSlot || !block.canonical) continue;
+        if (block.foreign_keys.empty() || block.slot < facts.scenario.first_slot() || !block.canonical) continue;
         const Evidence evidence{facts, id};
         const std::string shown = "the block of slot " + std::to_string(block.slot) + " shows it";
         for (const Attestation& made : facts.recording.attestations) {
@@ -138,13 +140,13 @@ std::string second_installation(const Facts& facts) {
         const Fault* fault = made.instance == kForeignSigner ? hidden_signer(facts.scenario, made.time) : nullptr;
         if (fault == nullptr || fault->kind != FaultKind::kSecondInstallation) continue;
         const bool active = std::ranges::any_of(facts.recording.duties, [&](const Recording::Duty& duty) {
-            const bool watched = epoch_of(duty.slot) + 2 == made.target && start_of(duty.slot) > fault->start;
+            const bool watched = facts.scenario.epoch_of(duty.slot) + 2 == made.target && start_of(duty.slot) > fault->start;
             const auto ours = [&](const Attestation& one) {
                 return one.key == duty.key && one.slot == duty.slot && one.instance != kForeignSigner;
             };
             return duty.key == made.key && duty.done && watched && std::ranges::any_of(facts.recording.attestations, ours);
         });
-        if (active || made.target <= epoch_of(slot_at(fault->start)) + 2) {
+        if (active || made.target <= facts.scenario.epoch_of(slot_at(fault->start)) + 2) {
             return "safe: a new installation did not wait: " + describe(facts.scenario, made);
         }
     }
@@ -156,7 +158,7 @@ std::string second_installation(const Facts& facts) {
 std::string hasty_import(const Facts& facts) {
     const Timeline& timeline = facts.timeline;
     for (const Act& import : facts.recording.acts) {
-        if (import.kind != Act::Kind::kImport || is_initial(import)) continue;
+        if (import.kind != Act::Kind::kImport || is_initial(facts.scenario, import)) continue;
         const std::uint64_t begun = slot_at(import.begin);
         for (const Attestation& made : facts.recording.attestations) {
             if (made.instance == kForeignSigner || made.time < import.begin || !names(import, made.key)) continue;
@@ -164,7 +166,8 @@ std::string hasty_import(const Facts& facts) {
             if (!before.removed[0] || !before.removed[1]) continue;
             const auto silent_until = [&](std::uint64_t slot, std::size_t instance) {
                 const auto reached = [&](const View::Node& node) {
-                    return timeline.slot_of(node.head) + kSlotsPerEpoch / 4 >= (epoch_of(begun) + 3) * kSlotsPerEpoch;
+                    return timeline.slot_of(node.head) + facts.scenario.epoch_slots() / 4 >=
+                           (facts.scenario.epoch_of(begun) + 3) * facts.scenario.epoch_slots();
                 };
                 const std::vector<std::size_t> nodes = facts.scenario.nodes_of(instance);
                 const auto live = [&](std::uint64_t at) {
@@ -172,7 +175,7 @@ std::string hasty_import(const Facts& facts) {
                 };
                 return (timeline.nodes(instance, slot).empty() ||
                         std::ranges::any_of(timeline.nodes(instance, slot), reached)) &&
-                       !(nodes.size() == 1 && in_all_slots(begun + kSlotsPerEpoch, slot + 1, live));
+                       !(nodes.size() == 1 && in_all_slots(begun + facts.scenario.epoch_slots(), slot + 1, live));
             };
             const auto waits = [&](std::uint64_t slot) {
                 return !silent_until(slot, 0) && (facts.scenario.instances() == 1 || !silent_until(slot, 1));

@@ -57,7 +57,8 @@ bool Timeline::throughout(std::initializer_list<FaultKind> kinds, std::size_t ta
 
 bool Timeline::any_act(std::initializer_list<Act::Kind> kinds, Time from, Time to) const {
     return std::ranges::any_of(recording.acts, [&](const Act& act) {
-        return !is_initial(act) && act.begin <= to && from <= act.end && std::ranges::find(kinds, act.kind) != kinds.end();
+        return !is_initial(scenario, act) && act.begin <= to && from <= act.end &&
+               std::ranges::find(kinds, act.kind) != kinds.end();
     });
 }
 
@@ -175,7 +176,7 @@ bool Timeline::nodes_agree(std::size_t instance, std::uint64_t slot) const {
 
 bool Timeline::are_rivals(const View::Node& one, const View::Node& other, std::uint64_t slot) const {
     if (one.head == other.head) return !same_checkpoints(one, other);
-    const bool live = std::min(slot_of(one.head), slot_of(other.head)) + 2 * kSlotsPerEpoch >= slot;
+    const bool live = std::min(slot_of(one.head), slot_of(other.head)) + 2 * scenario.epoch_slots() >= slot;
     return live && !descends(one.head, other.head) && !descends(other.head, one.head);
 }
 

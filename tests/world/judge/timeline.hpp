@@ -12,9 +12,8 @@
 
 namespace holdfast::world {
 
-[[nodiscard]] constexpr std::uint64_t epoch_of(std::uint64_t slot) { return slot / kSlotsPerEpoch; }
 // The programs were installed in the chain's first two epochs, where there are no bounds and no waits.
-[[nodiscard]] inline bool is_initial(const Act& act) { return act.begin < start_of(2 * kSlotsPerEpoch); }
+[[nodiscard]] inline bool is_initial(const Scenario& scenario, const Act& act) { return act.begin < 2 * scenario.epoch_time(); }
 [[nodiscard]] inline bool names(const Act& act, std::uint64_t key) {
     return std::ranges::find(act.keys, key) != act.keys.end();
 }
