@@ -17,8 +17,9 @@ Judgement judge(const Scenario& scenario, const Recording& recording) {
     const Facts facts{complete, recording};
     Judgement judgement;
     for (const std::string& violation :
-         {judge_quorum(facts), judge_safety(facts), judge_payments(facts), judge_availability(facts, judgement.counts),
-          judge_failover(facts), judge_reports(facts), judge_recovery(facts, judgement.counts)}) {
+         {judge_quorum(facts), judge_safety(facts), judge_splits(facts, judgement.counts), judge_payments(facts),
+          judge_availability(facts, judgement.counts), judge_failover(facts), judge_reports(facts),
+          judge_recovery(facts, judgement.counts)}) {
         if (judgement.violation.empty()) judgement.violation = violation;
     }
     return judgement;

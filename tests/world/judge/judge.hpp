@@ -21,6 +21,9 @@ constexpr const char* kEndsBeforeRecovery = "recoveries not judged: the run ends
 // For a pair or a single instance.
 [[nodiscard]] Judgement judge(const Scenario& scenario, const Recording& recording);
 
+// It says that attestations are held because of a chain split.
+[[nodiscard]] bool reports_hold(const Recording::Notification& notification);
+
 // "PROPERTY: KIND"
 [[nodiscard]] std::string kind_of(const std::string& violation);
 

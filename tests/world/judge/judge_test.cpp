@@ -142,14 +142,26 @@ TEST_F(JudgeTest, Misses_AreAllowedInThreeSlotsPerFault) {
     EXPECT_EQ(verdict("stuck:3@39+7"), "");
 }
 
-TEST_F(JudgeTest, ValidBranch_IsExcusedWhileItLooksStuck) {
-    recording.duty_changes = {{start_of(14), 0, true}, {start_of(42), 0, false}, {start_of(42), 1, true}};
-    recording.duties.push_back({47, 7, false, true});
-    miss(43, 4);
-    for (std::uint64_t slot = 41; slot < 47; ++slot) nodes(0, slot).front().head = 40;
-    EXPECT_EQ(verdict("stuck:1@41+6"), "available: the reference client did more");
-    for (std::uint64_t slot = 41; slot < 47; ++slot) recording.chain[slot].canonical = false;
-    EXPECT_EQ(verdict("split:2@41+6x12"), "");
+TEST_F(JudgeTest, WrongBranch_ExcusesMissesOnlyWhileItHasAThirdOfTheBlocks) {
+    recording.duties.push_back({50, 2, false, true});
+    miss(45, 4);
+    recording.chain[kInvalidBlock + 41] = {start_of(41), 41, 40, false};
+    for (std::uint64_t slot = 41; slot < 49; ++slot) nodes(0, slot).front().head = kInvalidBlock + 41;
+    EXPECT_EQ(verdict("rejects-valid:1@41+8x5"), "available: the reference client did more");
+    for (std::uint64_t slot = 42; slot < 49; ++slot) {
+        recording.chain[kInvalidBlock + slot] = {start_of(slot), slot, kInvalidBlock + slot - 1, false};
+        nodes(0, slot).front().head = kInvalidBlock + slot;
+    }
+    EXPECT_EQ(verdict("rejects-valid:1@41+8x50"), "");
+}
+
+TEST_F(JudgeTest, Lockout_IsUnsafeIfOneInstanceRejectedTheBranch) {
+    recording.justified[97] = 1;
+    attest(97, 2);
+    EXPECT_EQ(verdict("mainnet=1 accepts-invalid:1@70+40x75"), "safe: locked out of the valid branch");
+    EXPECT_EQ(verdict("mainnet=1 accepts-invalid:3@70+40x75"), "");
+    recording.justified[98] = 2;
+    EXPECT_EQ(verdict("mainnet=1 accepts-invalid:1@70+40x75"), "");
 }
 
 TEST_F(JudgeTest, ImportedKey_IsExcusedForTwoSilentEpochs) {

@@ -10,6 +10,7 @@ namespace {
 using HeadVote = Recording::HeadVote;
 
 constexpr std::size_t kMissedSlotsPerFault = 3;
+constexpr std::uint64_t kRecentSlots = 16;
 
 // Why the reference client would not have performed a duty. Of two instances, the one that gets further counts.
 enum class Excuse : std::uint8_t {
@@ -23,10 +24,12 @@ enum class Excuse : std::uint8_t {
     kThreshold,
     kQuorum,
     kRecord,
+    kLockedOut,
     kBound,
     kWait,
     kWindow,
-    kLooksStuck,
+    kLostStake,
+    kStrongRival,
     kNone,
 };
 constexpr std::array kExcuseNames{"key not loaded",
@@ -39,10 +42,12 @@ constexpr std::array kExcuseNames{"key not loaded",
                                   "no threshold of beacon nodes",
                                   "no quorum",
                                   "conflicts with an earlier approval",
+                                  "locked out",
                                   "missing history (S1)",
                                   "doppelganger check (S3)",
                                   "outcome window (A2)",
-                                  "valid branch without blocks (A2)"};
+                                  "the chain lost stake with the other instance (S6)",
+                                  "the wrong branch has a third of the blocks"};
 
 class Reference {
 public:
@@ -75,13 +80,15 @@ private:
         if (!has_nodes(instance, duty, vote)) return kThreshold;
         if (!facts_.protectors.has_quorum(instance, duty.slot)) return kQuorum;
         const bool slashable = vote == nullptr || !vote->sync_committee;
-        if (slashable && conflicts(duty)) return kRecord;
+        if (slashable && conflicts(duty, false)) return kRecord;
+        if (slashable && conflicts(duty, true)) return kLockedOut;
         if (slashable && (!key.bound.allows(scenario_, duty) || !facts_.protectors.would_approve(instance, duty)))
             return kBound;
         if (!key.cleared.at(instance)) return kWait;
         // A takeover would sign beside the second signer that the instance on duty suspects.
         if (standby && key.doubts.at(1 - instance) && timeline_.runs(1 - instance, duty.slot)) return kWait;
-        if (standby && looks_stuck(instance, duty.slot)) return kLooksStuck;
+        if (slashable && !duty.proposal && source_is_in_doubt(instance, duty)) return kLostStake;
+        if (standby && follows_strong_rival(1 - instance, duty.slot)) return kStrongRival;
         return standby && loss_is_unproven(1 - instance, duty) ? kWindow : kNone;
     }
 
@@ -97,29 +104,37 @@ private:
                std::ranges::any_of(timeline_.nodes(instance, duty.slot), publishes);
     }
 
-    // The other instance's nodes extend this one's head with blocks that the chain will abandon. Until the valid branch has a
-    // block, stuck nodes give the same responses, and those must lose duty at once.
-    [[nodiscard]] bool looks_stuck(std::size_t instance, std::uint64_t slot) const {
-        const auto extends_all = [&](const View::Node& other) {
-            return !timeline_.is_final(other.head) &&
-                   std::ranges::all_of(timeline_.nodes(instance, slot),
-                                       [&](const auto& own) { return timeline_.descends(other.head, own.head); });
+    // The accepted cost of S6: more than a tenth of the stake has left the chain since the last block that the other instance
+    // had of it. Its nodes may be the right ones, and a later source would lock the key out of their branch.
+    [[nodiscard]] bool source_is_in_doubt(std::size_t instance, const Recording::Duty& duty) const {
+        if (scenario_.shared != 0) return false;
+        std::uint64_t seen = duty.slot - 1;
+        while (seen > 0 && timeline_.nodes(1 - instance, seen).empty()) --seen;
+        const auto& chain = facts_.recording.chain;
+        return std::ranges::any_of(timeline_.nodes(1 - instance, seen), [&](const View::Node& other) {
+            const ChainBlock& common = chain.at(timeline_.final_ancestor(other.head));
+            const auto has_less = [&](const View::Node& own) { return 10 * chain.at(own.head).stake < 9 * common.stake; };
+            return duty.source >= scenario_.epoch_of(common.slot + 1) &&
+                   std::ranges::any_of(timeline_.nodes(instance, duty.slot - 1), has_less);
+        });
+    }
+
+    // No client can tell which branch is valid, only which has more stake. That is unclear, or misleading, while the branch of
+    // the instance on duty has a third of the recent blocks.
+    [[nodiscard]] bool follows_strong_rival(std::size_t holder, std::uint64_t slot) const {
+        const auto is_strong = [&](const View::Node& node) {
+            const std::uint64_t first =
+                std::max(timeline_.slot_of(timeline_.final_ancestor(node.head)), slot - kRecentSlots) + 1;
+            std::uint64_t blocks = 0;
+            for (std::uint64_t id = node.head; timeline_.slot_of(id) >= first; id = facts_.recording.chain.at(id).parent)
+                ++blocks;
+            return blocks > 0 && 2 * blocks >= timeline_.blocks_in(first, slot + 1);
         };
-        return timeline_.runs(1 - instance, slot) && timeline_.has_threshold(1 - instance, slot, extends_all);
+        return timeline_.runs(holder, slot) && timeline_.has_threshold(holder, slot, is_strong);
     }
 
     // A dispute binds both instances. It stays open until its witness has agreeing nodes and a quorum again, or is dismissed.
     [[nodiscard]] bool is_disputed(std::uint64_t slot) const {
-        for (const View::Node& one : timeline_.nodes(0, slot)) {
-            for (const View::Node& other : timeline_.nodes(1, slot)) {
-                const auto like = [](const View::Node& model) {
-                    return [&model](const View::Node& node) { return node.head == model.head; };
-                };
-                const bool followed =
-                    timeline_.has_threshold(0, slot, like(one)) && timeline_.has_threshold(1, slot, like(other));
-                if (followed && one.head != other.head && timeline_.are_rivals(one, other, slot)) return true;
-            }
-        }
         for (std::size_t instance = 0; instance < scenario_.instances(); ++instance) {
             for (std::uint64_t at = slot; at >= scenario_.first_slot(); --at) {
                 if (timeline_.sees_dispute(instance, at)) return true;
@@ -131,15 +146,16 @@ private:
         return false;
     }
 
-    // The protectors were asked in good faith for an attestation that the chain has abandoned.
-    [[nodiscard]] bool conflicts(const Recording::Duty& duty) const {
+    // The protectors were asked in good faith for an attestation that the chain has abandoned. judge_splits() decides whether a
+    // lockout was avoidable.
+    [[nodiscard]] bool conflicts(const Recording::Duty& duty, bool by_source) const {
         const auto bars = [&](const Recording::Attestation& made) {
             if (made.key != duty.key || made.time >= start_of(duty.slot + 1)) return false;
             // In shared mode the first request wins, and no failover replaces an instance whose nodes are wrong.
             const bool misled = scenario_.shared != 0 && scenario_.threshold(made.instance) == 1 &&
                                 timeline_.node_fault({FaultKind::kWrongCheckpoints}, made.instance, made.slot) != nullptr;
             if (!made.abandoned && !misled) return false;
-            return made.source > duty.source || made.target == scenario_.epoch_of(duty.slot);
+            return by_source ? made.source > duty.source : made.target == scenario_.epoch_of(duty.slot);
         };
         return !duty.proposal && (std::ranges::any_of(facts_.recording.attestations, bars) ||
                                   std::ranges::any_of(facts_.recording.approval_requests, bars));

@@ -198,6 +198,11 @@ bool Timeline::is_final(std::uint64_t block) const {
     return found != recording.chain.end() && found->second.canonical;
 }
 
+std::uint64_t Timeline::final_ancestor(std::uint64_t block) const {
+    while (slot_of(block) != 0 && !is_final(block)) block = recording.chain.at(block).parent;
+    return block;
+}
+
 bool Timeline::descends(std::uint64_t block, std::uint64_t ancestor) const {
     const std::uint64_t ancestor_slot = slot_of(ancestor);
     while (slot_of(block) > ancestor_slot) block = recording.chain.at(block).parent;

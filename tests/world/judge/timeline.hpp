@@ -86,6 +86,8 @@ public:
     // 0 for an unknown block.
     [[nodiscard]] std::uint64_t slot_of(std::uint64_t block) const;
     [[nodiscard]] bool is_final(std::uint64_t block) const;
+    // Its last ancestor on the final chain, which may be the block itself.
+    [[nodiscard]] std::uint64_t final_ancestor(std::uint64_t block) const;
     // Also true for the same block.
     [[nodiscard]] bool descends(std::uint64_t block, std::uint64_t ancestor) const;
     // The number of blocks of the final chain from `first` up to, but not including, `end`.
