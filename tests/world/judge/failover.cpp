@@ -40,12 +40,7 @@ public:
         const auto kills = std::ranges::count_if(scenario_.actions, [](const Action& action) {
             return action.kind == ActionKind::kRestartAll && action.amount == 1;
         });
-        // A standby cannot see that its nodes lose gossip, so a failback is then followed by another takeover (A1).
-        const auto failbacks = std::ranges::count_if(moves_, [this](const Change& move) {
-            return is_failback(move) &&
-                   timeline_.node_fault({FaultKind::kNoGossip, FaultKind::kPartialGossip}, 0, slot_at(move.time)) != nullptr;
-        });
-        auto allowed = static_cast<std::size_t>(commands + kills + 2 * failbacks);
+        auto allowed = static_cast<std::size_t>(commands + kills);
         for (const Fault& fault : scenario_.faults) {
             if (fault.is_effect) continue;
             // These come and go in every slot.
@@ -87,6 +82,12 @@ public:
         if (is_troubled(0, quiet, end) || is_troubled(1, quiet, end) ||
             scenario_.find(FaultKind::kCutPair, quiet, end) != nullptr)
             return {};
+        // A standby cannot show that such a fault has ended, so duty stays where the loss stopped (A2).
+        using Kind = FaultKind;
+        for (std::uint64_t slot = scenario_.first_slot(); slot <= slot_at(moves_[0].time); ++slot) {
+            if (timeline_.node_fault({Kind::kNoGossip, Kind::kPartialGossip, Kind::kLostSync, Kind::kLag}, 0, slot) != nullptr)
+                return {};
+        }
         const auto lost = [&](const Recording::Duty& duty) { return !duty.done && start_of(duty.slot) > quiet; };
         return std::ranges::any_of(facts_.recording.duties, lost)
                    ? ""
@@ -201,6 +202,18 @@ public:
                 return late;
         }
         return {};
+    }
+
+    // The operator's only action, an epoch after the standby has restarted.
+    [[nodiscard]] std::string refused_handover() const {
+        const auto is_restart = [](const Fault& fault) { return fault.kind == FaultKind::kKill && !fault.hits(0); };
+        if (scenario_.actions.size() != 1 || !std::ranges::all_of(scenario_.faults, is_restart)) return {};
+        const Action& action = scenario_.actions.front();
+        const Time deadline = action.start + 4 * kSlotTime;
+        if (action.kind != ActionKind::kFailover || !is_quiet(1, action.start, nullptr) || !moves_.empty() ||
+            deadline > start_of(scenario_.end_slot()) || scenario_.find(FaultKind::kKill, action.start, deadline) != nullptr)
+            return {};
+        return "calm: a handover to an able instance failed: " + to_text(action);
     }
 
     // Of commanded handovers that nothing disturbs.
@@ -373,10 +386,10 @@ private:
 std::string judge_failover(const Facts& facts) {
     if (facts.scenario.instances() == 1 || facts.scenario.shared != 0) return {};
     const FailoverJudge checks{facts};
-    for (const auto check :
-         {&FailoverJudge::too_many, &FailoverJudge::needless, &FailoverJudge::no_failback, &FailoverJudge::hasty_start,
-          &FailoverJudge::both_on_duty, &FailoverJudge::futile_handover, &FailoverJudge::hasty_check, &FailoverJudge::impaired,
-          &FailoverJudge::approval_lost, &FailoverJudge::slow, &FailoverJudge::bad_handover}) {
+    for (const auto check : {&FailoverJudge::too_many, &FailoverJudge::needless, &FailoverJudge::no_failback,
+                             &FailoverJudge::hasty_start, &FailoverJudge::both_on_duty, &FailoverJudge::futile_handover,
+                             &FailoverJudge::hasty_check, &FailoverJudge::impaired, &FailoverJudge::approval_lost,
+                             &FailoverJudge::slow, &FailoverJudge::refused_handover, &FailoverJudge::bad_handover}) {
         if (std::string violation = (checks.*check)(); !violation.empty()) return violation;
     }
     return {};

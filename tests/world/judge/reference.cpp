@@ -11,6 +11,9 @@ using HeadVote = Recording::HeadVote;
 
 constexpr std::size_t kMissedSlotsPerFault = 3;
 constexpr std::uint64_t kRecentSlots = 16;
+constexpr std::uint64_t kLateNodeSlots = 10;
+// The outcome window has 16 duties, and a member of the sync committee has one in each slot.
+constexpr std::uint64_t kSyncWindowSlots = 16;
 
 // Why the reference client would not have performed a duty. Of two instances, the one that gets further counts.
 enum class Excuse : std::uint8_t {
@@ -89,6 +92,10 @@ private:
         if (standby && key.doubts.at(1 - instance) && timeline_.runs(1 - instance, duty.slot)) return kWait;
         if (slashable && !duty.proposal && source_is_in_doubt(instance, duty)) return kLostStake;
         if (standby && follows_strong_rival(1 - instance, duty.slot)) return kStrongRival;
+        const Fault* lost = timeline_.node_fault({FaultKind::kLostSync}, 1 - instance, duty.slot);
+        if (standby && !slashable && lost != nullptr &&
+            timeline_.blocks_in(exposed_since(*lost, duty.slot), duty.slot) < kSyncWindowSlots)
+            return kWindow;
         return standby && loss_is_unproven(1 - instance, duty) ? kWindow : kNone;
     }
 
@@ -161,6 +168,11 @@ private:
                                   std::ranges::any_of(facts_.recording.approval_requests, bars));
     }
 
+    // The slot from which the instance on duty has worked with this fault.
+    [[nodiscard]] std::uint64_t exposed_since(const Fault& fault, std::uint64_t slot) const {
+        return slot_at(std::max(fault.start, timeline_.last_move(start_of(slot + 1))));
+    }
+
     // The instance on duty loses only some duties, or no block shows its loss yet.
     [[nodiscard]] bool loss_is_unproven(std::size_t holder, const Recording::Duty& duty) const {
         using enum FaultKind;
@@ -175,11 +187,11 @@ private:
             if (std::ranges::any_of(timeline_.nodes(holder, duty.slot), is_rival) && !has_nodes(holder, duty, nullptr))
                 return true;
         }
-        // A node that imports every block after the deadline shows in every slot of the window.
+        // A node that imports every block after the deadline shows in every slot, however few validators there are.
         if (const Fault* late = timeline_.node_fault({kLag}, holder, duty.slot)) {
-            const std::uint64_t since = slot_at(std::max(late->start, timeline_.last_move(start_of(duty.slot + 1))));
+            const std::uint64_t since = exposed_since(*late, duty.slot);
             const bool always = std::chrono::milliseconds{late->amount} >= kSlotTime / 3;
-            if (always && duty.slot > since + scenario_.outcome_window()) return false;
+            if (always && duty.slot > since + kLateNodeSlots) return false;
         }
         // A clock that is ahead by less than half a slot shows only in wrong head votes.
         const Time end = start_of(duty.slot + 1);
