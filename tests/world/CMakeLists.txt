@@ -3,7 +3,8 @@ add_subdirectory(os)
 add_subdirectory(bls)
 
 # Scenario definitions. This module contains no product code.
-holdfast_module(world_scenario SOURCES combinations.cpp enumeration.cpp generator.cpp machine_faults.cpp operations.cpp scenario.cpp shrink.cpp)
+holdfast_module(world_scenario SOURCES combinations.cpp enumeration.cpp generator.cpp machine_faults.cpp operations.cpp scenario.cpp shrink.cpp
+    studies.cpp)
 
 # The chain, and what all parts of a run share.
 holdfast_module(world_core
@@ -17,7 +18,8 @@ add_subdirectory(cluster)
 # The backend of the Python tests that run in virtual time.
 add_subdirectory(host)
 
-holdfast_module(world_run SOURCES campaign.cpp child_process.cpp claims.cpp endurance.cpp fault_costs.cpp mutations.cpp run.cpp takeovers.cpp
+holdfast_module(world_run SOURCES campaign.cpp child_process.cpp claims.cpp endurance.cpp fault_costs.cpp mutations.cpp run.cpp
+    study_runner.cpp takeovers.cpp
     LINKS world_cluster world_cluster_judge world_installation world_observers)
 holdfast_rule_switches(holdfast_world_run)
 holdfast_program(holdfast-scenarios SOURCES main.cpp LINKS world_run insecure_blst insecure_ecdsa)

@@ -2,7 +2,7 @@
 
 #include "tests/world/enumeration.hpp"
 #include "tests/world/judge/judge.hpp"
-#include "tests/world/judge/timeline.hpp"
+#include "tests/world/judge/losses.hpp"
 #include "tests/world/machine_faults.hpp"
 #include "tests/world/run.hpp"
 
@@ -10,49 +10,35 @@ namespace holdfast::world {
 
 namespace {
 
-struct Losses {
-    std::uint64_t attestations{0};
-    std::uint64_t head_votes{0};  // with those of the lost attestations
-    std::uint64_t blocks{0};
-    std::uint64_t sync_messages{0};
+constexpr std::string_view kCostPrefix = R"({"slots": )";
 
-    void add(const Recording::Duty& duty) { ++(duty.proposal ? blocks : attestations); }
-    void add(const Recording::HeadVote& vote) { ++(vote.sync_committee ? sync_messages : head_votes); }
-    [[nodiscard]] std::string json() const {
-        using std::to_string;
-        return "[" + to_string(attestations) + ", " + to_string(head_votes) + ", " + to_string(blocks) + ", " +
-               to_string(sync_messages) + "]";
-    }
-};
+std::string losses_json(const Losses& lost) {
+    using std::to_string;
+    return "[" + to_string(lost.attestations) + ", " + to_string(lost.head_votes) + ", " + to_string(lost.blocks) + ", " +
+           to_string(lost.sync_messages) + "]";
+}
 
-// The plain client signs whatever the primary's beacon node returns. It starts at once, and has no doppelganger check.
 std::string count_losses(const Scenario& scenario, const Recording& recording) {
     const Timeline timeline{scenario, recording};
-    const auto plain_performs = [&](std::uint64_t slot, Time into_slot, const auto& right) {
-        const Time due = start_of(slot) + into_slot;
-        return scenario.find(FaultKind::kKill, 0, due, due) == nullptr && std::ranges::any_of(timeline.nodes(0, slot), right);
-    };
-    Losses pair;
-    Losses plain;
-    for (const auto* duties : {&recording.duties, &recording.orphaned_proposals}) {
-        for (const Recording::Duty& duty : *duties) {
-            const auto right = [&](const View::Node& node) { return timeline.serves(node, duty); };
-            if (!duty.done) pair.add(duty);
-            if (!plain_performs(duty.slot, duty.proposal ? Time{} : kSlotTime / 3, right)) plain.add(duty);
-        }
-    }
-    for (const Recording::HeadVote& vote : recording.head_votes) {
-        if (!vote.done) pair.add(vote);
-        if (!plain_performs(vote.slot, kSlotTime / 3, [&](const View::Node& node) { return node.head == vote.head; }))
-            plain.add(vote);
-    }
-    return R"({"pair": )" + pair.json() + R"(, "plain": )" + plain.json() + "}";
+    const Losses pair = installation_losses(timeline);
+    return std::string{kCostPrefix} + std::to_string(pair.slots.size()) + R"(, "pair": )" + losses_json(pair) +
+           R"(, "plain": )" + losses_json(plain_client_losses(timeline)) + "}";
+}
+
+// By more than one slot. A failed run has been reported already.
+bool costs_differ(const std::string& one, const std::string& other) {
+    if (!one.starts_with(kCostPrefix) || !other.starts_with(kCostPrefix)) return false;
+    return std::abs(std::stoi(one.substr(kCostPrefix.size())) - std::stoi(other.substr(kCostPrefix.size()))) > 1;
 }
 
 }  // namespace
 
-bool measure_fault_costs(std::ostream& out) {
+bool measure_fault_costs(std::uint64_t first, std::uint64_t count, std::ostream& out) {
     bool passed = true;
+    const auto fail = [&](const Scenario& scenario, const std::string& why) {
+        out << "FAILED " << to_text(scenario) << "\n    " << why << std::endl;
+        passed = false;
+    };
     const auto measure = [&](Scenario scenario, std::uint64_t finality) {
         scenario.finality = finality;
         std::string result = run_scenario(scenario, [&scenario](const Recording& recording) {
@@ -60,14 +46,21 @@ bool measure_fault_costs(std::ostream& out) {
             return violation.empty() ? count_losses(with_effects(scenario), recording) : violation;
         });
         if (result.starts_with('{')) return result;
-        out << "FAILED " << to_text(scenario) << "\n    " << result << std::endl;
-        passed = false;
+        fail(scenario, result);
         return std::string{"null"};
     };
     std::string rows;
+    std::uint64_t place = 0;
     for (const SingleFault& one : single_faults()) {
+        if (++place < first || place - first >= count) continue;
+        const Scenario swapped = with_roles_swapped(one.scenario);
+        const std::string primary = measure(one.scenario, 1);
+        const std::string secondary = measure(swapped, 1);
+        if (costs_differ(primary, secondary))
+            fail(swapped, std::string{"the roles differ: "}.append(secondary).append(", but ").append(primary));
         rows += (rows.empty() ? R"({"fault": ")" : R"(, {"fault": ")") + one.name;
-        rows += R"(", "with_finality": )" + measure(one.scenario, 1);
+        rows += R"(", "with_finality": )" + primary;
+        rows += R"(, "roles_swapped": )" + secondary;
         rows += R"(, "without_finality": )" + measure(one.scenario, 0) + "}";
     }
     out << R"({"faults": [)" << rows << "]}\n";

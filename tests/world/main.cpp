@@ -13,6 +13,7 @@
 #include "tests/world/fault_costs.hpp"
 #include "tests/world/generator.hpp"
 #include "tests/world/mutations.hpp"
+#include "tests/world/study_runner.hpp"
 #include "tests/world/takeovers.hpp"
 
 namespace holdfast::world {
@@ -27,8 +28,10 @@ Usage: holdfast-scenarios [OPTIONS]
   --clusters         generate distributed validator clusters instead of pairs
   --enumerate        take the enumerated faults of a pair with a witness instead; a seed is a place in that list
   --claims           act on what the status says at a drawn instant, instead of judging the properties
-  --costs            count what each single fault costs that pair and a plain client
-  --progress FILE    record the scenarios that hold, and skip those that FILE already lists
+  --costs            count what each single fault costs that pair in both roles, and a plain client
+  --study NAME       count lockouts, losses and moves on the mainnet preset: splits, split-limits, orphans,
+                     ordinary-faults, late-node or day
+  --progress FILE    record the scenarios that hold, or a study's results, and skip those that FILE already lists
   --first SEED       the first seed (default 1)
   --count N          how many scenarios to run (default 100)
   --keep-going       list every failure, unshrunk, instead of stopping at the first
@@ -54,6 +57,7 @@ struct Options {
     std::optional<Scenario> faults;
     std::optional<Scenario> replay;
     std::optional<Scenario> shrink;
+    std::optional<Study> study;
     std::ifstream list;
     Rules without;
     Rules mutations;
@@ -86,6 +90,7 @@ bool parse_option(std::string_view name, const std::string& value, Options& opti
     if (name == "--takeovers") return parse_number(value, options.takeovers);
     if (name == "--endurance") return parse_number(value, options.endurance);
     if (name == "--faults") return (options.faults = parse_scenario(value)).has_value();
+    if (name == "--study") return (options.study = find_study(value)).has_value();
     if (name == "--list") return (options.list = std::ifstream{value}).is_open();
     if (name == "--progress") return std::ofstream{options.campaign.progress_file = value, std::ios::app}.is_open();
     if (name == "--without") return parse_rules(value, options.without);
@@ -115,6 +120,10 @@ int run_one(const Scenario& scenario, const Options& options) {
         std::cerr << "holdfast-scenarios: " << to_text(scenario) << ": " << problem << '\n';
         return kUsageError;
     }
+    if (options.campaign.judges_claims && scenario.mainnet != 0) {
+        std::cerr << "holdfast-scenarios: --claims needs the minimal preset\n";
+        return kUsageError;
+    }
     std::cout << to_text(scenario) << '\n';
     const Judgement judgement = options.campaign.judges_claims
                                     ? judge_claim(scenario, true)
@@ -127,18 +136,19 @@ int run_one(const Scenario& scenario, const Options& options) {
 
 int run(Options& options) {
     if (options.takeovers > 0) return measure_takeovers(options.takeovers, std::cout) ? 0 : 1;
-    if (options.costs) return measure_fault_costs(std::cout) ? 0 : 1;
+    if (options.costs) return measure_fault_costs(options.campaign.first, options.campaign.count, std::cout) ? 0 : 1;
     if (options.list.is_open()) return run_list(options.list) ? 0 : 1;
     if (options.endurance > 0) return run_endurance(options.endurance, std::cout) ? 0 : 1;
     if (options.replay || options.shrink) return run_one(options.replay ? *options.replay : *options.shrink, options);
-    if (const std::uint64_t size = options.enumerated.size(); size != 0) {
+    if (const std::uint64_t size = options.study ? options.study->runs.size() : options.enumerated.size(); size != 0) {
         if (options.campaign.first == 0 || options.campaign.first > size) {
-            std::cerr << "holdfast-scenarios: --first must be from 1 to " << size << " with --enumerate\n";
+            std::cerr << "holdfast-scenarios: --first must be from 1 to " << size << " for this list\n";
             return kUsageError;
         }
         options.campaign.judges_every_recovery = true;
         options.campaign.count = std::min(options.campaign.count, size + 1 - options.campaign.first);
     }
+    if (options.study) return run_study(*options.study, options.campaign, std::cout) ? 0 : 1;
     options.campaign.draw = [&options](std::uint64_t seed) {
         return options.faults ? with_faults(options.draw(seed), options.faults->faults) : options.draw(seed);
     };

@@ -8,6 +8,7 @@
 
 #include "tests/world/enumeration.hpp"
 #include "tests/world/generator.hpp"
+#include "tests/world/studies.hpp"
 
 namespace holdfast::world {
 namespace {
@@ -40,6 +41,20 @@ TEST(Enumeration, HasEachLinkStateSingleFaultAndOrderedPair_WithAndWithoutFinali
 TEST(Enumeration, SwapsMachinesAndLinksWithTheRoles) {
     const Scenario given = parse_scenario("power-cut:5@33+1 cut-links:6@33+1").value_or(Scenario{});
     EXPECT_EQ(to_text(with_roles_swapped(given)), "seed=1 on-duty=1 power-cut:6@33+1 cut-links:80@33+1");
+}
+
+TEST(Studies, ListEachValidCombinationOnce) {
+    for (const char* name : {"splits", "split-limits", "orphans", "ordinary-faults", "late-node", "day"}) {
+        std::set<std::string> distinct;
+        Study study = find_study(name).value_or(Study{});
+        for (Study::Run& run : study.runs) {
+            EXPECT_EQ(why_invalid(run.scenario), "") << to_text(run.scenario);
+            run.scenario.seed = 1;
+            distinct.insert(to_text(run.scenario));
+        }
+        EXPECT_FALSE(distinct.empty()) << name;
+        EXPECT_EQ(distinct.size(), study.runs.size()) << name;
+    }
 }
 
 TEST(ScenarioText, ReproducesEveryGeneratedScenario) {

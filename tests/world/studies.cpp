@@ -1,0 +1,162 @@
+#include "tests/world/studies.hpp"
+
+#include <numeric>
+#include <utility>
+
+#include "tests/world/draws.hpp"
+#include "tests/world/enumeration.hpp"
+
+namespace holdfast::world {
+
+namespace {
+
+constexpr std::uint64_t kMainnetEpochSlots = 32;
+constexpr Time kUntilTheEnd = start_of(200);
+
+// The digits of a place in a product of choices.
+class Choices {
+public:
+    explicit Choices(std::uint64_t place) : rest_{place} {}
+    std::uint64_t next(std::uint64_t count) { return std::exchange(rest_, rest_ / count) % count; }
+
+private:
+    std::uint64_t rest_;
+};
+
+struct StudyRow {
+    std::string name;
+    FaultKind kind{};
+    std::uint64_t amount{0};
+    bool restarts{false};
+};
+
+using Variation = std::function<void(Scenario&, const StudyRow&, Choices&)>;
+
+// Each row's fault strikes the side on duty in every slot of an epoch, with either instance on duty, and in `variants` ways.
+std::vector<Study::Run> study_runs(const std::vector<StudyRow>& rows, std::uint64_t variants, const Variation& vary) {
+    std::vector<std::uint64_t> places(2 * kMainnetEpochSlots * variants);
+    std::vector<Study::Run> runs(places.size() * rows.size());
+    std::iota(places.begin(), places.end(), 0);
+    for (std::size_t number = 0; number < rows.size(); ++number) {
+        const StudyRow& row = rows[number];
+        std::ranges::sort(places, {}, [number](std::uint64_t place) { return mix(number, place); });
+        for (std::size_t turn = 0; turn < places.size(); ++turn) {
+            const std::size_t index = turn * rows.size() + number;
+            Choices choices{places[turn]};
+            Scenario scenario = installed_pair(index + 1);
+            scenario.mainnet = scenario.irregular = 1;
+            scenario.keys = 32;
+            scenario.participation = 99;
+            scenario.epochs = 3;
+            scenario.on_duty = choices.next(2);
+            const Time start = start_of(scenario.first_slot() + choices.next(kMainnetEpochSlots));
+            scenario.faults.push_back({row.kind, 1 + scenario.on_duty, start, kUntilTheEnd, row.amount});
+            vary(scenario, row, choices);
+            runs[index] = {row.name, std::move(scenario)};
+        }
+    }
+    return runs;
+}
+
+// Either node is wrong, with each kind of Rejection.
+std::vector<Study::Run> split_runs(const std::vector<StudyRow>& rows) {
+    return study_runs(rows, 6, [](Scenario& scenario, const StudyRow& row, Choices& choices) {
+        scenario.sync_committee = 0;
+        scenario.faults.front().targets = 1 + choices.next(2);
+        scenario.rejection = choices.next(3);
+        Draws draws{scenario.seed};
+        // Once every key has a record. Otherwise the doppelganger wait would prevent the lockout.
+        const Time earliest = std::max(scenario.faults.front().start, 3 * scenario.epoch_time());
+        if (row.restarts)
+            scenario.faults.push_back(
+                {FaultKind::kKill, draws.between(1, 3), earliest + draws.slots(0, 40), draws.slots(1, 8)});
+    });
+}
+
+Study splits_study() {
+    std::vector<StudyRow> rows;
+    for (const bool restarts : {false, true}) {
+        for (const std::uint64_t share : {70U, 75U, 80U}) {
+            rows.push_back({"Invalid branch with " + std::to_string(share) + (restarts ? " %, and a restart" : " %"),
+                            FaultKind::kAcceptsInvalid, share, restarts});
+        }
+    }
+    return {split_runs(rows), [](const RunFigures& run) { return run.locked_out != 0; }, 1,
+            "safe: locked out of the valid branch"};
+}
+
+Study split_limits_study() {
+    using enum FaultKind;
+    const std::vector<StudyRow> rows{{"Invalid branch with 88 %", kAcceptsInvalid, 88},
+                                     {"Invalid branch with 95 %", kAcceptsInvalid, 95},
+                                     {"One node and 5 % reject a valid block", kRejectsValid, 5},
+                                     {"One node and 12 % reject a valid block", kRejectsValid, 12},
+                                     {"One node and 25 % reject a valid block", kRejectsValid, 25}};
+    return {split_runs(rows), [](const RunFigures&) { return false; }};
+}
+
+Study orphans_study() {
+    using enum FaultKind;
+    const std::vector<StudyRow> rows{{"Stuck on an orphan", kOrphan},
+                                     {"Disconnected", kDisconnected},
+                                     {"Private branch with 3 % of the stake", kAcceptsInvalid, 3}};
+    const auto shorten = [](Scenario& scenario, const StudyRow&, Choices&) { scenario.epochs = 2; };
+    return {study_runs(rows, 1, shorten), [](const RunFigures& run) { return run.slots > 6; }, 5,
+            "available: the reference client did more"};
+}
+
+// A hold that costs attestations violates `available`.
+Study ordinary_faults_study() {
+    using enum FaultKind;
+    const std::vector<StudyRow> rows{{"Beacon node stuck", kStuck},
+                                     {"Stuck on an orphan", kOrphan},
+                                     {"Disconnected", kDisconnected},
+                                     {"Beacon node syncing", kSyncing},
+                                     {"Beacon node five slots behind", kLag, 60'000},
+                                     {"Power cut", kPowerCut}};
+    const auto vary = [](Scenario& scenario, const StudyRow&, Choices& choices) {
+        scenario.participation = 80;
+        scenario.sync_committee = 0;
+        scenario.faults.front().targets = 1 + choices.next(2);
+        scenario.faults.front().length = start_of(64);
+    };
+    return {study_runs(rows, 2, vary), [](const RunFigures& run) { return run.hold_reported != 0; }};
+}
+
+Study late_node_study() {
+    const auto vary = [](Scenario& scenario, const StudyRow&, Choices& choices) {
+        scenario.keys = 3;
+        scenario.inactive_keys = 1;
+        scenario.epochs = 2;
+        scenario.sync_committee = choices.next(2);
+    };
+    return {study_runs({{"One validator, beacon node 4.2 s late", FaultKind::kLag, 4200}}, 2, vary),
+            [](const RunFigures& run) { return run.moves == 0 || run.seconds > 120; }};
+}
+
+Study day_study() {
+    Study study{{}, [](const RunFigures& run) { return run.moves > 1; }};
+    for (const std::uint64_t keys : {1U, 32U}) {
+        Scenario scenario = installed_pair(keys);
+        scenario.mainnet = scenario.irregular = 1;
+        scenario.participation = 99;
+        scenario.keys = keys;
+        scenario.epochs = 225;
+        study.runs.push_back({keys == 1 ? "A day with one validator" : "A day with 32 validators", scenario});
+    }
+    return study;
+}
+
+}  // namespace
+
+std::optional<Study> find_study(std::string_view name) {
+    if (name == "splits") return splits_study();
+    if (name == "split-limits") return split_limits_study();
+    if (name == "orphans") return orphans_study();
+    if (name == "ordinary-faults") return ordinary_faults_study();
+    if (name == "late-node") return late_node_study();
+    if (name == "day") return day_study();
+    return std::nullopt;
+}
+
+}  // namespace holdfast::world

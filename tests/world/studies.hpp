@@ -1,0 +1,42 @@
+// Lists of scenarios on the mainnet preset whose results are counted against a limit (docs/develop/scenarios.md).
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tests/world/scenario.hpp"
+
+namespace holdfast::world {
+
+// Of one run. "Plain" is a client on the primary's beacon node.
+struct RunFigures {
+    std::uint64_t locked_out{0};  // 0 or 1
+    std::uint64_t plain_locked_out{0};
+    std::uint64_t due{0};  // attestations
+    std::uint64_t lost{0};
+    std::uint64_t plain_lost{0};
+    std::uint64_t slots{0};  // in which any duty or head vote was lost
+    std::uint64_t plain_slots{0};
+    std::uint64_t moves{0};          // of duty
+    std::uint64_t seconds{0};        // from the first fault to the first move; 0 without either
+    std::uint64_t hold_reported{0};  // 0 or 1
+};
+
+struct Study {
+    struct Run {
+        std::string row;
+        Scenario scenario;
+    };
+    std::vector<Run> runs;  // the rows take turns, each in a fixed pseudo-random order, so any prefix is a sample
+    std::function<bool(const RunFigures&)> exceeds_limit;
+    std::uint64_t tolerated_percent{0};  // of the runs may exceed it
+    // The kind of violation that the limit replaces.
+    std::string counted_violation{};
+};
+
+// "splits", "split-limits", "orphans", "ordinary-faults", "late-node" or "day".
+[[nodiscard]] std::optional<Study> find_study(std::string_view name);
+
+}  // namespace holdfast::world
