@@ -50,6 +50,8 @@ sim::ChainConfig chain_config(const Scenario& scenario) {
     config.slot_ms = in_ms(kSlotTime);
     config.start_slot = Slot{scenario.install_slot() + 1};
     config.validators = scenario.keys;
+    config.queued = {scenario.active_keys(), scenario.inactive_keys};
+    config.exited = {config.queued.end(), scenario.inactive_keys};
     // The chain finalizes without our keys, and at most a quarter of them aggregate.
     config.others = scenario.mainnet != 0 ? 3200 * (1 + scenario.keys / 64) : 2048 + 4 * scenario.keys;
     config.fulu_epoch = Epoch{0};
