@@ -158,6 +158,8 @@ private:
     [[nodiscard]] bool conflicts(const Recording::Duty& duty, bool by_source) const {
         const auto bars = [&](const Recording::Attestation& made) {
             if (made.key != duty.key || made.time >= start_of(duty.slot + 1)) return false;
+            // A pair's wrong attestation for this very duty is the miss, not its excuse.
+            if (made.slot >= duty.slot && scenario_.shared == 0) return false;
             // In shared mode the first request wins, and no failover replaces an instance whose nodes are wrong.
             const bool misled = scenario_.shared != 0 && scenario_.threshold(made.instance) == 1 &&
                                 timeline_.node_fault({FaultKind::kWrongCheckpoints}, made.instance, made.slot) != nullptr;
