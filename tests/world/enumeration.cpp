@@ -87,8 +87,11 @@ std::uint64_t epochs_to_recover(FaultKind kind) {
     return kind == FaultKind::kBootAhead || kind == FaultKind::kFalseSlashing ? 5 : 3;
 }
 
-Scenario pair_with(std::uint64_t seed, std::vector<Fault> faults) {
-    Scenario scenario = installed_pair(seed);
+Scenario installed_pair(std::uint64_t seed, std::vector<Fault> faults) {
+    Scenario scenario;
+    scenario.seed = seed;
+    scenario.installed = scenario.tls = scenario.halt_all = scenario.sync_committee = 1;
+    scenario.protectors = kPairMachines;
     for (const Fault& fault : faults) {
         const std::uint64_t until_end = (slot_at(fault.end()) - kFirstSlot) / kSlotsPerEpoch + 1;
         scenario.epochs = std::max(scenario.epochs, until_end + epochs_to_recover(fault.kind));
@@ -110,7 +113,7 @@ std::vector<std::uint64_t> link_states() {
 }
 
 // One seed, so that all have the same duties and their costs can be compared.
-Scenario alone(const Fault& fault) { return pair_with(1, {timed(fault, kFirstOnset, kSingleLength)}); }
+Scenario alone(const Fault& fault) { return installed_pair(1, {timed(fault, kFirstOnset, kSingleLength)}); }
 
 // The validator has attested once before the fault, which lasts longer than an epoch.
 Scenario with_one_validator(Scenario scenario) {
@@ -148,14 +151,6 @@ std::vector<Scenario> other_shapes() {
 
 }  // namespace
 
-Scenario installed_pair(std::uint64_t seed) {
-    Scenario scenario;
-    scenario.seed = seed;
-    scenario.installed = scenario.tls = scenario.halt_all = scenario.sync_committee = 1;
-    scenario.protectors = kPairMachines;
-    return scenario;
-}
-
 Scenario with_roles_swapped(Scenario scenario) {
     constexpr std::array<std::size_t, kPairMachines> kSwapped{1, 0, 2};
     scenario.on_duty = 1 - scenario.on_duty;
@@ -189,13 +184,13 @@ std::vector<Scenario> enumerate_scenarios() {
     };
     for (const NamedFault& one : named_faults()) add(alone(one.fault));
     for (const std::uint64_t links : link_states())
-        add(pair_with(all.size(), {{FaultKind::kCutLinks, links, kFirstOnset, start_of(14)}}));
+        add(installed_pair(all.size(), {{FaultKind::kCutLinks, links, kFirstOnset, start_of(14)}}));
     const std::vector<NamedFault> faults = named_faults();
     for (const NamedFault& first : faults) {
         for (const NamedFault& second : faults) {
             if (&first == &second) continue;
-            add(pair_with(all.size(), {timed(first.fault, kFirstOnset, kOverlappingLength),
-                                       timed(second.fault, kSecondOnset, kOverlappingLength)}));
+            add(installed_pair(all.size(), {timed(first.fault, kFirstOnset, kOverlappingLength),
+                                            timed(second.fault, kSecondOnset, kOverlappingLength)}));
         }
     }
     std::ranges::stable_sort(all, {}, order_of);

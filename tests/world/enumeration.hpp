@@ -8,8 +8,6 @@
 
 namespace holdfast::world {
 
-// A pair with a witness, as `holdfast setup` installs it.
-[[nodiscard]] Scenario installed_pair(std::uint64_t seed);
 // The other instance is on duty, and the faults of the two instances' machines change places.
 [[nodiscard]] Scenario with_roles_swapped(Scenario scenario);
 

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "tests/world/draws.hpp"
-#include "tests/world/enumeration.hpp"
 
 namespace holdfast::world {
 
@@ -30,6 +29,17 @@ struct StudyRow {
     bool restarts{false};
 };
 
+// One protector halves the processor time of a run.
+Scenario mainnet_pair(std::uint64_t seed) {
+    Scenario scenario;
+    scenario.seed = seed;
+    scenario.mainnet = scenario.irregular = scenario.sync_committee = 1;
+    scenario.participation = 99;
+    scenario.keys = 32;
+    scenario.epochs = 3;
+    return scenario;
+}
+
 using Variation = std::function<void(Scenario&, const StudyRow&, Choices&)>;
 
 // Each row's fault strikes the side on duty in every slot of an epoch, with either instance on duty, and in `variants` ways.
@@ -43,11 +53,7 @@ std::vector<Study::Run> study_runs(const std::vector<StudyRow>& rows, std::uint6
         for (std::size_t turn = 0; turn < places.size(); ++turn) {
             const std::size_t index = turn * rows.size() + number;
             Choices choices{places[turn]};
-            Scenario scenario = installed_pair(index + 1);
-            scenario.mainnet = scenario.irregular = 1;
-            scenario.keys = 32;
-            scenario.participation = 99;
-            scenario.epochs = 3;
+            Scenario scenario = mainnet_pair(index + 1);
             scenario.on_duty = choices.next(2);
             const Time start = start_of(scenario.first_slot() + choices.next(kMainnetEpochSlots));
             scenario.faults.push_back({row.kind, 1 + scenario.on_duty, start, kUntilTheEnd, row.amount});
@@ -99,6 +105,7 @@ Study orphans_study() {
     using enum FaultKind;
     const std::vector<StudyRow> rows{{"Stuck on an orphan", kOrphan},
                                      {"Disconnected", kDisconnected},
+                                     {"On a block that no other node has", kAcceptsInvalid},
                                      {"Private branch with 3 % of the stake", kAcceptsInvalid, 3}};
     const auto shorten = [](Scenario& scenario, const StudyRow&, Choices&) { scenario.epochs = 2; };
     return {study_runs(rows, 1, shorten), [](const RunFigures& run) { return run.slots > 6; }, 5,
@@ -113,7 +120,7 @@ Study ordinary_faults_study() {
                                      {"Disconnected", kDisconnected},
                                      {"Beacon node syncing", kSyncing},
                                      {"Beacon node five slots behind", kLag, 60'000},
-                                     {"Power cut", kPowerCut}};
+                                     {"Beacon node down", kNodeDown}};
     const auto vary = [](Scenario& scenario, const StudyRow&, Choices& choices) {
         scenario.participation = 80;
         scenario.sync_committee = 0;
@@ -137,9 +144,7 @@ Study late_node_study() {
 Study day_study() {
     Study study{{}, [](const RunFigures& run) { return run.moves > 1; }};
     for (const std::uint64_t keys : {1U, 32U}) {
-        Scenario scenario = installed_pair(keys);
-        scenario.mainnet = scenario.irregular = 1;
-        scenario.participation = 99;
+        Scenario scenario = mainnet_pair(keys);
         scenario.keys = keys;
         scenario.epochs = 225;
         study.runs.push_back({keys == 1 ? "A day with one validator" : "A day with 32 validators", scenario});
