@@ -269,7 +269,8 @@ constexpr std::array kCheckRows{
              .name = "chain_split",
              .impact = Impact::kSafetyStop,
              .standby_reports = true,
-             .passes = "this instance has not held for eight slots. It is listed only during a hold, and after `accept-branch`",
+             .passes = "this instance has not held for eight slots, or is a standby on a private branch. It is listed only "
+                       "during a hold, and after `accept-branch`",
              .what = "a chain split needs your decision",
              .advice = "Find out which branch is valid: look for a rejected block in the logs of both sides' consensus and "
                        "execution clients, and read the client teams' announcements. The majority can be wrong. If the holding "

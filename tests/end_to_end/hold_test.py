@@ -91,7 +91,7 @@ class SplitTest(RigTest):
         return {None: "none", True: "young", False: "critical"}[check_of(instance.health(), "chain_split")["ok"]]
 
     def notified(self) -> list[str]:
-        return [one["severity"] for one in self.receiver.of("check") if one["message"].startswith("chain_split")]
+        return [one["severity"] for one in self.receiver.of("check") if "chain_split" in one["text"]]
 
     def sources(self, first: int, last: int) -> list[int | None]:
         """For each attestation that was due in these slots, its source, or None."""
@@ -170,9 +170,10 @@ class InvalidMajority(SplitTest):
     def test_a_new_process_tests_before_it_attests(self) -> None:
         self.until(3)
         self.secondary.kill()
-        self.file_of(self.secondary).unlink()
+        self.file_of(self.secondary).unlink(missing_ok=True)
         self.until(12)
         self.split(1)
+        self.until(31)
         self.chain.faults(0, syncing=True, refuses_duties=True)
         self.chain.faults(1, path_latency_ms={"v2/beacon/blocks": 5000})
         self.until(32)
@@ -198,8 +199,9 @@ class InvalidMajority(SplitTest):
     def test_a_damaged_file_does_not_end_a_hold_but_the_option_does(self) -> None:
         self.until(12)
         self.split(0)
-        self.until(30)
+        self.until(29)
         self.secondary.kill()
+        self.until(30)
         self.file_of(self.primary).write_text("")
         self.restart(self.primary)
         self.assert_held(32, 40)
@@ -293,7 +295,7 @@ class OrdinaryFaults(SplitTest):
         self.until(5)
         self.secondary.kill()
         self.branch(0, participation=75)
-        self.until(30)
+        self.until(31)  # a key that has never attested would wait after a restart
         self.restart(self.primary)
         self.assert_attests(32, 36)
         self.assert_never_held()
@@ -338,6 +340,15 @@ class OrdinaryFaults(SplitTest):
         self.chain.faults(1, down=True)
         self.until(9)
         self.assertEqual(heartbeat(), set())
+
+    def test_a_standby_on_a_private_branch_needs_no_decision(self) -> None:
+        self.until(3)
+        self.branch(1, nodes=[1], participation=0, block_percent=100)
+        self.until(7)
+        self.branch(1, block_percent=0)
+        self.assert_attests(4, 18)
+        self.assertIn("Chain split: holding", self.secondary.process.log())
+        self.assertNotIn("chain split", json.dumps(self.primary.status()["verdict"]))
 
     def test_a_brief_hold_only_delays_attestations(self) -> None:
         self.until(28)

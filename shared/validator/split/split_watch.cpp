@@ -15,6 +15,12 @@ constexpr Duration kCurrentHeartbeatAge = std::chrono::seconds{3};
 constexpr Duration kHoldFlushMax = std::chrono::seconds{2};
 // While an attestation waits for heartbeats or our head.
 constexpr Duration kTestInputPoll = std::chrono::milliseconds{20};
+constexpr std::uint64_t kPrivateBranchLossPercent = 90;
+
+// A standby on a private branch has an ordinary fault, which `pair_chain` reports. Its hold costs no attestation.
+bool concerns_operator(const std::optional<Hold>& hold, const std::optional<protection::Heartbeat>& other) {
+    return hold && (hold->lost_percent < kPrivateBranchLossPercent || !other || !other->on_duty);
+}
 
 }  // namespace
 
@@ -128,20 +134,23 @@ Task<StakeResult> SplitWatch::test(Heads heads) {
         if (theirs == *heads.ours) co_return passed;
     }
     if (!rule_.needs_test(heads.other_reports())) co_return passed;
+    const bool was_unreadable = result_.kind == StakeResult::Kind::kUnreadable && tested_.ours;
+    if (was_unreadable && tested_.ours == heads.ours && tested_in_ == now()) co_return StakeResult{};
     const StakeTest stake{rule_.state().common_slot, on_chain, nodes_.types()->preset().sync_committee_size};
     const StakeResult result = co_await reader_.run(stake);
-    if (result.kind == StakeResult::Kind::kUnreadable && result_.kind != result.kind)
+    if (result.kind == StakeResult::Kind::kUnreadable && !was_unreadable)
         log_warn("Cannot test for a chain split: {}", reader_.problem());
     co_return result;
 }
 
 // Whether a test that has yet to run could change the answer of review().
 bool SplitWatch::test_is_due() const {
-    if (!heard_protectors_) return true;
+    if (!heard_protectors_) return !first_test_done_;
     const Heads current = heads();
     if (!current.theirs && !rule_.state().hold) return false;
-    // A stuck spare must not delay every attestation.
-    if (result_.kind == StakeResult::Kind::kKept && current.theirs == tested_.theirs) return false;
+    // A spare that is stuck or syncing must not delay every attestation, and neither must blocks that our nodes lack.
+    const bool lasting = result_.kind == StakeResult::Kind::kKept || result_.kind == StakeResult::Kind::kUnreadable;
+    if (lasting && tested_.other_reports()) return false;
     return !current.ours || current != tested_;
 }
 
@@ -209,13 +218,16 @@ std::string SplitWatch::describe_own_hold() const {
 }
 
 protection::SplitNote SplitWatch::note() const {
-    if (!rule_.state().hold && (!other_ || other_->split.hold.empty())) return {};
-    return {render_hold_note(rule_.state()), own_side().nodes};
+    if (concerns_operator(rule_.state().hold, other_)) return {render_hold_note(rule_.state()), own_side().nodes};
+    return {"", other_ && !other_->split.hold.empty() ? own_side().nodes : ""};
 }
 
 std::optional<HealthCheck> SplitWatch::check() const {
     const HoldState& state = rule_.state();
-    if (state.hold) return HealthCheck{Check::kChainSplit, !state.hold->is_critical(now()), describe_own_hold()};
+    if (state.hold) {
+        const bool critical = state.hold->is_critical(now()) && concerns_operator(state.hold, other_);
+        return HealthCheck{Check::kChainSplit, !critical, describe_own_hold()};
+    }
     if (!state.suspended) return std::nullopt;
     return HealthCheck{Check::kChainSplit, true, "the operator has accepted this instance's branch"};
 }
