@@ -90,7 +90,7 @@ private:
         if (!key.cleared.at(instance)) return kWait;
         // A takeover would sign beside the second signer that the instance on duty suspects.
         if (standby && key.doubts.at(1 - instance) && timeline_.runs(1 - instance, duty.slot)) return kWait;
-        if (slashable && !duty.proposal && source_is_in_doubt(instance, duty)) return kLostStake;
+        if (slashable && !duty.proposal && timeline_.source_is_in_doubt(instance, duty)) return kLostStake;
         if (standby && follows_strong_rival(1 - instance, duty.slot)) return kStrongRival;
         const Fault* lost = timeline_.node_fault({FaultKind::kLostSync}, 1 - instance, duty.slot);
         if (standby && !slashable && lost != nullptr &&
@@ -109,21 +109,6 @@ private:
         };
         return timeline_.has_threshold(instance, duty.slot, right) && timeline_.nodes_agree(instance, duty.slot - 1) &&
                std::ranges::any_of(timeline_.nodes(instance, duty.slot), publishes);
-    }
-
-    // The accepted cost of S6: more than a tenth of the stake has left the chain since the last block that the other instance
-    // had of it. Its nodes may be the right ones, and a later source would lock the key out of their branch.
-    [[nodiscard]] bool source_is_in_doubt(std::size_t instance, const Recording::Duty& duty) const {
-        if (scenario_.shared != 0) return false;
-        std::uint64_t seen = duty.slot - 1;
-        while (seen > 0 && timeline_.nodes(1 - instance, seen).empty()) --seen;
-        const auto& chain = facts_.recording.chain;
-        return std::ranges::any_of(timeline_.nodes(1 - instance, seen), [&](const View::Node& other) {
-            const ChainBlock& common = chain.at(timeline_.final_ancestor(other.head));
-            const auto has_less = [&](const View::Node& own) { return 10 * chain.at(own.head).stake < 9 * common.stake; };
-            return duty.source >= scenario_.epoch_of(common.slot + 1) &&
-                   std::ranges::any_of(timeline_.nodes(instance, duty.slot - 1), has_less);
-        });
     }
 
     // No client can tell which branch is valid, only which has more stake. That is unclear, or misleading, while the branch of

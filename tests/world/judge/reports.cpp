@@ -146,6 +146,8 @@ private:
                                                       epoch == scenario_.epoch_of(outcome.first_slot) ||
                                                       epoch == scenario_.epoch_of(outcome.last_slot));
             if (unknown || reshuffled.contains(epoch) || (!own && is_contested(duty))) continue;
+            // By S6, a hold has its own check and stays out of the outcome.
+            if (!own && timeline_.source_is_in_doubt(outcome.instance, duty)) continue;
             if (duty.included_slot == 0 && timeline_.blocks_in(duty.slot + 1, now) >= 2) ++chain.missed;
         }
         return chain;

@@ -27,8 +27,8 @@ bool is_guarded(const Scenario& scenario, const Fault& split) {
 // Late blocks get no votes in their slot.
 bool may_lose_stake(const Scenario& scenario, Time until) {
     return std::ranges::any_of(scenario.faults, [until](const Fault& fault) {
-        return fault.start <= until &&
-               (fault.splits_chain() || fault.kind == FaultKind::kNoFinality || fault.kind == FaultKind::kLateBlocks);
+        return fault.start <= until && (fault.kind == FaultKind::kSplit || (fault.divides_stake() && fault.amount != 0) ||
+                                        fault.kind == FaultKind::kNoFinality || fault.kind == FaultKind::kLateBlocks);
     });
 }
 

@@ -188,6 +188,19 @@ bool Timeline::sees_dispute(std::size_t instance, std::uint64_t slot) const {
     });
 }
 
+bool Timeline::source_is_in_doubt(std::size_t instance, const Recording::Duty& duty) const {
+    if (scenario.shared != 0) return false;
+    std::uint64_t seen = duty.slot - 1;
+    while (seen > 0 && nodes(1 - instance, seen).empty()) --seen;
+    const auto& chain = recording.chain;
+    return std::ranges::any_of(nodes(1 - instance, seen), [&](const View::Node& other) {
+        const ChainBlock& common = chain.at(final_ancestor(other.head));
+        const auto has_less = [&](const View::Node& own) { return 10 * chain.at(own.head).stake < 9 * common.stake; };
+        return duty.source >= scenario.epoch_of(common.slot + 1) &&
+               std::ranges::any_of(nodes(instance, duty.slot - 1), has_less);
+    });
+}
+
 std::uint64_t Timeline::slot_of(std::uint64_t block) const {
     const auto found = recording.chain.find(block);
     return found == recording.chain.end() ? 0 : found->second.slot;

@@ -82,6 +82,9 @@ public:
     [[nodiscard]] bool are_rivals(const View::Node& one, const View::Node& other, std::uint64_t slot) const;
     // The instance's nodes include rivals, and no threshold of them agrees.
     [[nodiscard]] bool sees_dispute(std::size_t instance, std::uint64_t slot) const;
+    // The accepted cost of S6: more than a tenth of the stake has left the chain since the last block that the other instance
+    // had of it. Its nodes may be the right ones, and a later source would lock the key out of their branch.
+    [[nodiscard]] bool source_is_in_doubt(std::size_t instance, const Recording::Duty& duty) const;
 
     // 0 for an unknown block.
     [[nodiscard]] std::uint64_t slot_of(std::uint64_t block) const;
