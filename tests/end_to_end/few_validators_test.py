@@ -49,6 +49,12 @@ class FewValidators(RigTest):
     def alarms(self) -> list[str]:
         return [note["text"] for note in self.hook.received if note["severity"] != "info"]
 
+    def watch_inclusion(self, slots: int) -> None:
+        for _ in range(slots):
+            self.next_slot()
+            check = check_of(self.first.health(), "inclusion")
+            self.assertTrue(check["ok"], check["detail"])
+
     def restart(self, instance: Instance) -> None:
         instance.process.stop(TIMEOUT)
         instance.start().wait_state("standby", "armed")
@@ -79,12 +85,6 @@ class SyncCommitteeMember(FewValidators):
 
     def test_late_node_at_the_secondary(self) -> None:
         self.lose_messages("secondary", lag_ms=4200)
-
-    def watch_inclusion(self, slots: int) -> None:
-        for _ in range(slots):
-            self.next_slot()
-            check = check_of(self.first.health(), "inclusion")
-            self.assertTrue(check["ok"], check["detail"])
 
     def test_missed_late_and_reorged_blocks_raise_nothing(self) -> None:
         self.begin("secondary")
@@ -184,3 +184,15 @@ class LifeCycle(FewValidators):
         self.assertEqual(self.takeovers() + self.alarms(), [])
         self.assertEqual(self.chain.totals(range(2, 8)).included, 4)
         self.assertEqual(self.primary.status()["outcome"]["sync_committee"]["included"], 64)
+
+    def test_doppelganger_wait_of_a_member_is_no_loss(self) -> None:
+        self.begin("secondary")
+        self.chain.time.wait_slot(17)
+        for command in ("halt", "lift"):
+            self.protection(command, self.chain.public_keys()[0])
+            self.next_slot()
+        self.watch_inclusion(TWO_MINUTES + 3)
+        self.assertIn("1 validator waiting", check_of(self.first.health(), "doppelganger")["detail"])
+        self.watch_inclusion(16)
+        self.assertEqual(self.takeovers(), [])
+        self.assert_all_done([self.next_slot()], ["sync_message"])
