@@ -78,6 +78,9 @@ class Alerts(unittest.TestCase):
     def test_a_poor_outcome_is_critical_without_a_failing_check(self) -> None:
         self.assert_fires(series_of(holdfast_outcome_poor=1), "HoldfastAttestationsLost")
 
+    def test_lost_sync_committee_messages_are_critical_without_a_poor_outcome(self) -> None:
+        self.assert_fires(series_of("inclusion"), "HoldfastAttestationsLost", "HoldfastCheckBad")
+
     def test_a_difference_that_blocks_nothing_is_a_warning(self) -> None:
         self.assert_fires(series_of("configuration", "standby"), "HoldfastCheckBad")
 
