@@ -9,6 +9,7 @@ namespace {
 // Beyond these, a request for approval is a matter of luck.
 constexpr std::uint64_t kLossMaxPercent = 5;
 constexpr std::uint64_t kDelayMaxMs = 1000;
+constexpr std::uint64_t kCoincidentBlocks = 2;
 
 bool same_checkpoints(const View::Node& one, const View::Node& other) {
     return one.source == other.source && one.target_root == other.target_root;
@@ -190,14 +191,24 @@ bool Timeline::sees_dispute(std::size_t instance, std::uint64_t slot) const {
 
 bool Timeline::source_is_in_doubt(std::size_t instance, const Recording::Duty& duty) const {
     if (scenario.shared != 0) return false;
-    std::uint64_t seen = duty.slot - 1;
+    std::uint64_t ran = duty.slot - 1;
+    while (ran > 0 && !runs(1 - instance, ran)) --ran;
+    std::uint64_t seen = ran;
     while (seen > 0 && nodes(1 - instance, seen).empty()) --seen;
-    const auto& chain = recording.chain;
     return std::ranges::any_of(nodes(1 - instance, seen), [&](const View::Node& other) {
-        const ChainBlock& common = chain.at(final_ancestor(other.head));
-        const auto has_less = [&](const View::Node& own) { return 10 * chain.at(own.head).stake < 9 * common.stake; };
+        const ChainBlock& common = recording.chain.at(final_ancestor(other.head));
+        const auto lost_stake = [&](const View::Node& own) {
+            std::uint64_t since = 0;
+            for (std::uint64_t id = own.head; slot_of(id) > common.slot; id = recording.chain.at(id).parent) {
+                if (10 * recording.chain.at(id).stake >= 9 * common.stake) break;
+                since = slot_of(id);
+            }
+            // An instance that had died, or whose node had long been stuck on this chain, says nothing about the loss.
+            return since != 0 && since <= ran + 1 &&
+                   (!is_final(other.head) || blocks_in(common.slot + 1, since) <= kCoincidentBlocks);
+        };
         return duty.source >= scenario.epoch_of(common.slot + 1) &&
-               std::ranges::any_of(nodes(instance, duty.slot - 1), has_less);
+               std::ranges::any_of(nodes(instance, duty.slot - 1), lost_stake);
     });
 }
 
