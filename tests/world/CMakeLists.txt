@@ -49,6 +49,9 @@ endfunction()
 # The lists of mutations have many more drawn scenarios.
 scenario_test(scenarios --count 2)
 scenario_test(enumerated_scenarios --enumerate --count 15 --keep-going)
+# The node on duty is stuck, in both roles.
+scenario_test(fault_cost_by_role --costs --first 34 --count 1)
+scenario_test(late_node_study --study late-node --count 1)
 scenario_test(cluster_scenarios --count 4 --clusters)
 # Seed 17 draws "Failover: ready" at the primary, and seed 79 "restart: safe now".
 scenario_test(claim_after_resume --claims --replay "seed=11 installed=1 protectors=3 do-pause:1@32.5 do-resume:0@33")
@@ -61,7 +64,7 @@ scenario_test(claim_of_dependent_peers --claims --clusters --replay 268)
 scenario_test(claim_during_halt --claims --replay 565)
 scenario_test(claim_of_restart --claims --replay "seed=79 installed=1 protectors=3 cut-links:64@33+20")
 scenario_test(takeover_times --takeovers 2)
-foreach(list pairs clusters)
+foreach(list pairs branches clusters)
     scenario_test(scripted_${list} --list ${CMAKE_CURRENT_SOURCE_DIR}/scripted/${list}.txt)
 endforeach()
 # `scripts/prove all` runs the other lists. Sanitizers would make this one take too long.
