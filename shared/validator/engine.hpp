@@ -132,8 +132,6 @@ public:
 
     // Raw, as they are now: for healthcheck::Checks.
     [[nodiscard]] std::vector<HealthCheck> checks() const;
-    // Looks for this block in the chain until another or none is named; see Progress::verified.
-    void verify_block(const std::optional<RecentHead>& block) { heads_->verify(block); }
     [[nodiscard]] Upcoming upcoming() const;
     [[nodiscard]] const ValidatorSet& validators() const { return validators_; }
     // Whether the validator is active or in the sync committee.

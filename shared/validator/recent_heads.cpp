@@ -113,18 +113,6 @@ Task<void> RecentHeads::update() {
         const bool has_event = !events_[node.index].empty() && events_[node.index].front().slot >= head;
         if (node.head_slot == head && !has_event) on_requested_(node.index, event);
     }
-    co_await look_up_block(source.index);
-}
-
-Task<void> RecentHeads::look_up_block(std::size_t node) {
-    const RecentHead head = heads_.front();
-    if (!to_verify_ || to_verify_->root == verified_ || to_verify_->slot > head.slot || verified_at_ == head.root) co_return;
-    const RecentHead block = *to_verify_;
-    std::string id = to_string(block.slot);
-    const SteadyTime deadline = clock_.steady() + nodes_.spec().slot_duration() / 4;
-    const Result<Root> found = co_await nodes_.node(node).block_root(std::move(id), deadline);
-    verified_at_ = head.root;
-    if (found && found.value() == block.root) verified_ = block.root;
 }
 
 }  // namespace holdfast::validator

@@ -27,9 +27,6 @@ public:
     void on_head(std::size_t node, const beacon::HeadEvent& event);
     void on_own_block(const Root& root);
     [[nodiscard]] bool is_own(const Root& root) const;
-    // Looks this block up at each new head until it is found in the chain: a reorg brings blocks that were never our head.
-    void verify(const std::optional<RecentHead>& block) { to_verify_ = block; }
-    [[nodiscard]] const std::optional<Root>& verified() const { return verified_; }
 
     // The current head first.
     [[nodiscard]] std::vector<RecentHead> all() const;
@@ -46,12 +43,8 @@ private:
     std::deque<Root> own_;
     std::optional<Slot> head_slot_;
     std::optional<Slot> recorded_;  // the last slot that was looked up
-    std::optional<RecentHead> to_verify_;
-    std::optional<Root> verified_;
-    std::optional<Root> verified_at_;  // our head at the last lookup
 
     Task<void> update();
-    Task<void> look_up_block(std::size_t node);
     [[nodiscard]] std::vector<beacon::NodeState> usable_nodes() const;
     [[nodiscard]] std::optional<Root> announced(std::size_t node, Slot slot) const;
     [[nodiscard]] bool is_late(const Root& root) const;

@@ -141,7 +141,6 @@ std::vector<HealthCheck> EngineReports::checks() const {
 Progress EngineReports::progress() const {
     Progress progress;
     progress.heads = sources_.heads.all();
-    progress.verified = sources_.heads.verified();
     const std::size_t keys = parts_.validators.keys().size();
     const std::vector<PublicKey> without_signer = unsignable_keys();
     progress.signable_keys = keys - std::min(keys, without_signer.size());

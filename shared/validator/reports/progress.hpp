@@ -31,8 +31,6 @@ struct Progress {
     std::size_t signable_keys{0};
     // On duty for a whole outcome window, without a loss beyond the network's.
     bool included{false};
-    // A block of the other instance that was looked up and found in this instance's chain. Not sent to the other instance.
-    std::optional<Root> verified{};
     // How many of `signable_keys` are in a doppelganger wait. Not sent to the other instance.
     std::size_t waiting_keys{0};
     // Empty on standby, and while the chain or the duties are unknown. Not sent to the other instance.
