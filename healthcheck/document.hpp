@@ -146,6 +146,7 @@ struct StatusDocument {
     SteadyTime steady_now{};              // what MemberStatus::last_answer is relative to
     std::optional<StakeSummary> stake{};  // nothing until the validators are known
     std::string other_hold{};             // describes the other instance's hold in a chain split, once that is critical
+    bool branch_accepted{false};          // by the operator, at either instance
     // Derived from the fields above: page/problems.hpp and page/verdict.hpp.
     std::vector<page::Problem> problems{};
     Verdict verdict{};

@@ -156,13 +156,18 @@ Task<Result<void>> ConfiguredNodes::switch_to(NodeList list, bool force) {
     co_return success();
 }
 
-Task<Result<std::string>> ConfiguredNodes::change(std::string body) {
+Task<Result<std::string>> ConfiguredNodes::change(std::string body, bool in_split) {
     if (changing_) co_return failure(ErrorCode::kRefused, "another change of the beacon nodes is in progress");
     const Result<NodeChange> change = parse_node_change(body);
     if (!change) co_return change.error();
     const Result<NodeList> list = changed_list(with_.settings.node_list(), change.value());
     if (!list) co_return list.error();
     const bool changed = list.value() != with_.settings.node_list();
+    if (changed && in_split && !change.value().force) {
+        co_return failure(ErrorCode::kRefused,
+                          "during a chain split, a node on the invalid branch could end the hold and lock the validators out; "
+                          "use --force if you know that all these nodes follow the valid branch");
+    }
     if (changed) {
         NodeList wanted = list.value();
         const Result<void> switched = co_await switch_to(std::move(wanted), change.value().force);

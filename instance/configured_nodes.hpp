@@ -32,8 +32,8 @@ public:
     // Call once. The result must outlive every change().
     [[nodiscard]] std::unique_ptr<beacon::BeaconNodes> create();
     // Takes the request's body and returns the response's. Needs started nodes, and takes up to two slots. A failure
-    // leaves the nodes as they were.
-    Task<Result<std::string>> change(std::string body);
+    // leaves the nodes as they were. `in_split`: either instance has a critical hold.
+    Task<Result<std::string>> change(std::string body, bool in_split);
 
 private:
     class Attempt;

@@ -5,6 +5,7 @@
 #include <stop_token>
 #include <utility>
 
+#include "healthcheck/page/problems.hpp"
 #include "healthcheck/page/status_page.hpp"
 #include "instance/between_attestations.hpp"
 #include "instance/config/cluster_tls.hpp"
@@ -546,7 +547,8 @@ Task<Result<std::string>> Program::Impl::command(healthcheck::CommandRequest req
 
 Task<Result<std::string>> Program::Impl::change_nodes(std::string body) {
     if (!running_ || stopping_) co_return failure(ErrorCode::kUnavailable, stopping_ ? "stopping" : "starting: " + step_);
-    co_return co_await configured_nodes_.change(std::move(body));
+    const bool in_split = healthcheck::has_hold(make_status(parts()));
+    co_return co_await configured_nodes_.change(std::move(body), in_split);
 }
 
 Task<Result<std::string>> Program::Impl::accept_branch(std::string by) {

@@ -217,13 +217,14 @@ paths:
         - name: hold
           in: query
           description: >-
-            Only while the caller holds in a chain split: `SINCE_SLOT-LOST_PERCENT-COMMON_SLOT`, without the last part if that is
+            During the caller's hold in a chain split, `SINCE_SLOT-LOST_PERCENT-COMMON_SLOT`; after `holdfast accept-branch`,
+            `accepted-COMMON_SLOT`. Both are without the last part if that is
             unknown. Relayed as at most 400 printable ASCII characters. Protectors of 0.3.0 and earlier ignore it.
           schema:
             type: string
         - name: nodes
           in: query
-          description: Only while either instance holds. The caller's beacon nodes and their clients, relayed like `hold`.
+          description: Only with `hold`, or while the other instance holds. The caller's beacon nodes and their clients, relayed like `hold`.
           schema:
             type: string
       requestBody:

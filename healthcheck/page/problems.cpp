@@ -41,6 +41,7 @@ public:
         add_override_problems();
         add_check_problems();
         add_other_hold();
+        advise_on_holds();
         add_peer_problems();
         add_protector_problems();
         add_node_problems();
@@ -60,6 +61,8 @@ private:
     void add(Problem problem) { problems_.push_back(std::move(problem)); }
     [[nodiscard]] std::string clock(WallTime when) const { return clock_text(when, status_.now); }
     [[nodiscard]] bool check_is_bad(Check id) const { return fails(status_.health, id); }
+    // That is why a running standby does not count as ready, and it has an entry of its own.
+    [[nodiscard]] bool is_split() const { return status_.other && status_.other->answers && check_is_bad(Check::kPairChain); }
 
     void add_override_problems() {
         if (!status_.alarm.empty()) add({true, "operator action is needed", status_.alarm, {}, {}, "alarm", true});
@@ -78,7 +81,7 @@ private:
         for (Problem& problem : find_check_problems(health)) {
             // These have entries of their own, with more detail.
             if (concerns(problem, Check::kAlarm) || (concerns(problem, Check::kConfiguration) && status_.peer)) continue;
-            if (concerns(problem, Check::kStandby) && status_.other && !status_.other->ready) continue;
+            if (concerns(problem, Check::kStandby) && status_.other && (!status_.other->ready || is_split())) continue;
             problem.since = clock(std::ranges::find(health.checks, problem.id, &CheckState::name)->since);
             problem.planned = problem.planned || (concerns(problem, Check::kStandby) && in_maintenance());
             add(std::move(problem));
@@ -94,6 +97,17 @@ private:
         if (detail.empty()) return;
         const health::CheckRow& row = health::row_of(Check::kChainSplit);
         add({true, std::string{row.what}, std::move(detail), std::string{row.advice}, {}, std::string{row.name}, true});
+    }
+
+    void advise_on_holds() {
+        for (Problem& problem : problems_) {
+            if (!concerns(problem, Check::kChainSplit)) continue;
+            if (status_.branch_accepted) {
+                problem.what = "a beacon node is not on the branch that you accepted";
+                problem.advice = "Repair or replace the holding instance's beacon node. Do not accept its branch too.";
+            }
+            if (status_.health.paused) problem.advice += " Failover is paused, so duty moves only after `holdfast resume`.";
+        }
     }
 
     // A secondary handles an unresponsive primary itself, but the operator should see why it has not taken over.
@@ -123,7 +137,7 @@ private:
         if (!primary.on_duty) return;
         for (Problem& problem : find_check_problems(primary)) {
             if (concerns(problem, Check::kStandby)) continue;  // it concerns this instance
-            if (concerns(problem, Check::kChainSplit)) continue;
+            if (concerns(problem, Check::kChainSplit) || concerns(problem, Check::kPairChain)) continue;
             const CheckState& check = *std::ranges::find(primary.checks, problem.id, &CheckState::name);
             add({!check.remedy.empty(), "At the primary: " + problem.what, problem.detail,
                  "On the primary's machine: " + problem.advice, clock(check.since), "primary/" + problem.id, true,
@@ -131,7 +145,7 @@ private:
         }
     }
 
-    // A primary does not see the secondary's checks. In a chain split, it does not take over at once either.
+    // A primary does not see the secondary's checks.
     void add_unhealthy_secondary() {
         if (status_.peer || status_.health.on_duty || !status_.health.ready || !status_.other) return;
         const OtherInstance& other = *status_.other;
@@ -162,7 +176,7 @@ private:
             }
         }
         if (!status_.health.on_duty) return add_unresponsive_primary();
-        if (!status_.other || status_.other->ready) return;
+        if (!status_.other || status_.other->ready || is_split()) return;
         const OtherInstance& other = *status_.other;
         const std::string detail = status_.peer ? status_.peer->last_poll.sentence : status_.seen;
         add({false,

@@ -103,7 +103,7 @@ std::string redundancy_problem(Redundancy redundancy, const std::string& instanc
 }
 
 VerdictLine failover_line(const StatusDocument& status) {
-    if (has_hold(status)) return {false, "NOT READY: " + std::string{health::row_of(Check::kChainSplit).what}};
+    if (has_hold(status)) return {false, "NOT READY: an instance holds in a chain split"};
     const HealthDocument& health = status.health;
     const bool standby_fails =
         std::ranges::any_of(health.checks, [](const auto& check) { return check.is(Check::kStandby) && !check.ok; });

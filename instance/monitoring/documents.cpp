@@ -53,7 +53,10 @@ void fill_chain(const Parts& parts, StatusDocument& document) {
     healthcheck::mind_protectors(document.restart, document.protectors, document.quorum, now);
     if (document.other && document.other->answers)
         healthcheck::consider_other_instance(document.restart, document.other->redundancy);
-    if (parts.engine->split() != nullptr) document.other_hold = parts.engine->split()->other_hold();
+    if (const validator::SplitWatch* split = parts.engine->split()) {
+        document.other_hold = split->other_hold();
+        document.branch_accepted = split->accepted() || split->other_accepted();
+    }
     if (healthcheck::has_hold(document)) healthcheck::consider_hold(document.restart);
     if (parts.engine->safety() != nullptr) {
         healthcheck::note_never_attested(document.restart, parts.engine->safety()->doppelganger().never_attested());

@@ -475,6 +475,14 @@ class Fenced(DaemonTest):
         self.assertEqual((heard["generation"], heard["on_duty"], heard["well"]), ("3", True, False))
         self.daemon.post("/v1/heartbeats", {**beat, "instance": ""}, expect=400)
 
+    def test_heartbeats_relay_a_hold_within_limits(self) -> None:
+        beat = {**self.daemon.head(3, "holding"), "on_duty": False, "well": True}
+        for query, relayed in (("?head=7-0x" + "ab" * 32 + "&hold=9-25-7&nodes=a%20%1B%FF" + "x" * 500, ("9-25-7", "a ??" + "x" * 396)),
+                               ("", (None, None))):
+            self.daemon.post("/v1/heartbeats" + query, beat)
+            heard, = [one for one in self.daemon.get("/v1/heartbeats")["heard"] if one["instance"] == "holding"]
+            self.assertEqual((heard.get("hold"), heard.get("nodes")), relayed)
+
     def test_positions_of_members(self):
         answer = self.daemon.post("/v1/peers", {**self.daemon.head(instance="p3"), "position": "4.20"})
         self.assertEqual((answer["node"], answer["rejoining"]), ("p1", False))

@@ -10,7 +10,7 @@ PRODUCT = ("cli", "extras", "healthcheck", "instance", "primary", "protector", "
 CORE_FOLDERS = ("protector", "shared/protection")
 # A file that matches requests, issues or consumes an approval, or holds a rule of the quorum.
 SIGNING_PATH = re.compile(r"\b(?:approve_attestation|approve_block|sign_approved)\(|\bApprovalIssuer\b|protection/rules\.hpp")
-INVARIANTS = [f"{kind}{number}" for kind in "SA" for number in range(1, 6)]
+INVARIANTS = [f"{kind}{number}" for kind, last in (("S", 6), ("A", 5)) for number in range(1, last + 1)]
 
 
 def paths_in(text: str) -> set[str]:

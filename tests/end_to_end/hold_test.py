@@ -216,9 +216,51 @@ class InvalidMajority(SplitTest):
         self.until(16)
         self.secondary.kill()
         node = self.restart_on_syncing_node(self.primary)
-        for slot, node.head, node.oldest in (18, START + 1, 0), (20, 0, START + 12):
+        for slot, node.head, node.oldest in (18, START + 1, 0), (20, START + 5, 0), (22, 0, START + 12):
             self.until(slot)
             self.assertEqual(self.hold_of(self.primary), "critical")
+
+    def test_a_hold_outlasts_a_resync_of_the_other_node(self) -> None:
+        node = self.restart_on_syncing_node(self.secondary)
+        self.until(2)
+        self.primary.kill()
+        self.until(8)
+        self.split(0, valid_blocks=100)
+        self.until(14)
+        self.primary.start()
+        self.until(16)
+        node.head = START + 3
+        self.until(19)
+        self.assertEqual(self.hold_of(self.primary), "young")
+
+    def test_a_replaced_machine_learns_the_common_slot(self) -> None:
+        self.until(4)
+        self.split(1, valid_blocks=100)
+        self.until(10)
+        self.secondary.kill()
+        self.file_of(self.secondary).unlink()
+        self.secondary.start()
+        self.until(12)
+        self.assertIn(f"after slot {START + 4},", check_of(self.secondary.health(), "chain_split")["detail"])
+
+    def test_commands_do_not_undo_a_hold_or_a_decision_by_accident(self) -> None:
+        self.until(4)
+        self.secondary.must("pause")
+        self.split(0, valid_blocks=100)
+        self.until(16)
+        status, text = http_json.request("POST", self.secondary.control_url + "/v1/beacon-nodes",
+                                         {"add": self.chain.nodes[:1], "threshold": 1}, TIMEOUT)
+        self.assertEqual((status, "chain split" in text), (409, True))
+        self.assertIn("Teku at", self.secondary.must("accept-branch"))
+        self.until(17)
+        self.assertIn("already accepted", self.holdfast("accept-branch", "--socket", self.primary.socket, code=1))
+        self.assert_both_report("not on the branch that you accepted.*Repair.*holdfast resume")
+        self.secondary.must("resume")
+        self.until(21)
+        self.assertIs(self.pair.holder(), self.secondary)
+        http_json.post(self.primary.control_url + "/v1/beacon-nodes", {"nodes": self.chain.nodes[1:], "force": True}, TIMEOUT)
+        self.until(26)
+        self.assertEqual([self.hold_of(instance) for instance in self.pair.both], ["none", "none"])
 
     def test_check_warns_without_a_data_directory(self) -> None:
         argv = self.secondary.argv

@@ -13,6 +13,8 @@ namespace holdfast::validator {
 
 namespace {
 
+constexpr std::string_view kAcceptedNote = "accepted";
+
 void hold_fields(json::Fields& fields, Hold& hold) {
     fields.required("since_slot", hold.since);
     fields.required("lost_percent", hold.lost_percent);
@@ -48,12 +50,14 @@ Result<StoredHold> parse_stored_hold(std::string_view json) {
 }
 
 std::string render_hold_note(const HoldState& state) {
-    if (!state.hold) return {};
-    return fmt::format("{}-{}{}", state.hold->since.value, state.hold->lost_percent,
-                       state.common_slot ? "-" + to_string(*state.common_slot) : "");
+    const std::string common = state.common_slot ? "-" + to_string(*state.common_slot) : "";
+    if (state.hold) return fmt::format("{}-{}{}", state.hold->since.value, state.hold->lost_percent, common);
+    return state.suspended ? std::string{kAcceptedNote} + common : "";
 }
 
 HoldState parse_hold_note(std::string_view text) {
+    const bool accepted = text.substr(0, text.find('-')) == kAcceptedNote;
+    if (accepted) text.remove_prefix(std::min(text.size(), kAcceptedNote.size() + 1));
     std::vector<std::uint64_t> numbers;
     while (!text.empty()) {
         const std::string_view word = text.substr(0, text.find('-'));
@@ -62,6 +66,7 @@ HoldState parse_hold_note(std::string_view text) {
         numbers.push_back(number.value());
         text.remove_prefix(std::min(text.size(), word.size() + 1));
     }
+    if (accepted) return {numbers.empty() ? std::nullopt : std::optional{Slot{numbers[0]}}, std::nullopt, true};
     if (numbers.size() < 2 || numbers[1] > 100) return {};
     return {numbers.size() > 2 ? std::optional{Slot{numbers[2]}} : std::nullopt, Hold{Slot{numbers[0]}, numbers[1]}};
 }

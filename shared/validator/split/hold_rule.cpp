@@ -16,6 +16,10 @@ void HoldRule::on_common_head(Slot slot) {
     state_.suspended = false;
 }
 
+void HoldRule::on_other_state(const HoldState& other) {
+    if (!state_.common_slot) state_.common_slot = other.common_slot;
+}
+
 bool HoldRule::needs_test(bool other_reports) const {
     if (state_.hold) return true;
     return state_.common_slot && !state_.suspended && (other_reports || !in_force(SafetyRule::kHoldNeedsReport));
@@ -25,6 +29,8 @@ void HoldRule::on_test(const StakeResult& result, bool other_reports, Slot now) 
     if (!needs_test(other_reports)) return;
     if (state_.hold || result.kind == StakeResult::Kind::kLost) last_held_ = now;
     if (result.kind == StakeResult::Kind::kUnreadable) return;
+    // Our node may have been rewound to the common slot, and be about to import the same branch again.
+    if (result.kind == StakeResult::Kind::kNoBlocks && !other_reports) return;
     if (result.kind != StakeResult::Kind::kLost) return state_.hold.reset();
     if (state_.hold && !other_reports && !in_force(SafetyRule::kHoldOutlastsSilence)) return state_.hold.reset();
     // The clock may have been ahead when the hold began.

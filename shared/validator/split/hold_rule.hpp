@@ -38,6 +38,8 @@ public:
 
     // A head that the other instance reports was found on our chain.
     void on_common_head(Slot slot);
+    // The other instance's common slot replaces one that was lost with the data directory.
+    void on_other_state(const HoldState& other);
     // Whether a test could begin or end a hold.
     [[nodiscard]] bool needs_test(bool other_reports) const;
     void on_test(const StakeResult& result, bool other_reports, Slot now);

@@ -77,6 +77,8 @@ void SplitWatch::read_heartbeats() {
     other_ = std::move(beat);
 }
 
+HoldState SplitWatch::other_state() const { return other_ ? parse_hold_note(other_->split.hold) : HoldState{}; }
+
 SplitWatch::Heads SplitWatch::heads() const { return {head_.head(), other_ ? other_->head : std::nullopt}; }
 
 // Apart from the tests, which a slow beacon node can delay.
@@ -119,6 +121,7 @@ Task<void> SplitWatch::run_tests() {
 Task<StakeResult> SplitWatch::test(Heads heads) {
     const StakeResult passed{StakeResult::Kind::kNoBlocks};
     if (!heads.ours) co_return StakeResult{};
+    rule_.on_other_state(other_state());
     reader_.follow(*heads.ours, head_.sources());
     bool on_chain = false;
     if (heads.theirs && heads.other_reports()) {
@@ -136,7 +139,9 @@ Task<StakeResult> SplitWatch::test(Heads heads) {
     if (!rule_.needs_test(heads.other_reports())) co_return passed;
     const bool was_unreadable = result_.kind == StakeResult::Kind::kUnreadable && tested_.ours;
     if (was_unreadable && tested_.ours == heads.ours && tested_in_ == now()) co_return StakeResult{};
-    const StakeTest stake{rule_.state().common_slot, on_chain, nodes_.types()->preset().sync_committee_size};
+    // The first blocks must not end a hold: the other node may have restarted from a head long before the split.
+    const StakeTest stake{rule_.state().common_slot, on_chain && !rule_.state().hold,
+                          nodes_.types()->preset().sync_committee_size};
     const StakeResult result = co_await reader_.run(stake);
     if (result.kind == StakeResult::Kind::kUnreadable && !was_unreadable)
         log_warn("Cannot test for a chain split: {}", reader_.problem());
@@ -197,17 +202,25 @@ Task<std::optional<duties::HeldSource>> SplitWatch::review(ethereum::Attestation
 }
 
 Task<Result<std::string>> SplitWatch::accept_branch(std::string by) {
+    read_heartbeats();
+    if (rule_.state().hold && other_accepted() && heads().theirs) {
+        co_return failure(ErrorCode::kRefused, "the branch of " + other_side_.instance +
+                                                   " was already accepted. If that was a mistake, stop its beacon nodes until "
+                                                   "they are repaired, and run this again");
+    }
     if (!rule_.suspend() && !rule_.state().suspended) {
-        const bool other_holds = other_ && !other_->split.hold.empty();
+        const bool other_holds = other_state().hold.has_value();
         co_return failure(
             ErrorCode::kRefused,
             quorum_.instance() + " has no hold" +
                 (other_holds ? "; " + other_side_.instance + " has one, so run this there if its branch is valid" : ""));
     }
     log_warn("Chain split: {} has accepted this instance's branch", by);
+    quorum_.heartbeats().beat_now();
     store();
     const std::string problem = co_await file_.flush(clock_.steady() + kHoldFlushMax);
-    co_return quorum_.instance() + " may attest on its branch; it begins no hold until both instances share a newer block" +
+    co_return quorum_.instance() + " may attest on the branch of " + own_side().nodes +
+        "; it begins no hold until both instances share a newer block" +
         (problem.empty() ? "" : "; not saved, so a restart may undo it: " + problem);
 }
 
@@ -218,8 +231,8 @@ std::string SplitWatch::describe_own_hold() const {
 }
 
 protection::SplitNote SplitWatch::note() const {
-    if (concerns_operator(rule_.state().hold, other_)) return {render_hold_note(rule_.state()), own_side().nodes};
-    return {"", other_ && !other_->split.hold.empty() ? own_side().nodes : ""};
+    if (accepted() || concerns_operator(rule_.state().hold, other_)) return {render_hold_note(rule_.state()), own_side().nodes};
+    return {"", other_state().hold ? own_side().nodes : ""};
 }
 
 std::optional<HealthCheck> SplitWatch::check() const {
@@ -233,7 +246,7 @@ std::optional<HealthCheck> SplitWatch::check() const {
 }
 
 std::string SplitWatch::other_hold() const {
-    const HoldState state = other_ ? parse_hold_note(other_->split.hold) : HoldState{};
+    const HoldState state = other_state();
     if (!state.hold || !state.hold->is_critical(now())) return {};
     return describe_hold(state, other_side_, own_side(), nodes_.spec().slots_per_epoch());
 }

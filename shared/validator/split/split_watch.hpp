@@ -30,7 +30,7 @@ public:
     void on_head(std::size_t node, const beacon::HeadEvent& event) { head_.on_head(node, event); }
 
     Task<std::optional<duties::HeldSource>> review(ethereum::AttestationData data, SteadyTime deadline) override;
-    // The operator's command. Returns a message, or kRefused if there is no hold.
+    // The operator's command. Returns a message, or kRefused if there is no hold or the other instance's branch was accepted.
     Task<Result<std::string>> accept_branch(std::string by);
 
     // For our heartbeats.
@@ -40,6 +40,9 @@ public:
     [[nodiscard]] std::optional<HealthCheck> check() const;
     // Describes the other instance's hold, if that is critical; otherwise empty.
     [[nodiscard]] std::string other_hold() const;
+    // Whether accept_branch() is in effect here, or at the other instance by its current heartbeat.
+    [[nodiscard]] bool accepted() const { return rule_.state().suspended; }
+    [[nodiscard]] bool other_accepted() const { return other_state().suspended; }
 
 private:
     struct Heads {
@@ -76,6 +79,7 @@ private:
 
     [[nodiscard]] Slot now() const { return slots_.slot_at(clock_.now()); }
     [[nodiscard]] Heads heads() const;
+    [[nodiscard]] HoldState other_state() const;
     [[nodiscard]] SplitSide own_side() const;
     [[nodiscard]] std::string describe_own_hold() const;
     [[nodiscard]] bool test_is_due() const;

@@ -76,7 +76,7 @@ StakeStep next_step(const StakeTest& test, const KnownChain& chain) {
     if (newest.unknown) return *newest.unknown;
     if (newest.blocks.size() < 2) return test.common_slot ? StakeResult{StakeResult::Kind::kNoBlocks} : StakeResult{};
     std::vector<Root> after;
-    if (test.reported_on_chain && in_force(SafetyRule::kLaterLossIsNoSplit)) {
+    if (test.with_first_blocks && in_force(SafetyRule::kLaterLossIsNoSplit)) {
         const BlockGroup first = find_blocks(chain, common + 1, chain.head, kGroupBlocks + 1);
         if (first.unknown) return *first.unknown;
         after.assign(first.blocks.begin() + 1, first.blocks.end());

@@ -22,7 +22,7 @@ struct KnownChain {
 struct StakeTest {
     // Nothing if it was lost with a damaged file. The newest blocks are then compared with a full committee.
     std::optional<Slot> common_slot;
-    bool reported_on_chain{false};  // the other instance's head is on our chain
+    bool with_first_blocks{false};  // those just after the common slot count too
     std::uint64_t seats{0};         // of the sync committee
 };
 

@@ -117,10 +117,18 @@ TEST(HoldRule, BeginsOnlyWithACommonSlotAndAReport) {
     EXPECT_EQ(rule.state().hold, (Hold{Slot{101}, 25}));
 }
 
+TEST(HoldRule, AdoptsTheOtherCommonSlotOnlyWithoutItsOwn) {
+    HoldRule rule{32, {}};
+    rule.on_other_state({Slot{90}});
+    rule.on_other_state({Slot{95}});
+    EXPECT_EQ(rule.state().common_slot, Slot{90});
+}
+
 TEST(HoldRule, EndsOnlyWhenTheTestPasses) {
     HoldRule rule = held_since_slot_100(90);
     rule.on_test(kStakeLost, false, Slot{9000});
     rule.on_test({}, true, Slot{9001});
+    rule.on_test({StakeKind::kNoBlocks}, false, Slot{9001});
     EXPECT_EQ(rule.state().hold, (Hold{Slot{100}, 25}));
     rule.on_test(kStakeKept, false, Slot{9002});
     EXPECT_FALSE(rule.refuses(Epoch{280}));
@@ -184,6 +192,9 @@ TEST(HoldMessages, AMalformedNoteIsNoHold) {
     EXPECT_EQ(render_hold_note(state), "100-25-90");
     EXPECT_EQ(parse_hold_note("100-25-90"), state);
     EXPECT_EQ(parse_hold_note("100-25"), (HoldState{std::nullopt, state.hold}));
+    const HoldState accepted{Slot{90}, std::nullopt, true};
+    EXPECT_EQ(render_hold_note(accepted), "accepted-90");
+    EXPECT_EQ(parse_hold_note("accepted-90"), accepted);
     for (const char* text : {"", "100", "-", "100-101-90", "a-b"}) EXPECT_FALSE(parse_hold_note(text).hold) << text;
 }
 
