@@ -338,6 +338,19 @@ validator::HealthCheck Coordinator::check_standby(SteadyTime now) {
             " is down, not ready, behind, short of keys or on another branch, so a failure of this instance is not covered"};
 }
 
+validator::HealthCheck Coordinator::check_pair_chain() const {
+    const Comparison& comparison = observer_.comparison();
+    const PairNames names = role_.names();
+    if (comparison.conflict.empty() || !role_.informed())
+        return {Check::kPairChain, true, "no conflict with " + std::string{names.peer} + "'s chain"};
+    std::string detail = comparison.conflict;
+    if (comparison.ours.behind || comparison.peer.behind)
+        detail += "; the branch of " + std::string{comparison.ours.behind ? names.ours : names.peer} + " has fewer blocks";
+    if (role_.branch_chosen() || role_.last_poll().branch_chosen)
+        detail += "; duty stays where --force moved it, until you force it back";
+    return {Check::kPairChain, false, detail};
+}
+
 validator::HealthCheck Coordinator::check_configuration() const {
     std::string detail;
     for (const Difference& difference : differences_) {
@@ -361,10 +374,11 @@ void Coordinator::sample(Moment now) {
     std::vector<validator::HealthCheck> raw = duty_.checks();
     raw.push_back(check_standby(now.steady));
     raw.push_back({Check::kAlarm, alarm_.empty(), alarm_.empty() ? "no alarm is raised" : alarm_});
+    // The primary's /healthz lists this check only once it has failed.
+    const validator::HealthCheck pair_chain = check_pair_chain();
+    const auto is_pair_chain = [](const CheckState& check) { return check.is(Check::kPairChain); };
+    if (role_.polls() || !pair_chain.ok || std::ranges::any_of(checks_.all(), is_pair_chain)) raw.push_back(pair_chain);
     if (role_.polls()) {
-        const std::string& conflict = observer_.comparison().conflict;
-        raw.push_back(
-            {Check::kPairChain, conflict.empty(), conflict.empty() ? "no conflict with the primary's chain" : conflict});
         compare(now.steady);
         raw.push_back(check_configuration());
         raw.push_back(check_missing_keys());

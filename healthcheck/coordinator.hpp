@@ -163,6 +163,7 @@ private:
     [[nodiscard]] SteadyTime next_tick(SteadyTime now) const;
     void sample(Moment now);
     [[nodiscard]] validator::HealthCheck check_standby(SteadyTime now);
+    [[nodiscard]] validator::HealthCheck check_pair_chain() const;
     [[nodiscard]] validator::HealthCheck check_configuration() const;
     [[nodiscard]] validator::HealthCheck check_missing_keys() const;
     void compare_performance(const PolledAnswer& answer, SteadyTime now);

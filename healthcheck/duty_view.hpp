@@ -13,6 +13,12 @@
 
 namespace holdfast::healthcheck {
 
+// Where the operator has run `holdfast accept-branch` in the current split.
+struct AcceptedBranch {
+    bool ours{false};
+    bool peer{false};
+};
+
 class DutyView {
 public:
     DutyView() = default;
@@ -24,6 +30,7 @@ public:
     [[nodiscard]] virtual validator::Progress progress() const { return {}; }
     [[nodiscard]] virtual Duration slot_duration() const { return std::chrono::seconds{12}; }
     [[nodiscard]] virtual std::uint64_t slots_per_epoch() const { return 32; }
+    [[nodiscard]] virtual AcceptedBranch accepted_branch() const { return {}; }
     [[nodiscard]] virtual DrainView drain_view() const = 0;
     // If this instance is fenced, a message that names the instance on duty.
     [[nodiscard]] virtual std::optional<std::string> fenced_by() const = 0;

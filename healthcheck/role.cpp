@@ -63,8 +63,9 @@ void Role::on_readiness(const Readiness& readiness, SteadyTime now) {
 void Role::on_poll(const Poll& poll, SteadyTime now) {
     watch_.on_poll(poll, !comparison_.peer.loses.empty());
     if (polls()) follow_peer_hold(poll);
-    if (poll.outcome == Poll::Outcome::kAnswered) peer_branch_chosen_ = poll.branch_chosen;
-    if (!comparison_.across_branches && comparison_.conflict.empty()) branch_chosen_ = false;
+    // Without the link, the last response holds until the split ends.
+    if (poll.outcome == Poll::Outcome::kAnswered || !comparison_.is_split()) peer_branch_chosen_ = poll.branch_chosen;
+    if (!comparison_.is_split()) branch_chosen_ = false;
     failback_.observe(poll, comparison_, now);
     history_.observe(comparison_, on_duty(), poll.holds_duty());
     if (poll.on_duty && std::exchange(awaits_reason_, false)) history_.on_move(poll.last_move, false, now);
@@ -191,7 +192,7 @@ Result<void> Role::move_by_command(bool to_preferred, bool by_force, SteadyTime 
     const bool to_us = to_preferred == traits_.preferred;
     if (std::string why = refuse_move(to_us, by_force); !why.empty()) return failure(ErrorCode::kRefused, std::move(why));
     if (by_force) {
-        branch_chosen_ = comparison_.across_branches || !comparison_.conflict.empty();
+        branch_chosen_ = comparison_.is_split();
     } else if (to_us && traits_.preferred) {
         // The next poll carries the request.
         asks_ = true;
@@ -218,14 +219,13 @@ PairView Role::view(const Prompt& prompt, SteadyTime now) const {
                        .told_to_hand_over = prompt.hand_over};
     Precedents past = history_.precedents(own.on_duty, now);
     past.failback_due = now >= failback_at().value_or(SteadyTime::max());
-    const bool is_split = comparison_.across_branches || !comparison_.conflict.empty();
     const Poll& poll = last_poll();
     return {.own = own,
             .peer = watch_.state(comparison_, now),
             .comparison = comparison_,
             .past = past,
             .paused = paused_ || (own.on_duty && poll.paused),
-            .branch_chosen = branch_chosen_ || peer_branch_chosen_ || (is_split && poll.keeps_branches_apart),
+            .branch_chosen = branch_chosen_ || peer_branch_chosen_ || (comparison_.is_split() && poll.keeps_branches_apart),
             .acts_on_comparison = poll.mutual ? !own.on_duty : polls()};
 }
 

@@ -129,8 +129,10 @@ bool Comparer::Timers::is_behind(const validator::Progress& follower, const vali
     return missing >= kBehindBlocks || now - lagging_since >= (kBehindBlocks - 1) * slot + slot / 4;
 }
 
-Deficit Comparer::Timers::if_lasting(Deficit found, Duration slot, SteadyTime now) {
+Deficit Comparer::Timers::if_lasting(Deficit found, bool across_branches, Duration slot, SteadyTime now) {
     if (std::exchange(kind, found.kind) != found.kind) kind_since = now;
+    // A node on another branch is not about to import the missing blocks.
+    if (kind == Deficit::Kind::kBlocks && across_branches) return found;
     // Three missing blocks are already two slots of evidence.
     Duration needed = kind == Deficit::Kind::kBlocks ? std::max(slot / 4, kHeadSkew) : std::max(slot, kDeficitTimeMin);
     if (kind == Deficit::Kind::kImpaired) needed = kImpairedSlots * slot;
@@ -187,8 +189,8 @@ Comparison Comparer::compare(const Performance& ours, const std::optional<Perfor
     const bool comparable = !result.disputed && ours.able && peer->able;
     if (comparable && !result.peer.behind) result.ours.deficit = find_deficit(ours, *peer, result.ours.behind, names_.ours);
     if (comparable && !result.ours.behind) result.peer.deficit = find_deficit(*peer, ours, result.peer.behind, names_.peer);
-    result.ours.deficit = ours_.if_lasting(result.ours.deficit, slot, now);
-    result.peer.deficit = peer_.if_lasting(result.peer.deficit, slot, now);
+    result.ours.deficit = ours_.if_lasting(result.ours.deficit, result.across_branches, slot, now);
+    result.peer.deficit = peer_.if_lasting(result.peer.deficit, result.across_branches, slot, now);
     if (!has_heads) return result;
     // A node that was away imports old blocks, with late events or with none. That says nothing about its speed.
     const bool interrupted =

@@ -43,6 +43,7 @@ struct Standing {
     bool late{false};             // its beacon nodes miss attestation deadlines that the other's meet
     bool late_since_move{false};  // likewise, counting only the blocks that both have followed since duty last moved
     bool outdated{false};         // its fee recipients differ from the other's, and it cannot update them
+    bool accepted{false};         // the branches differ, and the operator has accepted only this one
 };
 
 struct Comparison {
@@ -54,6 +55,8 @@ struct Comparison {
     bool both_stuck{false};       // neither instance has a recent head
     // The other instance does not respond, but its heartbeats say that it is able, and their heads were compared.
     bool by_heartbeats{false};
+
+    [[nodiscard]] bool is_split() const { return across_branches || !conflict.empty(); }
 };
 
 // For messages: "the primary" and "the secondary".
@@ -83,7 +86,7 @@ private:
 
         [[nodiscard]] bool is_behind(const validator::Progress& follower, const validator::Progress& leader, Duration slot,
                                      SteadyTime now);
-        [[nodiscard]] Deficit if_lasting(Deficit found, Duration slot, SteadyTime now);
+        [[nodiscard]] Deficit if_lasting(Deficit found, bool across_branches, Duration slot, SteadyTime now);
         void judge_lateness(const Performance& one, const Performance& other, bool interrupted, Standing& standing);
     };
 

@@ -39,6 +39,7 @@ std::string explain(Reason reason, const PairView& view, const PeerWatch& watch,
         case Reason::kFailed:
             return describe_suspicion(poll, peer) + (heard.empty() ? "; its connections to the protectors have closed"
                                                                    : "; according to the protectors, " + heard);
+        case Reason::kAcceptedBranch: return "the operator has accepted a branch that " + active + " does not follow";
         case Reason::kBehind:
         case Reason::kFewerBlocks:
         case Reason::kFewerKeys:

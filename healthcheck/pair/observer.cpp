@@ -144,6 +144,8 @@ void PairObserver::compare(const Performance& ours, const std::optional<Performa
     compared_ = peer.has_value();
     if (peer) peer_heads_ = peer->progress.heads;
     comparison_ = comparer_.compare(ours, peer, duty_.slot_duration(), duty_.slots_per_epoch(), now);
+    if (const AcceptedBranch accepted = duty_.accepted_branch(); comparison_.is_split() && accepted.ours != accepted.peer)
+        (accepted.ours ? comparison_.ours : comparison_.peer).accepted = true;
     comparison_.both_stuck = has_failing_check(checks_.all(), Check::kChainHead) && !comparison_.ours.behind;
 }
 

@@ -135,10 +135,9 @@ bool PeerWatch::is_suspected(SteadyTime now) const {
 
 bool PeerWatch::protectors_confirm(const Comparison& comparison) const {
     if (!in_force(FailoverRule::kWitnessesAsked)) return true;
-    const bool diverged = comparison.disputed || comparison.across_branches || !comparison.conflict.empty();
     // An instance that the comparison has left on duty although it loses duties is not replaced because of a slow poll.
     const bool compared = lost_duties_ && is_silent() && sight_.other_lives && sight_.other_on_duty &&
-                          (diverged || bad_polls_ < times_.polls_to_suspect);
+                          (comparison.disputed || comparison.is_split() || bad_polls_ < times_.polls_to_suspect);
     return sight_.enough && (!(sight_.other_performs || compared) || !in_force(FailoverRule::kWitnessesBelieved));
 }
 

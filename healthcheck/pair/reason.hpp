@@ -27,6 +27,7 @@ enum class Reason : std::uint8_t {
     kFailed,
     kDispute,
     kChosenBranch,
+    kAcceptedBranch,
     kBehind,
     kBranchBackoff,
     kFewerBlocks,

@@ -29,6 +29,7 @@ constexpr std::array kRuleRows{
     RuleRow{Reason::kFailed, "failed", Step::kTake},
     RuleRow{Reason::kDispute, "dispute", Step::kStay},
     RuleRow{Reason::kChosenBranch, "chosen_branch", Step::kStay},
+    RuleRow{Reason::kAcceptedBranch, "accepted_branch", Step::kMove},
     RuleRow{Reason::kBehind, "behind", Step::kMove},
     RuleRow{Reason::kBranchBackoff, "branch_backoff", Step::kStay},
     RuleRow{Reason::kFewerBlocks, "fewer_blocks", Step::kMove},
@@ -97,10 +98,13 @@ Reason decide(const PairView& view) {
     const Standing& active = view.active();
     const bool acts = view.acts_on_comparison && (own.on_duty || peer.comparable);
     const bool across = view.comparison.across_branches;
-    const Deficit::Kind deficit = acts ? active.deficit.kind : Deficit::Kind::kNone;
+    // More blocks are of no use to an instance that has failed on duty, and visibly would again.
+    const bool would_fail_again = past.standby_failed && !standby.loses.empty();
+    const Deficit::Kind deficit = acts && !would_fail_again ? active.deficit.kind : Deficit::Kind::kNone;
     const bool may_try = acts && !across && past.may_try;
     if (view.comparison.disputed) return kDispute;
-    if (view.branch_chosen) return kChosenBranch;
+    if (view.branch_chosen || active.accepted) return kChosenBranch;
+    if (acts && standby.accepted) return kAcceptedBranch;
     if (deficit == Deficit::Kind::kBlocks && !across) return kBehind;
     if (across && !(standby.has_newer_head && past.may_try)) return kBranchBackoff;
     if (deficit == Deficit::Kind::kBlocks) return kFewerBlocks;

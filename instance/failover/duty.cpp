@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <iterator>
 
+#include "shared/validator/split/split_watch.hpp"
+
 namespace holdfast::instance {
 
 std::vector<validator::HealthCheck> EngineDuty::checks() const {
@@ -12,6 +14,12 @@ std::vector<validator::HealthCheck> EngineDuty::checks() const {
 }
 
 Duration EngineDuty::slot_duration() const { return engine_.slots()->start_of(Slot{1}) - engine_.slots()->start_of(Slot{0}); }
+
+healthcheck::AcceptedBranch EngineDuty::accepted_branch() const {
+    const validator::SplitWatch* split = engine_.split();
+    if (split == nullptr) return {};
+    return {split->accepted(), split->other_accepted()};
+}
 
 healthcheck::DrainView EngineDuty::drain_view() const {
     healthcheck::DrainView view;

@@ -49,6 +49,7 @@ public:
     [[nodiscard]] validator::Progress progress() const override { return engine_.reports().progress(); }
     [[nodiscard]] Duration slot_duration() const override;
     [[nodiscard]] std::uint64_t slots_per_epoch() const override { return engine_.slots_per_epoch(); }
+    [[nodiscard]] healthcheck::AcceptedBranch accepted_branch() const override;
     [[nodiscard]] healthcheck::DrainView drain_view() const override;
     [[nodiscard]] std::optional<std::string> fenced_by() const override;
     [[nodiscard]] bool has_twin() const override { return quorum_.heartbeats().has_twin(); }

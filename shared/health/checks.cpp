@@ -339,7 +339,7 @@ constexpr std::array kCheckRows{
              .name = "pair_chain",
              .impact = Impact::kWarning,
              .standby_reports = true,
-             .passes = "on the secondary: the instances follow the same branch, or have differed for less than two slots",
+             .passes = "the instances follow the same branch, or have differed for less than two slots",
              .what = "the two instances follow different branches",
              .advice = "Find out which branch is valid, and stop or repair the beacon node on the other one."},
     CheckRow{

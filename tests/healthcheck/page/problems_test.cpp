@@ -80,6 +80,15 @@ TEST(Problems, NoStandbyReady) {
     EXPECT_THAT(find_problems(status), IsEmpty()) << "only the instance on duty reports a missing standby";
 }
 
+TEST(Problems, SplitIsNamedInsteadOfTheMissingStandby) {
+    StatusDocument status = some_status();
+    status.health.checks = {{"standby", false, {}, "not ready"}, {"pair_chain", false, {}, "two heads"}};
+    for (const bool ready : {false, true}) {
+        status.other = OtherInstance{"beta", true, false, ready};
+        EXPECT_EQ(only(status).id, "pair_chain");
+    }
+}
+
 TEST(Problems, SecondaryWithAnUnresponsivePrimary) {
     StatusDocument status = some_status();
     status.health.on_duty = false;

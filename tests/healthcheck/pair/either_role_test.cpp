@@ -151,6 +151,19 @@ TEST_P(EitherRole, ForcedBranchKeepsDutyUntilTheBranchesJoin) {
     EXPECT_TRUE(active.on_duty());
 }
 
+TEST_P(EitherRole, AcceptedBranchGetsAndKeepsDuty) {
+    standby.branch = 1;
+    standby.block_every = 4;
+    pass_slots(8);
+    standby.accepted = true;
+    EXPECT_EQ(slots_until_move(), 1);
+    active.start();
+    pass_slots(10);
+    linked = false;
+    pass_slots(10);
+    EXPECT_EQ(moves, 1);
+}
+
 TEST_P(EitherRole, LateNodeLosesDutyAtTheThirdBlock) {
     active.late = true;
     EXPECT_EQ(slots_until_move(), 3);
@@ -193,6 +206,17 @@ TEST_P(EitherRole, EachGetsOneTryBeforeTheBackoff) {
     EXPECT_EQ(moves, 2);
 }
 
+TEST_P(EitherRole, InstanceThatStillFailsDoesNotWinDutyBackWithMoreBlocks) {
+    active.failing = {Check::kClock};
+    EXPECT_EQ(slots_until_move(), 1);
+    standby.block_every = 0;
+    pass_slots(5);
+    EXPECT_EQ(moves, 1);
+    active.failing.clear();
+    pass_slots(1);
+    EXPECT_TRUE(active.on_duty());
+}
+
 TEST_P(EitherRole, OnlyKeysWithDutiesAreCompared) {
     active.state.duty_keys = standby.state.duty_keys = validator::KeyCounts{2, 2, 0};
     active.state.signable_keys = 3;
@@ -221,6 +245,20 @@ TEST_P(EitherRole, ShutdownHandsOverDuringAPauseWithoutTheLink) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Pair, EitherRole, testing::Combine(testing::Bool(), testing::Bool()));
+
+TEST_F(RunningPair, BothInstancesReportASplitAndAForcedBranch) {
+    second.branch = 1;
+    second.block_every = 4;
+    pass_slots(8);
+    ASSERT_TRUE(force_duty(second));
+    pass_slots(1);
+    for (const Instance* one : {&first, &second}) {
+        const CheckState* check = find_failing(one->coordinator->checks().all(), Check::kPairChain);
+        ASSERT_NE(check, nullptr) << one->name;
+        EXPECT_THAT(check->detail,
+                    HasSubstr("the branch of the secondary has fewer blocks; duty stays where --force moved it"));
+    }
+}
 
 TEST_F(RunningPair, HandoverCarriesItsReason) {
     ASSERT_TRUE(request_duty(second));

@@ -46,6 +46,9 @@ public:
             return all;
         }
         [[nodiscard]] validator::Progress progress() const override { return state; }
+        [[nodiscard]] AcceptedBranch accepted_branch() const override {
+            return {accepted, (this == &pair_.first ? pair_.second : pair_.first).accepted};
+        }
         [[nodiscard]] DrainView drain_view() const override { return {}; }
         [[nodiscard]] bool has_twin() const override { return false; }
         [[nodiscard]] std::optional<Sight> glance() const override { return pair_.sight_of(*this); }
@@ -57,6 +60,7 @@ public:
         std::string name;
         std::set<Check> failing;
         bool loses_on_duty{false};
+        bool accepted{false};
         bool late{false};
         std::uint8_t branch{0};
         std::uint64_t block_every{1};  // slots; 0 for a stuck node
