@@ -156,6 +156,12 @@ def fault_costs(figures: Figures) -> str:
                   for costs, machines in groups.items()])
 
 
+def idle_traffic(figures: Figures) -> str:
+    return table("Machine | GB a month | With 0.3.0",
+                 [(name.capitalize(), size, figures["baseline"][name]) for name, size in figures["gb_per_month"].items()])
+
+
+MIXED_PAIR = sentence("With {from}: each pair completed {steps} steps. A mixed pair took at most {delay_max_s} s longer for a step.")
 UPGRADE = sentence("From {from}: {included} of {due} attestations and {blocks} blocks in {slots} slots, with {handovers} handovers.")
 SEEDS = sentence("{failed} of {scenarios:,} scenarios failed.")
 
@@ -194,6 +200,9 @@ PROOFS = [
     Proof("fuzz", fuzz, "--minutes 0.5", own_build="a sanitizer build"),
     Proof("upgrade", UPGRADE, older_release=True),
     Proof("upgrade-5114cf6", UPGRADE, command="upgrade --from 5114cf6", older_release=True),
+    Proof("mixed-pair", MIXED_PAIR, older_release=True),
+    Proof("mixed-pair-2644558", MIXED_PAIR, command="mixed-pair --from 2644558", older_release=True),
+    Proof("idle-traffic", idle_traffic, older_release=True),
     Proof("distributed-life", sentence("{slots} slots had {done[attestation]} attestations and {done[proposal]} blocks. The handover took "
                                        "{handover_slots} slots and cost {lost_in_handover} duties of all kinds."), namespaces=True, older_release=True),
     Proof("charon", sentence("Behind Charon: {behind_charon[attestations][0]} attestations in {behind_charon[slots]} slots. After the move: "
