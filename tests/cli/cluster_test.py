@@ -128,7 +128,7 @@ class Create(ClusterTest):
 
     def test_unknown_commands(self):
         self.refused("unknown command 'clutser'; expected one of: setup, run, check, set, status, validators, failover, failback, "
-                     "pause, resume, drill, report, cluster, protection, keys", "clutser")
+                     "pause, resume, accept-branch, drill, report, cluster, protection, keys", "clutser")
         self.refused("unknown command 'make'", "cluster", "make")
         self.refused("missing command")
         for words in (("--help",), ("cluster", "--help"), ("cluster", "create", "--help"), ("protection", "import", "--help")):

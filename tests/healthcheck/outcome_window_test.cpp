@@ -131,7 +131,8 @@ TEST_F(OutcomeWindowTest, RefusalsBelowTheFloorAreRoutineForTwoEpochs) {
 TEST(MissedReasonChecks, EveryReasonBelongsToAKnownCheck) {
     for (const duties::MissedReasonText& reason : duties::missed_reasons()) {
         if (reason.reason == MissedReason::kFenced || reason.reason == MissedReason::kNotAdoptable) continue;
-        EXPECT_TRUE(check_of(reason.reason)) << reason.code;
+        // A hold stays out of the outcome (invariant S6).
+        EXPECT_EQ(check_of(reason.reason).has_value(), reason.reason != MissedReason::kChainSplit) << reason.code;
     }
 }
 
