@@ -56,8 +56,6 @@ Performance PairObserver::own_performance_beside(const std::optional<Performance
 std::size_t PairObserver::keys_missing(const Configuration& polled) const {
     const std::optional<validator::KeyCounts> ours = duty_.progress().duty_keys;
     if (!ours || !peer_duty_keys_) return keys_missing_here(configuration_, polled, accepted_drift_);
-    // With the same keys, the counts differ only by when each instance saw an activation or an exit.
-    if (configuration_.keys == polled.keys) return 0;
     Configuration here = configuration_;
     Configuration there = polled;
     here.key_count = ours->loaded;
@@ -76,8 +74,7 @@ PairObserver::SignableKeys PairObserver::count_keys(const validator::Progress& o
     const std::size_t more_there = excess(there.loaded, here.loaded);
     // Until we know which keys are disabled there, any of our additional ones may be.
     const bool informed = !theirs.excluded.empty() && theirs.excluded == configuration_.peer_excluded;
-    const bool same_keys = by_duties && configuration_.keys == theirs.keys;
-    return {excess(here.signable, informed && !same_keys ? std::min(more_here, here.waiting) : more_here),
+    return {excess(here.signable, informed ? std::min(more_here, here.waiting) : more_here),
             excess(there.signable, more_there == 0 ? 0 : excess(more_there, keys_missing(theirs)))};
 }
 

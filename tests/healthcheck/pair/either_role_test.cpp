@@ -260,6 +260,13 @@ TEST_F(RunningPair, BothInstancesReportASplitAndAForcedBranch) {
     }
 }
 
+TEST_F(RunningPair, InstanceThatDoesNotKnowOfAKeysDutiesGetsNoHandover) {
+    first.state.duty_keys = validator::KeyCounts{2, 2, 0};
+    second.state.duty_keys = validator::KeyCounts{1, 1, 0};
+    pass_slots(2);
+    EXPECT_FALSE(request_duty(second));
+}
+
 TEST_F(RunningPair, HandoverCarriesItsReason) {
     ASSERT_TRUE(request_duty(second));
     pass_slots(1);
