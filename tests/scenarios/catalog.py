@@ -149,9 +149,10 @@ def fault_costs(figures: Figures) -> str:
     groups: dict[tuple[str, ...], dict[str, list[str]]] = {}
     for row in figures["faults"]:
         costs = tuple(cell(row[chain], who) for chain in ("with_finality", "without_finality") for who in ("pair", "plain"))
+        costs += (cell(row["roles_swapped"], "pair"),)
         fault, _, machine = row["fault"].partition(": ")
         groups.setdefault(costs, {}).setdefault(machine, []).append(fault.lower())
-    return table("Faults by machine | Pair | Plain client | Pair, no finality | Plain client, no finality",
+    return table("Faults by machine | Pair | Plain client | Pair, no finality | Plain client, no finality | Pair, roles swapped",
                  [(" ".join(f"**{machine.capitalize()}:** {', '.join(faults)}." for machine, faults in machines.items()), *costs)
                   for costs, machines in groups.items()])
 
@@ -162,6 +163,19 @@ def idle_traffic(figures: Figures) -> str:
 
 
 MIXED_PAIR = sentence("With {from}: each pair completed {steps} steps. A mixed pair took at most {delay_max_s} s longer for a step.")
+def study(name: str, count: int, columns: dict[str, str], limit: str = "") -> Proof:
+    """`columns` maps each heading to a template for a row's figures. `limit` says what the runs over the limit did."""
+    def render(figures: Figures) -> str:
+        rows = [(row["name"], row["runs"], *(cell.format_map(row) for cell in columns.values())) for row in figures["rows"]]
+        over = f"{figures['over_limit']} {limit}, and " if limit else ""
+        return (f"{table(' | '.join(['Situation', 'Runs', *columns]), rows)}\n\nThese are {figures['scenarios']:,} of the "
+                f"{figures['listed']:,} listed runs: {over}{figures['failed']} violated a property.")
+
+    return Proof(name, render, f"--count {count}", command=f"scenarios --study {name}")
+
+
+LOCKOUTS = {"Runs with a lockout: pair, plain": "{locked_out}, {plain_locked_out}"}
+LOST = {"Lost attestations: pair, plain": "{lost:,} and {plain_lost:,} of {due:,}"}
 UPGRADE = sentence("From {from}: {included} of {due} attestations and {blocks} blocks in {slots} slots, with {handovers} handovers.")
 SEEDS = sentence("{failed} of {scenarios:,} scenarios failed.")
 
@@ -190,6 +204,12 @@ PROOFS = [
     Proof("scenarios", SEEDS, "--count 500"),
     Proof("enumeration", SEEDS, command="scenarios --enumerate --keep-going"),
     Proof("fault-costs", fault_costs, command="scenarios --costs"),
+    study("splits", 102, LOCKOUTS | LOST, "locked a key out"),
+    study("split-limits", 30, LOCKOUTS | LOST),
+    study("orphans", 40, {"Most slots with a loss: pair, plain": "{max_slots}, {plain_max_slots}"}, "cost more than six slots"),
+    study("ordinary-faults", 18, LOST, "notified a hold"),
+    study("late-node", 10, {"Slowest move, s": "{max_seconds}"}, "took more than two minutes"),
+    study("day", 1, {"Moves of duty": "{max_moves}"} | LOST, "moved duty more than once"),
     Proof("cluster-scenarios", SEEDS, "--count 100", command="scenarios --clusters"),
     Proof("quorum-mutations", SEEDS, command="scenarios --list tests/world/mutations/quorum.txt"),
     Proof("failover-mutations", SEEDS, command="scenarios --list tests/world/mutations/failover.txt"),
