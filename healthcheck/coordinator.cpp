@@ -95,6 +95,7 @@ void Coordinator::on_poll(const PolledAnswer& answer, Moment now) {
     if (answer.report) {
         poll.last_move = answer.report->reason;
         poll.branch_chosen = answer.report->branch_chosen;
+        poll.backs_off = answer.report->backs_off;
     }
     role_.on_poll(poll, now.steady);
     process_role_output(now);
@@ -134,13 +135,15 @@ void Coordinator::on_polled(const PairReport& report, Moment now) {
                    .able = peer.performance.able,
                    .mutual = true,
                    .last_move = report.reason,
-                   .branch_chosen = report.branch_chosen},
+                   .branch_chosen = report.branch_chosen,
+                   .backs_off = report.backs_off},
                   now.steady);
     process_role_output(now);
 }
 
 PairReport Coordinator::report() const {
     PairReport report{role_.last_move(), role_.branch_chosen()};
+    report.backs_off = role_.backs_off();
     if (checks_.all().empty()) return report;
     if (!role_.polls()) {
         report.duty_keys = observer_.own_performance().progress.duty_keys;

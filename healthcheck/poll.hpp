@@ -30,6 +30,7 @@ struct Poll {
     bool mutual{false};               // the polled instance has the state of the polling one
     Reason last_move{Reason::kNone};  // PairReport::reason
     bool branch_chosen{false};
+    bool backs_off{false};
     bool keeps_branches_apart{false};  // see older_peers::forbids_moves_across_branches()
     Recoveries recoveries{};
 

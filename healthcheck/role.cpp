@@ -218,6 +218,7 @@ PairView Role::view(const Prompt& prompt, SteadyTime now) const {
                        .told_to_take = prompt.take,
                        .told_to_hand_over = prompt.hand_over};
     Precedents past = history_.precedents(own.on_duty, now);
+    if (last_poll().backs_off) past.may_try = false;
     past.failback_due = now >= failback_at().value_or(SteadyTime::max());
     const Poll& poll = last_poll();
     return {.own = own,
@@ -232,6 +233,7 @@ PairView Role::view(const Prompt& prompt, SteadyTime now) const {
 void Role::apply_rules(const Prompt& prompt, SteadyTime now) {
     if (!started_) return;
     follow_readiness(now);
+    backs_off_ = !history_.precedents(on_duty(), now).may_try;
     const PairView pair = view(prompt, now);
     const Reason reason = decide(pair);
     switch (step_of(reason)) {

@@ -112,6 +112,7 @@ public:
     // For the other instance: see PairReport.
     [[nodiscard]] Reason last_move() const { return move_.reason; }
     [[nodiscard]] bool branch_chosen() const { return branch_chosen_; }
+    [[nodiscard]] bool backs_off() const { return backs_off_; }
 
 private:
     // An event that the rules must act on at once.
@@ -141,6 +142,7 @@ private:
     bool was_fenced_{false};
     bool awaits_reason_{false};  // the other instance has taken duty, and has not yet said why
     Move move_;                  // the last one that this instance began
+    bool backs_off_{false};
     // The operator's instructions.
     bool paused_{false};
     bool held_{false};

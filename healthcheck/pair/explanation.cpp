@@ -5,6 +5,8 @@ namespace holdfast::healthcheck {
 namespace {
 
 std::string describe_suspicion(const Poll& poll, const std::string& peer) {
+    // It has failed since its last poll.
+    if (poll.holds_duty()) return "no healthy instance is on duty";
     const std::string detail = poll.sentence.empty() ? "" : ": " + poll.sentence;
     if (poll.outcome != Poll::Outcome::kAnswered)
         return detail.empty() ? "no healthy instance is on duty" : peer + " is unreachable" + detail;

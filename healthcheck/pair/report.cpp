@@ -35,6 +35,7 @@ constexpr json::Object kPollerJson{poller_fields, kReportRules};
 void pair_report_fields(json::Fields& fields, PairReport& report) {
     fields.required("reason", report.reason, kReasonJson);
     fields.omit_empty("branch_chosen", report.branch_chosen);
+    fields.omit_empty("backs_off", report.backs_off);
     fields.omit_empty("duty_keys", report.duty_keys, kKeyCountsJson);
     fields.omit_empty("poller", report.poller, kPollerJson);
 }

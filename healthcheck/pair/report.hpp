@@ -31,6 +31,7 @@ struct PairReport {
     bool branch_chosen{false};     // the operator forced duty to the sender during the current split
     std::optional<validator::KeyCounts> duty_keys{};
     std::optional<PollerState> poller{};
+    bool backs_off{false};  // by the sender's history, which outlasts a restart of the receiver, no try is due
     friend bool operator==(const PairReport&, const PairReport&) = default;
 };
 

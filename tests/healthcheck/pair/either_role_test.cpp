@@ -267,6 +267,15 @@ TEST_F(RunningPair, InstanceThatDoesNotKnowOfAKeysDutiesGetsNoHandover) {
     EXPECT_FALSE(request_duty(second));
 }
 
+TEST_F(RunningPair, BackoffSurvivesARestartOfTheStandby) {
+    first.loses_on_duty = second.loses_on_duty = true;
+    pass_slots(2);
+    ASSERT_EQ(moves, 2);
+    second.start();
+    pass_slots(10);
+    EXPECT_EQ(moves, 2);
+}
+
 TEST_F(RunningPair, HandoverCarriesItsReason) {
     ASSERT_TRUE(request_duty(second));
     pass_slots(1);
