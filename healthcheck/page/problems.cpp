@@ -50,7 +50,8 @@ public:
         add_certificate_problems();
         std::stable_partition(problems_.begin(), problems_.end(), std::not_fn(&Problem::planned));
         std::stable_partition(problems_.begin(), problems_.end(), std::mem_fn(&Problem::urgent));
-        std::ranges::stable_partition(problems_, [](const Problem& problem) { return concerns(problem, Check::kChainSplit); });
+        std::stable_partition(problems_.begin(), problems_.end(),
+                              [](const Problem& problem) { return concerns(problem, Check::kChainSplit); });
         return std::move(problems_);
     }
 

@@ -29,12 +29,12 @@ public:
             coordinator.emplace(*role, *this, CoordinatorOptions{{}, configuration}, pair_.now);
             coordinator->start(pair_.now);
         }
-        void import_block(std::uint64_t slot, bool own = false) {
+        void import_block(std::uint64_t number, bool own = false) {
             Root root;
             root.bytes[0] = branch;
-            root.bytes[1] = static_cast<std::uint8_t>(slot);
-            root.bytes[2] = static_cast<std::uint8_t>(slot >> 8U);
-            state.heads.insert(state.heads.begin(), {Slot{slot}, root, own, late});
+            root.bytes[1] = static_cast<std::uint8_t>(number);
+            root.bytes[2] = static_cast<std::uint8_t>(number >> 8U);
+            state.heads.insert(state.heads.begin(), {Slot{number}, root, own, late});
             state.heads.resize(std::min<std::size_t>(state.heads.size(), 16));
         }
         [[nodiscard]] bool on_duty() const { return coordinator && role->on_duty(); }
