@@ -1,6 +1,7 @@
 // What an instance says of itself, put together from its parts.
 #pragma once
 
+#include "healthcheck/clean_shutdowns.hpp"
 #include "healthcheck/document.hpp"
 #include "healthcheck/slot_history.hpp"
 #include "instance/config/settings.hpp"
@@ -40,6 +41,7 @@ struct Parts {
     std::optional<healthcheck::RecentIncome> income{};
     PeerReport peer_report{};
     bool keys_removed{false};
+    healthcheck::CleanShutdowns shutdowns{};
 };
 
 // What must be the same at both; of the keys only once they are known (not empty).

@@ -1,0 +1,20 @@
+// Which programs of the installation were stopped on purpose, as by a reboot. It affects reports, never a decision.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+
+#include "shared/base/time.hpp"
+
+namespace holdfast::healthcheck {
+
+// When each program received its stop signal, on this machine's clock. An entry ends once the program works again, so a later
+// crash has none. Releases up to 0.3.0 announce no shutdown.
+struct CleanShutdowns {
+    std::optional<WallTime> own{};  // this instance: it is stopping, or has not been ready since it was stopped
+    std::optional<WallTime> other_instance{};
+    std::map<std::string, WallTime> protectors{};  // by name
+};
+
+}  // namespace holdfast::healthcheck
