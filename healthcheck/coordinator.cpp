@@ -93,6 +93,7 @@ void Coordinator::on_poll(const PolledAnswer& answer, Moment now) {
     poll.keeps_branches_apart =
         answer.health ? older_peers::forbids_moves_across_branches(answer) : role_.last_poll().keeps_branches_apart;
     if (answer.report) {
+        hosts_needed_by_peer_ = answer.report->needed_hosts;
         poll.last_move = answer.report->reason;
         poll.branch_chosen = answer.report->branch_chosen;
         poll.backs_off = answer.report->backs_off;
@@ -125,6 +126,7 @@ void Coordinator::on_polled(const PairReport& report, Moment now) {
     const PollerState& peer = *report.poller;
     polled_until_ = now.steady + std::chrono::milliseconds{std::min(peer.valid_ms, kReportValidMsMax)};
     peer_has_had_head_ = true;
+    hosts_needed_by_peer_ = report.needed_hosts;
     observer_.on_request(peer, now.steady);
     role_.on_comparison(observer_.comparison());
     role_.on_poll({.outcome = Poll::Outcome::kAnswered,
@@ -145,6 +147,7 @@ PairReport Coordinator::report() const {
     PairReport report{role_.last_move(), role_.branch_chosen()};
     report.backs_off = role_.backs_off();
     if (checks_.all().empty()) return report;
+    report.needed_hosts = duty_.needed_hosts();
     if (!role_.polls()) {
         report.duty_keys = observer_.own_performance().progress.duty_keys;
         return report;

@@ -96,6 +96,7 @@ public:
     [[nodiscard]] std::optional<Order> next();
 
     [[nodiscard]] const Role& role() const { return role_; }
+    [[nodiscard]] const Comparison& comparison() const { return observer_.comparison(); }
     [[nodiscard]] const Checks& checks() const { return checks_; }
     [[nodiscard]] const Readiness& readiness() const { return readiness_; }
     [[nodiscard]] bool healthy() const;
@@ -113,6 +114,8 @@ public:
     [[nodiscard]] const std::string& alarm() const { return alarm_; }
     // The protectors' latest view of the other instance.
     [[nodiscard]] const Sight& sight() const { return sight_; }
+    // From the other instance's last report.
+    [[nodiscard]] const std::vector<std::string>& hosts_needed_by_peer() const { return hosts_needed_by_peer_; }
     // For the other instance, with the next poll or response.
     [[nodiscard]] PairReport report() const;
     // Fills in the coordinator's and the role's fields of /healthz.
@@ -131,6 +134,7 @@ private:
     std::optional<SteadyTime> forks_same_at_;
     PairObserver observer_;
     SteadyTime polled_until_{};  // the last poll that this instance received is current
+    std::vector<std::string> hosts_needed_by_peer_;
     bool peer_has_had_head_{false};
     // The other instance's name, once known, and since when it has been unable to take over.
     std::string other_;

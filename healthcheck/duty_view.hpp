@@ -31,6 +31,8 @@ public:
     [[nodiscard]] virtual Duration slot_duration() const { return std::chrono::seconds{12}; }
     [[nodiscard]] virtual std::uint64_t slots_per_epoch() const { return 32; }
     [[nodiscard]] virtual AcceptedBranch accepted_branch() const { return {}; }
+    // The hosts without any one of which this instance could not sign now.
+    [[nodiscard]] virtual std::vector<std::string> needed_hosts() const { return {}; }
     [[nodiscard]] virtual DrainView drain_view() const = 0;
     // If this instance is fenced, a message that names the instance on duty.
     [[nodiscard]] virtual std::optional<std::string> fenced_by() const = 0;

@@ -3,11 +3,8 @@
 
 #include <optional>
 #include <string>
-#include <vector>
 
-#include "healthcheck/redundancy.hpp"
 #include "shared/base/time.hpp"
-#include "shared/protection/reports/member_status.hpp"
 #include "shared/validator/upcoming.hpp"
 
 namespace holdfast::healthcheck {
@@ -21,36 +18,28 @@ struct RestartAdvice {
     std::optional<Slot> next_proposal;
     std::optional<Epoch> sync_committee_until;  // a key of ours is in a sync committee up to this epoch's end
     std::optional<Slot> next_attestation;
-    std::optional<Duration> idle;  // from now to the slot of our next attestation or block; nothing: none is known
+    // The time without an attestation or block. For a single instance, the longest downtime that costs no duty.
+    std::optional<Duration> idle;
     // If it is safe now: so long it stays so, as far as duties are known.
     std::optional<Duration> safe_for;
     std::string sentence;
 };
 
-// Safe: no proposal of ours is due in this slot or the next two, and either the stop costs nothing or there is a slot's time
-// until the next attestation or block; sync committee messages, due in every slot of a day, are only mentioned. `into_slot`:
-// how far slot `now` has gone; before genesis `now` is slot 0, and this is negative. `covered`: another instance is on duty or
-// ready for it, so that a planned stop costs nothing.
-[[nodiscard]] RestartAdvice advise(const validator::Upcoming& upcoming, Slot now, Duration into_slot, Duration slot_duration,
-                                   bool covered);
+struct StatusDocument;
 
-// Sets `safe_for`; after advise() and mind_protectors(), with the same arguments. `known_until`: the first slot whose proposer
-// is not known yet.
-void reckon_safe_time(RestartAdvice& advice, Slot now, Duration into_slot, Duration slot_duration, bool covered,
-                      Slot known_until);
+// What the advice needs beyond the status.
+struct RestartFacts {
+    validator::Upcoming upcoming{};
+    Slot known_until{};             // the first slot whose proposer is not known yet
+    std::size_t never_attested{0};  // active validators that would repeat the doppelganger wait
+    bool expects_other{false};      // also if it has not been seen since the start
+    bool other_could_take_over{false};
+    bool other_is_leaving{false};  // it is handing over duty
+    std::string needed_host{};     // an address of this machine without which the other instance cannot sign, or empty
+};
 
-// A protector may run on this machine, too: while the quorum has none to spare that it could have, a restart isn't safe, and
-// the sentence says until when.
-void mind_protectors(RestartAdvice& advice, const std::vector<protection::MemberStatus>& members, std::size_t quorum,
-                     WallTime now);
-
-// The other instance may depend on this machine's protector.
-void consider_other_instance(RestartAdvice& advice, Redundancy other);
-
-// Either instance holds in a chain split, so the two cannot replace each other.
-void consider_hold(RestartAdvice& advice);
-
-// Adds to the message that `count` validators would repeat the doppelganger wait. The verdict does not change.
-void note_never_attested(RestartAdvice& advice, std::size_t count);
+// A restart stops this instance, and any protector, beacon node or remote signer beside it. In a pair, that is safe if the
+// other instance would perform every duty. A single instance is safe for the time that the sentence states.
+[[nodiscard]] RestartAdvice advise_restart(const StatusDocument& status, const RestartFacts& facts);
 
 }  // namespace holdfast::healthcheck

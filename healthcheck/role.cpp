@@ -178,10 +178,11 @@ std::string Role::refuse_move(bool to_us, bool by_force) const {
     if (by_force) return {};
     const std::string hint = fmt::format("; holdfast {} --force at {} overrides this check", command, target);
     if (to_us && !readiness_.ready) return fmt::format("{} is not ready for duty: {}{}", target, readiness_.why_not, hint);
-    const Deficit& deficit = (to_us ? comparison_.ours : comparison_.peer).deficit;
+    const Standing& standing = to_us ? comparison_.ours : comparison_.peer;
+    const std::string& shortfall = standing.deficit.misses_duties() ? standing.deficit.why : standing.shortfall;
     const bool is_split = !comparison_.conflict.empty();
-    if (informed() && deficit.misses_duties())
-        return fmt::format("{} would miss duties: {}{}", target, deficit.why, is_split ? hint : "");
+    if (informed() && !shortfall.empty())
+        return fmt::format("{} would miss duties: {}{}", target, shortfall, is_split ? hint : "");
     if (informed() && is_split && !is_failback) return comparison_.conflict + hint;
     if (!to_us && !watch_.reports_ready() && in_force(FailoverRule::kHandoverOnlyIfOtherReady))
         return "no other instance is ready to take over: " + watch_.summary();
@@ -283,7 +284,8 @@ void Role::stay(Reason reason, const PairView& view) {
 
 void Role::take(Reason reason, const PairView& view) {
     const bool peer_runs = last_poll().drained || watch_.sight().other_ready || watch_.sight().other_lives;
-    const bool planned = reason == Reason::kForced || (reason == Reason::kHandedOver && peer_runs);
+    const bool peer_stops = last_poll().draining && last_poll().last_move == Reason::kShutdown;
+    const bool planned = reason == Reason::kForced || peer_stops || (reason == Reason::kHandedOver && peer_runs);
     move_ = {reason, explain(reason, view, watch_, traits_.preferred), planned};
     if (phase_ == Phase::kArmed && reason != Reason::kForced && reason != Reason::kOwnGeneration)
         enter(Phase::kSuspecting, move_.why);

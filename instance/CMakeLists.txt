@@ -5,10 +5,12 @@ holdfast_module(instance_services
         earnings/fetch_schedule.cpp earnings/report_figures.cpp earnings/rewards_fetcher.cpp keymanager/access.cpp
         keymanager/api.cpp keymanager/key_sync.cpp keymanager/local_api.cpp keymanager/manager.cpp keymanager/manager_sync.cpp
         keymanager/pairing.cpp keymanager/protectors.cpp keymanager/requests.cpp notify/events.cpp notify/dispatcher.cpp
+        notify/alerts.cpp notify/milestones.cpp notify/open_alerts.cpp notify/record.cpp
         notify/notifications.cpp notify/ping.cpp notify/receiver.cpp validator_api/block_calls.cpp validator_api/client_api.cpp
         validator_api/client_calls.cpp validator_api/delegating_signer.cpp validator_api/returned_block.cpp
         validators/detail_page.cpp validators/list_builder.cpp validators/list_page.cpp validators/validator_json.cpp
         validators/validator_list.cpp validators/validator_pages.cpp validators/validator_text.cpp
+        validators/life_stage.cpp validators/queue_cache.cpp validators/remaining_duties.cpp
     LINKS healthcheck page validator distributed_duties distributed duties protection signing
         beacon ethereum net storage base OpenSSL::Crypto PkgConfig::JSONCPP)
 
@@ -20,7 +22,7 @@ holdfast_module(instance
         failover/attestation_preview.cpp
         failover/driver.cpp failover/duty.cpp free_memory.cpp monitoring/ha_metrics.cpp listeners.cpp signing/managed_keys.cpp
         monitoring/measured.cpp config/node_access.cpp node_clients.cpp monitoring/node_survey.cpp config/options.cpp
-        config/options_duties.cpp failover/operator_overrides_file.cpp failover/peer.cpp failover/presence.cpp
+        config/options_duties.cpp failover/operator_overrides_file.cpp failover/peer.cpp failover/presence.cpp failover/startup_peer.cpp
         monitoring/process_metrics.cpp program.cpp signing/remote_signers.cpp run.cpp service_manager.cpp config/settings.cpp
         config/settings_proposals.cpp distributed/share_history.cpp distributed/share_watch.cpp distributed/signature_tester.cpp
         signing/signer_client.cpp distributed/vault_signing.cpp monitoring/client_diversity.cpp failover/machine_identity.cpp
@@ -28,4 +30,5 @@ holdfast_module(instance
         monitoring/stake_sources.cpp signing/history_check.cpp signing/history_rules.cpp config/options_times.cpp
         config/node_list.cpp config/overridden_edits.cpp configured_nodes.cpp failover/peer_evidence.cpp
         failover/failover_runtime.cpp live_configuration.cpp
+        monitoring/restart_facts.cpp monitoring/shutdown_watch.cpp
     LINKS instance_services healthcheck validator duties distributed stakewise protection signing_remote signing beacon ethereum net base PkgConfig::JSONCPP)

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "healthcheck/endpoint.hpp"
+#include "healthcheck/page/pair_problems.hpp"
 #include "healthcheck/page/problems.hpp"
 #include "healthcheck/page/status_page.hpp"
 #include "instance/between_attestations.hpp"
@@ -25,6 +26,7 @@
 #include "instance/failover/peer_exclusions.hpp"
 #include "instance/failover/presence.hpp"
 #include "instance/failover/registry_comparison.hpp"
+#include "instance/failover/startup_peer.hpp"
 #include "instance/free_memory.hpp"
 #include "instance/keymanager/access.hpp"
 #include "instance/listeners.hpp"
@@ -32,6 +34,8 @@
 #include "instance/monitoring/documents.hpp"
 #include "instance/monitoring/measured.hpp"
 #include "instance/monitoring/process_metrics.hpp"
+#include "instance/monitoring/restart_facts.hpp"
+#include "instance/monitoring/shutdown_watch.hpp"
 #include "instance/monitoring/stake_sources.hpp"
 #include "instance/node_clients.hpp"
 #include "instance/notify/notifications.hpp"
@@ -98,8 +102,10 @@ private:
     WorkerPool workers_;
     NodeClients node_clients_;
     Notifications news_;
+    StartupPeer startup_peer_{clock_};
     protection::CertificateSync certificate_sync_{executor_, clock_, workers_, certificate_files(settings_)};
     std::unique_ptr<net::HttpClient> cluster_http_;  // to protectors and the other instance
+    ShutdownWatch shutdowns_{executor_, clock_, *cluster_http_, workers_, settings_};
     Presence presence_{clock_};
     healthcheck::SlotHistory history_;
     UpcomingDutyCounter coming_;
@@ -109,9 +115,12 @@ private:
                                if (!engine_ || engine_->slots() == nullptr) return std::nullopt;
                                return between_attestations(*engine_->slots(), when);
                            }};
+    TaskGroup queue_tasks_{executor_};
+    QueueCache queues_{clock_, queue_tasks_,
+                       [this] { return queue_sources(parts(), node_clients_, configured_nodes_.urls()); }};
     ValidatorPages validator_pages_{clock_, stake_sources(
                                                 registry_, [this] { return parts(); }, [this] { return engine_.get(); },
-                                                [this] { return earnings_.get(); })};
+                                                [this] { return earnings_.get(); }, queues_)};
     std::unique_ptr<Listeners> listeners_;
     net::CertificateWatch certificates_;
     SignerMetrics signer_metrics_{metrics_};
@@ -204,6 +213,7 @@ Task<int> Program::Impl::run() {
 }
 
 void Program::Impl::request_stop() {
+    shutdowns_.on_stop_signal();
     if (running_ == nullptr) {
         if (!stopping_) log_info("Stopping before startup has completed");
         stopping_ = true;
@@ -254,11 +264,19 @@ healthcheck::DocumentSources Program::Impl::document_sources() {
         sources.awaits_keys = [this] { return running_ && !stopping_ && signer_->guarded().key_count() == 0; };
     }
     if (settings_.part != Part::kPrimary) return sources;
-    sources.on_peer_redundancy = [this](healthcheck::Redundancy its) { peer_report_ = {its, clock_.steady()}; };
+    sources.on_peer_redundancy = [this](healthcheck::Redundancy its) {
+        peer_report_.redundancy = its;
+        peer_report_.received = clock_.steady();
+    };
     sources.on_peer_report = [this](const healthcheck::PairReport& its) {
+        peer_report_.health = its.health;
+        news_.on_report(its);
+        if (its.poller) startup_peer_.on_polled(*its.poller);
         if (running_) running_->driver().on_polled(its);
     };
-    sources.own_report = [this] { return running_ ? running_->driver().coordinator().report() : healthcheck::PairReport{}; };
+    sources.own_report = [this] {
+        return news_.add_record(running_ ? running_->driver().coordinator().report() : healthcheck::PairReport{});
+    };
     return sources;
 }
 
@@ -304,7 +322,7 @@ void Program::Impl::add_control_routes(healthcheck::Router& router) {
         serve_drill(
             router, [this] { return refuse_drill(); },
             [this](std::uint64_t slots, net::StreamWriter& writer) {
-                return running_->drill(slots, document_sources().health, writer);
+                return running_->drill(slots, document_sources().health, signers(), writer);
             });
     }
     for (const healthcheck::Route& one : {route::kKeys, route::kSettings}) {
@@ -397,7 +415,8 @@ Task<Result<void>> Program::Impl::check() {
         if (examples) live_.set_examples(std::move(examples).value());
     }
     const CheckPeer peer{settings_.primary_url, *cluster_http_, live_.current(), settings_.accept_drift};
-    const CheckWishes wishes{settings_.threshold(), settings_.watches_for_doppelgangers(), settings_.builder};
+    const CheckWishes wishes{settings_.threshold(), settings_.watches_for_doppelgangers(), settings_.builder,
+                             &registry_.proposers()};
     std::vector<PublicKey> keys = signer_->validator_keys();
     const bool ok = co_await run_check(executor_, clock_, *nodes_, std::move(maker), keys, wishes, limits, peer, out);
     if (const std::string unpaid = find_unpaid(settings_, registry_, keys); !unpaid.empty()) out.warn(unpaid);
@@ -422,7 +441,14 @@ Task<Result<void>> Program::Impl::warm_up() {
     notify_starting(start_limit() + kStopTime);
     background_.spawn("service manager", service_manager_.run());
     background_.spawn("event loop lag", process_metrics_.watch_loop(clock_));
+    background_.spawn("clean shutdowns", shutdowns_.run([this] { return parts(); }));
     begin_step("waiting for beacon nodes");
+    if (settings_.part == Part::kSecondary) {
+        std::function<bool()> started = [this] { return running_ != nullptr; };
+        background_.spawn("polls during the start",
+                          startup_peer_.poll(*cluster_http_, settings_.primary_url, std::move(started)));
+    }
+    news_.keep_record(background_, workers_, state_file(settings_, ".notifications.json"));
     news_.start(
         background_, [this] { return make_condition(parts()); }, settings_.ping_url);
     const Result<void> connected = co_await nodes_->connect(settings_.threshold(), deadline);
@@ -542,7 +568,9 @@ void Program::Impl::make_driver() {
         if (!settings_.data_dir.empty()) checks.push_back(data_dir_check(settings_.data_dir));
         return checks;
     };
-    running_ = std::make_unique<FailoverRuntime>(deps, more_checks, maybe_cloned_);
+    running_ = std::make_unique<FailoverRuntime>(
+        deps, more_checks, [this] { return find_needed_hosts(parts()); }, maybe_cloned_);
+    running_->share_health([this] { return healthcheck::summarize(make_health(parts())); });
     background_.spawn("excluded keys", exclusions_.run());
     auto on_change = [this] { live_.on_sources_changed(); };
     background_.spawn("followed settings", follower_.run(std::move(on_change)));
@@ -577,6 +605,9 @@ Task<void> Program::Impl::close() {
     if (covalidation_) co_await covalidation_->stop();
     presence_.end();
     if (listeners_) co_await listeners_->close(clock_.steady() + kStopTime);
+    queue_tasks_.cancel();
+    co_await queue_tasks_.join();
+    co_await shutdowns_.finish();
 }
 
 Task<Result<std::string>> Program::Impl::command(healthcheck::CommandRequest request) {
@@ -658,13 +689,16 @@ Parts Program::Impl::parts() {
               remote_signers(),
               std::move(certificate)};
     all.income = recent_income(earnings_.get());
+    all.shutdowns = shutdowns_.known();
     all.peer_report = peer_report_;
-    all.keys_removed = live_.keys_removed();
+    all.keys_removed = live_.keys_removed() || (live_.current().key_count == 0 && news_.keys_were_removed());
+    all.startup_other = startup_peer_.other();
     return all;
 }
 
 std::string Program::Impl::render_metrics() {
     if (engine_) engine_metrics_.read(*engine_);
+    ha_metrics_.read_reboots(make_condition(parts()), clock_.now());
     std::optional<Duration> silence;
     if (peer()) silence = peer()->silence();
     const healthcheck::StatusDocument status = make_status(parts());

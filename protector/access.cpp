@@ -21,6 +21,8 @@ constexpr std::array kRoutes{
     Route{"GET", "/v1/heartbeats", kNoParameter, Call::kHeartbeats, kInstances, In::kHeader, When::kAlways},
     Route{"GET", "/v1/instances", kNoParameter, Call::kHeartbeats, kInstances | kMembers | kOperators, In::kHeader,
           When::kAlways},
+    Route{"POST", "/v1/shutdowns", kNoParameter, Call::kShutdowns, kInstances | kMembers, In::kHeader, When::kAlways},
+    Route{"GET", "/v1/shutdowns", kNoParameter, Call::kShutdowns, kInstances | kMembers, In::kHeader, When::kAlways},
     Route{"POST", "/v1/halts", kNoParameter, Call::kHalt, kInstances | kOperators, In::kBody, When::kVoting},
     Route{"DELETE", "/v1/halts", kNoParameter, Call::kLiftHalt, kOperators, In::kBody, When::kVoting},
     Route{"POST", "/v1/halts/exchange", kNoParameter, Call::kExchangeHalts, kInstances | kOperators, In::kBody, When::kVoting},

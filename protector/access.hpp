@@ -35,6 +35,7 @@ enum class Call : std::uint8_t {
     kDisputes,
     kResume,
     kComplete,
+    kShutdowns,
 };
 
 // Roles as bits.

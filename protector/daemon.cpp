@@ -189,6 +189,11 @@ Task<void> Daemon::live() {
     const SteadyTime deadline = clock_.steady() + kStopTime;
     if (metrics_server_) co_await metrics_server_->stop(deadline);
     co_await server_.stop(deadline);
+    if (exit_code_ == kExitDone && membership_ && options_.cluster.members.size() > 1) {
+        std::string program = protection::common_name(protection::Role::kMember, options_.node_id);
+        protection::Cluster cluster = membership_->cluster();
+        co_await protection::announce_shutdown(clock_, *http_, std::move(cluster), std::move(program));
+    }
     co_await background_.join();
 }
 

@@ -72,6 +72,7 @@ Service::Answer Service::perform(Question& question) {
         case Call::kAcquire: return acquire(question);
         case Call::kBeat: return beat(question);
         case Call::kHeartbeats: return heartbeats(question);
+        case Call::kShutdowns: return shutdowns(question);
         case Call::kHalt: return halt(question);
         case Call::kLiftHalt: return lift(question);
         case Call::kExchangeHalts: return exchange_halts(question);

@@ -21,6 +21,7 @@
 #include "shared/net/certificate_watch.hpp"
 #include "shared/net/http_server.hpp"
 #include "shared/protection/messages.hpp"
+#include "shared/protection/reports/shutdown_notices.hpp"
 #include "shared/protection/witness.hpp"
 
 namespace holdfast::protector {
@@ -75,6 +76,7 @@ private:
     Parts parts_;
     SteadyTime started_;
     protection::Heartbeats heartbeats_;
+    protection::ShutdownNotices shutdowns_;
     ConnectedClients clients_;
     Twins twins_;
     std::pair<std::string, SteadyTime> refusal_;  // StatusAnswer::refusal, and when it expires
@@ -100,6 +102,7 @@ private:
     Answer acquire(Question& question);
     Answer beat(Question& question);
     Answer heartbeats(Question& question);
+    Answer shutdowns(Question& question);
     Answer peers(Question& question);
     Answer answer_status(Question& question);
     Answer health(Question& question);

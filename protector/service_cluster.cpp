@@ -107,6 +107,15 @@ Service::Answer Service::heartbeats(Question& /*question*/) {
     co_return json_response(render(protection::HeartbeatAnswer{answer_head(), heartbeats_.heard(now)}));
 }
 
+Service::Answer Service::shutdowns(Question& question) {
+    const SteadyTime now = parts_.clock.steady();
+    if (question.route.method == "POST") {
+        const Result<void> added = shutdowns_.add(question.body(), question.request.common_name, now);
+        if (!added) co_return make_error(400, added.error().message);
+    }
+    co_return json_response(shutdowns_.render(now));
+}
+
 Service::Answer Service::peers(Question& question) {
     auto parsed = protection::parse_peer_request(question.body());
     if (!parsed) co_return make_error(400, parsed.error().message);

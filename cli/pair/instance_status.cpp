@@ -6,6 +6,7 @@
 #include "cli/pair/instance_client.hpp"
 #include "cli/pair/instance_commands.hpp"
 #include "cli/pair/status_text.hpp"
+#include "cli/protection/witness_status.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/program.hpp"
 
@@ -20,7 +21,7 @@ constexpr Duration kWatchInterval = std::chrono::seconds{1};
 
 // Null while the instance is starting, or if its version does not report this.
 Json::Value fetch_not_signing(InstanceClient& client, Duration limit) {
-    const auto body = client.get("/validators?form=json&per_page=1", limit);
+    const auto body = client.get("/validators?form=json&per_page=1&queues=skip", limit);
     if (!body) return {};
     const Result<Json::Value> list = parse_object(body.value());
     if (!list) return {};
@@ -111,6 +112,7 @@ int print_json(const std::vector<InstanceAddress>& addresses) {
 }  // namespace
 
 int run_status(const Words& words) {
+    if (const auto code = run_witness_status(words)) return *code;
     InstanceOptions options;
     bool watch = false;
     bool json = false;
@@ -121,9 +123,10 @@ int run_status(const Words& words) {
                   "\nExit codes: 0 at least one instance responded, 1 none responded, 2 usage error.\n"};
     options.declare(set, true);
     set.toggle({.name = "watch", .help = "refresh every second", .in_file = false}, watch);
-    set.toggle(
-        {.name = "verbose", .help = "also show the protectors, the beacon nodes and the latest duties", .in_file = false},
-        verbose);
+    set.toggle({.name = "verbose",
+                .help = "also show consequences, the protectors, the beacon nodes and the latest duties",
+                .in_file = false},
+               verbose);
     set.toggle({.name = "json", .help = "print the instance's status as JSON", .in_file = false}, json);
     set.check_with([&](Problems& problems) {
         if (json && watch) problems.emplace_back("json: give --json or --watch, not both");

@@ -1,64 +1,18 @@
 // `holdfast protection wait`.
 #include <algorithm>
 #include <cstdio>
-#include <set>
 #include <utility>
 
 #include "cli/ask.hpp"
+#include "cli/protection/availability.hpp"
 #include "cli/protection/protection_commands.hpp"
-#include "cli/protector_probe.hpp"
 #include "shared/base/program.hpp"
-#include "shared/base/time_text.hpp"
 
 namespace holdfast::cli {
 
 namespace {
 
 constexpr const char* kWaitProgram = "holdfast protection wait";
-
-// For example "p3 is not available before 20:01:31"; empty if all of `names` are available.
-std::string describe_missing(const std::vector<ProtectorProbe>& members, const Words& names) {
-    const WallTime now = wall_now();
-    const auto refuses = [](const ProtectorProbe& seen) { return seen.answer && !seen.answer->refusal.empty(); };
-    std::string text;
-    for (const ProtectorProbe& seen : members) {
-        const bool wanted = names.empty() || std::ranges::find(names, seen.member) != names.end();
-        // No restart can make it worse for a key that all protectors refuse.
-        if (wanted && seen.status.votes() && refuses(seen) && !std::ranges::all_of(members, refuses))
-            text += (text.empty() ? "" : "; ") + seen.member + ": " + seen.answer->refusal;
-        if (!wanted || seen.status.votes()) continue;
-        text += (text.empty() ? "" : "; ") + seen.member;
-        const auto from = std::max(seen.status.attests_from, seen.status.proposes_from);
-        if (from) {
-            text += " is not available before " + clock_text(*from, now);
-        } else {
-            text += ": " + (seen.answer ? seen.answer->state + ": " + seen.answer->detail : seen.problem);
-        }
-    }
-    return text;
-}
-
-// A protector that this machine reaches is still no spare for an instance that is cut off from it.
-std::string describe_unreached(const Connection& connection, const std::vector<ProtectorProbe>& members) {
-    const auto replies =
-        ask_all(connection.cluster, connection.tls, protection::heard_instances_call(), {.timeout = std::chrono::seconds{3}});
-    std::set<std::string> all;
-    for (const auto& reply : replies) all.insert(reply.value.begin(), reply.value.end());
-    // It learns from the instances' next preview whether it would refuse a key.
-    for (const ProtectorProbe& seen : members) {
-        const bool is_new =
-            seen.answer && std::chrono::seconds{seen.answer->uptime_seconds} < 2 * connection.cluster.chain.slot_duration;
-        if (is_new && !all.empty()) return seen.member + " has only just started";
-    }
-    for (const auto& reply : replies) {
-        // 0.2.0 and earlier refuse the request.
-        if (!reply.ok) continue;
-        for (const std::string& instance : all) {
-            if (!reply.value.contains(instance)) return reply.member + " gets no heartbeats from the instance " + instance;
-        }
-    }
-    return {};
-}
 
 }  // namespace
 
@@ -67,6 +21,7 @@ int run_protection_wait(const Words& words) {
     connection.wait = std::chrono::minutes{30};
     connection.reads_only_status = true;
     OptionSet set{kWaitProgram, "wait until all protectors, or the named ones, are available",
+                  "Without names, it also waits until the standby of a pair is ready.\n\n"
                   "Example:\n  systemctl restart holdfast-protector@p1 && holdfast protection wait\n"
                   "\nExit codes: 0 they are available, 1 timed out, 2 usage error.\n"};
     connection.declare(set);
@@ -85,10 +40,18 @@ int run_protection_wait(const Words& words) {
         // During a membership change, the instances learn of a new protector only later.
         const bool changing =
             std::ranges::any_of(members, [](const auto& seen) { return seen.answer && !seen.answer->change.empty(); });
-        if (missing.empty() && names.empty() && !changing) missing = describe_unreached(connection, members);
+        const char* summary = "not all protectors are available: ";
+        if (missing.empty() && names.empty() && !changing) {
+            const HeardInstances heard = fetch_heard_instances(connection);
+            missing = describe_unreached(connection.cluster, members, heard);
+            if (missing.empty()) {
+                summary = "all protectors are available, but ";
+                missing = describe_absent_standby(connection, heard);
+            }
+        }
         if (missing.empty()) break;
         if (missing != last_printed) std::fprintf(stderr, "%s\n", missing.c_str());
-        if (wall_now() >= end) return fail(kWaitProgram, "not all protectors are available: " + missing);
+        if (wall_now() >= end) return fail(kWaitProgram, summary + missing);
         last_printed = std::move(missing);
         pause_for(std::chrono::seconds{1});
     }

@@ -301,6 +301,65 @@ paths:
           $ref: '#/components/responses/WrongMethod'
         '409':
           $ref: '#/components/responses/Conflict'
+  /v1/shutdowns:
+    post:
+      operationId: announceShutdown
+      summary: Announce a clean shutdown
+      description: Sent on a stop signal. With TLS, the certificate's name replaces `program`.
+      x-roles: [instance, member]
+      x-any-time: true
+      parameters:
+        - $ref: '#/components/parameters/Cluster'
+        - $ref: '#/components/parameters/Seen'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/ShutdownRequest'
+      responses:
+        '200':
+          description: The last notice of each program
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ShutdownList'
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '405':
+          $ref: '#/components/responses/WrongMethod'
+        '409':
+          $ref: '#/components/responses/Conflict'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedForm'
+    get:
+      operationId: getShutdowns
+      summary: List clean shutdowns
+      description: Notices are kept in memory. They affect notifications, but no approval or failover.
+      x-roles: [instance, member]
+      x-any-time: true
+      parameters:
+        - $ref: '#/components/parameters/Cluster'
+        - $ref: '#/components/parameters/Seen'
+      responses:
+        '200':
+          description: The last notice of each program
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ShutdownList'
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '403':
+          $ref: '#/components/responses/Forbidden'
+        '405':
+          $ref: '#/components/responses/WrongMethod'
+        '409':
+          $ref: '#/components/responses/Conflict'
   /v1/halts:
     post:
       operationId: haltValidators
@@ -1537,6 +1596,28 @@ components:
           $ref: '#/components/schemas/Number'
         bound_slot:
           $ref: '#/components/schemas/Number'
+    ShutdownRequest:
+      type: object
+      required: [program]
+      additionalProperties: false
+      properties:
+        program:
+          type: string
+          pattern: '^(instance|member)/[A-Za-z0-9._-]{1,48}$'
+    ShutdownList:
+      type: object
+      required: [shutdowns]
+      properties:
+        shutdowns:
+          type: array
+          items:
+            type: object
+            required: [program, age_ms]
+            properties:
+              program:
+                type: string
+              age_ms:
+                type: integer
     CheckAnswer:
       type: object
       required: [node, whole, detail]

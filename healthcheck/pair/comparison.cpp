@@ -189,6 +189,8 @@ Comparison Comparer::compare(const Performance& ours, const std::optional<Perfor
     const bool comparable = !result.disputed && ours.able && peer->able;
     if (comparable && !result.peer.behind) result.ours.deficit = find_deficit(ours, *peer, result.ours.behind, names_.ours);
     if (comparable && !result.ours.behind) result.peer.deficit = find_deficit(*peer, ours, result.peer.behind, names_.peer);
+    if (result.ours.deficit.misses_duties()) result.ours.shortfall = result.ours.deficit.why;
+    if (result.peer.deficit.misses_duties()) result.peer.shortfall = result.peer.deficit.why;
     result.ours.deficit = ours_.if_lasting(result.ours.deficit, result.across_branches, slot, now);
     result.peer.deficit = peer_.if_lasting(result.peer.deficit, result.across_branches, slot, now);
     if (!has_heads) return result;

@@ -10,6 +10,9 @@ namespace holdfast::healthcheck {
 namespace {
 
 constexpr std::size_t kReportTextMax = 300;
+// Proxies commonly limit a header to 8 kB.
+constexpr std::size_t kReportChecksMax = 5;
+constexpr std::size_t kReportRemedyMax = 450;
 constexpr json::Rules kReportRules{"the other instance's report", json::Strictness::kExtensible, true};
 constexpr json::Format<Reason> kReasonJson{[](JsonReader& reader) { return parse_reason(reader.string()); },
                                            [](JsonWriter& out, const Reason& reason) { out.value(to_string(reason)); }};
@@ -37,14 +40,30 @@ void pair_report_fields(json::Fields& fields, PairReport& report) {
     fields.omit_empty("branch_chosen", report.branch_chosen);
     fields.omit_empty("backs_off", report.backs_off);
     fields.omit_empty("duty_keys", report.duty_keys, kKeyCountsJson);
+    fields.omit_empty("needed_hosts", report.needed_hosts, json::List{});
     fields.omit_empty("poller", report.poller, kPollerJson);
+    fields.omit_empty("health", report.health, json::Format<HealthSummary>{read_summary, write_summary});
+    fields.omit_empty("notifications", report.notifications);
 }
 constexpr json::Object kPairReportJson{pair_report_fields, kReportRules};
 
-void fit_into_header(std::string& text) {
-    if (text.size() > kReportTextMax) text.replace(kReportTextMax - 3, std::string::npos, "...");
+void fit_into_header(std::string& text, std::size_t limit = kReportTextMax) {
+    if (text.size() > limit) text.replace(limit - 3, std::string::npos, "...");
     const auto is_unprintable = [](char c) { return c < ' ' || c > '~'; };
     std::ranges::replace_if(text, is_unprintable, '?');
+}
+
+void fit_into_header(HealthSummary& health) {
+    fit_into_header(health.signing_text);
+    fit_into_header(health.duties_text);
+    if (health.checks.size() > kReportChecksMax) {
+        std::ranges::stable_partition(health.checks, [](const CheckState& check) { return !check.remedy.empty(); });
+        health.checks.resize(kReportChecksMax);
+    }
+    for (CheckState& check : health.checks) {
+        fit_into_header(check.detail);
+        fit_into_header(check.remedy, kReportRemedyMax);
+    }
 }
 
 }  // namespace
@@ -55,6 +74,7 @@ std::string render(PairReport report) {
         fit_into_header(report.poller->performance.losing_duties);
         fit_into_header(report.poller->performance.impaired);
     }
+    if (report.health) fit_into_header(*report.health);
     return kPairReportJson.render(report);
 }
 

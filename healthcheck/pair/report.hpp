@@ -5,12 +5,24 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "healthcheck/check.hpp"
 #include "healthcheck/pair/comparison.hpp"
 #include "healthcheck/pair/reason.hpp"
 #include "shared/base/result.hpp"
 
 namespace holdfast::healthcheck {
+
+// The part of an instance's /healthz that the other one shows to the operator. It affects no decision.
+struct HealthSummary {
+    bool on_duty{false};
+    bool signing{false};
+    std::string signing_text{};
+    std::string duties_text{};
+    std::vector<CheckState> checks{};  // only failures and planned waits
+    friend bool operator==(const HealthSummary&, const HealthSummary&) = default;
+};
 
 // The state of the instance that polls.
 struct PollerState {
@@ -31,7 +43,10 @@ struct PairReport {
     bool branch_chosen{false};     // the operator forced duty to the sender during the current split
     std::optional<validator::KeyCounts> duty_keys{};
     std::optional<PollerState> poller{};
-    bool backs_off{false};  // by the sender's history, which outlasts a restart of the receiver, no try is due
+    bool backs_off{false};                  // by the sender's history, which outlasts a restart of the receiver, no try is due
+    std::optional<HealthSummary> health{};  // of the instance that polls
+    std::string notifications{};            // an instance::NotificationRecord as JSON; empty if the sender has no receivers
+    std::vector<std::string> needed_hosts{};  // see DutyView
     friend bool operator==(const PairReport&, const PairReport&) = default;
 };
 

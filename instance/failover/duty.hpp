@@ -30,16 +30,18 @@ public:
 class EngineDuty final : public Duty {
 public:
     using MoreChecks = std::function<std::vector<validator::HealthCheck>()>;
+    using NeededHosts = std::function<std::vector<std::string>()>;
 
     // Everything passed must outlive the object. `self`: our name. `more_checks`: of parts other than the engine.
     EngineDuty(Clock& clock, validator::Engine& engine, protection::QuorumClient& quorum, std::string self,
-               const healthcheck::FailoverTimes& times, MoreChecks more_checks = {})
+               const healthcheck::FailoverTimes& times, MoreChecks more_checks = {}, NeededHosts needed_hosts = {})
         : clock_{clock},
           engine_{engine},
           quorum_{quorum},
           self_{std::move(self)},
           times_{times},
-          more_checks_{std::move(more_checks)} {}
+          more_checks_{std::move(more_checks)},
+          needed_hosts_{std::move(needed_hosts)} {}
 
     Task<Result<void>> take_over(SteadyTime deadline) override { return engine_.take_over(deadline); }
     void stand_down() override { engine_.stand_down(); }
@@ -50,6 +52,9 @@ public:
     [[nodiscard]] Duration slot_duration() const override;
     [[nodiscard]] std::uint64_t slots_per_epoch() const override { return engine_.slots_per_epoch(); }
     [[nodiscard]] healthcheck::AcceptedBranch accepted_branch() const override;
+    [[nodiscard]] std::vector<std::string> needed_hosts() const override {
+        return needed_hosts_ ? needed_hosts_() : std::vector<std::string>{};
+    }
     [[nodiscard]] healthcheck::DrainView drain_view() const override;
     [[nodiscard]] std::optional<std::string> fenced_by() const override;
     [[nodiscard]] bool has_twin() const override { return quorum_.heartbeats().has_twin(); }
@@ -64,6 +69,7 @@ private:
     std::string self_;
     healthcheck::FailoverTimes times_;
     MoreChecks more_checks_;
+    NeededHosts needed_hosts_;
 
     [[nodiscard]] healthcheck::Sight see(const std::vector<std::vector<protection::Heard>>& heard,
                                          const healthcheck::FailoverTimes& times) const;

@@ -5,10 +5,16 @@
 
 namespace holdfast::instance {
 
-FailoverRuntime::FailoverRuntime(const Dependencies& deps, EngineDuty::MoreChecks more_checks, bool maybe_cloned)
+FailoverRuntime::FailoverRuntime(const Dependencies& deps, EngineDuty::MoreChecks more_checks,
+                                 EngineDuty::NeededHosts needed_hosts, bool maybe_cloned)
     : deps_{deps},
-      duty_{
-          deps.clock, deps.engine, deps.quorum, deps.settings.instance, deps.settings.failover_times(), std::move(more_checks)},
+      duty_{deps.clock,
+            deps.engine,
+            deps.quorum,
+            deps.settings.instance,
+            deps.settings.failover_times(),
+            std::move(more_checks),
+            std::move(needed_hosts)},
       driver_{deps.background.executor(),
               deps.clock,
               deps.role,
@@ -38,7 +44,11 @@ void FailoverRuntime::make_peer() {
     auto on_poll = [this](const healthcheck::PolledAnswer& answer) { on_primary_polled(answer); };
     peer_ = std::make_unique<Peer>(deps_.clock, deps_.http, deps_.settings.primary_url, deps_.settings.failover_times(),
                                    std::move(on_poll));
-    peer_->exchange_reports([this] { return driver_.coordinator().report(); });
+    peer_->exchange_reports([this] {
+        healthcheck::PairReport report = deps_.notifications.add_record(driver_.coordinator().report());
+        if (health_) report.health = health_();
+        return report;
+    });
     deps_.background.spawn("polls of the primary", peer_->run());
     deps_.background.spawn("connection to the primary", peer_->stay_connected([this] { driver_.on_peer_disconnected(); }));
     auto on_examples = [this](DifferenceExamples examples) { deps_.configuration.set_examples(std::move(examples)); };
@@ -53,6 +63,7 @@ void FailoverRuntime::on_primary_polled(const healthcheck::PolledAnswer& answer)
     deps_.configuration.on_primary(answer);
     if (answer.health) deps_.evidence.on_primary(*answer.health);
     deps_.configuration.on_spec(deps_.nodes.spec());
+    if (answer.report) deps_.notifications.on_report(*answer.report);
     driver_.on_poll(answer);
     if (answer.health) deps_.peer_report = {answer.health->redundancy, deps_.clock.steady()};
     peer_->report(own_redundancy(driver_.coordinator(), deps_.engine));
@@ -75,7 +86,7 @@ Task<Result<std::string>> FailoverRuntime::command(healthcheck::CommandRequest r
 }
 
 Task<void> FailoverRuntime::drill(std::uint64_t slots, std::function<healthcheck::HealthDocument()> health,
-                                  net::StreamWriter& writer) {
+                                  RemoteSigners signers, net::StreamWriter& writer) {
     DrillSources sources{deps_.clock,
                          *deps_.engine.slots(),
                          deps_.engine.reports().recent(),
@@ -83,7 +94,8 @@ Task<void> FailoverRuntime::drill(std::uint64_t slots, std::function<healthcheck
                          deps_.http,
                          deps_.nodes.spec(),
                          [this](Slot slot) { return preview(slot); },
-                         std::move(health)};
+                         std::move(health),
+                         [signers = std::move(signers)] { return test_signers(signers); }};
     return run_drill(std::move(sources), slots, writer);
 }
 

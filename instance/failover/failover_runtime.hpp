@@ -12,6 +12,7 @@
 #include "instance/live_configuration.hpp"
 #include "instance/monitoring/documents.hpp"
 #include "instance/notify/notifications.hpp"
+#include "instance/signing/remote_signers.hpp"
 
 namespace holdfast::instance {
 
@@ -37,14 +38,18 @@ public:
         ManagedKeys* managed;  // null without a data directory
     };
 
-    FailoverRuntime(const Dependencies& deps, EngineDuty::MoreChecks more_checks, bool maybe_cloned);
+    FailoverRuntime(const Dependencies& deps, EngineDuty::MoreChecks more_checks, EngineDuty::NeededHosts needed_hosts,
+                    bool maybe_cloned);
 
     [[nodiscard]] Driver& driver() { return driver_; }
+    // The secondary sends this with its polls.
+    void share_health(std::function<healthcheck::HealthSummary()> source) { health_ = std::move(source); }
     // Null at the primary.
     [[nodiscard]] Peer* peer() const { return peer_.get(); }
     Task<Result<std::string>> command(healthcheck::CommandRequest request);
     // Secondary only.
-    Task<void> drill(std::uint64_t slots, std::function<healthcheck::HealthDocument()> health, net::StreamWriter& writer);
+    Task<void> drill(std::uint64_t slots, std::function<healthcheck::HealthDocument()> health, RemoteSigners signers,
+                     net::StreamWriter& writer);
     // What this instance would attest in the current slot.
     [[nodiscard]] Task<Result<ethereum::AttestationData>> preview(Slot slot) const;
 
@@ -53,6 +58,7 @@ private:
     OperatorOverridesFile orders_file_{deps_.settings, deps_.workers};
     EngineDuty duty_;
     Driver driver_;
+    std::function<healthcheck::HealthSummary()> health_;
     std::unique_ptr<Peer> peer_;
     std::unique_ptr<Commands> commands_;
 

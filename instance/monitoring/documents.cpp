@@ -2,11 +2,15 @@
 
 #include <algorithm>
 
+#include "healthcheck/page/causes.hpp"
 #include "healthcheck/page/problems.hpp"
 #include "healthcheck/page/verdict.hpp"
 #include "instance/failover/registry_comparison.hpp"
+#include "instance/monitoring/restart_facts.hpp"
 #include "instance/notify/ping.hpp"
+#include "instance/validators/remaining_duties.hpp"
 #include "shared/base/program.hpp"
+#include "shared/net/url.hpp"
 #include "shared/validator/split/split_watch.hpp"
 
 namespace holdfast::instance {
@@ -41,25 +45,9 @@ void fill_chain(const Parts& parts, StatusDocument& document) {
     document.awake.assign(parts.history.awake().begin(), parts.history.awake().end());
     document.slots_per_epoch = parts.nodes->spec().slots_per_epoch();
     document.slot_duration = parts.nodes->spec().slot_duration();
-    // Off duty nothing is lost by a restart.
-    const bool covered = !parts.role.on_duty() || (parts.role.other_ready() && peer_redundancy(parts) != Redundancy::kRefused);
-    const bool other_performs = !parts.role.on_duty() && document.other && document.other->on_duty && document.other->ready;
-    validator::Upcoming upcoming = parts.engine->upcoming();
-    const std::optional<Slot> next_proposal = upcoming.next_proposal;
-    if (other_performs) upcoming.next_proposal.reset();
-    document.restart = healthcheck::advise(upcoming, slot, into_slot, parts.nodes->spec().slot_duration(), covered);
-    if (document.restart.safe_now && !parts.role.on_duty() && !(document.other && document.other->on_duty))
-        document.restart.sentence = std::string{healthcheck::kRestartSafe} + "this instance is off duty";
-    healthcheck::mind_protectors(document.restart, document.protectors, document.quorum, now);
-    if (document.other && document.other->answers)
-        healthcheck::consider_other_instance(document.restart, document.other->redundancy);
     if (const validator::SplitWatch* split = parts.engine->split()) {
         document.other_hold = split->other_hold();
         document.branch_accepted = split->accepted() || split->other_accepted();
-    }
-    if (healthcheck::has_hold(document)) healthcheck::consider_hold(document.restart);
-    if (parts.engine->safety() != nullptr) {
-        healthcheck::note_never_attested(document.restart, parts.engine->safety()->doppelganger().never_attested());
     }
     if (parts.engine->duties() == nullptr) return;
     document.other_duties.assign(parts.engine->reports().recent_duties().begin(),
@@ -67,8 +55,6 @@ void fill_chain(const Parts& parts, StatusDocument& document) {
     document.recent.assign(parts.engine->reports().recent().begin(), parts.engine->reports().recent().end());
     UpcomingSlots coming = parts.coming.update(*parts.engine->duties(), parts.nodes->spec(), slot);
     document.coming = std::move(coming.slots);
-    healthcheck::reckon_safe_time(document.restart, slot, into_slot, document.slot_duration, covered, coming.known_until);
-    document.restart.next_proposal = next_proposal;
 }
 
 // A secondary polls the primary; a primary hears of the secondary from the protectors alone.
@@ -82,6 +68,30 @@ std::optional<healthcheck::OtherInstance> find_other(const healthcheck::Sight& s
     const bool ready = sight.other_performs || sight.other_ready;
     const bool answers = ready || sight.other_on_duty || sight.other_lives;
     return healthcheck::OtherInstance{sight.other, answers, sight.other_on_duty, ready};
+}
+
+std::string standby_problem(const healthcheck::Coordinator& coordinator, const healthcheck::OtherInstance& other) {
+    if (other.instance.empty()) return {};
+    if (!other.answers) return coordinator.sight().other_lives ? "" : other.instance + " is unreachable or still starting";
+    const healthcheck::Comparison& comparison = coordinator.comparison();
+    if (!comparison.conflict.empty()) return other.instance + " follows another branch";
+    return comparison.peer.deficit.exists() ? comparison.peer.deficit.why : other.instance + " is not ready";
+}
+
+Milestones recent_milestones(const validator::Engine& engine, Epoch now) {
+    constexpr std::uint64_t kRecentEpochs = 225;  // a day on mainnet, so that an imported key's past is not reported
+    const auto is_recent = [now](Epoch epoch) { return epoch <= now && now <= epoch + kRecentEpochs; };
+    const auto start_of = [&engine](Epoch epoch) {
+        return engine.slots()->start_of(Slot{epoch.value * engine.slots_per_epoch()});
+    };
+    Milestones recent;
+    for (const beacon::Validator& one : engine.validators().on_chain()) {
+        if (one.activates && is_recent(*one.activates)) recent.activations.push_back({one.index, *one.activates});
+        if (!one.exits || !is_recent(*one.exits)) continue;
+        if (const auto last = last_duty_of(engine, one, now))
+            recent.exits.push_back({one.index, *one.exits, start_of(last->end), start_of(last->latest_end)});
+    }
+    return recent;
 }
 
 }  // namespace
@@ -100,6 +110,7 @@ std::optional<healthcheck::StakeSummary> make_stake(const Parts& parts) {
         !stake.updated || parts.nodes->fit_count() == 0 || parts.clock.now() - due_from > slots_max * spec.slot_duration();
     stake.income = parts.income;
     stake.currency = page::Currency::of_chain(spec.values());
+    if (parts.engine->duties() != nullptr) add_first_and_last_duty(stake, *parts.engine, spec, parts.clock.now());
     return stake;
 }
 
@@ -132,7 +143,14 @@ Redundancy own_redundancy(const healthcheck::Coordinator& coordinator, const val
         return Redundancy::kNoSpareProtector;
     if (engine.reports().expected_refusals().lasting()) return Redundancy::kRefused;
     if (coordinator.role().paused()) return Redundancy::kPaused;
-    return coordinator.role().on_duty() || coordinator.well() ? Redundancy::kReady : Redundancy::kUnsuited;
+    const bool suited = coordinator.well() && coordinator.comparison().ours.shortfall.empty();
+    return coordinator.role().on_duty() || suited ? Redundancy::kReady : Redundancy::kUnsuited;
+}
+
+healthcheck::MachineNames machine_names(const Settings& settings) {
+    if (!settings.cluster) return {};
+    const std::string primary = settings.part == Part::kPrimary ? "https://" + settings.control_listen : settings.primary_url;
+    return healthcheck::MachineNames{*settings.cluster, net::host_of(primary)};
 }
 
 std::string status_line(const Parts& parts) {
@@ -162,7 +180,15 @@ HealthDocument make_health(const Parts& parts) {
         document.redundancy = own_redundancy(parts.driver->coordinator(), *parts.engine);
         document.has_evidence = parts.engine->evidence()->has_claims();
         const validator::ValidatorSet& validators = parts.engine->validators();
+        if (!std::ranges::all_of(document.checks, &healthcheck::CheckState::ok)) {
+            const Duration epoch =
+                static_cast<std::int64_t>(parts.engine->slots_per_epoch()) * parts.nodes->spec().slot_duration();
+            healthcheck::explain_checks(document, parts.nodes->states(), parts.clock.now(), epoch);
+        }
         healthcheck::describe_signing(document, validators.active().size(), validators.held_back());
+        if (document.on_duty && validators.active().empty() && validators.held_back() == 0) {
+            if (const auto stake = make_stake(parts)) healthcheck::describe_inactive(document, *stake, parts.clock.now());
+        }
         return document;
     }
     healthcheck::describe(parts.role, document);
@@ -185,12 +211,18 @@ StatusDocument make_status(const Parts& parts) {
     if (parts.nodes != nullptr) document.beacon_nodes = parts.nodes->states();
     std::erase_if(document.beacon_nodes, [](const beacon::NodeState& node) { return node.removed; });
     document.remote_signers = parts.remote_signers;
+    if (parts.driver == nullptr) document.other = parts.startup_other;
+    document.machines = machine_names(parts.settings);
     document.certificate = parts.certificate;
     if (parts.quorum != nullptr) document.protectors = parts.quorum->members();
     document.stake = make_stake(parts);
     if (parts.driver != nullptr) {
         const healthcheck::Coordinator& coordinator = parts.driver->coordinator();
         document.seen = coordinator.sight().sentence;
+        document.comparison = coordinator.comparison();
+        document.other_performs = document.comparison.by_heartbeats && coordinator.sight().other_performs;
+        if (parts.role.last_poll().outcome == healthcheck::Poll::Outcome::kAnswered)
+            document.other_health = parts.peer_report.health;
         document.alarm = coordinator.alarm();
         document.paused_since = coordinator.operator_overrides().paused_since;
         document.changes.assign(coordinator.changes().begin(), coordinator.changes().end());
@@ -203,42 +235,47 @@ StatusDocument make_status(const Parts& parts) {
     }
     if (parts.engine != nullptr) fill_chain(parts, document);
     if (const auto at = parts.role.failback_at()) document.failback_at = document.now + (*at - document.steady_now);
+    document.restart = healthcheck::advise_restart(document, make_restart_facts(parts, document));
     document.problems = healthcheck::find_problems(document);
     document.verdict = healthcheck::verdict_of(document);
     return document;
 }
 
 Condition make_condition(const Parts& parts) {
-    Condition now;
-    now.keys_removed = parts.keys_removed;
-    if (parts.driver == nullptr) {
-        now.trouble = trouble_of(make_health(parts), std::nullopt);
-        return now;
-    }
-    now.on_duty = parts.role.on_duty();
+    Condition now{make_health(parts), parts.startup_other.value_or(healthcheck::OtherInstance{}), parts.shutdowns};
+    now.certificate = parts.certificate;
+    now.awaits_nodes = parts.quorum == nullptr;
+    if (parts.driver == nullptr) return now;
+    const healthcheck::Coordinator& coordinator = parts.driver->coordinator();
+    now.other = find_other(coordinator.sight(), parts.peer).value_or(healthcheck::OtherInstance{});
+    // Either the polls or the heartbeats may be interrupted.
+    if (!now.other.answers && parts.startup_other) now.other = *parts.startup_other;
+    now.other.on_duty = now.other.on_duty || coordinator.sight().other_performs;
+    now.standby_problem = standby_problem(coordinator, now.other);
+    now.alarm = coordinator.alarm();
     now.quorum = parts.quorum->quorum();
+    const validator::Engine& engine = *parts.engine;
+    const Slot slot = engine.slots()->slot_at(parts.clock.now());
+    const Epoch epoch{slot.value / engine.slots_per_epoch()};
     for (const protection::MemberStatus& member : parts.quorum->members()) {
         ++now.protectors;
-        if (member.votes()) {
-            ++now.available;
-        } else {
-            now.unavailable.push_back(member.name);
-        }
+        if (!member.votes()) now.unavailable.push_back(member.name);
+        // The waiver needs a block after the bound, and the next preview shows it.
+        constexpr std::uint64_t kWaiverSlots = 4;
+        const protection::Bound& bound = member.restart_bound;
+        const bool recent = bound.is_set() && bound.target <= epoch + 1 &&
+                            slot.value < (bound.target.value + 1) * engine.slots_per_epoch() + kWaiverSlots;
+        now.restart_bound_applies = now.restart_bound_applies || recent;
     }
-    if (parts.engine->safety() != nullptr) now.slashed = parts.engine->safety()->slashing().slashed().size();
-    now.certificate_expires = parts.certificate.expires;
-    now.ca_expires = parts.certificate.ca_expires;
-    const healthcheck::Coordinator& coordinator = parts.driver->coordinator();
-    now.alarm = coordinator.alarm();
-    const HealthDocument health = make_health(parts);
-    now.trouble = trouble_of(health, find_other(coordinator.sight(), parts.peer));
-    now.warnings = warnings_of(health);
-    now.quorum_waits = std::ranges::any_of(
-        health.checks, [](const auto& check) { return check.is(health::Check::kProtectors) && check.planned_until; });
-    const Slot slot = parts.engine->slots()->slot_at(parts.clock.now());
-    if (performs_duties(health, slot, parts.engine->slots_per_epoch()) && !parts.engine->validators().active().empty())
-        now.working_epoch = parts.nodes->spec().epoch_of(slot);
-    now.maintenance = health.paused && coordinator.operator_overrides().paused_until.has_value();
+    if (!now.unavailable.empty()) now.machines = machine_names(parts.settings);
+    if (engine.safety() != nullptr) now.slashed = engine.safety()->slashing().slashed().size();
+    if (performs_duties(now.health, slot, engine.slots_per_epoch()) && !engine.validators().active().empty())
+        now.working_epoch = epoch;
+    if (engine.validators().known() && engine.duties() != nullptr &&
+        healthcheck::find_failing(now.health.checks, health::Check::kClock) == nullptr) {
+        now.epoch = epoch;
+        now.milestones = [&engine, epoch] { return recent_milestones(engine, epoch); };
+    }
     return now;
 }
 

@@ -2,7 +2,8 @@
 holdfast_cold(admin/admin_calls.cpp admin/admin_client.cpp cluster.cpp control_messages.cpp stops/dispute_messages.cpp stops/disputes.cpp
     reports/foreign_members.cpp stops/halt_messages.cpp stops/halt_records.cpp
     heartbeats/http_heartbeats.cpp admin/import_check.cpp interchange.cpp reports/member_status.cpp membership_change.cpp
-    admin/certificate_sync.cpp admin/link_probe.cpp admin/own_files.cpp rejoin.cpp status_message.cpp witness.cpp)
+    admin/certificate_sync.cpp admin/link_probe.cpp admin/own_files.cpp rejoin.cpp status_message.cpp witness.cpp
+    reports/shutdown_notices.cpp)
 holdfast_module(protection
     SOURCES acquisition.cpp adoption.cpp cluster.cpp control_messages.cpp reports/error_message.cpp reports/foreign_members.cpp
         generation.cpp stops/halts.cpp http_quorum_client.cpp interchange.cpp json_forms.cpp reports/member_status.cpp
@@ -10,6 +11,6 @@ holdfast_module(protection
         verdict.cpp wire.cpp wire_parts.cpp wire_records.cpp witness.cpp admin/own_files.cpp stops/disputes.cpp
         stops/dispute_messages.cpp admin/key_record.cpp stops/halt_messages.cpp stops/halt_records.cpp admin/admin_calls.cpp
         admin/admin_client.cpp admin/import_check.cpp bound.cpp reports/preview.cpp heartbeats/http_heartbeats.cpp
-        admin/certificate_sync.cpp admin/link_probe.cpp
+        admin/certificate_sync.cpp admin/link_probe.cpp reports/shutdown_notices.cpp
     LINKS base net ethereum)
 target_link_libraries(holdfast_protection PRIVATE PkgConfig::TOMLPLUSPLUS)

@@ -67,7 +67,7 @@ PROTECTOR_ROUTES = {
     "operator": ["DELETE /v1/halts", "POST /v1/validators", "POST /v1/resume", "POST /v1/complete", "POST /v1/check",
                  "GET /v1/interchange"],
     "witness": ["POST /v1/peers", "GET /v1/records"],
-    "witness instance": ["GET /v1/records?target_epoch=1"],
+    "witness instance": ["GET /v1/records?target_epoch=1", "GET /v1/shutdowns", "POST /v1/shutdowns"],
     "witness instance operator": [f"GET /v1/records?pubkey={KEY}", "GET /v1/records?halted=true", "GET /v1/instances",
                                   "GET /v1/status", "GET /certificates.pem", "GET /peer-certificates.pem", "GET /v1/links"],
     "witness instance operator metrics": ["GET /", "GET /healthz", "GET /metrics"],

@@ -64,6 +64,8 @@ def examples(daemon, generation=0, keys=range(900_000, 900_002)):
         Example("POST", "/v1/heartbeats", None, body, {**common, "on_duty": True, "well": True}),
         Example("GET", "/v1/heartbeats", None, cluster, None),
         Example("GET", "/v1/instances", None, cluster, None),
+        Example("POST", "/v1/shutdowns", None, {**cluster, **body}, {"program": "member/p2"}),
+        Example("GET", "/v1/shutdowns", None, cluster, None),
         Example("POST", "/v1/halts", None, body, keys_request(daemon, [900_100])),
         Example("DELETE", "/v1/halts", None, body, keys_request(daemon, [900_100])),
         Example("POST", "/v1/halts/exchange", None, body, {**common, "digest": "0x" + 32 * "00", "records": []}),

@@ -1,158 +1,144 @@
-// Goal: nobody restarts into a proposal, and nobody waits without need. Method: a table; slot 121 is 4 s old, of 12.
+// Goal: "safe" is said only if a reboot loses no duty, and is said then. Method: one change at a time to a healthy
+// installation, 4 s into slot 121.
 #include "healthcheck/restart_advice.hpp"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
+
+#include "healthcheck/document.hpp"
 
 namespace holdfast::healthcheck {
 namespace {
 
 using std::chrono::seconds;
-using validator::Upcoming;
 
-struct Row {
-    std::optional<std::uint64_t> proposal;
-    std::optional<std::uint64_t> attestation;
-    bool covered;
-    bool safe;
-    std::optional<seconds> idle;
-    const char* sentence;
+class RestartAdviceTest : public testing::Test {
+public:
+    StatusDocument status;
+    RestartFacts facts;
+
+    void single() {
+        status = {};
+        status.now = WallTime{std::chrono::hours{20}};
+        status.health.role = "primary";
+        status.health.on_duty = true;
+        status.health.checks.emplace_back().ok = true;
+        status.slot = Slot{121};
+        status.into_slot = seconds{4};
+        status.slot_duration = seconds{12};
+        status.slots_per_epoch = 32;
+        status.active_validators = status.quorum = 1;
+        status.protectors.emplace_back().reachable = true;
+        facts = {.upcoming = {true, {}, Slot{125}, {}}, .known_until = Slot{160}};
+    }
+    void pair(bool on_duty) {
+        single();
+        status.protectors.resize(3, status.protectors.front());
+        status.protectors.back().name = "p3";
+        status.quorum = 2;
+        status.health.on_duty = facts.other_could_take_over = on_duty;
+        status.other = OtherInstance{"secondary", true, !on_duty, true, Redundancy::kReady};
+    }
+    [[nodiscard]] RestartAdvice advice() const { return advise_restart(status, facts); }
+    void expect(const std::string& start) const {
+        EXPECT_THAT(advice().sentence, testing::StartsWith(start));
+        EXPECT_EQ(advice().safe_now, start.starts_with("safe now: ")) << start;
+        EXPECT_EQ(advice().safe_for.has_value(), advice().safe_now) << start;
+    }
 };
 
-std::optional<Slot> slot(std::optional<std::uint64_t> number) { return number ? std::optional{Slot{*number}} : std::nullopt; }
-
-TEST(RestartAdvice, Table) {
-    const Row rows[] = {
-        {{}, 125, false, true, seconds{44}, "safe now: no duty is due for 44 s"},
-        {{},
-         125,
-         true,
-         true,
-         seconds{44},
-         "safe now: no duty is due for 44 s, and another instance is on duty or ready to take over"},
-        {{}, 123, false, true, seconds{20}, "safe now: no duty is due for 20 s"},
-        {{},
-         122,
-         false,
-         false,
-         seconds{8},
-         "not now: attestations are due in 8 s (slot 122), and no other instance is ready to take over"},
-        {{},
-         121,
-         false,
-         false,
-         seconds{0},
-         "not now: attestations are due now (slot 121), and no other instance is ready to take over"},
-        {{}, 121, true, true, seconds{0}, "safe now: another instance is on duty or ready to take over"},
-        {{}, {}, false, true, {}, "safe now: no duty is scheduled"},
-        {121, {}, true, false, seconds{0}, "not now: a block proposal is due now (slot 121); restart after it"},
-        {122, 130, false, false, seconds{8}, "not now: a block proposal is due in 8 s (slot 122); restart after it"},
-        {123, 121, true, false, seconds{0}, "not now: a block proposal is due in 20 s (slot 123); restart after it"},
-        {124, {}, false, true, seconds{32}, "safe now: no duty is due for 32 s"},
-        {124, 122, true, true, seconds{8}, "safe now: another instance is on duty or ready to take over"},
-    };
-    for (const Row& row : rows) {
-        const Upcoming upcoming{true, slot(row.proposal), slot(row.attestation), {}};
-        const RestartAdvice advice = advise(upcoming, Slot{121}, seconds{4}, seconds{12}, row.covered);
-        EXPECT_EQ(advice.safe_now, row.safe) << row.sentence;
-        EXPECT_EQ(advice.sentence, row.sentence);
-        EXPECT_EQ(advice.idle, row.idle ? std::optional<Duration>{*row.idle} : std::nullopt) << row.sentence;
-        EXPECT_EQ(advice.next_proposal, upcoming.next_proposal);
-        EXPECT_EQ(advice.next_attestation, upcoming.next_attestation);
-    }
+TEST_F(RestartAdviceTest, SingleMachine_IsSafeForAStatedTime) {
+    single();
+    expect("safe now: no duty is due for 44 s");
+    EXPECT_EQ(advice().safe_for, Duration{seconds{32}});
+    facts.upcoming.next_attestation = Slot{159};
+    facts.upcoming.next_proposal = Slot{~std::uint64_t{0}};
+    expect("safe now: no duty is due for 372 s");
+    facts.known_until = Slot{128};
+    expect("safe now: no duty is due for 80 s");
+    facts.upcoming.next_sync_committee = Slot{127};
+    EXPECT_EQ(advice().idle, Duration{seconds{68}});
+    facts.upcoming.next_proposal = Slot{124};
+    EXPECT_EQ(advice().safe_for, Duration{seconds{8}});
+    facts.upcoming.next_proposal = Slot{123};
+    expect("not now: a block proposal is due in 20 s (slot 123); restart after it");
 }
 
-TEST(RestartAdvice, SyncCommittee_IsMentioned) {
-    const Upcoming upcoming{true, {}, Slot{125}, Epoch{7}};
-    const RestartAdvice advice = advise(upcoming, Slot{121}, seconds{4}, seconds{12}, false);
-    EXPECT_TRUE(advice.safe_now);
-    EXPECT_EQ(advice.sync_committee_until, Epoch{7});
-    EXPECT_EQ(advice.sentence,
-              "safe now: no attestation or block is due for 44 s; a validator is in the sync committee until the end "
-              "of epoch 7: it misses one message for each slot of downtime");
-    EXPECT_EQ(advise(upcoming, Slot{121}, seconds{4}, seconds{12}, true).sentence,
-              "safe now: no attestation or block is due for 44 s, and another instance is on duty or ready to take over; "
-              "a validator is in the sync committee until the end of epoch 7");
+TEST_F(RestartAdviceTest, SingleMachine_CountsEveryCost) {
+    single();
+    facts.known_until = Slot{122};
+    expect("not now: the next block proposers are not known yet");
+    facts.upcoming.next_attestation = Slot{122};
+    expect("not now: attestations are due in 8 s (slot 122)");
+    facts.upcoming.sync_committee_until = Epoch{7};
+    expect("not now: a validator is in the sync committee until the end of epoch 7");
+    facts.never_attested = 1;
+    expect("not now: 1 validator has not attested yet and would repeat the doppelganger wait");
+    facts.upcoming.known = false;
+    expect("not now: the upcoming duties are not known yet");
+    status = {};
+    expect("not now: this instance is still starting");
 }
 
-TEST(RestartAdvice, NotKnown_IsNotSafe) {
-    const RestartAdvice advice = advise({}, Slot{121}, seconds{4}, seconds{12}, true);
-    EXPECT_FALSE(advice.safe_now);
-    EXPECT_EQ(advice.sentence, "not now: the upcoming duties are not known yet");
+TEST_F(RestartAdviceTest, BeforeTheFirstDuty) {
+    single();
+    status.slot = facts.upcoming.next_attestation = Slot{0};
+    status.into_slot = -seconds{57};
+    expect("safe now: no duty is due for 57 s");
+    status.active_validators = 0;
+    facts.upcoming.next_attestation.reset();
+    expect("safe now: no duty is scheduled");
+    status.stake.emplace().first_activation = status.now + seconds{600};
+    expect("not now: a validator is about to be activated");
 }
 
-TEST(RestartAdvice, MentionsValidatorsThatNeverAttested) {
-    RestartAdvice advice = advise({true, {}, {}, {}}, Slot{121}, seconds{4}, seconds{12}, false);
-    note_never_attested(advice, 0);
-    EXPECT_EQ(advice.sentence, "safe now: no duty is scheduled");
-    note_never_attested(advice, 1);
-    EXPECT_TRUE(advice.safe_now);
-    EXPECT_EQ(advice.sentence,
-              "safe now: no duty is scheduled; 1 validator has not attested yet and would repeat the "
-              "doppelganger wait after a restart");
+TEST_F(RestartAdviceTest, OnDuty_NeedsAStandby) {
+    pair(true);
+    facts.upcoming = {true, Slot{131}, Slot{121}, Epoch{7}};
+    expect("safe now: the secondary is ready to take over");
+    EXPECT_EQ(advice().safe_for, Duration{seconds{92}});
+    pair(true);
+    status.held_back = 2;
+    expect("not now: 2 validators have not attested yet");
+    status.health.paused = true;
+    expect("not now: automatic failover is paused");
+    facts.other_could_take_over = false;
+    expect("not now: the secondary cannot take over");
+    single();
+    facts.expects_other = true;
+    expect("not now: the secondary cannot take over");
 }
 
-TEST(RestartAdvice, BeforeGenesis_TheTimeUntilThenCounts) {
-    const Upcoming upcoming{true, Slot{2}, Slot{0}, {}};
-    const RestartAdvice advice = advise(upcoming, Slot{0}, -seconds{57}, seconds{12}, false);
-    EXPECT_EQ(advice.idle, Duration{seconds{57}});
-    EXPECT_EQ(advice.sentence, "safe now: no duty is due for 57 s");
-    const RestartAdvice soon = advise(upcoming, Slot{0}, -seconds{5}, seconds{12}, false);
-    EXPECT_EQ(soon.sentence, "not now: attestations are due in 5 s (slot 0), and no other instance is ready to take over");
+TEST_F(RestartAdviceTest, Standby_NeedsNoBeaconNode) {
+    pair(false);
+    facts.upcoming = {false, Slot{121}, {}, {}};
+    expect("safe now: the secondary is on duty");
+    facts.other_is_leaving = true;
+    expect("not now: the secondary is not confirmed");
 }
 
-// One of four has rejoined and refuses votes for some minutes: whoever stops another one, beside an instance, ends all duties.
-TEST(RestartAdvice, NoProtectorToSpare_IsNotSafe) {
-    const WallTime now = WallTime{seconds{20 * 3600}};
-    std::vector<protection::MemberStatus> members(4);
-    for (protection::MemberStatus& member : members) member.reachable = true;
-    members[2].name = "p3";
-    const auto advice = [&](std::size_t quorum, bool covered) {
-        RestartAdvice result = advise({true, {}, Slot{121}, {}}, Slot{121}, seconds{4}, seconds{12}, covered);
-        mind_protectors(result, members, quorum, now);
-        return result;
-    };
-    EXPECT_EQ(advice(3, true).sentence, "safe now: another instance is on duty or ready to take over");
-    EXPECT_EQ(advice(4, true).sentence,
-              "safe now: another instance is on duty or ready to take over; every protector is needed: nothing is signed while "
-              "one is stopped");
-    members[2].attests_from = now + seconds{91};
-    EXPECT_FALSE(advice(3, true).safe_now);
-    EXPECT_EQ(advice(3, true).sentence,
-              "not now: no other protector may be stopped before 20:01:31; restarting only this instance: safe now: another "
-              "instance is on duty or ready to take over");
-    members[2].reachable = false;
-    EXPECT_EQ(advice(3, false).sentence,
-              "not now: attestations are due now (slot 121), and no other instance is ready to take over; and no other "
-              "protector may be stopped until p3 is available again");
-    members.clear();
-    EXPECT_TRUE(advice(0, true).safe_now) << "not asked yet";
-}
-
-TEST(RestartAdvice, VeryFarAhead) {
-    const Upcoming upcoming{true, Slot{~std::uint64_t{0}}, {}, {}};
-    EXPECT_TRUE(advise(upcoming, Slot{121}, seconds{4}, seconds{12}, false).safe_now);
-}
-
-TEST(RestartAdvice, HowLongItStaysSafe) {
-    struct Case {
-        std::optional<std::uint64_t> proposal;
-        std::optional<std::uint64_t> attestation;
-        bool covered;
-        std::optional<seconds> safe_for;
-    };
-    const Case cases[] = {
-        {{}, {}, true, seconds{452}},    // until slot 159, of which nothing is known
-        {131, {}, true, seconds{92}},    // two slots before the block
-        {131, 122, true, seconds{92}},   // the other instance attests meanwhile
-        {131, 125, false, seconds{32}},  // one slot before the attestation
-        {124, 140, false, seconds{8}},   // nearly due
-        {122, 140, true, std::nullopt},  // not safe now
-    };
-    for (const Case& each : cases) {
-        const Upcoming upcoming{true, slot(each.proposal), slot(each.attestation), {}};
-        RestartAdvice advice = advise(upcoming, Slot{121}, seconds{4}, seconds{12}, each.covered);
-        reckon_safe_time(advice, Slot{121}, seconds{4}, seconds{12}, each.covered, Slot{159});
-        EXPECT_EQ(advice.safe_for, each.safe_for ? std::optional<Duration>{*each.safe_for} : std::nullopt) << advice.sentence;
+TEST_F(RestartAdviceTest, EitherInstance_CountsWhatTheOtherNeeds) {
+    for (const bool on_duty : {true, false}) {
+        pair(on_duty);
+        facts.needed_host = "10.0.0.1";
+        expect("not now: the secondary depends on a beacon node");
+        status.other->redundancy = Redundancy::kNoSpareProtector;
+        expect("not now: the secondary reaches no spare protector; restarting only the instance costs no duty");
+        status.quorum = 3;
+        expect("not now: every protector is needed");
+        status.quorum = 2;
+        status.protectors.back().attests_from = status.now + seconds{91};
+        expect("not now: no other protector may be stopped before 20:01:31");
+        status.protectors.back().reachable = false;
+        expect("not now: no other protector may be stopped until p3 is available again");
+        status.comparison.peer.shortfall = "too few keys";
+        expect("not now: too few keys; and no other protector");
+        status.comparison.peer.loses = "chain_head";
+        expect("not now: the secondary would miss duties");
+        status.other->redundancy = Redundancy::kUnconfirmed;
+        expect("not now: there is no connection to the secondary");
+        status.other_hold = "a hold";
+        expect("not now: the instances cannot replace each other");
     }
 }
 

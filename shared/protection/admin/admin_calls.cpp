@@ -202,14 +202,10 @@ AdminCall<IntegrityReport> integrity_call() {
     return {{AdminRequest{.method = "POST", .path = "/v1/check"}}, read};
 }
 
-AdminCall<std::set<std::string>> heard_instances_call() {
-    using Instances = std::set<std::string>;
-    const auto read = [](const std::string&, std::size_t, std::string_view body, Instances& instances) -> Result<void> {
-        constexpr Duration kHeardWithin = std::chrono::seconds{3};
-        HOLDFAST_TRY(const HeartbeatAnswer answer, parse_heartbeat_answer(body));
-        for (const Heard& heard : answer.heard) {
-            if (heard.age < kHeardWithin && !heard.closed) instances.insert(heard.beat.instance);
-        }
+AdminCall<std::vector<Heard>> heard_instances_call() {
+    const auto read = [](const std::string&, std::size_t, std::string_view body, std::vector<Heard>& heard) -> Result<void> {
+        HOLDFAST_TRY(HeartbeatAnswer answer, parse_heartbeat_answer(body));
+        heard = std::move(answer.heard);
         return success();
     };
     return {{AdminRequest{.path = "/v1/instances"}}, read};

@@ -77,7 +77,7 @@ struct IntegrityReport {
 [[nodiscard]] AdminCall<std::vector<Dispute>> disputes_call(const DisputesRequest& request);
 [[nodiscard]] AdminCall<IntegrityReport> integrity_call();
 
-// The instances that are sending heartbeats.
-[[nodiscard]] AdminCall<std::set<std::string>> heard_instances_call();
+// The last heartbeat of each instance that the protector has heard since its start.
+[[nodiscard]] AdminCall<std::vector<Heard>> heard_instances_call();
 
 }  // namespace holdfast::protection
