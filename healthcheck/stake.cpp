@@ -49,6 +49,16 @@ void write_stake_members(JsonWriter& json, const StakeSummary& stake) {
     json.count("unit_scale", static_cast<std::uint64_t>(stake.currency.scale));
     json.member("updated", stake.updated);
     json.member("stale", stake.stale);
+    json.member("first_activation", stake.first_activation);
+    if (stake.last_duty) {
+        json.object("last_duty", [&] {
+            json.member("end", stake.last_duty->end);
+            json.member("sync_committee", stake.last_duty->sync_committee);
+            json.member("latest_end", stake.last_duty->latest_end);
+        });
+    } else {
+        json.null("last_duty");
+    }
     if (!stake.income) return json.null("income");
     json.object("income", [&] {
         json.member("gwei", std::to_string(stake.income->gwei));

@@ -22,6 +22,13 @@ struct RecentIncome {
     std::uint64_t gaps{0};    // epochs of the period whose income is unknown
 };
 
+// The end of all duties.
+struct DutiesEnd {
+    WallTime end{};              // of the known duties
+    bool sync_committee{false};  // the last of them is a sync committee's
+    WallTime latest_end{};       // later than `end` while a validator may be in a sync committee that is not known yet
+};
+
 struct StakeSummary {
     // Validators by their Beacon API status; keys that are not on the chain count as "unknown", disabled keys as "disabled".
     std::map<std::string, std::size_t> by_status{};
@@ -30,6 +37,10 @@ struct StakeSummary {
     bool stale{false};                     // no beacon node is usable, or the update of this epoch is overdue
     std::optional<RecentIncome> income{};  // empty until income is recorded
     page::Currency currency{};
+    // The earliest scheduled activation. Set only while no validator is active_ongoing.
+    std::optional<WallTime> first_activation{};
+    // Set once every validator has an exit epoch. Keys without an index do not count, and may still be activated.
+    std::optional<DutiesEnd> last_duty{};
 };
 
 // The coarse states by which validators are counted and filtered.

@@ -37,6 +37,8 @@ public:
     // leaves the nodes as they were. `in_split`: either instance has a critical hold. The log and a notification name
     // `caller`.
     Task<Result<std::string>> change(std::string body, std::string caller, bool in_split);
+    // By the index of each node, including removed ones.
+    [[nodiscard]] const std::vector<std::string>& urls() const { return urls_; }
 
 private:
     class Attempt;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "cli/request_loop.hpp"
+#include "instance/validators/life_stage.hpp"
 #include "shared/base/worker_pool.hpp"
 #include "shared/beacon/http_beacon_node.hpp"
 #include "shared/beacon/registry_client.hpp"
@@ -13,6 +14,37 @@
 namespace holdfast::cli {
 
 namespace {
+
+std::optional<bool> membership_in(const Result<std::vector<beacon::SyncDuty>>& duties, ValidatorIndex index) {
+    if (!duties) return std::nullopt;
+    return std::ranges::any_of(duties.value(), [index](const beacon::SyncDuty& duty) {
+        return duty.validator_index == index && !duty.positions.empty();
+    });
+}
+
+Task<void> add_last_duties(const Clock& clock, beacon::BeaconNode& node, ExitChain& chain, Duration limit) {
+    std::vector<ValidatorIndex> exiting;
+    for (const beacon::Validator& one : chain.validators) {
+        if (one.exits) exiting.push_back(one.index);
+    }
+    if (exiting.empty()) co_return;
+    const instance::ViewContext context{.now = clock.now(),
+                                        .genesis = chain.genesis.time,
+                                        .slot_duration = chain.spec.slot_duration(),
+                                        .slots_per_epoch = chain.spec.slots_per_epoch()};
+    const Epoch now = chain.facts.now;
+    const Result<std::uint64_t> configured = chain.spec.number("EPOCHS_PER_SYNC_COMMITTEE_PERIOD");
+    const std::uint64_t period = configured ? configured.value() : 0;
+    const Epoch next_period{period == 0 ? now.value : now.value - now.value % period + period};
+    const auto current = co_await node.sync_duties(now, exiting, clock.steady() + limit);
+    const auto next = co_await node.sync_duties(next_period, exiting, clock.steady() + limit);
+    for (const beacon::Validator& one : chain.validators) {
+        if (!one.exits) continue;
+        const validator::SyncMembership membership{membership_in(current, one.index), membership_in(next, one.index)};
+        chain.facts.last_duties[one.index] =
+            instance::last_duty_text(validator::last_duty(*one.exits, membership, now, period), context);
+    }
+}
 
 Task<Result<ExitChain>> query_node(const Clock& clock, beacon::BeaconNode& node, std::vector<PublicKey> keys, Duration limit) {
     const Result<beacon::SyncStatus> sync = co_await node.syncing(clock.steady() + limit);
@@ -36,33 +68,38 @@ Task<Result<ExitChain>> query_node(const Clock& clock, beacon::BeaconNode& node,
     Result<beacon::Leaving> leaving = co_await node.leaving(clock.steady() + limit);
     if (leaving) facts.leaving = std::move(leaving).value();
     ExitChain chain{spec.value(), genesis.value(), std::move(facts), std::move(validators).value()};
+    co_await add_last_duties(clock, node, chain, limit);
     co_return chain;
 }
 
-// Asks every node, because one that is behind lacks the latest deposits.
-std::optional<std::set<PublicKey>> query_deposits(const std::vector<std::string>& urls, Duration limit) {
+}  // namespace
+
+// Asks every node until all keys are found, because one that is behind lacks the latest deposits.
+std::optional<std::set<PublicKey>> query_deposits(const std::vector<std::string>& urls, const std::set<PublicKey>& keys,
+                                                  Duration limit) {
+    beacon::DepositSearch search;
+    for (const PublicKey& key : keys) search.balances.emplace(key, Gwei{});
     std::optional<std::set<PublicKey>> queued;
     RequestLoop loop;
     WorkerPool in_place{0};
     for (const std::string& url : urls) {
         beacon::RegistryClient client{*loop.http, beacon::NodeAddress{url}, in_place};
-        const Result<std::vector<beacon::PendingDeposit>> deposits =
-            run_task(loop, client.pending_deposits(loop.clock().steady() + limit));
-        if (!deposits) continue;
+        const Result<beacon::QueuedDeposits> found =
+            run_task(loop, client.find_deposits(search, loop.clock().steady() + limit));
+        if (!found) continue;
         if (!queued) queued.emplace();
-        for (const beacon::KeyCredentials& deposit : deposits.value()) queued->insert(deposit.key);
+        for (const auto& [key, deposit] : found.value()) queued->insert(key);
+        if (queued->size() == keys.size()) break;
     }
     return queued;
 }
-
-}  // namespace
 
 OmittedKeys find_omitted_keys(const std::vector<std::string>& urls, const std::vector<PublicKey>& keys, const ExitChain& chain,
                               Duration limit) {
     std::set<PublicKey> missing{keys.begin(), keys.end()};
     for (const beacon::Validator& validator : chain.validators) missing.erase(validator.key);
     if (missing.empty()) return {};
-    const std::optional<std::set<PublicKey>> queued = query_deposits(urls, limit);
+    const std::optional<std::set<PublicKey>> queued = query_deposits(urls, missing, limit);
     OmittedKeys omitted{"These keys have no validator index, so they cannot exit now:\n"};
     for (const PublicKey& key : missing) {
         const char* why = "no beacon node returned the deposit queue; it may still activate";

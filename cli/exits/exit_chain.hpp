@@ -1,6 +1,8 @@
 // The state of the chain and of the validators to exit, from a beacon node.
 #pragma once
 
+#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -20,6 +22,10 @@ struct ExitChain {
 // Uses the first beacon node that is synced. `limit` is the timeout per request. The error has a line for each node. Blocks.
 [[nodiscard]] Result<ExitChain> read_exit_chain(const std::vector<std::string>& urls, const std::vector<PublicKey>& keys,
                                                 Duration limit);
+
+// Those of `keys` that have a deposit in the queue; nothing if no beacon node returns it. Blocks.
+[[nodiscard]] std::optional<std::set<PublicKey>> query_deposits(const std::vector<std::string>& urls,
+                                                                const std::set<PublicKey>& keys, Duration limit);
 
 // The keys that an exit of all validators omits, because they have no index.
 struct OmittedKeys {

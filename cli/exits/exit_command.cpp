@@ -214,10 +214,10 @@ int exit_validators(const ExitOptions& options, const NamedValidators& named) {
     const Result<ExitChain> chain = read_exit_chain(output.beacon_nodes, keys.value(), output.timeout);
     if (!chain) return fail(kExitProgram, chain.error().message);
     OmittedKeys omitted;
-    if (options.all) omitted = find_omitted_keys(output.beacon_nodes, keys.value(), chain.value(), output.timeout);
+    if (named.empty()) omitted = find_omitted_keys(output.beacon_nodes, keys.value(), chain.value(), output.timeout);
     output.inform(omitted.notice);
     const int code = exit_selected(options, named, folder.value(), std::move(opened), keys.value(), chain.value());
-    return code == kExitDone && omitted.may_activate ? kExitPartly : code;
+    return code == kExitDone && options.all && omitted.may_activate ? kExitPartly : code;
 }
 
 // Falls back to the beacon nodes of the installed instance.

@@ -118,20 +118,24 @@ std::string validator_count(std::size_t count) { return std::to_string(count) + 
 
 std::string exit_table(const std::vector<beacon::Validator>& validators, const ExitFacts& facts) {
     TextTable table{{"VALIDATOR", "KEY", "BALANCE", "STATUS", "WITHDRAWAL ADDRESS", "MAY EXIT FROM"}};
+    std::string progress;
     for (const beacon::Validator& validator : validators) {
         const ExitVerdict verdict = check_exit_eligibility(validator, facts);
+        if (verdict.eligibility == ExitEligibility::kAlreadyExiting) progress += verdict.explanation + "\n";
         table.add({to_string(validator.index), to_hex(validator.key),
                    facts.currency.text(static_cast<std::int64_t>(validator.balance.value)), validator.status,
                    withdrawal_text(validator), verdict.earliest ? "epoch " + to_string(*verdict.earliest) : "-"});
     }
-    return table.text() + "\nThe current epoch is " + to_string(facts.now) + ".\n";
+    return table.text() + "\nThe current epoch is " + to_string(facts.now) + ".\n" + progress;
 }
 
 std::string exit_consequences(const std::vector<beacon::Validator>& validators, const ExitFacts& facts) {
     std::string text =
         "\nAn exit cannot be undone, and these keys can never become validators again.\n"
         "Duties continue until the exit epoch: at least 5 epochs, and much longer if the exit queue is long.\n"
-        "Keep the validators running until then. The balance then goes to the withdrawal address.\n";
+        "A sync committee can continue after that. Keep the validators running until `holdfast validators` shows them as "
+        "done.\n"
+        "The balance then goes to the withdrawal address.\n";
     for (const beacon::Validator& validator : validators) text += exit_warnings(validator, facts);
     return text;
 }

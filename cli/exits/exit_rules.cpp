@@ -6,16 +6,21 @@ namespace holdfast::cli {
 
 namespace {
 
+std::string last_duty_suffix(const beacon::Validator& validator, const ExitFacts& facts) {
+    const auto found = facts.last_duties.find(validator.index);
+    return found == facts.last_duties.end() ? "" : ". " + found->second;
+}
+
 ExitVerdict exiting_verdict(const beacon::Validator& validator, const ExitFacts& facts) {
     const auto moving = std::ranges::find(facts.leaving.consolidations, validator.index, &beacon::Consolidation::source);
     std::string text = name_of(validator) + " is already exiting";
     if (moving != facts.leaving.consolidations.end()) {
         text += " (its balance is being consolidated into validator " + to_string(moving->target) + ")";
     }
-    if (validator.exits) text += ": its duties end when epoch " + to_string(*validator.exits) + " begins";
+    if (validator.exits) text += ": its attestation duties end when epoch " + to_string(*validator.exits) + " begins";
     if (validator.withdrawable)
         text += ", its balance can be withdrawn from epoch " + to_string(*validator.withdrawable) + " on";
-    return {ExitEligibility::kAlreadyExiting, std::move(text), std::nullopt};
+    return {ExitEligibility::kAlreadyExiting, text + last_duty_suffix(validator, facts), std::nullopt};
 }
 
 ExitVerdict slashed(const beacon::Validator& validator) {
@@ -47,7 +52,8 @@ ExitVerdict check_exit_eligibility(const beacon::Validator& validator, const Exi
     const std::string& status = validator.status;
     if (status.ends_with("_slashed")) return slashed(validator);
     if (status.starts_with("exited") || status.starts_with("withdrawal")) {
-        return {ExitEligibility::kAlreadyExiting, name + " has already exited (" + status + ")", std::nullopt};
+        return {ExitEligibility::kAlreadyExiting,
+                name + " has already exited (" + status + ")" + last_duty_suffix(validator, facts), std::nullopt};
     }
     if (!validator.attests()) {
         std::string text = name + " is not active yet (" + status + "): it can exit once it has been active for " +

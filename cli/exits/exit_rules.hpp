@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -16,6 +17,7 @@ struct ExitFacts {
     std::uint64_t committee_period{256};  // SHARD_COMMITTEE_PERIOD: minimum number of active epochs
     beacon::Leaving leaving;
     page::Currency currency{};
+    std::map<ValidatorIndex, std::string> last_duties{};  // sentences, for each validator that has an exit epoch
 };
 
 enum class ExitEligibility {

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <set>
 
+#include "cli/keys/deposit_data.hpp"
 #include "cli/keys/key_copies.hpp"
 #include "shared/base/text.hpp"
 
@@ -135,6 +136,13 @@ std::string drop_followed_addresses(const duties::ValidatorRegistry& target, sig
         return true;
     });
     return count == 0 ? "" : count_text(count, "key follows", "keys follow") + " the instance's fee-recipient-file\n";
+}
+
+void warn_of_foreign_deposits(const KeySource& options, const signing::KeyFolder& folder, const signing::KeystoreLoad& load) {
+    if (options.connection.cluster.members.empty()) return;
+    const std::string warning = foreign_deposit_warning(options.from.keystores, folder, load.loaded.keys,
+                                                        {options.connection.cluster.chain.genesis_validators_root});
+    if (!warning.empty()) print_warning(warning);
 }
 
 void warn_of_fee_recipient_files(const duties::ValidatorRegistry& target, const signing::KeystoreLoad& load) {

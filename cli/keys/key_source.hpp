@@ -39,6 +39,8 @@ struct CheckedHistory {
 // A copy of Rocket Pool's address would override the file that the instance follows, so it is dropped. Returns a line that
 // reports how many keys this affects.
 [[nodiscard]] std::string drop_followed_addresses(const duties::ValidatorRegistry& target, signing::KeystoreLoad& load);
+// Warns if the keys' deposit data is for another network than the protector cluster's, if there is a cluster.
+void warn_of_foreign_deposits(const KeySource& options, const signing::KeyFolder& folder, const signing::KeystoreLoad& load);
 // Warns if the keys' own fee recipients keep them from following a fee recipient file.
 void warn_of_fee_recipient_files(const duties::ValidatorRegistry& target, const signing::KeystoreLoad& load);
 

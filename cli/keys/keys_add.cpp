@@ -216,6 +216,7 @@ Result<int> add_keys(const AddOptions& options, const LocalInstance& instance) {
     const std::string followed = drop_followed_addresses(target, load.value());
     if (!options.connection.json && !folder.value().keys.empty())
         print_text(describe_found(folder.value(), load.value()) + followed);
+    warn_of_foreign_deposits(options, folder.value(), load.value());
     warn_of_fee_recipient_files(target, load.value());
     std::vector<PublicKey> keys = load.value().loaded.keys;
     std::erase_if(keys, [&enabled](const PublicKey& key) { return enabled.contains(key); });

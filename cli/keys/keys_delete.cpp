@@ -87,7 +87,7 @@ Result<std::set<PublicKey>> installed_keys(const Installation& installation, con
 // `holdfast validators` shows indices and abbreviated keys.
 std::string full_key(const std::string& text, const std::set<PublicKey>& installed, const RemovalPlan& plan) {
     if (plan.running && parse_decimal(text)) {
-        const Result<Json::Value> listed = plan.running->call("GET", "/validators?form=json&q=" + text);
+        const Result<Json::Value> listed = plan.running->call("GET", "/validators?form=json&queues=skip&q=" + text);
         for (const Json::Value& one : listed ? items(listed.value()["validators"]) : Json::Value::nullSingleton()) {
             if (text_in(one, "index") == text) return text_in(one, "pubkey");
         }

@@ -121,6 +121,7 @@ int import_keys(const KeyImportOptions& options) {
     print_import_text(options, describe_found(folder.value(), load.value()) + followed);
     warn_of_target(target, load.value());
     CheckedHistory history;
+    warn_of_foreign_deposits(options, folder.value(), load.value());
     const Problems import_problems = check_history(options, load.value().loaded.keys, history);
     if (!import_problems.empty()) return complain(kImportProgram, import_problems);
     if (!options.dry_run) return apply_import(options, load.value(), history);

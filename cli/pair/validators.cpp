@@ -8,6 +8,7 @@
 
 #include "cli/pair/instance_client.hpp"
 #include "cli/pair/instance_commands.hpp"
+#include "cli/pair/validator_listing.hpp"
 #include "cli/text_table.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
@@ -21,38 +22,6 @@ namespace holdfast::cli {
 namespace {
 
 constexpr const char* kValidatorsProgram = "holdfast validators";
-constexpr Duration kValidatorsTimeout = std::chrono::seconds{30};
-
-// All pages of GET /validators?form=json.
-struct ValidatorListing {
-    Json::Value last_page;
-    std::vector<Json::Value> validators;
-};
-
-Result<ValidatorListing> fetch_validators(InstanceClient& client, const std::string& filter) {
-    ValidatorListing listing;
-    for (std::uint64_t number = 1;; ++number) {
-        const Result<std::string> body =
-            client.get("/validators?form=json&per_page=250&page=" + std::to_string(number) + filter, kValidatorsTimeout);
-        if (!body && body.error().code == ErrorCode::kNotFound) {
-            return failure(ErrorCode::kNotFound,
-                           client.name() + " has no validator list: it is not an instance, or needs an upgrade");
-        }
-        if (!body) return body.error();
-        HOLDFAST_TRY(Json::Value document, parse_object(body.value()));
-        if (!part(document, "validators").isArray()) {
-            return failure(ErrorCode::kMalformed, client.name() + " did not respond with a validator list");
-        }
-        if (number > 1 && number_in(document, "matches") != number_in(listing.last_page, "matches")) {
-            return failure(ErrorCode::kUnavailable,
-                           "the validators changed while they were being listed: run the command again");
-        }
-        const bool empty = document["validators"].empty();
-        for (Json::Value& validator : document["validators"]) listing.validators.push_back(std::move(validator));
-        listing.last_page = std::move(document);
-        if (empty || number >= number_in(listing.last_page, "pages")) return listing;
-    }
-}
 
 std::string listing_json(const ValidatorListing& listing) {
     JsonWriter json;
@@ -85,19 +54,48 @@ std::string duty_column(const Json::Value& validator, const Result<WallTime>& no
         const Duration left = time.value() - now.value();
         return left < std::chrono::seconds{1} ? " now" : " in " + page::age_text(left);
     };
-    if (duty.isNull()) return "-";
+    const Json::Value& activation = part(validator, "estimated_activation");
+    if (duty.isNull()) return part(activation, "time").isNull() ? "-" : "activation" + when(activation);
     const std::string kind = text_in(duty, "duty");
     std::string text = page::code_text(kind) + when(duty);
     const Json::Value& proposal = part(validator, "next_proposal");
     if (kind != "proposal" && !proposal.isNull()) text += ", proposal" + when(proposal);
-    if (kind != "sync_committee" && bool_in(validator, "sync_committee")) text += ", sync committee";
-    return text;
+    if (kind == "sync_committee") return text;
+    if (bool_in(validator, "sync_committee")) return text + ", sync committee";
+    const Json::Value& committee = part(validator, "next_sync_committee");
+    return committee.isNull() ? text : text + ", sync committee" + when(committee);
+}
+
+// The Beacon API's status, and what the stage adds to it.
+std::string status_column(const Json::Value& validator) {
+    std::string status = text_in(validator, "status");
+    const std::string stage = text_in(validator, "stage");
+    if (status == "unknown" && !stage.empty()) return page::code_text(stage);
+    if (stage == "consolidating") return status + " (consolidating into " + text_in(validator, "consolidation_target") + ")";
+    if (stage == "done" || stage == "incomplete_deposit") return status + " (" + page::code_text(stage) + ")";
+    return status;
+}
+
+// Explains the validators that are about to start or to stop.
+std::string stage_lines(const ValidatorListing& listing) {
+    constexpr std::size_t kLinesMax = 20;
+    std::string text;
+    std::size_t count = 0;
+    for (const Json::Value& validator : listing.validators) {
+        const std::string stage = text_in(validator, "stage");
+        const bool finished = stage == "done" && part(validator, "consolidation_target").isNull();
+        if (stage.empty() || stage == "active" || stage == "disabled" || finished) continue;
+        if (++count <= kLinesMax) text += stage_line(validator) + "\n";
+    }
+    if (count > kLinesMax)
+        text += "For " + page::grouped_text(count - kLinesMax) + " more, name one validator or use --json.\n";
+    return text.empty() ? text : text + "\n";
 }
 
 std::vector<std::string> validator_columns(const Json::Value& validator, const Result<WallTime>& now,
                                            const page::Currency& currency) {
     const Result<PublicKey> key = parse_hex<PublicKey>(text_in(validator, "pubkey"));
-    std::string status = text_in(validator, "status");
+    std::string status = status_column(validator);
     if (const std::string why = text_in(validator, "suspended"); !why.empty())
         status += " (not signing: " + page::code_text(why) + ")";
     std::string withdrawal = text_in(validator, "withdrawal_address");
@@ -125,7 +123,7 @@ std::string listing_table(const ValidatorListing& listing, bool filtered) {
     TextTable table{{"INDEX", "KEY", "STATUS", "BALANCE (" + currency.unit + ")", "WITHDRAWAL ADDRESS", "FEE RECIPIENT",
                      "BUILDER", "NEXT DUTY"}};
     for (const Json::Value& validator : listing.validators) table.add(validator_columns(validator, now, currency));
-    std::string text = listing.validators.empty() ? "" : table.text() + "\n";
+    std::string text = listing.validators.empty() ? "" : table.text() + "\n" + stage_lines(listing);
     if (filtered) text += page::grouped_text(listing.validators.size()) + " matching, of ";
     const std::uint64_t count = number_in(stake, "validators");
     text += page::grouped_text(count) + (count == 1 ? " validator" : " validators");

@@ -68,7 +68,9 @@ StakeTile income_tile(const StakeSummary& stake, const StakeView& view) {
 
 }  // namespace
 
-std::string_view group_label(StatusGroup group) { return group == StatusGroup::kUnknown ? "not on chain" : to_string(group); }
+std::string_view group_label(StatusGroup group) {
+    return group == StatusGroup::kUnknown ? "without an index" : to_string(group);
+}
 
 std::string income_text(std::int64_t gwei, const page::Currency& currency) {
     constexpr std::int64_t kGweiPerEth = 1'000'000'000;

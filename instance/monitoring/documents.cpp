@@ -228,6 +228,9 @@ StatusDocument make_status(const Parts& parts) {
         document.changes.assign(coordinator.changes().begin(), coordinator.changes().end());
         if (document.peer) document.peer->differences = coordinator.differences();
         document.other = find_other(coordinator.sight(), parts.peer);
+        // Without a quorum, a primary knows the secondary only from its polls.
+        if (const healthcheck::Poll& poll = parts.role.last_poll(); !document.other && document.other_health)
+            document.other = healthcheck::OtherInstance{"secondary", true, poll.on_duty, poll.on_duty ? poll.able : poll.ready};
         // The protectors remember a removed secondary.
         if (parts.settings.expect_secondary == healthcheck::ExpectSecondary::kNo && !coordinator.sight().other_lives)
             document.other.reset();

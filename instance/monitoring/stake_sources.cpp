@@ -1,8 +1,11 @@
 #include "instance/monitoring/stake_sources.hpp"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
+#include "instance/between_attestations.hpp"
+#include "instance/config/node_list.hpp"
 #include "instance/validators/list_builder.hpp"
 
 namespace holdfast::instance {
@@ -13,6 +16,7 @@ std::optional<ViewContext> make_view_context(const Parts& parts) {
     std::optional<healthcheck::StakeSummary> stake = make_stake(parts);
     if (!stake || parts.engine->duties() == nullptr) return std::nullopt;
     const ethereum::ChainSpec spec = parts.nodes->spec();
+    const Epoch epoch = spec.epoch_of(parts.engine->slots()->slot_at(parts.clock.now()));
     return ViewContext{.instance = parts.settings.instance,
                        .role = std::string{to_string(parts.settings.part)},
                        .now = parts.clock.now(),
@@ -21,7 +25,8 @@ std::optional<ViewContext> make_view_context(const Parts& parts) {
                        .slots_per_epoch = spec.slots_per_epoch(),
                        .stake = std::move(*stake),
                        .suspended = parts.engine->validators().held_back(),
-                       .has_earnings = parts.settings.history > 0};
+                       .has_earnings = parts.settings.history > 0,
+                       .deposit_rules = beacon::DepositRules::of(spec, epoch)};
 }
 
 }  // namespace
@@ -34,16 +39,40 @@ std::optional<healthcheck::RecentIncome> recent_income(const IncomeSource* incom
 
 ValidatorPages::Sources stake_sources(const duties::ValidatorRegistry& registry, std::function<Parts()> parts,
                                       const std::function<const validator::Engine*()>& engine,
-                                      std::function<IncomeSource*()> income) {
+                                      std::function<IncomeSource*()> income, QueueCache& queues) {
     ValidatorPages::Sources sources;
-    sources.context = [parts = std::move(parts)] { return make_view_context(parts()); };
-    sources.build = [&registry, engine](Epoch epoch, ValidatorPages::Pause pause) {
-        return build_validator_list(*engine(), registry, epoch, std::move(pause));
+    sources.context = [parts] { return make_view_context(parts()); };
+    sources.build = [&registry, engine, parts = std::move(parts)](Epoch epoch, ValidatorPages::Pause pause) {
+        return build_validator_list(*engine(), registry, parts().nodes->spec(), epoch, std::move(pause));
     };
     sources.settings = [&registry](const PublicKey& key) { return registry.find(key); };
     sources.income = std::move(income);
     sources.urgent = [engine] { return engine() != nullptr && engine()->in_haste(); };
+    sources.queues = [&queues](QueueRequest request) { return queues.get(std::move(request)); };
     return sources;
+}
+
+QueueCache::Chain queue_sources(const Parts& parts, NodeClients& clients, const std::vector<std::string>& urls) {
+    const ethereum::ChainSpec spec = parts.nodes->spec();
+    const WallTime now = parts.clock.now();
+    const Slot slot = parts.engine->slots()->slot_at(now);
+    QueueCache::Chain chain{.epoch = spec.epoch_of(slot), .rules = beacon::DepositRules::of(spec, spec.epoch_of(slot))};
+    const std::vector<beacon::NodeState> states = parts.nodes->states();
+    const std::vector<validator_api::UpstreamNode> endpoints = clients.node_endpoints(parts.settings);
+    for (std::size_t i = 0; i < endpoints.size(); ++i) {
+        const auto is_synced = [&](const beacon::NodeState& state) {
+            return state.fitness == beacon::Fitness::kFit && !state.syncing &&
+                   same_node(urls.at(state.index), endpoints[i].url);
+        };
+        const auto& [client, url, headers] = endpoints[i];
+        if (std::ranges::any_of(states, is_synced))
+            chain.nodes.push_back({client, {url, headers, parts.settings.node_access[i].shown}});
+    }
+    const bool proposes_next = parts.engine->duties()->outlook().next_proposal(slot + 1) == slot + 1;
+    if (const auto quiet = between_attestations(*parts.engine->slots(), proposes_next ? now + spec.slot_duration() : now)) {
+        chain.delay = std::max<Duration>(quiet->begin - now, Duration{});
+    }
+    return chain;
 }
 
 }  // namespace holdfast::instance

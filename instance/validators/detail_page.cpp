@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "healthcheck/page/stake_section.hpp"
+#include "instance/validators/life_stage.hpp"
 #include "instance/validators/views.hpp"
 #include "shared/base/time_text.hpp"
 #include "shared/page/components.hpp"
@@ -194,13 +195,15 @@ page::PageStatus validator_mood(const ValidatorDetail& detail, const ViewContext
     const healthcheck::StatusGroup group = healthcheck::group_of_status(row.status());
     const bool endangered = row.suspension == Suspension::kDoppelgangerFound || row.suspension == Suspension::kSlashing;
     if (group == healthcheck::StatusGroup::kSlashed || endangered) return page::PageStatus::kBad;
-    const bool in_order = row.chain && row.suspension == Suspension::kNone && missed_streak_text(detail).empty();
+    const bool deposited = life_stage_of(row, context).stage >= Stage::kQueued;
+    const bool in_order = deposited && row.suspension == Suspension::kNone && missed_streak_text(detail).empty();
     return in_order && !context.stake.stale ? page::PageStatus::kGood : page::PageStatus::kNotice;
 }
 
-std::string validator_headline(const ValidatorRow& row) {
+std::string validator_headline(const ValidatorRow& row, const ViewContext& context) {
     const std::string suspension = suspension_label(row.suspension);
-    return validator_title(row) + ": " + status_label(row.status()) + (suspension.empty() ? "" : ", " + suspension);
+    return validator_title(row) + ": " + stage_label(row, life_stage_of(row, context).stage) +
+           (suspension.empty() ? "" : ", " + suspension);
 }
 
 std::string padded_column(std::string text, std::size_t width) {
@@ -230,7 +233,7 @@ page::Content validator_page(const ValidatorDetail& detail, const ViewContext& c
     write_page_header(html, context, "../");
     html.element("main", {}, [&] {
         html.element("section", {{"class", "headline"}}, [&] {
-            html.element("h1", {}, validator_headline(row));
+            html.element("h1", {}, validator_headline(row, context));
             html.element("p", {}, validator_summary(detail, context));
         });
         healthcheck::write_staleness(html, context.stake, context.now);
@@ -269,7 +272,7 @@ page::Content missing_validator_page(const Error& error, const ViewContext& cont
 
 std::string validator_text(const ValidatorDetail& detail, const ViewContext& context) {
     constexpr std::size_t kNameWidth = 22;
-    std::string text = validator_headline(detail.row) + "\n" + validator_summary(detail, context) + "\n";
+    std::string text = validator_headline(detail.row, context) + "\n" + validator_summary(detail, context) + "\n";
     if (context.stake.stale) text += "warning: " + healthcheck::staleness_text(context.stake, context.now) + "\n";
     text += "\n";
     std::vector<ValidatorFact> facts = validator_facts(detail.row, detail.settings, context);

@@ -7,6 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "instance/validators/remaining_duties.hpp"
+
 namespace holdfast::instance {
 
 namespace {
@@ -68,7 +70,8 @@ ValidatorRow* signing_row(std::vector<ValidatorRow>& rows, const PublicKey& key)
 }  // namespace
 
 Task<std::unique_ptr<const ValidatorList>> build_validator_list(const validator::Engine& engine,
-                                                                const duties::ValidatorRegistry& registry, Epoch now,
+                                                                const duties::ValidatorRegistry& registry,
+                                                                ethereum::ChainSpec spec, Epoch now,
                                                                 std::function<Task<void>()> pause) {
     // The sources may change during a pause, so every loop runs over a copy.
     const std::vector<PublicKey> keys = listed_keys(engine, registry);
@@ -76,6 +79,7 @@ Task<std::unique_ptr<const ValidatorList>> build_validator_list(const validator:
     rows.reserve(keys.size());
     for (const PublicKey& key : keys) {
         rows.push_back(make_row(engine, registry, key));
+        if (ValidatorRow& row = rows.back(); row.chain) row.last_duty = last_duty_of(engine, *row.chain, now);
         if (rows.size() % kRowsPerStep == 0) co_await pause();
     }
     const validator::EngineDuties& known = *engine.duties();
@@ -94,6 +98,10 @@ Task<std::unique_ptr<const ValidatorList>> build_validator_list(const validator:
     if (known.sync_members().exist()) {
         for (const beacon::SyncDuty& duty : known.sync_members().at(now)) {
             if (ValidatorRow* row = signing_row(rows, duty.key)) row->sync_committee = true;
+        }
+        const Epoch next = known.sync_members().next_period(now);
+        for (const beacon::SyncDuty& duty : known.sync_members().at(next)) {
+            if (ValidatorRow* row = signing_row(rows, duty.key)) row->next_sync_committee = spec.first_slot(next) - 1;
         }
     }
     co_return std::make_unique<const ValidatorList>(std::move(rows));

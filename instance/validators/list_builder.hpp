@@ -12,7 +12,8 @@ namespace holdfast::instance {
 
 // Runs on the I/O thread in short steps, and awaits `pause` between them. The engine must have started.
 Task<std::unique_ptr<const ValidatorList>> build_validator_list(const validator::Engine& engine,
-                                                                const duties::ValidatorRegistry& registry, Epoch now,
+                                                                const duties::ValidatorRegistry& registry,
+                                                                ethereum::ChainSpec spec, Epoch now,
                                                                 std::function<Task<void>()> pause);
 
 }  // namespace holdfast::instance

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "healthcheck/page/stake_section.hpp"
+#include "instance/validators/life_stage.hpp"
 #include "instance/validators/views.hpp"
 #include "shared/base/time_text.hpp"
 #include "shared/net/url.hpp"
@@ -68,10 +69,12 @@ void write_short_address(Html& html, const Address& address) {
     html.element("code", {{"title", to_hex(address)}}, to_short_hex(address));
 }
 
-void write_status_cell(Html& html, const ValidatorRow& row) {
+void write_status_cell(Html& html, const ValidatorRow& row, const LifeStage& life) {
+    StatusGroup style = healthcheck::group_of_status(row.status());
+    if (style == StatusGroup::kExited && life.stage != Stage::kDone) style = StatusGroup::kActive;
     html.element("td", {{"class", "state"}}, [&] {
-        html.element("span", {{"class", "badge is-" + std::string{to_string(healthcheck::group_of_status(row.status()))}}},
-                     status_label(row.status()));
+        html.element("span", {{"class", "badge is-" + std::string{to_string(style)}}}, stage_label(row, life.stage));
+        if (!life.note.empty()) html.element("small", {}, life.note);
         if (row.suspension != Suspension::kNone)
             html.element("small", {{"class", "attention"}}, suspension_label(row.suspension));
     });
@@ -98,23 +101,23 @@ void write_fee_cells(Html& html, const ValidatorRow& row) {
     html.element("td", {{"data-name", "Builder"}}, !row.builder ? "" : *row.builder ? "On" : "Off");
 }
 
-void write_duty_cell(Html& html, const ValidatorRow& row, const ViewContext& context) {
-    html.element("td", {{"data-name", "Next duty"}}, [&] {
-        const std::optional<NextDuty> next = next_duty_of(row, context.slot());
-        if (!next) {
-            const bool pending = row.chain && row.chain->status.starts_with("pending") && row.chain->activates;
-            const bool expected = row.chain && row.chain->attests() && row.suspension == Suspension::kNone;
-            if (pending) return html.text("Activation " + context.relative(context.start_of(*row.chain->activates)));
-            return html.element("span", {{"class", "faint"}}, expected ? "Not known yet" : "None");
-        }
-        if (next->kind == "sync_committee") return html.text("Sync committee");
-        const auto when = [&context](Slot slot) { return context.relative(context.start_of(slot)); };
-        const bool proposes = next->kind == "proposal";
-        html.element(proposes ? "b" : "span", {}, (proposes ? "Proposal " : "Attestation ") + when(next->slot));
-        const std::optional<Slot> proposal = next_slot_of(row.proposals, context.slot());
-        if (proposal && !proposes) html.element("small", {}, [&] { html.element("b", {}, "Proposal " + when(*proposal)); });
-        if (row.sync_committee) html.element("small", {}, "sync committee");
-    });
+void write_next_duties(Html& html, const ValidatorRow& row, const LifeStage& life, const ViewContext& context) {
+    const std::optional<NextDuty> next = next_duty_of(row, context.slot());
+    if (!next) {
+        if (life.activation)
+            return html.element("span", {}, "Activation " + context.relative(context.start_of(*life.activation)));
+        const bool expected = row.chain && row.chain->attests() && row.suspension == Suspension::kNone;
+        return html.element("span", {{"class", "faint"}}, expected ? "Not known yet" : "None");
+    }
+    const auto when = [&context](Slot slot) { return context.relative(context.start_of(slot)); };
+    if (next->kind == "sync_committee")
+        return html.element("span", {}, row.sync_committee ? "Sync committee" : "Sync committee " + when(next->slot));
+    const bool proposes = next->kind == "proposal";
+    html.element(proposes ? "b" : "span", {}, (proposes ? "Proposal " : "Attestation ") + when(next->slot));
+    const std::optional<Slot> proposal = next_slot_of(row.proposals, context.slot());
+    if (proposal && !proposes) html.element("small", {}, [&] { html.element("b", {}, "Proposal " + when(*proposal)); });
+    if (row.sync_committee) return html.element("small", {}, "sync committee");
+    if (row.next_sync_committee) html.element("small", {}, "sync committee " + when(*row.next_sync_committee));
 }
 
 void write_validator_row(Html& html, const ValidatorRow& row, const ViewContext& context) {
@@ -127,12 +130,13 @@ void write_validator_row(Html& html, const ValidatorRow& row, const ViewContext&
             });
             if (row.chain) html.element("small", {{"class", "less"}}, [&] { html.element("code", {}, to_short_hex(row.key)); });
         });
-        write_status_cell(html, row);
+        const LifeStage life = life_stage_of(row, context);
+        write_status_cell(html, row, life);
         html.element("td", {{"class", "amount"}},
                      row.has_balance() ? context.stake.currency.text(static_cast<std::int64_t>(row.chain->balance.value)) : "");
         write_withdrawal_cell(html, row);
         write_fee_cells(html, row);
-        write_duty_cell(html, row, context);
+        html.element("td", {{"data-name", "Next duty"}}, [&] { write_next_duties(html, row, life, context); });
     });
 }
 

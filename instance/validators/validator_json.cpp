@@ -1,5 +1,6 @@
 #include <string>
 
+#include "instance/validators/life_stage.hpp"
 #include "instance/validators/views.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/duties/registry/registry_json.hpp"
@@ -20,6 +21,27 @@ void write_slot_member(JsonWriter& json, std::string_view name, std::optional<Sl
         json.member("slot", *slot);
         json.member("time", context.start_of(*slot));
     });
+}
+
+void write_epoch_member(JsonWriter& json, std::string_view name, std::optional<Epoch> epoch, const ViewContext& context) {
+    if (!epoch) return json.null(name);
+    json.object(name, [&] {
+        json.member("epoch", *epoch);
+        json.member("time", context.start_of(*epoch));
+    });
+}
+
+void write_stage_members(JsonWriter& json, const ValidatorRow& row, const ViewContext& context) {
+    const LifeStage life = life_stage_of(row, context);
+    json.member("stage", to_string(life.stage));
+    json.member("stage_text", status_explanation(row, context));
+    json.member("queue_problem", unless_empty(life.queue_problem));
+    write_epoch_member(json, "estimated_activation", life.activation, context);
+    json.member("consolidation_target", life.target);
+    // Past sync committees are not known, so neither is the end of past duties.
+    const bool remaining = row.last_duty && life.stage != Stage::kDone;
+    write_epoch_member(json, "duties_end", remaining ? std::optional{row.last_duty->end} : std::nullopt, context);
+    write_epoch_member(json, "duties_end_latest", remaining ? std::optional{row.last_duty->latest_end} : std::nullopt, context);
 }
 
 void write_row_members(JsonWriter& json, const ValidatorRow& row, const ViewContext& context) {
@@ -44,6 +66,8 @@ void write_row_members(JsonWriter& json, const ValidatorRow& row, const ViewCont
     write_slot_member(json, "next_attestation", next_slot_of(row.attestations, context.slot()), context);
     write_slot_member(json, "next_proposal", next_slot_of(row.proposals, context.slot()), context);
     json.member("sync_committee", row.sync_committee);
+    write_slot_member(json, "next_sync_committee", row.next_sync_committee, context);
+    write_stage_members(json, row, context);
 }
 
 void write_context_members(JsonWriter& json, const ViewContext& context) {

@@ -12,6 +12,7 @@
 #include "shared/base/result.hpp"
 #include "shared/beacon/messages/chain_types.hpp"
 #include "shared/duties/registry/validator_registry.hpp"
+#include "shared/validator/reports/last_duty.hpp"
 
 namespace holdfast::instance {
 
@@ -31,6 +32,8 @@ struct ValidatorRow {
     std::vector<Slot> attestations{};
     std::vector<Slot> proposals{};
     bool sync_committee{false};
+    std::optional<Slot> next_sync_committee{};       // its first message there, if it is in the next committee
+    std::optional<validator::LastDuty> last_duty{};  // once it has an exit epoch
 
     // As in the Beacon API, or "unknown" or "disabled".
     [[nodiscard]] std::string_view status() const;
@@ -89,6 +92,7 @@ public:
     explicit ValidatorList(std::vector<ValidatorRow> rows);
 
     [[nodiscard]] std::size_t size() const { return rows_.size(); }
+    [[nodiscard]] const std::vector<ValidatorRow>& rows() const { return rows_; }
     // In ascending order of index; keys without an index come last. A page beyond the last one is empty.
     [[nodiscard]] ListResult select(const ListQuery& query) const;
     // By index, public key or key share. kInvalidArgument if `id` is none of these, kNotFound if it is not ours.

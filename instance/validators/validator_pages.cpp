@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "instance/validators/life_stage.hpp"
 #include "instance/validators/views.hpp"
 #include "shared/base/counted.hpp"
 
@@ -82,6 +83,39 @@ Task<void> ValidatorPages::update_list(Epoch epoch) {
     list_expires_ = clock_.steady() + kListLifeMin + static_cast<std::int64_t>(list_->size()) * kListLifePerRow;
 }
 
+Task<std::optional<ViewContext>> ValidatorPages::prepare() {
+    co_await wait_for_turn();
+    std::optional<ViewContext> context = sources_.context();
+    if (context) {
+        co_await update_list(context->epoch());
+        context = sources_.context();
+    }
+    co_return context;
+}
+
+// A queue is read only if a requested row depends on it. It is then searched for all rows, so that other pages can reuse it.
+QueueRequest ValidatorPages::queues_for(const net::ServerRequest& request, const std::string& id,
+                                        const ViewContext& context) const {
+    std::vector<const ValidatorRow*> shown;
+    if (id.empty()) {
+        if (ListQuery query; read_list_query(request, query)) shown = list_->select(query).rows;
+    } else if (const Result<const ValidatorRow*> found = list_->find(id)) {
+        shown.push_back(found.value());
+    }
+    const bool deposits = std::ranges::any_of(shown, [&](const auto* row) { return needs_deposit_queue(*row, context); });
+    const bool consolidations =
+        std::ranges::any_of(shown, [&](const auto* row) { return needs_consolidation_queue(*row, context); });
+    QueueRequest needed;
+    if (!deposits && !consolidations) return needed;
+    for (const ValidatorRow& row : list_->rows()) {
+        if (deposits && needs_deposit_queue(row, context))
+            needed.deposits.emplace_hint(needed.deposits.end(), row.key, row.chain ? row.chain->balance : Gwei{});
+        if (consolidations && needs_consolidation_queue(row, context))
+            needed.consolidations.emplace_hint(needed.consolidations.end(), row.key, row.chain->index);
+    }
+    return needed;
+}
+
 Task<net::HttpResponse> ValidatorPages::answer(net::ServerRequest request) {
     std::string id = request.path.substr(std::min(request.path.size(), kDetailPrefix.size()));
     std::string form = request.parameter("form").value_or("page");
@@ -93,14 +127,18 @@ Task<net::HttpResponse> ValidatorPages::answer(net::ServerRequest request) {
     if (form != "page" && form != "json" && (form != "text" || id.empty())) {
         co_return net::make_error(400, id.empty() ? "form must be page or json" : "form must be page, json or text");
     }
+    const std::string queues = request.parameter("queues").value_or("read");
+    if (queues != "read" && queues != "skip") co_return net::make_error(400, "queues must be read or skip");
     // Abandoned requests keep their turns, so the endpoint's limit on waiting requests does not bound the queue.
     if (next_turn_ > clock_.steady() + kQueueMax)
         co_return net::make_error(503, "too many requests are waiting: try again later");
-    co_await wait_for_turn();
-    std::optional<ViewContext> context = sources_.context();
-    if (context) {
-        co_await update_list(context->epoch());
-        context = sources_.context();
+    std::optional<ViewContext> context = co_await prepare();
+    QueueRequest needed;
+    if (context && queues == "read") needed = queues_for(request, id, *context);
+    if (!needed.deposits.empty() || !needed.consolidations.empty()) {
+        QueueFacts facts = co_await sources_.queues(std::move(needed));
+        context = co_await prepare();
+        if (context) context->queues = std::move(facts);
     }
     if (!context)
         co_return net::make_error(503, "starting: no beacon node has reported the validators yet; see holdfast status");

@@ -34,6 +34,7 @@ public:
         std::function<IncomeSource*()> income;
         // Whether attestations are being signed or sent. May be called at any time.
         std::function<bool()> urgent;
+        std::function<Task<QueueFacts>(QueueRequest)> queues;
     };
 
     // `clock` and what the sources use must outlive all requests.
@@ -52,6 +53,10 @@ private:
     Task<void> wait_for_turn();
     Task<void> pause(SteadyTime yield_until);
     Task<void> update_list(Epoch epoch);
+    // Waits for a turn, and brings the list up to date. Nothing until the validators are known.
+    Task<std::optional<ViewContext>> prepare();
+    [[nodiscard]] QueueRequest queues_for(const net::ServerRequest& request, const std::string& id,
+                                          const ViewContext& context) const;
     [[nodiscard]] net::HttpResponse answer_list(const net::ServerRequest& request, bool json, const ViewContext& context) const;
     Task<net::HttpResponse> answer_detail(std::string id, std::string form, ViewContext context);
 };

@@ -1,9 +1,6 @@
 #include "instance/validators/validator_text.hpp"
 
-#include <algorithm>
-#include <array>
-#include <utility>
-
+#include "instance/validators/life_stage.hpp"
 #include "shared/duties/registry/registry_json.hpp"
 #include "shared/page/number_text.hpp"
 
@@ -110,6 +107,8 @@ void add_duty_facts(std::vector<ValidatorFact>& facts, const ValidatorRow& row, 
                          proposal ? "" : "proposals are known at most one epoch ahead"});
     }
     if (row.sync_committee) facts.push_back({"Sync committee", "Member", "signs in every slot"});
+    if (row.next_sync_committee)
+        facts.push_back({"Next sync committee", "Member", "from " + slot_with_time(*row.next_sync_committee, context)});
 }
 
 std::string suspension_explanation(Suspension suspension) {
@@ -153,24 +152,8 @@ std::optional<NextDuty> next_duty_of(const ValidatorRow& row, Slot now) {
     if (proposal && (!attestation || *proposal <= *attestation)) return NextDuty{"proposal", *proposal};
     if (attestation) return NextDuty{"attestation", *attestation};
     if (row.sync_committee) return NextDuty{"sync_committee", now};
+    if (row.next_sync_committee) return NextDuty{"sync_committee", *row.next_sync_committee};
     return std::nullopt;
-}
-
-std::string status_label(std::string_view status) {
-    using Label = std::pair<std::string_view, std::string_view>;
-    constexpr std::array kLabels{Label{"pending_initialized", "Deposited"},
-                                 Label{"pending_queued", "Pending"},
-                                 Label{"active_ongoing", "Active"},
-                                 Label{"active_exiting", "Exiting"},
-                                 Label{"active_slashed", "Slashed"},
-                                 Label{"exited_unslashed", "Exited"},
-                                 Label{"exited_slashed", "Slashed, exited"},
-                                 Label{"withdrawal_possible", "Withdrawable"},
-                                 Label{"withdrawal_done", "Withdrawn"},
-                                 Label{"unknown", "Not on chain"},
-                                 Label{"disabled", "Disabled"}};
-    const auto* found = std::ranges::find(kLabels, status, &Label::first);
-    return found == kLabels.end() ? page::code_text(status) : std::string{found->second};
 }
 
 std::string_view to_string(Suspension suspension) {
@@ -189,26 +172,12 @@ std::string suspension_label(Suspension suspension) {
 }
 
 std::string status_explanation(const ValidatorRow& row, const ViewContext& context) {
-    if (row.disabled) return "The key is disabled in the settings. It signs nothing here and is not looked up on the chain.";
-    if (!row.chain) {
-        return "The beacon nodes do not know this key. Its deposit is not processed yet, or it belongs to another network.";
-    }
-    const beacon::Validator& chain = *row.chain;
-    if (chain.status.ends_with("_slashed")) {
+    if (row.status().ends_with("_slashed")) {
         return "It was slashed, and loses part of its balance. Stop every other client that has this key.";
     }
-    if (row.suspension != Suspension::kNone) return suspension_explanation(row.suspension);
-    if (chain.status.starts_with("pending")) {
-        return chain.activates ? "Its duties begin in " + epoch_with_time(*chain.activates, context) + "."
-                               : "It is waiting for activation and has no duties yet.";
-    }
-    if (chain.attests()) {
-        return chain.exits
-                   ? "Its duties continue until " + epoch_with_time(*chain.exits, context) + ". Keep it running until then."
-                   : "It is due to attest once in every epoch.";
-    }
-    if (row.sync_committee) return "It has exited, but still serves in the sync committee. Keep it running.";
-    return "It has exited and no longer attests or proposes.";
+    const LifeStage life = life_stage_of(row, context);
+    if (row.suspension == Suspension::kNone) return life.text;
+    return suspension_explanation(row.suspension) + (life.stage == Stage::kActive ? "" : " " + life.text);
 }
 
 std::string credentials_type(const ValidatorRow& row) {

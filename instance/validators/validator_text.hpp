@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "instance/validators/queue_facts.hpp"
 #include "instance/validators/validator_list.hpp"
 
 namespace holdfast::instance {
@@ -22,6 +23,8 @@ struct ViewContext {
     healthcheck::StakeSummary stake{};
     std::size_t suspended{0};
     bool has_earnings{false};
+    beacon::DepositRules deposit_rules{};
+    QueueFacts queues{};
 
     // 0 before genesis.
     [[nodiscard]] Slot slot() const;
@@ -38,11 +41,9 @@ struct NextDuty {
     std::string_view kind;  // "proposal", "attestation" or "sync_committee"
     Slot slot;
 };
-// The earliest attestation or proposal; without one, a sync committee member's message of the current slot.
+// The earliest attestation or proposal; without one, a sync committee member's next message.
 [[nodiscard]] std::optional<NextDuty> next_duty_of(const ValidatorRow& row, Slot now);
 
-// "Active", "Pending", "Not on chain" and so on.
-[[nodiscard]] std::string status_label(std::string_view status);
 // As in JSON: "doppelganger_check". Empty for kNone.
 [[nodiscard]] std::string_view to_string(Suspension suspension);
 // "not signing: doppelganger check". Empty for kNone.

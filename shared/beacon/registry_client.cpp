@@ -1,5 +1,6 @@
 #include "shared/beacon/registry_client.hpp"
 
+#include <algorithm>
 #include <string>
 
 #include "shared/base/json_writer.hpp"
@@ -12,6 +13,7 @@ namespace {
 
 constexpr const char* kHeadValidatorsPath = "/eth/v1/beacon/states/head/validators";
 constexpr const char* kPendingDepositsPath = "/eth/v1/beacon/states/head/pending_deposits";
+constexpr const char* kPendingConsolidationsPath = "/eth/v1/beacon/states/head/pending_consolidations";
 constexpr std::size_t kPendingDepositsMax = 1'000'000;
 
 Result<std::vector<LargeValue>> verified_list(const LargeJson& json, std::size_t size_max) {
@@ -76,6 +78,42 @@ Task<Result<std::vector<PendingDeposit>>> RegistryClient::pending_deposits(Stead
     auto decode = [body = std::move(response.value().body)] { return decode_pending_deposits(body); };
     Result<std::vector<PendingDeposit>> deposits = co_await workers_.run(std::move(decode));
     co_return link_.decoded(kPendingDepositsPath, std::move(deposits));
+}
+
+Task<Result<QueuedDeposits>> RegistryClient::find_deposits(DepositSearch search, SteadyTime deadline) {
+    net::HttpRequest request = get_request(kPendingDepositsPath, kSszOrJson);
+    Result<net::HttpResponse> response = co_await link_.send_ok(std::move(request), deadline);
+    if (!response) co_return response.error();
+    auto decode = [search, received = std::move(response).value()]() mutable -> Result<QueuedDeposits> {
+        const std::string body = std::move(received.body);  // so that this thread frees it
+        HOLDFAST_TRY(const auto queue, is_ssz(received) ? decode_pending_deposits_ssz(body) : decode_pending_deposits(body));
+        return find_queued_deposits(queue, search);
+    };
+    Result<QueuedDeposits> found = co_await workers_.run(std::move(decode));
+    if (!found) co_return link_.failed(kPendingDepositsPath, found.error());
+    // A deposit may have left the queue since the caller looked up the validators.
+    std::vector<PublicKey> missing;
+    for (const auto& [key, balance] : search.balances) {
+        if (balance.value == 0 && !found.value().contains(key)) missing.push_back(key);
+    }
+    const Result<std::vector<KeyCredentials>> registered = co_await credentials(std::move(missing), deadline);
+    if (!registered) co_return found;
+    for (const KeyCredentials& one : registered.value())
+        found.value()[one.key].activation = search.now + (search.rules.activation_delay - 1);
+    co_return found;
+}
+
+Task<Result<std::vector<Consolidation>>> RegistryClient::pending_consolidations(SteadyTime deadline) {
+    net::HttpRequest request = get_request(kPendingConsolidationsPath);
+    Result<net::HttpResponse> response = co_await link_.send_ok(std::move(request), deadline);
+    if (!response) co_return response.error();
+    auto decode = [body = std::move(response.value().body)] {
+        Result<std::vector<Consolidation>> all = decode_consolidations(body);
+        if (all) std::ranges::sort(all.value(), {}, &Consolidation::source);
+        return all;
+    };
+    Result<std::vector<Consolidation>> all = co_await workers_.run(std::move(decode));
+    co_return link_.decoded(kPendingConsolidationsPath, std::move(all));
 }
 
 Task<Result<std::vector<KeyCredentials>>> RegistryClient::credentials(std::vector<PublicKey> keys, SteadyTime deadline) {

@@ -10,7 +10,7 @@ holdfast_module(validator
         safety/chain_scan.cpp safety/doppelganger_evidence.cpp safety/foreign_signers.cpp safety/signature_records.cpp
         safety/search_progress.cpp safety/checked_approver.cpp
         safety/halt_watch.cpp safety/evidence.cpp safety/evidence_messages.cpp safety/evidence_watch.cpp
-        reports/preview_watch.cpp safety/signing_guard.cpp reports/engine_reports.cpp validator_watch.cpp
+        reports/preview_watch.cpp safety/signing_guard.cpp reports/engine_reports.cpp reports/last_duty.cpp validator_watch.cpp
         split/chain_reader.cpp split/hold_file.cpp split/hold_messages.cpp split/hold_rule.cpp split/split_watch.cpp
         split/stake_loss.cpp split/verified_head.cpp
     LINKS health duties distributed_duties distributed protection signing beacon ethereum base PkgConfig::JSONCPP)

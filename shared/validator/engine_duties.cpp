@@ -399,6 +399,10 @@ Upcoming EngineDuties::upcoming() const {
     upcoming.known = outlook_.knows(epoch) && (validators_.active().empty() || attester_duties_.book().knows(epoch));
     upcoming.next_proposal = outlook_.next_proposal(proposal_.due_at(now) ? now : now + 1);
     upcoming.sync_committee_until = sync_duties_.until();
+    if (const duties::SyncMembers& members = sync_duties_.members(); members.exist() && !upcoming.sync_committee_until) {
+        const Epoch next = members.next_period(epoch);
+        if (!members.at(next).empty()) upcoming.next_sync_committee = spec.first_slot(next) - 1;
+    }
     const Slot end = spec.first_slot(epoch + 2);
     for (Slot slot = now; slot < end && !upcoming.next_attestation; slot = slot + 1) {
         if (attestation_.due_at(slot)) upcoming.next_attestation = slot;

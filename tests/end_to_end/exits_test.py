@@ -51,7 +51,7 @@ class Exits(RigTest):
         self.assertIn("The exits of 1 of 1 validator were accepted by a beacon node", output)
         self.assertRegex(self.exit(EXITING, "--yes"), "waiting for inclusion in a block|is already exiting")
         self.chain.time.wait_slot(self.chain.time.slot() + 2, 0.5)
-        self.assertIn(f"its duties end when epoch {EXIT_EPOCH} begins", self.exit(EXITING, "--yes"))
+        self.assertIn(f"its attestation duties end when epoch {EXIT_EPOCH} begins", self.exit(EXITING, "--yes"))
         for epoch in range(3, EXIT_EPOCH + 1):
             first = self.chain.time.first_slot(epoch)
             total = 0

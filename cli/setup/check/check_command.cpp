@@ -2,7 +2,10 @@
 #include <cstdio>
 
 #include "cli/ask.hpp"
+#include "cli/pair/local_instance.hpp"
+#include "cli/pair/status_text.hpp"
 #include "cli/setup/check/check_deployment.hpp"
+#include "cli/setup/check/check_deposits.hpp"
 #include "cli/setup/check/check_files.hpp"
 #include "cli/setup/check/check_running.hpp"
 #include "cli/setup/check/other_clients.hpp"
@@ -51,6 +54,7 @@ void check_machine(const Layout& layout, const std::vector<std::string>& parts, 
     check_leftover_secrets(layout, findings);
     check_certificates(layout, wall_now(), findings);
     for (const OtherClient& client : find_other_clients(layout, parts.back())) findings.note(client.warning, client.remedy);
+    if (parts.back() != "protector") check_deposits(layout, parts.back(), findings);
     std::error_code error;
     if (const Growth growth{layout, services}; growth.has_begun()) {
         const std::string next_step = next_growth_step(layout, starting);
@@ -81,6 +85,20 @@ void check_machine(const Layout& layout, const std::vector<std::string>& parts, 
     }
 }
 
+// The first lines of `holdfast status`. Empty if no instance responds on this machine.
+std::string verdict_text(const Layout& layout, const std::vector<std::string>& parts) {
+    std::vector<SeenInstance> instances;
+    for (const std::string& part : parts) {
+        if (part == "protector") continue;
+        if (Result<InstanceStatus> status = local_status(layout, part))
+            instances.emplace_back().status = std::move(status).value();
+    }
+    if (instances.empty()) return {};
+    Screen screen;
+    show_verdict(screen, instances, wall_now());
+    return screen.text(false) + "\n";
+}
+
 }  // namespace
 
 int run_check(const Words& words) {
@@ -104,7 +122,7 @@ int run_check(const Words& words) {
     }
     Findings findings;
     check_machine(layout, parts, target.how(), test_notifications, findings);
-    std::fputs(findings.text().c_str(), stdout);
+    std::fputs((verdict_text(layout, parts) + findings.text()).c_str(), stdout);
     return findings.failure_count() == 0 ? kExitDone : kExitFailed;
 }
 

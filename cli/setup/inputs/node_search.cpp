@@ -22,6 +22,7 @@ Task<Result<void>> fetch_node_info(beacon::BeaconNode& node, SteadyTime deadline
     seen.version = std::move(version.value());
     seen.sync = sync.value();
     seen.chain = chain.value().identity;
+    seen.genesis_fork_version = chain.value().fork_version;
     co_return success();
 }
 

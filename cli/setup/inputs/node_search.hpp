@@ -23,6 +23,7 @@ struct ProbedNode {
     std::string version;
     beacon::SyncStatus sync;
     std::optional<protection::ChainIdentity> chain;
+    ForkVersion genesis_fork_version{};
     [[nodiscard]] bool responds() const { return chain.has_value(); }
 };
 

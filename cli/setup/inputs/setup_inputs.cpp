@@ -7,6 +7,8 @@
 
 #include "cli/chains.hpp"
 #include "cli/command.hpp"
+#include "cli/exits/exit_chain.hpp"
+#include "cli/keys/deposit_data.hpp"
 #include "cli/keys/installed_keys.hpp"
 #include "cli/protection/history.hpp"
 #include "cli/setup/check/other_clients.hpp"
@@ -45,6 +47,17 @@ std::string describe_node(const ProbedNode& node) {
 std::string describe_chain(const protection::ChainIdentity& chain) {
     const std::string name = chain_name_of(chain.genesis_validators_root);
     return name.empty() ? "genesis " + to_short_hex(chain.genesis_validators_root) : name;
+}
+
+// Continues the line that counts the keys.
+std::string describe_deposits(const std::vector<std::string>& urls, const std::set<PublicKey>& keys) {
+    const std::optional<std::set<PublicKey>> queued = query_deposits(urls, keys, kLookupLimit);
+    if (!queued)
+        return ", " + std::to_string(keys.size()) + " unknown, because no synced beacon node returned the deposit queue";
+    std::string text = queued->empty() ? "" : ", " + std::to_string(queued->size()) + " with a queued deposit";
+    if (keys.size() > queued->size())
+        text += ", " + std::to_string(keys.size() - queued->size()) + " with no deposit on this network";
+    return text;
 }
 
 bool is_folder_with_files(const fs::path& folder) {
@@ -161,6 +174,7 @@ InputCollector::InputCollector(const SetupFlags& flags, const Layout& layout, Pr
 Result<SetupInputs> InputCollector::collect() {
     HOLDFAST_TRY(collect_nodes());
     HOLDFAST_TRY(collect_keys());
+    HOLDFAST_TRY(confirm_network());
     collect_signers();
     if (problems_.empty()) problems_ = find_conflicts_with_earlier_run(inputs_, layout_);
     print_validators();
@@ -239,11 +253,13 @@ Result<void> InputCollector::accept_nodes(const std::vector<ProbedNode>& nodes) 
     print_line("Chain: " + describe_chain(*first->chain));
     inputs_.chain = *first->chain;
     queried_node_ = first->url;
+    genesis_fork_version_ = first->genesis_fork_version;
     inputs_.beacon_nodes.clear();
     // A responding node goes first, because one-off queries use the first node.
     inputs_.beacon_nodes.push_back(first->url);
     for (const ProbedNode& node : nodes) {
         if (&node != first) inputs_.beacon_nodes.push_back(node.url);
+        if (node.responds() && !node.sync.is_syncing && !node.sync.is_optimistic) synced_nodes_.push_back(node.url);
     }
     return success();
 }
@@ -267,6 +283,8 @@ Result<void> InputCollector::accept_keys(const std::string& folder) {
     HOLDFAST_TRY(inputs_.keys, open_for_transfer(found, prompter_, remote));
     for (const std::string& warning : inputs_.keys.warnings) print_line(without_controls(warning));
     inputs_.key_origin = folder;
+    foreign_deposits_ = foreign_deposit_warning(folder, found, inputs_.keys.loaded.keys,
+                                                {inputs_.chain.genesis_validators_root, genesis_fork_version_});
     inputs_.proposer_config = found.proposer_config;
     if (inputs_.keys.fee_recipient_files.empty()) return success();
     print_line(smartnode_warning(folder));
@@ -274,6 +292,17 @@ Result<void> InputCollector::accept_keys(const std::string& folder) {
     inputs_.file_address = inputs_.keys.settings.at(some_key).fee_recipient.value_or(Address{});
     inputs_.fee_recipient_file = detach_fee_recipient_file(inputs_.keys);
     return success();
+}
+
+Result<void> InputCollector::confirm_network() {
+    // Without a chain, a problem has already been recorded.
+    if (foreign_deposits_.empty() || inputs_.chain.slots_per_epoch == 0) return success();
+    print_line("Warning: " + foreign_deposits_);
+    if (!prompter_.possible()) return success();
+    HOLDFAST_TRY(const bool agreed, prompter_.agree("Use these keys on this network anyway", false));
+    if (agreed) return success();
+    return failure(ErrorCode::kCancelled,
+                   "nothing was written; give beacon nodes of the deposit's network with --beacon-nodes");
 }
 
 void InputCollector::collect_signers() {
@@ -298,7 +327,10 @@ void InputCollector::print_validators() {
     active_ = static_cast<std::size_t>(std::ranges::count_if(found.value(), &beacon::Validator::attests));
     std::string text = keys + ": " + std::to_string(active_) + " active on the chain";
     if (found.value().size() > active_) text += ", " + std::to_string(found.value().size() - active_) + " pending or exited";
-    if (count > found.value().size()) text += ", " + std::to_string(count - found.value().size()) + " not on the chain yet";
+    std::set<PublicKey> without_index;
+    for (const PublicKey& key : inputs_.all_keys()) without_index.insert(key);
+    for (const beacon::Validator& validator : found.value()) without_index.erase(validator.key);
+    if (!without_index.empty()) text += describe_deposits(synced_nodes_, without_index);
     print_line(text);
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -71,8 +72,11 @@ private:
     const Layout& layout_;
     Prompter& prompter_;
     SetupInputs inputs_;
-    std::string queried_node_;  // a beacon node that responds
-    std::size_t active_{0};     // active validators, according to that node
+    std::string queried_node_;                         // a beacon node that responds
+    std::size_t active_{0};                            // active validators, according to that node
+    std::optional<ForkVersion> genesis_fork_version_;  // likewise
+    std::vector<std::string> synced_nodes_;
+    std::string foreign_deposits_;  // a warning about the key folder's deposit data
     Problems problems_;
 
     // Passes `given` to `accept_input`, or prompts until `accept_input` succeeds. Missing or invalid flags are added to
@@ -84,6 +88,7 @@ private:
     Result<void> accept_nodes(const std::vector<ProbedNode>& nodes);
     Result<void> collect_keys();
     Result<void> accept_keys(const std::string& folder);
+    Result<void> confirm_network();
     void collect_signers();
     Result<void> collect_fee_recipient();
     Result<void> collect_history();

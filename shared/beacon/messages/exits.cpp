@@ -2,6 +2,7 @@
 
 #include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
+#include "shared/beacon/messages/large_json.hpp"
 #include "shared/beacon/messages/response_decode.hpp"
 
 namespace holdfast::beacon {
@@ -50,7 +51,7 @@ Result<ValidatorIndex> decode_withdrawal(const Json::Value& value) {
     return ValidatorIndex{index};
 }
 
-Result<Consolidation> decode_consolidation(const Json::Value& value) {
+Result<Consolidation> decode_consolidation(const LargeValue& value) {
     Consolidation one;
     HOLDFAST_TRY(one.source.value, number_field(value, "source_index"));
     HOLDFAST_TRY(one.target.value, number_field(value, "target_index"));
@@ -68,7 +69,16 @@ Result<std::vector<ValidatorIndex>> decode_withdrawals(std::string_view body) {
 }
 
 Result<std::vector<Consolidation>> decode_consolidations(std::string_view body) {
-    return decode_data<Consolidation>(body, decode_consolidation);
+    HOLDFAST_TRY(const LargeJson json, LargeJson::parse(body));
+    HOLDFAST_TRY(const std::vector<LargeValue> data, array_field(json.root(), "data", kPendingMax));
+    std::vector<Consolidation> all;
+    all.reserve(data.size());
+    for (const LargeValue& value : data) {
+        const Result<Consolidation> one = decode_consolidation(value);
+        if (!one) return at_element(all.size(), one.error());
+        all.push_back(one.value());
+    }
+    return all;
 }
 
 Result<std::vector<ethereum::SignedVoluntaryExit>> decode_exits(std::string_view text) {

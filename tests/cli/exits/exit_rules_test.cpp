@@ -50,7 +50,7 @@ TEST_F(ExitRules, ExitingValidator) {
     validator.exits = Epoch{305};
     validator.withdrawable = Epoch{561};
     expect(ExitEligibility::kAlreadyExiting,
-           "its duties end when epoch 305 begins, its balance can be withdrawn from epoch 561 on");
+           "its attestation duties end when epoch 305 begins, its balance can be withdrawn from epoch 561 on");
     facts.leaving.consolidations = {{ValidatorIndex{5}, ValidatorIndex{9}}};
     expect(ExitEligibility::kAlreadyExiting, "consolidated into validator 9");
     validator.status = "active_slashed";

@@ -50,6 +50,8 @@ ValidatorRow row_of(std::uint16_t number, std::string status = "active_ongoing",
     return row;
 }
 
+Task<QueueFacts> no_queues() { co_return QueueFacts{}; }
+
 class FakeIncome final : public IncomeSource {
 public:
     Result<ValidatorIncome> result{ValidatorIncome{}};
@@ -80,8 +82,10 @@ protected:
     ValidatorPages::Sources sources() {
         return {[this] { return started ? std::optional{context} : std::nullopt; },
                 [this](Epoch /*epoch*/, ValidatorPages::Pause pause) { return build(std::move(pause)); },
-                [this](const PublicKey& /*key*/) { return settings; }, [this] { return recording ? &income : nullptr; },
-                [this] { return urgent; }};
+                [this](const PublicKey& /*key*/) { return settings; },
+                [this] { return recording ? &income : nullptr; },
+                [this] { return urgent; },
+                [](const QueueRequest& /*request*/) { return no_queues(); }};
     }
     Task<void> request(std::string path, std::string query) {
         net::ServerRequest message;
@@ -163,13 +167,15 @@ TEST_F(ValidatorPagesTest, EveryStateAndKindOfCredentials) {
     rows[1].chain.reset();
     rows[1].disabled = true;
     rows[2].chain->activates = Epoch{50};
+    rows[4].last_duty = validator::LastDuty{};
     rows[4].chain->balance = Gwei{0};
     rows[5].suspension = Suspension::kDoppelgangerCheck;
     rows[6].chain->activates = Epoch{~std::uint64_t{0} - 1};
     const std::string list = text("/validators");
     for (const char* expected :
-         {"Not on chain 0xfefefe..fefe On None", "Disabled", "Pending 32.0042 ETH Not set type 0x00", "Activation in 4 h",
-          "Slashed 32.0042 ETH 0xcdcdcd..cdcd 0x02, compounding", "Withdrawn 0.0000 ETH",
+         {"Unknown the deposit queue is unknown 0xfefefe..fefe On None", "Disabled",
+          "Queued active from 2027-01-15 13:20 UTC 32.0042 ETH Not set type 0x00", "Activation in 4 h",
+          "Slashed 32.0042 ETH 0xcdcdcd..cdcd 0x02, compounding", "Done, withdrawn no duties remain 0.0000 ETH",
           "Active not signing: doppelganger check", "Activation in the far future"}) {
         EXPECT_THAT(list, HasSubstr(expected));
     }
@@ -180,7 +186,7 @@ TEST_F(ValidatorPagesTest, EveryStateAndKindOfCredentials) {
     EXPECT_THAT(indices("status=exited"), ElementsAre("19996"));
     EXPECT_TRUE(json("/validators/19998")["withdrawal_address"].isNull()) << "0x00 credentials are a hash, not an address";
     EXPECT_THAT(indices("status=pending&q=0xcdcd"), ElementsAre("19994"));
-    EXPECT_THAT(text("/validators/" + to_hex(rows[0].key)), HasSubstr("The beacon nodes do not know this key"));
+    EXPECT_THAT(text("/validators/" + to_hex(rows[0].key)), HasSubstr("the deposit queue is unknown"));
     EXPECT_THAT(income.asked, ElementsAre(ValidatorIndex{19'998}));
 }
 
