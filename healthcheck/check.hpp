@@ -28,6 +28,8 @@ struct CheckState {
     std::string remedy{};                     // while it reports a stop: how to end that
     std::optional<WallTime> planned_until{};  // of the same sample as `detail`
     std::string cause{};                      // likewise: HealthCheck::cause
+    std::string summary{};                    // a more exact description of the failure than CheckRow::what, or empty
+    friend bool operator==(const CheckState&, const CheckState&) = default;
 
     // The name is a string because the state may come from another release.
     [[nodiscard]] bool is(Check id) const { return name == health::row_of(id).name; }

@@ -79,8 +79,18 @@ void check_fields(json::Fields& fields, CheckState& check) {
     fields.omit_empty("remedy", check.remedy);
     fields.omit_empty("planned_until", check.planned_until, kTimeJson);
     fields.omit_empty("cause", check.cause);
+    fields.omit_empty("summary", check.summary);
 }
 constexpr json::Object kCheckJson{check_fields, health_rules("a check")};
+
+void summary_fields(json::Fields& fields, HealthSummary& summary) {
+    fields.required("on_duty", summary.on_duty);
+    fields.omit_empty("signing", summary.signing);
+    fields.omit_empty("signing_text", summary.signing_text);
+    fields.omit_empty("duties_text", summary.duties_text);
+    fields.required("checks", summary.checks, json::List{kCheckJson, 256, "more than 256 checks"});
+}
+constexpr json::Object kSummaryJson{summary_fields, health_rules("the health summary")};
 
 void recent_head_fields(json::Fields& fields, validator::RecentHead& head) {
     fields.required("slot", head.slot);
@@ -150,6 +160,14 @@ std::string summary(const HealthDocument& document) {
 }  // namespace
 
 void append_members(JsonWriter& text, const HealthDocument& document) { kHealthJson.write_fields(text, document); }
+
+void write_summary(JsonWriter& out, const HealthSummary& summary) { kSummaryJson.write(out, summary); }
+
+HealthSummary read_summary(JsonReader& reader) {
+    HealthSummary summary;
+    kSummaryJson.read(reader, summary);
+    return summary;
+}
 
 void write_performance(JsonWriter& out, const Performance& performance) { kPerformanceJson.write(out, performance); }
 

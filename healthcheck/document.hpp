@@ -9,6 +9,7 @@
 #include "healthcheck/check.hpp"
 #include "healthcheck/drift.hpp"
 #include "healthcheck/failover.hpp"
+#include "healthcheck/page/machines.hpp"
 #include "healthcheck/pair/report.hpp"
 #include "healthcheck/poll.hpp"
 #include "healthcheck/redundancy.hpp"
@@ -107,6 +108,7 @@ struct Verdict {
     std::string failover_text{};
     std::string action{};                    // empty: none is needed
     std::optional<WallTime> signing_from{};  // the end of all planned waits
+    std::optional<page::Problem> cause{};    // the problem that `action` is about
 };
 
 // /status: /healthz, and everything else that helps somebody who looks after the pair.
@@ -147,6 +149,10 @@ struct StatusDocument {
     std::optional<StakeSummary> stake{};  // nothing until the validators are known
     std::string other_hold{};             // describes the other instance's hold in a chain split, once that is critical
     bool branch_accepted{false};          // by the operator, at either instance
+    MachineNames machines{};
+    std::optional<HealthSummary> other_health{};  // of a secondary, from its current poll
+    Comparison comparison{};                      // as failover uses it
+    bool other_performs{false};                   // its heartbeats say that it is on duty and healthy
     // Derived from the fields above: page/problems.hpp and page/verdict.hpp.
     std::vector<page::Problem> problems{};
     Verdict verdict{};

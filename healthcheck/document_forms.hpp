@@ -10,6 +10,9 @@ namespace holdfast::healthcheck {
 // Members of an object that text has begun.
 void append_members(JsonWriter& text, const HealthDocument& document);
 
+void write_summary(JsonWriter& out, const HealthSummary& summary);
+[[nodiscard]] HealthSummary read_summary(JsonReader& reader);
+
 void write_performance(JsonWriter& out, const Performance& performance);
 [[nodiscard]] Performance read_performance(JsonReader& reader);
 

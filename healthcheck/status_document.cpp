@@ -53,9 +53,10 @@ void append_peer(JsonWriter& text, const PeerDocument& peer) {
     });
 }
 
-void append_protector(JsonWriter& text, const protection::MemberStatus& member, SteadyTime now) {
+void append_protector(JsonWriter& text, const protection::MemberStatus& member, const MachineNames& machines, SteadyTime now) {
     text.object([&] {
         text.member("name", member.name);
+        text.member("machine", machines.machine_of(member.name));
         text.member("url", net::redact(member.url));
         text.member("votes", member.votes());
         text.member("attests_from", member.attests_from);
@@ -106,7 +107,7 @@ void append_surroundings(JsonWriter& text, const StatusDocument& status) {
     text.object("protectors", [&] {
         text.count("quorum", status.quorum);
         text.array("members", [&] {
-            for (const auto& member : status.protectors) append_protector(text, member, status.steady_now);
+            for (const auto& member : status.protectors) append_protector(text, member, status.machines, status.steady_now);
         });
     });
     text.object("beacon_nodes", [&] {
@@ -396,6 +397,8 @@ void append_diagnosis(JsonWriter& text, const StatusDocument& status) {
             text.member("detail", problem.detail);
             text.member("advice", problem.advice);
             text.member("since", problem.since);
+            text.member("machine", problem.machine);
+            text.member("consequence", problem.consequence);
         });
     });
 }

@@ -6,6 +6,7 @@
 #include "cli/pair/instance_client.hpp"
 #include "cli/pair/status_text.hpp"
 #include "healthcheck/endpoint.hpp"
+#include "healthcheck/page/wording.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/program.hpp"
@@ -34,7 +35,7 @@ struct Typed {
 };
 
 std::string state_of(const HealthDocument& health) {
-    return health.instance + " is " + code_text(health.rules_state) + ": " + health.reason;
+    return health.instance + " is " + healthcheck::plain_state(health) + ": " + health.reason;
 }
 
 // How it ended, for programs.
@@ -49,7 +50,7 @@ int print_outcome(bool done, const std::string& message) {
 }
 
 int fail_with(const char* program, bool json, const std::string& message) {
-    return json ? print_outcome(false, message) : fail(program, message);
+    return json ? print_outcome(false, message) : fail(program, healthcheck::plain_text(message));
 }
 
 void declare_json(OptionSet& set, bool& json) {
@@ -72,7 +73,7 @@ public:
         Screen screen;
         char since[32];
         std::snprintf(since, sizeof since, "+%.1f s  ", to_ms(elapsed()) / 1000);
-        screen.line(clock_text(client_.clock().now(), client_.clock().now()) + "  " + since + text);
+        screen.line(clock_text(client_.clock().now(), client_.clock().now()) + "  " + since + healthcheck::plain_text(text));
         std::fputs(screen.text(false).c_str(), stdout);
         std::fflush(stdout);
     }
@@ -111,9 +112,7 @@ int wait_for(InstanceClient& client, Story& story, const HealthDocument& before,
         const Handover handover = health ? judge_handover(before, health.value(), goes_on_duty) : Handover::kUnderWay;
         story.state(last);
         if (handover == Handover::kDone) {
-            const std::string generation = std::to_string(health.value().generation);
-            return story.done(health.value().instance +
-                              (goes_on_duty ? " is on duty, in generation " + generation : " is off duty"));
+            return story.done(health.value().instance + (goes_on_duty ? " is on duty" : " is off duty"));
         }
         if (handover == Handover::kGivenUp) return story.failed("the handover was abandoned: " + last);
         client.sleep(kPollPause);

@@ -76,7 +76,7 @@ std::string leaving_during_growth(const std::filesystem::path& settings) {
     const Result<OptionValues> protector = read_options_file((settings / "protector.toml").string());
     std::string cluster = protector ? option_text(protector.value(), "cluster") : "";
     if (cluster.empty()) cluster = (settings / "cluster.toml").string();
-    return "Stopping the primary may NOT stop the keys: the growth's temporary standby (holdfast-secondary on this machine) or "
+    return "Stopping the primary may NOT stop the keys: the growth's second instance (holdfast-secondary on this machine) or "
            "the new secondary can sign with them. To use them in another client without finishing, first run `holdfast "
            "protection halt KEY... --cluster " +
            shell_word(cluster) + "`, and then `holdfast protection export FILE` with the same option";

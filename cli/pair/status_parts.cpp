@@ -50,8 +50,10 @@ void show_protectors(Screen& screen, const Json::Value& status) {
         const bool yes = votes(member);
         voting += yes ? 1 : 0;
         const bool reachable = bool_in(member, "reachable");
-        table.add({text_in(member, "name"), yes ? "yes" : "NO", reachable ? text_in(member, "state") : "UNREACHABLE",
-                   tenure_of(member), ms_in(member, "latency_ms"), text_in(member, "refused"), text_in(member, "detail")});
+        const std::string machine = text_in(member, "machine");
+        table.add({text_in(member, "name") + (machine.empty() ? "" : " on " + machine), yes ? "yes" : "NO",
+                   reachable ? text_in(member, "state") : "UNREACHABLE", tenure_of(member), ms_in(member, "latency_ms"),
+                   text_in(member, "refused"), text_in(member, "detail")});
         tones.push_back(yes ? Tone::kPlain : Tone::kBad);
     }
     if (tones.empty()) return;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "cli/pair/status_parts.hpp"
+#include "healthcheck/page/wording.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/time_text.hpp"
 
@@ -16,10 +17,9 @@ namespace {
 
 // A row of the table of the pair.
 void add_row(TextTable& table, std::vector<Tone>& tones, const HealthDocument& health, const std::string& seen, WallTime now) {
-    table.add({health.instance, health.role, code_text(health.rules_state), health.on_duty ? "YES" : "-",
+    table.add({health.instance, health.role, healthcheck::plain_state(health), health.on_duty ? "YES" : "-",
                health.healthy ? "yes" : "NO", health.ready ? "yes" : "NO",
-               clock_text(health.since, now) + " (" + age_text(now - health.since) + ")",
-               health.generation == 0 ? "-" : std::to_string(health.generation), health.configuration.version, seen});
+               clock_text(health.since, now) + " (" + age_text(now - health.since) + ")", health.configuration.version, seen});
     tones.push_back(!health.healthy ? Tone::kBad : health.on_duty ? Tone::kGood : Tone::kPlain);
 }
 
@@ -39,6 +39,108 @@ Result<HealthDocument> polled_health(const InstanceStatus& status) {
 bool has_role(const std::vector<SeenInstance>& instances, std::string_view role) {
     return std::ranges::any_of(instances,
                                [&](const SeenInstance& each) { return each.status && each.status->health.role == role; });
+}
+
+std::string poll_text(const std::string& outcome) {
+    if (outcome == "answered") return "responded";
+    if (outcome == "refused") return "connection failed";
+    return outcome == "silent" ? "no response" : outcome;
+}
+
+// The other one as `status` polled it, unless it was asked itself.
+void add_peer(TextTable& table, std::vector<Tone>& tones, const InstanceStatus& status,
+              const std::vector<SeenInstance>& instances, WallTime now) {
+    const Json::Value& peer = part(status.all, "peer");
+    const Json::Value& health = part(peer, "health");
+    if (!peer.isObject()) return;
+    const std::string role = status.health.role == "secondary" ? "primary" : "secondary";
+    if (has_role(instances, role)) return;
+    const std::string seen =
+        "polled by " + status.health.instance + ": " + poll_text(text_in(part(peer, "last_poll"), "outcome"));
+    const auto parsed = polled_health(status);
+    if (parsed) return add_row(table, tones, parsed.value(), seen, now);
+    const std::string name = text_in(health, "instance");
+    table.add({name.empty() ? "?" : name, role, "?", "?", "?", "?", "?", "?", seen});
+    tones.push_back(Tone::kBad);
+}
+
+void show_pair(Screen& screen, const std::vector<SeenInstance>& instances, WallTime now) {
+    TextTable table{{"INSTANCE", "ROLE", "STATE", "ON DUTY", "HEALTHY", "READY", "SINCE", "VERSION", "SEEN"}};
+    std::vector<Tone> tones;
+    for (const SeenInstance& each : instances) {
+        if (each.status) {
+            add_row(table, tones, each.status->health, seen_directly(each, now), now);
+            if (!each.problem.empty()) tones.back() = Tone::kBad;
+        } else {
+            table.add({"?", "?", "?", "?", "?", "?", "?", "?", "no response: " + each.address});
+            tones.push_back(Tone::kBad);
+        }
+    }
+    for (const SeenInstance& each : instances) {
+        if (each.status) add_peer(table, tones, *each.status, instances, now);
+    }
+    screen.table(table, tones);
+    screen.gap();
+}
+
+void show_problems(Screen& screen, const InstanceStatus& status, bool verbose) {
+    const std::string action = text_in(part(status.all, "verdict"), "action");
+    for (const page::Problem& problem : problems_of(status)) {
+        if (problem.consequence && !verbose) continue;
+        std::string text = (problem.planned ? "- " : "! ") + healthcheck::title_of(problem);
+        if (problem.consequence) text += " (a consequence)";
+        if (!problem.since.empty()) text += ", since " + problem.since;
+        screen.line(text + (problem.detail.empty() ? "" : ": " + problem.detail), problem.planned ? Tone::kPlain : Tone::kBad);
+        if (!action.ends_with(problem.advice) && !problem.planned && !problem.consequence) screen.line("  " + problem.advice);
+    }
+    for (const Json::Value& difference : items(part(part(status.all, "peer"), "accepted_differences"))) {
+        screen.line("- configuration differs (accepted): " + text_of(difference));
+    }
+}
+
+void show_self(Screen& screen, const SeenInstance& instance, WallTime now, bool verbose) {
+    const InstanceStatus& status = *instance.status;
+    const HealthDocument& health = status.health;
+    const bool active = health.on_duty && health.rules_state == "on_duty";
+    const std::string state = active ? "active since " + clock_text(health.since, now) : healthcheck::plain_state(health);
+    screen.line(health.instance + ": " + state + ": " + healthcheck::plain_text(health.reason), Tone::kHead);
+    if (!instance.problem.empty()) {
+        screen.line("! " + instance.problem, Tone::kBad);
+        screen.line("! showing its last known status, from " + clock_text(instance.last_answer, now), Tone::kBad);
+    }
+    show_problems(screen, status, verbose);
+    // A secondary asks them before it takes over, and not any more once it is on duty.
+    const std::string seen = health.role == "secondary" && health.on_duty ? "" : text_in(status.all, "seen");
+    if (verbose && !seen.empty()) screen.line("according to the protectors, " + seen);
+    screen.gap();
+}
+
+}  // namespace
+
+Result<InstanceStatus> parse_status(std::string_view json) {
+    InstanceStatus status;
+    HOLDFAST_TRY(status.health, healthcheck::parse_health(json));
+    Result<Json::Value> all = parse_json(json);
+    if (!all) return with_context("cannot parse the instance's status", all.error());
+    status.all = std::move(all).value();
+    return status;
+}
+
+std::vector<page::Problem> problems_of(const InstanceStatus& status) {
+    std::vector<page::Problem> problems;
+    for (const Json::Value& one : items(part(status.all, "problems"))) {
+        const std::string severity = text_in(one, "severity");
+        problems.push_back({severity == "critical", text_in(one, "what"), text_in(one, "detail"), text_in(one, "advice"),
+                            text_in(one, "since"), text_in(one, "id"), bool_in(one, "failing"), severity == "info",
+                            text_in(one, "machine"), bool_in(one, "consequence")});
+    }
+    if (status.all.isMember("problems")) return problems;
+    const std::string alarm = text_in(status.all, "alarm");
+    if (!alarm.empty()) problems.push_back({true, alarm, {}, {}, {}, "alarm", true});
+    for (const CheckState& check : status.health.checks) {
+        if (!check.ok) problems.push_back({false, check.name, check.detail, check.remedy, {}, check.name, true});
+    }
+    return problems;
 }
 
 // The instance on duty knows most.
@@ -65,104 +167,6 @@ void show_verdict(Screen& screen, const std::vector<SeenInstance>& instances, Wa
     screen.line("Action:    " + (action.empty() ? none : action), action.empty() ? Tone::kGood : Tone::kBad);
 }
 
-std::string poll_text(const std::string& outcome) {
-    if (outcome == "answered") return "responded";
-    if (outcome == "refused") return "connection failed";
-    return outcome == "silent" ? "no response" : outcome;
-}
-
-// The other one as `status` polled it, unless it was asked itself.
-void add_peer(TextTable& table, std::vector<Tone>& tones, const InstanceStatus& status,
-              const std::vector<SeenInstance>& instances, WallTime now) {
-    const Json::Value& peer = part(status.all, "peer");
-    const Json::Value& health = part(peer, "health");
-    if (!peer.isObject()) return;
-    const std::string role = status.health.role == "secondary" ? "primary" : "secondary";
-    if (has_role(instances, role)) return;
-    const std::string seen =
-        "polled by " + status.health.instance + ": " + poll_text(text_in(part(peer, "last_poll"), "outcome"));
-    const auto parsed = polled_health(status);
-    if (parsed) return add_row(table, tones, parsed.value(), seen, now);
-    const std::string name = text_in(health, "instance");
-    table.add({name.empty() ? "?" : name, role, "?", "?", "?", "?", "?", "?", "?", seen});
-    tones.push_back(Tone::kBad);
-}
-
-void show_pair(Screen& screen, const std::vector<SeenInstance>& instances, WallTime now) {
-    TextTable table{{"INSTANCE", "ROLE", "STATE", "ON DUTY", "HEALTHY", "READY", "SINCE", "GENERATION", "VERSION", "SEEN"}};
-    std::vector<Tone> tones;
-    for (const SeenInstance& each : instances) {
-        if (each.status) {
-            add_row(table, tones, each.status->health, seen_directly(each, now), now);
-            if (!each.problem.empty()) tones.back() = Tone::kBad;
-        } else {
-            table.add({"?", "?", "?", "?", "?", "?", "?", "?", "?", "no response: " + each.address});
-            tones.push_back(Tone::kBad);
-        }
-    }
-    for (const SeenInstance& each : instances) {
-        if (each.status) add_peer(table, tones, *each.status, instances, now);
-    }
-    screen.table(table, tones);
-    screen.gap();
-}
-
-void show_problems(Screen& screen, const InstanceStatus& status) {
-    for (const page::Problem& problem : problems_of(status)) {
-        std::string text = (problem.planned ? "- " : "! ") + problem.what;
-        if (!problem.since.empty()) text += ", since " + problem.since;
-        screen.line(text + (problem.detail.empty() ? "" : ": " + problem.detail), problem.planned ? Tone::kPlain : Tone::kBad);
-        if (!problem.advice.empty() && !problem.planned) screen.line("  " + problem.advice);
-    }
-    for (const Json::Value& difference : items(part(part(status.all, "peer"), "accepted_differences"))) {
-        screen.line("- configuration differs (accepted): " + text_of(difference));
-    }
-}
-
-void show_self(Screen& screen, const SeenInstance& instance, WallTime now, bool verbose) {
-    const InstanceStatus& status = *instance.status;
-    const HealthDocument& health = status.health;
-    const bool active = health.on_duty && health.rules_state == "on_duty";
-    const std::string state = active ? "active since " + clock_text(health.since, now) : code_text(health.rules_state);
-    screen.line(health.instance + ": " + state + ": " + health.reason, Tone::kHead);
-    if (!instance.problem.empty()) {
-        screen.line("! " + instance.problem, Tone::kBad);
-        screen.line("! showing its last known status, from " + clock_text(instance.last_answer, now), Tone::kBad);
-    }
-    show_problems(screen, status);
-    // A secondary asks them before it takes over, and not any more once it is on duty.
-    const std::string seen = health.role == "secondary" && health.on_duty ? "" : text_in(status.all, "seen");
-    if (verbose && !seen.empty()) screen.line("according to the protectors, " + seen);
-    screen.gap();
-}
-
-}  // namespace
-
-Result<InstanceStatus> parse_status(std::string_view json) {
-    InstanceStatus status;
-    HOLDFAST_TRY(status.health, healthcheck::parse_health(json));
-    Result<Json::Value> all = parse_json(json);
-    if (!all) return with_context("cannot parse the instance's status", all.error());
-    status.all = std::move(all).value();
-    return status;
-}
-
-std::vector<page::Problem> problems_of(const InstanceStatus& status) {
-    std::vector<page::Problem> problems;
-    for (const Json::Value& one : items(part(status.all, "problems"))) {
-        const std::string severity = text_in(one, "severity");
-        problems.push_back({severity == "critical", text_in(one, "what"), text_in(one, "detail"), text_in(one, "advice"),
-                            text_in(one, "since"), text_in(one, "id"), bool_in(one, "failing"), severity == "info"});
-    }
-    if (status.all.isMember("problems")) return problems;
-    const std::string alarm = text_in(status.all, "alarm");
-    if (!alarm.empty()) problems.push_back({true, alarm, {}, {}, {}, "alarm", true});
-    for (const CheckState& check : status.health.checks) {
-        if (!check.ok) problems.push_back({false, check.name, check.detail, check.remedy, {}, check.name, true});
-    }
-    return problems;
-}
-
 Screen show(const std::vector<SeenInstance>& instances, WallTime now, bool verbose) {
     Screen screen;
     show_verdict(screen, instances, now);
@@ -186,7 +190,8 @@ Screen show(const std::vector<SeenInstance>& instances, WallTime now, bool verbo
         show_self(screen, each, now, verbose);
         show_parts(screen, each.status->all, each.status->not_signing, now, verbose);
     }
-    if (!verbose) screen.line("--verbose adds the protectors, the beacon nodes and the latest duties.", Tone::kFaint);
+    if (!verbose)
+        screen.line("--verbose adds consequences, the protectors, the beacon nodes and the latest duties.", Tone::kFaint);
     return screen;
 }
 

@@ -8,6 +8,7 @@
 #include "cli/protection/protection_disputes.hpp"
 #include "cli/protector_probe.hpp"
 #include "cli/text_table.hpp"
+#include "healthcheck/page/machines.hpp"
 #include "shared/base/json_writer.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
@@ -58,10 +59,17 @@ std::vector<std::string> row_of(const ProtectorProbe& seen, WallTime now) {
             milliseconds_text(seen.latency_ms)};
 }
 
-std::string table_of(const std::vector<ProtectorProbe>& all, WallTime now) {
-    TextTable table{
-        {"PROTECTOR", "STATE", "VERSION", "VALIDATORS", "TARGET", "GENERATION", "POSITION", "CERTIFICATE", "LATENCY"}};
-    for (const ProtectorProbe& seen : all) table.add(row_of(seen, now));
+std::string table_of(const Cluster& cluster, const std::vector<ProtectorProbe>& all, WallTime now) {
+    TextTable table{{"PROTECTOR", "STATE", "VERSION", "VALIDATORS", "TARGET", "GENERATION", "POSITION", "CERTIFICATE",
+                     "LATENCY", "MACHINE"}};
+    constexpr std::size_t kMachineColumn = 9;
+    const healthcheck::MachineNames machines{cluster};
+    for (const ProtectorProbe& seen : all) {
+        std::vector<std::string> row = row_of(seen, now);
+        row.resize(kMachineColumn);
+        row.push_back(machines.machine_of(seen.member));
+        table.add(std::move(row));
+    }
     return table.text();
 }
 
@@ -212,7 +220,7 @@ void print_json(const std::vector<ProtectorProbe>& all, const Problems& problems
 
 void print_text(const Cluster& cluster, const std::vector<ProtectorProbe>& all, const Problems& problems, WallTime now) {
     std::string text = "cluster " + cluster.name + ", quorum " + std::to_string(cluster.quorum) + " of " +
-                       std::to_string(cluster.members.size()) + "\n\n" + table_of(all, now) + "\n";
+                       std::to_string(cluster.members.size()) + "\n\n" + table_of(cluster, all, now) + "\n";
     if (problems.empty()) text += "No problems found.\n";
     for (const std::string& problem : problems) text += "! " + problem + "\n";
     std::fputs(text.c_str(), stdout);

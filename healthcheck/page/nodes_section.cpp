@@ -40,8 +40,8 @@ void write_nodes(Html& html, const StatusDocument& status) {
     for (const beacon::NodeState& node : status.beacon_nodes) best = std::max(best, node.head_slot);
     html.element("section", {{"aria-labelledby", "nodes"}}, [&] {
         html.element("h2", {{"id", "nodes"}}, "Beacon nodes");
-        html.element("table", {{"class", "rows"}}, [&] {
-            write_head(html, {"Address", "State", "Head", "Client", "Version"});
+        html.element("table", {{"class", "rows nodes"}}, [&] {
+            write_head(html, {"Address", "State", "Head", "Client", "Detail"});
             html.element("tbody", {}, [&] {
                 for (const beacon::NodeState& node : status.beacon_nodes) write_node(html, node, best);
             });

@@ -1,12 +1,14 @@
 #include "healthcheck/page/problems.hpp"
 
 #include <algorithm>
-#include <array>
-#include <functional>
+#include <iterator>
 #include <utility>
 
+#include "healthcheck/page/causes.hpp"
 #include "healthcheck/page/missed.hpp"
+#include "healthcheck/page/pair_problems.hpp"
 #include "healthcheck/page/protectors_section.hpp"
+#include "healthcheck/page/wording.hpp"
 #include "shared/base/time_text.hpp"
 #include "shared/net/url.hpp"
 #include "shared/page/number_text.hpp"
@@ -23,14 +25,6 @@ bool fails(const HealthDocument& health, Check id) {
     return check != nullptr && !check->planned_until;
 }
 
-// Whether another failing check names the cause of this one.
-bool is_effect(const CheckState& check, const HealthDocument& health) {
-    const health::CheckRow* row = health::find_row(check.name);
-    if (row != nullptr && row->needs_beacon_nodes) return fails(health, Check::kBeaconNodes);
-    const health::CheckRow* cause = health::find_row(check.cause);
-    return cause != nullptr && find_failing(health.checks, cause->id) != nullptr;
-}
-
 bool concerns(const Problem& problem, Check id) { return problem.id == health::row_of(id).name; }
 
 class ProblemFinder {
@@ -42,16 +36,17 @@ public:
         add_check_problems();
         add_other_hold();
         advise_on_holds();
-        add_peer_problems();
-        add_protector_problems();
         add_node_problems();
         add_missed_duties();
         add_suspensions();
         add_certificate_problems();
-        std::stable_partition(problems_.begin(), problems_.end(), std::not_fn(&Problem::planned));
-        std::stable_partition(problems_.begin(), problems_.end(), std::mem_fn(&Problem::urgent));
-        std::stable_partition(problems_.begin(), problems_.end(),
-                              [](const Problem& problem) { return concerns(problem, Check::kChainSplit); });
+        for (Problem& problem : problems_) {
+            if (!concerns_installation(problem.id)) problem.machine = own_machine_of(status_);
+        }
+        add_protector_problems();
+        std::ranges::move(find_pair_problems(status_), std::back_inserter(problems_));
+        rank_problems(problems_);
+        for (Problem& problem : problems_) finish(problem);
         return std::move(problems_);
     }
 
@@ -62,8 +57,35 @@ private:
     void add(Problem problem) { problems_.push_back(std::move(problem)); }
     [[nodiscard]] std::string clock(WallTime when) const { return clock_text(when, status_.now); }
     [[nodiscard]] bool check_is_bad(Check id) const { return fails(status_.health, id); }
-    // That is why a running standby does not count as ready, and it has an entry of its own.
-    [[nodiscard]] bool is_split() const { return status_.other && status_.other->answers && check_is_bad(Check::kPairChain); }
+
+    // Some advice depends on what both instances report.
+    void finish(Problem& problem) const {
+        if (concerns(problem, Check::kProtectors) && !problem.planned) name_missing_protectors(problem);
+        if (concerns(problem, Check::kChainHead) && problem.machine == kBothMachines)
+            problem.advice = "Check the Internet connection first. " + problem.advice;
+        // Programs know these three by the released ids.
+        if (problem.id == "machine" || problem.id == "unresponsive" || problem.id == "peer_link")
+            problem.id = status_.health.on_duty ? "standby" : "peer";
+        problem.detail = plain_text(std::move(problem.detail));
+        problem.advice = plain_text(std::move(problem.advice));
+    }
+
+    void name_missing_protectors(Problem& problem) const {
+        std::string missing;
+        for (const protection::MemberStatus& member : status_.protectors) {
+            if (!member.votes()) missing += (missing.empty() ? "" : " and ") + status_.machines.label(member.name);
+        }
+        if (missing.empty()) return;
+        const auto is_local_or_silent = [&](const protection::MemberStatus& member) {
+            return member.reachable == (status_.machines.machine_of(member.name) == problem.machine);
+        };
+        const bool isolated = !other_summary_of(status_) && std::ranges::all_of(status_.protectors, is_local_or_silent) &&
+                              std::ranges::any_of(status_.protectors, &protection::MemberStatus::reachable);
+        problem.advice =
+            "Unavailable: " + missing + ". " +
+            (isolated ? "No other machine responds: check this machine's network, then their power." : problem.advice);
+        if (problem.machine == kBothMachines) problem.machine.clear();
+    }
 
     void add_override_problems() {
         if (!status_.alarm.empty()) add({true, "operator action is needed", status_.alarm, {}, {}, "alarm", true});
@@ -71,20 +93,22 @@ private:
         const std::string until =
             status_.health.paused_until ? "until " + clock(*status_.health.paused_until) : "until an operator resumes it";
         add({false, "Paused", "No automatic failover or failback " + until + ".", "holdfast resume ends the pause.",
-             status_.paused_since ? clock(*status_.paused_since) : "", "pause", false, in_maintenance()});
+             status_.paused_since ? clock(*status_.paused_since) : "", "pause", false, in_maintenance(status_)});
     }
-
-    // A pause with a time limit announces maintenance: the other instance or a spare protector may be down meanwhile.
-    [[nodiscard]] bool in_maintenance() const { return status_.health.paused && status_.health.paused_until.has_value(); }
 
     void add_check_problems() {
         const HealthDocument& health = status_.health;
         for (Problem& problem : find_check_problems(health)) {
             // These have entries of their own, with more detail.
             if (concerns(problem, Check::kAlarm) || (concerns(problem, Check::kConfiguration) && status_.peer)) continue;
-            if (concerns(problem, Check::kStandby) && status_.other && (!status_.other->ready || is_split())) continue;
+            if (concerns(problem, Check::kStandby)) continue;
             problem.since = clock(std::ranges::find(health.checks, problem.id, &CheckState::name)->since);
-            problem.planned = problem.planned || (concerns(problem, Check::kStandby) && in_maintenance());
+            // A standby's fault costs no duty.
+            if (other_is_on_duty(status_) && !concerns_installation(problem.id)) problem.urgent = false;
+            if (concerns(problem, Check::kBeaconNodes)) {
+                const std::string nodes = explain_nodes(status_.beacon_nodes).detail;
+                if (!nodes.empty()) problem.detail += "; " + nodes;
+            }
             add(std::move(problem));
         }
         const bool explained =
@@ -111,101 +135,11 @@ private:
         }
     }
 
-    // A secondary handles an unresponsive primary itself, but the operator should see why it has not taken over.
-    void add_unresponsive_primary() {
-        if (!status_.other || status_.other->answers || !status_.peer || status_.health.state == "starting") return;
-        add({false,
-             status_.other->instance + " does not respond",
-             status_.peer->last_poll.sentence + (status_.seen.empty() ? "" : "; according to the protectors, " + status_.seen),
-             "Unless it is paused, this instance takes over once the protectors lose contact with it too. Check the network "
-             "between the two "
-             "instances.",
-             {},
-             "peer"});
-    }
-
-    void add_checks_of_primary() {
-        if (!status_.peer || !status_.peer->health || status_.peer->last_poll.outcome != Poll::Outcome::kAnswered) return;
-        const HealthDocument& primary = *status_.peer->health;
-        if (primary.paused != status_.health.paused && primary.state != "starting") {
-            add({false,
-                 primary.paused ? "Only the primary is paused" : "Only this instance is paused",
-                 {},
-                 "holdfast resume resumes both.",
-                 {},
-                 "pause"});
-        }
-        if (!primary.on_duty) return;
-        for (Problem& problem : find_check_problems(primary)) {
-            if (concerns(problem, Check::kStandby)) continue;  // it concerns this instance
-            if (concerns(problem, Check::kChainSplit) || concerns(problem, Check::kPairChain)) continue;
-            const CheckState& check = *std::ranges::find(primary.checks, problem.id, &CheckState::name);
-            add({!check.remedy.empty(), "At the primary: " + problem.what, problem.detail,
-                 "On the primary's machine: " + problem.advice, clock(check.since), "primary/" + problem.id, true,
-                 problem.planned});
-        }
-    }
-
-    // A primary does not see the secondary's checks.
-    void add_unhealthy_secondary() {
-        if (status_.peer || status_.health.on_duty || !status_.health.ready || !status_.other) return;
-        const OtherInstance& other = *status_.other;
-        if (!other.answers || !other.on_duty || other.ready) return;
-        add({false,
-             other.instance + " is on duty, but not healthy",
-             status_.health.reason,
-             "Run holdfast status on its machine.",
-             {},
-             "peer"});
-    }
-
-    void add_peer_problems() {
-        add_checks_of_primary();
-        add_unhealthy_secondary();
-        if (status_.peer) {
-            for (const Difference& difference : status_.peer->differences) {
-                if (difference.accepted) continue;
-                const std::string advice = "Configure both the same way, or accept the difference with --accept-drift.";
-                add({difference.blocks(),
-                     "The two instances are configured differently",
-                     difference.sentence,
-                     advice,
-                     {},
-                     "configuration",
-                     !difference.warning && check_is_bad(Check::kConfiguration),
-                     difference.warning});
-            }
-        }
-        if (!status_.health.on_duty) return add_unresponsive_primary();
-        if (!status_.other || status_.other->ready || is_split()) return;
-        const OtherInstance& other = *status_.other;
-        const std::string detail = status_.peer ? status_.peer->last_poll.sentence : status_.seen;
-        add({false,
-             other.instance + (other.answers ? " is not ready to take over" : " does not respond"),
-             detail,
-             "A failure of this instance would not be covered. On the other machine, run holdfast status, or holdfast check if "
-             "the instance is not running.",
-             {},
-             "standby",
-             check_is_bad(Check::kStandby),
-             in_maintenance()});
-    }
-
     void add_protector_problems() {
-        if (status_.other && status_.other->answers && status_.other->redundancy == Redundancy::kNoSpareProtector &&
-            status_.health.redundancy != Redundancy::kNoSpareProtector) {
-            add({false,
-                 status_.other->instance + " reaches no spare protector",
-                 "This instance reaches more of them.",
-                 "Run holdfast check on its machine. After a replacement at another address, run holdfast setup address there.",
-                 {},
-                 "peer_protectors",
-                 false,
-                 in_maintenance()});
-        }
-        for (Problem& problem : find_protector_problems(status_.protectors, status_.now)) {
+        for (Problem& problem : find_protector_problems(status_.protectors, status_.now, status_.machines)) {
             problem.id = "protector";
-            problem.planned = !problem.urgent && !check_is_bad(Check::kProtectors) && (problem.planned || in_maintenance());
+            problem.planned =
+                !problem.urgent && !check_is_bad(Check::kProtectors) && (problem.planned || in_maintenance(status_));
             add(std::move(problem));
         }
     }
@@ -213,12 +147,19 @@ private:
     void add_node_problems() {
         // The failing check already gives the reason for each node.
         if (check_is_bad(Check::kBeaconNodes)) return;
+        const auto fit = std::ranges::count(status_.beacon_nodes, beacon::Fitness::kFit, &beacon::NodeState::fitness);
+        // A starting instance has no checks yet.
+        if (Problem problem = explain_nodes(status_.beacon_nodes);
+            std::cmp_less(fit, status_.threshold) && !problem.what.empty()) {
+            problem.id = health::row_of(Check::kBeaconNodes).name;
+            return add(std::move(problem));
+        }
         for (const beacon::NodeState& node : status_.beacon_nodes) {
-            if (node.fitness == beacon::Fitness::kFit) continue;
+            if (node.fitness == beacon::Fitness::kFit || node.fitness == beacon::Fitness::kUnknown) continue;
             add({false,
                  "Beacon node " + net::redact(node.url) + " is not in use",
                  std::string{beacon::to_string(node.fitness)} + (node.detail.empty() ? "" : ": " + node.detail),
-                 "Start it, let it sync, or check the network connection to it.",
+                 explain_nodes({&node, 1}).advice,
                  {},
                  "beacon_node"});
         }
@@ -247,6 +188,33 @@ private:
     [[nodiscard]] std::string ago(Slot slot) const {
         const std::uint64_t slots = status_.slot && *status_.slot > slot ? *status_.slot - slot : 0;
         return page::age_text(static_cast<std::int64_t>(slots) * status_.slot_duration) + " ago";
+    }
+
+    // Whether the check that shows the cause of these misses has recovered since.
+    [[nodiscard]] bool cause_has_ended(const MissedSum& sum) const {
+        using enum duties::MissedReason;
+        if (sum.reason == kFenced || sum.reason == kSuspended) return true;
+        if (!status_.slot || *status_.slot < sum.last) return false;
+        const WallTime missed_at =
+            status_.now - status_.into_slot - static_cast<std::int64_t>(*status_.slot - sum.last) * status_.slot_duration;
+        const bool of_nodes = sum.reason == kTooFewNodes || sum.reason == kNoHead || sum.reason == kNoData;
+        return std::ranges::any_of(status_.health.checks, [&](const CheckState& check) {
+            const bool shows_cause =
+                of_nodes ? check.is(Check::kBeaconNodes) : sum.reason == kNoQuorum && check.is(Check::kProtectors);
+            return shows_cause && check.ok && check.since >= missed_at;
+        });
+    }
+
+    // One missed attestation is ordinary, and aggregates earn nothing.
+    [[nodiscard]] bool need_advice(const std::vector<MissedSum>& sums) const {
+        std::size_t attestations = 0;
+        for (const MissedSum& sum : sums) {
+            const bool is_aggregate = sum.duty == duties::DutyKind::kAggregation || sum.reason == duties::MissedReason::kNoVote;
+            if (is_aggregate || cause_has_ended(sum)) continue;
+            if (sum.duty != duties::DutyKind::kAttestation) return true;
+            attestations += sum.count;
+        }
+        return attestations > 1;
     }
 
     // Reports all misses of this epoch and the previous one as a single problem. The table of missed duties lists every reason.
@@ -293,7 +261,7 @@ private:
         add({false,
              std::move(what),
              std::move(why),
-             std::string{text_of(worst.reason).advice},
+             std::string{need_advice(sums) ? text_of(worst.reason).advice : ""},
              {},
              "missed_duties",
              false,
@@ -320,17 +288,35 @@ private:
 
 }  // namespace
 
-std::vector<Problem> find_check_problems(const HealthDocument& health) {
+bool repeats_cause(const CheckState& check, std::span<const CheckState> checks) {
+    const auto is_failing = [checks](Check id) {
+        const CheckState* cause = find_failing(checks, id);
+        return cause != nullptr && !cause->planned_until;
+    };
+    const health::CheckRow* row = health::find_row(check.name);
+    if (row != nullptr && row->needs_beacon_nodes) return is_failing(Check::kBeaconNodes);
+    const health::CheckRow* cause = health::find_row(check.cause);
+    if (cause == nullptr) return false;
+    return find_failing(checks, cause->id) != nullptr || (cause->needs_beacon_nodes && is_failing(Check::kBeaconNodes));
+}
+
+std::vector<Problem> find_check_problems(const HealthDocument& health) { return find_check_problems(health.checks); }
+
+std::vector<Problem> find_check_problems(std::span<const CheckState> checks) {
     std::vector<Problem> problems;
-    for (const CheckState& check : health.checks) {
-        if (check.ok || is_effect(check, health)) continue;
+    for (const CheckState& check : checks) {
+        if (check.ok || repeats_cause(check, checks)) continue;
         const health::CheckRow* text = health::find_row(check.name);
         Problem& problem = problems.emplace_back();
         problem.urgent = check.moves_duty || (text != nullptr && text->fails_health) || check.reports_stop();
         problem.what = text != nullptr ? std::string{text->what} : code_text(check.name) + " is failing";
+        if (!check.summary.empty()) problem.what = check.summary;
         // A check keeps failing until several consecutive samples have passed.
         problem.detail = check.detail + (check.last_sample_good ? ": recovered, awaiting confirmation" : "");
         problem.advice = text != nullptr ? std::string{text->advice} : "";
+        // A standby's check continues to report what `inclusion` found on duty.
+        if (check.is(Check::kMissedAttestations) && !check.summary.empty())
+            problem.advice = health::row_of(Check::kInclusion).advice;
         if (!check.remedy.empty()) problem.advice = check.remedy;
         problem.id = check.name;
         problem.failing = true;
@@ -344,9 +330,9 @@ std::vector<Problem> find_check_problems(const HealthDocument& health) {
 }
 
 std::string other_hold_of(const StatusDocument& status) {
-    // Protectors of 0.3.0 and earlier do not relay a hold, but the secondary also sees the primary's checks.
-    const bool polled = status.peer && status.peer->health && status.peer->last_poll.outcome == Poll::Outcome::kAnswered;
-    const CheckState* check = polled ? find_failing(status.peer->health->checks, Check::kChainSplit) : nullptr;
+    // Protectors of 0.3.0 and earlier do not relay a hold, but the polls carry the checks.
+    const std::optional<HealthSummary> other = other_summary_of(status);
+    const CheckState* check = other ? find_failing(other->checks, Check::kChainSplit) : nullptr;
     return status.other_hold.empty() && check != nullptr ? check->detail : status.other_hold;
 }
 

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "healthcheck/page/wording.hpp"
 #include "shared/base/time_text.hpp"
 #include "shared/page/number_text.hpp"
 
@@ -32,24 +33,25 @@ std::string availability_label(const MemberStatus& member, WallTime now) {
     if (!member.reachable) return "unreachable";
     if (member.attests_from) return "available from " + clock_text(*member.attests_from, now);
     if (member.proposes_from) return "no blocks before " + clock_text(*member.proposes_from, now);
-    return member.state.empty() ? "unavailable" : member.state;
+    return member.state.empty() || member.state == "voting" ? "unavailable" : member.state;
 }
 
-void write_protector(Html& html, const MemberStatus& member, WallTime now) {
+void write_protector(Html& html, const MemberStatus& member, WallTime now, const MachineNames& machines) {
     const bool good = member.votes();
     html.element("tr", {{"class", good ? "" : "bad"}}, [&] {
-        html.element("th", {{"scope", "row"}}, member.name);
+        html.element("th", {{"scope", "row"}}, machines.label(member.name));
         html.element("td", {}, [&] { page::write_mark(html, good, availability_label(member, now)); });
-        html.element("td", {{"class", "number"}}, member.last_answer ? page::ms_text(to_ms(member.last_latency)) : "");
+        html.element("td", {{"class", "number"}},
+                     member.reachable && member.last_answer ? page::ms_text(to_ms(member.last_latency)) : "");
         html.element("td", {{"class", "number less"}}, std::to_string(member.refused));
-        html.element("td", {{"class", good ? "wide less" : "wide"}}, member.detail);
+        html.element("td", {{"class", good ? "wide less" : "wide"}}, plain_text(member.detail));
     });
 }
 
-Problem unavailable_problem(const MemberStatus& member, WallTime now) {
-    std::string what = "Protector " + member.name + " is unavailable";
-    if (!member.reachable) what = "Protector " + member.name + " is unreachable";
-    std::string advice = "Start it, or check the network connection to it. holdfast check on its machine shows the cause.";
+Problem unavailable_problem(const MemberStatus& member, WallTime now, const MachineNames& machines) {
+    std::string what = "Protector " + machines.label(member.name) + " is unavailable";
+    if (!member.reachable) what = "Protector " + machines.label(member.name) + " is unreachable";
+    std::string advice = "Start it, or check the network connection to it. `holdfast check` on its machine shows the cause.";
     if (member.attests_from) {
         advice = "No action needed: it approves attestations again from " + clock_text(*member.attests_from, now) + ".";
     } else if (member.proposes_from) {
@@ -63,9 +65,10 @@ Problem unavailable_problem(const MemberStatus& member, WallTime now) {
 
 }  // namespace
 
-std::vector<Problem> find_protector_problems(const Protectors& protectors, WallTime now) {
+std::vector<Problem> find_protector_problems(const Protectors& protectors, WallTime now, const MachineNames& machines) {
     std::vector<Problem> problems;
     for (const MemberStatus& member : protectors) {
+        const std::size_t first = problems.size();
         if (!member.twin.empty()) {
             problems.push_back({true,
                                 "Two machines run as protector " + member.name,
@@ -73,14 +76,15 @@ std::vector<Problem> find_protector_problems(const Protectors& protectors, WallT
                                 "Permanently stop the one that was replaced.",
                                 {}});
         }
-        if (!member.votes()) problems.push_back(unavailable_problem(member, now));
+        if (!member.votes()) problems.push_back(unavailable_problem(member, now, machines));
         if (member.votes() && member.dissents) {
             problems.push_back({false,
-                                "Protector " + member.name + " would refuse some attestations",
+                                "Protector " + machines.label(member.name) + " would refuse some attestations",
                                 "The others approve them, so do not stop one of those.",
                                 "holdfast protection status shows the cause, unless it ends with this epoch.",
                                 {}});
         }
+        for (std::size_t i = first; i < problems.size(); ++i) problems[i].machine = machines.machine_of(member.name);
     }
     return problems;
 }
@@ -95,14 +99,14 @@ void write_quorum_tile(Html& html, const Protectors& protectors, std::size_t quo
                      latency.has_value());
 }
 
-void write_protectors(Html& html, const Protectors& protectors, WallTime now) {
+void write_protectors(Html& html, const Protectors& protectors, WallTime now, const MachineNames& machines) {
     if (protectors.empty()) return;
     html.element("section", {{"aria-labelledby", "protectors"}}, [&] {
         html.element("h2", {{"id", "protectors"}}, "Protectors");
-        html.element("table", {{"class", "rows"}}, [&] {
+        html.element("table", {{"class", "rows nodes"}}, [&] {
             page::write_head(html, {"Name", "State", "Latency", "Refused", "Detail"});
             html.element("tbody", {}, [&] {
-                for (const MemberStatus& member : protectors) write_protector(html, member, now);
+                for (const MemberStatus& member : protectors) write_protector(html, member, now, machines);
             });
         });
     });

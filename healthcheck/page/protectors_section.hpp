@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <vector>
 
+#include "healthcheck/page/machines.hpp"
 #include "shared/base/time.hpp"
 #include "shared/page/components.hpp"
 #include "shared/page/html.hpp"
@@ -14,11 +15,12 @@ namespace holdfast::healthcheck {
 using Protectors = std::vector<protection::MemberStatus>;
 
 // Reports unavailable protectors, and names that two machines share.
-[[nodiscard]] std::vector<page::Problem> find_protector_problems(const Protectors& protectors, WallTime now);
+[[nodiscard]] std::vector<page::Problem> find_protector_problems(const Protectors& protectors, WallTime now,
+                                                                 const MachineNames& machines = {});
 
 // A list item with the latency of the slowest protector that a quorum needs. Writes nothing without protectors.
 void write_quorum_tile(page::Html& html, const Protectors& protectors, std::size_t quorum);
 // A table with one row per protector. Writes nothing without protectors.
-void write_protectors(page::Html& html, const Protectors& protectors, WallTime now);
+void write_protectors(page::Html& html, const Protectors& protectors, WallTime now, const MachineNames& machines = {});
 
 }  // namespace holdfast::healthcheck

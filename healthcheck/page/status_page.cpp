@@ -8,6 +8,8 @@
 #include "healthcheck/page/protectors_section.hpp"
 #include "healthcheck/page/sections.hpp"
 #include "healthcheck/page/stake_section.hpp"
+#include "healthcheck/page/verdict.hpp"
+#include "healthcheck/page/wording.hpp"
 #include "shared/base/time_text.hpp"
 #include "shared/page/number_text.hpp"
 
@@ -23,35 +25,20 @@ using page::Problem;
 
 constexpr std::size_t kChangesShown = 3;
 
-PageStatus overall_status_of(const StatusDocument& status, const std::vector<Problem>& problems) {
-    if (!problems.empty() && !problems.front().planned) return problems.front().urgent ? PageStatus::kBad : PageStatus::kNotice;
-    return status.health.state == "starting" ? PageStatus::kNotice : PageStatus::kGood;
+PageStatus overall_status_of(const StatusDocument& status) {
+    const Verdict& verdict = status.verdict;
+    if (verdict.cause) return verdict.cause->urgent ? PageStatus::kBad : PageStatus::kNotice;
+    return verdict.signing ? PageStatus::kGood : PageStatus::kNotice;
 }
 
 // "On duty", "Standing by", ...
-std::string state_label(const HealthDocument& health) {
-    if (health.state == "starting") return "Starting";
-    if (health.state == "draining") return "Handing over";
-    if (health.on_duty) return "On duty";
-    if (health.rules_state == "taking_over") return "Taking over";
-    if (health.rules_state == "suspecting") return "Checking on the primary";
-    return health.ready ? "Standing by" : "Off duty";
-}
+std::string state_label(const HealthDocument& health) { return as_sentence_start(plain_state(health)); }
 
-// Lower-cases the first letter, so that the text can continue a sentence.
-std::string within_sentence(std::string text) {
-    const bool word = text.size() > 1 && text[1] >= 'a' && text[1] <= 'z';
-    if (word && text[0] >= 'A' && text[0] <= 'Z') text[0] = static_cast<char>(text[0] - 'A' + 'a');
-    return text;
-}
-
-std::string headline(const StatusDocument& status, const std::vector<Problem>& problems) {
-    std::string what = state_label(status.health);
-    if (status.health.state == "starting") return what;
-    if (problems.empty()) return what + ", no problems";
-    if (problems.front().urgent) return what + (status.health.ready ? ", but " : ": ") + within_sentence(problems.front().what);
-    const auto warnings = static_cast<std::size_t>(std::ranges::count(problems, false, &Problem::planned));
-    return what + (warnings == 0 ? ", no action needed" : ", with " + page::count_text(warnings, "warning"));
+std::string headline(const StatusDocument& status) {
+    const Verdict& verdict = status.verdict;
+    if (!verdict.signing) return headline_of(verdict);
+    if (verdict.cause) return headline_of(verdict) + ", but there is a problem";
+    return headline_of(verdict) + (status.problems.empty() ? ", no problems" : ", no action needed");
 }
 
 std::string when(const StatusDocument& status) {
@@ -77,16 +64,48 @@ std::string reason_text(const StatusDocument& status, std::string why) {
         why.replace(begin, kTime.size(), clock);
         at = begin + clock.size() - 1;
     }
-    return why;
+    return plain_text(std::move(why));
 }
 
-void write_headline(Html& html, const StatusDocument& status, const std::vector<Problem>& problems) {
-    const HealthDocument& health = status.health;
+void write_cause(Html& html, const Problem& cause) {
+    html.element("div", {{"class", "cause"}}, [&] {
+        html.element("h2", {}, as_sentence_start(title_of(cause)));
+        if (!cause.advice.empty()) html.element("p", {{"class", "advice"}}, [&] { page::write_with_code(html, cause.advice); });
+        if (!cause.detail.empty())
+            html.element("p", {{"class", "faint"}}, (cause.since.empty() ? "" : "Since " + cause.since + ": ") + cause.detail);
+    });
+}
+
+void write_verdict_line(Html& html, std::string_view name, std::string_view text) {
+    html.element("dt", {}, name);
+    html.element("dd", {}, text);
+}
+
+// All but the cause, which the headline shows.
+void write_other_problems(Html& html, const StatusDocument& status) {
+    const std::optional<Problem>& cause = status.verdict.cause;
+    std::vector<Problem> others;
+    for (Problem problem : status.problems) {
+        if (cause && problem.id == cause->id && problem.what == cause->what && problem.detail == cause->detail) continue;
+        problem.what = title_of(problem);
+        others.push_back(std::move(problem));
+    }
+    page::write_problems(html, others, cause ? "Other problems" : "Notes");
+}
+
+void write_headline(Html& html, const StatusDocument& status) {
+    const Verdict& verdict = status.verdict;
     html.element("section", {{"class", "headline"}}, [&] {
-        html.element("h1", {}, headline(status, problems));
-        html.element("p", {},
-                     code_text(health.rules_state) + " since " + clock_text(health.since, status.now) + " UTC (" +
-                         age_text(status.now - health.since) + "): " + reason_text(status, health.reason));
+        html.element("h1", {}, headline(status));
+        if (verdict.cause) write_cause(html, *verdict.cause);
+        html.element("dl", {}, [&] {
+            write_verdict_line(html, "Signing", verdict.signing_text);
+            write_verdict_line(html, "On chain", verdict.duties_text);
+            write_verdict_line(html, "Failover", verdict.failover_text);
+        });
+        if (!verdict.cause && verdict.signing_from)
+            html.element("p", {},
+                         "No action is needed. Signing starts by " + clock_text(*verdict.signing_from, status.now) + " UTC.");
         if (status.failback_at) {
             html.element("p", {},
                          "Failback to the primary is scheduled for " + clock_text(*status.failback_at, status.now) + " UTC.");
@@ -106,6 +125,10 @@ void write_instance_card(Html& html, std::string_view css_class, std::string_vie
 
 // The other instance's own reason; or why it does not respond, and what the protectors report about it.
 std::string other_instance_detail(const StatusDocument& status) {
+    if (status.other_health) {
+        const std::vector<Problem> problems = find_check_problems(status.other_health->checks);
+        if (!problems.empty() && !status.other->ready) return problems.front().what;
+    }
     if (!status.peer) return status.seen;
     if (status.other->answers && status.peer->health) {
         const HealthDocument& health = *status.peer->health;
@@ -121,9 +144,10 @@ void write_pair(Html& html, const StatusDocument& status) {
     html.element("section", {{"aria-labelledby", "pair"}}, [&] {
         html.element("h2", {{"id", "pair"}}, "Instances");
         html.element("ul", {{"class", "pair"}}, [&] {
-            // During startup the headline shows the progress, and the other instance has not been looked for yet.
             const bool starts = health.state == "starting";
-            const std::string more = health.ready || starts ? "" : reason_text(status, health.why_not_ready);
+            const std::string more = "since " + clock_text(health.since, status.now) + " (" +
+                                     age_text(status.now - health.since) +
+                                     "): " + reason_text(status, health.ready || starts ? health.reason : health.why_not_ready);
             const char* own_css_class = health.ready || starts ? "ready" : "away";
             write_instance_card(html, health.on_duty ? "duty" : own_css_class, health.instance + " (this instance)",
                                 state_label(health), more);
@@ -156,7 +180,7 @@ void write_check_rows(Html& html, const StatusDocument& status, bool passing) {
                     html.element("th", {{"scope", "row"}}, code_text(check.name));
                     html.element("td", {}, [&] { page::write_mark(html, check.ok, check.ok ? "ok" : "failing"); });
                     html.element("td", {{"class", "number faint less"}}, clock_text(check.since, status.now));
-                    html.element("td", {{"class", "wide"}}, check.detail);
+                    html.element("td", {{"class", "wide"}}, plain_text(check.detail));
                 });
             }
         });
@@ -190,8 +214,8 @@ void write_change(Html& html, const StatusDocument& status, const ChangeAt& at) 
     html.element("li", {}, [&] {
         html.element("time", {{"datetime", time_text(at.when)}}, clock_text(at.when, status.now));
         html.element("span", {}, [&] {
-            html.element("b", {}, code_text(at.change.to));
-            html.text(" after " + code_text(at.change.from) + ": " + reason_text(status, at.change.why));
+            html.element("b", {}, plain_state(at.change.to));
+            html.text(": " + reason_text(status, at.change.why));
         });
     });
 }
@@ -218,8 +242,7 @@ void write_changes(Html& html, const StatusDocument& status) {
 void write_page_footer(Html& html, const StatusDocument& status) {
     const Configuration& configuration = status.health.configuration;
     html.element("footer", {}, [&] {
-        html.text("Holdfast " + configuration.version + ", generation " + std::to_string(status.health.generation) + ", " +
-                  page::count_text(configuration.key_count, "key") + ". ");
+        html.text("Holdfast " + configuration.version + ", " + page::count_text(configuration.key_count, "key") + ". ");
         html.text("This page is read-only. For scripts and monitoring: ");
         html.element("a", {{"href", "status"}}, "status");
         html.text(", ");
@@ -232,25 +255,26 @@ void write_page_footer(Html& html, const StatusDocument& status) {
 
 }  // namespace
 
-page::Content status_page(const StatusDocument& status) {
-    const std::vector<Problem> problems = find_problems(status);
+page::Content status_page(StatusDocument status) {
+    status.problems = find_problems(status);
+    status.verdict = verdict_of(status);
     page::Content content;
-    content.overall_status = overall_status_of(status, problems);
+    content.overall_status = overall_status_of(status);
     content.title = state_label(status.health) + ": " + status.health.instance;
     Html html;
     page::write_top(html, status.health.instance, "holdfast-" + status.health.role, when(status));
     page::write_navigation(html, page::Section::kStatus, status.has_earnings);
     html.element("main", {}, [&] {
-        write_headline(html, status, problems);
+        write_headline(html, status);
+        write_other_problems(html, status);
         write_stake_section(html, status);
-        page::write_problems(html, problems);
         write_pair(html, status);
         html.element("ul", {{"class", "tiles"}}, [&] {
             write_duty_tiles(html, status);
             write_quorum_tile(html, status.protectors, status.quorum);
         });
         write_slots(html, status);
-        write_protectors(html, status.protectors, status.now);
+        write_protectors(html, status.protectors, status.now, status.machines);
         write_nodes(html, status);
         write_remote_signers(html, status);
         write_checks(html, status);

@@ -33,7 +33,7 @@ std::string explain(Reason reason, const PairView& view, const PeerWatch& watch,
         case Reason::kRequested: return "the operator requested a " + move + (view.own.told_to_hand_over ? "" : " at " + peer);
         case Reason::kHandedOver:
             if (poll.drained) return peer + " is handing over: " + poll.sentence;
-            return "no instance is active: " + heard + (poll.draining ? "; it has handed over duty: " + poll.sentence : "");
+            return peer + " has handed over duty: " + (poll.draining ? poll.sentence : heard);
         case Reason::kOwnGeneration: return "this instance was on duty last, and no other has taken over";
         case Reason::kSharedOutage: return describe_suspicion(poll, peer) + "; but this instance also has an outage";
         case Reason::kStartGrace: return "waiting for " + peer + " to start: " + poll.sentence;

@@ -17,6 +17,7 @@ namespace holdfast::instance {
 struct PeerReport {
     healthcheck::Redundancy redundancy{healthcheck::Redundancy::kUnknown};
     SteadyTime received{};
+    std::optional<healthcheck::HealthSummary> health{};  // of a secondary
 };
 
 // Pointers are null until the start has come so far.
@@ -41,6 +42,7 @@ struct Parts {
     std::optional<healthcheck::RecentIncome> income{};
     PeerReport peer_report{};
     bool keys_removed{false};
+    std::optional<healthcheck::OtherInstance> startup_other{};  // StartupPeer::other()
     healthcheck::CleanShutdowns shutdowns{};
 };
 
@@ -52,6 +54,7 @@ bool update_last_fork(healthcheck::Configuration& configuration, const ethereum:
 
 [[nodiscard]] healthcheck::Redundancy own_redundancy(const healthcheck::Coordinator& coordinator,
                                                      const validator::Engine& engine);
+[[nodiscard]] healthcheck::MachineNames machine_names(const Settings& settings);
 // For the service manager.
 [[nodiscard]] std::string status_line(const Parts& parts);
 [[nodiscard]] bool has_started(const Parts& parts);
@@ -60,7 +63,7 @@ bool update_last_fork(healthcheck::Configuration& configuration, const ethereum:
 [[nodiscard]] healthcheck::StatusDocument make_status(const Parts& parts);
 // Nothing until the validators are known.
 [[nodiscard]] std::optional<healthcheck::StakeSummary> make_stake(const Parts& parts);
-// What is worth a message. Everything has started.
+// The input of notifications and pings.
 [[nodiscard]] Condition make_condition(const Parts& parts);
 
 }  // namespace holdfast::instance

@@ -98,6 +98,9 @@ constexpr std::array kReasons{
     MissedReasonText{MissedReason::kChainSplit, "chain_split", "the source checkpoint may belong to an invalid branch",
                      "The chain lost stake where the other instance stopped following it, so this instance signs no new "
                      "source. While that lasts, the health check `chain_split` names the beacon nodes and says how to decide."},
+    MissedReasonText{MissedReason::kSuspended, "suspended", "the instance could not rule out a second signer",
+                     "A doppelganger wait began during the duty, or the clock is more than half an epoch behind the chain. "
+                     "The wait ends by itself. A wrong clock must be corrected."},
 };
 
 }  // namespace

@@ -30,6 +30,7 @@ enum class MissedReason {
     kDisputedCheckpoints,
     kBelowFloor,
     kChainSplit,
+    kSuspended,
 };
 
 struct MissedReasonText {

@@ -10,9 +10,10 @@ using enum MissedReason;
 
 constexpr std::array kOfAttestation{kTooFewNodes, kNoData,      kNoAgreement,         kNoQuorum,      kRefused,
                                     kLockedOut,   kFenced,      kNotAdoptable,        kSigningFailed, kPublishFailed,
-                                    kTooLate,     kUnknownFork, kDisputedCheckpoints, kBelowFloor,    kChainSplit};
+                                    kTooLate,     kUnknownFork, kDisputedCheckpoints, kBelowFloor,    kChainSplit,
+                                    kSuspended};
 constexpr std::array kOfProposal{kNoRandao,      kNoBlock,       kNoQuorum, kRefused,     kAlreadyRecorded, kFenced,
-                                 kSigningFailed, kPublishFailed, kTooLate,  kUnknownFork, kBelowFloor};
+                                 kSigningFailed, kPublishFailed, kTooLate,  kUnknownFork, kBelowFloor,      kSuspended};
 constexpr std::array kOfEnvelope{kNoPayload, kSigningFailed, kPublishFailed};
 constexpr std::array kOfSyncMessage{kNoHead, kSigningFailed, kPublishFailed, kTooLate, kUnknownFork};
 // Of aggregates and of contributions.

@@ -1,5 +1,7 @@
 #include "shared/page/components.hpp"
 
+#include <algorithm>
+
 #include "shared/page/number_text.hpp"
 
 namespace holdfast::page {
@@ -40,22 +42,54 @@ void write_navigation(Html& html, Section current, bool has_earnings, std::strin
     });
 }
 
-void write_problems(Html& html, const std::vector<Problem>& problems) {
-    if (problems.empty()) return;
-    html.element("section", {{"class", "problems"}, {"aria-labelledby", "wrong"}}, [&] {
-        html.element("h2", {{"id", "wrong"}}, "Problems");
-        html.element("ul", {}, [&] {
-            for (const Problem& problem : problems) {
-                html.element("li", {{"class", problem.urgent ? "bad" : "notice"}}, [&] {
-                    html.element("h3", {}, [&] {
-                        html.text(problem.what);
-                        if (!problem.since.empty()) html.element("span", {{"class", "faint"}}, " since " + problem.since);
-                    });
-                    if (!problem.detail.empty()) html.element("p", {}, problem.detail);
-                    if (!problem.advice.empty()) html.element("p", {{"class", "advice"}}, problem.advice);
-                });
-            }
+void write_with_code(Html& html, std::string_view text) {
+    for (bool is_code = false; !text.empty(); is_code = !is_code) {
+        const std::string_view part = text.substr(0, text.find('`'));
+        if (is_code) {
+            html.element("code", {}, part);
+        } else {
+            html.text(part);
+        }
+        text.remove_prefix(std::min(text.size(), part.size() + 1));
+    }
+}
+
+namespace {
+
+void write_problem(Html& html, const Problem& problem) {
+    html.element("li", {{"class", problem.urgent ? "bad" : "notice"}}, [&] {
+        html.element("h3", {}, [&] {
+            html.text(problem.what);
+            if (!problem.since.empty()) html.element("span", {{"class", "faint"}}, " since " + problem.since);
         });
+        if (!problem.detail.empty()) html.element("p", {}, problem.detail);
+        if (problem.advice.empty() || problem.consequence) return;
+        html.element("p", {{"class", "advice"}}, [&] { write_with_code(html, problem.advice); });
+    });
+}
+
+void write_problem_list(Html& html, const std::vector<Problem>& problems, bool consequences) {
+    html.element("ul", {}, [&] {
+        for (const Problem& problem : problems) {
+            if (problem.consequence == consequences) write_problem(html, problem);
+        }
+    });
+}
+
+}  // namespace
+
+void write_problems(Html& html, const std::vector<Problem>& problems, std::string_view heading) {
+    const auto consequences = static_cast<std::size_t>(std::ranges::count(problems, true, &Problem::consequence));
+    if (consequences < problems.size()) {
+        html.element("section", {{"class", "problems"}, {"aria-labelledby", "wrong"}}, [&] {
+            html.element("h2", {{"id", "wrong"}}, heading);
+            write_problem_list(html, problems, false);
+        });
+    }
+    if (consequences == 0) return;
+    html.element("details", {{"class", "problems"}}, [&] {
+        html.element("summary", {}, "Consequences (" + std::to_string(consequences) + ")");
+        write_problem_list(html, problems, true);
     });
 }
 

@@ -31,6 +31,8 @@ struct Denial {
     bool bounded{false};
     // Of ordered requests: another instance was first with a different message, and reports what becomes of the duty.
     bool preceded{false};
+    // The instance itself has stopped the key, and has asked no protector.
+    bool suspended{false};
 };
 
 struct Decision {

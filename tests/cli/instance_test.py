@@ -86,7 +86,7 @@ class Status(InstanceTest):
         self.fake()
         said = self.holdfast("status", "--verbose")
         self.assertRegex(said, r"slot 97, epoch 3\n")
-        self.assertRegex(said, r"primary +primary +on duty +YES +yes +yes .* 3 +0\.1\.0 +responded in ")
+        self.assertRegex(said, r"primary +primary +on duty +YES +yes +yes .* 0\.1\.0 +responded in ")
         self.assertRegex(said, r"primary: active since [0-9: -]+: nobody else is on duty\n")
         self.assertRegex(said, r"p4 +yes +voting +3 primary +0\.8 ms")
         self.assertIn("4 of 4 available, 3 needed\n", said)
@@ -102,7 +102,7 @@ class Status(InstanceTest):
         self.fake(health("secondary", "standby", rules_state="armed", reason="the primary is on duty and well"), name="secondary",
                   peer=polled(health()), failback_at="2026-11-21T10:20:00.000Z")
         said = self.holdfast("status", "--verbose")
-        self.assertRegex(said, r"secondary +secondary +armed +- +yes +yes ")
+        self.assertRegex(said, r"secondary +secondary +standing by +- +yes +yes ")
         self.assertRegex(said, r"primary +primary +on duty +YES .*polled by secondary: responded\n")
         self.assertRegex(said, "failback to the primary at [0-9- ]*10:20:00\n")
 
@@ -182,7 +182,7 @@ class Status(InstanceTest):
         self.fake(verdict=verdict, problems=problems)
         said = self.holdfast("status")
         self.assertEqual(said.splitlines()[:4], ["Signing:   NO: why", "On chain:  0 of 8", "Failover:  PAUSED", "Action:    Repair it."])
-        self.assertIn("\n! broken, since 10:01:00: 1 of 3\n  Repair it.\n- Paused: until 12:00:00\n\nrestart: safe now", said)
+        self.assertIn("\n! broken, since 10:01:00: 1 of 3\n- Paused: until 12:00:00\n\nrestart: safe now", said)
         self.assertNotIn("PROTECTOR", said)
 
     def test_the_alarm_of_an_earlier_version_is_shown(self):
@@ -220,11 +220,11 @@ class Status(InstanceTest):
         secondary = self.fake(health("secondary", "standby", rules_state="armed"), name=None, peer=polled(health()))
         said = self.holdfast("status", "--url", primary.url, "--url", secondary.url)
         self.assertEqual(said.count("polled by"), 0)
-        self.assertRegex(said, r"\nprimary +primary +on duty .*\nsecondary +secondary +armed ")
+        self.assertRegex(said, r"\nprimary +primary +on duty .*\nsecondary +secondary +standing by ")
         primary.end()
         said = self.holdfast("status", "--url", f"{primary.url},{secondary.url}")
         self.assertIn(f"no response: {primary.url}", said)
-        self.assertRegex(said, r"secondary +secondary +armed ")
+        self.assertRegex(said, r"secondary +secondary +standing by ")
         secondary.end()
         self.holdfast("status", "--url", f"{primary.url},{secondary.url}", code=1)
 
@@ -277,8 +277,8 @@ class Handovers(InstanceTest):
         self.assertEqual(fake.commands[0][1], {"command": "failover"})
         lines = [line.split("s  ", 1)[1] for line in said.splitlines()]
         self.assertEqual(lines, ["primary is on duty: nobody else is on duty", "the primary drains, then the secondary takes duty",
-                                 "primary is draining: the duties of slot 97", "primary is draining: waiting for the secondary",
-                                 "primary is standby: secondary is on duty in generation 4", "done: primary is off duty"])
+                                 "primary is handing over: the duties of slot 97", "primary is handing over: waiting for the secondary",
+                                 "primary is standing by: secondary is on duty in generation 4", "done: primary is off duty"])
         self.assertRegex(said, r"^[0-9:]{8}  \+0\.\d s  ")
 
     def test_failover_waits_until_the_primary_sees_the_secondary_ready(self):
@@ -315,7 +315,7 @@ class Handovers(InstanceTest):
         fake = self.fake(health("secondary", "standby", rules_state="armed"))
         self.script(fake, {"rules_state": "taking_over", "state": "standby"},
                     {"state": "on_duty", "rules_state": "on_duty", "on_duty": True, "generation": "4"})
-        self.assertIn("done: secondary is on duty, in generation 4\n", self.holdfast("failover"))
+        self.assertIn("done: secondary is on duty\n", self.holdfast("failover"))
 
     def test_by_force(self):
         fake = self.fake(health("secondary", "standby", rules_state="armed"))
@@ -343,7 +343,7 @@ class Handovers(InstanceTest):
     def test_not_in_time(self):
         fake = self.fake(health("secondary", "standby", rules_state="armed"), peer=polled(health()))
         said = self.holdfast("failover", "--wait", "500ms", code=1)
-        self.assertIn("the handover did not finish within 500ms; secondary is armed: ", said)
+        self.assertIn("the handover did not finish within 500ms; secondary is standing by: ", said)
         self.assertIn("; primary is on_duty. It may still finish", said)
         self.holdfast("failover", "--wait", "0s")  # would exit with 1 if it waited
         self.assertEqual(len(fake.commands), 2)
@@ -357,7 +357,7 @@ class Handovers(InstanceTest):
             again.append(self.fake(health("secondary", "on_duty", generation="9")))
             return 200, "the secondary takes duty now"
         fake.on_command = leave
-        self.assertIn("in generation 9", self.holdfast("failover", "--force"))
+        self.assertIn("done: secondary is on duty", self.holdfast("failover", "--force"))
 
     def test_switches(self):
         fake = self.fake()

@@ -48,10 +48,10 @@ class Remote(RemoteTest):
     def test_there_and_back(self):
         """The secondary passes the command on, with its own certificate."""
         said = self.ask("failover", "--url", self.remote(self.secondary))
-        self.assertIn("done: secondary is on duty, in generation ", said)
+        self.assertIn("done: secondary is on duty", said)
         self.primary.wait_state("standby", timeout=TIMEOUT)
         said = self.ask("failback", "--url", self.remote(self.primary))
-        self.assertIn("done: primary is on duty, in generation ", said)
+        self.assertIn("done: primary is on duty", said)
 
     def test_drill(self):
         said = self.ask("drill", "--slots", 2, "--url", self.remote(self.secondary))

@@ -126,7 +126,7 @@ class Page(PageTest):
         self.open(self.primary)
         self.wait_text("Duties, slot by slot")
         self.kill(*self.protectors[:2])
-        self.wait_text("On duty, but too few protectors are available")
+        self.wait_text("NO: too few protectors are available")
         self.wait_text("No attestation or block is signed without a quorum")
         wait_until(lambda: self.browser.run("Boolean(document.querySelector('.slots .missed'))"), TIMEOUT, "a missed slot")
         self.browser.run("document.querySelector('.slots .missed').focus()")

@@ -86,7 +86,7 @@ class Pair:
         move = first_move(to.status() or {"changes": []}, started, ON_DUTY)
         if move is None:
             raise ProcessError(f"{to.name} is on duty, but its status shows no such transition since the operator's command")
-        if move.why.startswith("no instance is active"):
+        if move.why.startswith("no instance is active") or "has handed over duty" in move.why:
             # The other instance has stopped signing and told the protectors. Its /activez follows at its next drain step.
             wait_until(lambda: self.on_duty() == [to], timeout, "the drained instance to report that it is off duty")
         self.holder()

@@ -156,7 +156,7 @@ class Routine(Proof):
 
     def _faults(self) -> None:
         for machine, unit, pattern in ((self._secondary, SECONDARY, r"Failover: +NOT READY.*Action: +secondary does not respond"),
-                                       (self._witness, PROTECTOR, r"Failover: +AT RISK.*Action: +Protector p3 is unreachable")):
+                                       (self._witness, PROTECTOR, r"Failover: +AT RISK.*Action: +Protector p3 on the witness is unreachable")):
             machine.must("systemctl", "stop", unit)
             self._diagnosed(self._primary, pattern)
             machine.must("systemctl", "start", unit)
@@ -164,7 +164,7 @@ class Routine(Proof):
         for down in (True, False):
             for node in range(len(self._rig.chain.nodes)):
                 self._rig.chain.faults(node, down=down)
-            self._diagnosed(self._primary, r"Signing: +NO: too few beacon nodes.*Action: .*beacon nodes" if down else r"Signing: +yes")
+            self._diagnosed(self._primary, r"Signing: +NO: .*beacon node.*Action: .*Start the beacon node" if down else r"Signing: +yes")
         self._wait_until_whole()
         self._diagnosed(self._primary, r"Signing: +yes.*Action: +none")
 
@@ -175,7 +175,7 @@ class Routine(Proof):
             entries = book.of(slots)
             missed = [text for entry in entries for text in entry.missed]
             missed += [text for entry in entries for duties in entry.kinds.values() for text in duties.missed]
-            if name in ("migration", "growth", "add a key", "remove a key"):
+            if name in ("growth", "add a key", "remove a key"):
                 missed = [text for text in missed if LATER not in text]
             self._figures[name] = {"slots": len(entries), "attestations_due": sum(entry.due for entry in entries), "misses": len(missed)}
             if name not in ("reboot", "faults"):

@@ -142,7 +142,8 @@ void check_secrets(const Layout& layout, Findings& findings) {
 void check_leftover_secrets(const Layout& layout, Findings& findings) {
     for (const fs::path& folder : {layout.cluster_folder() / "archives", layout.archives()}) {
         for (const fs::path& archive : files_in(folder, ".gz")) {
-            findings.note(archive.string() + " holds keys and their passwords",
+            const bool of_instance = archive.filename() == "primary.tar.gz" || archive.filename() == "secondary.tar.gz";
+            findings.note(archive.string() + (of_instance ? " holds keys and their passwords" : " holds a protector's TLS key"),
                           "once its machine is installed: rm " + shell_word(archive.string()));
         }
     }

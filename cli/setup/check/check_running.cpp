@@ -15,6 +15,8 @@
 #include "cli/setup/machine/machine_lock.hpp"
 #include "cli/setup/protector_cluster_view.hpp"
 #include "cli/shell_word.hpp"
+#include "healthcheck/page/causes.hpp"
+#include "healthcheck/page/wording.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
@@ -46,7 +48,8 @@ std::string unreachable_advice(const Layout& layout, const ProtectorProbe& probe
 
 void report_protector(const Layout& layout, const ProtectorProbe& probe, const protection::Cluster& cluster,
                       const std::string& own, const Services& services, Findings& findings) {
-    const std::string name = probe.member + " at " + cluster.member(probe.member)->url;
+    const std::string name =
+        healthcheck::MachineNames{cluster}.label(probe.member) + " at " + cluster.member(probe.member)->url;
     if (probe.elsewhere) {
         return findings.fail(
             name + ": " + probe.problem,
@@ -60,8 +63,9 @@ void report_protector(const Layout& layout, const ProtectorProbe& probe, const p
         const std::string why = probe.answer->detail.empty() ? "" : ": " + probe.answer->detail;
         if (probe.answer->state == "rejoining" && !probe.answer->locked_out)
             return findings.note(name + " is syncing slashing protection, and will become available automatically" + why);
-        return findings.fail(name + " is not available; its state is " + probe.answer->state + why,
-                             "`holdfast protection status` shows when it will be available, or what it needs");
+        return findings.fail(
+            name + " is not available" + (probe.answer->state == "voting" ? "" : "; its state is " + probe.answer->state) + why,
+            "`holdfast protection status` shows when it will be available, or what it needs");
     }
     if (!probe.answer->twin.empty()) {
         findings.fail("another machine, " + probe.answer->twin + ", is running under the name " + probe.member,
@@ -91,7 +95,7 @@ bool waits_alone(const std::vector<ProtectorProbe>& members, const std::string& 
 
 // Returns the line with the digests of the configured keys and fee recipients, if there is one.
 Json::Value report_check_output(const Layout& layout, const std::string& part, const ProgramResult& finished,
-                                Findings& findings) {
+                                Findings& findings, bool nodes_explained = false) {
     const std::string advice = "for details, run holdfast-" + part + " --check with its " + part + ".toml as --config";
     bool failed = false;
     Json::Value digests;
@@ -106,6 +110,10 @@ Json::Value report_check_output(const Layout& layout, const std::string& part, c
             findings.pass(what);
         } else if (result == "warning") {
             findings.note(what);
+        } else if (result == "failed" && nodes_explained &&
+                   text_in(object, "check") == health::row_of(health::Check::kBeaconNodes).name) {
+            failed = true;
+            findings.effect(what);
         } else if (result == "failed") {
             failed = true;
             const bool of_quorum = text_in(object, "check") == health::row_of(health::Check::kProtectors).name;
@@ -124,21 +132,30 @@ Json::Value report_check_output(const Layout& layout, const std::string& part, c
 
 // Protectors and certificates are checked directly, which also works without an instance.
 void report_problems(const std::string& part, const InstanceStatus& status, Findings& findings) {
-    constexpr std::string_view kOfPrimary = "primary/";
+    const std::vector<page::Problem> problems = problems_of(status);
+    const bool effect_fails =
+        std::ranges::any_of(problems, [](const page::Problem& one) { return one.consequence && one.failing; });
     bool healthy = true;
-    for (const page::Problem& problem : problems_of(status)) {
+    for (const page::Problem& problem : problems) {
         if (problem.id == "protector" || problem.id == "certificate") continue;
-        const bool of_primary = problem.id.starts_with(kOfPrimary);
-        const std::string check = problem.id.substr(of_primary ? kOfPrimary.size() : 0);
+        const std::string check{healthcheck::kind_of(problem)};
+        const bool of_other = check != problem.id;
         const std::string detail = problem.detail.empty() ? "" : ": " + problem.detail;
-        if (!problem.failing || problem.planned) {
-            findings.note(std::string{part}.append(": ").append(problem.what).append(detail),
+        const std::string title = healthcheck::within_sentence(healthcheck::title_of(problem));
+        if (problem.consequence) {
+            findings.effect(title + detail);
+            continue;
+        }
+        const bool fails = problem.failing || (effect_fails && &problem == &problems.front());
+        if (!fails || problem.planned) {
+            findings.note(std::string{part}.append(": ").append(healthcheck::title_of(problem)).append(detail),
                           problem.planned ? "" : problem.advice);
             continue;
         }
-        healthy = healthy && of_primary;
-        std::string what = of_primary ? "the primary on duty" : "the running " + part;
-        what.append(", ").append(check).append(detail);
+        healthy = healthy && of_other;
+        std::string what =
+            of_other || !problem.failing ? title : std::string{"the running "}.append(part).append(", ").append(check);
+        what.append(detail);
         if (check == health::row_of(health::Check::kProtectors).name ||
             check == health::row_of(health::Check::kMissedAttestations).name) {
             findings.fail_without_quorum(what, problem.advice);
@@ -189,7 +206,8 @@ void check_members(const Layout& layout, const std::string& part, const std::str
     for (const ProtectorProbe& probe : members) {
         const bool is_down = !probe.answer && !probe.elsewhere && !probe.tls_failed && probe.member != own;
         if (is_down && enough && in_maintenance(layout, part)) {
-            findings.note(probe.member + " is down during the announced maintenance");
+            findings.note(healthcheck::MachineNames{view.value().cluster()}.label(probe.member) +
+                          " is down during the announced maintenance");
         } else {
             report_protector(layout, probe, view.value().cluster(), own, services, findings);
         }
@@ -220,9 +238,9 @@ void check_duty_during_switch(const Layout& layout, const std::string& next_step
         const std::string part{name};
         const Result<InstanceStatus> status = local_status(layout, part);
         if (!status || !status.value().health.on_duty) continue;
-        return report_problems(part == "primary" ? part : "temporary standby", status.value(), findings);
+        return report_problems(part == "primary" ? part : "second instance", status.value(), findings);
     }
-    findings.fail("neither the primary nor the temporary standby is on duty", next_step);
+    findings.fail("neither the primary nor the second instance on this machine is on duty", next_step);
 }
 
 void check_protector_configuration(const Layout& layout, const Services& services, Findings& findings) {
@@ -241,13 +259,15 @@ void check_instance(const Layout& layout, const std::string& part, const Service
     argv.insert(argv.end(), {"--check", "--json"});
     if (test_notifications) argv.emplace_back("--test-notifications");
     const auto finished = run_program(argv);
+    const Result<InstanceStatus> status = local_status(layout, part);
+    const bool nodes_explained =
+        status && healthcheck::find_failing(status.value().health.checks, health::Check::kBeaconNodes) != nullptr;
     Json::Value digests;
     if (!finished) {
         findings.fail(finished.error().message, "install the holdfast package");
     } else {
-        digests = report_check_output(layout, part, finished.value(), findings);
+        digests = report_check_output(layout, part, finished.value(), findings, nodes_explained);
     }
-    const Result<InstanceStatus> status = local_status(layout, part);
     if (!status) return findings.fail("the " + part + " is not running", stopped_part_advice(layout, part, services));
     report_running_instance(layout, part, status.value(), digests, services, findings);
 }

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "cli/screen.hpp"
+#include "healthcheck/page/wording.hpp"
 
 namespace holdfast::cli {
 
@@ -24,7 +25,8 @@ std::string Findings::text() const {
     for (const std::string_view grade : std::array<std::string_view, 4>{"ok", "note", "WRONG", "effect"}) {
         for (const Finding& finding : all_) {
             if (finding.grade != grade) continue;
-            screen.line(std::string{grade} + std::string(kGradeWidth - grade.size(), ' ') + finding.what);
+            screen.line(std::string{grade} + std::string(kGradeWidth - grade.size(), ' ') +
+                        healthcheck::plain_text(finding.what));
             if (!finding.remedy.empty()) screen.line(std::string(kGradeWidth, ' ') + "-> " + finding.remedy);
         }
     }

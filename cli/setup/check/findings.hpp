@@ -13,12 +13,15 @@ public:
     void note(std::string what, std::string remedy = {}) { all_.push_back({"note", std::move(what), std::move(remedy)}); }
     void fail(std::string what, std::string remedy) { all_.push_back({"WRONG", std::move(what), std::move(remedy)}); }
 
+    // Follows from another finding, and is not counted.
+    void effect(std::string what) { all_.push_back({"effect", std::move(what), {}}); }
+
     // Records that a listed failure explains why too few protectors are available.
     void explain_missing_quorum() { quorum_explained_ = true; }
     // A failure that follows from having too few protectors. If that is explained, it is listed but not counted again.
     void fail_without_quorum(std::string what, std::string remedy) {
         if (!quorum_explained_) return fail(std::move(what), std::move(remedy));
-        all_.push_back({"effect", std::move(what), {}});
+        effect(std::move(what));
     }
 
     // The last line if nothing fails.

@@ -130,7 +130,7 @@ Result<void> StandbyRestart::run(const fs::path& cluster_file) {
         HOLDFAST_TRY(check_no_doppelganger());
         // Wait until no key is suspended.
         HOLDFAST_TRY(wait_for("primary"));
-        std::printf("A temporary standby on this machine takes over while the primary restarts\n");
+        std::printf("A second instance on this machine takes over while the primary restarts\n");
         HOLDFAST_TRY(prepare_standby(cluster_file));
         HOLDFAST_TRY(services_.restart("secondary"));
     }

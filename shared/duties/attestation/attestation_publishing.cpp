@@ -41,6 +41,7 @@ void report_refusal(SlotReport& report, const protection::Denial& denial, const 
                     ValidatorIndex index) {
     const ValidatorNames validator{index};
     if (denial.kind == protection::Denial::Kind::kFenced) return report.miss(MissedReason::kFenced, validator, denial.reason);
+    if (denial.suspended) return report.miss(MissedReason::kSuspended, validator, denial.reason);
     if (denial.bounded) return report.miss(MissedReason::kBelowFloor, validator, denial.reason);
     const std::optional<Epoch> needed = needed_source(denial, data);
     if (!needed) return report.miss(MissedReason::kRefused, validator, denial.reason);

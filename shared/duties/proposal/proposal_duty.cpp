@@ -18,6 +18,7 @@ namespace {
 
 MissedReason reason_of(const Denial& denial, Slot slot) {
     if (denial.kind == Denial::Kind::kFenced) return MissedReason::kFenced;
+    if (denial.suspended) return MissedReason::kSuspended;
     if (denial.bounded) return MissedReason::kBelowFloor;
     const auto* record = std::get_if<protection::BlockMark>(&denial.record);
     return record != nullptr && record->slot == slot ? MissedReason::kAlreadyRecorded : MissedReason::kRefused;

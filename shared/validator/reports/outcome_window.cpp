@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <numeric>
 
 #include "shared/base/text.hpp"
 #include "shared/validator/clock/slot_sequencer.hpp"
@@ -14,6 +15,7 @@ namespace {
 constexpr std::size_t kBlocksToJudge = 2;
 // One slot may be spoilt by a late block or a reorg.
 constexpr std::size_t kLossySlotsMin = 2;
+constexpr std::size_t kStraySlotsMax = 2;
 // A loss counts if it exceeds the network's by this share of the due attestations, and by so many attestations plus two
 // standard deviations of the network's loss. With 16 due on mainnet, that takes four misses.
 constexpr double kExcessShareMin = 0.125;
@@ -60,6 +62,7 @@ std::optional<Check> check_of(duties::MissedReason reason) {
     switch (reason) {
         case kFenced:
         case kChainSplit:
+        case kSuspended:
         case kNotAdoptable: return {};
         case kTooFewNodes: return Check::kBeaconNodes;
         case kNoQuorum: return Check::kProtectors;
@@ -204,7 +207,8 @@ std::optional<Outcome> OutcomeWindow::sum() const {
 }
 
 // A loss is over when the good slots since are more than twice as many as ever lay between two lossy ones. So an outage ends
-// with the first good slot, and the loss of every fourth attestation does not seem to end three times in four.
+// with the first good slot, and the loss of every fourth attestation does not seem to end three times in four. Up to two
+// other lossy slots before or after an outage do not make it a recurring loss.
 OutcomeWindow::Share OutcomeWindow::lost_share(std::size_t Entry::*unpublished) const {
     Share share;
     double due = 0;
@@ -212,6 +216,7 @@ OutcomeWindow::Share OutcomeWindow::lost_share(std::size_t Entry::*unpublished) 
     double lossy_slots = 0;
     std::size_t good_slots = 0;
     std::size_t longest_gap = 0;
+    std::vector<std::size_t> runs;  // the lengths of the runs of lossy slots
     bool lost_after_publishing = false;
     for (const auto& [slot, entry] : entries_) {
         const auto due_here = static_cast<double>(entry.judged() + entry.*unpublished);
@@ -225,6 +230,8 @@ OutcomeWindow::Share OutcomeWindow::lost_share(std::size_t Entry::*unpublished) 
         if (here.excess() > 0 && here.excess() >= kExcessShareMin * all_here) {
             if (lossy_slots > 0) longest_gap = std::max(longest_gap, good_slots);
             lossy_slots += here.misses > 0 ? 1 : kWrongHeadWeight;
+            if (runs.empty() || good_slots > 0) runs.push_back(0);
+            ++runs.back();
             good_slots = 0;
             lost_after_publishing = entry.not_included() + entry.wrong_heads() > 0;
             share.last = slot;
@@ -235,7 +242,9 @@ OutcomeWindow::Share OutcomeWindow::lost_share(std::size_t Entry::*unpublished) 
     const double excess = all.excess();
     share.excessive = lossy_slots >= kLossySlotsMin && excess >= kExcessShareMin * due &&
                       excess >= kExcessMin + 2 * std::sqrt(all.explained());
-    share.continues = good_slots <= 2 * longest_gap;
+    const std::size_t outage = runs.empty() ? 0 : std::ranges::max(runs);
+    const bool one_outage = outage > kStraySlotsMax && std::reduce(runs.begin(), runs.end()) - outage <= kStraySlotsMax;
+    share.continues = one_outage ? runs.back() == outage && good_slots == 0 : good_slots <= 2 * longest_gap;
     return share;
 }
 

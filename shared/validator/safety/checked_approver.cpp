@@ -36,6 +36,7 @@ Task<std::vector<protection::Denial>> CheckedApprover::check(std::vector<PublicK
             return false;
         }
         denials.push_back({key, compared ? Kind::kRefused : Kind::kNoQuorum, std::move(reason), {}});
+        denials.back().suspended = compared && (clock_is_behind || !watch.allows(key));
         return true;
     });
     co_return denials;

@@ -456,6 +456,9 @@ HealthCheck DoppelgangerWatch::check() const {
         check.detail = check.ok && rule_.watched().empty() ? accusation_ : accusation_ + "; " + check.detail;
         check.ok = false;
     }
+    // Without evidence of another signer, a wait that lacks blocks only repeats that the beacon nodes have none.
+    const bool has_evidence = !keys.empty() || !accused_.empty() || (!doubt_.empty() && rule_.doubted() > 0);
+    if (!check.ok && !has_evidence) check.cause = Check::kChainHead;
     if (const std::string halt = halts_.explain(HaltWatch::Reason::kSecondSigner); !halt.empty()) {
         check.ok = false;
         check.cause = Check::kHalts;

@@ -106,9 +106,9 @@ class Grow(SetupTest):
         with self.subTest("the secondary's machine reports a failure of the primary that causes no takeover"):
             for node in range(2):
                 chain.faults(node, path_latency_ms={"pool/sync_committees": 2 * chain.time.slot_ms})
-            wait_until(lambda: "! At the primary: sync committee messages keep failing" in self.holdfast("status", "--socket", secondary.socket("secondary")), LONG,
+            wait_until(lambda: "! On the primary's machine, sync committee messages keep failing" in self.holdfast("status", "--socket", secondary.socket("secondary")), LONG,
                        "the primary's check to fail")
-            self.assertIn("WRONG  the primary on duty, sync_committee: ", secondary.check(code=1))
+            self.assertIn("WRONG  on the primary's machine, sync committee messages keep failing: ", secondary.check(code=1))
 
     def test_interrupted_and_repeated(self):
         """The command is killed every seven seconds, and run again without options."""

@@ -261,7 +261,7 @@ class Faults(PairTest):
         self.start("secondary")
 
         self.machines["witness"].stop("protector", signal.SIGKILL)
-        self.assertRegex(self.wait_verdict("primary", "Failover", "AT RISK")["Action"], "^Protector p3 is unreachable")
+        self.assertRegex(self.wait_verdict("primary", "Failover", "AT RISK")["Action"], "^Protector p3 on the witness is unreachable")
         self.assertIn("\nholdfast_restart_safe 0\n", http_json.request("GET", metrics)[1])
         self.start("witness")
 
@@ -269,8 +269,8 @@ class Faults(PairTest):
             self.chain.faults(node, down=True)
         clock.sleep(30)
         verdict = self.verdict("primary")
-        self.assertEqual(verdict["Signing"], "NO: too few beacon nodes are synced")
-        self.assertIn("Start the beacon nodes", verdict["Action"])
+        self.assertEqual(verdict["Signing"], "NO: the beacon node does not respond")
+        self.assertIn("Start the beacon node", verdict["Action"])
 
 
 class OneMachine(SetupTest):

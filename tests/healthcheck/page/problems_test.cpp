@@ -17,6 +17,7 @@ using testing::SizeIs;
 
 Problem only(const StatusDocument& status) {
     std::vector<Problem> problems = find_problems(status);
+    std::erase_if(problems, [](const Problem& problem) { return problem.consequence; });
     EXPECT_THAT(problems, SizeIs(1));
     return problems.empty() ? Problem{} : problems.front();
 }
@@ -114,7 +115,8 @@ TEST(Problems, SecondaryShowsTheFailingChecksOfThePrimaryOnDuty) {
     EXPECT_THAT(find_problems(status), IsEmpty()) << "without a response, the document is out of date";
     status.peer->last_poll.outcome = Poll::Outcome::kAnswered;
     const Problem problem = only(status);
-    EXPECT_EQ(problem.what, "At the primary: sync committee messages keep failing");
+    EXPECT_EQ(problem.what, "sync committee messages keep failing");
+    EXPECT_EQ(problem.machine, "the primary's machine");
     EXPECT_EQ(problem.detail, "missed in 11 slots");
 }
 

@@ -37,6 +37,8 @@ inline StatusDocument some_status() {
     status.health.reason = "no other instance performs";
     status.health.since = status.now - seconds{300};
     status.health.healthy = status.health.on_duty = status.health.ready = true;
+    status.health.signing = true;
+    status.health.signing_text = "yes, by alpha, for 4 active validators";
     status.health.configuration.version = "0.1.0";
     status.health.checks = {{"beacon_nodes", true, status.now, "2 of 2 fit, 1 needed", true, true},
                             {"clock", true, status.now, "in the nodes' slot", true, true}};

@@ -34,12 +34,12 @@ TEST(StatusPage, HealthyPair) {
     EXPECT_EQ(content.overall_status, PageStatus::kGood);
     EXPECT_EQ(content.title, "On duty: alpha");
     const std::string text = text_of(content.html);
-    for (const char* words : {"On duty, no problems", "alpha (this instance) On duty", "beta Standing by",
-                              "A restart is safe for 14 min", "Next attestation in 12 s next proposal in 48 s",
-                              "Last epoch 8 of 8", "Quorum latency 5.0 ms 3 of 3 available, 2 needed", "p3 available 90 ms",
-                              "http://127.0.0.1:5052 in use 42 Lighthouse Lighthouse/v8.0.1", "41 (-1) Teku teku/v25.9.0/linux",
-                              "clock ok 10:30:00 in the nodes&#39; slot", "on duty after standby: no other instance performs",
-                              "Nothing was missed"}) {
+    for (const char* words :
+         {"The validators are working, no problems", "alpha (this instance) On duty", "beta Standing by",
+          "A restart is safe for 14 min", "Next attestation in 12 s next proposal in 48 s", "Last epoch 8 of 8",
+          "Quorum latency 5.0 ms 3 of 3 available, 2 needed", "p3 available 90 ms",
+          "http://127.0.0.1:5052 in use 42 Lighthouse Lighthouse/v8.0.1", "41 (-1) Teku teku/v25.9.0/linux",
+          "clock ok 10:30:00 in the nodes&#39; slot", "on duty : no other instance performs", "Nothing was missed"}) {
         EXPECT_THAT(text, HasSubstr(words));
     }
     EXPECT_THAT(text, Not(HasSubstr(" Problems ")));
@@ -54,7 +54,7 @@ TEST(StatusPage, ReasonsAreFormattedForDisplay) {
     status.changes[0].change.why = "beacon_nodes: 0 of 2 fit; since 2026-11-21T10:29:00Z";
     const std::string text = text_of(status);
     EXPECT_THAT(text, HasSubstr("beta Standing by ready to take over"));
-    EXPECT_THAT(text, HasSubstr("on duty after standby: beacon nodes: 0 of 2 fit; since 10:29:00 "));
+    EXPECT_THAT(text, HasSubstr("on duty : beacon nodes: 0 of 2 fit; since 10:29:00 "));
     EXPECT_THAT(text, HasSubstr("safe for 14 min another instance is on duty")) << "the verdict appears only once";
     EXPECT_THAT(text, Not(HasSubstr("Earnings")));
     status.has_earnings = true;
@@ -95,7 +95,7 @@ TEST(StatusPage, UnresponsivePrimaryIsAWarning) {
     status.peer = PeerDocument{};
     status.peer->last_poll.sentence = "connection refused";
     EXPECT_EQ(status_page(status).overall_status, PageStatus::kNotice);
-    EXPECT_THAT(text_of(status), HasSubstr("Checking on the primary, with 1 warning"));
+    EXPECT_THAT(text_of(status), HasSubstr("The validators may not be working Beta does not respond"));
     EXPECT_THAT(text_of(status),
                 HasSubstr("beta Not responding connection refused; according to the protectors, beta was last seen 0.2 s ago"));
     status.health.on_duty = true;
@@ -166,9 +166,9 @@ TEST(StatusPage, ProblemsComeFirst) {
     const page::Content content = status_page(status);
     EXPECT_EQ(content.overall_status, PageStatus::kBad);
     const std::string text = text_of(content.html);
-    EXPECT_THAT(text, HasSubstr("On duty, but too few protectors are available"));
+    EXPECT_THAT(text, HasSubstr("too few protectors are available"));
     EXPECT_THAT(text, HasSubstr("Quorum latency no quorum 1 of 3 available"));
-    EXPECT_LT(text.find("1 of 3 vote, 2 are needed Run"), text.find("Instances"));
+    EXPECT_LT(text.find("1 of 3 vote, 2 are needed"), text.find("Instances"));
 }
 
 TEST(StatusPage, UntrustedTextIsEscaped) {

@@ -4,6 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "healthcheck/page/causes.hpp"
+#include "healthcheck/page/pair_problems.hpp"
 #include "healthcheck/page/problems.hpp"
 #include "tests/healthcheck/page/some_status.hpp"
 
@@ -101,6 +103,103 @@ TEST(StatusVerdict, APauseAtOneInstanceNeedsAction) {
     peer.health.emplace(status.health).paused = true;
     peer.last_poll.outcome = Poll::Outcome::kAnswered;
     EXPECT_THAT(verdict_for(status).action, StartsWith("Only the primary is paused"));
+}
+
+TEST(StatusVerdict, ThePrimaryShowsEveryFailingCheckOfItsStandby) {
+    for (const health::CheckRow& row : health::check_rows()) {
+        if (row.id == Check::kStandby) continue;
+        PairReport report;
+        report.health.emplace(summarize(failing(row.name).health)).on_duty = false;
+        StatusDocument status = some_status();
+        status.other_health = parse_pair_report(render(report)).value().health;
+        const std::string machine = concerns_installation(row.name) ? "" : "On the secondary's machine, ";
+        const std::string action = verdict_for(status).action;
+        EXPECT_THAT(action, StartsWith(machine + std::string{row.what}));
+        EXPECT_THAT(action, testing::EndsWith(std::string{row.advice}));
+    }
+}
+
+TEST(StatusVerdict, AnyNumberOfFailuresFitsIntoAPoll) {
+    const std::string text(2000, '\n');
+    PairReport report;
+    report.health.emplace().checks.assign(40, {.name = "clock", .since = {}, .detail = text, .remedy = text});
+    EXPECT_LT(render(report).size(), 4500U);
+}
+
+TEST(StatusVerdict, ABrokenLinkIsNoOutage) {
+    StatusDocument status = some_status();
+    status.comparison.by_heartbeats = true;
+    EXPECT_EQ(verdict_for(status).action, "") << "an older secondary sends no report";
+    status.other.value().redundancy = Redundancy::kUnconfirmed;
+    const std::string at_primary = verdict_for(status).action;
+    EXPECT_THAT(at_primary, StartsWith("The secondary cannot connect to the primary"));
+    status.peer.emplace();
+    status.health.on_duty = false;
+    status.other = OtherInstance{"beta", false, false, false};
+    status.other_performs = true;
+    EXPECT_EQ(verdict_for(status).action, at_primary);
+    EXPECT_TRUE(verdict_for(status).signing);
+}
+
+TEST(StatusVerdict, OneMissedAttestationAndItsAggregateNeedNoAction) {
+    StatusDocument status = some_status();
+    status.slots[0].missed = {{duties::DutyKind::kAggregation, duties::MissedReason::kNoAggregate, 1, ""}};
+    EXPECT_EQ(verdict_for(status).action, "");
+    status.slots[0].missed.push_back({duties::DutyKind::kAttestation, duties::MissedReason::kPublishFailed, 1, ""});
+    EXPECT_EQ(verdict_for(status).action, "");
+    status.slots[1].missed = status.slots[0].missed;
+    EXPECT_THAT(verdict_for(status).action, HasSubstr("2 attestations"));
+}
+
+TEST(StatusVerdict, AWaitThatLacksBlocksIsNotTheCause) {
+    StatusDocument status = failing("doppelganger");
+    status.health.checks.push_back(failing("chain_head").health.checks.front());
+    EXPECT_THAT(verdict_for(status, 0, 1).signing_text, HasSubstr("suspended")) << "there is evidence of another signer";
+    status.health.checks.front().cause = "chain_head";
+    EXPECT_EQ(verdict_for(status, 0, 1).signing_text, "NO: the beacon nodes have no recent block");
+}
+
+TEST(StatusVerdict, RefusalsAfterAMoveBetweenBranchesBlameNoOtherClient) {
+    StatusDocument status = failing("refusals");
+    const auto action = [&status] {
+        explain_checks(status.health, status.beacon_nodes, status.now, std::chrono::seconds{384});
+        return verdict_for(status).action;
+    };
+    status.health.checks.push_back({"pair_chain", true, {}, ""});
+    EXPECT_THAT(action(), HasSubstr("another client"));
+    status.health.checks.back().since = status.now;
+    EXPECT_THAT(action(), HasSubstr("The other instance has already attested"));
+}
+
+TEST(StatusVerdict, WithoutAnActiveValidator) {
+    const WallTime now = some_status().now;
+    const WallTime later = now + std::chrono::hours{1};
+    const auto line = [now](const StakeSummary& stake) {
+        HealthDocument health = some_status().health;
+        describe_signing(health, 0, 0);
+        describe_inactive(health, stake, now);
+        return health.signing_text;
+    };
+    EXPECT_THAT(line({.by_status = {{"unknown", 1}}}), HasSubstr("the state of each deposit"));
+    EXPECT_THAT(line({.first_activation = later}), HasSubstr("activation is at 11:30:00"));
+    EXPECT_THAT(line({.last_duty = DutiesEnd{later, true, later}}), HasSubstr("duties follow; keep running until 11:30:00"));
+    EXPECT_THAT(line({.last_duty = DutiesEnd{now, false, later}}), HasSubstr("duties may follow"));
+    EXPECT_THAT(line({.last_duty = DutiesEnd{now, false, now}}), StartsWith("no longer needed"));
+    EXPECT_THAT(line({.by_status = {{"unknown", 1}}, .last_duty = DutiesEnd{now, false, now}}), StartsWith("NOT YET"));
+}
+
+TEST(MachineNames, OnlyTheLayoutOfSetupHasRoles) {
+    protection::Cluster cluster;
+    cluster.members = {{"p1", "https://a:1"}, {"p2", "https://b:1"}, {"p3", "https://c:1"}};
+    EXPECT_EQ(MachineNames(cluster, "a").label("p3"), "p3 on the witness");
+    EXPECT_EQ(MachineNames(cluster, "0.0.0.0").label("p2"), "p2 on the secondary's machine");
+    EXPECT_EQ(MachineNames(cluster, "elsewhere").label("p1"), "p1 on a");
+    cluster.members.push_back({"p4", "https://d:1"});
+    EXPECT_EQ(MachineNames{cluster}.label("p3"), "p3 on c");
+    cluster.members = {{"p1", "https://p1:1"}, {"p2", "https://p2:1"}};
+    EXPECT_EQ(MachineNames{cluster}.label("p1"), "p1");
+    cluster.members = {{"p1", "https://x-protector-1.x:1"}, {"p2", "https://x-protector-2.x:1"}};
+    EXPECT_EQ(MachineNames{cluster}.label("p1"), "p1 on x-protector-1.x");
 }
 
 }  // namespace
