@@ -39,6 +39,7 @@ struct Texts {
     std::optional<std::uint64_t> slot_ms;
     std::uint64_t seed{1};
     std::uint64_t proposals_of_ours{0};
+    std::uint64_t sync_period{0};
     std::optional<std::uint64_t> builder_every;
     std::uint64_t gloas_epoch{std::numeric_limits<std::uint64_t>::max()};
     std::uint64_t fulu_epoch{std::numeric_limits<std::uint64_t>::max()};
@@ -92,6 +93,8 @@ void add_chain_options(CLI::App& app, Texts& texts) {
     app.add_option("--queued", texts.queued, "range (FIRST:COUNT) of validators that start in the deposit queue");
     app.add_option("--exited", texts.exited, "range (FIRST:COUNT) of validators that exited in epoch 0");
     app.add_option("--sync-seats", texts.sync_seats, "sync committee seats of the validators with keys (default: drawn)");
+    app.add_option("--sync-period", texts.sync_period, "epochs in a sync committee period (default: the preset's)")
+        ->check(CLI::Range(2, 512));
     app.add_option("--preset", texts.preset, "consensus preset")
         ->check(CLI::IsMember({"minimal", "mainnet", "gnosis"}))
         ->capture_default_str();
@@ -249,6 +252,7 @@ Result<void> complete(Options& options, const Texts& texts) {
     HOLDFAST_TRY(complete_scenario(config, texts));
     HOLDFAST_TRY(complete_validators(config, texts));
     config.seed = texts.seed;
+    if (texts.sync_period > 0) config.epochs_per_sync_period = texts.sync_period;
     config.proposals_of_ours = texts.proposals_of_ours;
     HOLDFAST_TRY(complete_forks(config, texts));
     SimulationOptions& simulation = options.simulation;

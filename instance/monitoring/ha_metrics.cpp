@@ -98,4 +98,13 @@ void HaMetrics::read(const healthcheck::HealthDocument& health, const std::optio
     if (peer_last_seen_) peer_last_seen_->set(peer_silence ? seconds(*peer_silence) : -1);
 }
 
+void HaMetrics::read_reboots(const Condition& now, WallTime wall) {
+    const char* const help =
+        "1 while the other instance, or every unavailable protector, was shut down cleanly less than 15 minutes ago";
+    metrics_.gauge("holdfast_rebooting", help, {{"part", "instance"}})
+        .set(is_rebooting(now.shutdowns.other_instance, wall) ? 1 : 0);
+    metrics_.gauge("holdfast_rebooting", help, {{"part", "protector"}})
+        .set(only_rebooting_protectors_are_missing(now, wall) ? 1 : 0);
+}
+
 }  // namespace holdfast::instance

@@ -9,6 +9,7 @@
 
 #include "healthcheck/document.hpp"
 #include "instance/config/settings.hpp"
+#include "instance/notify/alerts.hpp"
 #include "shared/base/metrics.hpp"
 
 namespace holdfast::instance {
@@ -28,6 +29,7 @@ public:
 
     // How often duty was taken other than by going on after a handover that nobody took.
     [[nodiscard]] std::uint64_t takeovers() const { return takeovers_; }
+    void read_reboots(const Condition& now, WallTime wall);
 
 private:
     Metrics& metrics_;

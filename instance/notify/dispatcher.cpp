@@ -68,6 +68,8 @@ void NotificationDispatcher::start(TaskGroup& tasks) {
 }
 
 void NotificationDispatcher::enqueue(const Notification& notification) {
+    gave_up_ = false;
+    unfinished_ += queues_.size();
     for (const std::unique_ptr<Queue>& queue : queues_) {
         if (queue->waiting.size() == kWaitingMax) {
             give_up(queue->receiver, queue->waiting.front(), "the queue is full");
@@ -81,6 +83,8 @@ void NotificationDispatcher::enqueue(const Notification& notification) {
 void NotificationDispatcher::give_up(const Receiver& receiver, const Waiting& message, const std::string& why) {
     log_warn("Dropped a notification for {} (\"{}\"): {}", receiver.shown, message.notification.text, why);
     given_up_.add();
+    gave_up_ = true;
+    --unfinished_;
 }
 
 Task<Result<void>> NotificationDispatcher::deliver(const Receiver& receiver, Notification notification, WallTime when) {
@@ -121,6 +125,7 @@ Task<void> NotificationDispatcher::deliver_with_retries(Queue& queue, Waiting me
         const Delivery delivery = co_await send(receiver, message.notification, message.when);
         if (delivery.outcome) {
             sent_.add();
+            --unfinished_;
             if (queue.complaint.on_success()) log_info("Notifications to {} are being delivered again", receiver.shown);
             co_return;
         }

@@ -36,6 +36,11 @@ public:
     // For --check: sends one notification immediately. Fails with kUnavailable or kRefused; the message has no secrets.
     Task<Result<void>> deliver(const Receiver& receiver, Notification notification, WallTime when);
 
+    // Every notification has been delivered or given up.
+    [[nodiscard]] bool idle() const { return unfinished_ == 0; }
+    // It is idle, and the last one was not given up.
+    [[nodiscard]] bool delivered() const { return idle() && !gave_up_; }
+
 private:
     struct Waiting {
         Notification notification;
@@ -60,6 +65,8 @@ private:
     Counter sent_;
     Counter given_up_;
     std::vector<std::unique_ptr<Queue>> queues_;
+    std::size_t unfinished_{0};
+    bool gave_up_{false};
 
     Task<void> run_queue(Queue& queue);
     Task<Delivery> send(const Receiver& receiver, Notification notification, WallTime when);

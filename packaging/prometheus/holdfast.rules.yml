@@ -177,7 +177,13 @@ groups:
 
       # Warning: redundancy or performance is reduced.
       - alert: HoldfastSecondaryOnDuty
-        expr: holdfast:relieved > 0 unless on (pair) holdfast:outage == 1 unless on (pair) holdfast_maintenance == 1
+        # After a reboot, duty returns once the primary has been ready for five minutes.
+        expr: |
+          holdfast:relieved > 0
+          unless on (pair) holdfast:outage == 1
+          unless on (pair) (max_over_time(holdfast_rebooting{part="instance"}[6m]) == 1 and on (pair) sum by (pair) (ha_ready) == 2)
+          unless on (pair) holdfast_maintenance == 1
+          unless on (pair) holdfast_rebooting{part="instance"} == 1
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -191,6 +197,7 @@ groups:
           unless on (pair) holdfast:relieved > 0
           unless on (pair) holdfast:outage == 1
           unless on (pair) holdfast_maintenance == 1
+          unless on (pair) holdfast_rebooting{part="instance"} == 1
         for: 3m
         labels: {severity: warning}
         annotations:
@@ -223,6 +230,7 @@ groups:
           unless on (pair) holdfast:relieved > 0
           unless on (pair) holdfast:outage == 1
           unless on (pair) holdfast_maintenance == 1
+          unless on (pair) holdfast_rebooting{part="instance"} == 1
         for: 3m
         labels: {severity: warning}
         annotations:
@@ -235,6 +243,7 @@ groups:
           unless on (pair) max by (pair) (holdfast_check_good{check="protectors"}) == 0
           unless on (pair) max by (pair) (holdfast_signer_state{state="ready"}) == 0
           unless on (pair) holdfast_maintenance == 1
+          unless on (pair) holdfast_rebooting{part="protector"} == 1
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -246,6 +255,7 @@ groups:
           (max by (pair, member) (sp_member_votes) == 0 or holdfast:protector_refuses)
           and on (pair) holdfast:protectors_voting > on (pair) max by (pair) (sp_quorum)
           unless on (pair) holdfast_maintenance == 1
+          unless on (pair) holdfast_rebooting{part="protector"} == 1
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -27,7 +27,7 @@ constexpr std::array kCheckRows{
              .partial = Partial{Impact::kWarning, "only blocks lack a quorum"},
              .fails_health = true,
              .obstacle = Obstacle::kProtectors,
-             .passes = "a quorum is available; a rejoined protector counts once its floor has passed",
+             .passes = "a quorum is available; a rejoined protector counts once its wait has ended",
              .what = "too few protectors are available",
              .advice = "Run `holdfast protection status`, and start, repair or rejoin the protectors that it names, or renew "
                        "the certificates.",
@@ -50,7 +50,6 @@ constexpr std::array kCheckRows{
         .name = "remote_signers",
         .impact = Impact::kUnable,
         .partial = Partial{Impact::kWarning, "only some keys lack a signer"},
-        .standby_reports = true,
         .obstacle = Obstacle::kSigner,
         .passes = "every remote key has a working signer, no active key has vanished, and no usable signer reports a fault",
         .what = "a remote signer is failing",
@@ -108,7 +107,6 @@ constexpr std::array kCheckRows{
              .name = "clock",
              .impact = Impact::kLosesDuties,
              .partial = Partial{Impact::kWarning, "duties use a corrected clock"},
-             .standby_reports = true,
              .passes = "the local slot matches the synced beacon nodes', none of the last four blocks arrived before its slot, "
                        "and not all of the last eight arrived after mid-slot. Nodes beyond the threshold cannot fail it",
              .what = "the clock is wrong",
@@ -121,7 +119,6 @@ constexpr std::array kCheckRows{
         .name = "head_events",
         .impact = Impact::kImpaired,
         .partial = Partial{Impact::kWarning, "only spare nodes send none"},
-        .standby_reports = true,
         .needs_beacon_nodes = true,
         .passes =
             "all synced beacon nodes send head events. While a threshold of them does, it only warns: no 503 and no failover",
@@ -140,7 +137,6 @@ constexpr std::array kCheckRows{
              .name = "chain_head",
              .impact = Impact::kWarning,
              .fails_health = true,
-             .standby_reports = true,
              .needs_beacon_nodes = true,
              .obstacle = Obstacle::kChain,
              .passes = "the beacon nodes' head is at most 8 slots old",
@@ -183,7 +179,6 @@ constexpr std::array kCheckRows{
     CheckRow{.id = Check::kProposerSettings,
              .name = "proposer_settings",
              .impact = Impact::kWarning,
-             .standby_reports = true,
              .passes = "every settings file or URL, and a DV node's overrides file, is readable and valid, no edit is "
                        "overridden or lost, and DV peers have the same fee recipients",
              .what = "the proposer settings cannot be updated",
@@ -239,7 +234,6 @@ constexpr std::array kCheckRows{
     CheckRow{.id = Check::kKeymanager,
              .name = "keymanager",
              .impact = Impact::kWarning,
-             .standby_reports = true,
              .passes = "the other instance has confirmed all keys and settings, and every stored keystore is in use",
              .what = "some keys or settings are not synchronized or not in use",
              .advice = "Both instances must run and reach each other. After a machine was reinstalled, run holdfast keys pair "
@@ -248,7 +242,6 @@ constexpr std::array kCheckRows{
         .id = Check::kDataDir,
         .name = "data_dir",
         .impact = Impact::kWarning,
-        .standby_reports = true,
         .passes = "the data directory is writable",
         .what = "the data directory is not writable",
         .advice =
@@ -268,7 +261,6 @@ constexpr std::array kCheckRows{
     CheckRow{.id = Check::kChainSplit,
              .name = "chain_split",
              .impact = Impact::kSafetyStop,
-             .standby_reports = true,
              .passes = "this instance has not held for eight slots, or is a standby on a private branch. It is listed only "
                        "during a hold, and after `accept-branch`",
              .what = "a chain split needs your decision",
@@ -280,19 +272,20 @@ constexpr std::array kCheckRows{
              .stop = Stop{"Chain split hold", StopEnd::kCause,
                           "The chain lost more than a tenth of its stake where the other instance stopped following it. "
                           "Attestations with a newer source are not signed."}},
-    CheckRow{
-        .id = Check::kLockedOut,
-        .name = "locked_out",
-        .impact = Impact::kSafetyStop,
-        .fails_health = true,
-        .passes = "on duty: the protectors would accept the chain's source checkpoint for every key",
-        .what = "validators are locked out of this chain",
-        .advice =
-            "Wait until the named epoch is justified. After an import, a lift or a protector restart, run `holdfast protection "
-            "complete` if you are sure that the records are complete. Never delete the slashing-protection data.",
-        .alert = "HoldfastSigningStopped",
-        .stop = Stop{"Locked out", StopEnd::kCause,
-                     "A key has signed, or may have signed, a later source checkpoint than this chain has justified."}},
+    CheckRow{.id = Check::kLockedOut,
+             .name = "locked_out",
+             .impact = Impact::kSafetyStop,
+             .fails_health = true,
+             .passes = "on duty: the protectors would accept the chain's source checkpoint for every key",
+             .what = "validators are locked out of this chain",
+             .advice = "After a protector restart, this ends by itself in the next epoch if the chain has new blocks. "
+                       "Otherwise wait until "
+                       "the named epoch is justified. After an import, a lift or a restart, you may instead run "
+                       "`holdfast protection complete` if you are sure that the records are complete. Never delete the "
+                       "slashing-protection data.",
+             .alert = "HoldfastSigningStopped",
+             .stop = Stop{"Locked out", StopEnd::kCause,
+                          "A key has signed, or may have signed, a later source checkpoint than this chain has justified."}},
     CheckRow{.id = Check::kHalts,
              .name = "halts",
              .impact = Impact::kSafetyStop,
@@ -310,7 +303,6 @@ constexpr std::array kCheckRows{
              .name = "configuration",
              .impact = Impact::kSafetyStop,
              .partial = Partial{Impact::kWarning, "it blocks no takeover"},
-             .standby_reports = true,
              .passes = "on the secondary: no difference from the primary needs attention",
              .what = "the two instances are configured differently",
              .advice = "Give both instances the same cluster file and settings, or accept the difference with `accept-drift`; "
@@ -338,7 +330,6 @@ constexpr std::array kCheckRows{
     CheckRow{.id = Check::kPairChain,
              .name = "pair_chain",
              .impact = Impact::kWarning,
-             .standby_reports = true,
              .passes = "the instances follow the same branch, or have differed for less than two slots",
              .what = "the two instances follow different branches",
              .advice = "Find out which branch is valid, and stop or repair the beacon node on the other one."},

@@ -89,7 +89,6 @@ struct CheckRow {
     Impact impact;
     std::optional<Partial> partial{};
     bool fails_health{false};        // it costs attestations, so /healthz fails even if no duty moves; not if partial
-    bool standby_reports{false};     // the instance on duty cannot see this fault of a standby
     bool needs_beacon_nodes{false};  // it is not listed while `beacon_nodes` fails
     std::optional<distributed::Obstacle> obstacle{};  // what a DV node tells its peers; not if partial
     std::string_view passes;                          // follows "Passes when"

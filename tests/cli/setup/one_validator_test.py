@@ -65,9 +65,9 @@ class OneValidator(PairTest):
         self.instance("primary", "pause")
         count_pings(3, lost=True)
         self.assertEqual(count_pings(7, lost=True), 0)
-        # After the earlier miss the loss counts as recurring, so the check needs several inclusions.
-        count_pings(2, lost=False)
-        self.assertIn("inclusion", self.failing("secondary"))
-        wait_until(lambda: "inclusion" not in self.failing("secondary"), LONG, "the end of the loss")
-        self.next_slot()
-        self.assertGreater(count_pings(1, lost=False), 0)
+        # The first attestation after the repair may be due in the last slot of its epoch.
+        count_pings(1, lost=False)
+        self.assertEqual(count_pings(2, lost=False), 2)
+        receiver.received.clear()
+        self.assertEqual(count_pings(1, lost=True) + count_pings(4, lost=False), 5, "one more miss is no new outage")
+        self.assertEqual([one for one in receiver.received if one["severity"] != "info"], [])

@@ -98,3 +98,64 @@ tests:
         eval_time: 14m
         exp_samples:
           - {labels: '{alertname="HoldfastNoQuorum"}', value: 1}
+
+  - name: the primary's machine reboots, and duty returns
+    interval: 1m
+    input_series:
+      - series: 'ha_state{job="holdfast", instance="secondary", state="on_duty"}'
+        values: '1x9 0x10'
+      - series: 'ha_state{job="holdfast", instance="primary", state="on_duty"}'
+        values: '0x9 1x10'
+      - series: 'ha_role{job="holdfast", instance="secondary", role="secondary"}'
+        values: '1x20'
+      - series: 'ha_ready{job="holdfast", instance="secondary"}'
+        values: '1x20'
+      - series: 'ha_ready{job="holdfast", instance="primary"}'
+        values: '0x4 1x15'
+      - series: 'sp_quorum{job="holdfast", instance="secondary"}'
+        values: '2x20'
+      - series: 'sp_member_votes{job="holdfast", instance="secondary", member="p1"}'
+        values: '0x4 1x15'
+      - series: 'sp_member_votes{job="holdfast", instance="secondary", member="p2"}'
+        values: '1x20'
+      - series: 'sp_member_votes{job="holdfast", instance="secondary", member="p3"}'
+        values: '1x20'
+      - series: 'holdfast_rebooting{job="holdfast", instance="secondary", part="instance"}'
+        values: '1x4 0x15'
+      - series: 'holdfast_rebooting{job="holdfast", instance="secondary", part="protector"}'
+        values: '1x4 0x15'
+    promql_expr_test:
+      - {expr: 'count_over_time(ALERTS{alertstate="firing"}[14m])', eval_time: 14m, exp_samples: []}
+
+  - name: the primary's machine stays off
+    interval: 1m
+    input_series:
+      - series: 'ha_state{job="holdfast", instance="secondary", state="on_duty"}'
+        values: '1x20'
+      - series: 'ha_state{job="holdfast", instance="primary", state="on_duty"}'
+        values: '0x20'
+      - series: 'ha_role{job="holdfast", instance="secondary", role="secondary"}'
+        values: '1x20'
+      - series: 'ha_ready{job="holdfast", instance="secondary"}'
+        values: '1x20'
+      - series: 'ha_ready{job="holdfast", instance="primary"}'
+        values: '0x20'
+      - series: 'sp_quorum{job="holdfast", instance="secondary"}'
+        values: '2x20'
+      - series: 'sp_member_votes{job="holdfast", instance="secondary", member="p1"}'
+        values: '0x20'
+      - series: 'sp_member_votes{job="holdfast", instance="secondary", member="p2"}'
+        values: '1x20'
+      - series: 'sp_member_votes{job="holdfast", instance="secondary", member="p3"}'
+        values: '1x20'
+      - series: 'holdfast_rebooting{job="holdfast", instance="secondary", part="instance"}'
+        values: '1x14 0x5'
+      - series: 'holdfast_rebooting{job="holdfast", instance="secondary", part="protector"}'
+        values: '1x14 0x5'
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 14m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 18m
+        exp_samples:
+          - {labels: '{alertname="HoldfastQuorumAtMinimum"}', value: 1}
+          - {labels: '{alertname="HoldfastSecondaryOnDuty"}', value: 1}
