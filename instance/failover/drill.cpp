@@ -219,6 +219,8 @@ net::HttpResponse preview_response(const Result<ethereum::AttestationData>& data
 }
 
 Task<void> run_drill(DrillSources sources, std::uint64_t slots, net::StreamWriter& writer) {
+    // The health check relies on a test signature that may be an epoch old.
+    const std::string signer_problem = co_await sources.test_signers();
     Slot slot = sources.slots.slot_at(sources.clock.now());
     if (sources.clock.now() > sources.slots.start_of(slot) + sources.spec.attestation_due(slot)) slot = slot + 1;
     // Every active validator attests within any two epochs.
@@ -234,7 +236,9 @@ Task<void> run_drill(DrillSources sources, std::uint64_t slots, net::StreamWrite
         Compared compared = compare(vote_of(sources.recent, slot), status, slot);
         if (compared.same && !compared.has_both() && previews) compared = *previews;
         if (compared.has_both()) ++comparisons;
-        if (const std::string problem = standby_problem(sources.health()); !problem.empty()) compared.fail(problem);
+        std::string problem = standby_problem(sources.health());
+        if (problem.empty() && !signer_problem.empty()) problem = "the secondary's remote signers fail: " + signer_problem;
+        if (!problem.empty()) compared.fail(problem);
         if (compared.same && comparisons == 0 && done + 1 == slots_max) {
             compared.fail(
                 "nothing was compared: this primary reports only slots with a duty; repeat the drill when a validator is "

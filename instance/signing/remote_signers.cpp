@@ -87,6 +87,15 @@ std::string describe_gaps(const Coverage& coverage) {
     return text;
 }
 
+// Each part begins with "; ".
+std::string describe_faults(const std::vector<signing::RemoteSignerState>& states) {
+    std::string text;
+    for (const signing::RemoteSignerState& state : states) {
+        if (!state.detail.empty()) text += "; " + state.name + ": " + state.detail;
+    }
+    return text;
+}
+
 bool print_verdict(const RemoteSigners& signers, CheckReport& out) {
     const Coverage coverage = coverage_of(signers);
     const std::vector<signing::RemoteSignerState> states = signers.states();
@@ -204,10 +213,16 @@ std::optional<validator::HealthCheck> RemoteSigners::check(const signing::Signin
     result.extent = validator::total_if(!coverage.out_of_reach.empty() && coverage.out_of_reach.size() >= all.key_count());
     result.detail = std::to_string(std::ranges::count_if(known, &signing::RemoteSignerState::well)) + " of " +
                     std::to_string(known.size()) + " healthy, " + count_text(coverage.keys, "key") + describe_gaps(coverage);
-    for (const signing::RemoteSignerState& state : known) {
-        if (!state.detail.empty()) result.detail += "; " + state.name + ": " + state.detail;
-    }
+    result.detail += describe_faults(known);
     return result;
+}
+
+Task<std::string> test_signers(RemoteSigners signers) {
+    const std::vector<signing::RemoteSignerPool*> backends = backends_of(signers);
+    for (signing::RemoteSignerPool* backend : backends) co_await backend->examine();
+    const Coverage coverage = coverage_of(signers);
+    if (coverage.complete()) co_return std::string{};
+    co_return count_text(coverage.keys, "key") + describe_gaps(coverage) + describe_faults(signers.states());
 }
 
 Task<bool> print_signers(RemoteSigners signers, CheckReport& out) {

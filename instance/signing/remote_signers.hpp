@@ -77,6 +77,9 @@ struct RemoteSigners {
     [[nodiscard]] std::optional<validator::HealthCheck> check(const signing::SigningDoor& all) const;
 };
 
+// For a drill: requests a test signature from every signer. Returns what is wrong; empty if every key has a signer that works.
+Task<std::string> test_signers(RemoteSigners signers);
+
 // For --check: examines every signer, and prints a line for each and the verdict. False if a key cannot be signed for.
 Task<bool> print_signers(RemoteSigners signers, CheckReport& out);
 

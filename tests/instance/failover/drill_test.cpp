@@ -66,6 +66,8 @@ ethereum::ChainSpec spec_of_slots() {
     return ethereum::ChainSpec::parse(values).value();
 }
 
+Task<std::string> working_signers() { co_return std::string{}; }
+
 class DrillTest : public testing::Test {
 protected:
     DrillTest() {
@@ -79,8 +81,10 @@ protected:
     }
 
     void run(std::uint64_t slots) {
-        tasks.spawn("drill", run_drill({clock, slots_, recent, peer, primary, spec_of_slots(), {}, [this] { return own; }},
-                                       slots, writer));
+        tasks.spawn(
+            "drill",
+            run_drill({clock, slots_, recent, peer, primary, spec_of_slots(), {}, [this] { return own; }, working_signers},
+                      slots, writer));
     }
 
     boost::asio::io_context io;
