@@ -10,6 +10,7 @@
 #include "shared/distributed/lock/networks.hpp"
 #include "shared/distributed/operations/registration_store.hpp"
 #include "shared/ethereum/address.hpp"
+#include "shared/ethereum/gas_limit.hpp"
 
 namespace holdfast::cli {
 
@@ -70,7 +71,7 @@ void declare_terms(OptionSet& set, ClusterTerms& terms) {
         terms.withdrawal);
     set.number({.name = "gas-limit",
                 .help = "gas limit in the builder registrations",
-                .standard = std::to_string(distributed::ClusterPlan{}.gas_limit)},
+                .standard = "60000000; 17000000 on Gnosis and Chiado"},
                terms.gas_limit, {1, 1'000'000'000});
     set.toggle({.name = "compounding", .help = "use compounding (0x02) withdrawal credentials", .in_file = false},
                terms.compounding);
@@ -97,7 +98,6 @@ std::uint64_t resolve_threshold(const ClusterTerms& terms, std::uint64_t nodes, 
 distributed::ClusterPlan parse_cluster_terms(const ClusterTerms& terms, bool new_keys, WallTime now, Problems& problems) {
     distributed::ClusterPlan plan;
     plan.name = terms.name.empty() ? kDefaultClusterName : terms.name;
-    if (terms.gas_limit != 0) plan.gas_limit = terms.gas_limit;
     plan.deposit_ether = parse_deposit_amounts(terms, problems);
     plan.compounding = terms.compounding;
     plan.now = now;
@@ -121,6 +121,7 @@ distributed::ClusterPlan parse_cluster_terms(const ClusterTerms& terms, bool new
     } else {
         problems.push_back("chain: '" + terms.chain + "' is unknown; expected " + chain_names());
     }
+    plan.gas_limit = terms.gas_limit != 0 ? terms.gas_limit : ethereum::default_gas_limit(plan.fork_version);
     return plan;
 }
 

@@ -12,6 +12,7 @@
 #include "shared/distributed/lock/node_folder.hpp"
 #include "shared/distributed/operations/registration_store.hpp"
 #include "shared/ethereum/bls.hpp"
+#include "shared/ethereum/gas_limit.hpp"
 
 namespace holdfast::cli {
 
@@ -101,7 +102,8 @@ Result<void> add_cluster_settings(const ClusterLock& lock, const Words& folders,
     for (const PublicKey& key : combined.loaded.keys) {
         const ethereum::ValidatorRegistration& message = newest.find(key)->message;
         if (message.fee_recipient != Address{}) combined.settings[key].fee_recipient = message.fee_recipient;
-        if (message.gas_limit != distributed::kDefaultGasLimit) combined.settings[key].gas_limit = message.gas_limit;
+        if (message.gas_limit != ethereum::default_gas_limit(lock.definition.fork_version))
+            combined.settings[key].gas_limit = message.gas_limit;
     }
     return success();
 }

@@ -35,7 +35,7 @@ void add_duties(OptionSet& options, Settings& settings) {
     options.number({.name = "gas-limit",
                     .value = "GAS",
                     .help = "gas limit sent to builders and, from Gloas on, published to the network",
-                    .standard = "the chain's default, or 60000000"},
+                    .standard = "the chain's schedule, or 60000000; 17000000 on Gnosis and Chiado"},
                    settings.gas_limit, {1, kGasLimitMax});
     options.text(
         {.name = "proposer-settings",

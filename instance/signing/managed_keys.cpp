@@ -11,6 +11,7 @@
 #include "shared/base/random.hpp"
 #include "shared/base/resource_limits.hpp"
 #include "shared/base/text.hpp"
+#include "shared/ethereum/gas_limit.hpp"
 #include "shared/ethereum/ssz.hpp"
 #include "shared/ethereum/voluntary_exit.hpp"
 #include "shared/net/url.hpp"
@@ -134,7 +135,8 @@ keymanager::ApiSources ManagedKeys::api_sources() {
         const validator::Engine* engine = hooks_.engine();
         if (engine == nullptr || engine->slots() == nullptr) return std::nullopt;
         const ethereum::ChainSpec spec = hooks_.nodes()->spec();
-        return spec.gas_limit_at(spec.epoch_of(engine->slots()->slot_at(clock_.now())));
+        return ethereum::default_gas_limit(hooks_.nodes()->genesis(), spec,
+                                           spec.epoch_of(engine->slots()->slot_at(clock_.now())));
     };
     sources.sign_exit = [this](PublicKey key, std::optional<Epoch> epoch) { return sign_exit(key, epoch); };
     sources.distributed_keys = [this](const PublicKey& key) -> std::optional<keymanager::DistributedKeys> {

@@ -7,6 +7,8 @@ namespace holdfast::ethereum {
 
 namespace {
 
+constexpr std::uint64_t kGnosisGasLimit = 17'000'000;
+
 template <class Value>
 const PublicNetwork* find_network_by(Value PublicNetwork::*member, const Value& value) {
     const std::span<const PublicNetwork> all = public_networks();
@@ -30,10 +32,10 @@ std::span<const PublicNetwork> public_networks() {
                       fork("0x90000072"), fork("0x90000076")},
         // Gnosis and Chiado have not published a Gloas version. These continue the sequence of their earlier forks.
         PublicNetwork{"gnosis", 100, 1'638'993'340, root("0xf5dcb5564e829aab27264b9becd5dfaa017085611224cb3036f573368dbb9d47"),
-                      5, 16, fork("0x00000064"), fork("0x03000064"), fork("0x07000064")},
+                      5, 16, fork("0x00000064"), fork("0x03000064"), fork("0x07000064"), kGnosisGasLimit},
         PublicNetwork{"chiado", 10'200, 1'665'396'300,
                       root("0x9d642dac73058fbf39c0ae41ab1e34e4d889043cb199851ded7095bc99eb4c1e"), 5, 16, fork("0x0000006f"),
-                      fork("0x0300006f"), fork("0x0700006f")},
+                      fork("0x0300006f"), fork("0x0700006f"), kGnosisGasLimit},
     };
     return kNetworks;
 }

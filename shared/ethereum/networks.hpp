@@ -20,6 +20,7 @@ struct PublicNetwork {
     ForkVersion genesis_fork_version;
     ForkVersion capella_fork_version;
     ForkVersion gloas_fork_version;
+    std::uint64_t gas_limit{60'000'000};  // the default of proposers; by convention, not from the configuration
 };
 
 // Mainnet first. The entries live as long as the process.

@@ -7,9 +7,12 @@
 #include <unordered_set>
 #include <utility>
 
+#include "shared/base/log.hpp"
 #include "shared/beacon/clients/consensus_clients.hpp"
 #include "shared/beacon/messages/proposers.hpp"
+#include "shared/duties/proposal/mev_boost_warning.hpp"
 #include "shared/duties/proposal/signed_ahead.hpp"
+#include "shared/ethereum/gas_limit.hpp"
 #include "shared/ethereum/signing_root.hpp"
 
 namespace holdfast::duties {
@@ -45,6 +48,7 @@ BuilderRegistrations::BuilderRegistrations(const DutyParts& parts, PreparationSe
 
 Task<void> BuilderRegistrations::send_due(Slot slot, Proposals proposals) {
     if (!settings_.anybody_uses_builders()) co_return;
+    warn_about_mev_boost(parts_.epoch_of(slot));
     if (parts_.fork_of(slot) >= ethereum::ForkName::kGloas) {
         signed_.clear();
         start_over();
@@ -81,6 +85,17 @@ Task<void> BuilderRegistrations::send_due(Slot slot, Proposals proposals) {
     if (!batch.empty()) post(batch);
 }
 
+// Checked in every epoch, because an upgraded beacon node can announce the fork at any time.
+void BuilderRegistrations::warn_about_mev_boost(Epoch epoch) {
+    if (mev_boost_warned_ || validators_().empty() || std::exchange(mev_boost_checked_, epoch) == epoch) return;
+    std::vector<PublicKey> keys;
+    keys.reserve(validators_().size());
+    for (const auto& [key, index] : validators_()) keys.push_back(key);
+    const std::string warning = mev_boost_warning(settings_, keys, parts_.nodes.spec());
+    mev_boost_warned_ = !warning.empty();
+    if (mev_boost_warned_) log_warn("{}", warning);
+}
+
 void BuilderRegistrations::start_over() {
     sent_at_.reset();
     sender_.withdraw(PreparationKind::kRegistrations);
@@ -96,7 +111,7 @@ std::vector<PublicKey> BuilderRegistrations::due(Slot slot, const Proposals& pro
         return (slot.value % slots + slots - index.value % slots) % slots < since;
     };
     const Inputs now{version_ ? version_() : validator_set_digest(validators_()), settings_.version,
-                     parts_.nodes.spec().gas_limit_at(parts_.epoch_of(slot))};
+                     ethereum::default_gas_limit(parts_.nodes.genesis(), parts_.nodes.spec(), parts_.epoch_of(slot))};
     std::vector<Turn> due;
     if (!version_ || now != sent_for_ || turns_.size() != slots) {
         due = due_of_all(has_turn, now);
@@ -181,7 +196,8 @@ Task<std::optional<SignedRegistration>> BuilderRegistrations::registration(Publi
     const WallTime signed_at = on_duty_ ? now : std::min(now, parts_.slots.genesis());
     ValidatorRegistration wanted;
     wanted.fee_recipient = fee_recipient;
-    wanted.gas_limit = settings_.gas_limit(key, parts_.nodes.spec().gas_limit_at(parts_.epoch_of(*sent_at_)));
+    wanted.gas_limit = settings_.gas_limit(
+        key, ethereum::default_gas_limit(parts_.nodes.genesis(), parts_.nodes.spec(), parts_.epoch_of(*sent_at_)));
     wanted.timestamp =
         static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::seconds>(signed_at.time_since_epoch()).count());
     wanted.pubkey = key;

@@ -7,6 +7,7 @@
 #include "shared/base/log.hpp"
 #include "shared/beacon/messages/proposers.hpp"
 #include "shared/duties/proposal/signed_ahead.hpp"
+#include "shared/ethereum/gas_limit.hpp"
 #include "shared/ethereum/signing_root.hpp"
 #include "shared/ethereum/ssz.hpp"
 
@@ -197,7 +198,7 @@ std::vector<std::pair<PublicKey, ProposerPreferences>> ProposerPreparation::pref
         if (!proposals.dependent_root) continue;
         const auto next = std::ranges::find(proposals.suspended, slot + 1, &beacon::ProposerDuty::slot);
         if (next != proposals.suspended.end()) proposals.duties.insert(proposals.duties.begin(), *next);
-        const std::optional<std::uint64_t> of_chain = parts_.nodes.spec().gas_limit_at(epoch);
+        const std::uint64_t of_chain = ethereum::default_gas_limit(parts_.nodes.genesis(), parts_.nodes.spec(), epoch);
         for (const beacon::ProposerDuty& duty : proposals.duties) {
             const std::optional<Address> payee = settings_.fee_recipient(duty.key);
             const bool told = preferences_.contains({duty.slot, *proposals.dependent_root});

@@ -58,7 +58,7 @@ public:
 
     // None: the key has no duty to propose that could pay anybody; its proposals are still made, a warning says so at start.
     [[nodiscard]] std::optional<Address> fee_recipient(const PublicKey& key) const;
-    // The operator's; else the chain's (ChainSpec::gas_limit_at()); else kGasLimitIfNotTold.
+    // The operator's; else the chain's (ethereum::default_gas_limit()); kGasLimitIfNotTold while the chain is unknown.
     [[nodiscard]] std::uint64_t gas_limit(const PublicKey& key, std::optional<std::uint64_t> of_chain) const;
     [[nodiscard]] std::optional<Root> graffiti(const PublicKey& key) const;  // nothing: the node's own
     [[nodiscard]] bool is_strict_about_fee_recipient(const PublicKey& key) const;
