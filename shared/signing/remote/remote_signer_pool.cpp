@@ -52,6 +52,7 @@ struct RemoteSignerPool::Job {
     struct One {
         PublicKey key;
         std::vector<std::size_t> holders;  // in the order in which they are tried
+        Duration timeout{};
         std::optional<Signature> made{};
         std::size_t by{0};  // index of the signer
         std::optional<Error> why_not{};
@@ -65,7 +66,6 @@ struct RemoteSignerPool::Job {
     RemoteSigner::Body body;
     Root root;
     Urgency urgency{};
-    Duration limit{};
     SteadyTime end{};
     std::optional<SteadyTime> slashable_until{};  // of a block or attestation: see RemoteSigner::on_slashable_result()
     std::vector<One> ones{};
@@ -78,8 +78,8 @@ struct RemoteSignerPool::Race {
     std::size_t by{0};
     std::optional<Error> why_not{};
     bool refused{false};
-    bool transient{false};         // a server error or a timeout; RemoteSigner itself repeats after a connection error
-    std::set<std::size_t> open{};  // signers with a request in flight
+    bool transient{false};              // a server error or a timeout; RemoteSigner itself repeats after a connection error
+    std::multiset<std::size_t> open{};  // signers with a request in flight
     Notifier changed{};
 
     [[nodiscard]] bool over() const { return made.has_value() || refused; }
@@ -91,7 +91,8 @@ RemoteSignerPool::RemoteSignerPool(Clock& clock, WorkerPool& workers, Signers si
       signers_{std::move(signers)},
       options_{std::move(options)},
       decoded_{std::make_shared<DecodedKeys>()},
-      probed_keys_(signers_.size()) {
+      probed_keys_(signers_.size()),
+      probe_times_(signers_.size()) {
     HOLDFAST_ASSERT(!signers_.empty());
     merge_lists();
 }
@@ -175,7 +176,12 @@ Task<Result<std::vector<SignedKey>>> RemoteSignerPool::ask(Result<std::string> b
     const Duration limit = urgency <= Urgency::kAggregation ? options_.due_now : options_.ahead;
     auto text = std::make_shared<const std::string>(std::move(body).value());
     auto job = std::make_shared<Job>(
-        Job{clock_, signers_, std::move(text), signing_root, urgency, limit, clock_.steady() + kMessageTimeoutFactor * limit});
+        Job{clock_, signers_, std::move(text), signing_root, urgency, clock_.steady() + kMessageTimeoutFactor * limit});
+    if (const std::optional<SignedChain> chain = urgency == Urgency::kBlock ? options_.chain() : std::nullopt) {
+        const ethereum::SlotClock slots{chain->spec, chain->genesis.time};
+        const Duration rest_of_slot = slots.start_of(slots.slot_at(clock_.now()) + 1) - clock_.now();
+        job->end = std::max(job->end, clock_.steady() + std::min(rest_of_slot, slot()));
+    }
     if (slashable) job->slashable_until = clock_.steady() + epoch();
     for (const PublicKey& key : keys) {
         std::vector<std::size_t> all = holders(key);
@@ -185,7 +191,8 @@ Task<Result<std::vector<SignedKey>>> RemoteSignerPool::ask(Result<std::string> b
             const bool down = signer.unhealthy() && !signer.usable();
             return std::tuple{signer.penalized(), down, signer.slow(), signer.unhealthy()};
         });
-        job->ones.push_back({key, std::move(all)});
+        const Duration timeout = timeout_at(all, limit);
+        job->ones.push_back({key, std::move(all), timeout});
     }
     const Executor executor = co_await boost::asio::this_coro::executor;
     const SteadyTime first_timeout = clock_.steady() + limit;
@@ -198,7 +205,7 @@ Task<Result<std::vector<SignedKey>>> RemoteSignerPool::ask(Result<std::string> b
         co_await group.join();
         // A signer that returned an invalid signature is dropped; the remaining ones are tried in the next round.
         co_await verify(job);
-        // Only a proposal can afford a second timeout: other messages are published together with those of other keys.
+        // Only a proposal can afford a late repetition: other messages are published together with those of other keys.
         if (!std::exchange(may_repeat, false) || (urgency != Urgency::kBlock && clock_.steady() >= first_timeout)) continue;
         for (Job::One& one : job->ones) one.failed = false;
     }
@@ -209,6 +216,15 @@ Task<Result<std::vector<SignedKey>>> RemoteSignerPool::ask(Result<std::string> b
     if (!made.empty() || job->ones.empty()) co_return made;
     const std::optional<Error>& why = job->ones.front().why_not;
     co_return why ? *why : failure(ErrorCode::kUnavailable, "no remote signer responded in time");
+}
+
+// A signer that is slow for every request would otherwise pass its probes and sign no duty in time.
+Duration RemoteSignerPool::timeout_at(const std::vector<std::size_t>& holders, Duration usual) const {
+    std::optional<Duration> fastest;
+    for (const std::size_t holder : holders) {
+        if (const std::optional<Duration> took = probe_times_[holder]) fastest = std::min(*took, fastest.value_or(*took));
+    }
+    return std::max(usual, 2 * fastest.value_or(Duration::zero()));
 }
 
 Task<void> RemoteSignerPool::drain_job(std::shared_ptr<Job> job) {
@@ -222,16 +238,22 @@ Task<void> RemoteSignerPool::ask_holders(std::shared_ptr<Job> job, std::size_t w
     const Executor executor = co_await boost::asio::this_coro::executor;
     const std::vector<std::size_t> holders = job->ones[which].holders;
     const PublicKey key = job->ones[which].key;
-    const SteadyTime deadline = std::min(job->end, job->clock.steady() + job->limit);
+    const Duration timeout = job->ones[which].timeout;
+    // No other key waits for a proposal. Its requests stay open, and are repeated in case one of them was lost.
+    const bool proposal = job->urgency == Urgency::kBlock;
+    const SteadyTime deadline = proposal ? job->end : std::min(job->end, job->clock.steady() + timeout);
+    const std::size_t attempts = (proposal ? 2 : 1) * holders.size();
     const auto race = std::make_shared<Race>();
     TaskGroup group{executor};  // cancels outstanding requests on destruction
-    for (const std::size_t holder : holders) {
+    for (std::size_t attempt = 0; attempt < attempts; ++attempt) {
         if (race->over() || job->clock.steady() >= deadline) break;
+        if (attempt == holders.size() && race->open.empty()) break;  // ask() decides about a repetition after errors
+        const std::size_t holder = holders[attempt % holders.size()];
         race->open.insert(holder);
         group.spawn("ask remote signer", ask_one(job, job->signers[holder], race, holder, key, deadline));
-        const bool last = holder == holders.back();
+        const Duration pause = holders.size() == 1 ? timeout : timeout / 2;
         // Every request times out at the deadline by itself.
-        const SteadyTime wait_limit = job->clock.steady() + (last ? 2 * job->limit : job->limit / 2);
+        const SteadyTime wait_limit = attempt + 1 == attempts ? deadline + timeout : job->clock.steady() + pause;
         while (!race->over() && !race->open.empty() && job->clock.steady() < wait_limit) {
             co_await race->changed.wait_until(job->clock, wait_limit);
         }
@@ -254,7 +276,7 @@ Task<void> RemoteSignerPool::ask_one(std::shared_ptr<Job> job, std::shared_ptr<R
                                      std::size_t holder, PublicKey key, SteadyTime deadline) {
     Result<Signature> result = co_await signer->sign(key, job->body, job->urgency, deadline);
     if (job->slashable_until) signer->on_slashable_result(result, *job->slashable_until);
-    race->open.erase(holder);
+    race->open.erase(race->open.find(holder));
     if (!race->over()) {
         if (result) {
             race->made = result.value();

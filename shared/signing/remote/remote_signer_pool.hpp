@@ -24,7 +24,7 @@ namespace holdfast::signing {
 
 struct RemoteSignerPoolOptions {
     // Timeouts per signature, for messages that are due now and for those signed ahead. After half of the timeout, the next
-    // signer is tried as well.
+    // signer is tried as well. A proposal's requests are only repeated after `due_now`, and stay open until their slot ends.
     Duration due_now{std::chrono::seconds{1}};
     Duration ahead{std::chrono::seconds{3}};
     Duration health_interval{std::chrono::seconds{2}};
@@ -98,6 +98,7 @@ private:
     std::map<std::vector<std::size_t>, std::vector<PublicKey>> by_offer_;  // keys_, by the signers whose latest list has them
     std::set<PublicKey> vanished_;
     std::vector<std::optional<PublicKey>> probed_keys_;  // by signer: the key of its last successful probe
+    std::vector<std::optional<Duration>> probe_times_;   // by signer: how long its last probe took, if it succeeded
     std::size_t probes_{0};
 
     void merge_lists();
@@ -106,6 +107,7 @@ private:
     [[nodiscard]] std::vector<std::size_t> holders(const PublicKey& key) const;
     Task<Result<std::vector<SignedKey>>> ask(Result<std::string> body, Root signing_root, std::vector<PublicKey> keys,
                                              Urgency urgency, bool slashable);
+    [[nodiscard]] Duration timeout_at(const std::vector<std::size_t>& holders, Duration usual) const;
     Task<void> verify(std::shared_ptr<Job> job);
     Task<void> watch(std::size_t index);
     Task<void> examine_one(std::size_t index);

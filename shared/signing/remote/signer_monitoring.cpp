@@ -154,22 +154,27 @@ Task<void> RemoteSignerPool::probe(std::size_t index) {
     // A signer that also fails its health check is not waited for longer than a duty would wait.
     const SteadyTime deadline = clock_.steady() + (signer->unhealthy() ? options_.due_now : options_.ahead);
     std::optional<Result<void>> outcome;
+    std::optional<Duration> probe_time;
     for (const PublicKey& key : keys) {
         if (!options_.may_probe(key) || !std::ranges::binary_search(keys_, key)) continue;  // deleted meanwhile
+        const SteadyTime start = clock_.steady();
         const Result<Signature> signature = co_await signer->sign_for_probe(key, body, deadline);
         if (!signature) {
             outcome.emplace(signature.error());
             continue;
         }
+        const Duration took = clock_.steady() - start;
         auto verify = [key, root, made = signature.value()] { return ethereum::bls_verify(key, root, made); };
         const bool valid = co_await workers_.run(std::move(verify), static_cast<std::size_t>(Urgency::kAhead));
         if (valid) {
             probed_keys_[index] = key;
+            probe_time = took;
             outcome.emplace(success());
             break;
         }
         outcome.emplace(failure(ErrorCode::kMalformed, "the signature is invalid"));
     }
+    probe_times_[index] = probe_time;
     const bool passed = outcome && outcome->has_value();
     signer->on_probe(std::move(outcome));
     if (passed) co_await probe_forks(signer, *chain, probed_keys_[index].value_or(PublicKey{}));
