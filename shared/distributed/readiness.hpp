@@ -41,7 +41,8 @@ inline constexpr std::array kObstacles{
     ObstacleText{Obstacle::kMissingShares, "missing_shares", "the key shares of some active validators are missing"},
     ObstacleText{Obstacle::kRecords, "records",
                  "its protectors block signing for now: in the epoch of a start or import, or because of a lockout"},
-    ObstacleText{Obstacle::kChain, "chain", "its beacon nodes have no recent block, or are on conflicting branches"},
+    ObstacleText{Obstacle::kChain, "chain",
+                 "its beacon nodes have no recent block, lag by a slot, or are on conflicting branches"},
     ObstacleText{Obstacle::kOther, "other", "a reason that this release does not know"},
 };
 

@@ -43,6 +43,11 @@ std::vector<RecentHead> RecentHeads::all() const {
     return heads;
 }
 
+bool RecentHeads::lags() const {
+    constexpr std::size_t kOverdueMin = 3;
+    return overdue_.count() >= kOverdueMin;
+}
+
 // Highest head first.
 std::vector<beacon::NodeState> RecentHeads::usable_nodes() const {
     std::vector<beacon::NodeState> states = nodes_.states();
@@ -89,6 +94,8 @@ Task<void> RecentHeads::update() {
     const Slot first = recorded_ ? std::clamp(std::min(*recorded_, head) + 1, oldest, head) : oldest;
     // A gap in the list would look like another branch to an instance whose head lies in the gap.
     if (recorded_ && *recorded_ < head && *recorded_ + 1 < first) heads_.clear();
+    const Slot now = slots_.slot_at(clock_.now());
+    bool advanced = false;
     // Iterate by count, because a faulty node may report the maximum slot number.
     for (std::uint64_t offset = 0; offset <= head - first; ++offset) {
         const Slot slot = first + offset;
@@ -100,6 +107,12 @@ Task<void> RecentHeads::update() {
             // An empty slot is "not found". After any other failure the next update asks again.
             if (!found && found.error().code != ErrorCode::kNotFound) co_return;
             if (found) root = found.value();
+        }
+        // Only the oldest new block counts, so that catching up after an outage is not taken for a lag.
+        const bool is_new = root && std::ranges::find(heads_, *root, &RecentHead::root) == heads_.end();
+        if (is_new && !std::exchange(advanced, true)) {
+            overdue_ <<= 1U;
+            overdue_[0] = slot < now;
         }
         if (root) record(slot, *root);
         recorded_ = slot;

@@ -2,6 +2,7 @@
 // requested: the slot may be empty, the node may have imported several blocks at once, or a proxy may buffer its events.
 #pragma once
 
+#include <bitset>
 #include <cstddef>
 #include <deque>
 #include <functional>
@@ -32,6 +33,8 @@ public:
     [[nodiscard]] std::vector<RecentHead> all() const;
     // As the nodes last reported it; empty until a node was usable.
     [[nodiscard]] std::optional<Slot> head_slot() const { return head_slot_; }
+    // Several recent heads arrived only after the end of their slot, too late to propose the next block on them.
+    [[nodiscard]] bool lags() const;
 
 private:
     Clock& clock_;
@@ -43,6 +46,7 @@ private:
     std::deque<Root> own_;
     std::optional<Slot> head_slot_;
     std::optional<Slot> recorded_;  // the last slot that was looked up
+    std::bitset<8> overdue_;        // for each recent advance of the head: whether a new block's slot was over
 
     Task<void> update();
     [[nodiscard]] std::vector<beacon::NodeState> usable_nodes() const;

@@ -67,6 +67,16 @@ class ReadinessTest(RigTest):
         self.wait_status("node 3 cannot sign: [^\n]*no recent block.*3 can sign")
         self.assertEqual(["3"], re.findall(r"WRONG  node (.): checkpoints", self.holdfast("distributed", "test", self.peers[0].folder, code=1)))
 
+    def test_a_beacon_node_that_lags_by_more_than_a_slot(self) -> None:
+        self.chain.time.wait_slot(2, 0.8)
+        self.chain.faults(3, lag_ms=14000)
+        for slot in (7, 8, 9):
+            self.chain.time.wait_slot(slot, 0.8)
+            self.assertRegex(self.holdfast("distributed", "status", self.peers[0].folder), "(?s)node 3 cannot sign: [^\n]*lag by a slot.*3 can sign;")
+        self.holdfast("distributed", "test", self.peers[0].folder, code=1)
+        self.chain.faults(3, lag_ms=0)
+        self.wait_status("4 can sign")
+
     def test_a_beacon_node_that_claims_to_be_synced_but_serves_no_duties(self) -> None:
         self.chain.time.wait_slot(2, 0.8)
         self.chain.faults(3, refuses_duties=True)

@@ -173,7 +173,7 @@ distributed::Readiness EngineReports::readiness() const {
     distributed::Readiness readiness = readiness_of(checks());
     const ExpectedRefusals expected = preview_.expected();
     if (expected.lasting() || expected.wait_until) readiness.add(distributed::Obstacle::kRecords);
-    if (parts_.duties.conflicts_with_peers()) readiness.add(distributed::Obstacle::kChain);
+    if (parts_.duties.conflicts_with_peers() || sources_.heads.lags()) readiness.add(distributed::Obstacle::kChain);
     if (!sources_.on_duty()) readiness.add(distributed::Obstacle::kOffDuty);
     const bool lacks_signers = std::ranges::any_of(unsignable_keys(), [this](const PublicKey& key) { return has_duties(key); });
     if (lacks_signers && !readiness.has(distributed::Obstacle::kSigner)) readiness.add(distributed::Obstacle::kMissingShares);
