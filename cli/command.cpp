@@ -127,10 +127,7 @@ int fail(const std::string& program, const std::string& sentence) {
     return kExitFailed;
 }
 
-void print_line(const std::string& line) {
-    std::printf("%s\n", line.c_str());
-    std::fflush(stdout);
-}
+void print_line(const std::string& line) { print_text(line + "\n"); }
 
 void print_text(const std::string& text) {
     std::fputs(without_controls(text).c_str(), stdout);

@@ -3,8 +3,11 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <string_view>
+
+#include "shared/base/text.hpp"
 
 namespace holdfast::cli {
 
@@ -34,11 +37,9 @@ std::string cut(std::string text, std::size_t columns) {
 }
 
 std::string harmless(std::string text) {
-    for (char& c : text) {
-        const auto byte = static_cast<unsigned char>(c);
-        if (byte < 0x20 || byte == 0x7f) c = '?';
-    }
-    return text;
+    std::ranges::replace(text, '\n', '?');
+    std::ranges::replace(text, '\t', '?');
+    return without_controls(text);
 }
 
 }  // namespace

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "shared/base/text.hpp"
+
 namespace holdfast::cli {
 
 std::string TextTable::text() const {
@@ -16,7 +18,7 @@ std::string TextTable::text() const {
         for (std::size_t i = 0; i < row.size(); ++i) line += row[i] + std::string(widths[i] + 2 - row[i].size(), ' ');
         all += line.substr(0, line.find_last_not_of(' ') + 1) + "\n";
     }
-    return all;
+    return without_controls(all);
 }
 
 }  // namespace holdfast::cli

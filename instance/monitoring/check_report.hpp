@@ -4,8 +4,10 @@
 #include <array>
 #include <ostream>
 #include <string_view>
+#include <type_traits>
 
 #include "shared/base/json_writer.hpp"
+#include "shared/base/text.hpp"
 #include "shared/health/checks.hpp"
 
 namespace holdfast::instance {
@@ -19,7 +21,12 @@ public:
     // For details that are no result.
     template <class T>
     CheckReport& operator<<(const T& text) {
-        if (!json_) out_ << text;
+        if (json_) return *this;
+        if constexpr (std::is_convertible_v<T, std::string_view>) {
+            out_ << without_controls(text);
+        } else {
+            out_ << text;
+        }
         return *this;
     }
 

@@ -106,6 +106,7 @@ void log_line(LogLevel level, const std::string& text) {
     std::string line = text;
     std::ranges::replace_if(
         line, [](unsigned char c) { return c < 0x20 || c == 0x7F; }, ' ');
+    line = without_controls(line);
     if (log_format() == LogFormat::kJson) return write_json_line(level, program_invocation_short_name, line);
     write_line(level, (in_journal() ? "" : time_and_level(level)) + line + "\n");
 }

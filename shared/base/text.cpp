@@ -47,6 +47,15 @@ std::optional<std::string> from_utf16(std::string_view content, Order order) {
     return std::string{reinterpret_cast<const char*>(text.get()), size};
 }
 
+bool controls_terminal(ucs4_t c) {
+    const bool c0 = c < 0x20 && c != '\n' && c != '\t';
+    const bool delete_or_c1 = c >= 0x7F && c <= 0x9F;
+    const bool line_separator = c == 0x2028 || c == 0x2029;
+    // Unicode's property Bidi_Control: these reorder the text around them.
+    const bool bidi = c == 0x061C || c == 0x200E || c == 0x200F || (c >= 0x202A && c <= 0x202E) || (c >= 0x2066 && c <= 0x2069);
+    return c0 || delete_or_c1 || line_separator || bidi;
+}
+
 char lower_letter(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 
 }  // namespace
@@ -88,12 +97,14 @@ std::string count_text(std::uint64_t count, std::string_view singular, std::stri
 
 std::string without_controls(std::string_view text) {
     std::string shown;
-    for (std::size_t i = 0; i < text.size(); ++i) {
-        const auto byte = static_cast<unsigned char>(text[i]);
-        const bool c1 = byte == 0xC2 && i + 1 < text.size() && (static_cast<unsigned char>(text[i + 1]) & 0xE0U) == 0x80;
-        const bool c0 = (byte < 0x20 && byte != '\n' && byte != '\t') || byte == 0x7F;
-        shown += c0 || c1 ? '?' : text[i];
-        if (c1) ++i;
+    while (!text.empty()) {
+        ucs4_t character = 0;
+        const int size = u8_mbtoucr(&character, reinterpret_cast<const std::uint8_t*>(text.data()), text.size());
+        // A terminal may read a byte of invalid UTF-8 as Latin-1.
+        if (size < 0) character = static_cast<unsigned char>(text.front());
+        const std::string_view bytes = text.substr(0, static_cast<std::size_t>(std::max(size, 1)));
+        shown += controls_terminal(character) ? "?" : bytes;
+        text.remove_prefix(bytes.size());
     }
     return shown;
 }

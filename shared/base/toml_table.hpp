@@ -3,6 +3,8 @@
 
 #include <toml++/toml.h>
 
+#include <algorithm>
+#include <cstddef>
 #include <new>
 #include <optional>
 #include <string>
@@ -14,8 +16,15 @@
 
 namespace holdfast {
 
+// 100,000 keys with all settings have a million lines. An edit needs memory for each line, even an empty one.
+inline constexpr std::ptrdiff_t kTomlLinesMax = 3'000'000;
+
 // Throws toml::parse_error.
 [[nodiscard]] inline toml::table parse_toml(std::string_view text) {
+    if (std::ranges::count(text, '\n') > kTomlLinesMax) {
+        const std::string description = "the file has more than " + std::to_string(kTomlLinesMax) + " lines";
+        throw toml::parse_error{description.c_str(), toml::source_position{kTomlLinesMax + 1, 1}};
+    }
     if (const std::optional<std::size_t> line = find_deep_toml_key(text)) {
         const std::string description = "a key has more than " + std::to_string(kTomlKeyPartsMax) + " dotted parts";
         throw toml::parse_error{description.c_str(), toml::source_position{static_cast<toml::source_index>(*line), 1}};

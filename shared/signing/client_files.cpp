@@ -170,7 +170,17 @@ KeySettings lodestar_settings(const fs::path& file, Problems& problems) {
     return settings;
 }
 
-ClientSettings::ByKey parse_teku_store(std::string_view text, const fs::path& file, Problems& problems) {
+std::optional<BuilderSettings> teku_builder_config(const Json::Value& config, const fs::path& file,
+                                                   std::set<std::string>& warnings) {
+    Problems problems;
+    BuilderSettings settings = read_builder_settings(config, "", problems);
+    if (problems.empty()) return settings;
+    warnings.insert(file.string() + ": a builder_config is ignored (" + problems.front() + "); set it in --proposer-settings");
+    return std::nullopt;
+}
+
+ClientSettings::ByKey parse_teku_store(std::string_view text, const fs::path& file, Problems& problems,
+                                       std::set<std::string>& warnings) {
     ClientSettings::ByKey by_key;
     const std::vector<Json::Value> documents = documents_in(text, file, problems);
     if (documents.empty()) return by_key;
@@ -184,6 +194,8 @@ ClientSettings::ByKey parse_teku_store(std::string_view text, const fs::path& fi
         Fields fields{all[name], file.string(), problems};
         if (key) {
             by_key[key.value()] = {fields.parsed<Address>("fee_recipient", parse_fee_recipient), fields.gas_limit("gas_limit")};
+            if (fields.has("builder_config"))
+                by_key[key.value()].builder_config = teku_builder_config(all[name]["builder_config"], file, warnings);
         } else {
             fields.blame(name.c_str(), key.error().message);
         }
@@ -293,7 +305,9 @@ void ClientSettings::read_teku_store(const fs::path& folder, Problems& problems)
     const bool has_file = files_.is_expected(file);
     if ((!has_file && folder.filename() != "key-manager") || !stores_.insert(folder).second) return;
     ByKey by_key;
-    const auto parse = [&](std::string_view text, Problems& of_text) { by_key = parse_teku_store(text, file, of_text); };
+    const auto parse = [&](std::string_view text, Problems& of_text) {
+        by_key = parse_teku_store(text, file, of_text, warnings_);
+    };
     if (has_file) files_.load(file, parse, problems);
     for (const auto& [key, graffiti] : files_by_key(folder.parent_path() / "graffiti", ".txt", problems)) {
         by_key[key].graffiti = value_in<Root>(graffiti, parse_graffiti, problems);

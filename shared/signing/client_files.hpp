@@ -59,6 +59,8 @@ public:
     void read_stores_above(const std::filesystem::path& root, std::vector<std::string>& problems);
     [[nodiscard]] const ByKey& of_lodestar() const { return lodestar_; }
     [[nodiscard]] const ByKey& of_teku() const { return teku_; }
+    // One message for each stored setting that is ignored.
+    [[nodiscard]] const std::set<std::string>& warnings() const { return warnings_; }
     // Adds the fee recipient of a Rocket Pool node if `key` has none. Searches up to two directories above `root`.
     void add_node_fee_recipient(FoundKey& key, const std::filesystem::path& root, std::vector<std::string>& problems);
 
@@ -71,6 +73,7 @@ private:
     SettingsFiles& files_;
     ByKey lodestar_;
     ByKey teku_;
+    std::set<std::string> warnings_;
     std::set<std::filesystem::path> stores_;  // those that have been read
     std::map<std::filesystem::path, std::optional<FeeRecipientFile>> rocket_pool_;
 

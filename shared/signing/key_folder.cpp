@@ -100,11 +100,26 @@ std::string joined(const fs::path& folder, const std::string& name) {
 
 // What a file's name and content say about it.
 struct FileContent {
-    enum class Kind : std::uint8_t { kIgnored, kUnrelated, kProposerConfig, kJson };
+    enum class Kind : std::uint8_t { kIgnored, kUnrelated, kProposerConfig, kJson, kMisnamed };
     Kind kind{Kind::kIgnored};
-    JsonFacts facts{};       // for kJson
+    JsonFacts facts{};       // for kJson and kMisnamed
     std::string keystore{};  // see FoundKey
 };
+
+// A keystore with another extension is not loaded, because it may have been renamed to disable it.
+FileContent classify_other_file(const fs::path& file) {
+    // Smaller than any keystore, so that password files are not read.
+    constexpr std::uintmax_t kKeystoreBytesMin = 300;
+    std::error_code error;
+    const std::uintmax_t size = fs::file_size(file, error);
+    if (error || size < kKeystoreBytesMin || size > kKeyFileBytesMax) return {};
+    Result<std::string> text = read_text_file(file.string(), kKeyFileBytesMax);
+    if (!text) return {};
+    const WipedText content{std::move(text).value()};
+    const auto mentions = [&content](const char* field) { return content.text().find(field) != std::string::npos; };
+    if (!mentions(R"("crypto")") || !mentions(R"("checksum")")) return {};
+    return {FileContent::Kind::kMisnamed, look_at_json(content.text())};
+}
 
 class FolderReader {
 public:
@@ -139,6 +154,7 @@ public:
         if (!problems_.empty()) return failure(ErrorCode::kInvalidArgument, joined_lines());
         complete_remote_settings();
         report_settings_files();
+        report_misnamed();
         report_skipped();
         if (!found_.keys.empty() || options_.may_be_empty) return std::move(found_);
         std::string none = "no keystore (*.json) in " + options_.folder.string();
@@ -159,6 +175,11 @@ private:
     ClientSettings settings_{files_};
     std::vector<fs::path> proposer_files_;
     ProposerConfig proposer_config_;
+    struct MisnamedKeystore {
+        fs::path file;
+        std::optional<PublicKey> key;
+    };
+    std::vector<MisnamedKeystore> misnamed_;
 
     [[nodiscard]] std::string shown(const fs::path& path) const { return path.lexically_relative(root_).string(); }
 
@@ -188,6 +209,7 @@ private:
             // An instance follows Rocket Pool's file, and reports its state from then on.
             if (!is_rocket_pool_file(file)) found_.settings_problem = why;
         }
+        std::ranges::copy(settings_.warnings(), std::back_inserter(found_.notes));
         found_.settings_files = files_.take_used();
     }
 
@@ -344,7 +366,7 @@ private:
     [[nodiscard]] FileContent classify(const fs::path& file) const {
         using Kind = FileContent::Kind;
         const std::string name = file.filename().string();
-        if (file.extension() != ".json" && !is_uuid(name)) return {Kind::kIgnored};
+        if (file.extension() != ".json" && !is_uuid(name)) return classify_other_file(file);
         if (name.starts_with('.') || name == kTekuFile) return {Kind::kUnrelated};
         if (was_proposer_config(file) || is_followed(file)) return {Kind::kProposerConfig};
         if (claimed_.contains(file)) return {Kind::kIgnored};
@@ -364,6 +386,7 @@ private:
         if (content.kind == FileContent::Kind::kIgnored) return;
         if (content.kind == FileContent::Kind::kUnrelated) return skip(kNoKeystore, shown(file));
         if (content.kind == FileContent::Kind::kProposerConfig) return proposer_files_.push_back(file);
+        if (content.kind == FileContent::Kind::kMisnamed) return misnamed_.push_back({file, content.facts.named});
         FoundKey key;
         key.file = file;
         key.keystore = std::move(content.keystore);
@@ -501,6 +524,19 @@ private:
         }
         std::ranges::move(shared, std::back_inserter(places));
         return places;
+    }
+
+    // A backup copy of a key that was found needs no message.
+    void report_misnamed() {
+        if (misnamed_.empty()) return;
+        std::set<PublicKey> known{found_.disabled.begin(), found_.disabled.end()};
+        for (const FoundKey& key : found_.keys) {
+            if (key.named) known.insert(*key.named);
+        }
+        for (const auto& [file, key] : misnamed_) {
+            if (claimed_.contains(file) || (key && known.contains(*key))) continue;
+            skip("keystore whose name does not end in .json", shown(file));
+        }
     }
 
     void report_skipped() {

@@ -16,9 +16,7 @@ std::string graffiti_text(const ProposerChoice& settings) {
 
 std::string printable_graffiti(const ProposerChoice& settings) {
     const std::string text = graffiti_text(settings);
-    const auto is_c0 = [](unsigned char c) { return c < 0x20 || c == 0x7f; };
-    const auto is_c1 = [](unsigned char first, unsigned char second) { return first == 0xc2 && second < 0xa0; };
-    const bool control = std::ranges::any_of(text, is_c0) || std::ranges::adjacent_find(text, is_c1) != text.end();
+    const bool control = text.find_first_of("\n\t") != std::string::npos || without_controls(text) != text;
     return control ? to_hex(settings.graffiti.value_or(Root{})) : text;
 }
 
