@@ -18,11 +18,12 @@ add_subdirectory(cluster)
 # The backend of the Python tests that run in virtual time.
 add_subdirectory(host)
 
-holdfast_module(world_run SOURCES campaign.cpp child_process.cpp claims.cpp endurance.cpp fault_costs.cpp mutations.cpp run.cpp
+holdfast_module(world_run SOURCES campaign.cpp child_process.cpp endurance.cpp fault_costs.cpp mutations.cpp run.cpp
     study_runner.cpp takeovers.cpp
     LINKS world_cluster world_cluster_judge world_installation world_observers)
 holdfast_rule_switches(holdfast_world_run)
-holdfast_program(holdfast-scenarios SOURCES main.cpp LINKS world_run insecure_blst insecure_ecdsa)
+add_subdirectory(claims)
+holdfast_program(holdfast-scenarios SOURCES main.cpp LINKS world_claims insecure_blst insecure_ecdsa)
 if(NOT HOLDFAST_SANITIZE)
     add_library(world_heap OBJECT heap.cpp)
     holdfast_setup(world_heap)
@@ -34,8 +35,8 @@ if(NOT HOLDFAST_SANITIZE)
 endif()
 
 holdfast_test(scenario_judge_test
-    SOURCES scenario_test.cpp judge/judge_test.cpp cluster/cluster_judge_test.cpp
-    LINKS world_cluster_judge
+    SOURCES scenario_test.cpp judge/judge_test.cpp cluster/cluster_judge_test.cpp claims/claim_judge_test.cpp
+    LINKS world_claim_judge world_cluster_judge
     LABELS unit simulation)
 holdfast_python_test(world_coverage MODULE coverage_test LABELS tidy)
 holdfast_label_needs("unit;simulation" holdfast-scenarios)
@@ -57,16 +58,7 @@ scenario_test(spare_block_imported_at_one_protector --study spare-client --first
 scenario_test(spare_import_of_an_approved_target --study spare-client --first 200 --count 1)
 scenario_test(spare_import_in_short_outage --study spare-client --first 327 --count 1)
 scenario_test(cluster_scenarios --count 4 --clusters)
-# Seed 17 draws "Failover: ready" at the primary, and seed 79 "restart: safe now".
-scenario_test(claim_after_resume --claims --replay "seed=11 installed=1 protectors=3 do-pause:1@32.5 do-resume:0@33")
-scenario_test(claim_of_failover --claims --replay "seed=11 installed=1 protectors=3 cut-links:64@33+20")
-scenario_test(claim_of_protection_wait --claims --replay "seed=10 installed=1 protectors=3 cut-links:4@33+20")
-scenario_test(claim_of_advice --claims --replay "seed=17 installed=1 protectors=3 do-halt:0@32.5k3")
-scenario_test(claim_of_divided_peers --claims --clusters --replay 52)
-scenario_test(claim_of_relayed_peers --claims --clusters --replay 193)
-scenario_test(claim_of_dependent_peers --claims --clusters --replay 268)
-scenario_test(claim_during_halt --claims --replay 565)
-scenario_test(claim_of_restart --claims --replay "seed=79 installed=1 protectors=3 cut-links:64@33+20")
+scenario_test(scripted_claims --claims --list ${CMAKE_CURRENT_SOURCE_DIR}/scripted/claims.txt)
 scenario_test(takeover_times --takeovers 2)
 foreach(list pairs branches clusters)
     scenario_test(scripted_${list} --list ${CMAKE_CURRENT_SOURCE_DIR}/scripted/${list}.txt)

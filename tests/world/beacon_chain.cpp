@@ -113,6 +113,11 @@ std::optional<std::uint64_t> BeaconChain::key_of(const PublicKey& public_key) co
     return impl_->keys->index_of(public_key);
 }
 
+bool BeaconChain::has_attester(std::uint64_t slot) const {
+    const Epoch epoch{impl_->world.scenario.epoch_of(slot)};
+    return !simulation().chain().committees(simulation().head(), epoch).attesters(Slot{slot}).empty();
+}
+
 std::array<std::uint8_t, 32> BeaconChain::secret_key(std::uint64_t key) { return sim::interop_secret(key); }
 
 std::string BeaconChain::keystore(std::uint64_t key) const {

@@ -60,6 +60,8 @@ public:
 
     [[nodiscard]] const PublicKey& public_key(std::uint64_t key) const;
     [[nodiscard]] std::optional<std::uint64_t> key_of(const PublicKey& public_key) const;
+    // Whether one of our keys attests in this slot, which must have begun.
+    [[nodiscard]] bool has_attester(std::uint64_t slot) const;
     // Big-endian.
     [[nodiscard]] static std::array<std::uint8_t, 32> secret_key(std::uint64_t key);
     // An EIP-2335 keystore with kKeystorePassword and one round of PBKDF2.

@@ -7,7 +7,6 @@
 #include <optional>
 #include <sstream>
 
-#include "tests/world/claims.hpp"
 #include "tests/world/cluster/cluster_judge.hpp"
 #include "tests/world/generator.hpp"
 #include "tests/world/run.hpp"
@@ -38,18 +37,16 @@ Judgement run_until_recovered(Scenario& scenario, const Rules& without) {
 
 }  // namespace
 
-// The child process returns the violation, then each count as "\tNUMBER NAME" and each skipped rule as "\tNAME".
-Trial run_and_judge(const Scenario& scenario, const Rules& without, bool trace) {
-    const auto evaluate = [&](const Recording& recording) {
-        const Judgement judgement = scenario.is_cluster() ? judge_cluster(scenario, recording) : judge(scenario, recording);
-        std::string text = judgement.violation;
-        std::ranges::replace(text, '\t', ' ');
-        for (const auto& [name, count] : judgement.counts) text += '\t' + std::to_string(count) + ' ' + name;
-        for (const std::string& rule : skipped_rules()) text += '\t' + rule;
-        return text;
-    };
-    switch_rules_off(without);
-    std::istringstream result{run_scenario(scenario, evaluate, {.trace = trace})};
+std::string to_text(const Trial& trial) {
+    std::string text = trial.judgement.violation;
+    std::ranges::replace(text, '\t', ' ');
+    for (const auto& [name, count] : trial.judgement.counts) text += '\t' + std::to_string(count) + ' ' + name;
+    for (const std::string& rule : trial.skipped_rules) text += '\t' + rule;
+    return text;
+}
+
+Trial parse_trial(const std::string& text) {
+    std::istringstream result{text};
     Trial trial;
     std::getline(result, trial.judgement.violation, '\t');
     for (std::string entry; std::getline(result, entry, '\t');) {
@@ -61,6 +58,15 @@ Trial run_and_judge(const Scenario& scenario, const Rules& without, bool trace) 
         }
     }
     return trial;
+}
+
+Trial run_and_judge(const Scenario& scenario, const Rules& without, bool trace) {
+    const auto evaluate = [&](const Recording& recording) {
+        const Judgement judgement = scenario.is_cluster() ? judge_cluster(scenario, recording) : judge(scenario, recording);
+        return to_text(Trial{judgement, skipped_rules()});
+    };
+    switch_rules_off(without);
+    return parse_trial(run_scenario(scenario, evaluate, {.trace = trace}));
 }
 
 void print_counts(const std::map<std::string, std::uint64_t>& counts) {
@@ -122,9 +128,7 @@ bool Campaign::run(const Rules& without) const {
         }
         const std::string invalid = why_invalid(scenario);
         Judgement judgement{"world: invalid scenario: " + invalid, {}};
-        if (invalid.empty() && judges_claims) {
-            judgement = judge_claim(scenario, false);
-        } else if (invalid.empty()) {
+        if (invalid.empty()) {
             judgement =
                 judges_every_recovery ? run_until_recovered(scenario, without) : run_and_judge(scenario, without).judgement;
         }
@@ -135,7 +139,7 @@ bool Campaign::run(const Rules& without) const {
         }
         std::cout << "FAILED " << to_text(scenario) << "\n    " << judgement.violation << std::endl;
         if (!keep_going) {
-            if (invalid.empty() && !judges_claims) print_shrunk(scenario, without, judgement.violation);
+            if (invalid.empty()) print_shrunk(scenario, without, judgement.violation);
             return false;
         }
         ++failures[kind_of(judgement.violation)];

@@ -16,6 +16,10 @@ struct Trial {
     Rules skipped_rules;
 };
 
+// The violation, then each count as "\tNUMBER NAME" and each skipped rule as "\tNAME".
+[[nodiscard]] std::string to_text(const Trial& trial);
+[[nodiscard]] Trial parse_trial(const std::string& text);
+
 [[nodiscard]] Trial run_and_judge(const Scenario& scenario, const Rules& without, bool trace = false);
 void print_counts(const std::map<std::string, std::uint64_t>& counts);
 // Prints the simplest scenario with the same kind of violation.
@@ -31,7 +35,6 @@ struct Campaign {
     bool keep_going{false};
     // A run that ends before its recovery can be judged is repeated with more epochs.
     bool judges_every_recovery{false};
-    bool judges_claims{false};  // instead of the properties
     // Each scenario that holds is appended to this file, and those that it lists are not run again. Empty: none.
     std::string progress_file;
 

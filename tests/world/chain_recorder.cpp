@@ -238,7 +238,8 @@ void ChainRecorder::complete() {
         }
     }
     for (Recording::Attestation& attestation : recording.attestations) place(attestation);
-    for (std::uint64_t slot = world_.scenario.first_slot(); slot < world_.scenario.end_slot(); ++slot) {
+    const std::uint64_t end = std::min(world_.scenario.end_slot(), slot_at(world_.now()));
+    for (std::uint64_t slot = world_.scenario.first_slot(); slot < end; ++slot) {
         if (final_[slot]->slot.value == slot) recording.block_slots.push_back(slot);
         add_proposal_duty(slot);
         add_attestation_duties(slot);

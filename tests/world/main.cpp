@@ -7,7 +7,8 @@
 #include <sstream>
 
 #include "tests/world/campaign.hpp"
-#include "tests/world/claims.hpp"
+#include "tests/world/claims/runner.hpp"
+#include "tests/world/claims/shapes.hpp"
 #include "tests/world/endurance.hpp"
 #include "tests/world/enumeration.hpp"
 #include "tests/world/fault_costs.hpp"
@@ -27,7 +28,7 @@ Usage: holdfast-scenarios [OPTIONS]
 
   --clusters         generate distributed validator clusters instead of pairs
   --enumerate        take the enumerated faults of a pair with a witness instead; a seed is a place in that list
-  --claims           act on what the status says at a drawn instant, instead of judging the properties
+  --claims           test what the operator is told by acting on it, instead of judging the properties; not with --shrink
   --costs            count what each single fault costs that pair in both roles, and a plain client
   --study NAME       count lockouts, losses and moves on the mainnet preset: splits, split-limits, orphans,
                      ordinary-faults, late-node or day; or conflicts with a client that ran during an outage: spare-client
@@ -57,17 +58,20 @@ struct Options {
     std::optional<Scenario> faults;
     std::optional<Scenario> replay;
     std::optional<Scenario> shrink;
+    std::optional<ClaimTrial> claim_trial;  // of `replay`
     std::optional<Study> study;
     std::ifstream list;
     Rules without;
     Rules mutations;
     bool clusters{false};
     bool costs{false};
+    bool claims{false};
     std::vector<Scenario> enumerated;
 
     [[nodiscard]] Scenario draw(std::uint64_t seed) const {
         if (!enumerated.empty()) return enumerated[(seed - 1) % enumerated.size()];
-        return clusters ? generate_cluster(seed) : generate(seed);
+        if (clusters) return generate_cluster(seed);
+        return claims ? generate_for_claims(seed) : generate(seed);
     }
 };
 
@@ -95,10 +99,12 @@ bool parse_option(std::string_view name, const std::string& value, Options& opti
     if (name == "--progress") return std::ofstream{options.campaign.progress_file = value, std::ios::app}.is_open();
     if (name == "--without") return parse_rules(value, options.without);
     if (name == "--mutations") return parse_rules(value, options.mutations);
-    if (name != "--replay" && name != "--shrink") return false;
+    if (name != "--replay" && (name != "--shrink" || options.claims)) return false;
     std::optional<Scenario>& scenario = name == "--replay" ? options.replay : options.shrink;
     std::uint64_t seed = 0;
     scenario = parse_number(value, seed) ? options.draw(seed) : parse_scenario(value);
+    if (options.claims) options.claim_trial = parse_claim_trial(value);
+    if (options.claim_trial) scenario = options.claim_trial->scenario;
     return scenario.has_value();
 }
 
@@ -120,14 +126,9 @@ int run_one(const Scenario& scenario, const Options& options) {
         std::cerr << "holdfast-scenarios: " << to_text(scenario) << ": " << problem << '\n';
         return kUsageError;
     }
-    if (options.campaign.judges_claims && scenario.mainnet != 0) {
-        std::cerr << "holdfast-scenarios: --claims needs the minimal preset\n";
-        return kUsageError;
-    }
+    if (options.claims) return replay_claim_trial(options.claim_trial.value_or(claim_trial_of(scenario))) ? 0 : 1;
     std::cout << to_text(scenario) << '\n';
-    const Judgement judgement = options.campaign.judges_claims
-                                    ? judge_claim(scenario, true)
-                                    : run_and_judge(scenario, options.without, options.replay.has_value()).judgement;
+    const Judgement judgement = run_and_judge(scenario, options.without, options.replay.has_value()).judgement;
     print_counts(judgement.counts);
     std::cout << (judgement.violation.empty() ? "all properties hold" : judgement.violation) << '\n';
     if (options.shrink && !judgement.violation.empty()) print_shrunk(scenario, options.without, judgement.violation);
@@ -135,9 +136,10 @@ int run_one(const Scenario& scenario, const Options& options) {
 }
 
 int run(Options& options) {
+    if (options.claims) switch_rules_off(options.without);
     if (options.takeovers > 0) return measure_takeovers(options.takeovers, std::cout) ? 0 : 1;
     if (options.costs) return measure_fault_costs(options.campaign.first, options.campaign.count, std::cout) ? 0 : 1;
-    if (options.list.is_open()) return run_list(options.list) ? 0 : 1;
+    if (options.list.is_open()) return (options.claims ? run_claim_list : run_list)(options.list) ? 0 : 1;
     if (options.endurance > 0) return run_endurance(options.endurance, std::cout) ? 0 : 1;
     if (options.replay || options.shrink) return run_one(options.replay ? *options.replay : *options.shrink, options);
     if (const std::uint64_t size = options.study ? options.study->runs.size() : options.enumerated.size(); size != 0) {
@@ -152,6 +154,7 @@ int run(Options& options) {
     options.campaign.draw = [&options](std::uint64_t seed) {
         return options.faults ? with_faults(options.draw(seed), options.faults->faults) : options.draw(seed);
     };
+    if (options.claims) return run_claim_campaign(options.campaign) ? 0 : 1;
     const bool passed =
         options.mutations.empty() ? options.campaign.run(options.without) : options.campaign.find_mutations(options.mutations);
     return passed ? 0 : 1;
@@ -166,7 +169,7 @@ int run(std::span<char*> arguments) {
     options.clusters = given("--clusters");
     if (given("--enumerate")) options.enumerated = enumerate_scenarios();
     options.costs = given("--costs");
-    options.campaign.judges_claims = given("--claims");
+    options.claims = given("--claims");
     for (std::size_t i = 1; i < arguments.size(); ++i) {
         const std::string_view name = arguments[i];
         if (name == "--help") {

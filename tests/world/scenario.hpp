@@ -17,7 +17,7 @@ namespace holdfast::world {
 using Time = std::chrono::nanoseconds;  // since genesis
 
 inline constexpr Time kSlotTime = std::chrono::seconds{12};
-// The next three are those of the minimal preset, which the generator, claims and clusters use. Other code asks the Scenario.
+// The next three are those of the minimal preset, which the generator and clusters use. Other code asks the Scenario.
 inline constexpr std::uint64_t kSlotsPerEpoch = 8;
 // The programs are installed in the chain's second epoch, where new keys and databases need no wait.
 inline constexpr std::uint64_t kInstallSlot = 2 * kSlotsPerEpoch - 3;

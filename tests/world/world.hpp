@@ -16,16 +16,19 @@
 namespace holdfast::world {
 
 class World {
+    Scenario scenario_;
+
 public:
     // Time begins at the install slot. Machine i is that of instance i, for at least kInstances; the beacon nodes follow.
     World(Scenario to_run, std::filesystem::path its_directory, bool with_trace);
 
-    const Scenario scenario;                // with the effects of its machines' faults
+    const Scenario& scenario{scenario_};    // with the effects of its machines' faults
     const std::filesystem::path directory;  // empty at first, and removed afterwards
     const bool tracing;
     System& system;
     Recording recording;
     std::map<std::size_t, std::size_t> clones;  // by machine index: the instance that it is a copy of
+    std::string ping_url;                       // for the instances; empty: none
 
     [[nodiscard]] Time now() const { return system.now(); }
     [[nodiscard]] Scheduler& scheduler() const { return system.scheduler(); }
@@ -54,6 +57,13 @@ public:
     // Called after the last slot, in the order of registration. The chain has completed its part of the recording by then.
     void on_end(std::function<void()> complete) { end_handlers_.push_back(std::move(complete)); }
 
+    // Adds a fault during the run. It must be of a kind that needs no preparation: one of processes, power, links or nodes.
+    void add_fault(const Fault& fault);
+    // Ends the faults that would last until the scenario's end.
+    void end_lasting_faults();
+    // Ends the run after the present event. Earlier slots are recorded.
+    void finish() { finished_ = true; }
+
     // Runs the scenario to its end.
     void run();
 
@@ -62,8 +72,10 @@ private:
     std::vector<std::shared_ptr<void>> parts_;
     std::vector<std::function<void()>> fault_handlers_;
     std::vector<std::function<void()>> end_handlers_;
+    bool finished_{false};
 
     void apply_faults();
+    void schedule(const Fault& fault);
 };
 
 }  // namespace holdfast::world

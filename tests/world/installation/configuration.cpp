@@ -115,6 +115,7 @@ Arguments instance_command(const Installation& installation, std::size_t instanc
     set("on-slashing", scenario.halt_all != 0 ? "halt-all" : "halt-validator");
     if (scenario.strict != 0) out << "strict-fee-recipient-check = true\n";
     if (!foreign) set("notify", "json " + notification_url(world));
+    if (!foreign && !world.ping_url.empty()) set("ping-url", world.ping_url);
     if (scenario.remote_signer != 0) set("remote-signer", signer_url(world, instance));
     if (secondary) set("primary", secure_url(scenario, world.instance_machine(0), kControlPort));
     if (secondary && !installation.accept_drift.empty()) set("accept-drift", installation.accept_drift);
