@@ -26,6 +26,10 @@ healthcheck::DrainView EngineDuty::drain_view() const {
     view.slot = engine_.slots()->slot_at(clock_.now());
     view.duties_under_way = !engine_.idle();
     view.next_proposal = engine_.upcoming().next_proposal;
+    // A beacon node that is shutting down may accept requests without responding. The other instance can still perform the
+    // duties that wait for it, except a block that may already be signed.
+    const auto responds = [](const beacon::NodeState& node) { return node.fitness == beacon::Fitness::kFit && !node.slow; };
+    if (view.next_proposal != view.slot && std::ranges::none_of(engine_.node_states(), responds)) return {view.slot, false, {}};
     return view;
 }
 

@@ -111,7 +111,7 @@ class SharedNode(RebootTest):
 class DuringDuties(RebootTest):
     sim_options = ()  # our validators fill the sync committee
 
-    def test_a_beacon_node_that_stops_during_a_request_costs_nothing(self) -> None:
+    def test_a_beacon_node_that_stops_or_hangs_during_a_request_costs_nothing(self) -> None:
         """Blocks arrive after 1.5 s, aggregates are due after 8 s, and each request takes 0.1 s."""
         self.install()
         self.cluster_command("primary", "wait")
@@ -125,5 +125,12 @@ class DuringDuties(RebootTest):
                 self.shut_down(name, 10, node_lead, protector_first)
                 self.boot(name)
                 self.pass_slots(2, duties)
+        for node, name in enumerate(BOTH):
+            self.wait_advice(name, "safe now")
+            self.chain.time.wait_slot(self.chain.time.slot() + 1, 0.05)
+            self.chain.faults(node, hang=True)
+            self.machines[name].end()
+            self.chain.faults(node)
+            self.boot(name)
         self.assertEqual(self.missed(duties), [])
         self.assertTrue(all(entry.kinds["sync_message"].expected for entry in duties.entries.values()))
