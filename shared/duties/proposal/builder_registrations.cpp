@@ -29,9 +29,11 @@ bool same_settings(const ValidatorRegistration& a, const ValidatorRegistration& 
     return a.fee_recipient == b.fee_recipient && a.gas_limit == b.gas_limit;
 }
 
-bool needs_standby_registrations(std::string_view version) {
+// Nimbus and Grandine forward only the last registration, so the standby's could hide the real one. Prysm and Teku need it, and
+// other clients show by their response whether their builder works.
+bool tolerates_standby_registrations(std::string_view version) {
     const beacon::ConsensusClient client = beacon::identify_client(version);
-    return client == beacon::ConsensusClient::kPrysm || client == beacon::ConsensusClient::kTeku;
+    return !version.empty() && client != beacon::ConsensusClient::kNimbus && client != beacon::ConsensusClient::kGrandine;
 }
 
 }  // namespace
@@ -164,7 +166,7 @@ void BuilderRegistrations::post(const std::vector<SignedRegistration>& registrat
     preparation.send = [this, registrations](beacon::BeaconNode& node, SteadyTime deadline) {
         return send(node, registrations, deadline);
     };
-    if (!on_duty_) preparation.is_for = needs_standby_registrations;
+    if (!on_duty_) preparation.is_for = tolerates_standby_registrations;
     preparation.until = parts_.clock.steady() + spec.slot_duration() * static_cast<std::int64_t>(spec.slots_per_epoch());
     preparation.on_accepted = [this, count = registrations.size()] { accepted_ += count; };
     sender_.post(std::move(preparation));

@@ -2,10 +2,10 @@
 // failover and when validators are added; after that each is registered once per epoch, in a slot given by its index. A
 // registration is signed once and resent unchanged until its settings change, this instance goes on duty or the clock is set.
 //
-// The standby registers only with Prysm and Teku, which query builders only for validators registered through the same node.
+// The standby registers too, because Prysm and Teku query builders only for validators registered through the same node.
 // Relays keep the registration with the latest timestamp, so the standby signs with the genesis time, the earliest that relays
-// accept. Nimbus and Grandine forward only the last registration that they received, so there it would hide that of the
-// instance on duty. The standby sends nothing while ProposerSettings::prepare_on_duty_only is set.
+// accept. Nimbus and Grandine forward only the last registration that they received, so the standby leaves them out.
+// It sends nothing while ProposerSettings::prepare_on_duty_only is set.
 //
 // Specification: Beacon API registerValidator; builder-specs, bellatrix/validator.md, "Validator registration".
 #pragma once

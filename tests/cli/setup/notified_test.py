@@ -184,3 +184,19 @@ class Restarts(NotifiedPair):
         self.assertEqual([one for one in self.receiver.received if one["severity"] != "info"], [])
         for name in BOTH:
             self.assertIn("All keys were deleted", self.machines[name].check())
+
+
+class Standby(NotifiedPair):
+    slot_ms = 3000
+    sim_options = ("--others", 128, "--clients", "lighthouse,lighthouse", "--builder-every", 1)
+
+    def enable_notifications(self, name: str) -> None:
+        self.machines[name].set_option(name, "builder", True)
+        super().enable_notifications(name)
+
+    def test_a_standby_reports_its_broken_builder(self) -> None:
+        self.begin()
+        self.chain.faults(1, path_latency_ms={"register_validator": 60000})
+        self.assert_sent("warning secondary check: preparation: .*the secondary's machine", within=150)
+        self.chain.faults(1)
+        self.assert_sent("info secondary check: preparation has recovered", within=60)

@@ -146,7 +146,7 @@ TEST_F(BuilderRegistrationsTest, OnStandby_EachEpochWithTheGenesisTime) {
     for (const Json::Value& one : registered()) EXPECT_EQ(one["message"]["timestamp"].asString(), "1700000000");
 }
 
-TEST_F(BuilderRegistrationsTest, OnStandby_OnlyWithPrysmAndTeku) {
+TEST_F(BuilderRegistrationsTest, OnStandby_NotWithNimbus) {
     settings.use_builder = true;
     gate.close();
     begin(Slot{3});
