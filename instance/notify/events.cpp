@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "healthcheck/page/wording.hpp"
 #include "healthcheck/role.hpp"
 
 namespace holdfast::instance {
@@ -68,6 +69,7 @@ std::vector<Notification> NotableEvents::update(const Condition& now, SteadyTime
     }
     add_alerts(now, steady, wall, notifications);
     add_milestones(now, steady, wall, notifications);
+    for (Notification& one : notifications) one.text = healthcheck::plain_text(std::move(one.text));
     return notifications;
 }
 
