@@ -301,7 +301,8 @@ class BadInput(DaemonTest):
                     self.assertTrue(bad, "the file allows this")
                     self.daemon.call(example.method, example.target, example.headers, body, expect=400)
             text = body_of(example)
-            for body in (b"", b"null", b"[]", b"{}", text[:-1], text + b"x", text.replace(b'"cluster"', b'"request_id": "1", "request_id"', 1)):
+            doubled = text.replace(b'"cluster"', b'"request_id": "1", "request_id"', 1).replace(b'"program"', b'"program": "member/p1", "program"')
+            for body in (b"", b"null", b"[]", b"{}", text[:-1], text + b"x", doubled):
                 with self.subTest(call=example[:2], body=body[:600]):
                     self.daemon.call(example.method, example.target, example.headers, body, expect=400)
 
