@@ -1,6 +1,7 @@
 #include "instance/earnings/earnings.hpp"
 
 #include <algorithm>
+#include <boost/asio/this_coro.hpp>
 #include <memory>
 #include <tuple>
 #include <utility>
@@ -8,6 +9,8 @@
 #include "instance/earnings/report_figures.hpp"
 #include "shared/base/bounded_sleep.hpp"
 #include "shared/base/log.hpp"
+#include "shared/base/notifier.hpp"
+#include "shared/base/task_group.hpp"
 #include "shared/beacon/clients/consensus_clients.hpp"
 
 namespace holdfast::instance {
@@ -25,6 +28,11 @@ constexpr std::size_t kSmallBatch = 1000;
 bool is_slow_with_long_lists(const beacon::NodeState& node) {
     const beacon::ConsensusClient make = beacon::identify_client(node.version);
     return make == beacon::ConsensusClient::kTeku || make == beacon::ConsensusClient::kLodestar;
+}
+
+// Nimbus rebuilds old states on its main thread, and serves no duty meanwhile. A node without a version may be Nimbus.
+bool may_stall_on_old_states(const beacon::NodeState& node) {
+    return node.version.empty() || beacon::identify_client(node.version) == beacon::ConsensusClient::kNimbus;
 }
 
 std::uint64_t epochs_in(Duration time, const ethereum::ChainSpec& spec) {
@@ -95,6 +103,18 @@ net::HttpResponse render_report(const EarningsFile& file, std::optional<Epoch> l
 }
 
 }  // namespace
+
+// One job at one node.
+struct Earnings::Attempt {
+    FetchJob job;
+    beacon::NodeState node;
+    RewardsFetcher fetcher;
+    std::optional<Result<void>> outcome;
+    Notifier done;
+
+    Attempt(FetchJob wanted, beacon::NodeState at, RewardsFetcher with)
+        : job{wanted}, node{std::move(at)}, fetcher{std::move(with)} {}
+};
 
 Earnings::Earnings(Dependencies deps, std::string path, Duration keep)
     : deps_{std::move(deps)},
@@ -261,18 +281,20 @@ Task<void> Earnings::perform(FetchJob job) {
         schedule_.finish(job, FetchOutcome::kFailed, now(), 0);
         co_return;
     }
-    Result<void> outcome = success();
+    Result<void> outcome = failure(ErrorCode::kUnavailable, "no beacon node can serve old epochs beside its duties");
     FetchOutcome result = FetchOutcome::kFailed;
     Duration busy{};
     // The next node is tried after a rejection, but not after a timeout: the request may be just as expensive there.
     for (const beacon::NodeState& node : nodes) {
-        RewardsFetcher fetcher = fetcher_for(node.index);
-        if (blocks) {
-            outcome = co_await fetch_blocks(fetcher, job.epoch);
+        if (job.backfill && (may_stall_on_old_states(node) || stalled_.contains(node.index))) continue;
+        const auto attempt = std::make_shared<Attempt>(job, node, fetcher_for(node.index));
+        if (job.backfill) {
+            co_await fetch_unless_stalled(attempt);
         } else {
-            outcome = co_await fetch_attestations(fetcher, job.epoch, is_slow_with_long_lists(node) ? kSmallBatch : kBatch);
+            co_await fetch(attempt);
         }
-        busy += fetcher.busy();
+        outcome = attempt->outcome.value_or(failure(ErrorCode::kTimeout, node.url + " stopped responding"));
+        busy += attempt->fetcher.busy() + attempt->fetcher.pending();
         if (outcome) {
             result = FetchOutcome::kRecorded;
         } else if (outcome.error().code == ErrorCode::kTimeout) {
@@ -283,6 +305,40 @@ Task<void> Earnings::perform(FetchJob job) {
     }
     schedule_.finish(job, result, now(), static_cast<double>(busy.count()) / static_cast<double>(slot_duration_.count()));
     log_outcome(job, outcome);
+}
+
+Task<void> Earnings::fetch(std::shared_ptr<Attempt> attempt) {
+    const Epoch epoch = attempt->job.epoch;
+    const std::size_t batch = is_slow_with_long_lists(attempt->node) ? kSmallBatch : kBatch;
+    if (attempt->job.kind == RewardKind::kBlocks) {
+        attempt->outcome = co_await fetch_blocks(attempt->fetcher, epoch);
+    } else {
+        attempt->outcome = co_await fetch_attestations(attempt->fetcher, epoch, batch);
+    }
+    attempt->done.notify_all();
+}
+
+// A slow response is harmless as long as the node serves other requests meanwhile.
+Task<void> Earnings::fetch_unless_stalled(std::shared_ptr<Attempt> attempt) {
+    const Duration interval = slot_duration_ / 24;
+    const Executor executor = co_await boost::asio::this_coro::executor;
+    TaskGroup group{executor};
+    group.spawn("earnings backfill", fetch(attempt));
+    while (!attempt->outcome) {
+        co_await attempt->done.wait_until(deps_.clock, deps_.clock.steady() + interval);
+        if (attempt->fetcher.pending() < interval) continue;
+        const SteadyTime deadline = deps_.clock.steady() + slot_duration_ / 6;
+        const auto response = co_await deps_.nodes.node(attempt->node.index).syncing(deadline);
+        if (response || response.error().code != ErrorCode::kTimeout) continue;
+        stalled_.insert(attempt->node.index);
+        log_warn(
+            "Beacon node {} stopped responding while it computed the rewards of epoch {}; to protect duties, it gets no more "
+            "requests for missing epochs",
+            attempt->node.url, attempt->job.epoch.value);
+        group.cancel();
+        break;
+    }
+    co_await group.join();
 }
 
 Task<Result<void>> Earnings::fetch_attestations(RewardsFetcher& fetcher, Epoch epoch, std::size_t batch) {

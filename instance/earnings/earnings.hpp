@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -59,6 +60,8 @@ private:
         validator::AttestationCounts network{};
     };
 
+    struct Attempt;
+
     Dependencies deps_;
     std::uint64_t slots_per_epoch_;
     Duration slot_duration_;
@@ -69,6 +72,7 @@ private:
     std::map<Epoch, Observed> observed_;        // the last few
     std::deque<EpochRecord> counts_;            // not written yet
     std::map<std::size_t, Slot> timed_out_at_;  // by node; the longest ago is tried first
+    std::set<std::size_t> stalled_;             // nodes that stopped responding during a backfill
     std::optional<IncomeSummary> last_day_;
     std::array<LogThrottle, 2> no_rewards_;  // by RewardKind
     LogThrottle no_file_;
@@ -89,6 +93,8 @@ private:
     Task<Result<void>> register_keys(Epoch epoch);
     Task<void> write_counts();
     Task<void> perform(FetchJob job);
+    Task<void> fetch(std::shared_ptr<Attempt> attempt);
+    Task<void> fetch_unless_stalled(std::shared_ptr<Attempt> attempt);
     Task<Result<void>> fetch_attestations(RewardsFetcher& fetcher, Epoch epoch, std::size_t batch);
     Task<Result<void>> fetch_blocks(RewardsFetcher& fetcher, Epoch epoch);
     void log_outcome(const FetchJob& job, const Result<void>& outcome);

@@ -14,7 +14,7 @@ constexpr std::uint64_t kEpochsSearched = 4;
 Task<SteadyTime> RewardsFetcher::begin_request() {
     co_await wait_();
     started_ = clock_.steady();
-    co_return started_ + kRequestTimeout;
+    co_return clock_.steady() + kRequestTimeout;
 }
 
 Task<Result<EpochDuties>> RewardsFetcher::duties(Epoch epoch, std::vector<ValidatorIndex> indices) {

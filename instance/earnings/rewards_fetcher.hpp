@@ -43,6 +43,8 @@ public:
 
     // The time spent waiting for responses so far.
     [[nodiscard]] Duration busy() const { return busy_; }
+    // How long the current request has been open; zero between requests.
+    [[nodiscard]] Duration pending() const { return started_ ? clock_.steady() - *started_ : Duration::zero(); }
 
 private:
     // For each member in EpochDuties::sync: its positions that are set in a block, less those that are not.
@@ -52,11 +54,14 @@ private:
     Clock& clock_;
     std::function<Task<void>()> wait_;
     Duration busy_{};
-    SteadyTime started_{};
+    std::optional<SteadyTime> started_;
 
     // Returns the request's deadline.
     Task<SteadyTime> begin_request();
-    void end_request() { busy_ += clock_.steady() - started_; }
+    void end_request() {
+        busy_ += pending();
+        started_.reset();
+    }
     // Nothing for an empty slot.
     Task<Result<std::optional<beacon::ChainBlock>>> block_at(Slot slot);
     // A node also reports a block that it no longer has, or not yet, as not found. So a slot is known to be empty only if the

@@ -18,6 +18,11 @@ struct RewardsScript {
     bool hangs{false};
     bool has_blocks{true};
     std::vector<WallTime> requests;  // for rewards
+    std::string version{"Fake/1"};
+    std::uint64_t first_cached{0};  // the proposer duties of an older epoch need a replay of 20 s
+    bool replay_stalls{false};      // the node serves nothing else meanwhile
+    std::size_t replays{0};
+    SteadyTime stalled_until{};
 };
 
 // In epoch 11, validator 1 proposes in slot 89 and misses slot 93, and validator 2 has positions 0 and 9 of the sync committee.
@@ -26,7 +31,21 @@ public:
     RewardsNode(std::string url, const validator::FakeChain& chain, Clock& clock, validator::Says& says, RewardsScript& script)
         : FakeNode{std::move(url), chain, clock, says}, time_{clock}, script_{script} {}
 
+    Task<Result<std::string>> version(SteadyTime /*deadline*/) override { co_return script_.version; }
+    Task<Result<beacon::SyncStatus>> syncing(SteadyTime deadline) override {
+        if (deadline < script_.stalled_until) {
+            co_await sleep_until(time_, deadline);
+            co_return failure(ErrorCode::kTimeout, "no response");
+        }
+        co_return co_await FakeNode::syncing(deadline);
+    }
     Task<Result<beacon::ProposerDuties>> proposer_duties(Epoch epoch, SteadyTime /*deadline*/) override {
+        if (epoch.value < script_.first_cached) {
+            ++script_.replays;
+            const SteadyTime end = time_.steady() + std::chrono::seconds{20};
+            if (script_.replay_stalls) script_.stalled_until = end;
+            co_await sleep_until(time_, end);
+        }
         beacon::ProposerDuties all;
         if (epoch.value == 11) {
             all.duties.push_back({PublicKey{}, ValidatorIndex{1}, Slot{89}});
@@ -184,6 +203,26 @@ TEST_F(EarningsTest, DowntimeIsFilledInAsFarAsAnyNodeHasStates) {
     EXPECT_EQ(day.gaps, 3U);
     EXPECT_EQ(day.income.attestations, 9 * kEpochReward + 2L * 5400) << "the new key counts from epoch 20";
     EXPECT_THAT(report("").body, HasSubstr("Gap: epochs 11 to 13."));
+}
+
+class EarningsWithNimbusTest : public EarningsTest {
+protected:
+    EarningsWithNimbusTest() { scripts[0].version = "Nimbus/v25.9.0"; }
+};
+
+TEST_F(EarningsWithNimbusTest, OnlyANodeThatKeepsRespondingFillsInDowntime) {
+    start();
+    go_to_epoch(13);
+    stop();
+    go_to_epoch(17);
+    for (RewardsScript& script : scripts) script.first_cached = 15;
+    scripts[1].replay_stalls = true;
+    start();
+    go_to_epoch(40);
+    EXPECT_EQ(scripts[0].replays, 0U);
+    EXPECT_EQ(scripts[1].replays, 1U);
+    EXPECT_EQ(scripts[2].replays, 3U);
+    EXPECT_EQ(earnings->last_day().value().gaps, 0U);
 }
 
 TEST_F(EarningsTest, ANodeWithoutBlocksDoesNotMakeAProposalMissed) {
