@@ -9,6 +9,7 @@
 #include "cli/setup/links/mapped_address.hpp"
 #include "cli/setup/machine/config_files.hpp"
 #include "cli/setup/setup_bundle.hpp"
+#include "healthcheck/page/machines.hpp"
 #include "shared/net/url.hpp"
 
 namespace holdfast::cli {
@@ -59,8 +60,11 @@ std::string ProtectorClusterView::describe_unavailable(const std::vector<Protect
         std::string state = probe.elsewhere ? "changing cluster" : "not running yet, or unreachable";
         if (probe.waits_to_rejoin) state = "running, waiting for the others";
         if (probe.answer) state = probe.answer->state;
+        if (state == "voting") state = "running, but not available yet";
         if (state == "rejoining") state = "syncing slashing protection, for up to two epochs";
         text += (text.empty() ? "" : ", ") + probe.member + " at " + cluster_.member(probe.member)->url + " (" + state + ")";
+        const std::string machine = healthcheck::MachineNames{cluster_}.machine_of(probe.member);
+        if (cluster_.member(probe.member)->url.find(machine) == std::string::npos) text += " on " + machine;
     }
     return text;
 }

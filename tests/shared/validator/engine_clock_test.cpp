@@ -62,6 +62,7 @@ TEST_F(EngineClockTest, ChainFarAheadOfTheClock_NoAttestationIsSigned) {
     go_to(47, 0s);
     EXPECT_EQ(door->made.size(), signed_before);
     EXPECT_THAT(describe(reports.back()), ::testing::HasSubstr("behind the chain"));
+    EXPECT_TRUE(reports.back().missed.contains(duties::MissedReason::kSuspended));
 }
 
 // A machine without a clock battery: its time is wrong until it has synchronized.
