@@ -10,17 +10,22 @@ namespace holdfast::instance {
 
 namespace {
 
-// "2027-02-11 14:05 UTC". Rounded up, so that no duty lies after a stated end.
-std::string epoch_date(Epoch epoch, const ViewContext& context) {
+// A start is rounded down and an end up, so that no duty lies outside the stated times.
+enum class DateOf : std::uint8_t { kStart, kEnd };
+
+// "2027-02-11 14:05 UTC"
+std::string epoch_date(Epoch epoch, const ViewContext& context, DateOf kind = DateOf::kEnd) {
     const std::optional<WallTime> start = context.start_of(epoch);
     if (!start) return "epoch " + to_string(epoch);
-    const std::string text = time_text(std::chrono::ceil<std::chrono::minutes>(*start));
+    const std::string text =
+        time_text(kind == DateOf::kStart ? *start : WallTime{std::chrono::ceil<std::chrono::minutes>(*start)});
     return text.substr(0, 10) + " " + text.substr(11, 5) + " UTC";
 }
 
-std::string epoch_date_in_full(Epoch epoch, const ViewContext& context) {
+std::string epoch_date_in_full(Epoch epoch, const ViewContext& context, DateOf kind = DateOf::kEnd) {
     const std::optional<WallTime> start = context.start_of(epoch);
-    return epoch_date(epoch, context) + (start ? " (epoch " + to_string(epoch) + ", " + context.relative(start) + ")" : "");
+    return epoch_date(epoch, context, kind) +
+           (start ? " (epoch " + to_string(epoch) + ", " + context.relative(start) + ")" : "");
 }
 
 // Empty if `reading` tells whether the key is in the queue.
@@ -32,9 +37,10 @@ std::string queue_problem_of(const QueueReading* reading, const PublicKey& key) 
 LifeStage queued_stage(const std::string& state, Epoch estimate, const ViewContext& context) {
     // An activation is scheduled several epochs ahead, so an estimate that is closer is out of date.
     const Epoch epoch = std::max(estimate, context.epoch() + context.deposit_rules.activation_delay / 2);
-    return {Stage::kQueued,
-            state + " Its activation is estimated for " + epoch_date_in_full(epoch, context) + ". Keep it running.",
-            "active about " + epoch_date(epoch, context), epoch};
+    return {
+        Stage::kQueued,
+        state + " Its activation is estimated for " + epoch_date_in_full(epoch, context, DateOf::kStart) + ". Keep it running.",
+        "active about " + epoch_date(epoch, context, DateOf::kStart), epoch};
 }
 
 LifeStage stage_from_deposit_queue(const ValidatorRow& row, const ViewContext& context) {
@@ -71,8 +77,9 @@ LifeStage stage_from_deposit_queue(const ValidatorRow& row, const ViewContext& c
 
 LifeStage stage_of_pending(const beacon::Validator& chain, const ViewContext& context) {
     if (chain.activates) {
-        return {Stage::kQueued, "Its duties begin at " + epoch_date_in_full(*chain.activates, context) + ". Keep it running.",
-                "active from " + epoch_date(*chain.activates, context), chain.activates};
+        return {Stage::kQueued,
+                "Its duties begin at " + epoch_date_in_full(*chain.activates, context, DateOf::kStart) + ". Keep it running.",
+                "active from " + epoch_date(*chain.activates, context, DateOf::kStart), chain.activates};
     }
     const std::uint64_t elapsed = chain.status == "pending_initialized" ? 1 : 2;
     return queued_stage("Its deposit is processed.", context.epoch() + (context.deposit_rules.activation_delay - elapsed),

@@ -72,6 +72,8 @@ void write_short_address(Html& html, const Address& address) {
 void write_status_cell(Html& html, const ValidatorRow& row, const LifeStage& life) {
     StatusGroup style = healthcheck::group_of_status(row.status());
     if (style == StatusGroup::kExited && life.stage != Stage::kDone) style = StatusGroup::kActive;
+    if (life.stage == Stage::kQueued) style = StatusGroup::kPending;
+    if (life.stage == Stage::kIncompleteDeposit) style = StatusGroup::kUnknown;
     html.element("td", {{"class", "state"}}, [&] {
         html.element("span", {{"class", "badge is-" + std::string{to_string(style)}}}, stage_label(row, life.stage));
         if (!life.note.empty()) html.element("small", {}, life.note);

@@ -85,7 +85,9 @@ Task<Result<void>> ValidatorWatch::refresh() {
     const std::string after = describe(validators_);
     if (after != before) {
         log_info("Validators: {}: {}", count_text(validators_.keys().size(), "key"), after);
-        for (const PublicKey& key : validators_.unknown()) log_warn("Key {} is not a validator on this chain", to_hex(key));
+        for (const PublicKey& key : validators_.unknown())
+            log_warn("Key {} is not a validator on this chain; `holdfast validators` shows whether its deposit is queued",
+                     to_hex(key));
     }
     log_exits();
     co_return success();
@@ -107,7 +109,7 @@ void ValidatorWatch::log_exits() {
         if (logged_exits_.insert_or_assign(key, epoch).second) leaving[epoch].push_back(validators_.active_on_chain().at(key));
     }
     for (const auto& [epoch, indices] : leaving) {
-        log_info("Exiting: {}; duties continue until epoch {} begins, so keep the keys loaded until then",
+        log_info("Exiting: {}; duties continue until epoch {} begins, or longer in a sync committee; see `holdfast validators`",
                  name_validators(indices), epoch.value);
     }
     std::vector<ValidatorIndex> left;

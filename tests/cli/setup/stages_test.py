@@ -25,7 +25,7 @@ class Stages(PairTest):
     nodes = 2
     validators = 3
     proposals_of_ours = 0
-    sim_options = (*FINALIZING, "--undeposited", "0:2", "--sync-seats", 8, "--sync-period", PERIOD)
+    sim_options: Any = (*FINALIZING, "--undeposited", "1:2", "--sync-seats", 8, "--sync-period", PERIOD)
 
     def request(self, **what: int) -> None:
         http_json.post(self.chain.admin + "/validator", what)
@@ -50,29 +50,29 @@ class Stages(PairTest):
         return str(self.holdfast("exit", "--keystores", self.machines["primary"].settings("keystores")))
 
     def test_from_the_deposit_to_the_last_duty(self) -> None:
-        key = self.pubkeys()[0]
+        key = self.pubkeys()[2]
         self.set_aside(1)
-        self.set_aside(2)
+        self.set_aside(0)
         self.wait_epoch(0)
-        self.request(deposit=0)
+        self.request(deposit=2)
         self.install()
         self.assertIn("1 with a queued deposit", self.made)
         self.expect(key, "queued", "queued at position 1")
         self.assertIn("queued at position 1", self.machines["secondary"].check())
         self.assertIn("its deposit is in the queue", self.exit_list())
         epoch = self.begin_epoch()
-        self.request(activate=0)
+        self.request(activate=2)
         self.wait_epoch(epoch + 6)
         self.expect(key, "queued", "Its duties begin at")
         self.assertEqual(self.entry(key)["estimated_activation"]["epoch"], str(epoch + 8))
         self.wait_epoch(epoch + 11)
-        self.expect(key, "active", "Validator 0: Active")
+        self.expect(key, "active", "Validator 2: Active")
         selection = (self.next_epoch() // PERIOD + 1) * PERIOD + PERIOD
         end = selection + 2 * PERIOD
-        self.request(consolidate=0, target=2, epoch=selection + 1)
+        self.request(consolidate=2, target=0, epoch=selection + 1)
         self.wait_epoch(self.next_epoch() + 1)
         self.expect(key, "consolidating", "may still have to serve in a sync committee")
-        self.assertIn("consolidating into 2", self.instance("primary", "validators"))
+        self.assertIn("consolidating into 0", self.instance("primary", "validators"))
         self.assertEqual(self.entry(key)["duties_end_latest"]["epoch"], str(end))
         for epoch in (selection + 2, end - 1):
             self.wait_epoch(epoch)
@@ -80,13 +80,16 @@ class Stages(PairTest):
             self.assertEqual(self.entry(key)["duties_end"]["epoch"], str(end))
             self.assertIn(f"(epoch {end}, ", self.exit_list())
             self.assertIn("sync committee", self.instance("primary", "status"))
+            if epoch < end - 1:
+                self.restart(*BOTH)
         self.wait_epoch(end)
-        self.assertIn("sync_message", self.chain.kinds(self.slots_of(end - 1)))
+        messages = self.chain.kinds(self.slots_of(end - 1))["sync_message"]
+        self.assertEqual(messages.right, len(self.slots_of(end - 1)) - 1, "the next committee signs in the last slot")
         self.expect(key, "done", "Its last duty has ended")
         self.assertIn("Its last duty has ended", self.exit_list())
 
     def test_deposits_of_another_network_and_an_added_key(self) -> None:
-        missing, added, _ = self.pubkeys()
+        _, added, missing = self.pubkeys()
         folder = self.set_aside(1)
         write_deposit_data(self.keystores, "00000000")
         write_deposit_data(folder, "10000910")
@@ -94,7 +97,7 @@ class Stages(PairTest):
         self.assertRegex(self.made, "(?s)Warning: the deposit data of 2 keys .* is for mainnet.*1 with no deposit on this network")
         before = self.queue_reads()
         self.instance("primary", "status")
-        self.instance("primary", "validators", "2")
+        self.instance("primary", "validators", "0")
         self.assertEqual(self.queue_reads(), before)
         self.expect(missing, "no_deposit", "no deposit on this network")
         self.assertIn("1 key has no deposit on its network", self.machines["primary"].check())
@@ -116,20 +119,20 @@ class Queues(RigTest):
         self.response: tuple[int, str | bytes] = (500, "{}")
         self.delay = self.reads = 0
         test, node, simulated = self, self.chain.nodes[0], simulation.current()
-        assert simulated
 
         class Proxy(Handler):
             def do_GET(self) -> None:
                 if "/events" in self.path:
                     return self.respond(404)
                 if "/pending_" not in self.path:
-                    return self.forward(simulated, node)
+                    return self.do_POST()
                 test.reads += 1
                 clock.sleep(test.delay)
                 kind = "octet-stream" if isinstance(test.response[1], bytes) else "json"
                 return self.respond(*test.response, {"content-type": "application/" + kind})
 
             def do_POST(self) -> None:
+                assert simulated
                 self.forward(simulated, node)
 
         self.chain.nodes[0] = Server(Proxy).url
