@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "cli/request_loop.hpp"
-#include "instance/validators/life_stage.hpp"
+#include "healthcheck/last_duty_text.hpp"
 #include "shared/base/worker_pool.hpp"
 #include "shared/beacon/http_beacon_node.hpp"
 #include "shared/beacon/registry_client.hpp"
@@ -28,10 +28,8 @@ Task<void> add_last_duties(const Clock& clock, beacon::BeaconNode& node, ExitCha
         if (one.exits) exiting.push_back(one.index);
     }
     if (exiting.empty()) co_return;
-    const instance::ViewContext context{.now = clock.now(),
-                                        .genesis = chain.genesis.time,
-                                        .slot_duration = chain.spec.slot_duration(),
-                                        .slots_per_epoch = chain.spec.slots_per_epoch()};
+    const healthcheck::EpochDates dates{clock.now(), chain.genesis.time,
+                                        static_cast<std::int64_t>(chain.spec.slots_per_epoch()) * chain.spec.slot_duration()};
     const Epoch now = chain.facts.now;
     const Result<std::uint64_t> configured = chain.spec.number("EPOCHS_PER_SYNC_COMMITTEE_PERIOD");
     const std::uint64_t period = configured ? configured.value() : 0;
@@ -42,7 +40,7 @@ Task<void> add_last_duties(const Clock& clock, beacon::BeaconNode& node, ExitCha
         if (!one.exits) continue;
         const validator::SyncMembership membership{membership_in(current, one.index), membership_in(next, one.index)};
         chain.facts.last_duties[one.index] =
-            instance::last_duty_text(validator::last_duty(*one.exits, membership, now, period), context);
+            healthcheck::last_duty_text(validator::last_duty(*one.exits, membership, now, period), now, dates);
     }
 }
 

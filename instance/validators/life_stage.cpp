@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "healthcheck/last_duty_text.hpp"
 #include "shared/base/time_text.hpp"
 #include "shared/page/number_text.hpp"
 
@@ -10,22 +11,10 @@ namespace holdfast::instance {
 
 namespace {
 
-// A start is rounded down and an end up, so that no duty lies outside the stated times.
-enum class DateOf : std::uint8_t { kStart, kEnd };
+using healthcheck::DateOf;
 
-// "2027-02-11 14:05 UTC"
-std::string epoch_date(Epoch epoch, const ViewContext& context, DateOf kind = DateOf::kEnd) {
-    const std::optional<WallTime> start = context.start_of(epoch);
-    if (!start) return "epoch " + to_string(epoch);
-    const std::string text =
-        time_text(kind == DateOf::kStart ? *start : WallTime{std::chrono::ceil<std::chrono::minutes>(*start)});
-    return text.substr(0, 10) + " " + text.substr(11, 5) + " UTC";
-}
-
-std::string epoch_date_in_full(Epoch epoch, const ViewContext& context, DateOf kind = DateOf::kEnd) {
-    const std::optional<WallTime> start = context.start_of(epoch);
-    return epoch_date(epoch, context, kind) +
-           (start ? " (epoch " + to_string(epoch) + ", " + context.relative(start) + ")" : "");
+healthcheck::EpochDates dates_of(const ViewContext& context) {
+    return {context.now, context.genesis, context.epoch_duration()};
 }
 
 // Empty if `reading` tells whether the key is in the queue.
@@ -37,10 +26,10 @@ std::string queue_problem_of(const QueueReading* reading, const PublicKey& key) 
 LifeStage queued_stage(const std::string& state, Epoch estimate, const ViewContext& context) {
     // An activation is scheduled several epochs ahead, so an estimate that is closer is out of date.
     const Epoch epoch = std::max(estimate, context.epoch() + context.deposit_rules.activation_delay / 2);
-    return {
-        Stage::kQueued,
-        state + " Its activation is estimated for " + epoch_date_in_full(epoch, context, DateOf::kStart) + ". Keep it running.",
-        "active about " + epoch_date(epoch, context, DateOf::kStart), epoch};
+    return {Stage::kQueued,
+            state + " Its activation is estimated for " + dates_of(context).date_in_full(epoch, DateOf::kStart) +
+                ". Keep it running.",
+            "active about " + dates_of(context).date(epoch, DateOf::kStart), epoch};
 }
 
 LifeStage stage_from_deposit_queue(const ValidatorRow& row, const ViewContext& context) {
@@ -77,9 +66,10 @@ LifeStage stage_from_deposit_queue(const ValidatorRow& row, const ViewContext& c
 
 LifeStage stage_of_pending(const beacon::Validator& chain, const ViewContext& context) {
     if (chain.activates) {
-        return {Stage::kQueued,
-                "Its duties begin at " + epoch_date_in_full(*chain.activates, context, DateOf::kStart) + ". Keep it running.",
-                "active from " + epoch_date(*chain.activates, context, DateOf::kStart), chain.activates};
+        return {
+            Stage::kQueued,
+            "Its duties begin at " + dates_of(context).date_in_full(*chain.activates, DateOf::kStart) + ". Keep it running.",
+            "active from " + dates_of(context).date(*chain.activates, DateOf::kStart), chain.activates};
     }
     const std::uint64_t elapsed = chain.status == "pending_initialized" ? 1 : 2;
     return queued_stage("Its deposit is processed.", context.epoch() + (context.deposit_rules.activation_delay - elapsed),
@@ -88,8 +78,8 @@ LifeStage stage_of_pending(const beacon::Validator& chain, const ViewContext& co
 
 std::string last_duty_note(const validator::LastDuty& last, const ViewContext& context) {
     if (last.done(context.epoch())) return "no duties remain";
-    if (last.end <= context.epoch()) return "duties are possible until " + epoch_date(last.latest_end, context);
-    return (last.sync_committee ? "sync committee until " : "duties until ") + epoch_date(last.end, context) +
+    if (last.end <= context.epoch()) return "duties are possible until " + dates_of(context).date(last.latest_end);
+    return (last.sync_committee ? "sync committee until " : "duties until ") + dates_of(context).date(last.end) +
            (last.certain() ? "" : " or later");
 }
 
@@ -109,9 +99,10 @@ void add_consolidation(LifeStage& life, const ValidatorRow& row, const ViewConte
 LifeStage stage_of_leaving(const ValidatorRow& row, const ViewContext& context) {
     // The validators that are stored for a restart have no exit epoch.
     if (!row.last_duty) return {Stage::kExiting, "The end of its duties is not known yet. Keep it running."};
-    LifeStage life{row.last_duty->done(context.epoch()) ? Stage::kDone : Stage::kExiting,
-                   (row.chain->attests() ? "" : "It has exited. ") + last_duty_text(*row.last_duty, context),
-                   last_duty_note(*row.last_duty, context)};
+    LifeStage life{
+        row.last_duty->done(context.epoch()) ? Stage::kDone : Stage::kExiting,
+        (row.chain->attests() ? "" : "It has exited. ") + last_duty_text(*row.last_duty, context.epoch(), dates_of(context)),
+        last_duty_note(*row.last_duty, context)};
     if (needs_consolidation_queue(row, context)) add_consolidation(life, row, context);
     return life;
 }
@@ -141,20 +132,6 @@ bool needs_deposit_queue(const ValidatorRow& row, const ViewContext& context) {
 // A consolidation leaves the queue when its source is withdrawable, and is dropped if the source is slashed.
 bool needs_consolidation_queue(const ValidatorRow& row, const ViewContext& context) {
     return row.chain && row.chain->withdrawable > context.epoch() && !row.status().ends_with("_slashed");
-}
-
-std::string last_duty_text(const validator::LastDuty& last, const ViewContext& context) {
-    const Epoch now = context.epoch();
-    if (last.done(now)) return "Its last duty has ended, and its key can be removed.";
-    std::string text;
-    if (last.end > now) {
-        text = std::string{last.sync_committee ? "It was selected for a sync committee, so its last " : "Its last "} +
-               (last.certain() ? "" : "known ") + "duty ends at " + epoch_date_in_full(last.end, context) + ". ";
-    }
-    if (last.certain()) return text + "Keep it running until then.";
-    text += "It may still have to serve in a sync committee until " + epoch_date(last.latest_end, context);
-    if (now > last.known_from) return text + "; its membership is not known. Keep it running.";
-    return text + "; that will be known at " + epoch_date(last.known_from + 1, context) + ". Keep it running.";
 }
 
 LifeStage life_stage_of(const ValidatorRow& row, const ViewContext& context) {

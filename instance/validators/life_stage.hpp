@@ -42,7 +42,4 @@ struct LifeStage {
 [[nodiscard]] bool needs_deposit_queue(const ValidatorRow& row, const ViewContext& context);
 [[nodiscard]] bool needs_consolidation_queue(const ValidatorRow& row, const ViewContext& context);
 
-// Sentences on when the duties end, and how long to keep the validator running.
-[[nodiscard]] std::string last_duty_text(const validator::LastDuty& last, const ViewContext& context);
-
 }  // namespace holdfast::instance
