@@ -27,7 +27,7 @@ struct ClaimJudge : testing::Test {
         record.end_slot = 50;
         record.repaired = start_of(50);
         record.end = start_of(scenario.end_slot());
-        record.pings = {record.end};
+        record.pings = {start_of(56)};
     }
 
     void lose(std::uint64_t slot) { *std::ranges::find(recording.duties, slot, &Recording::Duty::slot) = {slot}; }
@@ -59,7 +59,7 @@ TEST_F(ClaimJudge, AFailureMayCostASlotButARebootMayNot) {
 }
 
 TEST_F(ClaimJudge, SilenceDoesNotPass) {
-    record.pings.clear();
+    record.pings = {start_of(90)};
     EXPECT_EQ(verdict(), "claim: pings-resume");
     record.withheld = {{Claim::kDrill, 1}};
     EXPECT_EQ(verdict(), "claim: drill");

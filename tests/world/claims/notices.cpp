@@ -6,6 +6,9 @@ namespace holdfast::world {
 
 namespace {
 
+// A single validator's attestations can be two epochs apart, and duty may return to the other instance in between.
+constexpr int kEpochsUntilPing = 4;
+
 struct Subject {
     std::string sender;
     std::string problem;  // the event, with the name of a check; empty for a single event
@@ -121,10 +124,12 @@ Judgement judge_notices(const Scenario& scenario, const Recording& recording, co
         if (!duty.done) working = std::max(working, start_of(duty.slot));
     }
     const std::string since = ", although all duties were done since " + time_text(working);
-    const bool resumed = !record.pings.empty() && record.pings.back() > record.end - 2 * scenario.epoch_time();
+    const Time ping_due = working + kEpochsUntilPing * scenario.epoch_time();
+    const auto is_timely = [&](Time ping) { return ping >= working && ping <= ping_due; };
+    if (record.end > ping_due && std::ranges::none_of(record.pings, is_timely))
+        judgement.violation = "claim: pings-resume: none by " + time_text(ping_due) + since;
     if (record.end < *record.repaired + recovery_time(scenario) || record.end < working + start_of(scenario.outcome_window()))
         return judgement;
-    if (!resumed) judgement.violation = "claim: pings-resume: none by " + time_text(record.end) + since;
     if (!open.empty()) {
         judgement.counts["all-clear tested"] = warnings;
         judgement.violation = "claim: all-clear: none by " + time_text(record.end) + since + ", for the warning at " +
