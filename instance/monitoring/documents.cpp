@@ -272,7 +272,8 @@ Condition make_condition(const Parts& parts) {
     }
     if (!now.unavailable.empty()) now.machines = machine_names(parts.settings);
     if (engine.safety() != nullptr) now.slashed = engine.safety()->slashing().slashed().size();
-    if (performs_duties(now.health, slot, engine.slots_per_epoch()) && !engine.validators().active().empty())
+    if (performs_duties(now.health, engine.reports().recent(), slot, engine.slots_per_epoch()) &&
+        !engine.validators().active().empty())
         now.working_epoch = epoch;
     if (engine.validators().known() && engine.duties() != nullptr &&
         healthcheck::find_failing(now.health.checks, health::Check::kClock) == nullptr) {

@@ -25,9 +25,27 @@ Task<std::string> send_ping(Clock& clock, net::HttpClient& http, std::string url
     co_return response.value().ok() ? "" : "status " + std::to_string(response.value().status);
 }
 
+// After an outage, the outcome still has the inclusions from before it. It stops being poor as soon as an attestation is
+// published, and a hold or a doppelganger wait never makes it poor.
+bool awaits_inclusion(const validator::Outcome& outcome, const std::deque<duties::SlotReport>& recent, Slot now,
+                      std::uint64_t slots_per_epoch) {
+    Slot published{};  // the latest slot that the outcome covers, and that a block could include
+    for (const duties::SlotReport& report : recent) {
+        if (report.attested > 0 && report.slot <= outcome.last_slot && report.slot + 1 < now)
+            published = std::max(published, report.slot);
+    }
+    const auto missed_since = std::ranges::count_if(recent, [published](const duties::SlotReport& report) {
+        return report.slot > published && report.attested == 0 && !report.missed.empty();
+    });
+    // Suspended validators count in the outcome, but have no reports.
+    const bool suspended = std::ranges::count(recent, outcome.last_slot, &duties::SlotReport::slot) == 0;
+    return missed_since > 1 || (suspended && published + slots_per_epoch < outcome.last_slot);
+}
+
 }  // namespace
 
-bool performs_duties(const healthcheck::HealthDocument& health, Slot now, std::uint64_t slots_per_epoch) {
+bool performs_duties(const healthcheck::HealthDocument& health, const std::deque<duties::SlotReport>& recent, Slot now,
+                     std::uint64_t slots_per_epoch) {
     if (!health.on_duty || !health.performance) return false;
     // Held attestations are not part of the outcome.
     if (healthcheck::find_failing(health.checks, health::Check::kChainSplit) != nullptr) return false;
@@ -35,7 +53,8 @@ bool performs_duties(const healthcheck::HealthDocument& health, Slot now, std::u
     const std::optional<validator::Outcome>& outcome = performance.progress.outcome;
     return performance.able && performance.losing_duties.empty() &&
            std::ranges::none_of(health.checks, &healthcheck::CheckState::fails_health) && outcome && outcome->included > 0 &&
-           !outcome->poor && now <= outcome->last_slot + kOutcomeEpochsMax * slots_per_epoch;
+           !outcome->poor && !awaits_inclusion(*outcome, recent, now, slots_per_epoch) &&
+           now <= outcome->last_slot + kOutcomeEpochsMax * slots_per_epoch;
 }
 
 Task<void> send_pings(Clock& clock, net::HttpClient& http, std::string url, std::function<std::optional<Epoch>()> epoch) {

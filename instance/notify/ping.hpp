@@ -1,17 +1,20 @@
 // Implements --ping-url: a request in each epoch in which duties are being done, so that an outside service notices silence.
 #pragma once
 
+#include <deque>
 #include <functional>
 #include <optional>
 #include <string>
 
 #include "healthcheck/document.hpp"
+#include "shared/duties/attestation/slot_report.hpp"
 #include "shared/net/http_client.hpp"
 
 namespace holdfast::instance {
 
 // The instance is on duty, the chain includes its attestations without a continuing loss, and no check says otherwise.
-[[nodiscard]] bool performs_duties(const healthcheck::HealthDocument& health, Slot now, std::uint64_t slots_per_epoch);
+[[nodiscard]] bool performs_duties(const healthcheck::HealthDocument& health, const std::deque<duties::SlotReport>& recent,
+                                   Slot now, std::uint64_t slots_per_epoch);
 
 // `epoch` returns the current epoch while duties are being done. Runs until it is cancelled.
 Task<void> send_pings(Clock& clock, net::HttpClient& http, std::string url, std::function<std::optional<Epoch>()> epoch);
