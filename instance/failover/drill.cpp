@@ -132,11 +132,11 @@ std::string standby_problem(const healthcheck::HealthDocument& own) {
     using health::Check;
     if (own.checks.empty()) return "the secondary has not run its checks yet";
     for (const Check id : {Check::kBeaconNodes, Check::kForks, Check::kSigner, Check::kRemoteSigners, Check::kProtectors,
-                           Check::kPreparation, Check::kConfiguration}) {
+                           Check::kPreparation, Check::kConfiguration, Check::kHalts}) {
         const auto check = std::ranges::find_if(own.checks, [id](const auto& one) { return one.is(id); });
         if (check == own.checks.end() || check->last_sample_good) continue;
-        // A difference that permits a takeover is normal during an upgrade.
-        if (id == Check::kConfiguration && check->partial) continue;
+        // A difference that permits a takeover is normal during an upgrade. A halt of some keys leaves the others.
+        if ((id == Check::kConfiguration || id == Check::kHalts) && check->partial) continue;
         return "the secondary's check " + check->name + " fails: " + check->detail;
     }
     return "";
