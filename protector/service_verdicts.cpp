@@ -146,9 +146,10 @@ Service::Answer Service::preview(Question& question) {
     AttestationBatch batch{request.keys, request.marks, request.data, make_asker(question, request.head)};
     Applied applied = co_await parts_.store.preview(std::move(batch));
     applied.position = parts_.store.position();
-    // The status follows the instance on duty: a standby may be on another chain.
-    if (request.head.generation >= applied.tenure.generation && request.data->target.epoch == parts_.membership.now().epoch) {
-        parts_.membership.on_verdicts(*request.data, applied.lockout);
+    // The status follows the instance on duty: a standby may be on another chain. A later epoch shows a slow clock here.
+    const Epoch epoch = parts_.membership.now().epoch;
+    if (request.head.generation >= applied.tenure.generation && request.data->target.epoch >= epoch) {
+        if (request.data->target.epoch == epoch) parts_.membership.on_verdicts(*request.data, applied.lockout);
         refusal_ = {describe_lasting_refusal(request, applied.verdicts),
                     parts_.clock.steady() + 2 * parts_.membership.cluster().chain.slot_duration};
     }

@@ -77,7 +77,13 @@ std::vector<Problem> find_protector_problems(const Protectors& protectors, WallT
                                 {}});
         }
         if (!member.votes()) problems.push_back(unavailable_problem(member, now, machines));
-        if (member.votes() && member.dissents) {
+        if (member.votes() && member.slow_clock) {
+            problems.push_back({false,
+                                "The clock of protector " + machines.label(member.name) + " is behind",
+                                "It may refuse current duties, so do not stop another protector.",
+                                "Correct the clock; see `chronyc tracking` or `timedatectl`.",
+                                {}});
+        } else if (member.votes() && member.dissents) {
             problems.push_back({false,
                                 "Protector " + machines.label(member.name) + " would refuse some attestations",
                                 "The others approve them, so do not stop one of those.",
