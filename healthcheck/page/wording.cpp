@@ -20,7 +20,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 11> kPlainPh
     {"promised generation", "agreed to takeover"},
     {"granted a higher generation", "granted duty"},
     {"a higher generation is in force", "another instance is on duty"},
-    {"fenced (", "off duty ("},
+    {" drains,", " finishes its duties,"},
 }};
 
 }  // namespace

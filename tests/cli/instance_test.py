@@ -276,7 +276,7 @@ class Handovers(InstanceTest):
         said = self.holdfast("failover")
         self.assertEqual(fake.commands[0][1], {"command": "failover"})
         lines = [line.split("s  ", 1)[1] for line in said.splitlines()]
-        self.assertEqual(lines, ["primary is on duty: nobody else is on duty", "the primary drains, then the secondary takes duty",
+        self.assertEqual(lines, ["primary is on duty: nobody else is on duty", "the primary finishes its duties, then the secondary takes duty",
                                  "primary is handing over: the duties of slot 97", "primary is handing over: waiting for the secondary",
                                  "primary is standing by: secondary is on duty in generation 4", "done: primary is off duty"])
         self.assertRegex(said, r"^[0-9:]{8}  \+0\.\d s  ")

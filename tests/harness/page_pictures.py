@@ -110,7 +110,7 @@ def _capture_states(album: Album, chain: Chain, cluster: Cluster, pair: Pair, li
     chain.time.wait_slot(chain.time.slot() + 3)
     for node in range(3):
         chain.faults(node)
-    album.open(pair.primary.url, "missed in slot")
+    album.open(pair.primary.url, "Missed duties")
     album.take("no-nodes")
     album.wait_gone("too few beacon nodes")
     album.take("missed")

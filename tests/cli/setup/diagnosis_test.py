@@ -10,7 +10,7 @@ from harness import clock, http_json
 from harness.processes import wait_until
 from installed_pair import BOTH, PairTest
 
-INTERNAL_TERMS = re.compile(r"\b(generation|fenced|armed|suspecting|drain(ing|ed)|voting|floor|temporary standby)\b", re.IGNORECASE)
+INTERNAL_TERMS = re.compile(r"\b(generation|fenced|armed|suspecting|drain(s|ing|ed)|voting|floor|temporary standby)\b", re.IGNORECASE)
 WORKING = "The validators are working, but there is a problem"
 STOPPED = "The validators are not working"
 RECOVERY = 1200  # seconds
