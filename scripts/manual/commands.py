@@ -1,5 +1,4 @@
 """Generates reference/commands.md from the --help of every program and subcommand."""
-import collections
 import dataclasses
 import pathlib
 import re
@@ -103,27 +102,21 @@ def inherited(command: Command, bases: list[Command]) -> tuple[list[str], list[O
     return [], options
 
 
-def option_list(command: Command, described_at: dict[Option, str], bases: list[Command]) -> str:
-    """The command's own options, then the names of those that another section describes."""
+def option_list(command: Command, bases: list[Command]) -> str:
+    """The command's own options, then a link to the group of options that it shares with other commands."""
     base_item, options = inherited(command, bases)
-    by_section = collections.defaultdict(list)
-    for option in options:
-        by_section[described_at[option]].append(option)
-    own = [f"- `{f'{option.flag} {option.value}'.strip()}`: {escape(option.text)}"
-           for option in by_section.pop(command.name, [])]
-    shared = [f"- As for {link(name)}: " + ", ".join(f"`{option.flag}`" for option in options)
-              for name, options in by_section.items()]
-    return "\n".join(own + shared + base_item)
+    own = [f"- `{f'{option.flag} {option.value}'.strip()}`: {escape(option.text)}" for option in options]
+    return "\n".join(own + base_item)
 
 
-def section(command: Command, described_at: dict[Option, str], bases: list[Command]) -> Iterator[str]:
+def section(command: Command, bases: list[Command]) -> Iterator[str]:
     yield f"{'#' * (2 + command.name.count(' '))} {command.name}"
     yield escape(capitalize(command.summary)) + ("" if command.summary.endswith((".", "?")) else ".")
     if command.usage.removeprefix(command.name).strip() not in ("[OPTIONS]", "COMMAND [OPTIONS]"):
         yield f"`{command.usage}`"
     if command.subcommands:
         yield "Subcommands: " + ", ".join(link(f"{command.name} {name}", name) for name in command.subcommands)
-    yield option_list(command, described_at, bases)
+    yield option_list(command, bases)
     yield escape(re.sub(EXAMPLES, "", command.notes + "\n").replace(", 2 usage error.", ".").strip())
 
 
@@ -132,12 +125,8 @@ def render(commands: list[Command]) -> str:
               for command in commands if command.name == example]
     # `holdfast run` and the secondary take their options from the primary.
     bases = [command for command in commands if command.name == "holdfast-primary"] + groups
-    described_at: dict[Option, str] = {}
-    for command in bases + commands:
-        for option in command.options:
-            described_at.setdefault(option, command.name)
     blocks = ["Programs: " + ", ".join(link(command.name) for command in commands if " " not in command.name)]
     for group in groups:
-        blocks += [f"## {group.name}", option_list(group, described_at, [])]
-    blocks += [block for command in commands for block in section(command, described_at, bases) if block]
+        blocks += [f"## {group.name}", option_list(group, [])]
+    blocks += [block for command in commands for block in section(command, bases) if block]
     return "\n\n".join(blocks)

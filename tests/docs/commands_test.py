@@ -84,10 +84,10 @@ class Formatting(unittest.TestCase):
                                 commands.Command("holdfast other", "", "", options[1:], {}, "")])
         self.assertTrue(page.endswith("- All [the instance options](#instance-options), except `--a`"), page)
 
-    def test_only_identical_options_are_shared(self) -> None:
+    def test_a_repeated_option_is_described_each_time(self) -> None:
         page = commands.render([commands.Command(name, "", "", [commands.Option("--wait", "TIME", text)], {}, "")
                                 for name, text in (("a", "default: 1s"), ("b", "default: 1s"), ("c", "default: 2s"))])
-        self.assertEqual(["- `--wait TIME`: default: 1s", "- As for [`a`](#a): `--wait`", "- `--wait TIME`: default: 2s"],
+        self.assertEqual(["- `--wait TIME`: default: 1s", "- `--wait TIME`: default: 1s", "- `--wait TIME`: default: 2s"],
                          [line for line in page.splitlines() if line.startswith("-")])
 
     def test_help_text_is_escaped(self):
