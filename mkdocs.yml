@@ -71,6 +71,7 @@ nav:
       - reference/compatibility.md
   - Develop:
       - develop/architecture.md
+      - develop/extending.md
       - develop/audit.md
       - develop/dependencies.md
       - develop/beacon-clients.md
