@@ -22,6 +22,7 @@ constexpr std::array<NamedFork, 8> kForks{{{ForkName::kPhase0, "GENESIS"},
                                            {ForkName::kElectra, "ELECTRA"},
                                            {ForkName::kFulu, "FULU"},
                                            {ForkName::kGloas, "GLOAS"}}};
+static_assert(kForks.size() == static_cast<std::size_t>(ForkName::kUnknown), "Add the new fork to kForks.");
 constexpr std::string_view kEpochSuffix = "_FORK_EPOCH";
 
 Result<ForkVersion> read_version(const SpecValues& values, const std::string& name) {

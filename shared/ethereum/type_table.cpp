@@ -29,13 +29,13 @@ BlockPreset preset_of(const ChainSpec& spec) {
 }  // namespace
 
 TypeTable::TypeTable(const ChainSpec& spec) : preset_{preset_of(spec)} {
-    for (const ForkName fork : {ForkName::kElectra, ForkName::kFulu, ForkName::kGloas}) {
+    for (auto fork = ForkName::kElectra; fork != ForkName::kUnknown; fork = ForkName{static_cast<int>(fork) + 1}) {
         types_.emplace(fork, make_block_types(fork, preset_));
     }
 }
 
 const BlockTypes& TypeTable::of(ForkName fork) const {
-    return types_.at(std::clamp(fork, ForkName::kElectra, ForkName::kGloas));
+    return types_.at(std::clamp(fork, ForkName::kElectra, types_.rbegin()->first));
 }
 
 std::optional<ForkName> TypeTable::fork_called(std::string_view name) const {

@@ -56,7 +56,7 @@ std::vector<Slot> fork_probe_slots(const SignedChain& chain, WallTime now) {
     }
     std::erase_if(slots, [&chain](Slot slot) {
         const ethereum::ForkName fork = chain.spec.fork_at(chain.spec.epoch_of(slot)).name;
-        return fork < ethereum::ForkName::kElectra || fork > ethereum::ForkName::kGloas;
+        return fork < ethereum::ForkName::kElectra || fork == ethereum::ForkName::kUnknown;
     });
     return slots;
 }
