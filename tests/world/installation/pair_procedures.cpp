@@ -2,6 +2,8 @@
 
 #include <span>
 
+#include "shared/base/json_tree.hpp"
+
 namespace holdfast::world {
 
 namespace {
@@ -11,6 +13,24 @@ bool is_pair(const Scenario& scenario) { return scenario.instances() == 2 && sce
 Task<Shell::Output> command_instance(Installation& installation, std::size_t at, const std::string& command) {
     const std::string socket = installation.directory(at) / "control.sock";
     return installation.shell.run(installation.world.instance_machine(at), command + " --socket " + socket);
+}
+
+// The manual says to wait for "Failover: ready". After a restart, that takes until every key has attested once. This operator
+// waits only for such keys, and for a limited time, so that maintenance still meets other faults.
+Task<void> wait_for_keys_of_secondary(Installation& installation) {
+    const std::string url = instance_url(installation.world, 1) + "/healthz";
+    bool waits = false;
+    for (const Time end = installation.world.now() + 32 * kSlotTime; installation.world.now() < end;) {
+        const net::HttpResponse response = co_await installation.shell.request("GET", url);
+        const Result<Json::Value> parsed = parse_object(response.body);
+        const Json::Value health = parsed ? parsed.value() : Json::Value{};
+        if (text_in(health, "redundancy") == "ready") co_return;
+        for (const Json::Value& check : part(health, "checks"))
+            waits = waits ||
+                    (text_in(check, "name") == "doppelganger" && text_in(check, "detail").find("waiting") != std::string::npos);
+        if (!waits) co_return;
+        co_await installation.shell.wait(kSlotTime);
+    }
 }
 
 }  // namespace
@@ -77,6 +97,7 @@ Task<void> maintain_instance(Installation& installation, std::size_t instance, s
 
 Task<void> restart_instances(Installation& installation) {
     if (installation.scenario.instances() > 1) co_await maintain_instance(installation, 1, 0);
+    if (is_pair(installation.scenario)) co_await wait_for_keys_of_secondary(installation);
     co_await maintain_instance(installation, 0, 0);
 }
 
