@@ -1,8 +1,7 @@
 // Goal: dead connections, changed addresses, slow resolvers and open streams cost the client as little as possible, with IP
-// addresses and host names, with and without TLS. Method: our server on loopback, a packet filter on its sockets, and a mock of
+// addresses and host names, with and without TLS. Method: our server on loopback, sockets that drop all packets, and a mock of
 // getaddrinfo() for the name "peer.test".
 #include <dlfcn.h>
-#include <linux/filter.h>
 #include <netdb.h>
 
 #include <atomic>
@@ -65,8 +64,8 @@ Task<Reply> idle_stream(Clock& clock) {
 
 // Drops every packet that arrives on the accepted connections of `port`, as a router that lost its table would.
 void drop_packets_of_open_connections(std::uint16_t port) {
-    sock_filter drop{BPF_RET | BPF_K, 0, 0, 0};
-    const sock_fprog program{1, &drop};
+    // Packets are sent with a lower TTL. Unlike a socket filter, this option needs no privileges on any kernel.
+    const int minimum_ttl = 255;
     for (const auto& entry : std::filesystem::directory_iterator{"/proc/self/fd"}) {
         const int descriptor = std::stoi(entry.path().filename());
         sockaddr_in address{};
@@ -74,7 +73,7 @@ void drop_packets_of_open_connections(std::uint16_t port) {
         auto* generic = reinterpret_cast<sockaddr*>(&address);
         if (::getsockname(descriptor, generic, &size) != 0 || address.sin_family != AF_INET) continue;
         if (ntohs(address.sin_port) != port || ::getpeername(descriptor, generic, &size) != 0) continue;
-        ASSERT_EQ(::setsockopt(descriptor, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof program), 0);
+        ASSERT_EQ(::setsockopt(descriptor, IPPROTO_IP, IP_MINTTL, &minimum_ttl, sizeof minimum_ttl), 0);
     }
 }
 
