@@ -226,6 +226,16 @@ TEST_P(EitherRole, OnlyKeysWithDutiesAreCompared) {
     EXPECT_EQ(slots_until_move(), 2);
 }
 
+TEST_P(EitherRole, HandoverIsRefusedAsSoonAsTheStandbyHasFewerKeys) {
+    standby.state.signable_keys = 5;
+    pass(1s);
+    // Without the reports, only the secondary can compare the two.
+    Instance& asked = accepts_reports ? active : second;
+    const Result<void> refused = asked.coordinator->command(&standby == &first ? Command::kFailback : Command::kFailover, now);
+    ASSERT_FALSE(refused);
+    EXPECT_THAT(refused.error().message, HasSubstr("can sign for only 5 of 10 keys"));
+}
+
 TEST_P(EitherRole, DisputeMovesNothing) {
     standby.failing = {Check::kCheckpoints};
     active.block_every = 0;
@@ -282,7 +292,7 @@ TEST_F(RunningPair, HandoverCarriesItsReason) {
     second.coordinator->request_stop(now);
     pass(3s);
     ASSERT_TRUE(first.on_duty());
-    EXPECT_THAT(first.coordinator->changes().front().change.why, HasSubstr("it has handed over duty: stopping"));
+    EXPECT_THAT(first.coordinator->changes().front().change.why, HasSubstr("has handed over duty: stopping"));
 }
 
 TEST_F(RunningPair, AfterATryFailbackWaitsForADay) {
