@@ -4,6 +4,7 @@ import dataclasses
 import os
 import pathlib
 import statistics
+import subprocess
 import sys
 import tempfile
 from collections.abc import Callable, Iterator, Mapping
@@ -61,6 +62,15 @@ def baseline_programs() -> Iterator[None]:
         yield
 
 
+def baseline_version() -> str:
+    """The version of the programs in HOLDFAST_OLDER_BIN. A benchmark builds only those that it needs."""
+    if folder := os.environ.get("HOLDFAST_OLDER_BIN"):
+        for name in UNDER_TEST:
+            with contextlib.suppress(OSError, subprocess.CalledProcessError, IndexError):
+                return subprocess.check_output([os.path.join(folder, name), "--version"], text=True).split()[-1]
+    return "unknown"
+
+
 def compare(*steps: Callable[[Samples], None], limits: Mapping[str, float | None] | None = None) -> dict[str, Any]:
     """Runs each step on both sides and judges the samples. The side that goes first alternates, to offset a drift in speed."""
     sides = {"baseline": Samples(), "current": Samples()}
@@ -69,4 +79,4 @@ def compare(*steps: Callable[[Samples], None], limits: Mapping[str, float | None
             print(f"step {number} of {len(steps)}: {side}", file=sys.stderr, flush=True)
             with baseline_programs() if side == "baseline" else contextlib.nullcontext():
                 step(sides[side])
-    return judge(sides["current"], sides["baseline"], limits)
+    return judge(sides["current"], sides["baseline"], limits) | {"baseline_version": baseline_version()}

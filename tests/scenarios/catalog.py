@@ -48,7 +48,7 @@ def ms(*values: float | None) -> str:
 
 def medians(figures: Figures) -> str:
     """The result of harness.baseline.compare()."""
-    return table("Figure | Result | Baseline | Limit",
+    return table(f"Figure | Result | Baseline: {figures['baseline_version']} | Limit",
                  [(row["name"], ms(row["median"]), ms(row["baseline"]), "measured" if row["limit"] is None else ms(row["limit"]))
                   for row in figures["medians"]])
 
@@ -163,6 +163,15 @@ def fault_costs(figures: Figures) -> str:
                   for costs, machines in groups.items()])
 
 
+def claims(figures: Figures) -> str:
+    """Pings and all-clears are neither asked for nor drawn."""
+    rows = [(f"`{row['name']}`", row["asked"] or "", row["made"], row["drawn"] if row["asked"] else "", row["tested"]) for row in figures["claims"]]
+    return table("Claim | Asked | Made | Drawn | Tested", rows) + (
+        "\n\n{failed} of {scenarios:,} scenarios failed. There were {one_validator} with one validator, {mainnet} on the mainnet preset, "
+        "{secondary_on_duty} that began with the secondary on duty, {single_instance} with a single instance, {splits} with a chain split, "
+        "{clusters} DV clusters, and {undisturbed} without a fault or action.").format_map(figures)
+
+
 def idle_traffic(figures: Figures) -> str:
     return table("Machine | GB a month | With 0.3.0",
                  [(name.capitalize(), size, figures["baseline"][name]) for name, size in figures["gb_per_month"].items()])
@@ -201,8 +210,8 @@ PROOFS = [
     Proof("keystores", medians, "--keystores 4", older_release=True),
     Proof("loop-stall", sentence("The longest iteration took {longest_turn[primary][cpu_ms]} ms of CPU time at the primary, and "
                                  "{longest_turn[secondary][cpu_ms]} ms at the standby."), "--slots 4"),
-    Proof("pages", sentence("The median was {with[p50_ms]} ms with {pages:,} open pages, and {without[p50_ms]} ms without."),
-          "--turns 1 --slots 12", has_limit=False),
+    Proof("pages", sentence("With {pages:,} open pages, {with[missed]} of {with[attestations]} attestations were missed, and {failed} page "
+                            "requests failed."), "--turns 1 --slots 12", title="Open status pages"),
     Proof("relayer-speed", medians, older_release=True),
     Proof("signing-cost", signing_cost, benchmarks=["holdfast_ethereum_bench"], has_limit=False),
     Proof("distributed-speed", distributed_speed, namespaces=True, third_party="Charon (--charon COMMAND)",
@@ -218,6 +227,7 @@ PROOFS = [
     study("ordinary-faults", 18, LOST, "notified a hold"),
     study("late-node", 10, {"Slowest move, s": "{max_seconds}"}, "took more than two minutes"),
     study("day", 1, {"Moves of duty": "{max_moves}"} | LOST, "moved duty more than once"),
+    Proof("claims", claims, "--count 500", command="scenarios --claims --keep-going"),
     Proof("cluster-scenarios", SEEDS, "--count 100", command="scenarios --clusters"),
     Proof("quorum-mutations", SEEDS, command="scenarios --list tests/world/mutations/quorum.txt"),
     Proof("failover-mutations", SEEDS, command="scenarios --list tests/world/mutations/failover.txt"),
@@ -227,6 +237,7 @@ PROOFS = [
                                   "attestations were checked."), "--kills 60"),
     Proof("fuzz", fuzz, "--minutes 0.5", own_build="a sanitizer build"),
     Proof("upgrade", UPGRADE, older_release=True),
+    Proof("upgrade-2644558", UPGRADE, command="upgrade --from 2644558", older_release=True),
     Proof("upgrade-5114cf6", UPGRADE, command="upgrade --from 5114cf6", older_release=True),
     Proof("mixed-pair", MIXED_PAIR, older_release=True),
     Proof("mixed-pair-2644558", MIXED_PAIR, command="mixed-pair --from 2644558", older_release=True),

@@ -75,7 +75,14 @@ class Baseline(unittest.TestCase):
         self.assertFalse(judge(self.BASELINE, self.BASELINE, {"a": 9})["holds"])
         unlimited = judge(self.BASELINE, self.BASELINE, {"a": None})
         self.assertFalse(unlimited["holds"])
-        self.assertIn("| a | 10 | 10 | measured |", medians(unlimited))
+        self.assertIn("| a | 10 | 10 | measured |", medians(unlimited | {"baseline_version": "1.2.3"}))
+
+    def test_the_table_names_the_baseline_that_ran(self) -> None:
+        signer = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "holdfast-signer")
+        signer.write_text("#!/bin/sh\necho holdfast-signer 1.2.3\n")
+        signer.chmod(0o700)
+        with mock.patch.dict(os.environ, HOLDFAST_OLDER_BIN=str(signer.parent)):
+            self.assertIn("| Baseline: 1.2.3 |", medians(compare()))
 
     def test_growth_is_judged_per_key(self) -> None:
         small = {"validators": 10_000, "due": 1, "missed": 0, "slashable": 0, **dict.fromkeys(COSTS, 1)}
