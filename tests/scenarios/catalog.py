@@ -254,6 +254,7 @@ PROOFS = [
     Proof("witness", witness, "--archives", namespaces=True),
     Proof("routine", jobs, namespaces=True),
     Proof("planned", jobs, namespaces=True),
+    Proof("reboots", jobs, command="planned --reboots --slot-ms 12000", namespaces=True),
     Proof("outages", outages, namespaces=True),
     Proof("home", home, namespaces=True),
     Proof("units", sentence("{missed} of {due} attestations were missed."), namespaces=True),

@@ -3,6 +3,9 @@
 The user follows the manual. No notification may be critical, `holdfast check` may print no WRONG, and `holdfast status` must need no
 action, until the last key has left.
 
+With --reboots, each machine of a new pair instead gets only `sudo reboot`. Its beacon node stops first, and returns three minutes
+after the boot. No duty may be missed, no warning may be sent, and duty must return to the primary by itself.
+
 Needs root. With HOLDFAST_BIN, the packages are made of those programs, and nothing is compiled. It takes about 15 minutes.
 """
 import pathlib
@@ -18,9 +21,12 @@ from harness.proof import conclude
 from harness.webhook import Receiver
 
 from .prove_routine import Routine
-from .prove_witness import WAIT, arguments, as_user, prove
+from .prove_witness import WAIT, as_user, make_parser, prove
 
 NOTIFIED_WITHIN = 75  # seconds
+NODE_STOPS_EARLIER = 3
+MACHINE_DOWN = 90  # longer than NOTIFIED_WITHIN
+NODE_START = 180
 
 
 class Planned(Routine):
@@ -29,8 +35,7 @@ class Planned(Routine):
         self._install(others=3 * self._options.validators)  # they justify the chain until ours sign
         self._lay_out_keys()
         with Receiver(OUTSIDE) as receiver:
-            with self._step("migration"):
-                self._migrate(f"http://{OUTSIDE}:{receiver.server_port}/")
+            self._migrate(f"http://{OUTSIDE}:{receiver.server_port}/")
             with self._step("growth"):
                 self._make_pair(f"sudo holdfast setup grow --address {self._primary.address} --secondary {self._secondary.address} "
                                 f"--witness {self._witness.address}")
@@ -98,6 +103,59 @@ class Planned(Routine):
         self._expect_calm(self._primary, self._secondary)
 
 
+class Reboots(Routine):
+    def go(self) -> dict[str, Any]:
+        self._slots = {}
+        self._install("--proposals-of-ours", "6", others=3 * self._options.validators)
+        self._set_up("--keystores=~/validator_keys --history none")
+        nodes = {"secondary": 1, "primary": 0}
+        with Receiver(OUTSIDE) as receiver:
+            for name, node in nodes.items():
+                machine = self._machines[name]
+                self._run(machine, f"set --beacon-nodes {self._rig.chain.nodes[node]}")
+                with pathlib.Path(machine.path(f"/etc/holdfast/{name}.toml")).open("a", encoding="utf-8") as file:
+                    file.write(f'notify = ["http://{OUTSIDE}:{receiver.server_port}/"]\n')
+                machine.must("systemctl", "restart", f"holdfast-{name}", timeout=WAIT)
+                self._wait_until_whole()
+            receiver.received.clear()
+            self._rig.begin_book()
+            for name in ("primary", "secondary", "witness"):
+                with self._step(f"reboot the {name}"):
+                    self._reboot_machine(self._machines[name], nodes.get(name))
+            figures = self._judge()
+        print(*receiver.received, sep="\n", file=sys.stderr)
+        self._expect({one["instance"] for one in receiver.of("takeover")} == nodes.keys(), "an instance did not notify its takeover")
+        self._problems += [str(one) for one in receiver.received if one["severity"] != "info"]
+        return figures | {"proof": "planned", "holds": not self._problems, "problems": self._problems[:20]}
+
+    def _pass(self, seconds: int) -> None:
+        end = time.monotonic() + seconds
+        self._rig.wait(lambda: time.monotonic() >= end, WAIT, f"{seconds} s to pass")
+
+    def _wait_until_safe(self, machine: Machine) -> None:
+        self._poll(machine, "sh", "-c", "holdfast status | grep 'restart: safe now'")
+
+    def _reboot_machine(self, machine: Machine, node: int | None) -> None:
+        self._wait_until_safe(machine)
+        if node is not None:
+            self._rig.chain.faults(node, down=True)
+            time.sleep(NODE_STOPS_EARLIER)
+        machine.begin_reboot()
+        self._rig.wait(machine.is_down, WAIT, f"{machine.name} to shut down")
+        self._pass(MACHINE_DOWN)
+        machine.boot()
+        if node is not None:
+            self._pass(NODE_START)
+            self._rig.chain.faults(node)
+        self._rig.wait(self._rig.primary.active, WAIT, "duty to return to the primary")
+        for one in self._machines.values():
+            self._wait_until_safe(one)
+
+
 if __name__ == "__main__":
-    OPTIONS = arguments("planned", __doc__)
-    sys.exit(conclude("planned", lambda: prove("planned", Planned, OPTIONS)))
+    PARSER = make_parser("planned", __doc__)
+    PARSER.add_argument("--validators", type=int, default=16, metavar="N", help="how many (default 16)")
+    PARSER.add_argument("--reboots", action="store_true", help="only reboot each machine; takes about 25 minutes")
+    OPTIONS = PARSER.parse_args()
+    OPTIONS.archives = OPTIONS.reboots
+    sys.exit(conclude("planned", lambda: prove("planned", Reboots if OPTIONS.reboots else Planned, OPTIONS)))
