@@ -8,6 +8,7 @@
 #include "shared/base/systemd.hpp"
 #include "shared/protection/quorum_overlap.hpp"
 #include "shared/protection/reports/error_message.hpp"
+#include "shared/protection/rules.hpp"
 
 namespace holdfast::protector {
 
@@ -116,7 +117,7 @@ Task<void> Membership::merge_records(protection::MemberRecords records) {
         entry.record.bound = {};
     }
     Command bounds = FloorCommand{{}, false, records.bound, records.restart_bound};
-    co_await store_.apply(std::move(bounds));
+    if (in_force(protection::Rule::kPeerBoundInherited)) co_await store_.apply(std::move(bounds));
     protection::MemberRecords merged = protection::merge_members({&own, &records});
     Command merge = ImportCommand{std::move(merged.entries), false, records.tenure};
     co_await store_.apply(std::move(merge));

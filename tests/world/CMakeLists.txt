@@ -63,7 +63,8 @@ scenario_test(takeover_times --takeovers 2)
 foreach(list pairs branches clusters)
     scenario_test(scripted_${list} --list ${CMAKE_CURRENT_SOURCE_DIR}/scripted/${list}.txt)
 endforeach()
-# `scripts/prove all` runs the other lists. Sanitizers would make this one take too long.
+# `scripts/prove all` runs the failover list. Sanitizers would make these take too long.
 if(HOLDFAST_RULE_SWITCHES AND NOT HOLDFAST_SANITIZE)
     scenario_test(safety_mutations --list ${CMAKE_CURRENT_SOURCE_DIR}/mutations/safety.txt)
+    scenario_test(quorum_mutations --list ${CMAKE_CURRENT_SOURCE_DIR}/mutations/quorum.txt)
 endif()
