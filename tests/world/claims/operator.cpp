@@ -62,7 +62,7 @@ private:
         if (conditions.scenario.faults.empty() && conditions.scenario.actions.empty()) co_await await_positive_claims();
         record_.drawn = draw_statement();
         if (record_.drawn) co_await test(*record_.drawn);
-        if (acts_ && !scenario_.is_cluster() && (!trial_.claim || trial_.claim >= Claim::kPing)) co_await repair();
+        if (!scenario_.is_cluster() && (!trial_.claim || trial_.claim >= Claim::kPing)) co_await repair();
         co_await wait_until(start_of(slot_at(world_.now() + kSlotTime / 2)) + kSlotTime / 2);
         record_.end = world_.now();
         world_.finish();

@@ -100,6 +100,11 @@ LastingConditions lasting_conditions(const ClaimTrial& trial) {
     for (const Fault& fault : scenario.faults) {
         if (lasts(fault)) noticed = std::max(noticed, instant + time_to_notice(scenario, fault.kind));
     }
+    // This action destroys all machines some slots after its start.
+    for (const Action& action : scenario.actions) {
+        if (action.kind == ActionKind::kBackupRestore)
+            noticed = std::max(noticed, action.start + start_of(action.amount) + kTimeToNotice);
+    }
     scenario.epochs = scenario.epoch_of(slot_at(noticed) + scenario.outcome_window() - scenario.first_slot()) + kTrialEpochsMax;
     for (Fault& fault : scenario.faults) {
         const Time repair = has_scheduled_repair(fault.kind) ? noticed + kTimeToScheduledRepair : start_of(scenario.end_slot());
