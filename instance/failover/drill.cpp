@@ -132,9 +132,11 @@ std::string standby_problem(const healthcheck::HealthDocument& own) {
     using health::Check;
     if (own.checks.empty()) return "the secondary has not run its checks yet";
     for (const Check id : {Check::kBeaconNodes, Check::kForks, Check::kSigner, Check::kRemoteSigners, Check::kProtectors,
-                           Check::kPreparation, Check::kConfiguration, Check::kHalts}) {
+                           Check::kPreparation, Check::kConfiguration, Check::kHalts, Check::kDuties, Check::kAllDuties}) {
         const auto check = std::ranges::find_if(own.checks, [id](const auto& one) { return one.is(id); });
         if (check == own.checks.end() || check->last_sample_good) continue;
+        // Duties may be unknown for a moment when an epoch begins.
+        if ((id == Check::kDuties || id == Check::kAllDuties) && check->ok) continue;
         // A difference that permits a takeover is normal during an upgrade. A halt of some keys leaves the others.
         if ((id == Check::kConfiguration || id == Check::kHalts) && check->partial) continue;
         return "the secondary's check " + check->name + " fails: " + check->detail;
@@ -238,6 +240,8 @@ Task<void> run_drill(DrillSources sources, std::uint64_t slots, net::StreamWrite
         if (compared.has_both()) ++comparisons;
         std::string problem = standby_problem(sources.health());
         if (problem.empty() && !signer_problem.empty()) problem = "the secondary's remote signers fail: " + signer_problem;
+        if (const healthcheck::Deficit deficit = sources.deficit(); problem.empty() && deficit.misses_duties())
+            problem = deficit.why;
         if (!problem.empty()) compared.fail(problem);
         if (compared.same && comparisons == 0 && done + 1 == slots_max) {
             compared.fail(

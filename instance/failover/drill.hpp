@@ -22,6 +22,7 @@ struct DrillSources {
     std::function<Task<Result<ethereum::AttestationData>>(Slot)> preview;  // see attestation_preview.hpp
     std::function<healthcheck::HealthDocument()> health;
     std::function<Task<std::string>()> test_signers;  // returns what is wrong, or an empty string
+    std::function<healthcheck::Deficit()> deficit;    // ours, beside the primary
 };
 
 // Writes one line of JSON after each slot, and a last one with the sums (docs/reference/http-api.md). Continues beyond `slots`

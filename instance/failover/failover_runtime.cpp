@@ -95,7 +95,8 @@ Task<void> FailoverRuntime::drill(std::uint64_t slots, std::function<healthcheck
                          deps_.nodes.spec(),
                          [this](Slot slot) { return preview(slot); },
                          std::move(health),
-                         [signers = std::move(signers)] { return test_signers(signers); }};
+                         [signers = std::move(signers)] { return test_signers(signers); },
+                         [this] { return driver_.coordinator().comparison().ours.deficit; }};
     return run_drill(std::move(sources), slots, writer);
 }
 

@@ -81,10 +81,17 @@ protected:
     }
 
     void run(std::uint64_t slots) {
-        tasks.spawn(
-            "drill",
-            run_drill({clock, slots_, recent, peer, primary, spec_of_slots(), {}, [this] { return own; }, working_signers},
-                      slots, writer));
+        tasks.spawn("drill", run_drill({clock,
+                                        slots_,
+                                        recent,
+                                        peer,
+                                        primary,
+                                        spec_of_slots(),
+                                        {},
+                                        [this] { return own; },
+                                        working_signers,
+                                        [] { return healthcheck::Deficit{}; }},
+                                       slots, writer));
     }
 
     boost::asio::io_context io;
