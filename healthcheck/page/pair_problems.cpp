@@ -56,6 +56,8 @@ private:
             const CheckState& check = *std::ranges::find(summary_->checks, problem.id, &CheckState::name);
             // The first concerns this instance, and a hold has an entry of its own.
             if (check.is(Check::kStandby) || check.is(Check::kChainSplit)) continue;
+            // Its text says which of the two remedies applies.
+            if (check.is(Check::kAlarm) && !problem.detail.empty()) problem.advice.clear();
             const bool binds_both = concerns_installation(problem.id);
             const health::CheckRow* row = health::find_row(check.name);
             // Whether a failure is partial is not sent. A total one has a remedy.

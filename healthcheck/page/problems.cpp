@@ -148,7 +148,17 @@ private:
         // The failing check already gives the reason for each node.
         if (check_is_bad(Check::kBeaconNodes)) return;
         const auto fit = std::ranges::count(status_.beacon_nodes, beacon::Fitness::kFit, &beacon::NodeState::fitness);
-        // A starting instance has no checks yet.
+        // A starting instance has no checks yet, and judges no node until a threshold of them has responded.
+        const auto is_unknown = [](const beacon::NodeState& node) { return node.fitness == beacon::Fitness::kUnknown; };
+        if (status_.health.state == "starting" && !status_.beacon_nodes.empty() &&
+            std::ranges::all_of(status_.beacon_nodes, is_unknown)) {
+            return add({false,
+                        "the instance is waiting for its beacon nodes",
+                        "too few have responded since it started",
+                        "Start the beacon nodes, or repair the connection to them. The instance's log shows each node's error.",
+                        {},
+                        std::string{health::row_of(Check::kBeaconNodes).name}});
+        }
         if (Problem problem = explain_nodes(status_.beacon_nodes);
             std::cmp_less(fit, status_.threshold) && !problem.what.empty()) {
             problem.id = health::row_of(Check::kBeaconNodes).name;
