@@ -4,6 +4,7 @@
 
 #include "healthcheck/document.hpp"
 #include "healthcheck/page/problems.hpp"
+#include "healthcheck/page/verdict.hpp"
 #include "shared/base/text.hpp"
 #include "shared/base/time_text.hpp"
 
@@ -84,8 +85,14 @@ private:
         const Duration left = *status_.stake->first_activation - status_.now;
         return left > Duration::zero() && left < kEpochsBeforeActivation * epoch();
     }
+    [[nodiscard]] bool knows_duties() const {
+        if (!upcoming_.known) return false;
+        if (!status_.stake || !status_.stake->last_duty) return true;
+        // Between these times, an exited validator may be in a sync committee.
+        return status_.now < status_.stake->last_duty->end || status_.now >= status_.stake->last_duty->latest_end;
+    }
     [[nodiscard]] bool has_no_duties() const {
-        return upcoming_.known && status_.active_validators + status_.held_back == 0 && !idle() &&
+        return knows_duties() && status_.active_validators + status_.held_back == 0 && !idle() &&
                !upcoming_.sync_committee_until && !activation_is_near();
     }
 
@@ -93,7 +100,7 @@ private:
         if (status_.health.checks.empty()) return "this instance is still starting, and cannot tell what a restart would cost";
         if (has_hold(status_)) return "the instances cannot replace each other during a chain split";
         if (in_pair() && !status_.health.on_duty) return standby_cost();
-        if (!upcoming_.known) return "the upcoming duties are not known yet";
+        if (!knows_duties()) return "the upcoming duties are not known yet";
         if (has_no_duties()) return {};
         std::string cost = in_pair() ? handover_cost() : downtime_cost();
         if (upcoming_.next_proposal && until(*upcoming_.next_proposal) <= kSlotsBeforeProposal * status_.slot_duration) {
@@ -144,6 +151,7 @@ private:
         }
         // The other instance's wait may end later.
         if (status_.held_back > 0) return wait_cost(status_.held_back);
+        if (standby_would_miss_duties(status_)) return other() + " would miss duties";
         return other_instance_cost();
     }
 

@@ -176,6 +176,8 @@ VerdictLine failover_line(const StatusDocument& status) {
         const CheckState* stop = find_failing(health.checks, binds_both);
         if (stop != nullptr && !stop->partial) return {false, "NOT READY: " + check_summary(*stop)};
     }
+    if (standby_would_miss_duties(status))
+        return {false, "NOT READY: " + (health.on_duty ? other : "this instance") + " would miss duties"};
     // A secondary before 0.3.0 does not report its pause.
     const bool may_be_paused =
         health.on_duty && !status.peer && status.other && status.other->redundancy == Redundancy::kUnknown;
@@ -198,13 +200,22 @@ std::string action_line(const page::Problem& cause) {
 
 }  // namespace
 
+bool standby_would_miss_duties(const StatusDocument& status) {
+    const std::optional<HealthSummary> standby = status.health.on_duty ? other_summary_of(status) : summarize(status.health);
+    return standby && std::ranges::any_of(standby->checks, [](const CheckState& check) {
+               return !check.ok && !check.planned_until &&
+                      (check.is(Check::kDuties) || check.is(Check::kAllDuties) || check.is(Check::kLastDuties));
+           });
+}
+
 void describe_signing(HealthDocument& health, std::size_t signers, std::size_t held_back) {
     if (!health.on_duty) return;
     VerdictLine line = own_signing_line(health, signers, held_back);
     health.signing = line.good;
     health.signing_text = std::move(line.text);
-    if (health.performance && health.performance->progress.outcome)
-        health.duties_text = health.performance->progress.outcome->text();
+    if (!health.performance || !health.performance->progress.outcome) return;
+    const validator::Outcome& outcome = *health.performance->progress.outcome;
+    health.duties_text = outcome.due == 0 ? outcome.sync.text() : outcome.text();
 }
 
 void describe_inactive(HealthDocument& health, const StakeSummary& stake, WallTime now) {

@@ -15,4 +15,7 @@ void describe_inactive(HealthDocument& health, const StakeSummary& stake, WallTi
 // `status.problems` must be filled in.
 [[nodiscard]] Verdict verdict_of(const StatusDocument& status);
 
+// The instance that is off duty could take over, but it does not know all duties, or its last attestations failed.
+[[nodiscard]] bool standby_would_miss_duties(const StatusDocument& status);
+
 }  // namespace holdfast::healthcheck

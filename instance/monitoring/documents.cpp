@@ -78,6 +78,12 @@ std::string standby_problem(const healthcheck::Coordinator& coordinator, const h
     return comparison.peer.deficit.exists() ? comparison.peer.deficit.why : other.instance + " is not ready";
 }
 
+bool duties_reach_chain(const HealthDocument& health, const validator::Engine& engine, Slot now) {
+    if (!engine.validators().active().empty())
+        return performs_duties(health, engine.reports().recent(), now, engine.slots_per_epoch());
+    return engine.validators().held_back() == 0 && engine.upcoming().sync_committee_until && performs_sync_duties(health);
+}
+
 Milestones recent_milestones(const validator::Engine& engine, Epoch now) {
     constexpr std::uint64_t kRecentEpochs = 225;  // a day on mainnet, so that an imported key's past is not reported
     const auto is_recent = [now](Epoch epoch) { return epoch <= now && now <= epoch + kRecentEpochs; };
@@ -272,9 +278,9 @@ Condition make_condition(const Parts& parts) {
     }
     if (!now.unavailable.empty()) now.machines = machine_names(parts.settings);
     if (engine.safety() != nullptr) now.slashed = engine.safety()->slashing().slashed().size();
-    if (performs_duties(now.health, engine.reports().recent(), slot, engine.slots_per_epoch()) &&
-        !engine.validators().active().empty())
-        now.working_epoch = epoch;
+    const std::deque<duties::SlotReport>& recent = engine.reports().recent();
+    now.last_duty_on_standby = !recent.empty() && recent.front().only_decided;
+    if (duties_reach_chain(now.health, engine, slot)) now.working_epoch = epoch;
     if (engine.validators().known() && engine.duties() != nullptr &&
         healthcheck::find_failing(now.health.checks, health::Check::kClock) == nullptr) {
         now.epoch = epoch;

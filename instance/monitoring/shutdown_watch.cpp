@@ -16,6 +16,8 @@ namespace {
 constexpr Duration kShutdownWatchInterval = std::chrono::seconds{1};
 // A program that has worked for this long is back. It is also the longest time for which a stopping program appears to work.
 constexpr Duration kBackAfter = std::chrono::seconds{5};
+// Reboots with less uptime between them count as one, or a reboot loop would never be reported.
+constexpr Duration kStableAfter = std::chrono::minutes{10};
 // A notice may follow the absence, because a beacon node can stop long before its instance does.
 constexpr Duration kFrequentQueriesFor = std::chrono::minutes{2};
 constexpr Duration kFrequentQueryInterval = std::chrono::seconds{2};
@@ -29,6 +31,17 @@ void ShutdownWatch::Watched::observe(bool works_now, SteadyTime now) {
     if (!works || now - *changed_at < kBackAfter) return;
     settled_at = now - kBackAfter;
     shutdown.reset();
+}
+
+void ShutdownWatch::Watched::count_downtime(SteadyTime now) {
+    const Duration elapsed = now - std::exchange(counted_at, now).value_or(now);
+    if (!works && shutdown) downtime += elapsed;
+    if (works && now - changed_at.value_or(now) >= kStableAfter) downtime = {};
+}
+
+std::optional<WallTime> ShutdownWatch::Watched::absent_since(WallTime now) const {
+    if (!shutdown) return std::nullopt;
+    return std::min<WallTime>(*shutdown, now - downtime);
 }
 
 ShutdownWatch::ShutdownWatch(const Executor& executor, Clock& clock, net::HttpClient& http, WorkerPool& workers,
@@ -75,6 +88,8 @@ bool ShutdownWatch::observe(const Parts& parts) {
     const bool is_alone = !role.polls() && !coordinator.operator_overrides().secondary_seen;
     const bool other_performs = role.polls() ? role.last_poll().holds_duty() : coordinator.sight().other_performs;
     other_.observe(is_alone || role.other_ready() || (other_performs && !role.last_poll().draining), now);
+    other_.count_downtime(now);
+    for (auto& [name, protector] : protectors_) protector.count_downtime(now);
     const auto is_up = [](const beacon::NodeState& node) { return node.removed || node.fitness == beacon::Fitness::kFit; };
     const bool ready = coordinator.well() && !signalled_at_;
     if (own_.shutdown) own_.observe(ready && std::ranges::all_of(parts.nodes->states(), is_up), now);
@@ -121,9 +136,9 @@ Task<void> ShutdownWatch::finish() {
 }
 
 healthcheck::CleanShutdowns ShutdownWatch::known() const {
-    healthcheck::CleanShutdowns known{own_.shutdown, other_.shutdown};
+    healthcheck::CleanShutdowns known{own_.shutdown, other_.absent_since(clock_.now())};
     for (const auto& [name, protector] : protectors_) {
-        if (protector.shutdown) known.protectors.emplace(name, *protector.shutdown);
+        if (const auto since = protector.absent_since(clock_.now())) known.protectors.emplace(name, *since);
     }
     return known;
 }

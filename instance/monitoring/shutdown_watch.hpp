@@ -25,6 +25,7 @@ public:
     // Call before the process exits, after its last duty: it blocks on the disk.
     Task<void> finish();
 
+    // The time of a repeated shutdown is moved back by the downtime of the earlier ones.
     [[nodiscard]] healthcheck::CleanShutdowns known() const;
 
 private:
@@ -33,8 +34,12 @@ private:
         bool works{false};
         std::optional<SteadyTime> changed_at;      // when `works` got its value
         SteadyTime settled_at{SteadyTime::min()};  // an earlier shutdown does not explain a later absence
+        Duration downtime{};                       // after clean shutdowns, since it last worked for a long time
+        std::optional<SteadyTime> counted_at;
 
         void observe(bool works_now, SteadyTime now);
+        void count_downtime(SteadyTime now);
+        [[nodiscard]] std::optional<WallTime> absent_since(WallTime now) const;
     };
 
     Clock& clock_;

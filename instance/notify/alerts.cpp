@@ -185,6 +185,10 @@ private:
             if (row.id == Check::kLockedOut && now_.restart_bound_applies) return Mode::kDeferred;
             return send_unless(row.id == Check::kProtectors || causes_outage(check));
         }
+        if (row.id == Check::kLastDuties && now_.last_duty_on_standby && now_.other.on_duty) {
+            return send_unless(other_.current.contains(kOutageAlert) ||
+                               other_.current.contains(alert_id(health::row_of(Check::kStandby))));
+        }
         if (concerns_duties(row.id) || (check.impact == Impact::kUnable && !now_.other.on_duty)) return Mode::kSilent;
         if (row.id == Check::kProtectors && (check.partial || other_.current.contains(kQuorumAlert))) return Mode::kSilent;
         if (row.id == Check::kDoppelganger) return send_unless(other_.current.contains(alert_id(row)));

@@ -29,6 +29,7 @@ struct Condition {
     std::size_t quorum{0};
     std::vector<std::string> unavailable{};    // protectors, by name
     bool restart_bound_applies{false};         // a protector's restart may still explain a lockout, which then ends by itself
+    bool last_duty_on_standby{false};          // the latest attestation was due while this instance was off duty
     std::size_t slashed{0};                    // the number of our slashed validators
     std::string alarm{};                       // a problem that loses duties until the operator acts, or empty
     std::optional<Epoch> epoch{};              // the current one, once the validators are known

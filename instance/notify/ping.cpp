@@ -42,19 +42,29 @@ bool awaits_inclusion(const validator::Outcome& outcome, const std::deque<duties
     return missed_since > 1 || (suspended && published + slots_per_epoch < outcome.last_slot);
 }
 
+// Empty unless the instance is on duty and healthy.
+std::optional<validator::Outcome> healthy_outcome(const healthcheck::HealthDocument& health) {
+    if (!health.on_duty || !health.performance) return std::nullopt;
+    // Held attestations are not part of the outcome.
+    if (healthcheck::find_failing(health.checks, health::Check::kChainSplit) != nullptr) return std::nullopt;
+    const healthcheck::Performance& performance = *health.performance;
+    const bool healthy = performance.able && performance.losing_duties.empty() &&
+                         std::ranges::none_of(health.checks, &healthcheck::CheckState::fails_health);
+    return healthy ? performance.progress.outcome : std::nullopt;
+}
+
 }  // namespace
 
 bool performs_duties(const healthcheck::HealthDocument& health, const std::deque<duties::SlotReport>& recent, Slot now,
                      std::uint64_t slots_per_epoch) {
-    if (!health.on_duty || !health.performance) return false;
-    // Held attestations are not part of the outcome.
-    if (healthcheck::find_failing(health.checks, health::Check::kChainSplit) != nullptr) return false;
-    const healthcheck::Performance& performance = *health.performance;
-    const std::optional<validator::Outcome>& outcome = performance.progress.outcome;
-    return performance.able && performance.losing_duties.empty() &&
-           std::ranges::none_of(health.checks, &healthcheck::CheckState::fails_health) && outcome && outcome->included > 0 &&
-           !outcome->poor && !awaits_inclusion(*outcome, recent, now, slots_per_epoch) &&
+    const std::optional<validator::Outcome> outcome = healthy_outcome(health);
+    return outcome && outcome->included > 0 && !outcome->poor && !awaits_inclusion(*outcome, recent, now, slots_per_epoch) &&
            now <= outcome->last_slot + kOutcomeEpochsMax * slots_per_epoch;
+}
+
+bool performs_sync_duties(const healthcheck::HealthDocument& health) {
+    const std::optional<validator::Outcome> outcome = healthy_outcome(health);
+    return outcome && 2 * outcome->sync.included > outcome->sync.due;
 }
 
 Task<void> send_pings(Clock& clock, net::HttpClient& http, std::string url, std::function<std::optional<Epoch>()> epoch) {

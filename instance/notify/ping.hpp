@@ -15,6 +15,8 @@ namespace holdfast::instance {
 // The instance is on duty, the chain includes its attestations without a continuing loss, and no check says otherwise.
 [[nodiscard]] bool performs_duties(const healthcheck::HealthDocument& health, const std::deque<duties::SlotReport>& recent,
                                    Slot now, std::uint64_t slots_per_epoch);
+// Likewise for exited validators, whose only duty is in a sync committee.
+[[nodiscard]] bool performs_sync_duties(const healthcheck::HealthDocument& health);
 
 // `epoch` returns the current epoch while duties are being done. Runs until it is cancelled.
 Task<void> send_pings(Clock& clock, net::HttpClient& http, std::string url, std::function<std::optional<Epoch>()> epoch);

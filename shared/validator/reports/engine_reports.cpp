@@ -158,6 +158,9 @@ Progress EngineReports::progress() const {
         parts_.nodes.fit_count() > 0 && !OutcomeChecks::head_is_old({slot, true, sources_.heads.head_slot()});
     if (sees_chain && (parts_.validators.active().empty() || parts_.duties.attester_duties().book().knows(current_epoch()))) {
         progress.outcome = window.figure();
+        // Exited validators have no attestations, but may still be in a sync committee.
+        if (!progress.outcome && parts_.validators.active().empty() && window.sync().counts().due > 0)
+            progress.outcome = Outcome{.sync = window.sync().counts()};
     }
     return progress;
 }

@@ -1,0 +1,93 @@
+"""Goal: reports stay true in faults that cost no attestation yet. Method: an installed pair with one validator, in virtual time."""
+from harness import clock, http_json
+from harness.http_server import Handler, Server
+from installed_pair import BOTH
+from notified_test import NotifiedPair
+
+
+class BrokenStandby(NotifiedPair):
+    slot_ms = 3000
+
+    def assert_not_ready(self, on_duty: str) -> None:
+        self.assertRegex(self.instance(on_duty, "status"), "restart: not now: .* would miss duties")
+        for name in BOTH:
+            self.assertRegex(self.verdict(name)["Failover"], "^NOT READY: .* would miss duties")
+
+    def test_a_standby_without_attestation_data_is_notified(self) -> None:
+        self.begin()
+        self.chain.faults(1, path_latency_ms={"attestation_data": 60000})
+        self.assert_sent("warning secondary check: last_duties: .*not on duty", within=140)
+        self.assert_not_ready("primary")
+        self.chain.faults(1)
+        self.assert_sent("info secondary check: last_duties has recovered", within=50)
+
+    def test_a_standby_without_proposer_duties_is_not_called_ready(self) -> None:
+        self.begin()
+        self.chain.faults(1, path_latency_ms={"duties/proposer": 60000})
+        clock.sleep(70)
+        drill = self.holdfast("drill", "--slots", 2, "--socket", self.machines["secondary"].socket("secondary"), code=1)
+        self.assertIn("check all_duties fails", drill)
+        self.assert_not_ready("primary")
+        self.chain.faults(1)
+        self.wait_verdict("primary", "Failover", "ready")
+        self.instance("primary", "failover")
+        self.chain.faults(0, path_latency_ms={"duties/proposer": 60000})
+        clock.sleep(70)
+        self.assert_not_ready("secondary")
+
+
+class RebootLoop(NotifiedPair):
+    def test_repeated_reboots_share_the_15_minutes(self) -> None:
+        self.begin()
+        for _ in range(2):
+            self.machines["secondary"].end()
+            clock.sleep(400)
+            self.boot("secondary")
+            self.assert_sent(within=20)
+        self.machines["secondary"].end()
+        self.assert_sent("warning primary check: standby", "warning primary quorum", within=130)
+
+
+class ExitedMember(NotifiedPair):
+    sim_options = ("--others", 64, "--sync-seats", 1, "--sync-period", 8)
+
+    def exit_validator(self) -> None:
+        epoch = self.next_epoch() + 1
+        http_json.post(self.chain.admin + "/validator", {"exit": 0, "epoch": epoch})
+        self.chain.time.wait_slot(self.chain.time.first_slot(epoch + 1) + 2)
+        self.assertIn("1 exited validator in the sync committee", self.verdict("primary")["Signing"])
+
+    def test_pings_continue_while_its_messages_are_included(self) -> None:
+        pings: list[str] = []
+
+        class PingHandler(Handler):
+            def do_GET(self) -> None:
+                pings.append(self.path)
+                self.respond(200, "")
+
+        def count_pings_of_two_epochs() -> int:
+            pings.clear()
+            clock.sleep(192)
+            return len(pings)
+
+        self.install()
+        server = Server(PingHandler)
+        self.machines["secondary"].set_option("secondary", "ping-url", server.url)
+        self.restart("secondary")
+        self.exit_validator()
+        self.machines["primary"].stop("primary")
+        clock.sleep(48)
+        self.assertEqual(count_pings_of_two_epochs(), 2)
+        self.assertIn("sync committee messages are on the chain", self.verdict("secondary")["On chain"])
+        self.chain.faults(1, drop_sync_messages=True)
+        clock.sleep(144)
+        self.assertEqual(count_pings_of_two_epochs(), 0)
+
+    def test_a_restart_is_not_safe_while_its_membership_is_unknown(self) -> None:
+        self.install()
+        self.exit_validator()
+        self.chain.fault_all(down=True)
+        clock.sleep(24)
+        for _ in range(12):
+            self.next_slot()
+            self.assertIn("restart: not now", self.instance("primary", "status"))
