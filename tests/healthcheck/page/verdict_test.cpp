@@ -115,7 +115,8 @@ TEST(StatusVerdict, ThePrimaryShowsEveryFailingCheckOfItsStandby) {
         const std::string machine = concerns_installation(row.name) ? "" : "On the secondary's machine, ";
         const std::string action = verdict_for(status).action;
         EXPECT_THAT(action, StartsWith(machine + std::string{row.what}));
-        EXPECT_THAT(action, testing::EndsWith(std::string{row.advice}));
+        // An alarm has two possible remedies, and its detail names the one that applies.
+        EXPECT_THAT(action, testing::EndsWith(row.id == Check::kAlarm ? "why" : std::string{row.advice}));
     }
 }
 
