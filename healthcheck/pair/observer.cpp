@@ -25,8 +25,7 @@ std::size_t excess(std::size_t count, std::size_t over) { return count - std::mi
 }  // namespace
 
 Performance PairObserver::own_performance() const {
-    const auto first_bad = [this](Impact impact) {
-        const CheckState* check = checks_.first_bad(impact);
+    const auto describe = [](const CheckState* check) {
         return check == nullptr ? std::string{} : check->name + ": " + check->detail;
     };
     validator::Progress progress = duty_.progress();
@@ -36,7 +35,10 @@ Performance PairObserver::own_performance() const {
         progress.signable_keys = 0;
         if (progress.duty_keys) progress.duty_keys->signable = 0;
     }
-    return {checks_.able(), first_bad(Impact::kLosesDuties), first_bad(Impact::kImpaired),
+    const CheckState* impairment = checks_.first_bad(Impact::kImpaired);
+    // A duty that is unknown never counts as missed, so the outcome would not reveal this loss.
+    if (impairment == nullptr) impairment = find_failing(checks_.all(), Check::kAllDuties);
+    return {checks_.able(), describe(checks_.first_bad(Impact::kLosesDuties)), describe(impairment),
             has_failing_check(checks_.all(), Check::kCheckpoints), std::move(progress)};
 }
 

@@ -36,6 +36,18 @@ class BrokenStandby(NotifiedPair):
         self.assert_not_ready("secondary")
 
 
+class UnknownDuties(NotifiedPair):
+    slot_ms = 3000
+
+    def test_duty_moves_to_the_instance_that_knows_the_proposers(self) -> None:
+        self.install()
+        for broken, expected in (((0, 1), "primary"), ((0,), "secondary"), ((1,), "primary")):
+            for node in (0, 1):
+                self.chain.faults(node, path_latency_ms={"duties/proposer": 60000 if node in broken else 0})
+            clock.sleep(120)
+            self.assertIn("by " + expected, self.verdict("primary")["Signing"], broken)
+
+
 class RebootLoop(NotifiedPair):
     def test_repeated_reboots_share_the_15_minutes(self) -> None:
         self.begin()
