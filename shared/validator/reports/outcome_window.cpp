@@ -62,7 +62,6 @@ std::optional<Check> check_of(duties::MissedReason reason) {
     switch (reason) {
         case kFenced:
         case kChainSplit:
-        case kSuspended:
         case kNotAdoptable: return {};
         case kTooFewNodes: return Check::kBeaconNodes;
         case kNoQuorum: return Check::kProtectors;
@@ -71,6 +70,7 @@ std::optional<Check> check_of(duties::MissedReason reason) {
         case kLockedOut: return Check::kLockedOut;
         case kDisputedCheckpoints: return Check::kCheckpoints;
         case kUnknownFork: return Check::kForks;
+        case kSuspended: return Check::kDoppelganger;
         default: return Check::kInclusion;
     }
 }
