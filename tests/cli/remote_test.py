@@ -40,7 +40,7 @@ class Remote(RemoteTest):
 
     def test_status_of_both(self):
         said = self.ask("status", "--verbose", "--url", self.remote(self.primary), "--url", self.remote(self.secondary))
-        self.assertRegex(said, r"\nprimary +primary +on duty +YES +yes +yes .*\nsecondary +secondary +armed +- +yes +yes ")
+        self.assertRegex(said, r"\nprimary +primary +on duty +YES +yes +yes .*\nsecondary +secondary +standing by +- +yes +yes ")
         self.assertEqual(said.count("4 of 4 available, 3 needed"), 2)
         self.assertEqual(said.count("2 of 2 synced, 2 needed"), 2)
         self.assertNotIn("!", said)

@@ -191,7 +191,7 @@ class PairRemovals(PairTest):
         first.interrupt(growing)
         self.assertEqual(len(self.attested(self.next_epoch())), self.validators)
         refusals = first.holdfast("setup", "grow", "--cancel", code=1), self.keys("primary", "delete", "--all", code=1)
-        advice = [re.findall(r"temporary standby.*`holdfast protection halt KEY\.\.\. (.*?)`", refusal) for refusal in refusals]
+        advice = [re.findall(r"second instance.*`holdfast protection halt KEY\.\.\. (.*?)`", refusal) for refusal in refusals]
         self.assertEqual((advice[0], len(advice[0])), (advice[1], 1), refusals)
         self.holdfast("protection", "halt", *self.pubkeys(), *shlex.split(advice[0][0]))
         self.assertEqual(self.attested(self.next_epoch()), set())
