@@ -71,6 +71,7 @@ Service::Answer Service::beat(Question& question) {
         parts_.membership.on_relayed(protection::parse_positions(*others));
     const protection::SplitNote split{protection::SplitNote::clean(question.request.parameter("hold").value_or("")),
                                       protection::SplitNote::clean(question.request.parameter("nodes").value_or(""))};
+    if (request.well) shutdowns_.on_working(protection::common_name(protection::Role::kInstance, name), request.on_duty, now);
     heartbeats_.on_beat({name, request.head.generation, request.on_duty, request.well, head, split}, now, question.request.peer,
                         request.head.request_id);
     co_return json_response(render(protection::HeartbeatAnswer{answer_head(request.head.request_id), heartbeats_.heard(now)}));
@@ -129,6 +130,7 @@ Service::Answer Service::peers(Question& question) {
     }
     // An answer in a cluster says that this one has followed there.
     if (!membership.succession().votes_in(question.cluster)) co_return make_error(409, membership.detail(question.cluster));
+    shutdowns_.on_working(protection::common_name(protection::Role::kMember, name), false, parts_.clock.steady());
     if (parts_.on_peer_call) parts_.on_peer_call(name);
     co_await membership.note_peer(name, request.position);
     protection::PeerAnswer answer;

@@ -305,7 +305,7 @@ paths:
     post:
       operationId: announceShutdown
       summary: Announce a clean shutdown
-      description: Sent on a stop signal. With TLS, the certificate's name replaces `program`.
+      description: Sent on a stop signal, and kept until the program works again. With TLS, the certificate's name replaces `program`.
       x-roles: [instance, member]
       x-any-time: true
       parameters:

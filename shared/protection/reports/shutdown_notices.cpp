@@ -12,6 +12,10 @@ namespace {
 
 constexpr const char* kShutdownsPath = "/v1/shutdowns";
 constexpr Duration kShutdownCallTimeout = std::chrono::seconds{1};
+// A stopping program's last requests may arrive this long after its notice.
+constexpr Duration kLastRequestsDelay = std::chrono::seconds{5};
+// An instance on duty first finishes its duties and hands over.
+constexpr Duration kLastDutiesDelay = std::chrono::minutes{1};
 constexpr std::size_t kShutdownNoticesMax = 64;
 constexpr std::uint64_t kShutdownAgeMsMax = 86'400'000;
 
@@ -68,6 +72,12 @@ Result<void> ShutdownNotices::add(std::string_view body, const std::string& cert
     if (received_.size() > kShutdownNoticesMax)
         received_.erase(std::ranges::min_element(received_, {}, [](const auto& entry) { return entry.second; }));
     return success();
+}
+
+void ShutdownNotices::on_working(const std::string& program, bool on_duty, SteadyTime now) {
+    const auto notice = received_.find(program);
+    if (notice != received_.end() && now - notice->second >= (on_duty ? kLastDutiesDelay : kLastRequestsDelay))
+        received_.erase(notice);
 }
 
 std::string ShutdownNotices::render(SteadyTime now) const {

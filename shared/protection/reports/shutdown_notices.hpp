@@ -19,6 +19,8 @@ public:
     // `certified` is the sender's common name, and replaces the name in `body`; it is empty without TLS. kMalformed for a bad
     // body.
     Result<void> add(std::string_view body, const std::string& certified, SteadyTime now);
+    // The program is working, so its notice must not make a later crash look like a reboot.
+    void on_working(const std::string& program, bool on_duty, SteadyTime now);
     [[nodiscard]] std::string render(SteadyTime now) const;
 
 private:

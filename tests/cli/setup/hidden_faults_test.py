@@ -1,4 +1,6 @@
 """Goal: reports stay true in faults that cost no attestation yet. Method: an installed pair with one validator, in virtual time."""
+import signal
+
 from harness import clock, http_json
 from harness.http_server import Handler, Server
 from installed_pair import BOTH
@@ -58,6 +60,19 @@ class RebootLoop(NotifiedPair):
             self.assert_sent(within=20)
         self.machines["secondary"].end()
         self.assert_sent("warning primary check: standby", "warning primary quorum", within=130)
+
+    def test_a_crash_after_a_reboot_is_reported_by_a_restarted_instance(self) -> None:
+        self.begin()
+        self.machines["secondary"].end()
+        clock.sleep(30)
+        self.boot("secondary")
+        self.assert_sent(within=30)
+        self.machines["primary"].stop("primary", signal.SIGKILL)
+        for program in ("secondary", "protector"):
+            self.machines["secondary"].stop(program, signal.SIGKILL)
+        self.boot("primary")
+        clock.sleep(130)
+        self.assertLessEqual({"check", "quorum"}, {one["event"] for one in self.receiver.received if one["severity"] == "warning"})
 
 
 class ExitedMember(NotifiedPair):
