@@ -57,7 +57,8 @@ void fit_into_header(HealthSummary& health) {
     fit_into_header(health.signing_text);
     fit_into_header(health.duties_text);
     if (health.checks.size() > kReportChecksMax) {
-        std::ranges::stable_partition(health.checks, [](const CheckState& check) { return !check.remedy.empty(); });
+        std::stable_partition(health.checks.begin(), health.checks.end(),
+                              [](const CheckState& check) { return !check.remedy.empty(); });
         health.checks.resize(kReportChecksMax);
     }
     for (CheckState& check : health.checks) {
