@@ -26,6 +26,18 @@ class Duty:
 
 
 @dataclasses.dataclass(frozen=True)
+class Limit:
+    """The duties that an accepted limit may cost."""
+    name: str
+    slots: Collection[int]
+    kinds: Collection[str] = (ATTESTATIONS,)
+    validator: int | None = None  # None: all
+
+    def covers(self, duty: Duty) -> bool:
+        return duty.slot in self.slots and duty.kind in self.kinds and self.validator in (None, duty.validator)
+
+
+@dataclasses.dataclass(frozen=True)
 class Assignments:
     epoch: int
     committees: dict[tuple[int, int], list[int]]
@@ -35,11 +47,16 @@ class Assignments:
 
 class DutyReader(ChainReader):
     def assignments(self, epoch: int) -> Assignments:
-        """Call it during that epoch."""
-        proposers = self.get(f"/eth/v1/validator/duties/proposer/{epoch}")["data"]
-        members = self.get(f"/eth/v1/beacon/states/{epoch * self.slots_per_epoch}/sync_committees")["data"]["validators"]
-        return Assignments(epoch, self.committees(epoch),
-                           {int(duty["slot"]): int(duty["validator_index"]) for duty in proposers}, [int(member) for member in members])
+        """Those of the canonical chain. Call it together with duties(): branches have different committees, and an aggregate can
+        only be decoded with those of the branch that includes it."""
+        state = f"/eth/v1/beacon/states/{epoch * self.slots_per_epoch}"
+        committees = {(int(one["slot"]), int(one["index"])): [int(member) for member in one["validators"]]
+                      for one in self.get(state + "/committees")["data"]}
+        members = self.get(state + "/sync_committees")["data"]["validators"]
+        return Assignments(epoch, committees, self.proposers(epoch), [int(member) for member in members])
+
+    def proposers(self, epoch: int) -> dict[int, int]:
+        return {int(duty["slot"]): int(duty["validator_index"]) for duty in self.get(f"/eth/v1/validator/duties/proposer/{epoch}")["data"]}
 
     def duties(self, assigned: Assignments, validators: Collection[int]) -> list[Duty]:
         """Call it once the following epoch is over. A sync committee message counts in the slot of the block that should include
@@ -102,12 +119,21 @@ def slots_lost(duties: Sequence[Duty], kind: str, slots: int) -> float:
     return sum(count / due[slot] for slot, count in missed.items())
 
 
-def excess_losses(ours: Sequence[Duty], plain: Sequence[Duty], slots: int) -> list[str]:
-    """Why a phase fails. A client without any included attestation makes the comparison meaningless."""
+def excess_losses(ours: Sequence[Duty], plain: Sequence[Duty], slots: int, limits: Sequence[Limit] = ()) -> list[str]:
+    """Why a phase fails. A client without any included attestation makes the comparison meaningless.
+
+    Losses within a limit count for neither client, so that the plain client's cannot excuse later ones. Sync committee messages
+    are compared only in slots in which both clients have a seat."""
+    seated = set.intersection(*({duty.slot for duty in duties if duty.kind == SYNC_MESSAGES} for duties in (ours, plain)))
+
+    def compared(duties: Sequence[Duty]) -> list[Duty]:
+        return [dataclasses.replace(duty, included=duty.included or any(limit.covers(duty) for limit in limits))
+                for duty in duties if duty.kind != SYNC_MESSAGES or duty.slot in seated]
+
     problems = [f"no attestation of {name} was included" for name, duties in (("Holdfast", ours), ("the plain client", plain))
                 if not any(duty.included for duty in duties if duty.kind == ATTESTATIONS)]
     for kind in KINDS:
-        lost, baseline = slots_lost(ours, kind, slots), slots_lost(plain, kind, slots)
+        lost, baseline = slots_lost(compared(ours), kind, slots), slots_lost(compared(plain), kind, slots)
         if lost > baseline + EXTRA_SLOTS_MAX:
             problems.append(f"{kind}: Holdfast lost {lost:.1f} slots, the plain client {baseline:.1f}")
     return problems
@@ -122,7 +148,8 @@ class Attestation:
 
 
 class SignedMessages(GossipCount):
-    """The attestations and blocks that a node reports, canonical or not. Read them after stop()."""
+    """The attestations and blocks that a node reports, canonical or not. A single attestation names its validator, so it needs no
+    committees, which differ between branches."""
 
     topics = "single_attestation,block"
 

@@ -4,6 +4,13 @@ from typing import Any
 from unittest import mock
 
 from harness import http_json
+from harness.accepted_limits import (
+    Head,
+    denied_slashing,
+    joint_restart,
+    needless_hold,
+    rival_branch,
+)
 from harness.duty_count import (
     ATTESTATIONS,
     BLOCKS,
@@ -45,8 +52,8 @@ class Counting(unittest.TestCase):
             "beacon/genesis": {"genesis_time": "0", "genesis_validators_root": "0x"},
             "validator/duties/proposer/1": [{"slot": "2", "validator_index": "0"}, {"slot": "3", "validator_index": "1"}],
             "beacon/states/2/sync_committees": {"validators": list("01099999")},
-            "beacon/states/head/committees?epoch=1": [{"slot": "2", "index": "0", "validators": ["9", "0"]},
-                                                      {"slot": "3", "index": "0", "validators": ["1"]}],
+            "beacon/states/2/committees": [{"slot": "2", "index": "0", "validators": ["9", "0"]},
+                                           {"slot": "3", "index": "0", "validators": ["1"]}],
             "beacon/rewards/attestations/1": {"ideal_rewards": [reward(0, 5)], "total_rewards": [reward(0, 4), reward(1, -4, -1)]},
             "beacon/rewards/blocks/2": {"total": "70"},
             "beacon/rewards/sync_committee/2": [{"validator_index": "0", "reward": "6"}, {"validator_index": "1", "reward": "-3"}],
@@ -85,6 +92,11 @@ class Verdict(unittest.TestCase):
         more_seats = [Duty(SYNC_MESSAGES, slot, key, False) for slot in range(3) for key in range(1, 9)]
         self.assertFalse(excess_losses(duties(SYNC_MESSAGES, 3) + more_seats, duties(SYNC_MESSAGES, 3), SLOTS))
 
+    def test_sync_messages_are_compared_only_while_both_clients_have_a_seat(self) -> None:
+        for first_seat, fails in ((2, True), (3, False)):
+            plain = [duty for duty in duties(SYNC_MESSAGES, 0) if duty.kind != SYNC_MESSAGES or duty.slot >= first_seat]
+            self.assertEqual(bool(excess_losses(duties(SYNC_MESSAGES, 6), plain, SLOTS)), fails)
+
     def test_a_client_that_never_attests_fails_the_phase(self) -> None:
         self.assertTrue(excess_losses(duties(ATTESTATIONS, 0), duties(ATTESTATIONS, SLOTS), SLOTS))
         self.assertTrue(excess_losses([], duties(ATTESTATIONS, 0), SLOTS))
@@ -98,3 +110,27 @@ class Verdict(unittest.TestCase):
     def test_finds_double_proposals(self) -> None:
         self.assertEqual(slashable([], [(0, 1, "a"), (0, 1, "a"), (1, 1, "b"), (0, 2, "c")]), [])
         self.assertEqual(len(slashable([], [(0, 1, "a"), (0, 1, "b")])), 1)
+
+
+class AcceptedLimits(unittest.TestCase):
+    def test_a_joint_restart_may_cost_the_attestations_of_one_epoch(self) -> None:
+        self.assertEqual([joint_restart(slot, 8).slots for slot in (8, 14, 15)], [range(8, 16), range(14, 16), range(15, 24)])
+        for kind, lost, fails in ((ATTESTATIONS, 7, False), (ATTESTATIONS, 8, True), (BLOCKS, 4, True), (SYNC_MESSAGES, 4, True)):
+            self.assertEqual(bool(excess_losses(duties(kind, lost), duties(kind, 0), SLOTS, [joint_restart(0, 4)])), fails, (kind, lost))
+
+    def test_the_plain_clients_losses_within_a_limit_excuse_nothing(self) -> None:
+        self.assertTrue(excess_losses(duties(ATTESTATIONS, 8), duties(ATTESTATIONS, 4), SLOTS, [joint_restart(0, 4)]))
+
+    def test_a_denied_slashing_may_stop_one_key_for_two_epochs(self) -> None:
+        limit = denied_slashing(1, 10, 8)
+        covered = [(slot, key) for slot in (9, 10, 26, 27) for key in (0, 1) if limit.covers(Duty(BLOCKS, slot, key, False))]
+        self.assertEqual(covered, [(10, 1), (26, 1)])
+
+    def test_a_rival_branch_counts_until_the_nodes_agree_or_for_two_epochs(self) -> None:
+        old, orphan, new = Head(1, "old"), Head(2, "orphan"), Head(3, "new")
+        heads = {3: [old, new], 4: [orphan], 5: [orphan, orphan], 6: [orphan, new], 7: [new, new], 18: [new, orphan], 19: [new, orphan]}
+        self.assertEqual(rival_branch(heads, {orphan}, 8).slots, {6, 18})
+
+    def test_a_hold_counts_only_while_over_a_tenth_of_the_seats_is_missing(self) -> None:
+        self.assertEqual(needless_hold(range(2, 9), duties(SYNC_MESSAGES, 5, keys=4), 32).slots, {2, 3, 4})
+        self.assertFalse(needless_hold(range(2, 9), duties(SYNC_MESSAGES, 5, keys=3), 32).slots)
