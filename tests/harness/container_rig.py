@@ -239,7 +239,10 @@ def main(name: str, parser: argparse.ArgumentParser, tools: list[str], prove: Ca
 
     def inside() -> dict[str, Any]:
         with Run(name, keep=options.keep_logs) as run:
-            return {"proof": name, **prove(Rig(run, options))}
+            figures = {"proof": name, **prove(Rig(run, options))}
+            if not figures["holds"]:
+                run.keep()
+            return figures
 
     if options.cgroup:
         return int(conclude(name, inside))
