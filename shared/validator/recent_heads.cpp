@@ -89,6 +89,9 @@ Task<void> RecentHeads::update() {
     const beacon::NodeState& source = usable[std::min(nodes_.threshold(), usable.size()) - 1];
     const Slot head = source.head_slot;
     head_slot_ = head;
+    // No branch has a threshold of the nodes. The source then alternates between the branches, and a list with the blocks of
+    // both would look like one chain that is ahead of the other instance's.
+    if (source.isolated && recorded_) co_return;
     const Slot oldest{head.value - std::min<std::uint64_t>(head.value, kKept - 1)};
     // After a start the list is filled at once, so that a stuck instance on duty is recognised without further blocks.
     const Slot first = recorded_ ? std::clamp(std::min(*recorded_, head) + 1, oldest, head) : oldest;
