@@ -132,6 +132,13 @@ private:
         }
     }
 
+    // The last to end, if the other instance reports nothing but planned waits.
+    [[nodiscard]] const CheckState* only_planned_wait() const {
+        const auto is_planned = [](const CheckState& check) { return check.planned_until.has_value(); };
+        if (!summary_ || summary_->checks.empty() || !std::ranges::all_of(summary_->checks, is_planned)) return nullptr;
+        return &*std::ranges::max_element(summary_->checks, {}, &CheckState::planned_until);
+    }
+
     void add_unready_instance(const OtherInstance& other) {
         const std::string advice = "Run `holdfast status` on " + machine_ + ".";
         if (other.on_duty) {
@@ -140,6 +147,13 @@ private:
             return;
         }
         if (!status_.health.on_duty || (other.ready && standby_check_ == nullptr)) return;
+        if (const CheckState* wait = only_planned_wait(); wait != nullptr && wait->planned_until) {
+            const std::string end = clock_text(*wait->planned_until, status_.now);
+            add("standby", name_ + " is in a planned wait until " + end + " UTC at the latest", wait->detail,
+                "No action needed.")
+                .planned = true;
+            return;
+        }
         const HealthDocument* primary = polled_primary(status_);
         std::string detail = status_.comparison.peer.deficit.why;
         if (detail.empty()) detail = primary != nullptr ? primary->why_not_ready : status_.seen;
@@ -160,7 +174,7 @@ private:
         }
         if (problems_.size() == before) return;
         problems_.back().failing = standby_check_ != nullptr;
-        problems_.back().planned = status_.health.on_duty && in_maintenance(status_);
+        if (status_.health.on_duty && in_maintenance(status_)) problems_.back().planned = true;
     }
 
     void add_other_protectors() {

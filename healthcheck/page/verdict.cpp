@@ -143,6 +143,21 @@ std::string redundancy_problem(Redundancy redundancy, const std::string& instanc
     }
 }
 
+std::optional<HealthSummary> summary_on_standby(const StatusDocument& status) {
+    return status.health.on_duty ? other_summary_of(status) : summarize(status.health);
+}
+
+// The doppelganger check passes while keys wait, so no problem would explain this line.
+VerdictLine unready_standby_line(const StatusDocument& status, const std::string& name) {
+    std::string text = "NOT READY: " + name + " cannot take over";
+    const HealthSummary standby = summary_on_standby(status).value_or(HealthSummary{});
+    for (const CheckState& check : standby.checks) {
+        if (check.is(Check::kDoppelganger) && check.planned_until)
+            text += "; its doppelganger check ends by " + clock_text(*check.planned_until, status.now) + " UTC";
+    }
+    return {false, std::move(text)};
+}
+
 VerdictLine failover_line(const StatusDocument& status) {
     if (has_hold(status)) return {false, "NOT READY: an instance holds in a chain split"};
     const HealthDocument& health = status.health;
@@ -159,11 +174,10 @@ VerdictLine failover_line(const StatusDocument& status) {
                                        ? " until " + clock_text(*status.health.paused_until, status.now) + " UTC"
                                        : "")};
     const std::string other = status.other ? status.other->instance : "the other instance";
-    if (health.on_duty && (standby_fails || !status.other || !status.other->ready))
-        return {false, "NOT READY: " + other + " cannot take over"};
+    if (health.on_duty && (standby_fails || !status.other || !status.other->ready)) return unready_standby_line(status, other);
     // The protectors would also refuse a lagging node's outdated checkpoints, but that is not the cause.
     const bool lags = status.comparison.ours.deficit.misses_duties();
-    if (!health.on_duty && (!health.ready || lags)) return {false, "NOT READY: this instance cannot take over"};
+    if (!health.on_duty && (!health.ready || lags)) return unready_standby_line(status, "this instance");
     if (available <= status.quorum && status.protectors.size() > status.quorum) {
         return {false, "AT RISK: only " + std::to_string(available) + " of " + std::to_string(status.protectors.size()) +
                            " protectors are available" +
@@ -201,7 +215,7 @@ std::string action_line(const page::Problem& cause) {
 }  // namespace
 
 bool standby_would_miss_duties(const StatusDocument& status) {
-    const std::optional<HealthSummary> standby = status.health.on_duty ? other_summary_of(status) : summarize(status.health);
+    const std::optional<HealthSummary> standby = summary_on_standby(status);
     return standby && std::ranges::any_of(standby->checks, [](const CheckState& check) {
                return !check.ok && !check.planned_until &&
                       (check.is(Check::kDuties) || check.is(Check::kAllDuties) || check.is(Check::kLastDuties));

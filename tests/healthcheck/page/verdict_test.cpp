@@ -85,6 +85,27 @@ TEST(StatusVerdict, Failover_NeedsAStandbyAndASpareProtector) {
     EXPECT_FALSE(verdict_for(status).failover_ready);
 }
 
+TEST(StatusVerdict, WaitingStandby_NeedsNoActionAtEitherInstance) {
+    StatusDocument status = some_status();
+    CheckState wait{"doppelganger", true, status.now, "1 key is waiting"};
+    wait.planned_until = status.now + std::chrono::minutes{10};
+    status.other = OtherInstance{"beta", true, false, false};
+    status.other_health = HealthSummary{.checks = {wait}};
+    EXPECT_EQ(verdict_for(status).action, "");
+    EXPECT_EQ(verdict_for(status).failover_text,
+              "NOT READY: beta cannot take over; its doppelganger check ends by 10:40:00 UTC");
+    status.other_health->checks.push_back({"clock", false, status.now, "2 s behind the nodes"});
+    EXPECT_THAT(verdict_for(status).action, HasSubstr("the clock is wrong"));
+
+    StatusDocument standby = some_status();
+    standby.health.on_duty = false;
+    standby.health.checks.push_back(wait);
+    standby.other = OtherInstance{"alpha", true, true, true};
+    standby.comparison.ours.deficit.kind = Deficit::Kind::kKeys;
+    EXPECT_EQ(verdict_for(standby).action, "");
+    EXPECT_THAT(verdict_for(standby).failover_text, HasSubstr("its doppelganger check ends by 10:40:00 UTC"));
+}
+
 TEST(StatusVerdict, AStandbyShowsWhatThePrimaryReports_OnlyWhileItResponds) {
     StatusDocument status = some_status();
     HealthDocument primary = status.health;
