@@ -294,6 +294,46 @@ class OneValidator(SplitTest):
         self.assertEqual(self.hold_of(self.secondary), "critical")
 
 
+class WrongMachine(SplitTest):
+    """The operator runs accept-branch at the primary, whose node is on the invalid branch."""
+
+    validators = 1
+
+    def begin_hold(self, valid_blocks: int) -> None:
+        self.until(2)
+        self.split(0, valid_blocks=valid_blocks)
+        self.until(7)
+
+    def assert_primary_holds_when_its_node_returns(self) -> None:
+        self.chain.faults(0)
+        self.until(22)
+        self.assertEqual([self.hold_of(instance) for instance in self.pair.both], ["critical", "young"])
+
+    def test_the_branch_of_a_stopped_node_is_refused(self) -> None:
+        self.begin_hold(100)
+        self.chain.faults(0, down=True)
+        self.until(9)
+        self.assertIn("follows no branch", self.holdfast("accept-branch", "--socket", self.primary.socket, code=1))
+
+    def test_an_instance_without_a_hold_can_correct_the_choice(self) -> None:
+        self.begin_hold(0)
+        self.primary.must("accept-branch")
+        self.chain.faults(0, down=True)
+        self.until(9)
+        self.secondary.must("accept-branch")
+        self.assert_primary_holds_when_its_node_returns()
+
+    def test_a_correction_reaches_an_instance_that_was_down(self) -> None:
+        self.begin_hold(100)
+        self.primary.must("accept-branch")
+        self.primary.kill()
+        self.until(9)
+        self.secondary.must("accept-branch")
+        self.restart(self.secondary)
+        self.primary.start()
+        self.assert_primary_holds_when_its_node_returns()
+
+
 class OrdinaryFaults(SplitTest):
     def tearDown(self) -> None:
         self.assertEqual(self.notified(), [])

@@ -27,6 +27,7 @@ void stored_hold_fields(json::Fields& fields, StoredHold& stored) {
     fields.omit_empty("common_slot", stored.state.common_slot);
     fields.omit_empty("hold", stored.state.hold, kHoldJson);
     fields.required("suspended", stored.state.suspended);
+    fields.written_if(stored.state.suspended, "suspended_slot", stored.state.suspended_at);
     fields.omit_empty("other_instance", stored.other.instance);
     fields.omit_empty("other_nodes", stored.other.nodes);
 }
@@ -52,7 +53,7 @@ Result<StoredHold> parse_stored_hold(std::string_view json) {
 std::string render_hold_note(const HoldState& state) {
     const std::string common = state.common_slot ? "-" + to_string(*state.common_slot) : "";
     if (state.hold) return fmt::format("{}-{}{}", state.hold->since.value, state.hold->lost_percent, common);
-    return state.suspended ? std::string{kAcceptedNote} + common : "";
+    return state.suspended ? fmt::format("{}-{}{}", kAcceptedNote, state.suspended_at.value, common) : "";
 }
 
 HoldState parse_hold_note(std::string_view text) {
@@ -66,7 +67,8 @@ HoldState parse_hold_note(std::string_view text) {
         numbers.push_back(number.value());
         text.remove_prefix(std::min(text.size(), word.size() + 1));
     }
-    if (accepted) return {numbers.empty() ? std::nullopt : std::optional{Slot{numbers[0]}}, std::nullopt, true};
+    if (accepted && !numbers.empty())
+        return {numbers.size() > 1 ? std::optional{Slot{numbers[1]}} : std::nullopt, std::nullopt, true, Slot{numbers[0]}};
     if (numbers.size() < 2 || numbers[1] > 100) return {};
     return {numbers.size() > 2 ? std::optional{Slot{numbers[2]}} : std::nullopt, Hold{Slot{numbers[0]}, numbers[1]}};
 }
@@ -92,11 +94,12 @@ std::string describe_hold(const HoldState& state, const SplitSide& held, const S
             "nor nine tenths of the stake are known to follow its chain",
             name_side(held), name_side(other));
     }
+    const std::string lost = state.hold->lost_percent == 0 ? "part" : fmt::format("{} %", state.hold->lost_percent);
     return fmt::format(
-        "the chain of {} lost {} % of its stake after slot {}, where {} stopped following it. "
+        "the chain of {} lost {} of its stake after slot {}, where {} stopped following it. "
         "Since slot {}, {} signs no attestation with source epoch {} or later",
-        name_side(held), state.hold->lost_percent, state.common_slot->value, name_side(other), state.hold->since.value,
-        held.instance, state.first_new_source(slots_per_epoch).value);
+        name_side(held), lost, state.common_slot->value, name_side(other), state.hold->since.value, held.instance,
+        state.first_new_source(slots_per_epoch).value);
 }
 
 }  // namespace holdfast::validator

@@ -29,7 +29,7 @@ struct StoredHold {
 // kMalformed, also for another version.
 [[nodiscard]] Result<StoredHold> parse_stored_hold(std::string_view json);
 
-// For a heartbeat: "SINCE-PERCENT" or "accepted", followed by "-COMMON_SLOT" if there is one. Empty without a hold or
+// For a heartbeat: "SINCE-PERCENT" or "accepted-SLOT", followed by "-COMMON_SLOT" if there is one. Empty without a hold or
 // suspension.
 [[nodiscard]] std::string render_hold_note(const HoldState& state);
 // Without a hold if the text is malformed.

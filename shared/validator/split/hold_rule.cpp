@@ -14,6 +14,7 @@ void HoldRule::on_common_head(Slot slot) {
     if (state_.common_slot && slot <= *state_.common_slot) return;
     state_.common_slot = slot;
     state_.suspended = false;
+    state_.suspended_at = {};
 }
 
 void HoldRule::on_other_state(const HoldState& other) {
@@ -38,10 +39,19 @@ void HoldRule::on_test(const StakeResult& result, bool other_reports, Slot now) 
     lowest_refused_ = std::min(lowest_refused_, state_.first_new_source(slots_per_epoch_));
 }
 
-bool HoldRule::suspend() {
-    if (!state_.hold) return false;
+bool HoldRule::suspend(const HoldState& other, Slot now) {
+    if (!state_.hold && !other.suspended) return false;
     state_.hold.reset();
     state_.suspended = true;
+    state_.suspended_at = other.suspended ? std::max(now, other.suspended_at + 1) : now;
+    return true;
+}
+
+bool HoldRule::yield_to(const HoldState& other, Slot now) {
+    if (!state_.suspended || !other.suspended || other.suspended_at < state_.suspended_at) return false;
+    state_ = {state_.common_slot, Hold{now}};
+    last_held_ = now;
+    lowest_refused_ = std::min(lowest_refused_, state_.first_new_source(slots_per_epoch_));
     return true;
 }
 
@@ -57,6 +67,7 @@ bool HoldRule::may_be_abandoned(Slot slot, Epoch source) const {
 
 bool HoldRule::needs_storing(const HoldState& stored) const {
     if (state_.hold.has_value() != stored.hold.has_value() || state_.suspended != stored.suspended) return true;
+    if (state_.suspended_at != stored.suspended_at) return true;
     if (state_.hold || state_.suspended || !state_.common_slot || !stored.common_slot)
         return state_.common_slot != stored.common_slot;
     return state_.common_slot->value / slots_per_epoch_ != stored.common_slot->value / slots_per_epoch_;

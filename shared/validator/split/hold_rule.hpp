@@ -13,7 +13,7 @@ struct Hold {
     static constexpr std::uint64_t kCriticalSlots = 8;
 
     Slot since{};
-    std::uint64_t lost_percent{0};
+    std::uint64_t lost_percent{0};  // 0 until a test has failed
 
     [[nodiscard]] bool is_critical(Slot now) const { return now >= since && now - since >= kCriticalSlots; }
     friend bool operator==(const Hold&, const Hold&) = default;
@@ -24,6 +24,7 @@ struct HoldState {
     std::optional<Slot> common_slot{};
     std::optional<Hold> hold{};
     bool suspended{false};  // by the operator, until the common slot rises
+    Slot suspended_at{};    // orders the suspensions of the two instances
 
     // The first epoch whose last slot exceeds the common slot.
     [[nodiscard]] Epoch first_new_source(std::uint64_t slots_per_epoch) const {
@@ -43,8 +44,10 @@ public:
     // Whether a test could begin or end a hold.
     [[nodiscard]] bool needs_test(bool other_reports) const;
     void on_test(const StakeResult& result, bool other_reports, Slot now);
-    // False if there is no hold.
-    bool suspend();
+    // False if there is neither a hold nor a suspension of the other instance to overrule.
+    bool suspend(const HoldState& other, Slot now);
+    // Only the operator's last choice counts. Returns true if that was the other branch, and our suspension has become a hold.
+    bool yield_to(const HoldState& other, Slot now);
 
     // Whether the epoch may have been justified by blocks that the other instance has not followed.
     [[nodiscard]] bool is_new(Epoch source) const;

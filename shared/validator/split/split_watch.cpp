@@ -75,6 +75,8 @@ void SplitWatch::read_heartbeats() {
     if (beat.instance != other_side_.instance || !beat.split.nodes.empty()) other_side_ = {beat.instance, beat.split.nodes};
     other_expires_ = clock_.steady() + kCurrentHeartbeatAge - current.front().age;
     other_ = std::move(beat);
+    if (rule_.yield_to(other_state(), now()))
+        log_warn("Chain split: holding again, because the branch of {} was accepted instead", other_side_.instance);
 }
 
 HoldState SplitWatch::other_state() const { return other_ ? parse_hold_note(other_->split.hold) : HoldState{}; }
@@ -203,12 +205,19 @@ Task<std::optional<duties::HeldSource>> SplitWatch::review(ethereum::Attestation
 
 Task<Result<std::string>> SplitWatch::accept_branch(std::string by) {
     read_heartbeats();
-    if (rule_.state().hold && other_accepted() && heads().theirs) {
+    if (!accepted() && other_accepted() && heads().theirs) {
         co_return failure(ErrorCode::kRefused, "the branch of " + other_side_.instance +
                                                    " was already accepted. If that was a mistake, stop its beacon nodes until "
                                                    "they are repaired, and run this again");
     }
-    if (!rule_.suspend() && !rule_.state().suspended) {
+    // The operator has probably just stopped this instance's node as the wrong one.
+    if ((rule_.state().hold || other_accepted()) && !head()) {
+        co_return failure(ErrorCode::kRefused,
+                          quorum_.instance() +
+                              " follows no branch, because too few of its beacon nodes report a verified head. Run this on the "
+                              "machine whose beacon node is running and on the valid branch");
+    }
+    if (!options_.may_hold || (!rule_.suspend(other_state(), now()) && !accepted())) {
         const bool other_holds = other_state().hold.has_value();
         co_return failure(
             ErrorCode::kRefused,

@@ -30,7 +30,8 @@ public:
     void on_head(std::size_t node, const beacon::HeadEvent& event) { head_.on_head(node, event); }
 
     Task<std::optional<duties::HeldSource>> review(ethereum::AttestationData data, SteadyTime deadline) override;
-    // The operator's command. Returns a message, or kRefused if there is no hold or the other instance's branch was accepted.
+    // The operator's command. Returns a message, or kRefused if there is no hold or no head, or if the other instance
+    // follows a branch that was accepted.
     Task<Result<std::string>> accept_branch(std::string by);
 
     // For our heartbeats.

@@ -154,14 +154,24 @@ TEST(HoldRule, IsCriticalAfterEightSlotsOfACorrectedClock) {
 }
 
 TEST(HoldRule, ASuspensionLastsUntilTheCommonSlotRises) {
-    EXPECT_FALSE((HoldRule{32, {}}.suspend()));
+    EXPECT_FALSE((HoldRule{32, {}}.suspend({}, Slot{110})));
     HoldRule rule = held_since_slot_100(90);
-    EXPECT_TRUE(rule.suspend());
+    EXPECT_TRUE(rule.suspend({}, Slot{110}));
     for (const std::uint64_t slot : {5U, 90U, 91U}) {
         rule.on_common_head(Slot{slot});
         rule.on_test(kStakeLost, true, Slot{110});
         EXPECT_EQ(rule.refuses(Epoch{3}), slot == 91);
     }
+}
+
+TEST(HoldRule, TwoSuspensions_TheLaterOneCountsEvenWithASlowClock) {
+    HoldRule first = held_since_slot_100(90);
+    HoldRule second{32, {Slot{90}}};
+    ASSERT_TRUE(first.suspend(second.state(), Slot{110}));
+    ASSERT_TRUE(second.suspend(first.state(), Slot{105}));
+    EXPECT_FALSE(second.yield_to(first.state(), Slot{111}));
+    EXPECT_TRUE(first.yield_to(second.state(), Slot{111}));
+    EXPECT_TRUE(first.refuses(Epoch{2}));
 }
 
 TEST(HoldRule, IsStoredAtEachChangeOfTheHoldAndOncePerEpoch) {
@@ -192,9 +202,9 @@ TEST(HoldMessages, AMalformedNoteIsNoHold) {
     EXPECT_EQ(render_hold_note(state), "100-25-90");
     EXPECT_EQ(parse_hold_note("100-25-90"), state);
     EXPECT_EQ(parse_hold_note("100-25"), (HoldState{std::nullopt, state.hold}));
-    const HoldState accepted{Slot{90}, std::nullopt, true};
-    EXPECT_EQ(render_hold_note(accepted), "accepted-90");
-    EXPECT_EQ(parse_hold_note("accepted-90"), accepted);
+    const HoldState accepted{Slot{90}, std::nullopt, true, Slot{110}};
+    EXPECT_EQ(render_hold_note(accepted), "accepted-110-90");
+    EXPECT_EQ(parse_hold_note("accepted-110-90"), accepted);
     for (const char* text : {"", "100", "-", "100-101-90", "a-b"}) EXPECT_FALSE(parse_hold_note(text).hold) << text;
 }
 
