@@ -92,6 +92,14 @@ std::pair<const char*, const char*> describe_fitness(beacon::Fitness fitness) {
     }
 }
 
+// Only the detail, written in beacon/node_watch.cpp, tells the causes of kFailing apart.
+std::pair<const char*, const char*> describe_node_fault(const beacon::NodeState& node) {
+    if (node.fitness != beacon::Fitness::kFailing) return describe_fitness(node.fitness);
+    if (node.detail == "it has lost all its peers")
+        return {"the beacon node has no peers", "Check its Internet connection, and that no firewall blocks its P2P port."};
+    return describe_fitness(node.detail.starts_with("it is syncing") ? beacon::Fitness::kBehind : node.fitness);
+}
+
 bool moved_between_branches(const HealthDocument& health, WallTime first_sample, WallTime after) {
     const auto was_split = [&](const CheckState& check) {
         return check.is(Check::kPairChain) && (!check.ok || check.since > std::max(first_sample, after));
@@ -107,7 +115,7 @@ Problem explain_nodes(std::span<const beacon::NodeState> nodes) {
     const bool several = std::ranges::count(nodes, false, &beacon::NodeState::removed) > 1;
     Problem problem;
     for (const beacon::NodeState& node : nodes) {
-        const auto [what, advice] = describe_fitness(node.fitness);
+        const auto [what, advice] = describe_node_fault(node);
         if (node.removed || *what == '\0') continue;
         problem.what = several ? row.what : what;
         problem.detail += (problem.detail.empty() ? "" : "; ") + net::redact(node.url) + ": " + node.detail;

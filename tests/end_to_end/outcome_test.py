@@ -94,6 +94,14 @@ class Outcome(RigTest):
         self.chain.time.wait_slot(self.chain.time.slot() + 1)
         self.assertNotEqual(self.primary.command("failback")[0], 0)
         self.assertIn("it has lost all its peers", self.primary.command("status", "--verbose")[1])
+        for instance in self.pair.both:
+            self.assertRegex(instance.command("status")[1], "Action: .*the beacon node has no peers")
+
+    def test_a_syncing_node_that_refuses_duties_is_reported_as_not_synced(self):
+        self.chain.faults(0, syncing=True, refuses_duties=True)
+        self.assert_takes_over(self.secondary, "primary")
+        self.chain.time.wait_slot(self.next_slot() + 1)
+        self.assertRegex(self.primary.command("status")[1], "Action: .*the beacon node is not synced")
 
     def test_attestations_that_are_never_gossiped(self):
         self.chain.faults(0, drop_posts=True)
