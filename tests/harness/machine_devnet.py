@@ -2,9 +2,11 @@
 
 Prysm's validator client runs on the first machine. Each node's execution client runs outside, behind a Link.
 """
+import contextlib
 import dataclasses
+import os
 import shlex
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from .debian import Machine
 from .devnet import Devnet
@@ -19,9 +21,10 @@ PROGRAMS = ("geth", "prysmctl", "beacon-chain", "validator")
 BEACON_NODE, PLAIN_CLIENT = "beacon-chain.service", "validator.service"
 HTTP_PORT, GRPC_PORT = 3500, 4000
 FILES, DATA = "/srv/devnet", "/var/lib/prysm"
-HOLDFAST_KEYS, PLAIN_KEYS = range(20), range(20, 40)
+# Each has 5 % of the stake. With over a tenth, the plain client would turn a fault of its node into a chain split.
+HOLDFAST_KEYS, PLAIN_KEYS = range(10), range(10, 20)
 # Together these hold more than two thirds of the stake. Without FINALITY_KEYS, all others hold less.
-OUTSIDE_KEYS, FINALITY_KEYS = range(40, 84), range(84, 128)
+OUTSIDE_KEYS, FINALITY_KEYS = range(20, 130), range(130, 200)
 GENESIS_DELAY = 60
 
 # RestartSec is that of Holdfast's instances.
@@ -53,12 +56,26 @@ class MachineDevnet(Devnet):
     def __init__(self, run: Run, machines: Sequence[Machine], programs: str, slot_seconds: int) -> None:
         self._machines = machines
         self.engines = [Link(OUTSIDE) for _ in machines]
+        self.p2p_ports: list[int] = []
         super().__init__(run, ["prysm"] * (len(machines) + 1), programs, slot_seconds, GENESIS_DELAY)
         self.observer: str = self.urls[-1]
-        nodes = ["127.0.0.1", *(machine.address for machine in machines[1:])]
-        self._start_service(machines[0], PLAIN_CLIENT, validator_options(PLAIN_KEYS, nodes, FILES + "/config.yaml", DATA + "/validator"))
+        self.start_plain_client(machines[0])
         self.start_outside_client(OUTSIDE_KEYS)
         self.finality_client = self.start_outside_client(FINALITY_KEYS)
+
+    def start_plain_client(self, preferred: Machine) -> None:
+        """Starts or restarts it, with that machine's beacon node as its first."""
+        self.preferred, own = preferred, self._machines[0]
+        nodes = ["127.0.0.1" if one is own else one.address for one in sorted(self._machines, key=lambda one: one is not preferred)]
+        self._start_service(own, PLAIN_CLIENT, validator_options(PLAIN_KEYS, nodes, FILES + "/config.yaml", DATA + "/validator"))
+
+    @contextlib.contextmanager
+    def execution_client_stopped(self, machine: Machine) -> Iterator[None]:
+        name = f"geth{self._machines.index(machine) + 1}"
+        process = [one for one in self._run.processes if one.name.split("#")[0] == name][-1]
+        process.stop()
+        yield
+        self._run.start(name, process.argv)
 
     def start_outside_client(self, keys: range) -> Process:
         name = f"validator{keys.start}"
@@ -75,6 +92,7 @@ class MachineDevnet(Devnet):
         return places
 
     def _start_beacon_node(self, number: int, client: str, place: Place) -> Process | UnitInstance:
+        self.p2p_ports.append(place.p2p)
         if place.host == OUTSIDE:
             # Frequent stored states keep the rewards API fast.
             return self._run.start(f"{client}{number}", [*prysm(self._programs, dataclasses.replace(place, sync_peers=0)),
@@ -90,6 +108,8 @@ class MachineDevnet(Devnet):
 
     def _start_service(self, machine: Machine, unit: str, options: Sequence[object]) -> None:
         name = unit.removesuffix(".service")
-        machine.copy(self._program(name), f"{FILES}/{name}", 0o755)
+        if not os.path.exists(machine.path(f"{FILES}/{name}")):
+            machine.copy(self._program(name), f"{FILES}/{name}", 0o755)
         machine.write("/etc/systemd/system/" + unit, UNIT.format(home=DATA, command=shlex.join([f"{FILES}/{name}", *map(str, options)])))
-        machine.must("systemctl", "enable", "--now", unit)
+        machine.must("systemctl", "enable", unit)
+        machine.must("systemctl", "restart", unit)

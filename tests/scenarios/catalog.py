@@ -5,7 +5,7 @@ from typing import Any
 
 from harness.control_plane import TOOLS as KUBERNETES_TOOLS
 
-from .prove_comparison import render as comparison
+from .comparison_report import render as comparison
 
 Figures = dict[str, Any]
 

@@ -11,6 +11,7 @@ from harness.accepted_limits import (
     needless_hold,
     rival_branch,
 )
+from harness.comparison_rig import Phase
 from harness.duty_count import (
     ATTESTATIONS,
     BLOCKS,
@@ -23,8 +24,10 @@ from harness.duty_count import (
     slashable,
     totals,
 )
+from harness.machine_devnet import PLAIN_KEYS
+from harness.pair_watch import hold_spans
 
-from scenarios.prove_comparison import render
+from scenarios.comparison_report import phase_figures, render
 
 SLOTS = 10
 
@@ -72,10 +75,24 @@ class Counting(unittest.TestCase):
                                          SYNC_MESSAGES: {"due": 3, "included": 2, "gwei": 3, "missed_in_slots": [2]}})
 
     def test_the_table_marks_a_failed_phase_and_adds_up(self) -> None:
-        phase = {"title": "Fault", "holds": True, "holdfast": totals([Duty(ATTESTATIONS, 0, 0, True, 9000)]),
+        phase = {"title": "Fault", "holds": True, "problems": [], "split_holds": [], "limits": [],
+                 "holdfast": totals([Duty(ATTESTATIONS, 0, 0, True, 9000)]),
                  "plain": totals([Duty(ATTESTATIONS, 0, 1, False, -5000), Duty(BLOCKS, 0, 1, True, 70)])}
         text = render({"phases": {"a": phase, "b": phase | {"holds": False}}, "slashable": 0, "messages_checked": 4})
         self.assertIn("| Fault (failed) | 1/1, 0/1 | 0/0, 1/1 | 0/0, 0/0 | 9, -5 |\n| Total | 2/2, 0/2 | 0/0, 2/2 |", text)
+
+    def test_reports_holds_and_the_cost_of_limits(self) -> None:
+        phase = Phase("a", "Fault", range(SLOTS), limits=[joint_restart(2, 8)], holds=[("primary", range(6, 9))])
+        due = duties(ATTESTATIONS, 7) + [Duty(ATTESTATIONS, 0, PLAIN_KEYS[0], True)]
+        text = render({"phases": {"a": phase_figures(phase, due, {}, [])}, "slashable": 0, "messages_checked": 4})
+        self.assertIn("| Fault | 3/10, 1/1 |", text)
+        self.assertIn("Holds: 1.\n\n- **Fault:** The primary held for 3 slots, in which the pair lost 1 attestation.", text)
+        self.assertIn("applied for 6 slots and cost 5 attestations.", text)
+
+    def test_finds_holds_in_a_log(self) -> None:
+        lines = [(2, "Chain split: holding, because"), (3, "Chain split: holding as before the restart"),
+                 (4, "Chain split: the hold has ended"), (5, "slot 5"), (7, "Chain split: holding, because")]
+        self.assertEqual(list(hold_spans(lines, 9)), [range(2, 5), range(7, 9)])
 
 
 class Verdict(unittest.TestCase):
