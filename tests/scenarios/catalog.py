@@ -53,6 +53,18 @@ def medians(figures: Figures) -> str:
                   for row in figures["medians"]])
 
 
+def chain_split(figures: Figures) -> str:
+    phases = {"alone": "The node alone rejects a block; counted from three slots later",
+              "held": "A quarter of the stake follows it; the epoch with the disputed source",
+              "resumed": "After `accept-branch`, through the repair and a failback"}
+    rows = [(title, "{included} of {due}".format_map(figures[name])) for name, title in phases.items()]
+    return table("Phase | The pair's attestations on the chain", rows) + (
+        "\n\nWithout the quarter, the secondary took over after {failover_slots} slots. With it, the signatures in the majority's blocks "
+        "fell from {sync_seats[0]} to {sync_seats[1]} sync committee seats, and the critical notification came after {alarm_slots} slots. "
+        "During the hold, the pair published {held[published]} attestations with the disputed source. "
+        "Slashable attestations and blocks: {slashable} of {messages_checked}.").format_map(figures)
+
+
 def footprint(figures: Figures) -> str:
     columns = ("validators", "ready_s", "latency_ms", "cpu_s", "memory_mb", "requests", "sent_mb", "missed")
     return table("Validators | Ready, s | Latency: p50, ms | CPU, s | Peak memory, MB | Requests | Sent, MB | Missed",
@@ -255,6 +267,7 @@ PROOFS = [
     Proof("routine", jobs, namespaces=True),
     Proof("planned", jobs, namespaces=True),
     Proof("reboots", jobs, command="planned --reboots --slot-ms 12000", namespaces=True),
+    Proof("rollback", jobs, namespaces=True),
     Proof("outages", outages, namespaces=True),
     Proof("home", home, namespaces=True),
     Proof("units", sentence("{missed} of {due} attestations were missed."), namespaces=True),
@@ -266,6 +279,7 @@ PROOFS = [
     Proof("followers", followers, "--rounds 3", namespaces=True, has_limit=False),
     Proof("dashboards", sentence("{empty} of {queries} queries returned no data.")),
     Proof("comparison", comparison, namespaces=True, third_party="Prysm and geth (--programs DIR)"),
+    Proof("chain-split", chain_split, namespaces=True, third_party="Prysm for the mainnet preset, and geth (--programs DIR)"),
     Proof("devnet", devnet, "--epochs 5 --epochs-after-kill 5 --first-epoch 2", third_party="consensus clients (--clients LIST --programs DIR)",
           title="Real beacon nodes"),
     Proof("distributed-devnet", distributed_devnet,

@@ -30,6 +30,8 @@ LATER = "validator 0:"  # how the chain names the key that is added and removed
 
 
 class Routine(Proof):
+    steps_with_misses = ("reboot", "faults")
+
     def go(self) -> dict[str, Any]:
         self._slots: dict[str, range] = {}
         self._install("--proposals-of-ours", "2")
@@ -133,11 +135,9 @@ class Routine(Proof):
         machine.power_off()
         for folder in ("/etc/holdfast", DATABASE, "/var/lib/holdfast/secondary"):
             shutil.rmtree(machine.path(folder))
-        machine.boot()
-        self._poll(machine, "sh", "-c", f"ip address | grep -q {machine.address}/")
+        self._boot(machine)
         printed = self._run(self._primary, "setup replace secondary" + (" --dir holdfast-pair/cluster" if self._options.archives else ""))
-        for command in re.findall(r"(?m)^  ((?:sudo -v|sudo cat |scp ).*)$", printed):
-            as_user(self._primary, command)
+        self._copy_archives(printed)
         self._run(machine, f"setup install secondary.tar.gz --beacon-nodes {self._rig.chain.nodes[2]}")
         self._wait_until_whole()
         self._run(self._primary, "failover")
@@ -178,7 +178,7 @@ class Routine(Proof):
             if name in ("growth", "add a key", "remove a key"):
                 missed = [text for text in missed if LATER not in text]
             self._figures[name] = {"slots": len(entries), "attestations_due": sum(entry.due for entry in entries), "misses": len(missed)}
-            if name not in ("reboot", "faults"):
+            if name not in self.steps_with_misses:
                 self._problems += [f"{name}: {text}" for text in missed]
         slashable = self._rig.chain.score()["slashable_pairs"]
         self._expect(slashable == 0, f"{slashable} slashable pairs")

@@ -152,8 +152,7 @@ class Proof:
             making = pool.submit(as_user, self._primary, f"set -o pipefail; {line} 2>&1 | tee printed.txt")
             self._rig.wait(lambda: making.done() or "on machines that have the package" in printed(), WAIT, "the archives")
             self._expect("two sites cannot survive the loss of either" in printed(), "setup does not warn of two sites")
-            for command in re.findall(r"(?m)^  ((?:sudo -v|sudo cat |scp ).*)$", printed()):
-                as_user(self._primary, command)
+            self._copy_archives(printed())
             jobs = [(self._primary, making)]
             for _, host, command in LINE.findall(printed()):
                 machine = next(machine for machine in self._machines.values() if machine.address == host)
@@ -166,6 +165,14 @@ class Proof:
             print(f"--- {machine.name}\n{job.result()}", file=sys.stderr, flush=True)
             if job is not making or not self._options.archives:
                 self._follow_advice(machine, job.result())
+
+    def _copy_archives(self, printed: str) -> None:
+        for command in re.findall(r"(?m)^  ((?:sudo -v|sudo cat |scp ).*)$", printed):
+            as_user(self._primary, command)
+
+    def _boot(self, machine: Machine) -> None:
+        machine.boot()
+        self._poll(machine, "sh", "-c", f"ip address | grep -q {machine.address}/")
 
     def _follow_advice(self, machine: Machine, printed: str) -> None:
         commands = re.findall(r"(?m)^  [A-Z][a-z ]+: +(sudo holdfast .*)$", printed)
@@ -190,8 +197,7 @@ class Proof:
         machine.power_off()
         for folder in folders:
             shutil.rmtree(machine.path(folder))
-        machine.boot()
-        self._poll(machine, "sh", "-c", f"ip address | grep -q {machine.address}/")
+        self._boot(machine)
         said = self._meanwhile(lambda: as_user(machine, f"sudo holdfast setup install {name}.tar.gz {options}"))
         self._expect("it needs 2 of the 2 other protectors" in said, f"the {name} did not rejoin:\n{said}")
         self._wait_until_whole()
