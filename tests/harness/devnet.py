@@ -1,6 +1,6 @@
 """A private chain of real beacon nodes on 127.0.0.1, of one or several consensus clients, each with its own geth.
 
-The programs are not part of this project. They must be built for the minimal preset and placed in one directory. The nodes have
+The programs are not part of this project. They must be built for the chain's preset and placed in one directory. The nodes have
 no keys, so all blocks, attestations and aggregates come from the validator client under test.
 """
 import argparse
@@ -26,7 +26,7 @@ NEVER = 2**64 - 1
 # and the clients then disagree about it. Values in which the minimal configuration differs from mainnet are explicit, because
 # not every client takes them from the preset.
 CONFIG = """\
-PRESET_BASE: 'minimal'
+PRESET_BASE: '{preset}'
 CONFIG_NAME: 'devnet'
 MIN_GENESIS_ACTIVE_VALIDATOR_COUNT: {validators}
 MIN_GENESIS_TIME: {genesis_time}
@@ -61,6 +61,7 @@ def forks():
 class Devnet:
     """Starts the chain and waits until every node responds and is connected to all others. Its processes end with the run."""
 
+    preset = "minimal"
     validators = VALIDATORS
     keys: str | None = None  # FIRST:COUNT of the keystores to write; default: all
 
@@ -98,7 +99,7 @@ class Devnet:
         """Writes the chain configuration, the genesis states and the JWT secret."""
         with open(self._run.path("config.yaml"), "w") as file:
             file.write(CONFIG.format(validators=self.validators, genesis_time=genesis_time, forks=forks(), slot_seconds=slot_seconds,
-                                     slot_ms=slot_seconds * 1000))
+                                     slot_ms=slot_seconds * 1000, preset=self.preset))
         with open(self._run.path("jwt.hex"), "w") as file:
             file.write("0x" + secrets.token_hex(32))
         self._do(self._program("prysmctl"), "testnet", "generate-genesis", "--chain-config-file", self._run.path("config.yaml"),

@@ -107,7 +107,7 @@ class RealNode:
                     "--reconstruct-historic-states", "--prune-payloads", "false", "--disable-light-client-server"]
         else:
             config = testnet / "prysm.yaml"
-            config.write_text(devnet.CONFIG.format(validators=len(keys), genesis_time=genesis_time, forks=devnet.forks(),
+            config.write_text(devnet.CONFIG.format(preset="minimal", validators=len(keys), genesis_time=genesis_time, forks=devnet.forks(),
                                                    slot_seconds=slot_seconds, slot_ms=time.slot_ms))
             argv += ["--accept-terms-of-use", "--chain-config-file", config, "--genesis-state", testnet / "genesis.ssz",
                      "--jwt-secret", jwt, "--contract-deployment-block", 0, "--chain-id", 1337, "--network-id", 1337,
