@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "shared/beacon/clients/unsupported_route.hpp"
+#include "shared/beacon/liveness_epoch.hpp"
 
 namespace holdfast::instance {
 
@@ -26,6 +27,7 @@ struct ProbePlan {
     ethereum::ForkName fork{};
     bool gloas{false};  // now or in the next epoch
     Duration timeout{};
+    Epoch liveness_epoch{};
 };
 
 struct EventProbe {
@@ -97,7 +99,7 @@ private:
     Task<void> probe_extras() {
         if (plan_.options.liveness) {
             std::vector<ValidatorIndex> ours = plan_.options.validators;
-            const auto live = co_await node_.liveness(plan_.epoch, std::move(ours), until());
+            const auto live = co_await node_.liveness(plan_.liveness_epoch, std::move(ours), until());
             note(Ability::kLiveness, live);
         }
         if (plan_.options.builders) {
@@ -163,6 +165,7 @@ Task<std::vector<NodeReport>> survey_nodes(Executor executor, Clock& clock, beac
     co_await sleep_until(clock, slots.start_of(slot) + spec.attestation_due(slot));
     if (options.validators.empty()) options.validators.push_back(ValidatorIndex{0});
     ProbePlan plan{std::move(options), slot, spec.epoch_of(slot), {}, false, call_timeout};
+    plan.liveness_epoch = beacon::newest_liveness_epoch(nodes, plan.epoch);
     plan.fork = spec.fork_at(plan.epoch).name;
     plan.gloas = spec.fork_at(plan.epoch + 1).name >= ethereum::ForkName::kGloas;
     std::vector<std::shared_ptr<Surveyor>> surveyors;

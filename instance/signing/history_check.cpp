@@ -13,6 +13,7 @@
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
+#include "shared/beacon/liveness_epoch.hpp"
 #include "shared/protection/admin/admin_client.hpp"
 #include "shared/protection/admin/import_check.hpp"
 #include "shared/protection/quorum_overlap.hpp"
@@ -231,6 +232,7 @@ Task<Result<std::set<ValidatorIndex>>> HistoryCheck::signed_in(Epoch epoch, std:
 // The newest epochs first. A node that has pruned one epoch has pruned those before it.
 Task<Result<void>> HistoryCheck::compare_with_chain(std::vector<UnrecordedEpochs> validators) {
     const Epoch current = now();
+    const Epoch newest_reported = beacon::newest_liveness_epoch(input_.nodes, current);
     for (std::uint64_t back = 0; back <= current.value; ++back) {
         const Epoch epoch{current.value - back};
         std::erase_if(validators, [epoch](const UnrecordedEpochs& validator) { return validator.first > epoch; });
@@ -245,6 +247,7 @@ Task<Result<void>> HistoryCheck::compare_with_chain(std::vector<UnrecordedEpochs
                 "validators were live in epoch " + to_string(epoch) +
                     ", and no beacon node serves its blocks, so the slashing-protection data cannot be checked yet");
         }
+        if (!found && epoch > newest_reported) continue;
         if (!found) {
             log_warn(
                 "Cannot confirm that the slashing-protection data is complete: no beacon node reports who signed in epoch "

@@ -8,6 +8,7 @@
 #include "shared/base/assert.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
+#include "shared/beacon/liveness_epoch.hpp"
 #include "shared/signing/safety_rule.hpp"
 
 namespace holdfast::validator {
@@ -335,8 +336,9 @@ Task<bool> DoppelgangerWatch::check_liveness(Epoch epoch) {
 Task<void> DoppelgangerWatch::follow_blocks(Epoch epoch) {
     if (!by_blocks_) {
         std::set<PublicKey> live;
+        const Epoch asked = beacon::newest_liveness_epoch(nodes_, epoch);
         const NodeLiveness::Coverage coverage =
-            co_await node_liveness_.ask(epoch, watched_before(epoch + 1), live, clock_.steady() + options_.call_timeout);
+            co_await node_liveness_.ask(asked, watched_before(epoch + 1), live, clock_.steady() + options_.call_timeout);
         by_blocks_ = !coverage.served;
     }
     Validators to_watch = watched_before(epoch);
