@@ -163,7 +163,10 @@ Task<HttpResponse> Node::post_block(net::ServerRequest request, bool is_blinded)
     const bool importable = parent == nullptr || world_.chain.on_branch(*parent, branch_);
     std::string builder_url{net::find_header(request.message.headers, "eth-builder-url").value_or("")};
     const Desk::Posted posted = co_await world_.desk.post_block(number_, std::move(signed_block), std::move(builder_url));
-    if (posted.status == 200 && !importable) co_return net::make_error(202, "block was broadcast, but its parent is unknown");
+    if (posted.status == 200 && !importable) {
+        const int status = manners_.is(Client::kPrysm) ? 500 : 202;
+        co_return net::make_error(status, "block was broadcast, but its parent is unknown");
+    }
     if (posted.status == 200) co_return empty_reply();
     HttpResponse response = net::make_error(posted.status, posted.message);
     co_return response;

@@ -94,6 +94,8 @@ HttpResponse Node::liveness(const net::ServerRequest& request, const std::string
     if (auto refused = no_content_type(request)) return *refused;
     const Result<Epoch> epoch = epoch_up_to(epoch_text, current_epoch() + 1);
     if (!epoch) return net::make_error(400, epoch.error().message);
+    if (manners_.is(Client::kPrysm) && epoch.value() > config().epoch_of(head_->slot))
+        return net::make_error(400, "Requested epoch cannot be in the future");
     if (epoch.value() + 1 < current_epoch()) return net::make_error(400, "Requested epoch cannot be that far in the past");
     const auto indices = asked_validators(request.message.body);
     if (!indices) return net::make_error(400, indices.error().message);

@@ -63,10 +63,14 @@ bool Node::gets_builder_block(Slot slot) const {
 std::optional<net::HttpResponse> Node::refusal(const net::ServerRequest& request) const {
     const std::string& path = request.path;
     const auto has = [&path](std::string_view part) { return path.find(part) != std::string::npos; };
-    if (faults_.refuses_duties && (has("/validator/duties/") || has("/validator/blocks/") || has("attestation_data") ||
-                                   has("/aggregate_attestation") || has("/sync_committee_contribution")))
-        return net::make_error(503, "Beacon node is currently syncing and not serving request on that endpoint");
     const bool publishes = path.ends_with("/pool/attestations") || path.ends_with("blocks");
+    const bool asks_duty = has("/validator/duties/") || has("/validator/blocks/") || has("attestation_data") ||
+                           has("/aggregate_attestation") || has("/sync_committee_contribution");
+    // Prysm 7.1.6: the callers of IsSyncing in beacon-chain/rpc/eth.
+    const bool submits =
+        publishes || has("/pool/sync_committees") || has("/pool/payload_attestations") || has("_subscriptions");
+    if (faults_.refuses_duties && (asks_duty || (submits && is_syncing() && manners_.is(Client::kPrysm))))
+        return net::make_error(503, "Beacon node is currently syncing and not serving request on that endpoint");
     if (faults_.refuses_posts && publishes) return net::make_error(500, "Internal server error");
     return std::nullopt;
 }
