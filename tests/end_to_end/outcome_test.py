@@ -198,3 +198,22 @@ class FaultySpare(RigTest):
 
     def test_stuck(self) -> None:
         self.assert_costs_nothing(set(), stale_head=True)
+
+
+class NodeThatCatchesUp(RigTest):
+    nodes = 2
+    validators = members = quorum = 1
+    primary_options = NO_DETECTION
+    sim_options = FINALIZING
+
+    def start_instances(self) -> None:
+        self.start_pair(primary_nodes=self.chain.nodes[:1], secondary_nodes=self.chain.nodes[1:])
+
+    def test_its_outdated_source_is_no_lockout(self) -> None:
+        self.chain.time.wait_slot(25)
+        self.chain.faults(0, stale_head=True)
+        self.chain.time.wait_slot(51, 0.8)
+        self.chain.faults(0)
+        for slot in range(52, 56):
+            self.chain.time.wait_slot(slot, 0.5)
+            self.assertNotEqual(self.primary.health()["redundancy"], "refused", slot)

@@ -12,6 +12,17 @@ constexpr std::size_t kPreviewKeysMin = 256;
 constexpr std::size_t kPreviewRoundSlots = 64;  // larger installations take their keys in turn
 constexpr std::uint64_t kPreviewValidSlots = 2;
 
+bool refuses_previewed_source(const protection::Preview& preview) {
+    return std::ranges::any_of(preview.refusals,
+                               [](const auto& one) { return one.verdict.reason == protection::Reason::kSourceBelowRecord; });
+}
+
+bool all_heads_are_old(const beacon::BeaconNodes& nodes, Slot now) {
+    return std::ranges::all_of(nodes.states(), [&](const beacon::NodeState& node) {
+        return node.head_slot + nodes.spec().slots_per_epoch() / 4 < now;
+    });
+}
+
 }  // namespace
 
 PreviewWatch::PreviewWatch(const duties::DutyParts& parts, protection::QuorumClient& quorum, const ValidatorSet& validators,
@@ -70,6 +81,8 @@ Task<void> PreviewWatch::request(Slot slot) {
         preview = co_await quorum_.preview(*data, std::move(keys), live_slot, deadline);
     }
     if (preview.dissenters.empty()) next_key_ += keys_per_slot();
+    // A stuck node's outdated source is no lockout, and its report would outlast the node's recovery.
+    if (expected_.lockout.empty() && refuses_previewed_source(preview) && all_heads_are_old(parts_.nodes, slot)) co_return;
     take(preview, *data);
 }
 
