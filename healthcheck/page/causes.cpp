@@ -100,6 +100,11 @@ std::pair<const char*, const char*> describe_node_fault(const beacon::NodeState&
     return describe_fitness(node.detail.starts_with("it is syncing") ? beacon::Fitness::kBehind : node.fitness);
 }
 
+// SlashingDetection::check() appends any other stop after a semicolon.
+bool is_only_denied_slashing(const CheckState& check) {
+    return check.detail.starts_with("stopped for two epochs") && check.detail.find(';') == std::string::npos;
+}
+
 bool moved_between_branches(const HealthDocument& health, WallTime first_sample, WallTime after) {
     const auto was_split = [&](const CheckState& check) {
         return check.is(Check::kPairChain) && (!check.ok || check.since > std::max(first_sample, after));
@@ -141,6 +146,11 @@ void explain_checks(HealthDocument& health, std::span<const beacon::NodeState> n
             check.summary = "the instance has just started";
             check.planned_until = first_sample + kFirstSamplesWait;
             check.remedy.clear();
+        } else if (check.is(Check::kSlashing) && is_only_denied_slashing(check)) {
+            check.summary = "one beacon node reports a slashing that another denies";
+            check.remedy =
+                "Look the validator up in a block explorer. If it is not slashed, it signs again after two epochs; check the "
+                "beacon node that the log names. If it is, find and stop the other client.";
         } else if (check.is(Check::kMissedAttestations) && !health.on_duty) {
             check.summary = "attestations were lost before the other instance took over";
         } else if (check.is(Check::kRefusals) && moved_between_branches(health, first_sample, now - kRefusalEpochs * epoch)) {

@@ -25,6 +25,8 @@ class FalseSlashing(RigTest):
         self.chain.faults(node, false_slashings=1)
         self.assertEqual(self.attested(2) | {0}, set(range(16)))
         self.assertIn("that another denies", check_of(self.pair.both[node].health(), "slashing")["detail"])
+        for instance in self.pair.both:
+            self.assertRegex(instance.command("status")[1], "Action: .*one beacon node reports a slashing that another denies")
         self.assertEqual(self.attested(5), set(range(16)))
         self.chain.time.wait_slot(self.chain.time.first_slot(7) - 2)
         for instance in self.pair.both:
@@ -47,6 +49,7 @@ class FalseSlashing(RigTest):
         self.lie(0)
         self.chain.faults(1, false_slashings=1)
         self.assertEqual(self.attested(8), set())
+        self.assertNotIn("that another denies", self.primary.command("status")[1])
         self.assertEqual(len(json.loads(self.protection("halts", "--json"))["halts"]), 16)
 
     def test_only_the_control_address_takes_denials(self) -> None:
