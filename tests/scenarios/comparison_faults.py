@@ -98,10 +98,13 @@ def wrong_clock(rig: ComparisonRig, phase: Phase, epochs: int) -> None:
 
 
 def full_disk(rig: ComparisonRig, phase: Phase) -> None:
+    """The repair includes a restart of the beacon node, because Prysm may otherwise never import a gossiped block again."""
     output = rig.primary.call("dd", "if=/dev/zero", "of=/var/lib/filler", "bs=1M", "count=513")[1]
     phase.expect("No space left" in output, "the disk is not full: " + output)
     rig.wait_slots(FAULT_SLOTS)
     rig.primary.must("rm", "/var/lib/filler")
+    rig.primary.must("systemctl", "kill", "--signal=KILL", BEACON_NODE)
+    rig.wait_slots(1)
 
 
 def lost_disk(rig: ComparisonRig, phase: Phase) -> None:
@@ -261,7 +264,7 @@ FAULTS = {
     "link": Fault("Link to the secondary cut", cut_link, use_primary_node),
     "false-slashing": Fault("False slashing report (Holdfast only)", false_slashing),
     "freeze": Fault("Machine frozen", freeze),
-    "full-disk": Fault("Full disk", full_disk),
+    "full-disk": Fault("Full disk", full_disk, use_primary_node),
     "slow-clock": Fault("Reboot, slow clock (Holdfast's only)", functools.partial(wrong_clock, epochs=-3)),
     "fast-clock": Fault("Reboot, fast clock (Holdfast's only)", functools.partial(wrong_clock, epochs=3)),
     "power": Fault("Power cut", power_cut),
