@@ -146,9 +146,10 @@ def prove(rig: Rig) -> dict[str, Any]:
     proof.install()
     proof.check_values()
     rig.wait_included()
-    say("attests; upgrading")
     proof.duties = DutyCount(rig)
-    rig.wait_slots(1)
+    # As the manual says: a key that has never attested gets the full doppelganger wait again after a restart.
+    rig.wait_slots(rig.chain.time.slots_per_epoch)
+    say("attests; upgrading")
     proof.upgrade()
     say("upgraded; evicting")
     proof.disrupt()
