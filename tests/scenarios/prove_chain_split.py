@@ -51,7 +51,8 @@ INSTANCES = PRIMARY, SECONDARY = "primary", "secondary"
 EPOCH = 32  # slots
 FAILOVER_SLOTS = 3
 INCLUSION_SLOTS = 3
-SYNC_SLOTS = 24  # for a restarted node
+# A restarted Prysm can end its initial sync short of the head, and syncs again only when it is two epochs behind.
+SYNC_SLOTS = 3 * EPOCH
 # Late in an epoch, because Prysm begins to sync again only when its peers are two epochs ahead.
 ALONE_OFFSET = 26
 # Early in an epoch, so that only the majority justifies it.
