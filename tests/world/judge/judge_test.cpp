@@ -230,6 +230,19 @@ TEST_F(JudgeTest, LostStandby_MustShowInHealthAndInANotification) {
     EXPECT_EQ(verdict(""), "honest: unhealthy without a fault");
 }
 
+TEST_F(JudgeTest, CleanShutdown_DelaysTheNotificationOnlyForAReboot) {
+    const std::string violation = "honest: no notification of a lost secondary";
+    for (std::uint64_t slot = 40; slot < 130; ++slot) {
+        recording.health.push_back({start_of(slot), 0, "standby: none", true});
+    }
+    act(Act::Kind::kShutdown, 35, 2);
+    EXPECT_EQ(verdict("epochs=12 kill:2@40+90"), violation);
+    recording.health.resize(14);
+    EXPECT_EQ(verdict("kill:2@40+14"), "");
+    act(Act::Kind::kStart, 36, 2);
+    EXPECT_EQ(verdict("kill:2@40+14"), violation) << "it had returned";
+}
+
 TEST_F(JudgeTest, Outcome_MustCountWhatTheChainLacks) {
     recording.duties.push_back({47, 7, false, true});
     miss(41, 2);

@@ -9,6 +9,8 @@ namespace {
 constexpr std::uint64_t kReportingSlots = 2;
 // Most notifications are delayed by a minute.
 constexpr Time kNotificationDelay = std::chrono::minutes{1};
+// The manual promises that a reboot raises no warning for this long.
+constexpr Time kRebootAllowance = std::chrono::minutes{15};
 
 class ReportJudge {
 public:
@@ -53,7 +55,9 @@ public:
             const std::uint64_t due = slot_at(start_of(end) + kNotificationDelay);
             const bool lasts = due <= scenario_.end_slot() && timeline_.any_instance_runs(first, due) &&
                                trouble_from(due - scenario_.epoch_slots() - kReportingSlots) == trouble;
-            if (lasts && std::ranges::none_of(recording_.notifications, sent)) return "honest: no notification of " + what;
+            const bool unplanned = !trouble_from(first, rebooting_instances(end)).empty();
+            if (lasts && unplanned && std::ranges::none_of(recording_.notifications, sent))
+                return "honest: no notification of " + what;
         }
         return {};
     }
@@ -92,6 +96,18 @@ private:
             if (std::cmp_equal(std::ranges::count_if(recording_.health, healthy), scenario_.instances())) break;
         }
         return start_of(slot);
+    }
+
+    // A bit mask of the instances that were stopped on purpose shortly before this slot, and have not run for a slot since.
+    [[nodiscard]] std::uint64_t rebooting_instances(std::uint64_t slot) const {
+        std::uint64_t instances = 0;
+        for (const Act& act : recording_.acts) {
+            if (act.kind != Act::Kind::kShutdown || act.end > start_of(slot) || act.begin + kRebootAllowance <= start_of(slot))
+                continue;
+            const auto absent = [&](std::uint64_t at) { return !timeline_.runs(act.hits(0) ? 0 : 1, at); };
+            if (in_all_slots(slot_at(act.end) + 1, slot, absent)) instances |= act.targets;
+        }
+        return instances;
     }
 
     struct ChainOutcome {
@@ -217,11 +233,12 @@ private:
     }
 
     // The problem that must be reported for the epoch-long period from slot `first`; empty if there is none.
-    [[nodiscard]] std::string trouble_from(std::uint64_t first) const {
+    [[nodiscard]] std::string trouble_from(std::uint64_t first, std::uint64_t ignored_instances = 0) const {
         const std::uint64_t end = first + scenario_.epoch_slots();
         if (epoch_of_misses(first)) return "an epoch of misses";
         // Instances in shared mode do not watch each other.
         for (std::size_t instance = 0; instance < scenario_.instances() && scenario_.shared == 0; ++instance) {
+            if ((ignored_instances >> instance & 1U) != 0) continue;
             const auto unable = [&](std::uint64_t slot) { return timeline_.plainly_unable(instance, slot); };
             if (in_all_slots(first, end, unable)) return "a lost " + instance_name(instance);
         }
