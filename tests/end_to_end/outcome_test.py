@@ -209,11 +209,18 @@ class NodeThatCatchesUp(RigTest):
     def start_instances(self) -> None:
         self.start_pair(primary_nodes=self.chain.nodes[:1], secondary_nodes=self.chain.nodes[1:])
 
-    def test_its_outdated_source_is_no_lockout(self) -> None:
-        self.chain.time.wait_slot(25)
+    def assert_no_lockout(self, stuck_at: int, recovers_at: int, no_events: bool = False) -> None:
+        self.chain.time.wait_slot(stuck_at)
         self.chain.faults(0, stale_head=True)
-        self.chain.time.wait_slot(51, 0.8)
-        self.chain.faults(0)
-        for slot in range(52, 56):
+        self.chain.time.wait_slot(recovers_at, 0.8)
+        self.chain.faults(0, no_events=no_events)
+        for slot in range(recovers_at + 1, recovers_at + 5):
             self.chain.time.wait_slot(slot, 0.5)
             self.assertNotEqual(self.primary.health()["redundancy"], "refused", slot)
+
+    def test_its_outdated_source_is_no_lockout(self) -> None:
+        self.assert_no_lockout(stuck_at=25, recovers_at=51)
+
+    def test_also_without_head_events(self) -> None:
+        """Prysm 7.1.6 announces no head for the blocks that it imports in a batch."""
+        self.assert_no_lockout(stuck_at=41, recovers_at=49, no_events=True)

@@ -49,7 +49,7 @@ Task<void> AttestationDuty::perform(Slot slot) {
     report.started = parts_.clock.now() - parts_.slots.start_of(slot);
     report.due = publisher_.pending_at(slot).size();
     if (disputes_.needs_confirmation()) cache_.drop();
-    if (report.due == 0 && cache_.knows(report.epoch) && !parts_.policy.decide_every_slot) co_return;
+    if (report.due == 0 && cache_.knows(report.epoch) && !provisional_ && !parts_.policy.decide_every_slot) co_return;
     const std::optional<GaveUp> hopeless = why_hopeless(report);
     if (hopeless) {
         Work work = make_work(report, *hopeless);
@@ -161,6 +161,7 @@ Task<AttestationDuty::Work> AttestationDuty::decide(SlotReport& report, std::sha
     note_head(report, run->machine());
     note_for_disputes(*run, outcome);
     const auto* decided = std::get_if<Decided>(&outcome);
+    if (decided != nullptr) provisional_ = !decided->by_event && decided->data.beacon_block_root == decided->data.target.root;
     if (decided != nullptr && options_.wait_for_duties) {
         const bool valid = co_await options_.wait_for_duties(report.epoch, decided->data.beacon_block_root, run->end());
         if (!valid)

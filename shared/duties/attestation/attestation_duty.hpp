@@ -43,6 +43,8 @@ public:
     [[nodiscard]] bool due_at(Slot slot) const { return !publisher_.pending_at(slot).empty(); }
     [[nodiscard]] std::vector<PublicKey> due_keys(Slot slot) const;
     [[nodiscard]] const CheckpointCache& checkpoints() const { return cache_; }
+    // The checkpoints may come from a head of an earlier epoch, and can then change when the nodes catch up.
+    [[nodiscard]] bool checkpoints_are_provisional() const { return provisional_; }
     // What is voted for in one of the last slots, once it is decided: our own decision, else what was adopted.
     [[nodiscard]] std::optional<ethereum::AttestationData> vote_of(Slot slot) const;
     // Nothing is under way that would still ask, sign or publish; what is only being decided doesn't count.
@@ -80,6 +82,7 @@ private:
     DisputeWatch& disputes_;
     AttestationOptions options_;
     CheckpointCache cache_;
+    bool provisional_{false};
     AttestationPublisher publisher_;
     CatchUp catch_up_;
     std::shared_ptr<ConsensusRun> current_;

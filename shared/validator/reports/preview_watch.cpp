@@ -17,12 +17,6 @@ bool refuses_previewed_source(const protection::Preview& preview) {
                                [](const auto& one) { return one.verdict.reason == protection::Reason::kSourceBelowRecord; });
 }
 
-bool all_heads_are_old(const beacon::BeaconNodes& nodes, Slot now) {
-    return std::ranges::all_of(nodes.states(), [&](const beacon::NodeState& node) {
-        return node.head_slot + nodes.spec().slots_per_epoch() / 4 < now;
-    });
-}
-
 }  // namespace
 
 PreviewWatch::PreviewWatch(const duties::DutyParts& parts, protection::QuorumClient& quorum, const ValidatorSet& validators,
@@ -71,6 +65,7 @@ std::vector<PublicKey> PreviewWatch::choose_keys(Slot slot) const {
 Task<void> PreviewWatch::request(Slot slot) {
     std::optional<ethereum::AttestationData> data = attestation_.checkpoints().latest();
     if (!data || data->target.epoch != parts_.epoch_of(slot)) co_return;
+    const bool provisional = attestation_.checkpoints_are_provisional();
     data->slot = slot;
     data->beacon_block_root = head_();
     protection::Preview preview{true};
@@ -82,7 +77,7 @@ Task<void> PreviewWatch::request(Slot slot) {
     }
     if (preview.dissenters.empty()) next_key_ += keys_per_slot();
     // A stuck node's outdated source is no lockout, and its report would outlast the node's recovery.
-    if (expected_.lockout.empty() && refuses_previewed_source(preview) && all_heads_are_old(parts_.nodes, slot)) co_return;
+    if (expected_.lockout.empty() && refuses_previewed_source(preview) && provisional) co_return;
     take(preview, *data);
 }
 
