@@ -202,7 +202,7 @@ void write_last_epoch(Html& html, const StatusDocument& status) {
 void write_duty_tiles(Html& html, const StatusDocument& status) {
     if (!status.slot || status.slots_per_epoch == 0) return;
     const RestartAdvice& restart = status.restart;
-    std::string number = restart.safe_now ? "safe now" : "not now";
+    std::string number = restart.safe_now ? "safe now" : "not safe now";
     // A window shorter than a slot is not worth showing: a restart that begins now finishes in time.
     if (restart.safe_for && *restart.safe_for >= status.slot_duration) number = "safe for " + page::age_text(*restart.safe_for);
     write_tile(html, "A restart is", number, without_verdict(restart.sentence), restart.safe_now);
