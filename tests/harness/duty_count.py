@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import Any
 
 from . import http_json
-from .block_count import ChainReader
+from .block_count import Block, ChainReader, read_block
 from .gossip_count import GossipCount
 
 KINDS = ATTESTATIONS, BLOCKS, SYNC_MESSAGES = "attestations", "blocks", "sync_messages"
@@ -46,6 +46,20 @@ class Assignments:
 
 
 class DutyReader(ChainReader):
+    def block(self, slot: int) -> Block | None:
+        """The block in the chain that duties() last read."""
+        return self._blocks.get(slot)
+
+    def _read_chain(self) -> None:
+        """Follows the parent roots from the head. Asked by slot, Prysm also returns orphans of the latest finalized epoch."""
+        known = {block.root: slot for slot, block in self._blocks.items()}
+        root, new = self.get("/eth/v1/beacon/headers/head")["data"]["root"], {}
+        while root not in known and int(root, 16):
+            message = self.get("/eth/v2/beacon/blocks/" + root)["data"]["message"]
+            new[int(message["slot"])] = read_block(root, message, self._envelope)
+            root = message["parent_root"]
+        self._blocks: dict[int, Block] = {slot: block for slot, block in self._blocks.items() if slot <= known.get(root, -1)} | new
+
     def assignments(self, epoch: int) -> Assignments:
         """Those of the canonical chain. Call it together with duties(): branches have different committees, and an aggregate can
         only be decoded with those of the branch that includes it."""
@@ -61,26 +75,27 @@ class DutyReader(ChainReader):
     def duties(self, assigned: Assignments, validators: Collection[int]) -> list[Duty]:
         """Call it once the following epoch is over. A sync committee message counts in the slot of the block that should include
         it. Without that block it is not due, because it earns neither a reward nor a penalty."""
+        self._read_chain()
         duties = list(self._attestations(assigned, validators))
         for slot, proposer in assigned.proposers.items():
             block = self.block(slot)
             if proposer in validators:
-                gwei = self._block_reward(slot) if block else 0
+                gwei = self._block_reward(block.root) if block else 0
                 duties.append(Duty(BLOCKS, slot, proposer, bool(block), gwei))
             if block:
-                rewards = {int(one["validator_index"]): int(one["reward"]) for one in self._rewards(f"sync_committee/{slot}")}
+                rewards = {int(one["validator_index"]): int(one["reward"]) for one in self._rewards(f"sync_committee/{block.root}")}
                 duties += [Duty(SYNC_MESSAGES, slot, member, bool(bit), rewards[member] / assigned.sync_committee.count(member))
                            for member, bit in zip(assigned.sync_committee, block.sync_bits, strict=True) if member in validators]
         return duties
 
-    def _block_reward(self, slot: int) -> int:
+    def _block_reward(self, root: str) -> int:
         """Prysm 7.1.6 fails to replay some canonical blocks. No verdict depends on this reward."""
         try:
-            return int(self.get(f"/eth/v1/beacon/rewards/blocks/{slot}")["data"]["total"])
+            return int(self.get(f"/eth/v1/beacon/rewards/blocks/{root}")["data"]["total"])
         except http_json.HttpError as error:
             if error.status != 500:
                 raise
-            print(f"the totals omit the reward of block {slot}: {error}", file=sys.stderr)
+            print(f"the totals omit the reward of block {root}: {error}", file=sys.stderr)
             return 0
 
     def _attestations(self, assigned: Assignments, validators: Collection[int]) -> Iterator[Duty]:

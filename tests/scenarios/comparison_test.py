@@ -32,10 +32,11 @@ from scenarios.comparison_report import phase_figures, render
 SLOTS = 10
 
 
-def block(slot: int, attestations: list[dict[str, Any]]) -> dict[str, Any]:
+def block(slot: int, parent: int, attestations: list[dict[str, Any]]) -> dict[str, Any]:
     body = {"attestations": attestations, "graffiti": "0x", "execution_payload": {"fee_recipient": "0x"},
             "sync_aggregate": {"sync_committee_bits": "0x05"}}
-    return {f"beacon/headers/{slot}": {"root": "0x01"}, f"beacon/blocks/{slot}": {"message": {"proposer_index": "0", "body": body}}}
+    signed = {"message": {"slot": str(slot), "parent_root": hex(parent), "proposer_index": "0", "body": body}}
+    return {f"beacon/headers/{slot}": {"root": hex(slot)}, f"beacon/blocks/{slot}": signed, f"beacon/blocks/{hex(slot)}": signed}
 
 
 def reward(validator: int, each: int, inactivity: int = 0) -> dict[str, int]:
@@ -58,9 +59,10 @@ class Counting(unittest.TestCase):
             "beacon/states/2/committees": [{"slot": "2", "index": "0", "validators": ["9", "0"]},
                                            {"slot": "3", "index": "0", "validators": ["1"]}],
             "beacon/rewards/attestations/1": {"ideal_rewards": [reward(0, 5)], "total_rewards": [reward(0, 4), reward(1, -4, -1)]},
-            "beacon/rewards/blocks/2": {"total": "70"},
-            "beacon/rewards/sync_committee/2": [{"validator_index": "0", "reward": "6"}, {"validator_index": "1", "reward": "-3"}],
-            **block(2, []), **block(5, [late])}
+            "beacon/rewards/blocks/0x2": {"total": "70"},
+            "beacon/rewards/sync_committee/0x2": [{"validator_index": "0", "reward": "6"}, {"validator_index": "1", "reward": "-3"}],
+            "beacon/headers/head": {"root": "0x5"},
+            **block(2, 0, []), **block(3, 2, []), **block(5, 2, [late])}  # block 3 is an orphan
 
         def respond(url: str, *_: object, **__: object) -> dict[str, Any]:
             if (path := url.split("/", 3)[3]) not in responses:
