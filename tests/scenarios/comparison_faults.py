@@ -98,7 +98,7 @@ def wrong_clock(rig: ComparisonRig, phase: Phase, epochs: int) -> None:
 
 
 def full_disk(rig: ComparisonRig, phase: Phase) -> None:
-    """The repair includes a restart of the beacon node, because Prysm may otherwise never import a gossiped block again."""
+    """The repair includes a restart of the beacon node, because with 4 s slots Prysm fetches missed blocks too slowly to catch up."""
     output = rig.primary.call("dd", "if=/dev/zero", "of=/var/lib/filler", "bs=1M", "count=513")[1]
     phase.expect("No space left" in output, "the disk is not full: " + output)
     rig.wait_slots(FAULT_SLOTS)
