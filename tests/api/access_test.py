@@ -237,4 +237,7 @@ class FalsePositions(RigTest):
             protector.launch().ready()
             self.next_slot()
         first = self.chain.time.slot() + 2 * self.chain.time.slots_per_epoch
-        self.assert_all_right(range(first, first + 4))
+        # Some slots have no attester of ours. These include a whole epoch, in which every key has a duty.
+        scores = {slot: self.after(slot) for slot in range(first, first + 2 * self.chain.time.slots_per_epoch)}
+        self.assertGreaterEqual(sum(score.due for score in scores.values()), self.validators)
+        self.assertEqual([slot for slot, score in scores.items() if score.due and not score.perfect()], [])
