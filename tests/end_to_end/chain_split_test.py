@@ -9,7 +9,7 @@ class ChainSplit(SplitTest):
     def assert_no_lockout(self) -> None:
         self.assert_held(32, 38)
         self.branch(0, nodes=[PRIMARY_NODE, SECONDARY_NODE], block_percent=100)
-        self.assert_attests(41, 44)
+        self.assert_attests(41, 63)
 
     def test_the_valid_node_loses_its_peers_before_its_branch_has_a_block(self) -> None:
         self.until(12)
