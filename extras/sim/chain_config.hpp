@@ -72,6 +72,7 @@ struct ChainConfig {
     bool realistic_nodes{false};
     std::set<Slot> slots_of_others{};           // exceptions to proposals_of_ours
     std::optional<std::uint64_t> sync_seats{};  // how many seats of the sync committee have a key; by default they are drawn
+    std::int64_t payload_time_offset{0};        // in seconds
 
     [[nodiscard]] bool realistic() const { return mainnet || realistic_nodes; }
     // The validators with keys.

@@ -26,7 +26,8 @@ BlockDraft Desk::draft(const Block& parent, Slot slot, Inclusion& inclusion, std
     draft.parent = parent.root;
     draft.randao_reveal = no_signature();
     draft.timestamp = static_cast<std::uint64_t>(
-        std::chrono::duration_cast<std::chrono::seconds>(time_.start_of(slot).time_since_epoch()).count());
+        std::chrono::duration_cast<std::chrono::seconds>(time_.start_of(slot).time_since_epoch()).count() +
+        config.payload_time_offset);
     const Type& type = *types_.at(config.epoch_of(slot)).attestation;
     for (const Included& group : inclusion) {
         const Committees& committees = chain_.committees(parent, config.epoch_of(group.data.slot));

@@ -38,6 +38,7 @@ struct Texts {
     std::optional<std::uint64_t> validators;
     std::optional<std::uint64_t> slot_ms;
     std::uint64_t seed{1};
+    std::int64_t payload_time_offset{0};
     std::uint64_t proposals_of_ours{0};
     std::uint64_t sync_period{0};
     std::optional<std::uint64_t> builder_every;
@@ -119,6 +120,9 @@ void add_chain_options(CLI::App& app, Texts& texts) {
     app.add_option("--builder-every", texts.builder_every,
                    "interval in slots between builder blocks offered by the nodes; 0 disables them");
     app.add_option("--seed", texts.seed, "random seed; each seed produces a different chain")->capture_default_str();
+    app.add_option("--payload-time-offset", texts.payload_time_offset,
+                   "seconds added to the timestamps in blocks, to repeat the same chain on another day")
+        ->check(CLI::Range(-1'000'000'000, 1'000'000'000));
 }
 
 void add_run_options(CLI::App& app, Options& options, Texts& texts) {
@@ -252,6 +256,7 @@ Result<void> complete(Options& options, const Texts& texts) {
     HOLDFAST_TRY(complete_scenario(config, texts));
     HOLDFAST_TRY(complete_validators(config, texts));
     config.seed = texts.seed;
+    config.payload_time_offset = texts.payload_time_offset;
     if (texts.sync_period > 0) config.epochs_per_sync_period = texts.sync_period;
     config.proposals_of_ours = texts.proposals_of_ours;
     HOLDFAST_TRY(complete_forks(config, texts));

@@ -3,7 +3,7 @@ import dataclasses
 import json
 import os
 
-from . import clock, http_json
+from . import clock, http_json, simulation
 from .processes import ROOT as ROOT
 from .processes import ProcessError, free_ports, program, run_program, wait_until
 
@@ -112,6 +112,8 @@ class Chain:
             argv += ["--write-keystores", keystores]
         if keys:
             argv += ["--keys", keys]
+        if simulated := simulation.current():
+            argv += [f"--payload-time-offset={simulated.payload_time_offset}"]
         self.process = run.start("chain", [*argv, *options])
         self.process.wait_line(r"^\{.*\}$", START_TIMEOUT + validators / 50)
         self.info = json.loads(next(line for line in self.process.out().splitlines() if line.startswith("{")))

@@ -22,6 +22,8 @@ from typing import Any
 from packager import ProcessError
 
 DAY = 86400
+# Blocks are dated as if every simulation began at this noon. Their roots decide the committees, which must not depend on the date.
+BLOCK_ORIGIN = 1798977600
 Message = dict[str, Any]
 
 _selected: list["Simulation | None"] = [None]
@@ -61,6 +63,7 @@ class Simulation:
     def __init__(self, host: str, folder: str) -> None:
         # The next noon in UTC: no test crosses midnight, and certificates from real tools are valid.
         self._origin = (int(time.time()) + DAY // 2) // DAY * DAY + DAY // 2
+        self.payload_time_offset = BLOCK_ORIGIN - self._origin
         self._folder = pathlib.Path(folder)
         self._host = subprocess.Popen([host, str(self._origin), os.environ.get("HOLDFAST_TEST_SEED", "1")], stdin=subprocess.PIPE,
                                       stdout=subprocess.PIPE)

@@ -5,4 +5,4 @@ holdfast_test(sim_test
         rewards_test.cpp chain_test.cpp ledger_test.cpp signature_check_test.cpp
     LINKS sim
     LABELS unit beacon_chain)
-holdfast_python_test(sim_program MODULE program_test LABELS process beacon_chain PROGRAMS holdfast-sim)
+holdfast_python_test(sim_program MODULE program_test LABELS process beacon_chain PROGRAMS holdfast-sim holdfast-host)

@@ -1,11 +1,14 @@
 """holdfast-sim as a real process. Nothing here depends on how long something takes."""
 import json
 import pathlib
+import time
+import unittest
 import urllib.request
+from unittest import mock
 
 from harness import http_json
 from harness.cluster import Chain, program
-from harness.processes import run_program, wait_until
+from harness.processes import SimulatedRun, run_program, wait_until
 from harness.rig import TIMEOUT, RunTest
 
 ONE_EPOCH = "--slot-ms 50 --block-ms 10 --genesis-delay-ms 0 --epochs 1 --json"
@@ -56,3 +59,16 @@ class Program(RunTest):
                 pass
         wait_until(lambda: chain.status()["nodes"][0]["open"], TIMEOUT, "the node to listen again")
         http_json.get(url)
+
+
+class VirtualTime(unittest.TestCase):
+    def head_on(self, day: int) -> str:
+        with mock.patch("harness.simulation.time", wraps=time) as calendar:
+            calendar.time.return_value = day * 86400
+            with SimulatedRun("date") as run:
+                chain = Chain(run, nodes=1)
+                chain.time.wait_slot(3)
+                return http_json.get(chain.nodes[0] + "/eth/v1/beacon/blocks/2/root")["data"]["root"]
+
+    def test_the_chain_is_the_same_on_every_day(self) -> None:
+        self.assertEqual(self.head_on(20000), self.head_on(21000))
