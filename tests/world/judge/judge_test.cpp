@@ -300,6 +300,21 @@ TEST_F(JudgeTest, RestartOfAllProtectors_ExcusesOnlyTheRestOfItsEpoch) {
     EXPECT_EQ(verdict("protectors=3"), "") << "new databases";
 }
 
+TEST_F(JudgeTest, ConflictingRecord_ExcusesOnlyItsKeyForOneWaitAfterALostQuorum) {
+    const std::string violation = "available: the reference client did more";
+    attest(33, 3);
+    recording.conflicts_recorded.emplace_back(0, start_of(34));
+    recording.duties = {{50, 0, false, false, 3}};
+    EXPECT_EQ(verdict(""), violation) << "the quorum was never lost";
+    act(Act::Kind::kProtectorDown, 35, 1);
+    act(Act::Kind::kProtectorStart, 36, 1);
+    EXPECT_EQ(verdict(""), "");
+    recording.duties = {{50, 1, false, false, 3}};
+    EXPECT_EQ(verdict(""), violation) << "another key";
+    recording.duties = {{58, 0, false, false, 3}};
+    EXPECT_EQ(verdict(""), violation) << "after the wait";
+}
+
 TEST_F(JudgeTest, HeadVotesSyncMessagesAndOrphanedBlocks_CountAsDuties) {
     const std::string violation = "available: the reference client did more";
     recording.duties = {{40, 0, false, true, 3}};

@@ -309,8 +309,9 @@ private:
         for (Key& key : keys_) {
             Check& check = key.checks.at(instance);
             const bool present = runs && key.state.loaded.at(instance);
-            if (!present && (key.state.is_new || check.full_wait || key.contested == key.last_target))
-                check.restart_wait(scenario_, slot);
+            // A conflicting record looks like an import, which ends every shortcut after a restart or a lost quorum (S3).
+            const bool contested = key.contested == key.last_target && (!present || (!observes && !check.full_wait));
+            if (contested || (!present && (key.state.is_new || check.full_wait))) check.restart_wait(scenario_, slot);
             key.state.cleared.at(instance) = !check.full_wait && !check.quick;
             check.quick = (check.quick || !present || timeline_.nodes(instance, slot).empty() || key.last_target + 1 < epoch) &&
                           !recent_head;
