@@ -72,11 +72,20 @@ Cell cell_of(const UpcomingSlot& coming) {
     return {"ahead", "due", std::move(text)};
 }
 
+// The duties of the current slot are reported one by one, and those that need no quorum may finish long before the others.
+bool is_still_due(const UpcomingSlot& coming, const SlotOutcome& outcome) {
+    if (coming.slot != outcome.slot || !outcome.performed || !outcome.missed.empty()) return false;
+    return (coming.attestations > 0 && outcome.attested + outcome.waiting == 0) || (coming.block && !outcome.block_done);
+}
+
 class SlotGrid {
 public:
     explicit SlotGrid(const StatusDocument& status) : status_{status} {
         for (const UpcomingSlot& coming : status.coming) cells_.emplace(coming.slot, cell_of(coming));
-        for (const SlotOutcome& outcome : status.slots) cells_.insert_or_assign(outcome.slot, cell_of(outcome));
+        for (const SlotOutcome& outcome : status.slots) {
+            if (!status.coming.empty() && is_still_due(status.coming.front(), outcome)) continue;
+            cells_.insert_or_assign(outcome.slot, cell_of(outcome));
+        }
     }
 
     void write(Html& html) const {
@@ -194,7 +203,7 @@ void write_last_epoch(Html& html, const StatusDocument& status) {
     if (due == 0)
         return write_tile(html, "Last epoch", "off duty", "this instance had no attestations in epoch " + to_string(last));
     write_tile(html, "Last epoch", std::to_string(attested) + " of " + std::to_string(due),
-               "attestations of epoch " + to_string(last) + " made by this instance", attested == due);
+               "attestations of epoch " + to_string(last) + " published by this instance", attested == due);
 }
 
 }  // namespace

@@ -143,6 +143,19 @@ TEST(StatusPage, SlotsInWhichTheProcessDidNotRunAreUnknown) {
     EXPECT_THAT(text_of(html), HasSubstr("did not run in slots 37 to 38, 48 s ago"));
 }
 
+TEST(StatusPage, CurrentSlotIsDueUntilItsAttestationsAndBlockAreReported) {
+    StatusDocument status = some_status();
+    status.coming = {{Slot{42}, 1, false}};
+    SlotOutcome& current = *status.slots.insert(status.slots.begin(), some_outcome(42, 0, 0));
+    EXPECT_THAT(status_page(status).html, HasSubstr("slot 42: 1 attestation is due"));
+    current.due = current.attested = 1;
+    EXPECT_THAT(status_page(status).html, HasSubstr("slot 42: 1 of 1 attested"));
+    status.coming.front().block = true;
+    EXPECT_THAT(status_page(status).html, HasSubstr("slot 42: a proposal is due"));
+    current.missed = {{duties::DutyKind::kProposal, duties::MissedReason::kNoQuorum, 1, "p1 is unreachable"}};
+    EXPECT_THAT(status_page(status).html, HasSubstr("slot 42: 1 of 1 attested; missed"));
+}
+
 TEST(StatusPage, SlotsAsAGridAndAsText) {
     StatusDocument status = some_status();
     status.slots[1].attested = 1;
