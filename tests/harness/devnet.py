@@ -172,9 +172,10 @@ def clients(text):
 
 
 def add_clients(group):
-    group.add_argument("--clients", "--makes", dest="clients", type=clients, metavar="CLIENT,CLIENT,CLIENT",
+    group.add_argument("--clients", "--makes", dest="clients", type=clients, metavar="CLIENT,...",
                        help=f"the beacon nodes to start ({', '.join(CLIENTS)}); the last one "
-                       "only observes, and the one before it is killed at the end")
+                       "only observes, and the one before it is killed at the end. Give at least four, "
+                       "because an instance with two nodes needs both by default")
     group.add_argument("--programs", metavar="DIR", default=os.environ.get("HOLDFAST_DEVNET_PROGRAMS"),
                        help="directory with geth, prysmctl and the consensus clients (default: HOLDFAST_DEVNET_PROGRAMS)")
     group.add_argument("--slot-seconds", type=int, default=6, metavar="N", help="length of a slot (default 6)")
