@@ -7,5 +7,6 @@ foreach(name tidy tidy_test count_tests_test)
     holdfast_source_check(${name} ${name} tidy 240)
 endforeach()
 holdfast_source_check(linters_test linters_test lint 240)
-holdfast_source_check(clang_tidy clang_tidy_test lint 2400)
+# clang-tidy yields to all other tests, so its elapsed time is that of the whole suite. The test limits its processor time instead.
+holdfast_source_check(clang_tidy clang_tidy_test lint 0)
 set_tests_properties(clang_tidy PROPERTIES COST 10000)

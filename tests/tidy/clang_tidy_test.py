@@ -6,6 +6,7 @@ import pathlib
 import re
 import shlex
 import shutil
+import signal
 import subprocess
 import tempfile
 import unittest
@@ -17,6 +18,7 @@ PROGRAM = "clang-tidy-22"  # unlike version 14, it does not run the checks on sy
 # With the lowest priority, and with huge pages for its large syntax trees.
 BACKGROUND = ["env", "GLIBC_TUNABLES=glibc.malloc.hugetlb=1", "nice", "-n", "19"]
 BATCH_SIZE = 250  # sources; takes 2 to 3 GB
+BATCH_CPU_SECONDS = 900
 DISABLED_CHECKS = "-bugprone-suspicious-include"  # it objects to including .cpp files
 # Fixtures may change shared globals, and the speed of building strings and vectors does not matter in tests.
 DISABLED_IN_TESTS = "-cppcoreguidelines-avoid-non-const-global-variables,-performance-inefficient-*"
@@ -107,12 +109,15 @@ class ClangTidy(unittest.TestCase):
                                            for number, source in enumerate(sources)))
         return out
 
-    def diagnostics(self, sources):
+    def diagnostics(self, sources, cpu_seconds=BATCH_CPU_SECONDS):
         """Returns (file, diagnostic) pairs."""
         left_out = [DISABLED_CHECKS, DISABLED_IN_TESTS] if all(source.endswith("_test.cpp") for source in sources) else [DISABLED_CHECKS]
-        done = subprocess.run([*BACKGROUND, PROGRAM, "--quiet", f"--config-file={ROOT / '.clang-tidy'}", "--header-filter=.*",
+        limit = ["prlimit", f"--cpu={cpu_seconds}"]
+        done = subprocess.run([*BACKGROUND, *limit, PROGRAM, "--quiet", f"--config-file={ROOT / '.clang-tidy'}", "--header-filter=.*",
                                f"--checks={','.join(left_out)}", str(self.united(sources)), "--", "-std=c++20", *self.flags],
                               cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+        self.assertNotEqual(-signal.SIGKILL, done.returncode,
+                            f"the batch of {sources[0]} ran out of memory, or exceeded {cpu_seconds} s of processor time")
         found = [(os.path.relpath(ROOT / match["file"].removeprefix(f"{self.folder}/"), ROOT), match)
                  for match in FOUND.finditer(done.stdout)]
         wrong = {file for file, match in found if match["check"] == "clang-diagnostic-error"}
@@ -156,6 +161,13 @@ class ClangTidy(unittest.TestCase):
             (ROOT / source).write_text("#include <gtest/gtest.h>\n\nnamespace holdfast {\nint BadName() { return 1; }\n}\n")
         reported = [message for file, message in self.diagnostics(sources) if file in sources]
         self.assertEqual([f"{source}:4:5: invalid case style for function 'BadName' [readability-identifier-naming]" for source in sources], reported)
+
+    def test_processor_time_is_limited(self):
+        """The source includes itself twice at each of 60 levels, so it never finishes."""
+        source = self.folder / "endless.cpp"
+        source.write_text("#if __INCLUDE_LEVEL__ < 60\n#include __FILE__\n#include __FILE__\n#endif\n")
+        with self.assertRaisesRegex(AssertionError, "exceeded 1 s of processor time"):
+            self.diagnostics([str(source)], cpu_seconds=1)
 
     def test_sources_with_a_common_name_are_separated(self):
         names = {"a": {1}, "b": {2}, "c": {1}, "d": {1, 2}}
