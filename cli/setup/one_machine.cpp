@@ -7,6 +7,7 @@
 
 #include "cli/cluster/new_cluster.hpp"
 #include "cli/keys/key_origins.hpp"
+#include "cli/setup/earlier_installation.hpp"
 #include "cli/setup/growth/new_protector.hpp"
 #include "cli/setup/inputs/rocket_pool.hpp"
 #include "cli/setup/key_transfer.hpp"
@@ -73,11 +74,33 @@ bool OneMachine::is_configured() const {
 Result<void> OneMachine::check_database_exists() const {
     std::error_code error;
     if (fs::exists(layout_.database(), error)) return success();
+    const std::string missing = layout_.database().string() + " is missing, so there is no record of what was signed here. ";
+    if (has_other_protectors()) return failure(ErrorCode::kRefused, missing + "Run `sudo holdfast setup rejoin`");
     return failure(
         ErrorCode::kRefused,
-        layout_.database().string() + " is missing, so there is no record of what was signed here. Restore it, or move " +
-            layout_.file_of("primary").string() +
+        missing + "Check that its disk is mounted. If it is lost, move " + layout_.file_of("primary").string() + " and " +
+            layout_.data_of("protector").string() +
             " away and run this again with a recent --slashing-protection-file, at least two epochs after the last signature");
+}
+
+Result<void> OneMachine::check_may_configure() const {
+    std::error_code error;
+    if (!fs::exists(layout_.cluster_file(), error)) return refuse_stored_changes(layout_, kFirstInstance);
+    const std::string advice = "; `sudo holdfast check` examines this machine";
+    if (!fs::exists(layout_.cluster_folder(), error)) {
+        return failure(ErrorCode::kRefused,
+                       layout_.cluster_file().string() + " exists, and was not created by this command" + advice);
+    }
+    if (has_other_protectors()) {
+        return failure(ErrorCode::kRefused, "this machine belongs to a cluster of several protectors" + advice +
+                                                ". If its configuration is lost, replace it: see docs/operate/recovery.md");
+    }
+    return success();
+}
+
+bool OneMachine::has_other_protectors() const {
+    const Result<protection::Cluster> cluster = read_cluster_file(layout_.cluster_file());
+    return cluster && cluster.value().members.size() > 1;
 }
 
 Result<void> OneMachine::configure(const SetupInputs& inputs) {
@@ -123,8 +146,10 @@ Result<void> OneMachine::make_cluster(const SetupInputs& inputs) const {
 }
 
 Result<void> OneMachine::fill_protector(const std::string& history) const {
+    std::error_code error;
+    const bool existed = fs::exists(layout_.database(), error);
     HOLDFAST_TRY(fill_first_protector(layout_, kFirstMember, kFirstOperator, history));
-    std::printf("Created the slashing-protection database%s\n",
+    std::printf("%s the slashing-protection database%s\n", existed ? "Kept" : "Created",
                 history.empty() ? "" : ", and imported the slashing-protection file");
     return success();
 }

@@ -30,6 +30,8 @@ public:
 
     // Whether configure() has completed.
     [[nodiscard]] bool is_configured() const;
+    // Fails with kRefused if configure() would mix its files with those of another installation.
+    [[nodiscard]] Result<void> check_may_configure() const;
     // Writes all files, up to primary.toml.
     Result<void> configure(const SetupInputs& inputs);
     // Fails with kRefused if the protector's database is missing, since the primary may already have signed.
@@ -39,6 +41,7 @@ private:
     Layout layout_;
     Ports ports_;
 
+    [[nodiscard]] bool has_other_protectors() const;
     Result<void> make_cluster(const SetupInputs& inputs) const;
     Result<void> fill_protector(const std::string& history) const;
 };

@@ -11,6 +11,7 @@
 #include "cli/setup/advice.hpp"
 #include "cli/setup/check/check_deployment.hpp"
 #include "cli/setup/check/other_clients.hpp"
+#include "cli/setup/earlier_installation.hpp"
 #include "cli/setup/first_duty.hpp"
 #include "cli/setup/growth/growth.hpp"
 #include "cli/setup/growth/member_change.hpp"
@@ -443,6 +444,7 @@ private:
             HOLDFAST_TRY(keymanager::KeyFiles{store}.save_registry(keymanager::KeyRegistry{plan_.instance}.render()));
             HOLDFAST_TRY(key.value().save(store));
         }
+        warn_of_stored_changes(layout_, plan_.instance);
         if (fs::exists(bundle_ / "history.json", error)) {
             HOLDFAST_TRY(const ProtectorClusterView view,
                          ProtectorClusterView::open(layout_, layout_.cluster_file(), plan_.operator_name));

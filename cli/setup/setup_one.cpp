@@ -6,6 +6,7 @@
 #include "cli/setup/advice.hpp"
 #include "cli/setup/check/check_deployment.hpp"
 #include "cli/setup/check/other_clients.hpp"
+#include "cli/setup/earlier_installation.hpp"
 #include "cli/setup/first_duty.hpp"
 #include "cli/setup/growth/new_protector.hpp"
 #include "cli/setup/inputs/node_threshold.hpp"
@@ -18,8 +19,6 @@
 #include "shared/base/program.hpp"
 
 namespace holdfast::cli {
-
-namespace fs = std::filesystem;
 
 namespace {
 
@@ -69,12 +68,7 @@ struct SetupOptions {
 // Returns an exit code; kExitDone means that setup continues.
 int configure(const SetupOptions& options, OneMachine& machine) {
     const Layout layout = options.target.layout();
-    std::error_code ignored;
-    if (fs::exists(layout.cluster_file(), ignored) && !fs::exists(layout.cluster_folder(), ignored)) {
-        return complain(kSetupProgram,
-                        {layout.cluster_file().string() +
-                         " exists, and was not created by this command; `sudo holdfast check` examines this machine"});
-    }
+    if (const auto allowed = machine.check_may_configure(); !allowed) return complain(kSetupProgram, {allowed.error().message});
     Prompter prompter{!options.target.yes};
     if (!prompter.possible() && !options.target.yes) {
         return complain(kSetupProgram, {"there is no terminal for prompts: give --yes and the required options; see --help"});
@@ -87,6 +81,7 @@ int configure(const SetupOptions& options, OneMachine& machine) {
         choose_threshold(inputs.value().beacon_nodes.size(), options.flags.threshold, prompter);
     if (!threshold) return complain(kSetupProgram, {threshold.error().message});
     inputs.value().threshold = threshold.value();
+    warn_of_stored_changes(layout, kFirstInstance);
     if (prompter.possible()) {
         const Result<bool> agreed = prompter.agree(
             "Run this on one machine only; `holdfast setup grow` adds a second.\n"
