@@ -184,8 +184,16 @@ class Proof:
         self.expect(self._kept() == kept, "the purge deleted keys, configuration or the database")
         self.expect("/var/lib/holdfast is kept" in said, "the purge does not say what it keeps")
         rig.apt("install", "holdfast")
-        alpha.must("systemctl", "enable", "--now", PROTECTOR, PRIMARY)
+        stopped = alpha.call("holdfast", "check")[1]
+        alpha.must("systemctl", "start", PROTECTOR, PRIMARY)
         rig.wait(rig.primary.active, 60, "the primary to be on duty after the reinstallation")
+        code, disabled = alpha.call("holdfast", "check")
+        for unit in (PROTECTOR, PRIMARY):
+            advice = f"systemctl enable --now {unit}"
+            self.expect(advice in stopped, f"holdfast check does not advise to enable the stopped {unit}")
+            self.expect(code == 1 and advice in disabled, f"holdfast check does not report that {unit} is disabled")
+            alpha.must(*advice.split())
+        self.expect("after a reboot" not in alpha.call("holdfast", "check")[1], "holdfast check reports an enabled unit")
         slot = rig.chain.time.slot() + 1
         rig.wait(lambda: rig.chain.accepted(slot) > 0, 60 + 2 * self._slot, "an attestation after the reinstallation")
 

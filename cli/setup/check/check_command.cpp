@@ -75,6 +75,10 @@ void check_machine(const Layout& layout, const std::vector<std::string>& parts, 
     } else if (has_protector) {
         check_links(layout, own, GrowthStage::kNone, findings);
     }
+    for (const std::string& part : parts) {
+        if (services.runs_only_until_reboot(part))
+            findings.fail("the " + part + " will not start after a reboot", services.start_instruction(part));
+    }
     if (has_protector) check_protector_configuration(layout, services, findings);
     // Check the instance's cluster, because the instance needs the approvals. During a growth its protector uses another file.
     check_members(layout, parts.back(), own.empty() ? parts.front() : own, own, services, findings);

@@ -63,7 +63,7 @@ Argv Services::command(const std::string& part) const {
 }
 
 std::string Services::start_instruction(const std::string& part) const {
-    if (starting_ == StartMethod::kSystemd) return "systemctl start " + unit_of(part);
+    if (starting_ == StartMethod::kSystemd) return "systemctl enable --now " + unit_of(part);
     std::string typed;
     for (const std::string& word : command(part)) typed += (typed.empty() ? "" : " ") + shell_word(word);
     return typed;
@@ -136,6 +136,10 @@ bool Services::runs(const std::string& part) const {
     }
     const pid_t process = process_of(part);
     return process > 0 && is_running(process, layout_.file_of(part).string());
+}
+
+bool Services::runs_only_until_reboot(const std::string& part) const {
+    return starting_ == StartMethod::kSystemd && runs(part) && !systemctl({"is-enabled", unit_of(part)});
 }
 
 Result<void> Services::launch(const std::string& part, const std::string& once) {

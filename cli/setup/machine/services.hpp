@@ -25,6 +25,8 @@ public:
     // `once`: an option for this start only, such as "--change-cluster".
     Result<void> restart(const std::string& part, const std::string& once = {});
     [[nodiscard]] bool runs(const std::string& part) const;
+    // Whether its systemd unit is running, but not enabled.
+    [[nodiscard]] bool runs_only_until_reboot(const std::string& part) const;
     // The part's command line, including its configuration file.
     [[nodiscard]] Argv command(const std::string& part) const;
     // Instructions for the user: how to start the part, restart it, or read its log.
