@@ -32,6 +32,7 @@ uninstall() {
     echo "$files" | remove_files
     if has_systemd; then systemctl daemon-reload; fi
     echo "Removed Holdfast. The keys and slashing protection in /etc/holdfast and /var/lib/holdfast are kept."
+    echo "The services are stopped and disabled. After another installation, run: sudo holdfast check"
 }
 
 check_host() {
@@ -85,7 +86,8 @@ create_users_and_directories
 if has_systemd; then systemctl daemon-reload; fi
 echo "Installed $version in $prefix."
 if [ -z "$upgrade" ]; then
-    if has_systemd; then echo "Next: sudo $prefix/bin/holdfast setup"; fi
+    if [ -e /etc/holdfast/protector.toml ]; then next=check; else next=setup; fi
+    if has_systemd; then echo "Next: sudo $prefix/bin/holdfast $next"; fi
 elif [ "${1:-}" != --no-restart ]; then
     "$prefix/lib/holdfast/restart-units" 'holdfast-protector*.service'
     "$prefix/lib/holdfast/restart-units" holdfast-primary.service holdfast-secondary.service holdfast-signer.service \

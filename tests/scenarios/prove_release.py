@@ -21,7 +21,7 @@ import time
 from typing import Any
 
 from harness.cluster import ROOT, Chain
-from harness.debian import Machines, check_rights, make_bridge
+from harness.debian import Machine, Machines, check_rights, make_bridge
 from harness.named_tls import LOOPBACK, named_tls
 from harness.package_rig import ALPHA, OUTSIDE, PREFIX, PRIMARY, PROTECTOR
 from harness.processes import Process, ProcessError, Run, wait_until
@@ -170,6 +170,7 @@ class Proof:
             machine.must("/usr/local/bin/holdfast", "setup", "--yes", "--beacon-nodes", chain.nodes[0], "--keystores", "/srv/keys",
                          "--fee-recipient", FEE_RECIPIENT, "--history", "none", timeout=TIMEOUT)
             included = self._wait_for_attestations(chain, chain.process)
+            self._check_packages_refused(machine, architecture)
             old = {unit: machine.show(unit)["MainPID"] for unit in (PRIMARY, PROTECTOR)}
             machine.must("/srv/holdfast/install.sh", timeout=TIMEOUT)
             for unit, process in old.items():
@@ -185,6 +186,14 @@ class Proof:
             require(not lost, f"--uninstall removed {', '.join(lost)}")
             chain.process.stop()
         return {"included": included, "included_after_upgrade": after_upgrade}
+
+    def _check_packages_refused(self, machine: Machine, architecture: Architecture) -> None:
+        for package in self._options.files.glob(f"*_{architecture.name}.deb"):
+            if "-dbgsym_" in package.name:
+                continue
+            machine.copy(str(package), "/srv/package.deb")
+            code, output = machine.call("dpkg", "--unpack", "/srv/package.deb")
+            require(code != 0 and "install.sh --uninstall" in output, f"{package.name} is not refused beside the tarball: {output}")
 
     def _file(self, pattern: str) -> pathlib.Path:
         found: list[pathlib.Path] = list(self._options.files.glob(pattern))
