@@ -176,14 +176,17 @@ bool ManagedKeys::in_pair() const {
            (settings_.expect_secondary != ExpectSecondary::kNo && manager_.has_partner());
 }
 
+bool ManagedKeys::lacks_changes() const { return key_sync_.is_refused() || lacks_changes_of_primary_; }
+
 Task<bool> ManagedKeys::synchronize() {
-    if (!manager_.has_partner() || settings_.instance == healthcheck::kTemporaryStandby) co_return true;
+    if (settings_.instance == healthcheck::kTemporaryStandby) co_return true;
+    if (!manager_.has_partner()) co_return !lacks_changes();
     co_return co_await manager_.wait_until_synchronized(clock_.steady() + kKeySyncPatience);
 }
 
 void ManagedKeys::add_check(std::vector<validator::HealthCheck>& checks) const {
     std::string problem = manager_.unlisted_keystores();
-    if (key_sync_.is_refused() || lacks_changes_of_primary_) {
+    if (lacks_changes()) {
         problem =
             "this instance lacks the keys and settings of the other one, and may pay an old fee recipient. Run `holdfast keys "
             "pair` here, and the command that it prints on the other machine";

@@ -111,6 +111,7 @@ private:
     [[nodiscard]] std::vector<keymanager::ListedRemoteKey> remote_keys() const;
     [[nodiscard]] bool in_pair() const;
     [[nodiscard]] bool in_use() const;
+    [[nodiscard]] bool lacks_changes() const;
     [[nodiscard]] bool has(const PublicKey& key) const;
     // Disabled keys are left out of the backend.
     void add(const signing::LoadedKeys& keys);

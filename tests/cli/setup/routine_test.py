@@ -154,6 +154,7 @@ class Mistakes(PairTest):
             new.holdfast(*self.install_words(name), "--wait", "3m")
             wait_until(lambda name=name: "lacks the keys and settings" in self.instance(name, "status"), LONG, "the report")
             self.assertIn("holdfast keys pair", new.check(code=1))
+            self.assertIn("have not synchronized", self.instance(name, "failback" if name == "primary" else "failover"))
             pairing_key = self.holdfast("keys", "pair", "--data-dir", new.path("var", "lib", "holdfast", name)).split()[-1]
             self.holdfast("keys", "pair", pairing_key, "--data-dir", self.machines[other].path("var", "lib", "holdfast", other))
             self.wait_verdict(name, "Action", "none")
