@@ -17,7 +17,7 @@ std::string brief(const std::string& digest) {
 }
 
 std::string sentence(const char* what, const std::string& here, const std::string& primary) {
-    return std::string{what} + ": " + here + " here, " + primary + " at the primary";
+    return std::string{what} + ": " + here + " at the secondary, " + primary + " at the primary";
 }
 
 // "0.1.0" of "0.1.0+46d078f".

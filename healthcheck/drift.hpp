@@ -44,7 +44,7 @@ struct Configuration {
 [[nodiscard]] std::string digest_of_fee_recipients(const std::map<PublicKey, std::optional<Address>>& recipients);
 
 struct Difference {
-    std::string sentence;  // "validator keys: 100 here, 101 at the primary"
+    std::string sentence;  // "validator keys: 100 at the secondary, 101 at the primary"
     bool accepted{false};  // the operator wants it so
     bool grave{false};     // another protector cluster or chain: the only differences that block a takeover
     bool warning{false};   // it is shown, and fails no check

@@ -144,7 +144,7 @@ Result<std::optional<PublicKey>> compare_page(const duties::ValidatorRegistry& r
         for (const ComparedSetting& setting : kComparedSettings) {
             if (examples.contains(setting.drift_name) || setting.text(ours.settings) == setting.text(theirs)) continue;
             examples.emplace(setting.drift_name, "validator " + to_hex(key) + " has " + setting.text(ours.settings) +
-                                                     " here, " + setting.text(theirs) + " at the primary");
+                                                     " at the secondary, " + setting.text(theirs) + " at the primary");
         }
     }
     return bool_in(root, "more") ? last : std::nullopt;

@@ -143,7 +143,7 @@ class FollowedSettings(RigTest):
         secondary = Secondary(self.run_, self.chain.nodes, self.keystores, self.cluster, primary.url,
                               [*NO_DETECTION, "--fee-recipient-file", str(files["secondary"])]).start()
         secondary.wait_state(ARMED, timeout=TIMEOUT)
-        wait_until(lambda: any('has "" here, "ours" at the primary' in text for text in secondary.status()["peer"]["differences"]),
+        wait_until(lambda: any('has "" at the secondary, "ours" at the primary' in text for text in secondary.status()["peer"]["differences"]),
                    TIMEOUT, "the warning about graffiti")
 
         files["primary"].write_text(f"FEE_RECIPIENT={C}\n")
@@ -152,7 +152,7 @@ class FollowedSettings(RigTest):
             return next((text for text in secondary.status()["peer"]["differences"] if text.startswith("fee recipients")), "")
 
         wait_until(lambda: "validator 0x" in difference(), TIMEOUT, "the secondary to name a validator")
-        self.assertRegex(difference(), rf"fee recipients: validator 0x\w{{96}} has {A} here, {C} at the primary$")
+        self.assertRegex(difference(), rf"fee recipients: validator 0x\w{{96}} has {A} at the secondary, {C} at the primary$")
         files["secondary"].write_text(C)
         wait_until(lambda: not difference(), TIMEOUT, "the difference to end")
         primary.kill()

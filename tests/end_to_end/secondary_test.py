@@ -39,7 +39,7 @@ class SecondaryAlone(RigTest):
 
     def test_other_keys(self):
         secondary = self.start("fewer-keys", keystores=self.fewer_keys())
-        secondary.wait_for(lambda health: any("validator keys: 31 here, 32 at the primary" in check["detail"] for check in health["checks"]),
+        secondary.wait_for(lambda health: any("validator keys: 31 at the secondary, 32 at the primary" in check["detail"] for check in health["checks"]),
                            TIMEOUT, "to see the drift")
         secondary.wait_state(ARMED, timeout=TIMEOUT)
         self.primary.kill()
@@ -56,7 +56,7 @@ class SecondaryAlone(RigTest):
         """Its own protectors would say yes to anything: only the drift keeps it from signing."""
         secondary = self.start("other-cluster", cluster=self.make_cluster("other").start())
         health = secondary.wait_for(lambda health: "cluster id" in health["why_not_ready"], TIMEOUT, "to see the drift")
-        self.assertRegex(health["why_not_ready"], r"cluster id: \w+\.\. here, \w+\.\. at the primary")
+        self.assertRegex(health["why_not_ready"], r"cluster id: \w+\.\. at the secondary, \w+\.\. at the primary")
         self.assert_never_takes_over(secondary)
 
     def test_wrong_address_of_the_primary(self):

@@ -136,7 +136,7 @@ TEST_F(CoordinatorTest, DifferentForkSchedules_AreReportedAfterTimeToUpgrade) {
     pass(14min);
     EXPECT_THAT(coordinator->differences(), IsEmpty());
     pass(2min);
-    EXPECT_THAT(check("configuration").detail, HasSubstr("fulu here, gloas at the primary"));
+    EXPECT_THAT(check("configuration").detail, HasSubstr("fulu at the secondary, gloas at the primary"));
 }
 
 PolledAnswer with_other_keys(PolledAnswer answer) {

@@ -60,22 +60,23 @@ TEST(Drift, TheSame) { EXPECT_THAT(differences(some(), some(), {}), IsEmpty()); 
 
 TEST(Drift, EachField) {
     EXPECT_THAT(found([](Configuration& c) { c.cluster = "0x99"; }),
-                ElementsAre("cluster id: 0x01234567.. here, 0x99 at the primary"));
+                ElementsAre("cluster id: 0x01234567.. at the secondary, 0x99 at the primary"));
     EXPECT_THAT(found([](Configuration& c) { c.chain = ""; }),
-                ElementsAre("chain (genesis validators root): 0xfedcba98.. here, none at the primary"));
+                ElementsAre("chain (genesis validators root): 0xfedcba98.. at the secondary, none at the primary"));
     EXPECT_THAT(found([](Configuration& c) {
                     c.keys = "0xdd";
                     c.key_count = 101;
                 }),
-                ElementsAre("validator keys: 100 here, 101 at the primary"));
+                ElementsAre("validator keys: 100 at the secondary, 101 at the primary"));
     EXPECT_THAT(found([](Configuration& c) { c.keys = "0xdd"; }),
                 ElementsAre("validator keys: 100 on both instances, but the keys differ"));
     EXPECT_THAT(found([](Configuration& c) { c.fee_recipients = "0xdd"; }),
-                ElementsAre("fee recipients: digest 0xcccccccc here, digest 0xdd at the primary"));
+                ElementsAre("fee recipients: digest 0xcccccccc at the secondary, digest 0xdd at the primary"));
     EXPECT_THAT(found([](Configuration& c) { c.threshold = 3; }),
-                ElementsAre("beacon node threshold: 2 here, 3 at the primary"));
+                ElementsAre("beacon node threshold: 2 at the secondary, 3 at the primary"));
     EXPECT_THAT(found([](Configuration& c) { c.last_fork = "gloas"; }), IsEmpty()) << "unknown here";
-    EXPECT_THAT(found([](Configuration& c) { c.version = "0.2.0"; }), ElementsAre("version: 0.1.0 here, 0.2.0 at the primary"));
+    EXPECT_THAT(found([](Configuration& c) { c.version = "0.2.0"; }),
+                ElementsAre("version: 0.1.0 at the secondary, 0.2.0 at the primary"));
 }
 
 TEST(Drift, OnlyAnotherClusterOrChain_BlocksATakeover) {
@@ -87,7 +88,7 @@ TEST(Drift, OnlyAnotherClusterOrChain_BlocksATakeover) {
     EXPECT_EQ(obstacle(differences(some(), primary, {})), "");
     primary.cluster = "0x99";
     EXPECT_EQ(obstacle(differences(some(), primary, {})),
-              "configuration differs from the primary: cluster id: 0x01234567.. here, 0x99 at the primary");
+              "configuration differs from the primary: cluster id: 0x01234567.. at the secondary, 0x99 at the primary");
     EXPECT_EQ(obstacle(differences(some(), primary, {"cluster"})), "");
     primary.chain = "0x99";
     EXPECT_NE(obstacle(differences(some(), primary, {"cluster"})), "");
@@ -125,7 +126,8 @@ TEST(Drift, AnotherBuildOfTheSameRelease_IsShownAndIsNoObstacle) {
         Configuration primary = some();
         primary.version = version;
         const std::vector<Difference> all = differences(here, primary, {});
-        EXPECT_THAT(all, ElementsAre(Difference{"build: 0.1.0+aaaaaaa here, " + version + " at the primary", true, false}));
+        EXPECT_THAT(
+            all, ElementsAre(Difference{"build: 0.1.0+aaaaaaa at the secondary, " + version + " at the primary", true, false}));
         EXPECT_EQ(obstacle(all), "");
     }
     EXPECT_THAT(differences(here, here, {}), IsEmpty());
@@ -157,10 +159,11 @@ TEST(Drift, OtherBlockSettings_AreWarningsOnly) {
     primary.builder = primary.gas_limit = primary.graffiti = "0x02";
     here.examples["graffiti"] = "an example";
     const std::vector<Difference> all = differences(here, primary, {"gas-limit"});
-    EXPECT_THAT(all,
-                ElementsAre(Difference{"builder settings: digest 0x01 here, digest 0x02 at the primary", false, false, true},
-                            Difference{"gas limits: digest 0x01 here, digest 0x02 at the primary", true, false, true},
-                            Difference{"graffiti: an example", false, false, true}));
+    EXPECT_THAT(
+        all, ElementsAre(
+                 Difference{"builder settings: digest 0x01 at the secondary, digest 0x02 at the primary", false, false, true},
+                 Difference{"gas limits: digest 0x01 at the secondary, digest 0x02 at the primary", true, false, true},
+                 Difference{"graffiti: an example", false, false, true}));
     EXPECT_EQ(obstacle(all), "");
 }
 

@@ -118,7 +118,7 @@ TEST_F(PeerTest, DifferencesAreReported_AndNoObstacle) {
     EXPECT_FALSE(differences[0].accepted);
     EXPECT_TRUE(differences[1].accepted) << "the version may differ, and that is remembered";
     EXPECT_EQ(role->rules_state(), "armed");
-    EXPECT_THAT(differences[0].sentence, HasSubstr("100 here, 101 at the primary"));
+    EXPECT_THAT(differences[0].sentence, HasSubstr("100 at the secondary, 101 at the primary"));
     health.configuration = ours;
     say();
     time.advance(seconds{2});

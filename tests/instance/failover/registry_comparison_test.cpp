@@ -44,11 +44,12 @@ healthcheck::Configuration digests_of(const duties::ProposerChoice& of_last_key)
 TEST(RegistryComparison, NamesTheValidatorAndBothValues) {
     EXPECT_THAT(compare_all(registry_with({}), registry_with({})), IsEmpty());
     const std::string validator = "validator " + to_hex(many_keys().back()) + " has ";
-    EXPECT_THAT(compare_all(registry_with({}), registry_with({.fee_recipient = Address{{2}}, .gas_limit = 5, .builder = true})),
-                ElementsAre(Pair("builder", validator + "no builder here, a builder with boost factor 90 at the primary"),
-                            Pair("fee_recipients",
-                                 validator + to_hex(Address{{1}}) + " here, " + to_hex(Address{{2}}) + " at the primary"),
-                            Pair("gas_limit", validator + "the default here, 5 at the primary")));
+    EXPECT_THAT(
+        compare_all(registry_with({}), registry_with({.fee_recipient = Address{{2}}, .gas_limit = 5, .builder = true})),
+        ElementsAre(Pair("builder", validator + "no builder at the secondary, a builder with boost factor 90 at the primary"),
+                    Pair("fee_recipients",
+                         validator + to_hex(Address{{1}}) + " at the secondary, " + to_hex(Address{{2}}) + " at the primary"),
+                    Pair("gas_limit", validator + "the default at the secondary, 5 at the primary")));
 }
 
 TEST(RegistryComparison, DigestsDependOnEffectiveValuesOnly) {
