@@ -75,9 +75,11 @@ void SplitWatch::read_heartbeats() {
     if (beat.instance != other_side_.instance || !beat.split.nodes.empty()) other_side_ = {beat.instance, beat.split.nodes};
     other_expires_ = clock_.steady() + kCurrentHeartbeatAge - current.front().age;
     other_ = std::move(beat);
-    if (rule_.yield_to(other_state(), now()))
+    if (rule_.yield_to(other_state(), chain_slot()))
         log_warn("Chain split: holding again, because the branch of {} was accepted instead", other_side_.instance);
 }
+
+Slot SplitWatch::chain_slot() const { return std::max(now(), head().value_or(protection::ChainHead{}).slot); }
 
 HoldState SplitWatch::other_state() const { return other_ ? parse_hold_note(other_->split.hold) : HoldState{}; }
 
@@ -108,7 +110,7 @@ Task<void> SplitWatch::run_tests() {
         const StakeResult result = co_await test(current);
         testing_ = false;
         const bool was_held = rule_.state().hold.has_value();
-        rule_.on_test(result, current.other_reports(), now());
+        rule_.on_test(result, current.other_reports(), chain_slot());
         if (!was_held && rule_.state().hold) log_warn("Chain split: holding, because {}", describe_own_hold());
         if (was_held && !rule_.state().hold) log_info("Chain split: the hold has ended");
         store();
@@ -190,7 +192,7 @@ Task<std::optional<duties::HeldSource>> SplitWatch::review(ethereum::Attestation
     bool tested = true;
     if (rule_.is_new(data.source.epoch)) tested = co_await wait_for_test(data.source.epoch, deadline);
     if (const std::optional<Hold> hold = rule_.state().hold; hold && rule_.refuses(data.source.epoch))
-        co_return duties::HeldSource{describe_own_hold(), is_recent && !hold->is_critical(now())};
+        co_return duties::HeldSource{describe_own_hold(), is_recent && !hold->is_critical(chain_slot())};
     if (!tested) co_return duties::HeldSource{"the first test for a chain split has not finished", is_recent};
 
     const std::optional<protection::ChainHead> ours = head_.head();
@@ -217,7 +219,7 @@ Task<Result<std::string>> SplitWatch::accept_branch(std::string by) {
                               " follows no branch, because too few of its beacon nodes report a verified head. Run this on the "
                               "machine whose beacon node is running and on the valid branch");
     }
-    if (!options_.may_hold || (!rule_.suspend(other_state(), now()) && !accepted())) {
+    if (!options_.may_hold || (!rule_.suspend(other_state(), chain_slot()) && !accepted())) {
         const bool other_holds = other_state().hold.has_value();
         co_return failure(
             ErrorCode::kRefused,
@@ -247,7 +249,7 @@ protection::SplitNote SplitWatch::note() const {
 std::optional<HealthCheck> SplitWatch::check() const {
     const HoldState& state = rule_.state();
     if (state.hold) {
-        const bool critical = state.hold->is_critical(now()) && concerns_operator(state.hold, other_);
+        const bool critical = state.hold->is_critical(chain_slot()) && concerns_operator(state.hold, other_);
         return HealthCheck{Check::kChainSplit, !critical, describe_own_hold()};
     }
     if (!state.suspended) return std::nullopt;
@@ -256,7 +258,7 @@ std::optional<HealthCheck> SplitWatch::check() const {
 
 std::string SplitWatch::other_hold() const {
     const HoldState state = other_state();
-    if (!state.hold || !state.hold->is_critical(now())) return {};
+    if (!state.hold || !state.hold->is_critical(chain_slot())) return {};
     return describe_hold(state, other_side_, own_side(), nodes_.spec().slots_per_epoch());
 }
 

@@ -79,6 +79,8 @@ private:
     Notifier test_done_;
 
     [[nodiscard]] Slot now() const { return slots_.slot_at(clock_.now()); }
+    // now(), but no earlier than our head. A hold that a slow clock has dated would seem old as soon as the clock is set.
+    [[nodiscard]] Slot chain_slot() const;
     [[nodiscard]] Heads heads() const;
     [[nodiscard]] HoldState other_state() const;
     [[nodiscard]] SplitSide own_side() const;
