@@ -48,6 +48,7 @@ constexpr Flag kFlags[] = {{"hang", &Faults::hang},
                            {"refuses_duties", &Faults::refuses_duties},
                            {"refuses_posts", &Faults::refuses_posts},
                            {"false_liveness", &Faults::false_liveness},
+                           {"orphaned_duties", &Faults::orphaned_duties},
                            {"false_attestations", &Faults::false_attestations}};
 constexpr Amount kAmounts[] = {{"latency_ms", &Faults::latency_ms},
                                {"error_percent", &Faults::error_percent},

@@ -68,9 +68,11 @@ HttpResponse Node::attester_duties(const net::ServerRequest& request, const std:
     if (!epoch) return net::make_error(400, epoch.error().message);
     const auto indices = asked_validators(request.message.body);
     if (!indices) return net::make_error(400, indices.error().message);
-    const Committees& committees = world_.chain.committees(*head_, epoch.value());
+    const bool orphaned = faults_.orphaned_duties && epoch.value() < current_epoch() && epoch.value() >= Epoch{2};
+    const Block& branch = orphaned ? world_.chain.ancestor(*head_, config().first_slot(epoch.value() - 2)) : *head_;
+    const Committees& committees = world_.chain.committees(branch, epoch.value());
     std::string body = fmt::format(R"({{"dependent_root":"{}","execution_optimistic":{},"data":[)",
-                                   to_hex(world_.chain.dependent_root(*head_, epoch.value())), faults_.optimistic);
+                                   to_hex(world_.chain.dependent_root(branch, epoch.value())), faults_.optimistic);
     for (const std::uint64_t index : indices.value()) {
         if (!committees.has(ValidatorIndex{index})) continue;
         if (body.back() == '}') body += ',';

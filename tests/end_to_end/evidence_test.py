@@ -60,6 +60,43 @@ class FalseSlashing(RigTest):
             http_json.post(url, {"claims": [{}]})
 
 
+class OrphanedDuties(RigTest):
+    """The only node serves the previous epoch's duties from an abandoned branch, so its committee positions are those of others."""
+
+    validators = 16
+    nodes = 1
+    members = quorum = 1
+    sim_options = FINALIZING
+
+    def restart(self, orphaned: bool) -> None:
+        """The new process searches the blocks of epoch 3, whose duties depend on the last block up to slot 15."""
+        self.chain.time.wait_slot(28, 0.9)
+        self.primary.kill()
+        self.chain.time.wait_slot(32, 0.5)
+        self.chain.faults(0, orphaned_duties=orphaned)
+        self.primary.start()
+
+    def assert_waits_without_a_halt(self) -> None:
+        self.assertEqual(self.attested(4), set())
+        self.assertEqual(json.loads(self.protection("halts", "--json"))["halts"], [])
+        self.chain.faults(0)
+        self.assertEqual(self.attested(6), set(range(16)))
+
+    def test_they_are_neither_evidence_nor_silence(self) -> None:
+        self.restart(orphaned=True)
+        self.assert_waits_without_a_halt()
+
+    def test_an_empty_slot_does_not_hide_them(self) -> None:
+        self.chain.command(skip=15)
+        self.restart(orphaned=True)
+        self.assert_waits_without_a_halt()
+
+    def test_an_empty_slot_alone_causes_no_wait(self) -> None:
+        self.chain.command(skip=15)
+        self.restart(orphaned=False)
+        self.assert_all_right(range(34, 38))
+
+
 class MigrationWithLodestar(RigTest):
     """The attesters of an epoch's last slot are also live in the next epoch."""
 

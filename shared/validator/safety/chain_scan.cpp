@@ -27,15 +27,18 @@ namespace {
 constexpr int kNewBlocksMax = 4;
 // A scan needs at most three epochs of blocks.
 constexpr std::uint64_t kFetchedEpochsMax = 6;
+// Limits the requests that look for a dependent block.
+constexpr std::uint64_t kDependentSlotsMax = 8;
 constexpr Duration kScanRetry = std::chrono::seconds{1};
 
 class NodeScan {
 public:
     NodeScan(beacon::BeaconNode& node, ethereum::ChainSpec spec, std::shared_ptr<const ScanRequest> request,
-             std::shared_ptr<ChainScanner::Fetched> fetched, SteadyTime deadline)
+             std::shared_ptr<ChainScanner::Fetched> fetched, Epoch now, SteadyTime deadline)
         : node_{node},
           spec_{std::move(spec)},
           request_{std::move(request)},
+          now_{now},
           deadline_{deadline},
           kept_{std::move(fetched)},
           book_{kept_->book},
@@ -72,6 +75,7 @@ private:
     beacon::BeaconNode& node_;
     ethereum::ChainSpec spec_;
     std::shared_ptr<const ScanRequest> request_;
+    Epoch now_;
     SteadyTime deadline_;
     std::shared_ptr<ChainScanner::Fetched> kept_;
     InclusionBook book_;
@@ -122,6 +126,8 @@ private:
             if (indices.empty()) continue;
             const Result<beacon::AttesterDuties> duties = co_await node_.attester_duties(epoch, std::move(indices), deadline_);
             if (!duties) co_return duties.error();
+            const bool abandoned = co_await is_of_other_branch(epoch, duties.value().dependent_root);
+            if (abandoned) co_return failure(ErrorCode::kUnavailable, "its duties are those of a branch that it has left");
             for (const beacon::AttesterDuty& duty : duties.value().duties) {
                 searched_.emplace(duty.validator_index, epoch);
                 const auto from = request_->from.find(duty.validator_index);
@@ -131,6 +137,22 @@ private:
             }
         }
         co_return success();
+    }
+
+    // A node computes a past epoch's duties from an older state, and Prysm may take that of an orphan. Only a contradiction
+    // counts: a node that was synced from a checkpoint lacks the blocks that could confirm the root.
+    Task<bool> is_of_other_branch(Epoch epoch, Root dependent_root) {
+        if (epoch >= now_ || epoch < Epoch{2} || dependent_root.is_zero()) co_return false;
+        const Slot last = spec_.first_slot(epoch - 1) - 1;
+        Result<Root> root = co_await node_.block_root(to_string(last), deadline_);
+        if (root && root.value() == dependent_root) co_return false;
+        const Result<Header> named = co_await fetch(dependent_root);
+        if (!named || named.value().slot > last) co_return false;
+        for (std::uint64_t back = 1; back < std::min(kDependentSlotsMax, last.value); ++back) {
+            if (root || root.error().code != ErrorCode::kNotFound) break;
+            root = co_await node_.block_root(to_string(last - back), deadline_);
+        }
+        co_return root.has_value() && root.value() != dependent_root;
     }
 
     [[nodiscard]] std::optional<Slot> first_block() const {
@@ -180,6 +202,7 @@ Task<std::vector<NodeSightings>> ChainScanner::scan(ScanRequest request, std::si
     const Executor executor = co_await boost::asio::this_coro::executor;
     TaskGroup scans{executor};
     const ethereum::ChainSpec spec = nodes_.spec();
+    const Epoch now = spec.epoch_of(ethereum::SlotClock{spec, nodes_.genesis().time}.slot_at(clock_.now()));
     std::vector<std::size_t> asked;
     for (std::size_t node = 0; node < nodes_.size(); ++node) {
         if (!nodes_.fit(node) || shared->only_node.value_or(node) != node) continue;
@@ -187,7 +210,7 @@ Task<std::vector<NodeSightings>> ChainScanner::scan(ScanRequest request, std::si
         if (!fetched || clock_.steady() > fetched->expires ||
             fetched->headers.size() > kFetchedEpochsMax * spec.slots_per_epoch())
             fetched = std::make_shared<Fetched>(Fetched{InclusionBook{spec.slots_per_epoch()}});
-        auto one = std::make_unique<NodeScan>(nodes_.node(node), spec, shared, fetched, deadline);
+        auto one = std::make_unique<NodeScan>(nodes_.node(node), spec, shared, fetched, now, deadline);
         asked.push_back(node);
         ++progress->running;
         scans.spawn("scan of recent blocks", scan_node(node, std::move(one), progress));
