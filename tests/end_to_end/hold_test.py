@@ -21,6 +21,7 @@ class SyncingNode(Server):
 
     def __init__(self, node: str) -> None:
         self.node, self.oldest, self.head = node, 0, 0
+        self.orphans: dict[str, str] = {}  # slots and roots of blocks, each with the node that serves it instead
         super().__init__(_SyncingHandler)
 
 
@@ -40,7 +41,8 @@ class _SyncingHandler(Handler):
     def do_POST(self) -> None:
         simulated = simulation.current()
         assert simulated
-        self.forward(simulated, self.server.node)
+        block = self.path.partition("/blocks/")[2].removesuffix("/root")
+        self.forward(simulated, self.server.orphans.get(block, self.server.node))
 
 
 class SplitTest(RigTest):
@@ -138,6 +140,19 @@ class InvalidMajority(SplitTest):
         self.assert_held(32, 54)
         self.assertEqual((self.hold_of(self.primary), self.notified()), ("none", ["critical", "info"]))
         self.assertIn('holdfast_check_good{check="chain_split"} 1', self.primary.metrics())
+
+    def test_an_orphan_that_the_node_calls_canonical_ends_no_hold(self) -> None:
+        """Prysm 7.1.6 serves pruned orphans of the finalized epoch and the next by slot (db/kv/finalized_block_roots.go)."""
+        self.until(12)
+        self.split(0, valid_blocks=100)
+        self.until(94)
+        self.branch(0, block_percent=0)
+        self.until(97)
+        valid = self.chain.nodes[1]
+        head = http_json.get(valid + "/eth/v1/beacon/headers/head")["data"]
+        self.restart_on_syncing_node(self.primary).orphans = {head["header"]["message"]["slot"]: valid, head["root"]: valid}
+        self.assertLessEqual(set(self.sources(98, 110)), {None, EPOCH - 1})
+        self.assertEqual(self.hold_of(self.primary), "critical")
 
     def assert_both_report(self, action: str) -> None:
         for instance in self.pair.both:

@@ -9,6 +9,8 @@ namespace holdfast::validator {
 namespace {
 
 constexpr std::size_t kKnownEntriesMax = 4096;
+// A branch that finalizes has two thirds of the blocks, so this many orphans in a row are rare.
+constexpr std::size_t kDescendantsChecked = 4;
 
 }  // namespace
 
@@ -52,6 +54,25 @@ Task<Result<std::optional<Root>>> ChainReader::root_at(Slot slot) {
     co_return root;
 }
 
+Task<Result<bool>> ChainReader::is_built_on(protection::ChainHead block) {
+    Root parent = block.root;
+    std::size_t checked = 0;
+    for (Slot slot = block.slot + 1; slot <= head_.slot && checked < kDescendantsChecked; slot = slot + 1) {
+        const Result<std::optional<Root>> root = co_await root_at(slot);
+        if (!root) co_return root.error();
+        const std::optional<Root> child = root.value();
+        if (!child) continue;
+        if (!chain_.parents.contains(*child)) {
+            const Result<void> done = co_await read(*child);
+            if (!done) co_return done.error();
+        }
+        if (chain_.parents.at(*child) != parent) co_return false;
+        parent = *child;
+        ++checked;
+    }
+    co_return true;
+}
+
 Task<Result<void>> ChainReader::read(StakeStep step) {
     if (const Slot* slot = std::get_if<Slot>(&step)) {
         const Result<std::optional<Root>> root = co_await root_at(*slot);
@@ -66,6 +87,7 @@ Task<Result<void>> ChainReader::read(StakeStep step) {
     }
     const auto bits = block.value().object.find({"message", "body", "sync_aggregate", "sync_committee_bits"}).bytes;
     chain_.sync_bits[std::get<Root>(step)] = duties::count_set_bits(bits);
+    chain_.parents[std::get<Root>(step)] = block.value().object.find({"message", "parent_root"}).as_bytes<Root>();
     co_return success();
 }
 

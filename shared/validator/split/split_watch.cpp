@@ -137,6 +137,12 @@ Task<StakeResult> SplitWatch::test(Heads heads) {
         if (!root) co_return StakeResult{};
         // A node that syncs again may report a block that is older than any that ours has.
         on_chain = root.value() ? root.value() == theirs.root : theirs.slot < common;
+        // A branch that left ours within the last epoch cannot conflict with a finalized checkpoint yet.
+        if (on_chain && theirs.slot > common && heads.ours->slot > common.value_or(Slot{}) + nodes_.spec().slots_per_epoch()) {
+            const Result<bool> confirmed = co_await reader_.is_built_on(theirs);
+            if (!confirmed) co_return StakeResult{};
+            on_chain = confirmed.value();
+        }
         if (on_chain) rule_.on_common_head(theirs.slot);
         if (theirs == *heads.ours) co_return passed;
     }
@@ -181,7 +187,8 @@ Task<bool> SplitWatch::wait_for_test(Epoch source, SteadyTime deadline) {
         co_await test_done_.wait_until(clock_, std::min(deadline, clock_.steady() + kTestInputPoll));
         read_heartbeats();
     }
-    first_test_done_ = true;
+    // A test that is still running may have raised the common slot past this source, but not past the next one.
+    if (rule_.is_new(source)) first_test_done_ = true;
     co_return true;
 }
 
