@@ -85,7 +85,8 @@ struct FakeChain {
         return slot;
     }
     [[nodiscard]] Root dependent_root(Epoch epoch) const {
-        return root(0xD0, epoch.value * 1000 + (epoch >= shuffled_from ? shuffle : 0));
+        if (shuffle != 0 && epoch >= shuffled_from) return root(0xD0, epoch.value * 1000 + shuffle);
+        return block(epoch < Epoch{2} ? Slot{} : head_at(spec.first_slot(epoch - 1) - 1));
     }
     // Two validators a slot; in the first two epochs all in the first slot, which tests begin after.
     [[nodiscard]] Slot duty_slot(Epoch epoch, std::uint64_t index) const {
