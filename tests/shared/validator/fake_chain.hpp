@@ -166,8 +166,8 @@ public:
         return answer(beacon::SyncStatus{head(), false, false, false}, deadline);
     }
     Task<Result<Root>> block_root(std::string block_id, SteadyTime deadline) override {
-        if (control_.head) return answer(*control_.head, deadline);
         const Result<std::uint64_t> number = parse_decimal(block_id);
+        if (control_.head && !number) return answer(*control_.head, deadline);
         const Slot slot = number ? Slot{number.value()} : head();
         if (slot > head() || chain_.head_at(slot) != slot) return refuse<Root>();
         return answer(root_at(slot), deadline);
