@@ -83,8 +83,9 @@ std::string judge_drawn_claim(const Scenario& scenario, const Recording& recordi
         return record.remaining_advice.empty() ? "" : "the command left this advice: " + record.remaining_advice;
     }
     if (claim == Claim::kFailover || claim == Claim::kDrill) {
-        std::string payment = judge_payments(Facts{scenario, recording});
-        if (payment.starts_with("paid: wrong fee recipient")) return payment;
+        const std::string payment = judge_payments(Facts{scenario, recording});
+        // A copy, because GCC 12 at -O2 takes the move of a string this long for an overflow.
+        if (payment.starts_with("paid: wrong fee recipient")) return payment.substr();
     }
     if (all_follow_invalid_branch(scenario, record.time)) return {};
     const ObservedDuties observed = observed_duties(scenario, recording, record, claim);
