@@ -203,8 +203,18 @@ Task<Result<SyncStatus>> HttpBeaconNode::syncing(SteadyTime deadline) {
 }
 
 Task<Result<Root>> HttpBeaconNode::block_root(std::string block_id, SteadyTime deadline) {
-    const std::string path = "/eth/v1/beacon/blocks/" + block_id + "/root";
-    co_return co_await ask(path.c_str(), decode_block_root, deadline);
+    const Result<std::uint64_t> slot = parse_decimal(block_id);
+    if (!slot) {
+        const std::string path = "/eth/v1/beacon/blocks/" + block_id + "/root";
+        co_return co_await ask(path.c_str(), decode_block_root, deadline);
+    }
+    // On that route, Lodestar returns the previous block for an empty slot, and Prysm before 7.1.3 returns an orphan.
+    const std::string path = "/eth/v1/beacon/headers/" + block_id;
+    const Result<BlockHeader> header = co_await ask(path.c_str(), decode_block_header, deadline);
+    if (!header) co_return header.error();
+    if (header.value().slot.value != slot.value())
+        co_return with_context(link_.context(path), failure(ErrorCode::kNotFound, "the slot is empty"));
+    co_return header.value().root;
 }
 
 // Sends one request, by POST, or by GET if the node does not support POST.

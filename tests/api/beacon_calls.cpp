@@ -100,6 +100,9 @@ private:
         std::string head = "head";
         const auto root = co_await node_.block_root(head, soon());
         print("block_root", root);
+        std::string slot = "1";  // that of the documents' example
+        const auto root_of_slot = co_await node_.block_root(slot, soon());
+        print("block_root", root_of_slot);
         std::vector<PublicKey> keys{asked_.key};
         const auto validators = co_await node_.validators(keys, soon());
         print("validators", validators, validators ? std::to_string(validators.value().size()) : "");

@@ -3,6 +3,7 @@ import json
 import pathlib
 import re
 from collections.abc import Sequence
+from typing import Any
 
 from harness import http_json, simulation
 from harness.cluster import Instance
@@ -22,6 +23,7 @@ class SyncingNode(Server):
     def __init__(self, node: str) -> None:
         self.node, self.oldest, self.head = node, 0, 0
         self.orphans: dict[str, str] = {}  # slots and roots of blocks, each with the node that serves it instead
+        self.roots: dict[int, object] = {}  # responses to blocks/{slot}/root
         super().__init__(_SyncingHandler)
 
 
@@ -29,9 +31,11 @@ class _SyncingHandler(Handler):
     server: SyncingNode
 
     def do_GET(self) -> None:
-        slot = re.search(r"/blocks/(\d+)(/root)?$", self.path)
+        slot = re.search(r"/(?:blocks|headers)/(\d+)(/root)?$", self.path)
         if "/events" in self.path or (slot and int(slot[1]) < self.server.oldest):
             self.respond(404, '{"code":404,"message":"not found"}')
+        elif slot and slot[2] and int(slot[1]) in self.server.roots:
+            self.respond(200, json.dumps(self.server.roots[int(slot[1])]))
         elif self.path.endswith("/syncing") and self.server.head:
             self.respond(200, json.dumps({"data": {"head_slot": str(self.server.head), "sync_distance": "30", "is_syncing": True,
                                                    "is_optimistic": False, "el_offline": False}}))
@@ -41,8 +45,8 @@ class _SyncingHandler(Handler):
     def do_POST(self) -> None:
         simulated = simulation.current()
         assert simulated
-        block = self.path.partition("/blocks/")[2].removesuffix("/root")
-        self.forward(simulated, self.server.orphans.get(block, self.server.node))
+        block = re.search(r"/(?:blocks|headers)/(\w+)(/root)?$", self.path)
+        self.forward(simulated, self.server.orphans.get(block[1] if block else "", self.server.node))
 
 
 class SplitTest(RigTest):
@@ -152,6 +156,40 @@ class InvalidMajority(SplitTest):
         head = http_json.get(valid + "/eth/v1/beacon/headers/head")["data"]
         self.restart_on_syncing_node(self.primary).orphans = {head["header"]["message"]["slot"]: valid, head["root"]: valid}
         self.assertLessEqual(set(self.sources(98, 110)), {None, EPOCH - 1})
+        self.assertEqual(self.hold_of(self.primary), "critical")
+
+    def root_at(self, node: int, slot: int) -> Any:
+        return http_json.get(f"{self.chain.nodes[node]}/eth/v1/beacon/blocks/{START + slot}/root")
+
+    def test_an_empty_slot_prevents_no_hold(self) -> None:
+        """For an empty slot, Lodestar's blocks/{slot}/root returns the previous block, whose sync committee bits predate the split."""
+        node = self.restart_on_syncing_node(self.primary)
+        self.until(12)
+        self.split(0)
+        self.until(13)
+        self.branch(1, block_percent=0)
+        self.until(14)
+        node.roots[START + 14] = self.root_at(0, 13)
+        self.branch(1, block_percent=100)
+        self.assert_held(32, 40)
+        self.assertEqual(self.hold_of(self.primary), "critical")
+
+    def test_blocks_of_the_other_branch_prevent_no_hold(self) -> None:
+        """Before 7.1.3, Prysm's blocks/{slot}/root returns the only block that it has for a slot, even if that is not canonical."""
+        node = self.restart_on_syncing_node(self.primary)
+        self.until(12)
+        self.split(0)
+        for slot in range(13, 32):
+            is_valid = slot % 4 == 3
+            self.branch(0, block_percent=100 if is_valid else 0)
+            self.branch(1, block_percent=0 if is_valid else 100)
+            self.until(slot)
+            if is_valid:
+                node.roots[START + slot] = orphan = self.root_at(1, slot)
+                node.orphans[orphan["data"]["root"]] = self.chain.nodes[1]
+        self.branch(0, block_percent=0)
+        self.branch(1, block_percent=100)
+        self.assert_held(32, 40)
         self.assertEqual(self.hold_of(self.primary), "critical")
 
     def assert_both_report(self, action: str) -> None:

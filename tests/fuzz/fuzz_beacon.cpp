@@ -120,6 +120,7 @@ void look_at_answers(std::string_view body) {
     static_cast<void>(accepted(decode_peer_count(body)));
     static_cast<void>(accepted(decode_syncing(body)));
     static_cast<void>(accepted(decode_block_root(body)));
+    static_cast<void>(accepted(decode_block_header(body)));
     static_cast<void>(accepted(decode_validators(body, std::vector<PublicKey>(1))));
     static_cast<void>(accepted(decode_proposer_duties(body, Epoch{1}, 1)));
     static_cast<void>(accepted(decode_proposer_duties(body, Epoch{1}, 2)));

@@ -125,6 +125,18 @@ Result<Root> decode_block_root(std::string_view body) {
     return bytes_field<Root>(*data, "root");
 }
 
+Result<BlockHeader> decode_block_header(std::string_view body) {
+    HOLDFAST_TRY(const Json::Value root, parse_json_object(body));
+    HOLDFAST_TRY(refuse_optimistic(root));
+    HOLDFAST_TRY(const Json::Value* data, object_field(root, "data"));
+    HOLDFAST_TRY(const Json::Value* signed_header, object_field(*data, "header"));
+    HOLDFAST_TRY(const Json::Value* message, object_field(*signed_header, "message"));
+    BlockHeader header;
+    HOLDFAST_TRY(header.slot, slot_field(*message, "slot"));
+    HOLDFAST_TRY(header.root, bytes_field<Root>(*data, "root"));
+    return header;
+}
+
 Result<std::vector<Validator>> decode_validators(std::string_view body, const std::vector<PublicKey>& keys) {
     HOLDFAST_TRY(const LargeJson json, LargeJson::parse(body));
     HOLDFAST_TRY(const std::vector<LargeValue> data, array_field(json.root(), "data", keys.size()));

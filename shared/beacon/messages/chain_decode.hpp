@@ -19,6 +19,11 @@ namespace holdfast::beacon {
 [[nodiscard]] Result<PeerCount> decode_peer_count(std::string_view body);
 [[nodiscard]] Result<SyncStatus> decode_syncing(std::string_view body);
 [[nodiscard]] Result<Root> decode_block_root(std::string_view body);
+struct BlockHeader {
+    Slot slot{};
+    Root root{};
+};
+[[nodiscard]] Result<BlockHeader> decode_block_header(std::string_view body);
 
 // Each validator must be one of `keys` and appear at most once. Keys that the node does not know are omitted.
 [[nodiscard]] Result<std::vector<Validator>> decode_validators(std::string_view body, const std::vector<PublicKey>& keys);

@@ -53,6 +53,21 @@ TEST_F(HttpChainTest, RecordedBlockRoot) {
     expect_as_recorded(recorded);
 }
 
+TEST_F(HttpChainTest, RootOfASlotComesFromAHeaderOfThatSlot) {
+    SAMPLE_OR_SKIP(recorded, "api/block_header_head");
+    const Json::Value& data = recorded["response"]["body"]["data"];
+    const std::uint64_t slot = std::stoull(data["header"]["message"]["slot"].asString());
+    answer_recorded(recorded);
+    const auto root = run(node->block_root(std::to_string(slot), soon()));
+    ASSERT_TRUE(root.has_value());
+    EXPECT_EQ(to_hex(root.value()), data["root"].asString());
+
+    answer_recorded(recorded);
+    const auto next = run(node->block_root(std::to_string(slot + 1), soon()));
+    ASSERT_FALSE(next.has_value());
+    EXPECT_EQ(next.error().code, ErrorCode::kNotFound);
+}
+
 TEST_F(HttpChainTest, RecordedValidators) {
     SAMPLE_OR_SKIP(recorded, "api/state_validators_post");
     answer_recorded(recorded);
