@@ -37,7 +37,7 @@ constexpr const char* kSetupExamples =
     "Examples:\n"
     "  sudo holdfast setup                                      prompts for the required options\n"
     "  sudo holdfast setup --yes --keystores validator_keys --password-file password.txt \\\n"
-    "    --fee-recipient 0x8943545177806ed17b9f23f0a21ee5948ecaa776 --slashing-protection-file export.json\n"
+    "    --fee-recipient ADDRESS --slashing-protection-file export.json\n"
     "  holdfast setup --root ~/holdfast --start background      a trial without root\n"
     "\n"
     "After an interruption, run it again to resume. It overwrites nothing: options that differ from an\n"

@@ -35,7 +35,7 @@ constexpr const char* kPairExamples =
     "Example:\n"
     "  holdfast setup pair --dir pair --primary 10.0.1.1 --secondary 10.0.1.2 --witness 10.0.1.3 \\\n"
     "    --chain hoodi --keystores validator_keys --password-file password.txt --slashing-protection-file export.json \\\n"
-    "    --fee-recipient 0x8943545177806ed17b9f23f0a21ee5948ecaa776\n"
+    "    --fee-recipient ADDRESS\n"
     "\n"
     "Run it on any machine, then run the printed command on each machine of the pair. The archives hold secrets.\n";
 

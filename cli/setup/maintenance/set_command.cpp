@@ -25,7 +25,7 @@ constexpr const char* kSetProgram = "holdfast set";
 constexpr const char* kSetExamples =
     "Examples:\n"
     "  sudo holdfast set                          shows the current defaults\n"
-    "  sudo holdfast set --fee-recipient 0x8943545177806ed17b9f23f0a21ee5948ecaa776 --builder on\n"
+    "  sudo holdfast set --fee-recipient ADDRESS --builder on\n"
     "  sudo holdfast set --graffiti hello --validators 0x8f..\n"
     "  sudo holdfast set --add-beacon-node http://10.0.1.9:5052 --attestation-threshold 1\n"
     "\n"
