@@ -208,7 +208,7 @@ Task<Result<Root>> HttpBeaconNode::block_root(std::string block_id, SteadyTime d
         const std::string path = "/eth/v1/beacon/blocks/" + block_id + "/root";
         co_return co_await ask(path.c_str(), decode_block_root, deadline);
     }
-    // On that route, Lodestar returns the previous block for an empty slot, and Prysm before 7.1.3 returns an orphan.
+    // For blocks/{slot}/root, Lodestar returns the previous block if the slot is empty, and Prysm before 7.1.3 an orphan.
     const std::string path = "/eth/v1/beacon/headers/" + block_id;
     const Result<BlockHeader> header = co_await ask(path.c_str(), decode_block_header, deadline);
     if (!header) co_return header.error();
