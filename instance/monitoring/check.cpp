@@ -140,6 +140,8 @@ const char* instead_of(beacon::Ability ability) {
         case beacon::Ability::kLiveness:
             return "doppelganger detection reads the chain's blocks instead, which takes up to a quarter of an epoch longer";
         case beacon::Ability::kEvents: return "attestations wait for the deadline";
+        case beacon::Ability::kBlockHeaders:
+            return "a chain split can go unnoticed. If a node is behind a proxy, let that pass /eth/v1/beacon/headers/{slot}";
         case beacon::Ability::kBuilders: return "the beacon nodes build blocks locally";
         case beacon::Ability::kPreferences: return "builders do not receive the fee recipients";
         default: return "";

@@ -62,6 +62,7 @@ public:
     Task<void> run() {
         co_await probe_duties();
         co_await probe_data();
+        co_await probe_headers();
         co_await probe_extras();
         if (plan_.gloas) co_await probe_gloas();
         const Result<void> events = co_await try_events(executor_, clock_, node_);
@@ -95,6 +96,14 @@ private:
         request.fork = plan_.fork;
         const auto block = co_await node_.produce_block(request, until());
         note_call(Ability::kBlocks, block);
+    }
+    // A missing route looks like an empty slot, so the probe names a slot that has a block.
+    Task<void> probe_headers() {
+        const Result<beacon::SyncStatus> status = co_await node_.syncing(until());
+        if (!status) co_return;
+        std::string slot = to_string(status.value().head_slot);
+        const Result<Root> root = co_await node_.block_root(std::move(slot), until());
+        note(Ability::kBlockHeaders, root);
     }
     Task<void> probe_extras() {
         if (plan_.options.liveness) {
@@ -147,6 +156,7 @@ bool ends_duty(Ability ability) {
         case Ability::kBlocks:
         case Ability::kPayloadDuties: return true;
         case Ability::kEvents:
+        case Ability::kBlockHeaders:
         case Ability::kLiveness:
         case Ability::kBuilders:
         case Ability::kPreferences: return false;
@@ -191,7 +201,8 @@ std::vector<Shortage> find_shortages(const std::vector<NodeReport>& reports, std
     std::vector<Shortage> shortages;
     for (const auto& [ability, count] : lacking) {
         const bool agree = ability == Ability::kAttestationData || ability == Ability::kLiveness;
-        const Shortage shortage{ability, reports.size() - count, agree ? threshold : 1, ends_duty(ability)};
+        Shortage shortage{ability, reports.size() - count, agree ? threshold : 1, ends_duty(ability)};
+        if (ability == Ability::kBlockHeaders) shortage.need = reports.size();
         if (shortage.have < shortage.need) shortages.push_back(shortage);
     }
     return shortages;

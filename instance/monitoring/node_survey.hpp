@@ -39,7 +39,8 @@ struct Shortage {
     std::size_t need{1};
     bool ends_duty{false};  // false: there is a fallback, which may be slower or earn less
 };
-// Pure. Attestation data and liveness need `threshold` nodes; everything else needs one.
+// Pure. Attestation data and liveness need `threshold` nodes. Block headers need all, because the 404 of one node is taken for
+// an empty slot. Everything else needs one.
 [[nodiscard]] std::vector<Shortage> find_shortages(const std::vector<NodeReport>& reports, std::size_t threshold);
 
 }  // namespace holdfast::instance

@@ -321,6 +321,19 @@ class InvalidMajority(SplitTest):
         self.assertNotIn("chain split", run_program([*argv, "--check"], TIMEOUT).stdout)
         self.assertIn("warning without data-dir", run_program([*argv[:at], *argv[at + 2:], "--check"], TIMEOUT).stdout)
 
+    def test_check_warns_of_a_node_without_block_headers(self) -> None:
+        self.until(2)
+        node = SyncingNode(self.chain.nodes[1])
+        self.addCleanup(node.close)
+        argv = [*self.secondary.argv, "--check"]
+        argv[argv.index("--beacon-nodes") + 1] += f",{node.url}"
+        self.assertNotIn("block headers", run_program(argv, TIMEOUT).stdout)
+        node.oldest = 2 * START
+        check = run_program(argv, TIMEOUT)
+        self.assertEqual(check.returncode, 0, check.stdout)
+        self.assertRegex(check.stdout, r"warning block headers: supported by 1 of 2 .*chain split.*/eth/v1/beacon/headers/")
+        self.assertNotIn("update the", next(line for line in check.stdout.splitlines() if "lacks block headers" in line))
+
 
 class TwoNodesEach(SplitTest):
     nodes = 4

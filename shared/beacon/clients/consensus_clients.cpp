@@ -68,6 +68,7 @@ std::string_view to_string(Ability ability) {
         case Ability::kAttestationData: return "attestation data";
         case Ability::kBlocks: return "block production";
         case Ability::kEvents: return "events";
+        case Ability::kBlockHeaders: return "block headers";
         case Ability::kLiveness: return "liveness";
         case Ability::kBuilders: return "builders";
         case Ability::kPayloadDuties: return "payload timeliness duties";
@@ -79,6 +80,7 @@ std::string_view to_string(Ability ability) {
 std::string remedy(std::string_view version, Ability lacks, const Error& error) {
     const ConsensusClient client = identify_client(version);
     const std::string name{to_string(client)};
+    if (lacks == Ability::kBlockHeaders) return {};  // every client has the route
     if (is_unsupported_route(error))
         return "this version does not support it; update the " +
                (client == ConsensusClient::kUnknown ? "node" : name + " node");

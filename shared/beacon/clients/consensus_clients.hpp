@@ -20,6 +20,7 @@ enum class Ability : std::uint8_t {
     kAttestationData,
     kBlocks,
     kEvents,
+    kBlockHeaders,   // by slot, to compare branches
     kLiveness,       // for doppelganger detection
     kBuilders,       // validator registrations are forwarded to builders
     kPayloadDuties,  // payload timeliness committee duties, from Gloas on
