@@ -41,8 +41,8 @@ constexpr std::array kCheckRows{
              .obstacle = Obstacle::kSigner,
              .passes = "keys are loaded",
              .what = "no key is loaded",
-             .advice = "If the keys were moved to another client, stop Holdfast. Otherwise import or enable keys. The startup "
-                       "log says what was loaded.",
+             .advice = "If the keys were moved to another client, stop Holdfast. Otherwise enable the keys, or add them with "
+                       "`holdfast keys add`, which deleted keys need too. The startup log says what was loaded.",
              .alert = "HoldfastCannotSign",
              .stop = Stop{"No keys", StopEnd::kCause, "No key is loaded and enabled."}},
     CheckRow{
