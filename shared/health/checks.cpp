@@ -267,7 +267,8 @@ constexpr std::array kCheckRows{
              .advice = "Find out which branch is valid: look for a rejected block in the logs of both sides' consensus and "
                        "execution clients, and read the client teams' announcements. The majority can be wrong. If the holding "
                        "instance's beacon node is wrong, stop that node. If it is right, run `holdfast accept-branch` at that "
-                       "instance. Waiting costs little; accepting an invalid branch can cost most of the stake.",
+                       "instance. A hold costs little; attesting on an invalid branch can cost most of the stake. An instance "
+                       "on duty without a hold still attests on its own branch.",
              .alert = "HoldfastChainSplit",
              .stop = Stop{"Chain split hold", StopEnd::kCause,
                           "The chain lost more than a tenth of its stake where the other instance stopped following it. "

@@ -400,6 +400,77 @@ class WrongMachine(SplitTest):
         self.assert_primary_holds_when_its_node_returns()
 
 
+class LateArrival(SplitTest):
+    """The primary's node is down when the split begins, and reaches the invalid branch later."""
+
+    def split_without_the_node(self) -> None:
+        self.until(8)
+        self.chain.faults(0, down=True)
+        self.until(12)
+        self.branch(1, nodes=[], participation=75, block_percent=75)
+        self.branch(0, participation=25, block_percent=25)
+
+    def follow_valid_branch(self, first: int, last: int) -> None:
+        """The invalid branch has justified EPOCH and EPOCH + 1 meanwhile."""
+        self.split_without_the_node()
+        self.until(first)
+        self.branch(0, block_percent=100)
+        self.branch(1, block_percent=0)
+        self.chain.faults(0)
+        self.until(last)
+        self.assertEqual([self.hold_of(instance) for instance in self.pair.both], ["none", "none"])
+
+    def reorg(self, valid_blocks: int = 0) -> None:
+        self.branch(0, block_percent=valid_blocks)
+        self.branch(1, nodes=[0], block_percent=100 - valid_blocks)
+
+    def assert_primary_holds(self, first: int, last: int) -> None:
+        self.assertLessEqual(set(self.sources(first, last)), {None, EPOCH - 1})
+        self.assertEqual(self.hold_of(self.primary), "critical")
+
+    def test_after_one_block_of_the_valid_branch(self) -> None:
+        self.follow_valid_branch(70, 71)
+        self.reorg()
+        self.assert_primary_holds(71, 90)
+
+    def test_on_duty_after_many_blocks_of_the_valid_branch(self) -> None:
+        self.follow_valid_branch(70, 78)
+        self.pair.hand_over(self.primary)
+        self.until(82)
+        self.reorg()
+        self.assert_primary_holds(82, 94)
+        self.assertRegex(self.secondary.status()["verdict"]["action"], "primary .* lacks the last block that both followed")
+        self.secondary.kill()
+        self.restart(self.primary)
+        self.assert_primary_holds(82, 104)
+
+    def test_while_the_other_head_is_newer(self) -> None:
+        self.follow_valid_branch(70, 78)
+        self.pair.hand_over(self.primary)
+        self.secondary.must("pause")
+        self.reorg(valid_blocks=100)
+        self.until(84)
+        self.reorg()
+        self.assert_primary_holds(78, 95)
+
+    def test_while_the_instance_is_down(self) -> None:
+        self.follow_valid_branch(60, 66)
+        self.primary.kill()
+        self.reorg()
+        self.until(70)
+        self.primary.start()
+        self.assert_primary_holds(66, 90)
+
+    def test_by_checkpoint_sync(self) -> None:
+        node = self.restart_on_syncing_node(self.primary)
+        self.split_without_the_node()
+        self.until(70)
+        node.oldest = START + 32
+        self.reorg(valid_blocks=25)
+        self.chain.faults(0)
+        self.assert_primary_holds(70, 90)
+
+
 class OrdinaryFaults(SplitTest):
     def tearDown(self) -> None:
         self.assertEqual(self.notified(), [])
@@ -423,6 +494,17 @@ class OrdinaryFaults(SplitTest):
         self.until(30)
         self.branch(1, block_percent=0)
         self.assert_attests(6, 42)
+        self.assert_never_held()
+
+    def test_the_other_node_stays_on_an_orphan_that_both_had_at_a_steady_80_percent(self) -> None:
+        self.branch(0, participation=80)
+        self.until(10)
+        self.chain.command(skip=START + 11)
+        self.branch(1, nodes=[0, 1], participation=0, block_percent=100)
+        self.until(11)
+        self.branch(1, block_percent=0)
+        self.branch(0, nodes=[0])
+        self.assert_attests(13, 40)
         self.assert_never_held()
 
     def test_stake_goes_offline_with_the_other_node_or_after_it_stuck(self) -> None:

@@ -1,5 +1,6 @@
 #include "shared/validator/split/chain_reader.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "shared/duties/fullest.hpp"
@@ -52,6 +53,15 @@ Task<Result<std::optional<Root>>> ChainReader::root_at(Slot slot) {
     const Result<std::optional<Root>> root = co_await request_root(slot);
     if (root) chain_.roots[slot] = root.value();
     co_return root;
+}
+
+Task<Result<bool>> ChainReader::reaches_back_to(Slot slot) {
+    for (std::uint64_t back = 0; back <= std::min(slot.value, nodes_.spec().slots_per_epoch()); ++back) {
+        const Result<std::optional<Root>> root = co_await root_at(slot - back);
+        if (!root) co_return root.error();
+        if (root.value()) co_return true;
+    }
+    co_return false;
 }
 
 Task<Result<bool>> ChainReader::is_built_on(protection::ChainHead block) {

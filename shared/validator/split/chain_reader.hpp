@@ -20,6 +20,8 @@ public:
     void follow(const protection::ChainHead& head, const std::vector<std::size_t>& sources);
     // Nothing for an empty slot, and for one that is older than the node's blocks.
     Task<Result<std::optional<Root>>> root_at(Slot slot);
+    // Whether the node has a block in this slot or the epoch before it. If not, it was probably synced from a later checkpoint.
+    Task<Result<bool>> reaches_back_to(Slot slot);
     // Whether the next few blocks descend from one that root_at() has returned. Prysm also serves orphans by slot, once a
     // finalized checkpoint has removed them from its fork choice.
     Task<Result<bool>> is_built_on(protection::ChainHead block);

@@ -25,6 +25,8 @@ void stored_hold_fields(json::Fields& fields, StoredHold& stored) {
     fields.required("version", stored.version, json::kCount);
     fields.required("genesis_validators_root", stored.genesis_validators_root);
     fields.omit_empty("common_slot", stored.state.common_slot);
+    fields.omit_empty("common_root", stored.state.common_root);
+    fields.omit_empty("common_missing", stored.state.common_missing);
     fields.omit_empty("hold", stored.state.hold, kHoldJson);
     fields.required("suspended", stored.state.suspended);
     fields.written_if(stored.state.suspended, "suspended_slot", stored.state.suspended_at);
@@ -51,7 +53,8 @@ Result<StoredHold> parse_stored_hold(std::string_view json) {
 }
 
 std::string render_hold_note(const HoldState& state) {
-    const std::string common = state.common_slot ? "-" + to_string(*state.common_slot) : "";
+    const std::optional<Slot> shared = state.shared_slot();
+    const std::string common = shared ? "-" + to_string(*shared) : "";
     if (state.hold) return fmt::format("{}-{}{}", state.hold->since.value, state.hold->lost_percent, common);
     return state.suspended ? fmt::format("{}-{}{}", kAcceptedNote, state.suspended_at.value, common) : "";
 }
@@ -88,17 +91,18 @@ std::string describe_split_nodes(const std::vector<beacon::NodeState>& nodes) {
 std::string describe_hold(const HoldState& state, const SplitSide& held, const SplitSide& other,
                           std::uint64_t slots_per_epoch) {
     if (!state.hold) return {};
-    if (!state.common_slot) {
+    const std::optional<Slot> shared = state.shared_slot();
+    if (!shared) {
         return fmt::format(
-            "{} signs no attestation: its file chain-split.json was unreadable and may have recorded a hold, and neither {} "
-            "nor nine tenths of the stake are known to follow its chain",
+            "{} signs no attestation: neither {} nor nine tenths of the stake are known to follow its chain. That chain lacks "
+            "the last block that both followed, after a reorg or a resync, or the file chain-split.json was unreadable",
             name_side(held), name_side(other));
     }
     const std::string lost = state.hold->lost_percent == 0 ? "part" : fmt::format("{} %", state.hold->lost_percent);
     return fmt::format(
         "the chain of {} lost {} of its stake after slot {}, where {} stopped following it. "
         "Since slot {}, {} signs no attestation with source epoch {} or later",
-        name_side(held), lost, state.common_slot->value, name_side(other), state.hold->since.value, held.instance,
+        name_side(held), lost, shared->value, name_side(other), state.hold->since.value, held.instance,
         state.first_new_source(slots_per_epoch).value);
 }
 

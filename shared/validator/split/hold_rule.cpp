@@ -6,19 +6,49 @@
 
 namespace holdfast::validator {
 
+namespace {
+
+// Enough for ordinary reorgs, which must not cause the stricter test that a missing common block gets.
+constexpr std::size_t kEarlierCommonBlocks = 4;
+
+}  // namespace
+
 HoldRule::HoldRule(std::uint64_t slots_per_epoch, HoldState state) : slots_per_epoch_{slots_per_epoch}, state_{state} {
     if (state_.hold) lowest_refused_ = state_.first_new_source(slots_per_epoch_);
 }
 
-void HoldRule::on_common_head(Slot slot) {
-    if (state_.common_slot && slot <= *state_.common_slot) return;
+void HoldRule::on_common_head(Slot slot, const Root& root) {
+    if (slot < state_.common_slot) return;
+    if (slot > state_.common_slot) {
+        if (const std::optional<Slot> shared = state_.shared_slot()) earlier_.push_back({*shared, state_.common_root});
+        if (earlier_.size() > kEarlierCommonBlocks) earlier_.erase(earlier_.begin());
+        state_.suspended = false;
+        state_.suspended_at = {};
+    }
     state_.common_slot = slot;
-    state_.suspended = false;
-    state_.suspended_at = {};
+    state_.common_root = root;
+    state_.common_missing = common_slot_fell_ = false;
+}
+
+bool HoldRule::on_block_in_common_slot(const std::optional<Root>& root) {
+    if (root && root == state_.common_root.value_or(*root)) return false;
+    if (earlier_.empty()) {
+        state_.common_missing = true;
+        return false;
+    }
+    state_.common_slot = earlier_.back().slot;
+    state_.common_root = earlier_.back().root;
+    earlier_.pop_back();
+    common_slot_fell_ = true;
+    return true;
+}
+
+bool HoldRule::lost_common_block(Slot head) const {
+    return state_.common_missing || common_slot_fell_ || head < state_.common_slot;
 }
 
 void HoldRule::on_other_state(const HoldState& other) {
-    if (!state_.common_slot) state_.common_slot = other.common_slot;
+    if (!state_.common_slot) state_.common_slot = other.shared_slot();
 }
 
 bool HoldRule::needs_test(bool other_reports) const {
@@ -49,7 +79,9 @@ bool HoldRule::suspend(const HoldState& other, Slot now) {
 
 bool HoldRule::yield_to(const HoldState& other, Slot now) {
     if (!state_.suspended || !other.suspended || other.suspended_at < state_.suspended_at) return false;
-    state_ = {state_.common_slot, Hold{now}};
+    state_.hold = Hold{now};
+    state_.suspended = false;
+    state_.suspended_at = {};
     last_held_ = now;
     lowest_refused_ = std::min(lowest_refused_, state_.first_new_source(slots_per_epoch_));
     return true;
@@ -67,7 +99,7 @@ bool HoldRule::may_be_abandoned(Slot slot, Epoch source) const {
 
 bool HoldRule::needs_storing(const HoldState& stored) const {
     if (state_.hold.has_value() != stored.hold.has_value() || state_.suspended != stored.suspended) return true;
-    if (state_.suspended_at != stored.suspended_at) return true;
+    if (state_.suspended_at != stored.suspended_at || state_.common_missing != stored.common_missing) return true;
     if (state_.hold || state_.suspended || !state_.common_slot || !stored.common_slot)
         return state_.common_slot != stored.common_slot;
     return state_.common_slot->value / slots_per_epoch_ != stored.common_slot->value / slots_per_epoch_;

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <vector>
 
 #include "shared/validator/split/stake_loss.hpp"
 
@@ -23,12 +24,17 @@ struct Hold {
 struct HoldState {
     std::optional<Slot> common_slot{};
     std::optional<Hold> hold{};
-    bool suspended{false};  // by the operator, until the common slot rises
-    Slot suspended_at{};    // orders the suspensions of the two instances
+    bool suspended{false};              // by the operator, until the common slot rises
+    Slot suspended_at{};                // orders the suspensions of the two instances
+    std::optional<Root> common_root{};  // unknown if the common slot came from the other instance
+    bool common_missing{false};         // our chain lacks that block, after a deep reorg or a checkpoint sync
 
-    // The first epoch whose last slot exceeds the common slot.
+    // The last slot of our chain that the other instance is known to have followed.
+    [[nodiscard]] std::optional<Slot> shared_slot() const { return common_missing ? std::nullopt : common_slot; }
+    // The first epoch whose last slot exceeds the shared slot.
     [[nodiscard]] Epoch first_new_source(std::uint64_t slots_per_epoch) const {
-        return Epoch{common_slot ? (common_slot->value + 1) / slots_per_epoch : 0};
+        const std::optional<Slot> shared = shared_slot();
+        return Epoch{shared ? (shared->value + 1) / slots_per_epoch : 0};
     }
     friend bool operator==(const HoldState&, const HoldState&) = default;
 };
@@ -38,7 +44,10 @@ public:
     HoldRule(std::uint64_t slots_per_epoch, HoldState state);
 
     // A head that the other instance reports was found on our chain.
-    void on_common_head(Slot slot);
+    void on_common_head(Slot slot, const Root& root);
+    // `root`: our chain's block in the common slot, if it has one. If that is not the common block, an earlier one takes its
+    // place, or else it counts as missing. Returns true if the common slot has fallen, and must be checked in turn.
+    bool on_block_in_common_slot(const std::optional<Root>& root);
     // The other instance's common slot replaces one that was lost with the data directory.
     void on_other_state(const HoldState& other);
     // Whether a test could begin or end a hold.
@@ -49,6 +58,8 @@ public:
     // Only the operator's last choice counts. Returns true if that was the other branch, and our suspension has become a hold.
     bool yield_to(const HoldState& other, Slot now);
 
+    // Whether our chain is known to have lost a common block, and has not gained one since.
+    [[nodiscard]] bool lost_common_block(Slot head) const;
     // Whether the epoch may have been justified by blocks that the other instance has not followed.
     [[nodiscard]] bool is_new(Epoch source) const;
     [[nodiscard]] bool refuses(Epoch source) const;
@@ -59,8 +70,15 @@ public:
     [[nodiscard]] bool needs_storing(const HoldState& stored) const;
 
 private:
+    struct CommonBlock {
+        Slot slot;
+        std::optional<Root> root;
+    };
+
     std::uint64_t slots_per_epoch_;
     HoldState state_;
+    std::vector<CommonBlock> earlier_;  // the predecessors of the common block, oldest first
+    bool common_slot_fell_{false};
     // Of the holds of this process.
     std::optional<Slot> last_held_;
     Epoch lowest_refused_{kFarFutureEpoch};

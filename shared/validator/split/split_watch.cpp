@@ -104,6 +104,7 @@ void SplitWatch::store() {
 Task<void> SplitWatch::run_tests() {
     for (;;) {
         co_await test_wanted_.wait_until(clock_, clock_.steady() + std::chrono::hours{1});
+        if (std::exchange(fresh_test_wanted_, false)) tested_ = {};
         const Heads current = heads();
         if (current == tested_ && tested_in_ == now()) continue;
         testing_ = true;
@@ -122,35 +123,63 @@ Task<void> SplitWatch::run_tests() {
     }
 }
 
+Task<Result<bool>> SplitWatch::is_on_our_chain(protection::ChainHead theirs, Slot our_head) {
+    const std::optional<Slot> common = rule_.state().common_slot;
+    const Result<std::optional<Root>> root = co_await reader_.root_at(theirs.slot);
+    if (!root) co_return root.error();
+    // A node that syncs again may report a block that is older than any that ours has.
+    if (!root.value()) co_return theirs.slot < common;
+    if (root.value() != theirs.root) co_return false;
+    // A branch that left ours within the last epoch cannot conflict with a finalized checkpoint yet.
+    const bool may_be_orphan = theirs.slot > common && our_head > common.value_or(Slot{}) + nodes_.spec().slots_per_epoch();
+    if (!may_be_orphan && !rule_.state().common_missing) co_return true;
+    co_return co_await reader_.is_built_on(theirs);
+}
+
+// After a reorg, the common slot may lie beyond the split, where the test would see no loss.
+Task<Result<void>> SplitWatch::check_common_block(Slot their_head, Slot our_head) {
+    // A head that is older than our nodes' blocks may be on our chain.
+    const Result<bool> comparable = co_await reader_.reaches_back_to(std::min(their_head, our_head));
+    if (!comparable) co_return comparable.error();
+    if (!comparable.value()) co_return success();
+    for (;;) {
+        const std::optional<Slot> shared = rule_.state().shared_slot();
+        if (!shared || our_head < *shared || accepted()) co_return success();
+        const Result<std::optional<Root>> root = co_await reader_.root_at(*shared);
+        if (!root) co_return root.error();
+        if (!rule_.on_block_in_common_slot(root.value())) co_return success();
+    }
+}
+
 Task<StakeResult> SplitWatch::test(Heads heads) {
     const StakeResult passed{StakeResult::Kind::kNoBlocks};
     if (!heads.ours) co_return StakeResult{};
     rule_.on_other_state(other_state());
     reader_.follow(*heads.ours, head_.sources());
+    const bool is_fresh_test = !tested_.ours;
     bool on_chain = false;
     if (heads.theirs && heads.other_reports()) {
         const protection::ChainHead theirs = *heads.theirs;
-        const std::optional<Slot> common = rule_.state().common_slot;
         // The usual case: our nodes were the first to import a block.
-        if (theirs.slot == common && heads.ours->slot == theirs.slot + 1) co_return passed;
-        const Result<std::optional<Root>> root = co_await reader_.root_at(theirs.slot);
-        if (!root) co_return StakeResult{};
-        // A node that syncs again may report a block that is older than any that ours has.
-        on_chain = root.value() ? root.value() == theirs.root : theirs.slot < common;
-        // A branch that left ours within the last epoch cannot conflict with a finalized checkpoint yet.
-        if (on_chain && theirs.slot > common && heads.ours->slot > common.value_or(Slot{}) + nodes_.spec().slots_per_epoch()) {
-            const Result<bool> confirmed = co_await reader_.is_built_on(theirs);
-            if (!confirmed) co_return StakeResult{};
-            on_chain = confirmed.value();
-        }
-        if (on_chain) rule_.on_common_head(theirs.slot);
+        if (!is_fresh_test && theirs.slot == rule_.state().shared_slot() && heads.ours->slot == theirs.slot + 1)
+            co_return passed;
+        const Result<bool> found = co_await is_on_our_chain(theirs, heads.ours->slot);
+        if (!found) co_return StakeResult{};
+        on_chain = found.value();
+        if (on_chain) rule_.on_common_head(theirs.slot, theirs.root);
         if (theirs == *heads.ours) co_return passed;
+    }
+    if (heads.theirs && !on_chain && (heads.other_reports() || is_fresh_test)) {
+        const Result<void> checked = co_await check_common_block(heads.theirs->slot, heads.ours->slot);
+        if (!checked) co_return StakeResult{};
     }
     if (!rule_.needs_test(heads.other_reports())) co_return passed;
     const bool was_unreadable = result_.kind == StakeResult::Kind::kUnreadable && tested_.ours;
     if (was_unreadable && tested_.ours == heads.ours && tested_in_ == now()) co_return StakeResult{};
+    // A node that syncs again has yet to show which branch it follows.
+    if (rule_.state().common_missing && heads.ours->slot < rule_.state().common_slot) co_return StakeResult{};
     // The first blocks must not end a hold: the other node may have restarted from a head long before the split.
-    const StakeTest stake{rule_.state().common_slot, on_chain && !rule_.state().hold,
+    const StakeTest stake{rule_.state().shared_slot(), on_chain && !rule_.state().hold,
                           nodes_.types()->preset().sync_committee_size};
     const StakeResult result = co_await reader_.run(stake);
     if (result.kind == StakeResult::Kind::kUnreadable && !was_unreadable)
@@ -163,10 +192,18 @@ bool SplitWatch::test_is_due() const {
     if (!heard_protectors_) return !first_test_done_;
     const Heads current = heads();
     if (!current.theirs && !rule_.state().hold) return false;
+    if (fresh_test_wanted_) return true;
     // A spare that is stuck or syncing must not delay every attestation, and neither must blocks that our nodes lack.
     const bool lasting = result_.kind == StakeResult::Kind::kKept || result_.kind == StakeResult::Kind::kUnreadable;
     if (lasting && tested_.other_reports()) return false;
     return !current.ours || current != tested_;
+}
+
+// No hold can begin while the other instance's head is newer, although our nodes may have just moved to an invalid branch.
+bool SplitWatch::awaits_comparison() const {
+    const Heads current = heads();
+    if (!current.ours || !current.theirs || current.other_reports() || current.theirs->slot > now()) return false;
+    return !accepted() && rule_.lost_common_block(current.ours->slot);
 }
 
 // False while the process's first test is outstanding. Later tests get a short wait, after which the last result applies.
@@ -176,7 +213,7 @@ Task<bool> SplitWatch::wait_for_test(Epoch source, SteadyTime deadline) {
     first_review_ = first_review;
     deadline = std::min(deadline, start + (first_test_done_ ? 1 : 4) * nodes_.fair_wait());
     read_heartbeats();
-    while (rule_.is_new(source) && test_is_due()) {
+    while ((rule_.is_new(source) || source > highest_permitted_) && test_is_due()) {
         if (clock_.steady() >= deadline) {
             // Heads that stay unknown are like unreadable blocks.
             if (!testing_ && clock_.steady() > first_review + nodes_.spec().slot_duration()) first_test_done_ = true;
@@ -196,11 +233,17 @@ Task<std::optional<duties::HeldSource>> SplitWatch::review(ethereum::Attestation
     if (!options_.may_hold) co_return std::nullopt;
     // A delayed attestation still earns most of its reward.
     const bool is_recent = now() < data.slot + Hold::kCriticalSlots;
+    // A reorg can bring a source from before the common slot that the other instance has never seen.
+    const bool is_first_use = data.source.epoch > highest_permitted_;
+    if (is_first_use) fresh_test_wanted_ = true;
     bool tested = true;
-    if (rule_.is_new(data.source.epoch)) tested = co_await wait_for_test(data.source.epoch, deadline);
+    if (is_first_use || rule_.is_new(data.source.epoch)) tested = co_await wait_for_test(data.source.epoch, deadline);
     if (const std::optional<Hold> hold = rule_.state().hold; hold && rule_.refuses(data.source.epoch))
         co_return duties::HeldSource{describe_own_hold(), is_recent && !hold->is_critical(chain_slot())};
     if (!tested) co_return duties::HeldSource{"the first test for a chain split has not finished", is_recent};
+    if (is_first_use && awaits_comparison())
+        co_return duties::HeldSource{"the beacon nodes have left the chain that both instances followed", is_recent};
+    if (is_first_use) highest_permitted_ = std::max(data.source.epoch, highest_permitted_.value_or(Epoch{}));
 
     const std::optional<protection::ChainHead> ours = head_.head();
     const bool is_current = ours && ours->root == data.beacon_block_root;

@@ -1,6 +1,6 @@
 // Invariant S6: if the chain lost stake where the other instance stopped following it, sign no new source
 // (docs/concepts/chain-splits.md). Runs on duty and on standby, and takes the other instance's head from the heartbeats. While
-// both instances follow the chain, it reads no block and delays no attestation.
+// both instances follow the chain, it reads no block, and only the first attestation with each source waits for a header.
 #pragma once
 
 #include <optional>
@@ -73,8 +73,10 @@ private:
     StakeResult result_{StakeResult::Kind::kNoBlocks};  // for `tested_`
     Slot tested_in_{};
     bool testing_{false};
+    bool fresh_test_wanted_{false};  // one that relies on no earlier result
     bool first_test_done_{false};
     std::optional<SteadyTime> first_review_;
+    std::optional<Epoch> highest_permitted_;  // source
     WorkSignal test_wanted_;
     Notifier test_done_;
 
@@ -86,11 +88,14 @@ private:
     [[nodiscard]] SplitSide own_side() const;
     [[nodiscard]] std::string describe_own_hold() const;
     [[nodiscard]] bool test_is_due() const;
+    [[nodiscard]] bool awaits_comparison() const;
     void read_heartbeats();
     void store();
     Task<void> watch(Duration period);
     Task<void> run_tests();
     Task<StakeResult> test(Heads heads);
+    Task<Result<bool>> is_on_our_chain(protection::ChainHead theirs, Slot our_head);
+    Task<Result<void>> check_common_block(Slot their_head, Slot our_head);
     Task<bool> wait_for_test(Epoch source, SteadyTime deadline);
 };
 

@@ -39,9 +39,17 @@ StakeRun run_stake_test(const std::vector<int>& bits, std::optional<std::uint64_
     }
 }
 
+Root block_of_slot(std::uint64_t slot) {
+    Root root;
+    root.bytes[0] = static_cast<std::uint8_t>(slot);
+    return root;
+}
+
+void share_block(HoldRule& rule, std::uint64_t slot) { rule.on_common_head(Slot{slot}, block_of_slot(slot)); }
+
 HoldRule held_since_slot_100(std::uint64_t common) {
     HoldRule rule{32, {}};
-    rule.on_common_head(Slot{common});
+    share_block(rule, common);
     rule.on_test(kStakeLost, true, Slot{100});
     return rule;
 }
@@ -109,7 +117,7 @@ TEST(HoldRule, BeginsOnlyWithACommonSlotAndAReport) {
     HoldRule rule{32, {}};
     rule.on_test(kStakeLost, true, Slot{100});
     EXPECT_FALSE(rule.state().hold);
-    rule.on_common_head(Slot{90});
+    share_block(rule, 90);
     rule.on_test(kStakeLost, false, Slot{100});
     rule.on_test({}, true, Slot{100});
     EXPECT_FALSE(rule.state().hold);
@@ -122,6 +130,45 @@ TEST(HoldRule, AdoptsTheOtherCommonSlotOnlyWithoutItsOwn) {
     rule.on_other_state({Slot{90}});
     rule.on_other_state({Slot{95}});
     EXPECT_EQ(rule.state().common_slot, Slot{90});
+}
+
+TEST(HoldRule, AReorgLowersTheCommonSlotToABlockThatRemains) {
+    HoldRule rule{32, {}};
+    for (const std::uint64_t slot : {60U, 94U, 95U}) share_block(rule, slot);
+    EXPECT_FALSE(rule.on_block_in_common_slot(block_of_slot(95)));
+    EXPECT_FALSE(rule.lost_common_block(Slot{95}));
+    EXPECT_TRUE(rule.lost_common_block(Slot{94}));
+    EXPECT_TRUE(rule.on_block_in_common_slot(std::nullopt));
+    EXPECT_TRUE(rule.on_block_in_common_slot(block_of_slot(1)));
+    EXPECT_FALSE(rule.on_block_in_common_slot(block_of_slot(60)));
+    EXPECT_EQ(rule.state().shared_slot(), Slot{60});
+    EXPECT_TRUE(rule.lost_common_block(Slot{96}));
+    share_block(rule, 96);
+    EXPECT_FALSE(rule.lost_common_block(Slot{96}));
+}
+
+TEST(HoldRule, WithoutACommonBlockEverySourceIsNewUntilThereIsOneAgain) {
+    HoldRule rule{32, {}};
+    for (std::uint64_t slot = 60; slot <= 95; ++slot) share_block(rule, slot);
+    while (rule.on_block_in_common_slot(std::nullopt)) EXPECT_GE(rule.state().common_slot, Slot{91});
+    rule.on_test(kStakeLost, true, Slot{100});
+    const HoldState state = parse_stored_hold(render_stored_hold({Root{}, rule.state()})).value().state;
+    HoldRule restarted{32, state};
+    restarted.on_other_state({Slot{95}});
+    share_block(restarted, 5);
+    EXPECT_TRUE(restarted.refuses(Epoch{0}));
+    EXPECT_EQ(render_hold_note(restarted.state()), "100-25");
+    share_block(restarted, 101);
+    EXPECT_EQ(restarted.state().shared_slot(), Slot{101});
+}
+
+TEST(HoldRule, AnAdoptedCommonSlotNeedsOnlyABlock) {
+    HoldRule rule{32, {}};
+    rule.on_other_state({Slot{90}});
+    rule.on_block_in_common_slot(block_of_slot(1));
+    EXPECT_EQ(rule.state().shared_slot(), Slot{90});
+    rule.on_block_in_common_slot(std::nullopt);
+    EXPECT_FALSE(rule.state().shared_slot());
 }
 
 TEST(HoldRule, EndsOnlyWhenTheTestPasses) {
@@ -158,7 +205,7 @@ TEST(HoldRule, ASuspensionLastsUntilTheCommonSlotRises) {
     HoldRule rule = held_since_slot_100(90);
     EXPECT_TRUE(rule.suspend({}, Slot{110}));
     for (const std::uint64_t slot : {5U, 90U, 91U}) {
-        rule.on_common_head(Slot{slot});
+        share_block(rule, slot);
         rule.on_test(kStakeLost, true, Slot{110});
         EXPECT_EQ(rule.refuses(Epoch{3}), slot == 91);
     }
@@ -188,7 +235,8 @@ TEST(HoldRule, IsStoredAtEachChangeOfTheHoldAndOncePerEpoch) {
 TEST(HoldMessages, TheFileIsUsedWholeOrNotAtAll) {
     const StoredHold stored{Root{}, held_since_slot_100(90).state(), {"secondary", "Teku at http://b:1"}};
     const std::string text = R"({"version":1,"genesis_validators_root":")" + to_hex(Root{}) +
-                             R"(","common_slot":"90","hold":{"since_slot":"100","lost_percent":"25"},"suspended":false,)"
+                             R"(","common_slot":"90","common_root":")" + to_hex(block_of_slot(90)) +
+                             R"(","hold":{"since_slot":"100","lost_percent":"25"},"suspended":false,)"
                              R"("other_instance":"secondary","other_nodes":"Teku at http://b:1"})";
     EXPECT_EQ(render_stored_hold(stored), text + "\n");
     EXPECT_EQ(parse_stored_hold(text).value().state, stored.state);
@@ -198,7 +246,7 @@ TEST(HoldMessages, TheFileIsUsedWholeOrNotAtAll) {
 }
 
 TEST(HoldMessages, AMalformedNoteIsNoHold) {
-    const HoldState state = held_since_slot_100(90).state();
+    const HoldState state{Slot{90}, Hold{Slot{100}, 25}};
     EXPECT_EQ(render_hold_note(state), "100-25-90");
     EXPECT_EQ(parse_hold_note("100-25-90"), state);
     EXPECT_EQ(parse_hold_note("100-25"), (HoldState{std::nullopt, state.hold}));
