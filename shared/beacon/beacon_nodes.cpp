@@ -164,6 +164,8 @@ std::vector<NodeState> BeaconNodes::states() const {
         result[i].syncing = set.judge.syncing(i);
         result[i].removed = set.judge.removed(i);
         result[i].isolated = set.isolated(i);
+        result[i].no_peers = set.seen[i].responds && set.seen[i].peers.lost();
+        result[i].refuses_duties = set.seen[i].responds && set.seen[i].refuses_duties;
         if (set.seen[i].responds && result[i].fitness != Fitness::kForeign) result[i].verified_slot = set.seen[i].verified;
         if (fit(i) && result[i].isolated) result[i].detail += ", on a branch that too few other nodes follow";
     }

@@ -46,6 +46,9 @@ struct NodeState {
     bool removed{false};   // BeaconNodes::remove(); it is kForeign from then on
     // Its last head that was not optimistic, whatever its fitness. Nothing while it does not respond to polls.
     std::optional<Slot> verified_slot{};
+    // Why it is kFailing, if not because of errors.
+    bool no_peers{false};
+    bool refuses_duties{false};  // while it is syncing
 };
 
 // An event with the node it came from and when it was received.

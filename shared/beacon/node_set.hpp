@@ -45,6 +45,7 @@ struct NodeSet {
         std::optional<Slot> announced;  // the head of its last event
         std::optional<Slot> verified;   // its last head that was not optimistic
         bool responds{false};           // to the last request for its sync status
+        bool refuses_duties{false};     // at its last poll
         // Something has happened: it is polled as soon as those of whom nothing is heard.
         std::unique_ptr<Notifier> look{std::make_unique<Notifier>()};
     };

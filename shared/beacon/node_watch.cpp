@@ -156,6 +156,7 @@ Task<void> poll(std::shared_ptr<NodeSet> set, std::size_t node) {
     if (peers.lost()) co_await check_peers(set, node);
     if (peers.lost()) co_return;
     const bool refuses = co_await refuses_duties(set, node, status.value());
+    set->seen[node].refuses_duties = refuses;
     if (refuses) co_return;
     set->on_sync(node, status.value(), took);
     restart_deaf_stream(set, node, status.value().head_slot);

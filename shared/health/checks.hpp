@@ -48,6 +48,9 @@ enum class Check : std::uint8_t {
     kSlashing
 };
 
+// Defined in problems.hpp, so that a new problem recompiles only the code that names one.
+enum class ProblemCode : std::uint8_t;
+
 // The effect of a failing check on failover.
 enum class Impact : std::uint8_t {
     // The instance cannot sign: it does not take over, and any instance that can sign replaces it.

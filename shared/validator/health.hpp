@@ -25,7 +25,8 @@ struct HealthCheck {
     bool safety_stop{false};
     // Validators wait as planned, and sign from this time on. A failure then needs no action. Never set for an overdue wait.
     std::optional<WallTime> planned_until{};
-    std::optional<Check> cause{};  // a check that says the same, if it fails too
+    std::optional<Check> cause{};                  // a check that says the same, if it fails too
+    std::optional<health::ProblemCode> problem{};  // if the check can fail for several reasons
 
     // While it fails.
     [[nodiscard]] health::Impact impact() const {
