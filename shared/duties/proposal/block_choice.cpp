@@ -147,6 +147,8 @@ std::string wrong_in_envelope(const ProducedBlock& block) {
     return {};
 }
 
+std::optional<Address> fee_recipient_of(const ProducedBlock& block) { return payee(block); }
+
 Wei value_of(const ProducedBlock& block) { return add(without_builder(block), builder_payment(block)); }
 
 BlockVerdict judge_block(const ProducedBlock& block, const BlockExpectation& expected) {

@@ -60,6 +60,8 @@ struct BlockVerdict {
 
 // A builder made the payload, or promises it.
 [[nodiscard]] bool is_from_builder(const beacon::ProducedBlock& block);
+// Whom it pays; nothing if the block does not say, as a builder's block up to Fulu.
+[[nodiscard]] std::optional<Address> fee_recipient_of(const beacon::ProducedBlock& block);
 // What the proposer earns, with a builder's payment as it is.
 [[nodiscard]] beacon::Wei value_of(const beacon::ProducedBlock& block);
 

@@ -20,6 +20,17 @@ bool is_addressed_to(const PreparationMessage& message, const beacon::NodeState&
     return message.is_for == nullptr || message.is_for(node.version);
 }
 
+PreparationFault fault_of_rejected(PreparationKind kind) {
+    switch (kind) {
+        case PreparationKind::kFeeRecipients:
+        case PreparationKind::kPreferences: return PreparationFault::kFeeRecipientRejected;
+        case PreparationKind::kRegistrations:
+        case PreparationKind::kBuilderPreferences: return PreparationFault::kBuilderRejected;
+        case PreparationKind::kSubscriptions: break;
+    }
+    return PreparationFault::kOtherRejected;
+}
+
 }  // namespace
 
 std::string_view to_string(PreparationKind kind) {
@@ -181,11 +192,12 @@ bool PreparationSender::unsupported_by_all(PreparationKind kind) const {
     return parts_.nodes.fit_count() > 0;
 }
 
-std::vector<std::string> PreparationSender::problems() const {
-    std::vector<std::string> all;
+std::vector<PreparationProblem> PreparationSender::problems() const {
+    std::vector<PreparationProblem> all;
     if (unsupported_by_all(PreparationKind::kPreferences)) {
-        all.push_back(std::string{to_string(PreparationKind::kPreferences)} +
-                      " not accepted: no beacon node supports the endpoint");
+        all.push_back(
+            {fault_of_rejected(PreparationKind::kPreferences),
+             std::string{to_string(PreparationKind::kPreferences)} + " not accepted: no beacon node supports the endpoint"});
     }
     const std::vector<beacon::NodeState> states = parts_.nodes.states();
     for (std::size_t node = 0; node < recipients_.size(); ++node) {
@@ -198,7 +210,7 @@ std::vector<std::string> PreparationSender::problems() const {
             };
             if (std::ranges::none_of(messages_, is_pending)) continue;
             const std::string& why = delivery.complaint.why();
-            if (!why.empty()) all.push_back(std::string{to_string(kind)} + " not accepted: " + why);
+            if (!why.empty()) all.push_back({fault_of_rejected(kind), std::string{to_string(kind)} + " not accepted: " + why});
         }
     }
     return all;

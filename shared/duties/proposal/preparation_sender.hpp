@@ -18,6 +18,7 @@
 #include "shared/base/notifier.hpp"
 #include "shared/base/task_group.hpp"
 #include "shared/duties/duty_parts.hpp"
+#include "shared/duties/proposal/preparation_problem.hpp"
 
 namespace holdfast::duties {
 
@@ -50,8 +51,8 @@ public:
     // The node may have restarted: resends all messages to it immediately.
     void on_return(std::size_t node);
 
-    // One description for each kind of message that a usable node does not accept.
-    [[nodiscard]] std::vector<std::string> problems() const;
+    // One for each kind of message that a usable node does not accept.
+    [[nodiscard]] std::vector<PreparationProblem> problems() const;
     // The number of failed requests.
     [[nodiscard]] std::uint64_t failures() const { return failures_; }
 

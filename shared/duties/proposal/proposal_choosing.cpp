@@ -40,22 +40,25 @@ Cutoffs cutoffs_of(const ethereum::ChainSpec& spec, const BlockExpectation& expe
     return {usual, always && is_default ? std::max(usual, latest * 3 / 4) : usual, std::max(usual, latest * 9 / 10)};
 }
 
-// Proposals are rare, so a rejection stays visible long after its slot.
-constexpr Duration kRejectionShown = std::chrono::hours{24};
+struct OptionalPart {
+    const char* name;
+    PreparationFault fault;
+};
 
-// Removes the next optional part that may have caused `error`, and names it. Null if there is none.
-const char* drop_optional_part(BlockRequest& request, const Error& error) {
-    if (error.http_status == 0) return nullptr;
+// Removes the next optional part that may have caused `error`, if there is one.
+std::optional<OptionalPart> drop_optional_part(BlockRequest& request, const Error& error) {
+    if (error.http_status == 0) return std::nullopt;
     // The node queries the builders, so their failures may come back with any status.
     if (!request.builders.builders.empty()) {
         request.builders.builders.clear();
-        return "the builder list";
+        return OptionalPart{"the builder list", PreparationFault::kBuilderRejected};
     }
-    if (error.code != ErrorCode::kRefused) return nullptr;
-    if (std::exchange(request.graffiti, std::nullopt)) return "the graffiti";
+    if (error.code != ErrorCode::kRefused) return std::nullopt;
+    if (std::exchange(request.graffiti, std::nullopt)) return OptionalPart{"the graffiti", PreparationFault::kOtherRejected};
     const bool has_factor = request.fork < ethereum::ForkName::kGloas && request.builder_boost_factor;
     request.builder_boost_factor.reset();
-    return has_factor ? "the builder boost factor" : nullptr;
+    if (!has_factor) return std::nullopt;
+    return OptionalPart{"the builder boost factor", PreparationFault::kBuilderRejected};
 }
 
 std::string in_ether(beacon::Wei value) {
@@ -117,34 +120,32 @@ BlockRequest ProposalDuty::request(const Work& work) const {
 
 // After a rejection, repeats the request at once without its optional parts, one by one.
 Task<Result<ProducedBlock>> ProposalDuty::request_block(std::size_t node, BlockRequest request, SteadyTime deadline) {
-    std::string rejected;
+    std::optional<PreparationProblem> rejected;
     for (;;) {
         Result<ProducedBlock> block = co_await parts_.nodes.node(node).produce_block(request, deadline);
         if (!block) {
-            const char* part = drop_optional_part(request, block.error());
-            if (part == nullptr) co_return block;
-            rejected = std::string{part} + "; check that setting, or upgrade the node. Its response: " + block.error().message;
+            const std::optional<OptionalPart> part = drop_optional_part(request, block.error());
+            if (!part) co_return block;
+            rejected = PreparationProblem{
+                part->fault, "beacon node " + parts_.nodes.node(node).url() + " produced the block of slot " +
+                                 to_string(request.slot) + " only without " + part->name +
+                                 "; check that setting, or upgrade the node. Its response: " + block.error().message};
             continue;
         }
-        if (rejected.empty()) {
-            rejections_.erase(node);
+        if (rejected) {
+            log_warn("Slot {}: {}", request.slot.value, rejected->detail);
+            problems_.on_rejection(node, std::move(*rejected), parts_.clock.steady());
         } else {
-            const std::string message = "beacon node " + parts_.nodes.node(node).url() + " produced the block of slot " +
-                                        to_string(request.slot) + " only without " + rejected;
-            log_warn("Slot {}: {}", request.slot.value, message);
-            rejections_.insert_or_assign(node, Rejection{message, parts_.clock.steady() + kRejectionShown});
+            problems_.on_request_accepted(node);
         }
         co_return block;
     }
 }
 
-std::vector<std::string> ProposalDuty::problems() const {
-    std::vector<std::string> messages;
+std::vector<PreparationProblem> ProposalDuty::problems() const {
     const std::vector<beacon::NodeState> states = parts_.nodes.states();
-    for (const auto& [node, rejection] : rejections_) {
-        if (!states[node].removed && parts_.clock.steady() < rejection.shown_until) messages.push_back(rejection.message);
-    }
-    return messages;
+    const auto is_removed = [&states](std::size_t node) { return states[node].removed; };
+    return problems_.current(settings_, is_removed, parts_.clock.steady());
 }
 
 // A node that pays the wrong fee recipient has restarted or never received ours. Sends it the fee recipient, gives it a moment
@@ -220,16 +221,6 @@ Task<void> ProposalDuty::choose(Work& work) {
         work.report.miss(MissedReason::kNoBlock, 1, why.empty() ? "no beacon node is synced, or none responded" : why);
         co_return;
     }
-    if (best->verdict.fault == BlockFault::kForeignPayee) {
-        const bool unprepared = options_.lacks_preferences && options_.lacks_preferences(work.duty.slot);
-        const std::string message =
-            "beacon node " + parts_.nodes.node(best->node).url() +
-            (unprepared ? " got no proposer preferences from this instance before slot "
-                        : " ignored the fee recipient in slot ") +
-            to_string(work.duty.slot) + ": " + best->verdict.detail +
-            (unprepared ? "; make your address that node's default fee recipient" : "; check that node's configuration");
-        rejections_.insert_or_assign(best->node, Rejection{message, parts_.clock.steady() + kRejectionShown});
-    }
     // Other tasks take `work.best` to mean that the header is known.
     auto hash = [&best] { return header_of(best->block.block()); };
     work.header = co_await offload(options_.workers, hash, kChosenBlockUrgency);
@@ -237,6 +228,44 @@ Task<void> ProposalDuty::choose(Work& work) {
     work.best = std::move(best);
     work.root = ethereum::ssz::hash_tree_root(work.header);
     work.report.what = describe_block(*work.best, work.root);
+    check_fees(work, *work.best);
+}
+
+// Only its publication makes the block a problem of misdirected fees. A middleware sets the fee recipient itself.
+void ProposalDuty::check_fees(Work& work, const BlockChoice::Best& best) {
+    const std::optional<Address> paid = fee_recipient_of(best.block);
+    if (!paid || settings_.behind_middleware) return;
+    const std::string node = "beacon node " + parts_.nodes.node(best.node).url();
+    const std::string slot = to_string(work.duty.slot);
+    PreparationProblem problem;
+    if (best.verdict.fault == BlockFault::kForeignPayee) {
+        const bool unprepared = options_.lacks_preferences && options_.lacks_preferences(work.duty.slot);
+        problem = {
+            PreparationFault::kWrongFeeRecipient,
+            node +
+                (unprepared ? " got no proposer preferences from this instance before slot "
+                            : " ignored the fee recipient in slot ") +
+                slot + ": " + best.verdict.detail +
+                (unprepared ? "; make your address that node's default fee recipient" : "; check that node's configuration")};
+        problems_.on_rejection(best.node, {PreparationFault::kFeeRecipientRejected, problem.detail}, parts_.clock.steady());
+    } else if (is_burn_address(*paid) && !settings_.fee_recipient(work.duty.key)) {
+        problem = {PreparationFault::kFeesBurned, "the block of slot " + slot + " pays its fees to the burn address " +
+                                                      to_hex(*paid) + ", because neither validator " +
+                                                      to_string(work.duty.validator_index) + " nor " + node +
+                                                      " has a fee recipient; set one"};
+        log_warn("Slot {}: {}", work.duty.slot.value, problem.detail);
+    } else {
+        return;
+    }
+    work.misdirected = MisdirectedFees{std::move(problem), best.node, work.root, work.duty.key, *paid};
+}
+
+// Only a validator without a fee recipient shows a node's default.
+void ProposalDuty::note_corrections(const Work& work, std::size_t node, BlockFault fault, const std::optional<Address>& paid) {
+    if (fault >= BlockFault::kForeignPayee) return;
+    problems_.on_corrected(node, PreparationFault::kWrongFeeRecipient);
+    if (paid && !is_burn_address(*paid) && !settings_.fee_recipient(work.duty.key))
+        problems_.on_corrected(node, PreparationFault::kFeesBurned);
 }
 
 void ProposalDuty::warn_of_cutoff(const Work& work, const Choosing& choosing) const {
@@ -260,7 +289,9 @@ void ProposalDuty::take(Work& work, Choosing& choosing, NodeAnswer<ProducedBlock
     work.blobs.push_back(block.blobs);
     const auto values = std::pair{static_cast<double>(block.consensus_value), static_cast<double>(block.payload_value)};
     work.report.of_nodes.emplace_back(node, values);
+    const std::optional<Address> paid = block.fork == parts_.fork_of(work.duty.slot) ? fee_recipient_of(block) : std::nullopt;
     const BlockVerdict verdict = choosing.choice.on_block(node, std::move(block));
+    note_corrections(work, node, verdict.fault, paid);
     if (choosing.choice.any_usable()) choosing.asking.settle();
     if (verdict.fault == BlockFault::kNone) return;
     // Handle each node's fault once: a retry returns the same block.

@@ -19,6 +19,7 @@
 #include "shared/duties/performing.hpp"
 #include "shared/duties/proposal/block_choice.hpp"
 #include "shared/duties/proposal/external_builders.hpp"
+#include "shared/duties/proposal/proposal_problems.hpp"
 #include "shared/duties/registry/proposer_settings.hpp"
 #include "shared/duties/retrying_request.hpp"
 #include "shared/ethereum/containers.hpp"
@@ -74,8 +75,8 @@ public:
     [[nodiscard]] bool to_come(Slot slot) const { return gave_up_ != slot && proposer_at_(slot).has_value(); }
     // Nothing is under way that would still ask, sign or publish.
     [[nodiscard]] bool idle() const { return performing_ == 0; }
-    // A message for each node that produced its last block, within a day, only without an optional part of the request.
-    [[nodiscard]] std::vector<std::string> problems() const;
+    // Of the last day's proposals: misdirected fees, and optional parts of a request that a node rejected.
+    [[nodiscard]] std::vector<PreparationProblem> problems() const;
 
 private:
     struct Randao {
@@ -93,14 +94,11 @@ private:
         std::set<std::size_t> blamed{};         // nodes, for their blocks
         // The signing root of another block that the protectors have approved for this slot.
         std::optional<Root> recorded{};
+        std::optional<MisdirectedFees> misdirected{};  // by the block that was chosen here
         bool payload_begun{false};
         SideBySide payload;
     };
     using WorkPtr = std::shared_ptr<Work>;
-    struct Rejection {
-        std::string message;
-        SteadyTime shown_until;
-    };
 
     DutyParts parts_;
     const ProposerSettings& settings_;
@@ -110,7 +108,7 @@ private:
     KnownHead known_head_;
     DutyObserver observer_;
     std::map<Slot, Randao> randaos_;
-    std::map<std::size_t, Rejection> rejections_;  // by node
+    ProposalProblems problems_;
     std::optional<Slot> published_;
     std::optional<Slot> gave_up_;
     std::size_t performing_{0};
@@ -132,6 +130,8 @@ private:
     Task<void> fetch_head(WorkPtr work, std::size_t node);
     struct Choosing;
     Task<void> choose(Work& work);
+    void check_fees(Work& work, const BlockChoice::Best& best);
+    void note_corrections(const Work& work, std::size_t node, BlockFault fault, const std::optional<Address>& paid);
     void warn_of_cutoff(const Work& work, const Choosing& choosing) const;
     void take(Work& work, Choosing& choosing, beacon::NodeAnswer<beacon::ProducedBlock> answer);
     Task<std::optional<Signature>> sign(Work& work);

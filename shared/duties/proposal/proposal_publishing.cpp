@@ -49,6 +49,9 @@ Task<void> ProposalDuty::publish(WorkPtr work, Signature signature) {
             work->report.posted = posted;
             work->report.done = 1;
             work->report.block = work->root;
+            // DV peers may have agreed on another block than the one chosen here.
+            if (work->misdirected && work->misdirected->block == work->root)
+                problems_.on_published(*work->misdirected, parts_.clock.steady());
             co_return;
         }
         if (accepted || again >= work->end) {

@@ -79,12 +79,18 @@ void EngineReports::remember(const duties::SlotReport& report) {
     if (recent_.size() > kRecentMax) recent_.pop_back();
 }
 
+std::vector<duties::PreparationProblem> EngineReports::preparation_problems() const {
+    std::vector<duties::PreparationProblem> problems = parts_.duties.proposal().problems();
+    std::ranges::move(parts_.duties.notices().problems(), std::back_inserter(problems));
+    std::ranges::stable_sort(problems, {}, &duties::PreparationProblem::fault);
+    return problems;
+}
+
 HealthCheck EngineReports::check_preparation() const {
-    std::vector<std::string> complaints = parts_.duties.proposal().problems();
-    std::ranges::move(parts_.duties.notices().problems(), std::back_inserter(complaints));
-    if (complaints.empty()) return {Check::kPreparation, true, "fee recipients registered"};
-    const std::string others = complaints.size() > 1 ? " (and " + std::to_string(complaints.size() - 1) + " more)" : "";
-    return {Check::kPreparation, false, complaints.front() + others};
+    const std::vector<duties::PreparationProblem> problems = preparation_problems();
+    if (problems.empty()) return {Check::kPreparation, true, "fee recipients registered"};
+    const std::string others = problems.size() > 1 ? " (and " + std::to_string(problems.size() - 1) + " more)" : "";
+    return {Check::kPreparation, false, problems.front().detail + others};
 }
 
 // The other instance of this node would see the same nodes.

@@ -4,6 +4,7 @@
 #include <deque>
 #include <functional>
 
+#include "shared/duties/proposal/preparation_problem.hpp"
 #include "shared/validator/engine_checks.hpp"
 #include "shared/validator/recent_heads.hpp"
 #include "shared/validator/reports/duty_keys.hpp"
@@ -32,6 +33,8 @@ public:
                   Sources sources);
 
     [[nodiscard]] std::vector<HealthCheck> checks() const;
+    // Why the check `preparation` fails, the most serious first. Empty if it passes.
+    [[nodiscard]] std::vector<duties::PreparationProblem> preparation_problems() const;
     // For the comparison with the other instance.
     [[nodiscard]] Progress progress() const;
     [[nodiscard]] bool has_duties(const PublicKey& key) const { return duty_keys_.contains(key); }

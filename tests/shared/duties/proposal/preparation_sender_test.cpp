@@ -130,7 +130,7 @@ TEST_F(PreparationSenderTest, PreferencesNeedOneNodeThatSupportsThem) {
     for (auto* fake : fakes) fake->behaviour["prepare_proposers"] = {{}, false, Error{ErrorCode::kNotFound, "status 404"}};
     post();
     ASSERT_THAT(sender.problems(), SizeIs(1));
-    EXPECT_THAT(sender.problems()[0], HasSubstr("no beacon node supports the endpoint"));
+    EXPECT_THAT(sender.problems()[0].detail, HasSubstr("no beacon node supports the endpoint"));
 }
 
 TEST_F(PreparationSenderTest, RefusedMessage_IsReportedAsAProblem) {
@@ -138,11 +138,26 @@ TEST_F(PreparationSenderTest, RefusedMessage_IsReportedAsAProblem) {
     sender.post(message(1, PreparationKind::kRegistrations));
     time.advance(1s);
     ASSERT_THAT(sender.problems(), SizeIs(1));
-    EXPECT_THAT(sender.problems()[0], HasSubstr("builder registrations"));
-    EXPECT_THAT(sender.problems()[0], HasSubstr("no builder is configured"));
+    EXPECT_THAT(sender.problems()[0].detail, HasSubstr("builder registrations"));
+    EXPECT_THAT(sender.problems()[0].detail, HasSubstr("no builder is configured"));
     fakes[0]->behaviour.clear();
     time.advance(2 * kSlotTime);
     EXPECT_THAT(sender.problems(), IsEmpty());
+}
+
+TEST_F(PreparationSenderTest, EachKindOfMessage_HasItsFault) {
+    node_1_fails(ErrorCode::kRefused, "status 400");
+    for (const auto& [kind, fault] : {std::pair{PreparationKind::kFeeRecipients, PreparationFault::kFeeRecipientRejected},
+                                      std::pair{PreparationKind::kPreferences, PreparationFault::kFeeRecipientRejected},
+                                      std::pair{PreparationKind::kSubscriptions, PreparationFault::kOtherRejected},
+                                      std::pair{PreparationKind::kRegistrations, PreparationFault::kBuilderRejected},
+                                      std::pair{PreparationKind::kBuilderPreferences, PreparationFault::kBuilderRejected}}) {
+        sender.post(message(1, kind));
+        time.advance(1s);
+        ASSERT_THAT(sender.problems(), SizeIs(1)) << to_string(kind);
+        EXPECT_EQ(sender.problems()[0].fault, fault) << to_string(kind);
+        sender.withdraw(kind);
+    }
 }
 
 TEST_F(PreparationSenderTest, WithdrawnMessage_IsNoLongerAProblem) {

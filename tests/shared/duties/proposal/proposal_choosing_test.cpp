@@ -163,7 +163,7 @@ TEST_F(ProposalChoosingTest, OnlyWrongFeeRecipients_UsedAndReported) {
     EXPECT_EQ(report().done, 1U);
     EXPECT_THAT(report().what, HasSubstr("though it pays " + to_hex(address(0x99))));
     ASSERT_EQ(duty->problems().size(), 1U);
-    EXPECT_THAT(duty->problems().front(), HasSubstr("it pays " + to_hex(address(0x99))));
+    EXPECT_THAT(duty->problems().front().detail, HasSubstr("it pays " + to_hex(address(0x99))));
     for (std::size_t node = 0; node < nodes->size(); ++node) nodes->remove(node);
     EXPECT_THAT(duty->problems(), SizeIs(0));
 }
@@ -293,8 +293,9 @@ TEST_F(ProposalRejectionTest, RejectedBuilderList_TheBlockIsRequestedAtOnceWitho
     EXPECT_EQ(report().decided, Duration{});
     EXPECT_TRUE(requests.at(0).graffiti.has_value());
     ASSERT_EQ(duty->problems().size(), 3U);
-    EXPECT_THAT(duty->problems().front(), HasSubstr("only without the builder list"));
-    EXPECT_THAT(duty->problems().front(), HasSubstr("illegal character"));
+    EXPECT_THAT(duty->problems().front().detail, HasSubstr("only without the builder list"));
+    EXPECT_THAT(duty->problems().front().detail, HasSubstr("illegal character"));
+    EXPECT_EQ(duty->problems().front().fault, PreparationFault::kBuilderRejected);
 }
 
 TEST_F(ProposalRejectionTest, RejectedGraffiti_IsAProblemUntilAWholeRequestIsAccepted) {
@@ -303,7 +304,8 @@ TEST_F(ProposalRejectionTest, RejectedGraffiti_IsAProblemUntilAWholeRequestIsAcc
     perform_whole(kSlot);
     EXPECT_EQ(report().done, 1U);
     EXPECT_EQ(requests.at(0).builder_boost_factor, 0U);
-    EXPECT_EQ(duty->problems().size(), 3U);
+    ASSERT_EQ(duty->problems().size(), 3U);
+    EXPECT_EQ(duty->problems().front().fault, PreparationFault::kOtherRejected);
     perform_whole(kGloasSlot);
     EXPECT_TRUE(duty->problems().empty());
 }
