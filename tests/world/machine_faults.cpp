@@ -18,6 +18,17 @@ void add_link_effects(Scenario& scenario, const Fault& fault) {
         scenario.faults.push_back({FaultKind::kCutPair, 3, fault.start, fault.length, 0, true});
 }
 
+void cut_from_other_machines(Scenario& scenario, const Fault& fault) {
+    Fault links{FaultKind::kCutLinks, 0, fault.start, fault.length, 0, true};
+    for (std::size_t from = 0; from < scenario.protectors; ++from) {
+        for (std::size_t to = 0; to < scenario.protectors; ++to) {
+            if (fault.hits(from) != fault.hits(to)) links.targets |= link_bit(from, to);
+        }
+    }
+    scenario.faults.push_back(links);
+    add_link_effects(scenario, links);
+}
+
 void add_machine_effects(Scenario& scenario, const Fault& fault) {
     using enum FaultKind;
     const std::uint64_t instances = fault.targets & ((std::uint64_t{1} << scenario.instances()) - 1);
@@ -40,6 +51,10 @@ void add_machine_effects(Scenario& scenario, const Fault& fault) {
         const bool ahead = fault.kind == kBootAhead;
         add(ahead ? kClockAhead : kClockBehind, instances, fault.length, fault.amount);
         add(ahead ? kProtectorClockAhead : kProtectorClockBehind, fault.targets, fault.length, fault.amount);
+    }
+    if (fault.kind == kInternetOutage) {
+        add(kDisconnected, nodes, fault.length);
+        cut_from_other_machines(scenario, fault);
     }
     if (fault.kind == kDiskLost) {
         add(kLoseData, instances, fault.length);

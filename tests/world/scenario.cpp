@@ -78,6 +78,7 @@ constexpr std::array<std::string_view, kFaultKinds> kFaultNames{"kill",
                                                                 "disk-full",
                                                                 "disk-lost",
                                                                 "cut-links",
+                                                                "internet-outage",
                                                                 "wrong-recipient",
                                                                 "no-publish",
                                                                 "cut-peers",
@@ -140,6 +141,7 @@ std::vector<Setting> settings_of(Scenario& scenario) {
     return {{"seed", &scenario.seed, 0, ~std::uint64_t{0}},
             {"epochs", &scenario.epochs, 1, 10000},
             {"installed", &scenario.installed, 0, 1},
+            {"host-names", &scenario.host_names, 0, 1},
             {"finality", &scenario.finality, 0, 1},
             {"mainnet", &scenario.mainnet, 0, 1},
             {"participation", &scenario.participation, 70, 100},
@@ -387,6 +389,8 @@ std::string why_invalid(const Scenario& scenario) {
     if (scenario.installed != 0 &&
         (scenario.is_cluster() || scenario.shared_nodes != 0 || scenario.protectors < scenario.instances()))
         return "installed=1 needs a pair or a single instance, each with a protector and beacon nodes of its own";
+    if (scenario.host_names != 0 && (scenario.installed == 0 || scenario.tls == 0))
+        return "host-names needs installed=1 and tls=1";
     if (!scenario.is_cluster()) return why_invalid_installation(scenario);
     if (!scenario.actions.empty()) return "actions are not supported in clusters";
     if (scenario.remote_signer != 0 || scenario.shared_nodes != 0)

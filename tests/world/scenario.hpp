@@ -124,7 +124,8 @@ enum class FaultKind : std::uint8_t {
     kBootBehind,   // likewise
     kDiskFull,
     kDiskLost,
-    kCutLinks,  // `targets` are links: see link_bit()
+    kCutLinks,        // `targets` are links: see link_bit()
+    kInternetOutage,  // the targets reach only each other: no other machine, no peer of their nodes, and not the receiver
     // Only in clusters. `targets` are beacon nodes.
     kWrongRecipient,
     kNoPublish,
@@ -143,7 +144,7 @@ enum class FaultKind : std::uint8_t {
 inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::kSilence) + 1;
 [[nodiscard]] constexpr bool is_byzantine(FaultKind kind) { return kind >= FaultKind::kPadding; }
 [[nodiscard]] constexpr bool is_machine_fault(FaultKind kind) {
-    return kind >= FaultKind::kPowerCut && kind <= FaultKind::kCutLinks;
+    return kind >= FaultKind::kPowerCut && kind <= FaultKind::kInternetOutage;
 }
 [[nodiscard]] std::string_view name_of(FaultKind kind);
 
@@ -253,6 +254,8 @@ struct Scenario {
     std::uint64_t epochs{4};
     // 1: the layout of `holdfast setup`. Machine i runs protector i, and instance i with its beacon nodes and signer.
     std::uint64_t installed{0};
+    // 1: each protector's URL has the host name of its machine, so that the programs can tell which machine runs it.
+    std::uint64_t host_names{0};
     std::uint64_t finality{1};         // 0: nothing is justified from epoch 3 on
     std::uint64_t mainnet{0};          // 1: the mainnet preset, with 32 slots per epoch and 512 sync committee seats
     std::uint64_t participation{100};  // percent of the other stake that attests and signs sync committee messages

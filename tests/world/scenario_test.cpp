@@ -8,6 +8,7 @@
 
 #include "tests/world/enumeration.hpp"
 #include "tests/world/generator.hpp"
+#include "tests/world/machine_faults.hpp"
 #include "tests/world/studies.hpp"
 
 namespace holdfast::world {
@@ -27,6 +28,8 @@ TEST(Generator, DrawsEveryFaultAndAction_InValidScenarios) {
     for (const Study::Run& run : spare.runs) {
         for (const Action& action : run.scenario.actions) actions.insert(action.kind);
     }
+    // Only listed scenarios have it.
+    faults.insert(FaultKind::kInternetOutage);
     EXPECT_EQ(faults.size(), kFaultKinds);
     EXPECT_EQ(actions.size(), kActionKinds);
 }
@@ -45,6 +48,15 @@ TEST(Enumeration, HasEachLinkStateSingleFaultAndOrderedPair_WithAndWithoutFinali
 TEST(Enumeration, SwapsMachinesAndLinksWithTheRoles) {
     const Scenario given = parse_scenario("power-cut:5@33+1 cut-links:6@33+1").value_or(Scenario{});
     EXPECT_EQ(to_text(with_roles_swapped(given)), "seed=1 on-duty=1 power-cut:6@33+1 cut-links:80@33+1");
+}
+
+TEST(MachineFaults, AnInternetOutageKeepsTheLinksBetweenItsMachines) {
+    const Scenario home = with_effects(parse_scenario("installed=1 protectors=3 internet-outage:3@33+2").value_or(Scenario{}));
+    const Time time = start_of(34);
+    EXPECT_FALSE(is_link_down(home, 1, 0, time, time));
+    EXPECT_TRUE(is_link_down(home, 1, 2, time, time));
+    EXPECT_TRUE(is_link_down(home, 2, 0, time, time));
+    EXPECT_NE(home.find(FaultKind::kDisconnected, 1, time, time), nullptr);
 }
 
 TEST(Studies, ListEachValidCombinationOnce) {

@@ -63,7 +63,8 @@ private:
 }  // namespace
 
 std::string protector_url(const Installation& installation, std::size_t protector) {
-    return secure_url(installation.scenario, protector_machine(installation.world, protector), kProtectorPort);
+    if (installation.scenario.tls == 0) return url_of(protector_machine(installation.world, protector), kProtectorPort);
+    return "https://" + protector_host(installation.world, protector) + ":" + std::to_string(kProtectorPort);
 }
 
 std::string chain_options(const World& world) {
@@ -107,7 +108,7 @@ Arguments instance_command(const Installation& installation, std::size_t instanc
     set("keystores", directory / "etc/keystores");
     set("data-dir", directory / "data");
     set("listen", address(kListenPort));
-    set("control-listen", address(kControlPort));
+    set("control-listen", scenario.host_names != 0 ? "0.0.0.0:" + std::to_string(kControlPort) : address(kControlPort));
     set("control-socket", directory / "control.sock");
     set("keymanager-listen", address(kKeymanagerPort));
     set("keymanager-token-file", directory / "etc/token");

@@ -30,6 +30,11 @@ inline constexpr std::uint16_t kSettingsPort = 8081;      // likewise
 [[nodiscard]] inline Machine& protector_machine(const World& world, std::size_t protector) {
     return machine_named(world, "p" + std::to_string(protector + 1));
 }
+// The host in its URL, if the scenario has TLS.
+[[nodiscard]] inline std::string protector_host(const World& world, std::size_t protector) {
+    if (world.scenario.host_names == 0) return protector_machine(world, protector).name;
+    return protector < world.scenario.instances() ? instance_name(protector) : "machine" + std::to_string(protector + 1);
+}
 [[nodiscard]] inline Machine& signer_machine(const World& world, std::size_t instance) {
     return machine_named(world, "signer" + std::to_string(instance + 1));
 }

@@ -11,6 +11,36 @@ namespace holdfast::world {
 
 namespace {
 
+// Each program has an address of its own, so a request to a machine's protector port is redirected to that protector.
+class ProtectorRouter final : public net::HttpClient {
+public:
+    ProtectorRouter(const World& world, std::unique_ptr<net::HttpClient> client) : world_{world}, client_{std::move(client)} {}
+
+    Task<Result<net::HttpResponse>> send(net::HttpRequest request, SteadyTime deadline) override {
+        redirect(request.url);
+        return client_->send(std::move(request), deadline);
+    }
+    Task<Result<void>> stream(net::HttpRequest request, Duration silence_max,
+                              std::function<bool(std::string_view)> on_data) override {
+        redirect(request.url);
+        return client_->stream(std::move(request), silence_max, std::move(on_data));
+    }
+
+private:
+    const World& world_;
+    std::unique_ptr<net::HttpClient> client_;
+
+    void redirect(std::string& url) const {
+        constexpr std::string_view kScheme = "https://";
+        if (!url.starts_with(kScheme)) return;
+        for (std::size_t protector = 0; protector < kProtectorsMax; ++protector) {
+            const std::string host = protector_host(world_, protector);
+            if (std::string_view{url}.substr(kScheme.size()).starts_with(host + ":" + std::to_string(kProtectorPort)))
+                url.replace(kScheme.size(), host.size(), protector_machine(world_, protector).name);
+        }
+    }
+};
+
 class NetworkFaults {
 public:
     explicit NetworkFaults(World& world) : world_{world}, scenario_{world.scenario} {
@@ -26,6 +56,10 @@ public:
         }
         world.network().set_disturbance([this](const Machine& from, const Machine& to) { return disturb(from, to); });
         world.on_faults_changed([this] { apply(); });
+        if (scenario_.host_names == 0) return;
+        world.network().tap_clients([&world](Process& /*process*/, std::unique_ptr<net::HttpClient> client) {
+            return std::make_unique<ProtectorRouter>(world, std::move(client));
+        });
     }
 
 private:
@@ -87,6 +121,8 @@ private:
         const std::optional<std::size_t> to = installed_on(server);
         const Time now = world_.now();
         if (from && to) return is_link_down(scenario_, *from, *to, now, now);
+        if (from && &server == &operator_machine(world_) && world_.active(FaultKind::kInternetOutage, *from) != nullptr)
+            return true;
         return (from && is_offline(scenario_, *from, now, now)) || (to && is_offline(scenario_, *to, now, now));
     }
 

@@ -56,7 +56,8 @@ public:
             const bool lasts = due <= scenario_.end_slot() && timeline_.any_instance_runs(first, due) &&
                                trouble_from(due - scenario_.epoch_slots() - kReportingSlots) == trouble;
             const bool unplanned = !trouble_from(first, rebooting_instances(end)).empty();
-            if (lasts && unplanned && std::ranges::none_of(recording_.notifications, sent))
+            const bool deliverable = scenario_.find(FaultKind::kInternetOutage, start_of(first), start_of(due)) == nullptr;
+            if (lasts && unplanned && deliverable && std::ranges::none_of(recording_.notifications, sent))
                 return "honest: no notification of " + what;
         }
         return {};
