@@ -71,8 +71,16 @@ struct Recording : Observations {
     struct Notification {
         Time time{};
         bool alarming{false};  // a warning or worse
-        std::string text;
+        std::string text;      // "SEVERITY EVENT from INSTANCE: BODY"
         bool critical{false};
+        // The fields of the webhook.
+        std::size_t sender{0};  // of a pair
+        std::string event{};
+        std::string state{};
+        std::string code{};
+        std::string machine{};
+        std::string subject{};
+        std::string body{};
     };
     struct Start {
         Time time{};

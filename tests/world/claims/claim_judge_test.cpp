@@ -31,7 +31,10 @@ struct ClaimJudge : testing::Test {
     }
 
     void lose(std::uint64_t slot) { *std::ranges::find(recording.duties, slot, &Recording::Duty::slot) = {slot}; }
-    void notify(const std::string& text) { recording.notifications.push_back({record.time, !text.starts_with("info"), text}); }
+    void notify(const std::string& state, const std::string& code, const std::string& machine, std::size_t sender = 0) {
+        recording.notifications.push_back(
+            {record.time, state == "open" || state.empty(), "", false, sender, "", state, code, machine});
+    }
     [[nodiscard]] std::string verdict(std::uint64_t lost_anyway = 0) const {
         return kind_of(judge_claims(scenario, recording, record, lost_anyway).violation);
     }
@@ -75,13 +78,14 @@ TEST_F(ClaimJudge, APingNeedsARecentInclusion) {
 }
 
 TEST_F(ClaimJudge, EachWarningNeedsItsOwnAllClear) {
-    notify("warning takeover from secondary: on duty now");
-    notify("warning check from primary: clock: 3 s ahead");
-    notify("warning check from secondary: clock: 3 s ahead");
-    notify("info check from primary: clock has recovered");
-    notify("info check from secondary: standby has recovered");
+    notify("", "", "");
+    notify("open", "clock", "the primary's machine");
+    notify("open", "clock", "the secondary's machine");
+    notify("resolved", "clock", "the primary's machine", 1);
+    notify("resolved", "machine_down", "the secondary's machine");
+    notify("summary", "machine_down,clock_other", "");
     EXPECT_EQ(verdict(), "claim: all-clear");
-    notify("info check from secondary: clock has recovered");
+    notify("resolved", "clock", "the secondary's machine");
     EXPECT_EQ(verdict(), "");
 }
 

@@ -1,28 +1,11 @@
 #include "tests/world/claims/notices.hpp"
 
-#include <sstream>
-
 namespace holdfast::world {
 
 namespace {
 
 // A single validator's attestations can be two epochs apart, and duty may return to the other instance in between.
 constexpr int kEpochsUntilPing = 4;
-
-struct Subject {
-    std::string sender;
-    std::string problem;  // the event, with the name of a check; empty for a single event
-};
-
-// The text is "SEVERITY EVENT from INSTANCE: TEXT".
-Subject subject_of(const Recording::Notification& notification) {
-    std::array<std::string, 5> words;
-    std::istringstream text{notification.text};
-    for (std::string& word : words) text >> word;
-    const std::string& event = words[1];
-    if (event == "takeover" || event == "proposal" || event == "slashing" || event == "validator") return {};
-    return {words[3], event == "check" ? "check " + words[4].substr(0, words[4].find(':')) : event};
-}
 
 // The slots of the attestations that were lost since the last included one, as far as blocks can show that by `time`.
 // Nothing if none was due, or if the instance may have seen them in the blocks of another branch.
@@ -69,23 +52,6 @@ void judge_pings(const Scenario& scenario, const Recording& recording, const Cla
 
 }  // namespace
 
-std::vector<Recording::Notification> open_warnings(const Recording& recording) {
-    std::vector<Recording::Notification> open;
-    for (const Recording::Notification& notification : recording.notifications) {
-        const Subject subject = subject_of(notification);
-        if (subject.problem.empty()) continue;
-        if (notification.alarming) {
-            open.push_back(notification);
-            continue;
-        }
-        // An instance closes its own warning, and otherwise that of the other instance.
-        const auto same = [&](const auto& warning) { return subject_of(warning).problem == subject.problem; };
-        const auto own = [&](const auto& warning) { return same(warning) && subject_of(warning).sender == subject.sender; };
-        if (std::erase_if(open, own) == 0) std::erase_if(open, same);
-    }
-    return open;
-}
-
 bool has_recent_ping(const Scenario& scenario, const std::vector<Time>& pings, Time now) {
     return !pings.empty() && now - pings.back() <= scenario.epoch_time();
 }
@@ -112,8 +78,8 @@ Time recovery_time(const Scenario& scenario) { return 6 * scenario.epoch_time() 
 Judgement judge_notices(const Scenario& scenario, const Recording& recording, const ClaimRecord& record) {
     Judgement judgement;
     judge_pings(scenario, recording, record, judgement);
-    const auto warnings = static_cast<std::uint64_t>(std::ranges::count_if(
-        recording.notifications, [](const auto& one) { return one.alarming && !subject_of(one).problem.empty(); }));
+    const auto warnings = static_cast<std::uint64_t>(
+        std::ranges::count_if(recording.notifications, [](const auto& one) { return one.alarming && one.state == "open"; }));
     const std::vector<Recording::Notification> open = open_warnings(recording);
     judgement.counts["all-clear made"] = warnings;
     judgement.counts["all-clear tested"] = warnings - open.size();

@@ -2,12 +2,10 @@
 #pragma once
 
 #include "tests/world/claims/record.hpp"
-#include "tests/world/judge/judge.hpp"
+#include "tests/world/judge/messages.hpp"
 
 namespace holdfast::world {
 
-// The warnings that no all-clear has followed yet. Reports of single events, such as a takeover, need none.
-[[nodiscard]] std::vector<Recording::Notification> open_warnings(const Recording& recording);
 [[nodiscard]] bool has_recent_ping(const Scenario& scenario, const std::vector<Time>& pings, Time now);
 // The end of the faults does not restore this installation, for example because a key is halted.
 [[nodiscard]] bool needs_command(const Scenario& scenario, const Recording& recording);

@@ -35,7 +35,7 @@ bool may_lose_stake(const Scenario& scenario, Time until) {
 }  // namespace
 
 bool reports_hold(const Recording::Notification& notification) {
-    return notification.alarming && notification.text.find("chain_split") != std::string::npos;
+    return notification.alarming && notification.code == "chain_split";
 }
 
 std::string judge_splits(const Facts& facts, std::map<std::string, std::uint64_t>& counts) {
