@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -82,6 +83,20 @@ struct Recording : Observations {
         std::string subject{};
         std::string body{};
     };
+    struct Problem {
+        std::string code;
+        std::string machine{};
+        std::string subject{};
+    };
+    // A response of /status, without advisory problems.
+    struct Report {
+        Time time{};
+        std::size_t instance{0};
+        std::vector<Problem> causes{};  // the problems that are no consequence of another
+        std::string action{};           // of the verdict
+        bool lists_hold{false};
+        std::optional<std::vector<Problem>> metric{};  // the series of holdfast_problem, if /metrics was read too
+    };
     struct Start {
         Time time{};
         std::size_t instance{0};
@@ -99,6 +114,8 @@ struct Recording : Observations {
     std::vector<DutyChange> duty_changes;
     std::vector<Health> health;
     std::vector<Notification> notifications;
+    std::vector<Report> reports;  // by time; not in clusters
+    std::vector<std::string> node_urls;
     std::vector<std::uint64_t> block_slots;  // of the final chain
     std::vector<std::string> errors;  // of the world itself or of a program, such as a command that should have succeeded
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "tests/world/judge/facts.hpp"
+#include "tests/world/judge/messages.hpp"
 #include "tests/world/judge/spare_conflicts.hpp"
 #include "tests/world/machine_faults.hpp"
 
@@ -36,7 +37,7 @@ Judgement judge(const Scenario& scenario, const Recording& recording) {
     Judgement judgement;
     for (const std::string& violation :
          {judge_quorum(facts), judge_safety(facts), judge_splits(facts, judgement.counts), judge_payments(facts),
-          judge_availability(facts, judgement.counts), judge_failover(facts), judge_reports(facts),
+          judge_availability(facts, judgement.counts), judge_failover(facts), judge_reports(facts), judge_messages(facts),
           judge_recovery(facts, judgement.counts)}) {
         if (judgement.violation.empty()) judgement.violation = violation;
     }

@@ -8,7 +8,9 @@
 #include "healthcheck/document.hpp"
 #include "shared/base/assert.hpp"
 #include "shared/base/json_reader.hpp"
+#include "shared/base/json_tree.hpp"
 #include "tests/world/installation/layout.hpp"
+#include "tests/world/judge/messages.hpp"
 #include "tests/world/judge/observers.hpp"
 
 namespace holdfast::world {
@@ -47,6 +49,94 @@ bool reports_wait(const std::string& status) {
     const auto says = [&status](std::string_view words) { return status.find(words) != std::string::npos; };
     return says("Signing:   NOT YET") && says("signing starts by") && says(" missed in slot");
 }
+
+Recording::Report parse_report(Time time, std::size_t instance, const Json::Value& status) {
+    Recording::Report report{time, instance, {}, text_in(part(status, "verdict"), "action")};
+    for (const Json::Value& one : items(part(status, "problems"))) {
+        if (bool_in(one, "advisory")) continue;
+        report.lists_hold = report.lists_hold || text_in(one, "code") == "chain_split";
+        if (!bool_in(one, "consequence"))
+            report.causes.push_back({text_in(one, "code"), text_in(one, "machine"), text_in(one, "subject")});
+    }
+    return report;
+}
+
+// The value of a label in a line of /metrics; empty if it has none.
+std::string label_in(std::string_view line, const std::string& name) {
+    for (const char before : {'{', ','}) {
+        const std::string prefix = before + name + "=\"";
+        const std::size_t at = line.find(prefix);
+        if (at == std::string_view::npos) continue;
+        const std::string_view rest = line.substr(at + prefix.size());
+        return std::string{rest.substr(0, rest.find('"'))};
+    }
+    return {};
+}
+
+// Without those that `status` marks as advisory.
+std::vector<Recording::Problem> parse_problem_metric(std::string_view metrics, const Json::Value& status) {
+    constexpr std::string_view kSeries = "\nholdfast_problem{";
+    std::vector<Recording::Problem> problems;
+    for (std::size_t at = metrics.find(kSeries); at != std::string_view::npos; at = metrics.find(kSeries, at + 1)) {
+        const std::string_view line = metrics.substr(at + 1, metrics.find('\n', at + 1) - at - 1);
+        if (line.ends_with(" 1"))
+            problems.push_back({label_in(line, "code"), label_in(line, "machine"), label_in(line, "subject")});
+    }
+    for (const Json::Value& one : items(part(status, "problems"))) {
+        if (!bool_in(one, "advisory")) continue;
+        std::erase_if(problems, [&one](const Recording::Problem& problem) { return problem.code == text_in(one, "code"); });
+    }
+    return problems;
+}
+
+class ReportReader {
+public:
+    explicit ReportReader(World& world)
+        : world_{world}, process_{world.system.start_loop(operator_machine(world), {"reader"})} {
+        for (std::size_t node = 0; node < world.scenario.node_count(); ++node)
+            world.recording.node_urls.push_back(world.chain().node_url(node));
+        process_.call([this] {
+            http_ = net::make_http_client(process_.executor(), process_.clock(), {});
+            for (std::size_t i = 0; i < world_.scenario.instances(); ++i) process_.tasks().spawn("reports", poll(i));
+        });
+    }
+
+private:
+    World& world_;
+    Process& process_;
+    std::unique_ptr<net::HttpClient> http_;
+
+    Task<Result<net::HttpResponse>> get(std::size_t instance, const char* path) {
+        net::HttpRequest request;
+        request.url = instance_url(world_, instance) + path;
+        return http_->send(std::move(request), process_.clock().steady() + kPollTimeout);
+    }
+
+    Task<void> poll(std::size_t instance) {
+        for (std::uint64_t slot = slot_at(world_.scenario.faults.at(0).start);; ++slot) {
+            co_await sleep_for(process_.clock(), start_of(slot) + kSlotTime * 3 / 4 - world_.now());
+            const Result<net::HttpResponse> response = co_await get(instance, "/status");
+            if (!response) continue;
+            const Result<Json::Value> status = parse_object(response.value().body);
+            if (!status || !status.value().isMember("problems")) continue;
+            const Result<net::HttpResponse> metrics = co_await get(instance, "/metrics");
+            Recording::Report report = parse_report(world_.now(), instance, status.value());
+            if (metrics) report.metric = parse_problem_metric(metrics.value().body, status.value());
+            if (world_.tracing) trace(report);
+            world_.recording.reports.push_back(std::move(report));
+        }
+    }
+
+    void trace(const Recording::Report& report) const {
+        if (report.causes.empty()) return;
+        std::string text = instance_name(report.instance) + ":";
+        for (const Recording::Problem& cause : report.causes) text += " " + describe(cause);
+        text += "; metric:";
+        for (const Recording::Problem& series : report.metric.value_or(std::vector<Recording::Problem>{}))
+            text += " " + describe(series);
+        world_.trace("status", text + "; action: " + report.action);
+    }
+};
 
 class Monitor {
 public:
@@ -92,6 +182,7 @@ private:
         if (!response) co_return true;
         std::vector<cli::SeenInstance> seen(1);
         const cli::InstanceStatus& status = seen[0].status.emplace(cli::parse_status(response.value().body).value());
+        if (!world_.scenario.is_cluster()) world_.recording.reports.push_back(parse_report(world_.now(), instance, status.all));
         if (status.health.on_duty) {
             ReportedOutcome& outcome = world_.recording.outcomes.emplace_back(parse_outcome(status.all["outcome"]));
             outcome.time = world_.now();
@@ -153,5 +244,7 @@ private:
 }  // namespace
 
 void add_monitor(World& world) { world.add<Monitor>(); }
+
+void add_report_reader(World& world) { world.add<ReportReader>(); }
 
 }  // namespace holdfast::world
