@@ -23,7 +23,8 @@ holdfast_module(world_run SOURCES campaign.cpp child_process.cpp endurance.cpp f
     LINKS world_cluster world_cluster_judge world_installation world_observers)
 holdfast_rule_switches(holdfast_world_run)
 add_subdirectory(claims)
-holdfast_program(holdfast-scenarios SOURCES main.cpp LINKS world_claims insecure_blst insecure_ecdsa)
+add_subdirectory(told)
+holdfast_program(holdfast-scenarios SOURCES main.cpp LINKS world_claims world_told insecure_blst insecure_ecdsa)
 if(NOT HOLDFAST_SANITIZE)
     add_library(world_heap OBJECT heap.cpp)
     holdfast_setup(world_heap)
@@ -36,7 +37,8 @@ endif()
 
 holdfast_test(scenario_judge_test
     SOURCES scenario_test.cpp judge/judge_test.cpp cluster/cluster_judge_test.cpp claims/claim_judge_test.cpp
-    LINKS world_claim_judge world_cluster_judge
+            told/told_judge_test.cpp
+    LINKS world_claim_judge world_cluster_judge world_told_judge
     LABELS unit simulation)
 holdfast_python_test(world_coverage MODULE coverage_test LABELS tidy)
 holdfast_label_needs("unit;simulation" holdfast-scenarios)
@@ -59,6 +61,8 @@ scenario_test(spare_import_of_an_approved_target --study spare-client --first 20
 scenario_test(spare_import_in_short_outage --study spare-client --first 327 --count 1)
 scenario_test(cluster_scenarios --count 4 --clusters)
 scenario_test(scripted_claims --claims --list ${CMAKE_CURRENT_SOURCE_DIR}/scripted/claims.txt)
+# The scenarios that the enumeration lacks, and a power cut at each machine.
+scenario_test(told_scenarios --told --count 8 --keep-going)
 scenario_test(takeover_times --takeovers 2)
 foreach(list pairs branches clusters)
     scenario_test(scripted_${list} --list ${CMAKE_CURRENT_SOURCE_DIR}/scripted/${list}.txt)

@@ -115,16 +115,6 @@ std::vector<std::uint64_t> link_states() {
 // One seed, so that all have the same duties and their costs can be compared.
 Scenario alone(const Fault& fault) { return installed_pair(1, {timed(fault, kFirstOnset, kSingleLength)}); }
 
-// The validator has attested once before the fault, which lasts longer than an epoch.
-Scenario with_one_validator(Scenario scenario) {
-    scenario.mainnet = scenario.inactive_keys = 1;
-    scenario.keys = scenario.epochs = 3;
-    Fault& fault = scenario.faults.front();
-    fault = timed(fault, kTick * 97'400, start_of(36));
-    if (fault.amount == kClockErrorMs) fault.amount *= scenario.epoch_slots() / kSlotsPerEpoch;
-    return scenario;
-}
-
 // The order does not count the kinds of unpaired faults, so a place in the list keeps its meaning.
 std::uint64_t order_of(const Scenario& one) {
     constexpr auto kUnpaired = static_cast<std::uint64_t>(FaultKind::kSplit) - static_cast<std::uint64_t>(FaultKind::kLostSync);
@@ -150,6 +140,16 @@ std::vector<Scenario> other_shapes() {
 }
 
 }  // namespace
+
+// The validator has attested once before the fault, which lasts longer than an epoch.
+Scenario with_one_validator(Scenario scenario) {
+    scenario.mainnet = scenario.inactive_keys = 1;
+    scenario.keys = scenario.epochs = 3;
+    Fault& fault = scenario.faults.front();
+    fault = timed(fault, kTick * 97'400, start_of(36));
+    if (fault.amount == kClockErrorMs) fault.amount *= scenario.epoch_slots() / kSlotsPerEpoch;
+    return scenario;
+}
 
 Scenario with_roles_swapped(Scenario scenario) {
     constexpr std::array<std::size_t, kPairMachines> kSwapped{1, 0, 2};

@@ -11,6 +11,9 @@ namespace holdfast::world {
 // The other instance is on duty, and the faults of the two instances' machines change places.
 [[nodiscard]] Scenario with_roles_swapped(Scenario scenario);
 
+// A single fault on the mainnet preset, with one validator, a queued key and an exited key.
+[[nodiscard]] Scenario with_one_validator(Scenario scenario);
+
 struct SingleFault {
     std::string name;   // for the manual
     Scenario scenario;  // with finality

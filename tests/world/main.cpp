@@ -16,6 +16,8 @@
 #include "tests/world/mutations.hpp"
 #include "tests/world/study_runner.hpp"
 #include "tests/world/takeovers.hpp"
+#include "tests/world/told/runner.hpp"
+#include "tests/world/told/told_scenarios.hpp"
 
 namespace holdfast::world {
 namespace {
@@ -29,12 +31,13 @@ Usage: holdfast-scenarios [OPTIONS]
   --clusters         generate distributed validator clusters instead of pairs
   --enumerate        take the enumerated faults of a pair with a witness instead; a seed is a place in that list
   --claims           test what the operator is told by acting on it, instead of judging the properties; not with --shrink
+  --told             judge the notifications, status and metrics of each single fault; a seed is a place in that list
   --costs            count what each single fault costs that pair in both roles, and a plain client
   --study NAME       count lockouts, losses and moves on the mainnet preset: splits, split-limits, orphans,
                      ordinary-faults, late-node or day; or conflicts with a client that ran during an outage: spare-client
   --progress FILE    record the scenarios that hold, or a study's results, and skip those that FILE already lists
   --first SEED       the first seed (default 1)
-  --count N          how many scenarios to run (default 100)
+  --count N          how many scenarios to run (default 100; all with --told)
   --keep-going       list every failure, unshrunk, instead of stopping at the first
   --faults FAULTS    keep each seed's topology, but use these faults, shifted by up to an epoch
   --replay SCENARIO  run one scenario with a trace; SCENARIO is a seed or the text that a failure prints
@@ -67,6 +70,7 @@ struct Options {
     bool costs{false};
     bool claims{false};
     std::vector<Scenario> enumerated;
+    std::vector<SingleFault> told;  // their scenarios are in `enumerated` too
 
     [[nodiscard]] Scenario draw(std::uint64_t seed) const {
         if (!enumerated.empty()) return enumerated[(seed - 1) % enumerated.size()];
@@ -99,7 +103,7 @@ bool parse_option(std::string_view name, const std::string& value, Options& opti
     if (name == "--progress") return std::ofstream{options.campaign.progress_file = value, std::ios::app}.is_open();
     if (name == "--without") return parse_rules(value, options.without);
     if (name == "--mutations") return parse_rules(value, options.mutations);
-    if (name != "--replay" && (name != "--shrink" || options.claims)) return false;
+    if (name != "--replay" && (name != "--shrink" || options.claims || !options.told.empty())) return false;
     std::optional<Scenario>& scenario = name == "--replay" ? options.replay : options.shrink;
     std::uint64_t seed = 0;
     scenario = parse_number(value, seed) ? options.draw(seed) : parse_scenario(value);
@@ -126,6 +130,11 @@ int run_one(const Scenario& scenario, const Options& options) {
         std::cerr << "holdfast-scenarios: " << to_text(scenario) << ": " << problem << '\n';
         return kUsageError;
     }
+    if (!options.told.empty()) {
+        if (scenario.installed != 0 && !scenario.faults.empty()) return replay_told(scenario) ? 0 : 1;
+        std::cerr << "holdfast-scenarios: --told needs a scenario with installed=1 and a fault\n";
+        return kUsageError;
+    }
     if (options.claims) return replay_claim_trial(options.claim_trial.value_or(claim_trial_of(scenario))) ? 0 : 1;
     std::cout << to_text(scenario) << '\n';
     const Judgement judgement = run_and_judge(scenario, options.without, options.replay.has_value()).judgement;
@@ -150,6 +159,7 @@ int run(Options& options) {
         options.campaign.judges_every_recovery = true;
         options.campaign.count = std::min(options.campaign.count, size + 1 - options.campaign.first);
     }
+    if (!options.told.empty()) return run_told_campaign(options.told, options.campaign) ? 0 : 1;
     if (options.study) return run_study(*options.study, options.campaign, std::cout) ? 0 : 1;
     options.campaign.draw = [&options](std::uint64_t seed) {
         return options.faults ? with_faults(options.draw(seed), options.faults->faults) : options.draw(seed);
@@ -168,6 +178,12 @@ int run(std::span<char*> arguments) {
     // First, because they change what a seed means.
     options.clusters = given("--clusters");
     if (given("--enumerate")) options.enumerated = enumerate_scenarios();
+    if (given("--told")) {
+        options.told = told_scenarios();
+        options.enumerated.clear();
+        for (const SingleFault& one : options.told) options.enumerated.push_back(one.scenario);
+        options.campaign.count = options.told.size();
+    }
     options.costs = given("--costs");
     options.claims = given("--claims");
     for (std::size_t i = 1; i < arguments.size(); ++i) {
@@ -176,7 +192,8 @@ int run(std::span<char*> arguments) {
             std::cout << kUsage;
             return 0;
         }
-        if (name == "--clusters" || name == "--enumerate" || name == "--costs" || name == "--claims") continue;
+        if (name == "--clusters" || name == "--enumerate" || name == "--costs" || name == "--claims" || name == "--told")
+            continue;
         if (name == "--keep-going") {
             options.campaign.keep_going = true;
         } else if (++i == arguments.size() || !parse_option(name, arguments[i], options)) {
