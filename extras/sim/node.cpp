@@ -204,7 +204,8 @@ ethereum::AttestationData Node::data_for(Slot slot) {
 }
 
 Task<net::Reply> Node::answer(net::ServerRequest request) {
-    ++requests_[without_ids(request.path)];
+    const bool is_probe = request.path.ends_with("/pool/attestations") && request.message.body == "[]";
+    ++requests_[without_ids(request.path) + (is_probe ? " (empty)" : "")];
     const bool hung = faults_.hang;
     while (faults_.hang) co_await faults_changed_.wait();
     if (hung) {

@@ -263,7 +263,10 @@ HttpResponse Node::post_attestations(const net::ServerRequest& request) {
     if (auto refused = no_content_type(request)) return *refused;
     auto attestations = parse_attestations(request.message.body);
     if (!attestations) return net::make_error(400, attestations.error().message);
-    if (attestations.value().empty()) return net::make_error(400, "No data submitted");
+    if (attestations.value().empty()) {
+        const bool rejects = manners_.is(Client::kNone) || manners_.is(Client::kPrysm);
+        return rejects ? net::make_error(400, "No data submitted") : empty_reply();
+    }
     if (!loses_posts()) gossip(std::move(attestations.value()));
     return empty_reply();
 }

@@ -6,7 +6,7 @@ holdfast_module(validator
         safety/node_liveness.cpp metrics/node_metrics.cpp metrics/protector_metrics.cpp slashing_detection.cpp
         clock/slot_sequencer.cpp takeover.cpp validator_lookup.cpp metrics/validator_metrics.cpp validator_set.cpp
         reports/outcome_window.cpp reports/outcome_checks.cpp recent_heads.cpp reports/checkpoint_check.cpp
-        reports/duty_keys.cpp reports/sync_outcome.cpp
+        reports/duty_keys.cpp reports/sync_outcome.cpp reports/publication_probe.cpp
         safety/chain_scan.cpp safety/doppelganger_evidence.cpp safety/foreign_signers.cpp safety/signature_records.cpp
         safety/search_progress.cpp safety/checked_approver.cpp
         safety/halt_watch.cpp safety/evidence.cpp safety/evidence_messages.cpp safety/evidence_watch.cpp

@@ -65,6 +65,8 @@ Task<void> Engine::run() {
     safety_->follow(background_, duties_->attester_duties().book());
     background_.spawn("recent heads", heads_->run());
     background_.spawn("approval preview", reports_->run());
+    // How a middleware responds to an empty list is not known.
+    if (!options_.proposers.behind_middleware) background_.spawn("publication probe", reports_->probe_publications());
     background_.spawn("validators", watch_->run(lookup_due_));
     background_.spawn("protectors", watch_quorum());
     if (cache_.on()) background_.spawn("duty cache", keep_duties());

@@ -74,6 +74,7 @@ void ChainRecorder::record_preparations(const net::HttpRequest& request, std::si
 }
 
 void ChainRecorder::record_attestations(const net::HttpRequest& request, std::size_t signer) {
+    if (request.body == "[]") return;  // a standby's probe publishes nothing
     if (signer != kForeignSigner) world_.recording.publications.at(signer).push_back(world_.now());
     // A client sends the same body to all of its nodes.
     if (std::exchange(last_body_[signer], request.body) == request.body) return;

@@ -28,10 +28,12 @@ EngineReports::EngineReports(const duties::DutyParts& duty_parts, protection::Qu
                              Sources sources)
     : parts_{std::move(parts)},
       sources_{std::move(sources)},
-      preview_{duty_parts, quorum, parts_.validators, parts_.duties.attestation(), [this] {
+      preview_{duty_parts, quorum, parts_.validators, parts_.duties.attestation(),
+               [this] {
                    const std::vector<RecentHead> heads = sources_.heads.all();
                    return heads.empty() ? Root{} : heads.front().root;
-               }} {}
+               }},
+      probe_{duty_parts} {}
 
 void EngineReports::on_report(const duties::SlotReport& report) {
     if (!report.adopted && !report.only_decided) last_report_ = report;

@@ -11,6 +11,7 @@
 #include "shared/validator/reports/outcome_checks.hpp"
 #include "shared/validator/reports/preview_watch.hpp"
 #include "shared/validator/reports/progress.hpp"
+#include "shared/validator/reports/publication_probe.hpp"
 #include "shared/validator/validator_watch.hpp"
 
 namespace holdfast::validator {
@@ -35,6 +36,8 @@ public:
     [[nodiscard]] std::vector<HealthCheck> checks() const;
     // Why the check `preparation` fails, the most serious first. Empty if it passes.
     [[nodiscard]] std::vector<duties::PreparationProblem> preparation_problems() const;
+    // For reports only: no check fails because of them, and no duty moves.
+    [[nodiscard]] std::vector<RefusingNode> refusing_nodes() const { return probe_.refusing_nodes(); }
     // For the comparison with the other instance.
     [[nodiscard]] Progress progress() const;
     [[nodiscard]] bool has_duties(const PublicKey& key) const { return duty_keys_.contains(key); }
@@ -51,6 +54,7 @@ public:
     [[nodiscard]] EngineChecks& dependencies() { return checks_; }
     // Until cancelled.
     Task<void> run() { return preview_.run(); }
+    Task<void> probe_publications() { return probe_.run(); }
 
 private:
     EngineChecks::Parts parts_;
@@ -58,6 +62,7 @@ private:
     EngineChecks checks_{parts_};
     OutcomeChecks outcomes_{parts_.nodes.spec().slots_per_epoch()};
     PreviewWatch preview_;
+    PublicationProbe probe_;
     mutable DutyKeys duty_keys_{parts_.validators};  // progress() updates its seats
     std::optional<duties::SlotReport> last_report_;
     std::deque<duties::SlotReport> recent_;

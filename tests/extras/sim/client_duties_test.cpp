@@ -116,6 +116,14 @@ TEST_F(ClientDuties, SomeClientsRespondOnlyInJson) {
     EXPECT_EQ(ask(1, "GET", url, {}, ssz).body.size(), 128U);
 }
 
+TEST_F(ClientDuties, OnlyPrysmRejectsAnEmptyListOfAttestations) {
+    start_as("prysm,lighthouse");
+    go_to(Slot{1}, 400);
+    const net::Headers headers{{"content-type", "application/json"}, {"eth-consensus-version", "electra"}};
+    EXPECT_EQ(ask(0, "POST", "/eth/v2/beacon/pool/attestations", "[]", headers).status, 400);
+    EXPECT_EQ(ask(1, "POST", "/eth/v2/beacon/pool/attestations", "[]", headers).status, 200);
+}
+
 TEST_F(ClientDuties, SomeClientsAcceptSszAttestations) {
     start_as("lodestar,lighthouse");
     go_to(Slot{1}, 400);

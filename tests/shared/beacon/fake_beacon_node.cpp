@@ -39,7 +39,7 @@ Task<Result<void>> FakeBeaconNode::behave(const char* call, SteadyTime deadline)
         co_return failure(ErrorCode::kTimeout, url_ + " " + call + ": no answer in time");
     }
     if (how.delay > Duration::zero()) co_await sleep_for(clock_, how.delay);
-    if (how.error) co_return Error{how.error->code, url_ + " " + call + ": " + how.error->message};
+    if (how.error) co_return Error{how.error->code, url_ + " " + call + ": " + how.error->message, how.error->http_status};
     co_return success();
 }
 

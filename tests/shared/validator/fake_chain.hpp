@@ -259,6 +259,7 @@ public:
                                                         SteadyTime /*deadline*/) override {
         if (control_.down) co_return refused();
         if (control_.votes_refused) co_return failure(ErrorCode::kUnavailable, "status 503: busy");
+        if (*body == "[]") co_return success();  // a standby's probe
         ++control_.posts;
         control_.told.emplace_back("votes");
         Json::Value list;
