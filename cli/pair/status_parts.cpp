@@ -159,11 +159,17 @@ void show_duties(Screen& screen, const Json::Value& status, const Json::Value& n
     const std::size_t held_back = count_in(validators, "held_back");
     std::string title = std::to_string(count_in(validators, "active") + held_back) + " of " +
                         count_text(count_in(validators, "known"), "validator is", "validators are") + " active";
+    // A standby's waits are its own, and so is whatever it blocks while the other instance signs for all validators.
+    const bool other_signs = !bool_in(status, "on_duty") && bool_in(part(status, "verdict"), "signing");
+    const bool standby = other_signs || (!bool_in(status, "on_duty") && bool_in(part(status, "other"), "on_duty"));
     // `held_back` omits keys that are halted only at the protectors.
     if (const std::size_t halted = count_in(not_signing, "halted"); halted > 0) {
         const std::size_t suspended = count_in(not_signing, "count");
-        title += " on the chain, " + std::to_string(halted) + " of them blocked";
-        if (suspended > halted) title += " and " + std::to_string(suspended - halted) + " not signing yet";
+        title += " on the chain, " + std::to_string(halted) + (other_signs ? " of them blocked here" : " of them blocked");
+        const char* waiting = standby ? " that this standby cannot take over yet" : " not signing yet";
+        if (suspended > halted) title += " and " + std::to_string(suspended - halted) + waiting;
+    } else if (held_back > 0 && standby) {
+        title += ", and this standby cannot take over " + std::to_string(held_back) + " of them yet";
     } else if (held_back > 0) {
         title += ", " + std::to_string(held_back) + " of them not signing";
     }

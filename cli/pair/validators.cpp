@@ -26,7 +26,7 @@ constexpr const char* kValidatorsProgram = "holdfast validators";
 std::string listing_json(const ValidatorListing& listing) {
     JsonWriter json;
     json.object([&] {
-        for (const char* name : {"now", "slot", "stake", "warning"})
+        for (const char* name : {"now", "slot", "stake", "other_instance", "warning"})
             json.splice(name, json_line(part(listing.last_page, name)));
         json.list("validators", listing.validators, [&](const Json::Value& validator) { json.splice(json_line(validator)); });
     });
@@ -96,8 +96,11 @@ std::vector<std::string> validator_columns(const Json::Value& validator, const R
                                            const page::Currency& currency) {
     const Result<PublicKey> key = parse_hex<PublicKey>(text_in(validator, "pubkey"));
     std::string status = status_column(validator);
-    if (const std::string why = text_in(validator, "suspended"); !why.empty())
-        status += " (not signing: " + page::code_text(why) + ")";
+    if (const std::string label = text_in(validator, "suspended_text"); !label.empty()) {
+        status += " (" + label + ")";
+    } else if (const std::string why = text_in(validator, "suspended"); !why.empty()) {
+        status += " (not signing: " + page::code_text(why) + ")";  // from an instance without `suspended_text`
+    }
     std::string withdrawal = text_in(validator, "withdrawal_address");
     if (const std::string credentials = text_in(validator, "withdrawal_credentials"); !credentials.empty()) {
         withdrawal = (withdrawal.empty() ? "not set" : withdrawal) + " (" + credentials.substr(0, 4) + ")";

@@ -12,6 +12,13 @@ namespace holdfast::instance {
 
 namespace {
 
+OtherDuty find_other_duty(const Parts& parts) {
+    if (parts.role.on_duty()) return OtherDuty::kNone;
+    const healthcheck::StatusDocument status = make_status(parts);
+    if (status.verdict.signing) return OtherDuty::kSigning;
+    return status.other && status.other->on_duty ? OtherDuty::kOnDuty : OtherDuty::kNone;
+}
+
 std::optional<ViewContext> make_view_context(const Parts& parts) {
     std::optional<healthcheck::StakeSummary> stake = make_stake(parts);
     if (!stake || parts.engine->duties() == nullptr) return std::nullopt;
@@ -26,7 +33,8 @@ std::optional<ViewContext> make_view_context(const Parts& parts) {
                        .stake = std::move(*stake),
                        .suspended = parts.engine->validators().held_back(),
                        .has_earnings = parts.settings.history > 0,
-                       .deposit_rules = beacon::DepositRules::of(spec, epoch)};
+                       .deposit_rules = beacon::DepositRules::of(spec, epoch),
+                       .other = find_other_duty(parts)};
 }
 
 }  // namespace

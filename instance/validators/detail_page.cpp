@@ -196,12 +196,12 @@ page::PageStatus validator_mood(const ValidatorDetail& detail, const ViewContext
     const bool endangered = row.suspension == Suspension::kDoppelgangerFound || row.suspension == Suspension::kSlashing;
     if (group == healthcheck::StatusGroup::kSlashed || endangered) return page::PageStatus::kBad;
     const bool deposited = life_stage_of(row, context).stage >= Stage::kQueued;
-    const bool in_order = deposited && row.suspension == Suspension::kNone && missed_streak_text(detail).empty();
+    const bool in_order = deposited && is_unhindered(row.suspension, context) && missed_streak_text(detail).empty();
     return in_order && !context.stake.stale ? page::PageStatus::kGood : page::PageStatus::kNotice;
 }
 
 std::string validator_headline(const ValidatorRow& row, const ViewContext& context) {
-    const std::string suspension = suspension_label(row.suspension);
+    const std::string suspension = suspension_label(row.suspension, context);
     return validator_title(row) + ": " + stage_label(row, life_stage_of(row, context).stage) +
            (suspension.empty() ? "" : ", " + suspension);
 }

@@ -69,7 +69,7 @@ void write_short_address(Html& html, const Address& address) {
     html.element("code", {{"title", to_hex(address)}}, to_short_hex(address));
 }
 
-void write_status_cell(Html& html, const ValidatorRow& row, const LifeStage& life) {
+void write_status_cell(Html& html, const ValidatorRow& row, const LifeStage& life, const ViewContext& context) {
     StatusGroup style = healthcheck::group_of_status(row.status());
     if (style == StatusGroup::kExited && life.stage != Stage::kDone) style = StatusGroup::kActive;
     if (life.stage == Stage::kQueued) style = StatusGroup::kPending;
@@ -77,8 +77,9 @@ void write_status_cell(Html& html, const ValidatorRow& row, const LifeStage& lif
     html.element("td", {{"class", "state"}}, [&] {
         html.element("span", {{"class", "badge is-" + std::string{to_string(style)}}}, stage_label(row, life.stage));
         if (!life.note.empty()) html.element("small", {}, life.note);
-        if (row.suspension != Suspension::kNone)
-            html.element("small", {{"class", "attention"}}, suspension_label(row.suspension));
+        if (row.suspension == Suspension::kNone) return;
+        html.element("small", {{"class", is_unhindered(row.suspension, context) ? "faint" : "attention"}},
+                     suspension_label(row.suspension, context));
     });
 }
 
@@ -108,6 +109,7 @@ void write_next_duties(Html& html, const ValidatorRow& row, const LifeStage& lif
     if (!next) {
         if (life.activation)
             return html.element("span", {}, "Activation " + context.relative(context.start_of(*life.activation)));
+        if (is_standby_wait(row.suspension, context)) return html.element("span", {{"class", "faint"}}, "Not known here");
         const bool expected = row.chain && row.chain->attests() && row.suspension == Suspension::kNone;
         return html.element("span", {{"class", "faint"}}, expected ? "Not known yet" : "None");
     }
@@ -133,7 +135,7 @@ void write_validator_row(Html& html, const ValidatorRow& row, const ViewContext&
             if (row.chain) html.element("small", {{"class", "less"}}, [&] { html.element("code", {}, to_short_hex(row.key)); });
         });
         const LifeStage life = life_stage_of(row, context);
-        write_status_cell(html, row, life);
+        write_status_cell(html, row, life, context);
         html.element("td", {{"class", "amount"}},
                      row.has_balance() ? context.stake.currency.text(static_cast<std::int64_t>(row.chain->balance.value)) : "");
         write_withdrawal_cell(html, row);
@@ -184,6 +186,11 @@ std::string range_text(const ListQuery& query, const ListResult& result) {
     return page::grouped_text(before + 1) + " to " + page::grouped_text(before + result.rows.size()) + " of " + all;
 }
 
+std::size_t count_not_signing(const Result<ListResult>& result, const ViewContext& context) {
+    if (context.other == OtherDuty::kNone) return context.suspended;
+    return result && context.other == OtherDuty::kOnDuty ? result.value().halted : 0;
+}
+
 }  // namespace
 
 void write_page_header(Html& html, const ViewContext& context, std::string_view root) {
@@ -199,8 +206,9 @@ page::Content validator_list_page(const ListQuery& query, const Result<ListResul
     html.element("main", {}, [&] {
         html.element("h1", {{"class", "unseen"}}, "Validators");
         healthcheck::write_staleness(html, context.stake, context.now);
-        healthcheck::write_stake(html, context.stake,
-                                 {context.now, context.epoch_duration(), context.suspended, context.has_earnings});
+        healthcheck::write_stake(
+            html, context.stake,
+            {context.now, context.epoch_duration(), count_not_signing(result, context), context.has_earnings});
         write_search_form(html, query);
         write_status_filters(html, query, context.stake);
         if (!result) return html.element("p", {{"class", "warning"}}, "Invalid request: " + result.error().message + ".");

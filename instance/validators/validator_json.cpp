@@ -51,6 +51,7 @@ void write_row_members(JsonWriter& json, const ValidatorRow& row, const ViewCont
     json.member("share_pubkey", row.share);
     json.member("status", row.status());
     json.member("suspended", unless_empty(to_string(row.suspension)));
+    json.member("suspended_text", unless_empty(suspension_label(row.suspension, context)));
     json.member("location", to_string(row.location));
     json.member("balance_gwei", row.has_balance() ? std::optional{chain.balance} : std::nullopt);
     json.member("effective_balance_gwei", row.has_balance() ? std::optional{chain.effective_balance} : std::nullopt);
@@ -74,6 +75,7 @@ void write_context_members(JsonWriter& json, const ViewContext& context) {
     json.member("now", context.now);
     json.member("slot", context.slot());
     json.object("stake", [&] { healthcheck::write_stake_members(json, context.stake); });
+    json.member("other_instance", unless_empty(to_string(context.other)));
     json.member("warning", unless_empty(healthcheck::staleness_text(context.stake, context.now)));
 }
 

@@ -111,7 +111,16 @@ void add_duty_facts(std::vector<ValidatorFact>& facts, const ValidatorRow& row, 
         facts.push_back({"Next sync committee", "Member", "from " + slot_with_time(*row.next_sync_committee, context)});
 }
 
-std::string suspension_explanation(Suspension suspension) {
+std::string suspension_explanation(Suspension suspension, const ViewContext& context) {
+    if (is_standby_wait(suspension, context)) {
+        return std::string{context.other == OtherDuty::kSigning
+                               ? "The other instance is on duty and signs for it."
+                               : "The other instance is on duty; holdfast status shows whether it signs."} +
+               " This standby can sign for it after its doppelganger check, which takes up to three epochs.";
+    }
+    if (context.other == OtherDuty::kSigning) {
+        return "The other instance is on duty and signs for it, but this standby has suspended it. See holdfast status.";
+    }
     switch (suspension) {
         case Suspension::kDoppelgangerCheck:
             return "It does not sign until the doppelganger check has shown that no other client uses its key. That takes up "
@@ -167,8 +176,28 @@ std::string_view to_string(Suspension suspension) {
     return {};
 }
 
-std::string suspension_label(Suspension suspension) {
-    return suspension == Suspension::kNone ? "" : "not signing: " + page::code_text(to_string(suspension));
+std::string_view to_string(OtherDuty other) {
+    switch (other) {
+        case OtherDuty::kOnDuty: return "on_duty";
+        case OtherDuty::kSigning: return "signing";
+        case OtherDuty::kNone: break;
+    }
+    return {};
+}
+
+bool is_standby_wait(Suspension suspension, const ViewContext& context) {
+    return suspension == Suspension::kDoppelgangerCheck && context.other != OtherDuty::kNone;
+}
+
+bool is_unhindered(Suspension suspension, const ViewContext& context) {
+    return suspension == Suspension::kNone || (is_standby_wait(suspension, context) && context.other == OtherDuty::kSigning);
+}
+
+std::string suspension_label(Suspension suspension, const ViewContext& context) {
+    if (suspension == Suspension::kNone) return {};
+    const std::string reason = page::code_text(to_string(suspension));
+    if (context.other == OtherDuty::kSigning) return "signed by the other instance; this standby: " + reason;
+    return (is_standby_wait(suspension, context) ? "this standby: " : "not signing: ") + reason;
 }
 
 std::string status_explanation(const ValidatorRow& row, const ViewContext& context) {
@@ -177,7 +206,7 @@ std::string status_explanation(const ValidatorRow& row, const ViewContext& conte
     }
     const LifeStage life = life_stage_of(row, context);
     if (row.suspension == Suspension::kNone) return life.text;
-    return suspension_explanation(row.suspension) + (life.stage == Stage::kActive ? "" : " " + life.text);
+    return suspension_explanation(row.suspension, context) + (life.stage == Stage::kActive ? "" : " " + life.text);
 }
 
 std::string credentials_type(const ValidatorRow& row) {

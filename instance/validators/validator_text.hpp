@@ -12,6 +12,13 @@
 
 namespace holdfast::instance {
 
+// What a standby knows of the other instance. Suspensions are this instance's own, and need not stop the other one.
+enum class OtherDuty : std::uint8_t {
+    kNone,     // this instance is on duty, or none is known to be
+    kOnDuty,   // it is not confirmed to sign for all validators
+    kSigning,  // for all active validators
+};
+
 // The instance and the chain at the time of a request.
 struct ViewContext {
     std::string instance{};
@@ -25,6 +32,7 @@ struct ViewContext {
     bool has_earnings{false};
     beacon::DepositRules deposit_rules{};
     QueueFacts queues{};
+    OtherDuty other{OtherDuty::kNone};
 
     // 0 before genesis.
     [[nodiscard]] Slot slot() const;
@@ -46,8 +54,14 @@ struct NextDuty {
 
 // As in JSON: "doppelganger_check". Empty for kNone.
 [[nodiscard]] std::string_view to_string(Suspension suspension);
+// As in JSON: "on_duty" or "signing". Empty for kNone.
+[[nodiscard]] std::string_view to_string(OtherDuty other);
+// Whether the suspension is only a standby's wait, which says nothing about the validator's duties.
+[[nodiscard]] bool is_standby_wait(Suspension suspension, const ViewContext& context);
+// Whether the validator is not suspended, or is signed for by the other instance while this one waits.
+[[nodiscard]] bool is_unhindered(Suspension suspension, const ViewContext& context);
 // "not signing: doppelganger check". Empty for kNone.
-[[nodiscard]] std::string suspension_label(Suspension suspension);
+[[nodiscard]] std::string suspension_label(Suspension suspension, const ViewContext& context);
 // What the status means for the staker, and what to do about it.
 [[nodiscard]] std::string status_explanation(const ValidatorRow& row, const ViewContext& context);
 // "0x01"; empty if the credentials are not known.

@@ -132,6 +132,12 @@ class Status(InstanceTest):
         self.fake(health(checks=[watched]), validators={"known": 256, "active": 254, "held_back": 2})
         self.assertIn("\n256 of 256 validators are active, 2 of them not signing;", self.holdfast("status", "--verbose"))
 
+    def test_the_wait_of_a_standby_is_not_called_not_signing(self):
+        self.fake(health(state="standby"), validators={"known": 256, "active": 254, "held_back": 2},
+                  other={"instance": "other", "answers": True, "on_duty": True, "ready": True})
+        self.assertIn("\n256 of 256 validators are active, and this standby cannot take over 2 of them yet;",
+                      self.holdfast("status", "--verbose"))
+
     def test_halted_keys_are_counted_and_named(self):
         key = "0x" + "ab" * 48
         self.fake().not_signing = {"count": 3, "halted": 2, "first_halted": [{"pubkey": key, "suspended": "halted"}]}

@@ -321,5 +321,38 @@ TEST_F(ValidatorPagesTest, RequestsYieldToAttestationsForALimitedTime) {
     EXPECT_EQ(get("/validators").status, 200);
 }
 
+TEST_F(ValidatorPagesTest, AStandbysWaitIsNotTheValidatorsState) {
+    rows = {row_of(0)};
+    rows[0].suspension = Suspension::kDoppelgangerCheck;
+    context.suspended = 1;
+    context.stake.by_status["active_ongoing"] = 1;
+    EXPECT_THAT(text("/validators"), HasSubstr("1 not signing"));
+    for (const auto& [other, note] :
+         {std::pair{OtherDuty::kSigning, "signed by the other instance; this standby: doppelganger check"},
+          std::pair{OtherDuty::kOnDuty, "this standby: doppelganger check"}}) {
+        context.other = other;
+        for (const std::string& shown :
+             {text("/validators"), text("/validators/20000"), get("/validators/20000", "form=text").body}) {
+            EXPECT_THAT(shown, HasSubstr(note));
+            EXPECT_THAT(shown, Not(testing::ContainsRegex("not sign")));
+        }
+        const Json::Value list = json("/validators");
+        EXPECT_EQ(list["other_instance"].asString(), to_string(other));
+        EXPECT_EQ(list["validators"][0]["suspended"], "doppelganger_check");
+        EXPECT_EQ(list["validators"][0]["suspended_text"], note);
+    }
+}
+
+TEST_F(ValidatorPagesTest, AHaltIsTheValidatorsStateOnAStandbyToo) {
+    rows = {row_of(0), row_of(1)};
+    rows[0].suspension = Suspension::kHalted;
+    rows[1].suspension = Suspension::kDoppelgangerCheck;
+    context.suspended = 2;
+    context.stake.by_status["active_ongoing"] = 2;
+    context.other = OtherDuty::kOnDuty;
+    EXPECT_THAT(text("/validators"), HasSubstr("not signing: halted"));
+    EXPECT_THAT(text("/validators"), HasSubstr("1 not signing"));
+}
+
 }  // namespace
 }  // namespace holdfast::instance
