@@ -79,6 +79,10 @@ Expectation expectation_of(const Scenario& scenario) {
     expected.warning_due = cause.start + (expected.of_spare_node ? kSpareNodeWarningTime : kWarningTime);
     // These show only in a series of blocks.
     if (is({kLag, kLostSync})) expected.warning_due = cause.end();
+    expected.lasts_until = cause.end();
+    // By S2, a denied report stops its key for two epochs, and repeating it has no effect.
+    if (cause.kind == kFalseSlashing)
+        expected.lasts_until = std::min(cause.end(), cause.start + 2 * scenario.epoch_time() - kSlotTime);
     expected.all_clear_due = cause.end() + epochs_of_waits(cause.kind) * scenario.epoch_time() + kAllClearDelay;
 
     const bool silences_all = is({kPowerCut, kLateAddress, kSuspend, kKill}) && (faulty & instances) == instances;

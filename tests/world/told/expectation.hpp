@@ -23,6 +23,7 @@ struct Expectation {
     Fault cause;
     Message message{Message::kWarning};
     Time warning_due{};
+    Time lasts_until{};                // the problem, at least
     Time all_clear_due{};              // at the latest, with all waits that the fault causes
     bool end_is_visible{true};         // otherwise the all-clear may come at any time, or after the run
     bool separates_instances{false};   // they cannot reach each other, so each may send a warning

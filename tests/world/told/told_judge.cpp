@@ -129,8 +129,8 @@ public:
                 return "no summary: the problem had ended before its warning arrived: " + describe(*warning);
             // A warning that a worse one has replaced may be cleared at any time.
             const bool replaced = got_worse() && warning == warnings_.begin() && !clears(one, warnings_.back());
-            if (one_cause && expected_.end_is_visible && !replaced && one.time < expected_.cause.end())
-                return "early all-clear: the fault lasts until " + time_text(expected_.cause.end()) + ": " + describe(one);
+            if (one_cause && expected_.end_is_visible && !replaced && one.time < expected_.lasts_until)
+                return "early all-clear: the problem lasts until " + time_text(expected_.lasts_until) + ": " + describe(one);
         }
         return {};
     }
@@ -149,9 +149,9 @@ public:
         return {};
     }
 
-    // Judged from shortly after the last warning until the fault ends.
+    // Judged from shortly after the last warning until the problem may end.
     [[nodiscard]] std::string different_causes() const {
-        const Time end = expected_.cause.end();
+        const Time end = expected_.lasts_until;
         const auto is_timely = [end](const Notification& one) { return one.time < end - kSlotTime; };
         if (expected_.message != Expectation::Message::kWarning) return {};
         const auto last = std::find_if(warnings_.rbegin(), warnings_.rend(), is_timely);

@@ -102,6 +102,9 @@ TEST_F(ToldJudgeTest, AnAllClear_FollowsTheEndAndMatchesItsWarning) {
     EXPECT_EQ(verdict(), "");
     all_clear().time = start_of(60);
     EXPECT_EQ(verdict(), "told: early all-clear");
+    faults = "false-slashing:2@40+24x1";
+    EXPECT_EQ(verdict(), "");
+    faults = "power-cut:2@40+24";
     all_clear().time = start_of(74);
     EXPECT_EQ(verdict(), "told: no all-clear");
     report(70, 1).causes = {problem};
