@@ -4,10 +4,11 @@
 #include <filesystem>
 #include <string>
 
+#include "shared/protection/growth_file.hpp"
+
 namespace holdfast::cli {
 
-// Next to cluster.toml while `holdfast setup grow` is in progress: the cluster that it ends with.
-inline constexpr const char* kLastClusterFile = "cluster-last.toml";
+using protection::kLastClusterFile;
 
 struct Layout {
     std::filesystem::path root{"/"};

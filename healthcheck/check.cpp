@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "healthcheck/failover_rule.hpp"
+#include "healthcheck/problems/problem.hpp"
+#include "shared/health/problems.hpp"
 
 namespace holdfast::healthcheck {
 
@@ -18,10 +20,16 @@ std::uint32_t needed(bool verdict, std::uint32_t rise, std::uint32_t fall) {
 void take_detail(CheckState& state, const validator::HealthCheck& check) {
     state.detail = check.detail;
     state.planned_until = check.planned_until;
+    state.problem = check.problem;
     state.cause = check.cause ? health::row_of(*check.cause).name : "";
 }
 
 }  // namespace
+
+health::ProblemCode CheckState::code() const {
+    const health::CheckRow* row = health::find_row(name);
+    return problem.value_or(row != nullptr ? health::default_problem(row->id) : health::ProblemCode::kUnknown);
+}
 
 bool CheckState::fails_health() const {
     // A halted key that was moved elsewhere must not take the instance out of a load balancer.
@@ -64,7 +72,7 @@ void Checks::sample(const std::vector<validator::HealthCheck>& raw, WallTime now
             state.partial = check.extent == validator::Extent::kPartial;
         }
         state.moves_duty = moves_duty(state.impact);
-        state.remedy = state.reports_stop() ? row.advice : "";
+        state.remedy = state.reports_stop() ? action_of(Problem{state.code()}) : "";
         states.push_back(std::move(state));
         against.push_back(count);
     }

@@ -19,20 +19,23 @@ using health::Impact;
 struct CheckState {
     std::string name;
     bool ok{false};
-    WallTime since;                           // the verdict's
-    std::string detail;                       // of the last sample; while the verdict is bad, of the last bad one
-    bool moves_duty{true};                    // by its impact
-    bool last_sample_good{false};             // whatever the verdict
-    Impact impact{Impact::kUnable};           // while it is bad
-    bool partial{false};                      // the last bad sample was a partial failure
-    std::string remedy{};                     // while it reports a stop: how to end that
-    std::optional<WallTime> planned_until{};  // of the same sample as `detail`
-    std::string cause{};                      // likewise: HealthCheck::cause
-    std::string summary{};                    // a more exact description of the failure than CheckRow::what, or empty
+    WallTime since;                                // the verdict's
+    std::string detail;                            // of the last sample; while the verdict is bad, of the last bad one
+    bool moves_duty{true};                         // by its impact
+    bool last_sample_good{false};                  // whatever the verdict
+    Impact impact{Impact::kUnable};                // while it is bad
+    bool partial{false};                           // the last bad sample was a partial failure
+    std::string remedy{};                          // while it reports a stop: how to end that
+    std::optional<WallTime> planned_until{};       // of the same sample as `detail`
+    std::string cause{};                           // likewise: HealthCheck::cause
+    std::string summary{};                         // the sentence of `problem`, or empty
+    std::optional<health::ProblemCode> problem{};  // HealthCheck::problem of the last bad sample; not in /healthz
     friend bool operator==(const CheckState&, const CheckState&) = default;
 
     // The name is a string because the state may come from another release.
     [[nodiscard]] bool is(Check id) const { return name == health::row_of(id).name; }
+    // What its failure means.
+    [[nodiscard]] health::ProblemCode code() const;
     // It fails, and /healthz must not return 200 even if no duty moves.
     [[nodiscard]] bool fails_health() const;
     // It fails, and that stops signing.

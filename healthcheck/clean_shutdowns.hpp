@@ -9,6 +9,8 @@
 
 namespace holdfast::healthcheck {
 
+inline constexpr Duration kRebootTime = std::chrono::minutes{15};
+
 // When each program received its stop signal, on this machine's clock. An entry ends once the program works again, so a later
 // crash has none. Releases up to 0.3.0 announce no shutdown.
 struct CleanShutdowns {
@@ -16,5 +18,10 @@ struct CleanShutdowns {
     std::optional<WallTime> other_instance{};
     std::map<std::string, WallTime> protectors{};  // by name
 };
+
+// Whether a clean shutdown at that time still explains the absence of a program. The clock may have been set back since.
+[[nodiscard]] inline bool is_rebooting(const std::optional<WallTime>& shutdown, WallTime now) {
+    return shutdown && std::chrono::abs(now - *shutdown) < kRebootTime;
+}
 
 }  // namespace holdfast::healthcheck

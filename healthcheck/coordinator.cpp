@@ -6,6 +6,7 @@
 #include "healthcheck/pair/rules.hpp"
 #include "shared/base/tick.hpp"
 #include "shared/base/time_text.hpp"
+#include "shared/health/problems.hpp"
 
 namespace holdfast::healthcheck {
 
@@ -380,6 +381,7 @@ void Coordinator::sample(Moment now) {
     std::vector<validator::HealthCheck> raw = duty_.checks();
     raw.push_back(check_standby(now.steady));
     raw.push_back({Check::kAlarm, alarm_.empty(), alarm_.empty() ? "no alarm is raised" : alarm_});
+    if (duty_.has_twin()) raw.back().problem = health::ProblemCode::kDuplicateInstance;
     // The primary's /healthz lists this check only once it has failed.
     const validator::HealthCheck pair_chain = check_pair_chain();
     const auto is_pair_chain = [](const CheckState& check) { return check.is(Check::kPairChain); };

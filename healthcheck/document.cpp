@@ -16,20 +16,16 @@ constexpr json::Rules health_rules(const char* subject) {
     return {.subject = subject, .strictness = json::Strictness::kExtensible, .names_missing_field = true};
 }
 
-WallTime read_time(JsonReader& reader) {
-    const std::string_view text = reader.plain_string();
-    if (reader.failed()) return {};
-    const auto when = parse_time(text);
-    if (!when) reader.fail(when.error().message);
-    return when ? when.value() : WallTime{};
-}
-
 constexpr json::Format<WallTime> kTimeJson{read_time};
 constexpr json::Format<PauseVersion> kPauseVersionJson{
     read_pause_version, [](JsonWriter& out, const PauseVersion& version) { out.value(to_string(version)); }};
 constexpr json::Format<Redundancy> kRedundancyJson{
     [](JsonReader& reader) { return parse_redundancy(reader.string()); },
     [](JsonWriter& out, const Redundancy& redundancy) { out.value(name_of(redundancy)); }};
+
+constexpr json::Format<SigningState> kSigningStateJson{
+    [](JsonReader& reader) { return parse_signing_state(reader.string()); },
+    [](JsonWriter& out, const SigningState& state) { out.value(name_of(state)); }};
 
 // "1.2.3+abc" is sent as two fields: older secondaries are not armed unless "version" is exactly their own.
 void configuration_fields(json::Fields& fields, Configuration& configuration, std::optional<std::string>& build) {
@@ -88,6 +84,7 @@ void summary_fields(json::Fields& fields, HealthSummary& summary) {
     fields.omit_empty("signing", summary.signing);
     fields.omit_empty("signing_text", summary.signing_text);
     fields.omit_empty("duties_text", summary.duties_text);
+    fields.omit_empty("signing_state", summary.signing_state, kSigningStateJson);
     fields.required("checks", summary.checks, json::List{kCheckJson, 256, "more than 256 checks"});
 }
 constexpr json::Object kSummaryJson{summary_fields, health_rules("the health summary")};
@@ -141,6 +138,7 @@ void health_fields(json::Fields& fields, HealthDocument& document) {
     fields.written_if(has_verdict, "signing", document.signing);
     fields.written_if(has_verdict, "signing_text", document.signing_text);
     fields.written_if(has_verdict, "duties_text", document.duties_text);
+    fields.written_if(has_verdict, "signing_state", document.signing_state, kSigningStateJson);
 }
 constexpr json::Object kHealthJson{health_fields, health_rules("the health document")};
 
@@ -158,6 +156,14 @@ std::string summary(const HealthDocument& document) {
 }
 
 }  // namespace
+
+WallTime read_time(JsonReader& reader) {
+    const std::string_view text = reader.plain_string();
+    if (reader.failed()) return {};
+    const auto when = parse_time(text);
+    if (!when) reader.fail(when.error().message);
+    return when ? when.value() : WallTime{};
+}
 
 void append_members(JsonWriter& text, const HealthDocument& document) { kHealthJson.write_fields(text, document); }
 

@@ -12,6 +12,8 @@
 #include "healthcheck/page/machines.hpp"
 #include "healthcheck/pair/report.hpp"
 #include "healthcheck/poll.hpp"
+#include "healthcheck/problems/machine_facts.hpp"
+#include "healthcheck/problems/problem.hpp"
 #include "healthcheck/redundancy.hpp"
 #include "healthcheck/restart_advice.hpp"
 #include "healthcheck/slot_history.hpp"
@@ -55,7 +57,8 @@ struct HealthDocument {
     std::optional<WallTime> paused_until{};       // the end of a timed pause
     std::optional<PauseVersion> pause_version{};  // nothing from 0.2.0 and earlier
     Redundancy redundancy{Redundancy::kUnknown};
-    bool keys_removed{false};  // the operator has deleted or disabled the last keys, so no duty is expected
+    bool keys_removed{false};      // the operator has deleted or disabled the last keys, so no duty is expected
+    SigningState signing_state{};  // beside `signing_text`
 };
 
 // What one poll brought.
@@ -108,7 +111,8 @@ struct Verdict {
     std::string failover_text{};
     std::string action{};                    // empty: none is needed
     std::optional<WallTime> signing_from{};  // the end of all planned waits
-    std::optional<page::Problem> cause{};    // the problem that `action` is about
+    std::optional<Problem> cause{};          // the problem that `action` is about
+    SigningState state{};
 };
 
 // /status: /healthz, and everything else that helps somebody who looks after the pair.
@@ -153,8 +157,11 @@ struct StatusDocument {
     std::optional<HealthSummary> other_health{};  // of a secondary, from its current poll
     Comparison comparison{};                      // as failover uses it
     bool other_performs{false};                   // its heartbeats say that it is on duty and healthy
-    // Derived from the fields above: page/problems.hpp and page/verdict.hpp.
-    std::vector<page::Problem> problems{};
+    MachineFacts facts{};
+    // What the other instance has found by itself. Nothing without a current report, and from releases up to 0.4.0.
+    std::optional<std::vector<Problem>> other_problems{};
+    // Derived from the fields above: problems/problem_list.hpp and page/verdict.hpp.
+    std::vector<Problem> problems{};
     Verdict verdict{};
 };
 

@@ -1,4 +1,4 @@
-// Parts of the documents that both have in common. Internal to healthcheck.
+// Parts of the documents that both have in common.
 #pragma once
 
 #include "healthcheck/document.hpp"
@@ -6,6 +6,8 @@
 #include "shared/base/json_writer.hpp"
 
 namespace holdfast::healthcheck {
+
+[[nodiscard]] WallTime read_time(JsonReader& reader);
 
 // Members of an object that text has begun.
 void append_members(JsonWriter& text, const HealthDocument& document);

@@ -139,7 +139,11 @@ HttpResponse answer_poll(const DocumentSources& sources, PolledSide& exchange, c
     if (from_peer && redundancy) sources.on_peer_redundancy(parse_redundancy(*redundancy));
     if (request.message.method != "GET" || !PolledSide::is_poll(headers)) return healthy(sources.health());
     const bool accepts = from_peer && (request.listener == Listener::kTlsControl || !net::refuse_web_page(headers));
-    if (const PairReport* report = accepts ? exchange.receive(headers) : nullptr) sources.on_peer_report(*report);
+    if (const PairReport* report = accepts ? exchange.receive(headers) : nullptr) {
+        sources.on_peer_report(*report);
+    } else if (const std::optional<PairReport> starting = accepts ? report_in(headers) : std::nullopt) {
+        sources.on_peer_report(*starting);
+    }
     HttpResponse response = healthy(sources.health());
     exchange.complete(response, headers, sources.own_report(), accepts);
     return response;

@@ -28,7 +28,7 @@ struct DocumentSources {
     std::function<bool()> awaits_keys{};
     // The exchange in the secondary's polls. All are empty at an instance that is not polled.
     std::function<void(Redundancy)> on_peer_redundancy{};
-    std::function<void(const PairReport&)> on_peer_report{};
+    std::function<void(const PairReport&)> on_peer_report{};  // it has no `poller` while the secondary is starting
     std::function<PairReport()> own_report{};
 };
 // The probes, /status and /metrics.

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "healthcheck/document.hpp"
-#include "healthcheck/page/problems.hpp"
+#include "healthcheck/other_instance.hpp"
 #include "healthcheck/page/verdict.hpp"
 #include "shared/base/text.hpp"
 #include "shared/base/time_text.hpp"

@@ -5,6 +5,7 @@
 #include "healthcheck/document.hpp"
 #include "healthcheck/document_forms.hpp"
 #include "shared/base/json_writer.hpp"
+#include "shared/health/problems.hpp"
 #include "shared/net/url.hpp"
 
 namespace holdfast::healthcheck {
@@ -382,23 +383,28 @@ void append_diagnosis(JsonWriter& text, const StatusDocument& status) {
         text.member("signing", status.verdict.signing);
         text.member("failover_ready", status.verdict.failover_ready);
         text.member("signing_text", status.verdict.signing_text);
+        text.member("signing_state", name_of(status.verdict.state));
         text.member("duties_text", status.verdict.duties_text);
         text.member("failover_text", status.verdict.failover_text);
         text.member("action", status.verdict.action);
         if (status.verdict.signing_from) text.member("signing_from", *status.verdict.signing_from);
     });
-    text.list("problems", status.problems, [&](const page::Problem& problem) {
+    text.list("problems", status.problems, [&](const Problem& problem) {
+        const page::Problem words = in_words(problem, status.now);
         text.object([&] {
-            const char* severity = problem.planned ? "info" : "warning";
-            text.member("id", problem.id);
-            text.member("severity", problem.urgent ? "critical" : severity);
+            text.member("id", words.id);
+            text.member("severity", to_string(problem.severity));
             text.member("failing", problem.failing);
-            text.member("what", problem.what);
-            text.member("detail", problem.detail);
-            text.member("advice", problem.advice);
-            text.member("since", problem.since);
+            text.member("what", words.what);
+            text.member("detail", words.detail);
+            text.member("advice", words.advice);
+            text.member("since", words.since);
             text.member("machine", problem.machine);
             text.member("consequence", problem.consequence);
+            text.member("code", row_of(problem.code).name);
+            text.member("subject", problem.subject);
+            text.member("effect", to_string(problem.effect));
+            text.member("advisory", is_advisory(problem));
         });
     });
 }

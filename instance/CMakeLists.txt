@@ -5,7 +5,7 @@ holdfast_module(instance_services
         earnings/fetch_schedule.cpp earnings/report_figures.cpp earnings/rewards_fetcher.cpp keymanager/access.cpp
         keymanager/api.cpp keymanager/key_sync.cpp keymanager/local_api.cpp keymanager/manager.cpp keymanager/manager_sync.cpp
         keymanager/pairing.cpp keymanager/protectors.cpp keymanager/requests.cpp notify/events.cpp notify/dispatcher.cpp
-        notify/alerts.cpp notify/milestones.cpp notify/open_alerts.cpp notify/record.cpp
+        notify/message_queue.cpp notify/messages.cpp notify/milestones.cpp notify/warnings.cpp notify/record.cpp
         notify/notifications.cpp notify/ping.cpp notify/receiver.cpp validator_api/block_calls.cpp validator_api/client_api.cpp
         validator_api/client_calls.cpp validator_api/delegating_signer.cpp validator_api/returned_block.cpp
         validators/detail_page.cpp validators/list_builder.cpp validators/list_page.cpp validators/validator_json.cpp
@@ -30,5 +30,5 @@ holdfast_module(instance
         monitoring/stake_sources.cpp signing/history_check.cpp signing/history_rules.cpp config/options_times.cpp
         config/node_list.cpp config/overridden_edits.cpp configured_nodes.cpp failover/peer_evidence.cpp
         failover/failover_runtime.cpp live_configuration.cpp
-        monitoring/restart_facts.cpp monitoring/shutdown_watch.cpp
+        monitoring/file_watch.cpp monitoring/problem_watch.cpp monitoring/restart_facts.cpp monitoring/shutdown_watch.cpp
     LINKS instance_services healthcheck validator duties distributed stakewise protection signing_remote signing beacon ethereum net base PkgConfig::JSONCPP)

@@ -18,9 +18,8 @@ void LiveConfiguration::on_keys() {
     exclusions_.update(configuration_);
     if (settings_.part == Part::kSecondary && before.fee_recipients != configuration_.fee_recipients) update_proposers();
     on_change_();
-    const std::string unpaid = find_unpaid(settings_, registry_, keys);
-    if (!unpaid.empty() && unpaid != said_unpaid_) log_warn("{}", unpaid);
-    said_unpaid_ = unpaid;
+    const std::size_t unpaid = count_unpaid(settings_, registry_, keys);
+    if (std::exchange(unpaid_, unpaid) != unpaid && unpaid > 0) log_warn("{}", find_unpaid(settings_, registry_, keys));
     const std::string ineffective = ineffective_settings_warning(registry_);
     if (!ineffective.empty() && ineffective != ineffective_warning_) log_warn("{}", ineffective);
     ineffective_warning_ = ineffective;
@@ -62,6 +61,11 @@ void LiveConfiguration::on_spec(const ethereum::ChainSpec& spec) {
 void LiveConfiguration::set_examples(DifferenceExamples examples) {
     configuration_.examples = std::move(examples);
     on_change_();
+}
+
+bool LiveConfiguration::pays(const Address& address) const {
+    return std::ranges::any_of(last_keys_,
+                               [&](const PublicKey& key) { return registry_.proposers().fee_recipient(key) == address; });
 }
 
 bool LiveConfiguration::keys_removed() const {

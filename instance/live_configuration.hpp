@@ -27,6 +27,9 @@ public:
     [[nodiscard]] const healthcheck::Configuration& current() const { return configuration_; }
     // See HealthDocument::keys_removed.
     [[nodiscard]] bool keys_removed() const;
+    [[nodiscard]] std::size_t keys_without_fee_recipient() const { return unpaid_; }
+    // Whether any loaded key has this fee recipient.
+    [[nodiscard]] bool pays(const Address& address) const;
 
     void on_keys();
     void on_settings();
@@ -44,7 +47,7 @@ private:
     const std::unique_ptr<SignerStack>& signer_;
     const std::unique_ptr<validator::Engine>& engine_;
     std::function<void()> on_change_;
-    std::string said_unpaid_;
+    std::size_t unpaid_{0};
     std::vector<PublicKey> last_keys_;  // as of when there last were any
     std::string ineffective_warning_;
     std::optional<std::string> primary_fee_recipients_;  // its digest; none before the first poll, empty if unknown

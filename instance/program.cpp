@@ -6,8 +6,7 @@
 #include <utility>
 
 #include "healthcheck/endpoint.hpp"
-#include "healthcheck/page/pair_problems.hpp"
-#include "healthcheck/page/problems.hpp"
+#include "healthcheck/other_instance.hpp"
 #include "healthcheck/page/status_page.hpp"
 #include "instance/between_attestations.hpp"
 #include "instance/config/cluster_tls.hpp"
@@ -33,6 +32,7 @@
 #include "instance/monitoring/check.hpp"
 #include "instance/monitoring/documents.hpp"
 #include "instance/monitoring/measured.hpp"
+#include "instance/monitoring/problem_watch.hpp"
 #include "instance/monitoring/process_metrics.hpp"
 #include "instance/monitoring/restart_facts.hpp"
 #include "instance/monitoring/shutdown_watch.hpp"
@@ -62,6 +62,7 @@
 namespace holdfast::instance {
 
 constexpr Duration kStopTime = std::chrono::seconds{2};
+constexpr Duration kSecondaryPollsWithin = std::chrono::milliseconds{1500};
 
 class Program::Impl {
 public:
@@ -75,7 +76,11 @@ public:
           process_metrics_{metrics_, started_},
           workers_{settings_.threads()},
           node_clients_{executor_, clock_, metrics_},
-          news_{executor_, clock_, metrics_, settings_.receivers, {settings_.instance, std::string{to_string(settings_.part)}}},
+          news_{executor_,
+                clock_,
+                metrics_,
+                {settings_.receivers, settings_.ping_url},
+                {settings_.instance, std::string{to_string(settings_.part)}}},
           cluster_http_{net::make_http_client(executor_, clock_, client_options(settings_, certificate_sync_.certificates()))},
           certificates_{certificate_files(settings_), metrics_, "holdfast", [this] { return reload_tls(); }},
           service_manager_{clock_, {[this] { return status_line(parts()); }, [this] { return has_started(parts()); }}},
@@ -102,6 +107,7 @@ private:
     WorkerPool workers_;
     NodeClients node_clients_;
     Notifications news_;
+    ProblemWatch problems_{clock_, workers_, settings_, news_, [this] { return parts(); }};
     StartupPeer startup_peer_{clock_};
     protection::CertificateSync certificate_sync_{executor_, clock_, workers_, certificate_files(settings_)};
     std::unique_ptr<net::HttpClient> cluster_http_;  // to protectors and the other instance
@@ -109,7 +115,7 @@ private:
     Presence presence_{clock_};
     healthcheck::SlotHistory history_;
     UpcomingDutyCounter coming_;
-    page::SharedPage page_{clock_, [this] { return healthcheck::status_page(make_status(parts())); },
+    page::SharedPage page_{clock_, [this] { return healthcheck::status_page(status()); },
                            [this] { return engine_ && engine_->in_haste(); },
                            [this](WallTime when) -> std::optional<page::QuietPeriod> {
                                if (!engine_ || engine_->slots() == nullptr) return std::nullopt;
@@ -147,6 +153,7 @@ private:
     TaskGroup main_;
     TaskGroup background_;
     bool stopping_{false};
+    bool listening_{false};
     bool start_refused_{false};
     bool maybe_cloned_{false};
     std::stop_source decrypting_;  // threads at work with keystores can't be cancelled
@@ -154,6 +161,8 @@ private:
 
     Task<void> work();
     Task<Result<void>> perform();
+    void start_reports();
+    Task<void> report_failed_start();
     void begin_step(std::string step);
     [[nodiscard]] healthcheck::DocumentSources document_sources();
     void add_reading_routes(healthcheck::Router& router);
@@ -188,6 +197,8 @@ private:
     [[nodiscard]] RemoteSigners signers() const { return signer_ ? signer_->remote_signers() : RemoteSigners{}; }
     [[nodiscard]] std::vector<signing::RemoteSignerState> remote_signers() const { return signers().states(); }
     [[nodiscard]] Parts parts();
+    [[nodiscard]] healthcheck::StatusDocument status();
+    [[nodiscard]] StartupPeer::Exchange startup_exchange();
     [[nodiscard]] std::string render_metrics();
     [[nodiscard]] Duration start_limit() const {
         return std::chrono::seconds{static_cast<std::int64_t>(settings_.start_timeout)};
@@ -231,13 +242,47 @@ void Program::Impl::request_stop() {
     }
 }
 
-Task<void> Program::Impl::work() { outcome_ = co_await perform(); }
+Task<void> Program::Impl::work() {
+    outcome_ = co_await perform();
+    if (!outcome_ && !stopping_ && !settings_.check) co_await report_failed_start();
+}
+
+// First of all, because a start may wait or fail for ever.
+void Program::Impl::start_reports() {
+    problems_.start(background_, [this](const Address& address) { return live_.pays(address); });
+    if (settings_.part != Part::kSecondary) return;
+    std::function<bool()> started = [this] { return running_ != nullptr; };
+    background_.spawn("polls during the start",
+                      startup_peer_.poll(*cluster_http_, settings_.primary_url, startup_exchange(), std::move(started)));
+}
+
+StartupPeer::Exchange Program::Impl::startup_exchange() {
+    return {[this] { return problems_.add_to({}); }, [this](const healthcheck::PairReport& its) { problems_.on_report(its); }};
+}
+
+Task<void> Program::Impl::report_failed_start() {
+    const Error& error = outcome_.error();
+    // Nodes, signers and the machine's own address may only be late.
+    const bool may_pass = !start_refused_ && (!listening_ || error.code == ErrorCode::kUnavailable ||
+                                              error.code == ErrorCode::kTimeout || error.code == ErrorCode::kNobodyThere);
+    problems_.on_failed_start(error.message,
+                              may_pass ? "" : std::string{to_string(error.code)} + (nodes_ ? " later" : " early"));
+    if (settings_.part == Part::kSecondary) {
+        StartupPeer::Exchange exchange = startup_exchange();
+        co_await startup_peer_.poll_once(*cluster_http_, settings_.primary_url, std::move(exchange));
+    } else if (listening_ && !settings_.control_listen.empty()) {
+        co_await sleep_for(clock_, kSecondaryPollsWithin);
+    }
+    co_await problems_.report_failed_start(!start_refused_);
+}
 
 Task<Result<void>> Program::Impl::perform() {
     for (const std::string& risk : find_risks(settings_)) log_warn("{}", risk);
     certificate_sync_.load(settings_.data_dir);
     if (!settings_.check) {
+        start_reports();
         HOLDFAST_CO_TRY(listen());
+        listening_ = true;
         background_.spawn("certificates", certificates_.run(clock_));
         certificate_sync_.start(background_, *settings_.cluster);
     }
@@ -254,11 +299,12 @@ Task<Result<void>> Program::Impl::perform() {
 
 void Program::Impl::begin_step(std::string step) {
     step_ = std::move(step);
+    problems_.on_progress();
     notify_status(step_);
 }
 
 healthcheck::DocumentSources Program::Impl::document_sources() {
-    healthcheck::DocumentSources sources{[this] { return make_health(parts()); }, [this] { return make_status(parts()); },
+    healthcheck::DocumentSources sources{[this] { return make_health(parts()); }, [this] { return status(); },
                                          [this] { return render_metrics(); }};
     if (settings_.ready_without_keys && !settings_.keymanager_listen.empty()) {
         sources.awaits_keys = [this] { return running_ && !stopping_ && signer_->guarded().key_count() == 0; };
@@ -269,13 +315,14 @@ healthcheck::DocumentSources Program::Impl::document_sources() {
         peer_report_.received = clock_.steady();
     };
     sources.on_peer_report = [this](const healthcheck::PairReport& its) {
+        problems_.on_report(its);
+        if (!its.poller) return;
         peer_report_.health = its.health;
-        news_.on_report(its);
-        if (its.poller) startup_peer_.on_polled(*its.poller);
+        startup_peer_.on_polled(its);
         if (running_) running_->driver().on_polled(its);
     };
     sources.own_report = [this] {
-        return news_.add_record(running_ ? running_->driver().coordinator().report() : healthcheck::PairReport{});
+        return problems_.add_to(running_ ? running_->driver().coordinator().report() : healthcheck::PairReport{});
     };
     return sources;
 }
@@ -443,14 +490,6 @@ Task<Result<void>> Program::Impl::warm_up() {
     background_.spawn("event loop lag", process_metrics_.watch_loop(clock_));
     background_.spawn("clean shutdowns", shutdowns_.run([this] { return parts(); }));
     begin_step("waiting for beacon nodes");
-    if (settings_.part == Part::kSecondary) {
-        std::function<bool()> started = [this] { return running_ != nullptr; };
-        background_.spawn("polls during the start",
-                          startup_peer_.poll(*cluster_http_, settings_.primary_url, std::move(started)));
-    }
-    news_.keep_record(background_, workers_, state_file(settings_, ".notifications.json"));
-    news_.start(
-        background_, [this] { return make_condition(parts()); }, settings_.ping_url);
     const Result<void> connected = co_await nodes_->connect(settings_.threshold(), deadline);
     HOLDFAST_CO_TRY(connected);
     HOLDFAST_CO_TRY(make_quorum());
@@ -561,7 +600,7 @@ void Program::Impl::make_earnings(validator::EngineHooks& hooks) {
 void Program::Impl::make_driver() {
     const FailoverRuntime::Dependencies deps{clock_,       settings_,   workers_, *cluster_http_, background_, *role_,
                                              *engine_,     *nodes_,     *quorum_, live_,          comparison_, evidence_,
-                                             peer_report_, ha_metrics_, news_,    managed()};
+                                             peer_report_, ha_metrics_, news_,    problems_,      managed()};
     const auto more_checks = [this] {
         std::vector<validator::HealthCheck> checks = follower_.checks();
         if (managed() != nullptr) managed()->add_check(checks);
@@ -617,7 +656,7 @@ Task<Result<std::string>> Program::Impl::command(healthcheck::CommandRequest req
 
 Task<Result<std::string>> Program::Impl::change_nodes(std::string body, std::string by) {
     if (!running_ || stopping_) co_return failure(ErrorCode::kUnavailable, stopping_ ? "stopping" : "starting: " + step_);
-    const bool in_split = healthcheck::has_hold(make_status(parts()));
+    const bool in_split = healthcheck::has_hold(make_situation(parts()));
     co_return co_await configured_nodes_.change(std::move(body), std::move(by), in_split);
 }
 
@@ -692,18 +731,33 @@ Parts Program::Impl::parts() {
     all.shutdowns = shutdowns_.known();
     all.peer_report = peer_report_;
     all.keys_removed = live_.keys_removed() || (live_.current().key_count == 0 && news_.keys_were_removed());
+    all.keys_without_fee_recipient = live_.keys_without_fee_recipient();
+    if (covalidation_) all.dv_node = covalidation_->node();
+    if (running_) return all;
     all.startup_other = startup_peer_.other();
+    all.startup_health = startup_peer_.health();
+    if (signer_ && signer_->awaits_signers()) all.start_waits_for = healthcheck::StartFacts::Wait::kSigners;
+    if (nodes_ && !quorum_) all.start_waits_for = healthcheck::StartFacts::Wait::kNodes;
     return all;
+}
+
+healthcheck::StatusDocument Program::Impl::status() {
+    const Parts all = parts();
+    healthcheck::StatusDocument document = make_status(all);
+    problems_.diagnose(document);
+    document.restart = healthcheck::advise_restart(document, make_restart_facts(all, document));
+    return document;
 }
 
 std::string Program::Impl::render_metrics() {
     if (engine_) engine_metrics_.read(*engine_);
-    ha_metrics_.read_reboots(make_condition(parts()), clock_.now());
     std::optional<Duration> silence;
     if (peer()) silence = peer()->silence();
-    const healthcheck::StatusDocument status = make_status(parts());
-    ha_metrics_.read(status.health, silence);
-    ha_metrics_.read_plans(status);
+    const healthcheck::StatusDocument now = status();
+    ha_metrics_.read(now.health, silence);
+    ha_metrics_.read_plans(now);
+    ha_metrics_.read_reboots(now);
+    ha_metrics_.read_problems(now);
     process_metrics_.read();
     signer_metrics_.read(remote_signers());
     vault_.write_metrics(metrics_);

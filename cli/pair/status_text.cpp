@@ -86,7 +86,7 @@ void show_pair(Screen& screen, const std::vector<SeenInstance>& instances, WallT
 void show_problems(Screen& screen, const InstanceStatus& status, bool verbose) {
     const std::string action = text_in(part(status.all, "verdict"), "action");
     for (const page::Problem& problem : problems_of(status)) {
-        if (problem.consequence && !verbose) continue;
+        if (problem.advisory || (problem.consequence && !verbose)) continue;
         std::string text = (problem.planned ? "- " : "! ") + healthcheck::title_of(problem);
         if (problem.consequence) text += " (a consequence)";
         if (!problem.since.empty()) text += ", since " + problem.since;
@@ -132,7 +132,8 @@ std::vector<page::Problem> problems_of(const InstanceStatus& status) {
         const std::string severity = text_in(one, "severity");
         problems.push_back({severity == "critical", text_in(one, "what"), text_in(one, "detail"), text_in(one, "advice"),
                             text_in(one, "since"), text_in(one, "id"), bool_in(one, "failing"), severity == "info",
-                            text_in(one, "machine"), bool_in(one, "consequence")});
+                            text_in(one, "machine"), bool_in(one, "consequence"), bool_in(one, "advisory"),
+                            text_in(one, "code"), text_in(one, "subject")});
     }
     if (status.all.isMember("problems")) return problems;
     const std::string alarm = text_in(status.all, "alarm");
@@ -165,6 +166,9 @@ void show_verdict(Screen& screen, const std::vector<SeenInstance>& instances, Wa
     const Result<WallTime> from = parse_time(text_in(verdict, "signing_from"));
     const std::string none = from ? "none; signing starts by " + clock_text(from.value(), now) + " UTC" : "none";
     screen.line("Action:    " + (action.empty() ? none : action), action.empty() ? Tone::kGood : Tone::kBad);
+    for (const page::Problem& problem : problems_of(*source)) {
+        if (problem.advisory) screen.line("Warning:   " + problem.what + ". " + problem.advice);
+    }
 }
 
 Screen show(const std::vector<SeenInstance>& instances, WallTime now, bool verbose) {

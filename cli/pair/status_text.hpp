@@ -37,7 +37,7 @@ struct SeenInstance {
     WallTime silent_since{};  // of `problem`
 };
 
-// The first four lines: "Signing:", "On chain:", "Failover:" and "Action:".
+// The first four lines: "Signing:", "On chain:", "Failover:" and "Action:". Warnings about the setup follow them.
 void show_verdict(Screen& screen, const std::vector<SeenInstance>& instances, WallTime now);
 // The verdict, the problems and the instances; with `verbose`, also the protectors, beacon nodes and recent duties.
 [[nodiscard]] Screen show(const std::vector<SeenInstance>& instances, WallTime now, bool verbose);

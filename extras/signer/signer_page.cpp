@@ -7,9 +7,11 @@
 #include <vector>
 
 #include "healthcheck/page/protectors_section.hpp"
+#include "healthcheck/problems/own_problems.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
 #include "shared/base/time_text.hpp"
+#include "shared/health/problems.hpp"
 #include "shared/page/components.hpp"
 #include "shared/page/html.hpp"
 #include "shared/page/number_text.hpp"
@@ -41,7 +43,10 @@ std::vector<Problem> find_problems(const SignerView& view) {
                             "The previous keys are still in use. Fix the reported problem and reload.",
                             {}});
     }
-    std::ranges::move(healthcheck::find_protector_problems(health.members, view.now), std::back_inserter(problems));
+    for (const healthcheck::Problem& problem : healthcheck::find_protector_problems(health.members, health.quorum, view.now)) {
+        problems.push_back(in_words(problem, view.now));
+        problems.back().urgent = problem.code == health::ProblemCode::kDuplicateProtector;
+    }
     const char* renew = "Run holdfast cluster renew to issue new certificates.";
     page::add_expiry_problem(problems, "The certificate for the protectors", view.expiry.for_protectors, view.now, renew);
     page::add_expiry_problem(problems, "The cluster's CA", view.expiry.cluster_ca, view.now,

@@ -14,7 +14,6 @@ namespace holdfast::healthcheck {
 namespace {
 
 using page::Html;
-using page::Problem;
 using protection::MemberStatus;
 
 // The time until a quorum has responded; empty if too few protectors are available.
@@ -48,52 +47,7 @@ void write_protector(Html& html, const MemberStatus& member, WallTime now, const
     });
 }
 
-Problem unavailable_problem(const MemberStatus& member, WallTime now, const MachineNames& machines) {
-    std::string what = "Protector " + machines.label(member.name) + " is unavailable";
-    if (!member.reachable) what = "Protector " + machines.label(member.name) + " is unreachable";
-    std::string advice = "Start it, or check the network connection to it. `holdfast check` on its machine shows the cause.";
-    if (member.attests_from) {
-        advice = "No action needed: it approves attestations again from " + clock_text(*member.attests_from, now) + ".";
-    } else if (member.proposes_from) {
-        advice = "No action needed: it approves blocks again from " + clock_text(*member.proposes_from, now) + ".";
-    } else if (member.reachable) {
-        advice = "holdfast protection status shows the cause and the fix.";
-    }
-    return {
-        false, std::move(what), member.detail, std::move(advice), {}, {}, false, member.attests_from || member.proposes_from};
-}
-
 }  // namespace
-
-std::vector<Problem> find_protector_problems(const Protectors& protectors, WallTime now, const MachineNames& machines) {
-    std::vector<Problem> problems;
-    for (const MemberStatus& member : protectors) {
-        const std::size_t first = problems.size();
-        if (!member.twin.empty()) {
-            problems.push_back({true,
-                                "Two machines run as protector " + member.name,
-                                "The other one is " + member.twin + ".",
-                                "Permanently stop the one that was replaced.",
-                                {}});
-        }
-        if (!member.votes()) problems.push_back(unavailable_problem(member, now, machines));
-        if (member.votes() && member.slow_clock) {
-            problems.push_back({false,
-                                "The clock of protector " + machines.label(member.name) + " is behind",
-                                "It may refuse current duties, so do not stop another protector.",
-                                "Correct the clock; see `chronyc tracking` or `timedatectl`.",
-                                {}});
-        } else if (member.votes() && member.dissents) {
-            problems.push_back({false,
-                                "Protector " + machines.label(member.name) + " would refuse some attestations",
-                                "The others approve them, so do not stop one of those.",
-                                "holdfast protection status shows the cause, unless it ends with this epoch.",
-                                {}});
-        }
-        for (std::size_t i = first; i < problems.size(); ++i) problems[i].machine = machines.machine_of(member.name);
-    }
-    return problems;
-}
 
 void write_quorum_tile(Html& html, const Protectors& protectors, std::size_t quorum) {
     if (protectors.empty()) return;

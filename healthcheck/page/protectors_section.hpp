@@ -1,4 +1,4 @@
-// The protectors' section of a status page, and their problems. For every program that uses a protector quorum. Pure.
+// The protectors' section of a status page. For every program that uses a protector quorum. Pure.
 #pragma once
 
 #include <cstddef>
@@ -13,10 +13,6 @@
 namespace holdfast::healthcheck {
 
 using Protectors = std::vector<protection::MemberStatus>;
-
-// Reports unavailable protectors, and names that two machines share.
-[[nodiscard]] std::vector<page::Problem> find_protector_problems(const Protectors& protectors, WallTime now,
-                                                                 const MachineNames& machines = {});
 
 // A list item with the latency of the slowest protector that a quorum needs. Writes nothing without protectors.
 void write_quorum_tile(page::Html& html, const Protectors& protectors, std::size_t quorum);

@@ -4,13 +4,14 @@
 #include <string>
 #include <vector>
 
-#include "healthcheck/page/problems.hpp"
+#include "healthcheck/other_instance.hpp"
 #include "healthcheck/page/protectors_section.hpp"
 #include "healthcheck/page/sections.hpp"
 #include "healthcheck/page/stake_section.hpp"
 #include "healthcheck/page/verdict.hpp"
 #include "healthcheck/page/wording.hpp"
 #include "shared/base/time_text.hpp"
+#include "shared/health/problems.hpp"
 #include "shared/page/number_text.hpp"
 
 namespace holdfast::healthcheck {
@@ -21,13 +22,12 @@ using page::age_text;
 using page::code_text;
 using page::Html;
 using page::PageStatus;
-using page::Problem;
 
 constexpr std::size_t kChangesShown = 3;
 
 PageStatus overall_status_of(const StatusDocument& status) {
     const Verdict& verdict = status.verdict;
-    if (verdict.cause) return verdict.cause->urgent ? PageStatus::kBad : PageStatus::kNotice;
+    if (verdict.cause) return verdict.cause->severity == health::Severity::kCritical ? PageStatus::kBad : PageStatus::kNotice;
     return verdict.signing ? PageStatus::kGood : PageStatus::kNotice;
 }
 
@@ -36,9 +36,11 @@ std::string state_label(const HealthDocument& health) { return as_sentence_start
 
 std::string headline(const StatusDocument& status) {
     const Verdict& verdict = status.verdict;
-    if (!verdict.signing) return headline_of(verdict);
-    if (verdict.cause) return headline_of(verdict) + ", but there is a problem";
-    return headline_of(verdict) + (status.problems.empty() ? ", no problems" : ", no action needed");
+    std::string text = headline_of(verdict.state);
+    if (verdict.state != SigningState::kWorking) return text;
+    if (verdict.cause) return text + ", but there is a problem";
+    if (std::ranges::any_of(status.problems, is_advisory)) return text;
+    return text + (status.problems.empty() ? ", no problems" : ", no action needed");
 }
 
 std::string when(const StatusDocument& status) {
@@ -67,9 +69,9 @@ std::string reason_text(const StatusDocument& status, std::string why) {
     return plain_text(std::move(why));
 }
 
-void write_cause(Html& html, const Problem& cause) {
+void write_cause(Html& html, const page::Problem& cause) {
     html.element("div", {{"class", "cause"}}, [&] {
-        html.element("h2", {}, as_sentence_start(title_of(cause)));
+        html.element("h2", {}, cause.what);
         if (!cause.advice.empty()) html.element("p", {{"class", "advice"}}, [&] { page::write_with_code(html, cause.advice); });
         if (!cause.detail.empty())
             html.element("p", {{"class", "faint"}}, (cause.since.empty() ? "" : "Since " + cause.since + ": ") + cause.detail);
@@ -84,20 +86,20 @@ void write_verdict_line(Html& html, std::string_view name, std::string_view text
 // All but the cause, which the headline shows.
 void write_other_problems(Html& html, const StatusDocument& status) {
     const std::optional<Problem>& cause = status.verdict.cause;
-    std::vector<Problem> others;
-    for (Problem problem : status.problems) {
-        if (cause && problem.id == cause->id && problem.what == cause->what && problem.detail == cause->detail) continue;
-        problem.what = title_of(problem);
-        others.push_back(std::move(problem));
+    std::vector<page::Problem> others;
+    std::vector<page::Problem> advice;
+    for (const Problem& problem : status.problems) {
+        if (problem != cause) (is_advisory(problem) ? advice : others).push_back(in_words(problem, status.now));
     }
     page::write_problems(html, others, cause ? "Other problems" : "Notes");
+    page::write_problems(html, advice, "Warnings", "warnings");
 }
 
 void write_headline(Html& html, const StatusDocument& status) {
     const Verdict& verdict = status.verdict;
     html.element("section", {{"class", "headline"}}, [&] {
         html.element("h1", {}, headline(status));
-        if (verdict.cause) write_cause(html, *verdict.cause);
+        if (verdict.cause) write_cause(html, in_words(*verdict.cause, status.now));
         html.element("dl", {}, [&] {
             write_verdict_line(html, "Signing", verdict.signing_text);
             write_verdict_line(html, "On chain", verdict.duties_text);
@@ -125,10 +127,8 @@ void write_instance_card(Html& html, std::string_view css_class, std::string_vie
 
 // The other instance's own reason; or why it does not respond, and what the protectors report about it.
 std::string other_instance_detail(const StatusDocument& status) {
-    if (status.other_health) {
-        const std::vector<Problem> problems = find_check_problems(status.other_health->checks);
-        if (!problems.empty() && !status.other->ready) return problems.front().what;
-    }
+    const auto cause = std::ranges::find(status.problems, other_machine_of(status), &Problem::machine);
+    if (status.other_health && !status.other->ready && cause != status.problems.end()) return sentence_of(*cause);
     if (!status.peer) return status.seen;
     if (status.other->answers && status.peer->health) {
         const HealthDocument& health = *status.peer->health;
@@ -207,7 +207,8 @@ void write_checks(Html& html, const StatusDocument& status) {
 void write_stake_section(Html& html, const StatusDocument& status) {
     if (!status.stake) return;
     const Duration epoch = static_cast<std::int64_t>(status.slots_per_epoch) * status.slot_duration;
-    write_stake(html, *status.stake, {status.now, epoch, status.held_back, status.has_earnings, true});
+    write_stake(html, *status.stake,
+                {status.now, epoch, other_is_on_duty(status) ? 0 : status.held_back, status.has_earnings, true});
 }
 
 void write_change(Html& html, const StatusDocument& status, const ChangeAt& at) {
@@ -255,9 +256,7 @@ void write_page_footer(Html& html, const StatusDocument& status) {
 
 }  // namespace
 
-page::Content status_page(StatusDocument status) {
-    status.problems = find_problems(status);
-    status.verdict = verdict_of(status);
+page::Content status_page(const StatusDocument& status) {
     page::Content content;
     content.overall_status = overall_status_of(status);
     content.title = state_label(status.health) + ": " + status.health.instance;

@@ -6,6 +6,6 @@
 
 namespace holdfast::healthcheck {
 
-[[nodiscard]] page::Content status_page(StatusDocument status);
+[[nodiscard]] page::Content status_page(const StatusDocument& status);
 
 }  // namespace holdfast::healthcheck

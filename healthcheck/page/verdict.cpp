@@ -4,10 +4,11 @@
 #include <string>
 #include <utility>
 
-#include "healthcheck/page/pair_problems.hpp"
-#include "healthcheck/page/problems.hpp"
+#include "healthcheck/other_instance.hpp"
 #include "healthcheck/page/wording.hpp"
+#include "healthcheck/problems/own_problems.hpp"
 #include "shared/base/time_text.hpp"
+#include "shared/health/problems.hpp"
 
 namespace holdfast::healthcheck {
 
@@ -23,9 +24,20 @@ struct VerdictLine {
     std::string text{};
 };
 
+struct SigningLine {
+    SigningState state{};
+    std::string text{};
+};
+
+SigningLine stopped_line(bool some_sign, const CheckState& cause) {
+    const std::string why = cause.summary.empty() ? sentence_of(Problem{cause.code()}) : cause.summary;
+    if (some_sign) return {SigningState::kSomeStopped, "NOT FOR ALL VALIDATORS: " + why};
+    return {SigningState::kStopped, "NO: " + why};
+}
+
 // Of the instance on duty. Empty if that is the other one, and no current poll describes it.
 std::optional<HealthSummary> summary_on_duty(const StatusDocument& status) {
-    if (status.health.on_duty) return summarize(status.health);
+    if (performs_duties_here(status)) return summarize(status.health);
     const std::optional<HealthSummary> other = other_summary_of(status);
     return other && other->on_duty ? other : std::nullopt;
 }
@@ -36,39 +48,35 @@ std::optional<WallTime> end_of_planned_waits(std::span<const CheckState> checks)
     return end;
 }
 
-std::string check_summary(const CheckState& check) {
-    if (!check.summary.empty()) return check.summary;
-    const health::CheckRow* text = health::find_row(check.name);
-    return text != nullptr ? std::string{text->what} : check.name;
-}
-
-VerdictLine own_signing_line(const HealthDocument& health, std::size_t signers, std::size_t held_back) {
+SigningLine own_signing_line(const HealthDocument& health, std::size_t signers, std::size_t held_back) {
     const Performance performance = health.performance.value_or(Performance{});
-    if (find_failing(health.checks, Check::kChainSplit) != nullptr) return {false, kHeldLine + health.instance};
-    // Only a check that reports a stop has a remedy.
+    if (find_failing(health.checks, Check::kChainSplit) != nullptr) return {SigningState::kLosing, kHeldLine + health.instance};
     const auto stop = std::ranges::find_if(health.checks, [&health](const CheckState& check) {
-        return !check.ok && !check.remedy.empty() && !repeats_cause(check, health.checks);
+        return check.reports_stop() && !repeats_cause(check, health.checks);
     });
     if (stop != health.checks.end()) {
         const bool all_halted = std::ranges::any_of(health.checks, [](const CheckState& check) {
             return !check.ok && !check.partial && (check.is(Check::kHalts) || check.is(Check::kClusterNodes));
         });
         const bool some_sign = performance.able && !performance.disputed && signers > 0 && !all_halted;
-        return {false, (some_sign ? "NOT FOR ALL VALIDATORS: " : "NO: ") + check_summary(*stop)};
+        return stopped_line(some_sign, *stop);
     }
-    if (!performance.losing_duties.empty()) return {false, "DUTIES ARE BEING LOST at " + health.instance};
-    if (const CheckState* head = find_failing(health.checks, Check::kChainHead); head != nullptr && signers + held_back > 0)
-        return {false, (signers == 0 ? "NO: " : "NOT CONFIRMED: ") + check_summary(*head)};
+    if (!performance.losing_duties.empty()) return {SigningState::kLosing, "DUTIES ARE BEING LOST at " + health.instance};
+    if (const CheckState* head = find_failing(health.checks, Check::kChainHead); head != nullptr && signers + held_back > 0) {
+        if (signers == 0) return stopped_line(false, *head);
+        return {SigningState::kUnconfirmed, "NOT CONFIRMED: " + sentence_of(Problem{head->code()})};
+    }
     const std::string all = count_text(signers + held_back, "active validator");
     if (held_back > 0) {
-        return {false, (signers == 0 ? "NOT YET: " : "NOT YET FOR ALL VALIDATORS: ") + std::to_string(held_back) + " of " +
-                           all + " in the doppelganger check"};
+        return {signers == 0 ? SigningState::kWaiting : SigningState::kSomeWaiting,
+                (signers == 0 ? "NOT YET: " : "NOT YET FOR ALL VALIDATORS: ") + std::to_string(held_back) + " of " + all +
+                    " in the doppelganger check"};
     }
     const std::size_t with_duties = performance.progress.duty_keys.value_or(validator::KeyCounts{}).signable;
     if (signers == 0 && with_duties > 0)
-        return {true, "yes, by " + health.instance + ", for " + count_text(with_duties, "exited validator") +
-                          " in the sync committee"};
-    if (signers == 0) return {false, kInactiveLine};
+        return {SigningState::kWorking, "yes, by " + health.instance + ", for " + count_text(with_duties, "exited validator") +
+                                            " in the sync committee"};
+    if (signers == 0) return {SigningState::kInactive, kInactiveLine};
     // The doppelganger wait of a key that is not active yet holds nothing back.
     const auto protectors_wait = [](const CheckState& check) {
         return check.planned_until &&
@@ -76,48 +84,66 @@ VerdictLine own_signing_line(const HealthDocument& health, std::size_t signers, 
     };
     if (std::ranges::any_of(health.checks, protectors_wait)) {
         const bool all_wait = find_failing(health.checks, Check::kProtectors) != nullptr;
-        return {false, all_wait ? "NOT YET: the protectors wait after their start"
-                                : "NOT YET FOR ALL VALIDATORS: the protectors wait with keys that are new or were imported"};
+        return {all_wait ? SigningState::kWaiting : SigningState::kSomeWaiting,
+                all_wait ? "NOT YET: the protectors wait after their start"
+                         : "NOT YET FOR ALL VALIDATORS: the protectors wait with keys that are new or were imported"};
     }
-    return {true, "yes, by " + health.instance + ", for " + all};
+    return {SigningState::kWorking, "yes, by " + health.instance + ", for " + all};
 }
 
-VerdictLine inactive_line(const StakeSummary& stake, WallTime now) {
+SigningLine inactive_line(const StakeSummary& stake, WallTime now) {
     const auto utc = [now](WallTime when) { return clock_text(when, now) + " UTC"; };
-    if (stake.first_activation) return {false, kInactiveLine + ("; activation is at " + utc(*stake.first_activation))};
+    if (stake.first_activation)
+        return {SigningState::kInactive, kInactiveLine + ("; activation is at " + utc(*stake.first_activation))};
     if (stake.last_duty && stake.last_duty->latest_end > now) {
         const DutiesEnd& last = *stake.last_duty;
         const bool certain = last.sync_committee && last.end > now;
-        return {false, std::string{"NOT NOW: the validators have exited, but sync committee duties "} +
-                           (certain ? "follow" : "may follow") + "; keep running until " + utc(last.latest_end)};
+        return {SigningState::kExited, std::string{"NOT NOW: the validators have exited, but sync committee duties "} +
+                                           (certain ? "follow" : "may follow") + "; keep running until " +
+                                           utc(last.latest_end)};
     }
     if (count_validators(stake, StatusGroup::kUnknown) + count_validators(stake, StatusGroup::kPending) > 0)
-        return {false, kInactiveLine + std::string{"; holdfast validators shows the state of each deposit"}};
-    return {false, stake.last_duty ? kFinishedLine : kInactiveLine};
+        return {SigningState::kInactive, kInactiveLine + std::string{"; holdfast validators shows the state of each deposit"}};
+    if (stake.last_duty) return {SigningState::kFinished, kFinishedLine};
+    return {SigningState::kInactive, kInactiveLine};
 }
 
 // The other instance is on duty, but only its heartbeats say how it fares.
-VerdictLine line_by_heartbeats(const StatusDocument& status) {
+SigningLine line_by_heartbeats(const StatusDocument& status) {
     const std::string other = other_name_of(status);
     if (find_failing(status.health.checks, Check::kProtectors) != nullptr)
-        return {false, "NOT CONFIRMED: " + other + " is on duty, but this instance sees no quorum"};
-    if (!other_hold_of(status).empty()) return {false, kHeldLine + other};
+        return {SigningState::kUnconfirmed, "NOT CONFIRMED: " + other + " is on duty, but this instance sees no quorum"};
+    if (!other_hold_of(status).empty()) return {SigningState::kLosing, kHeldLine + other};
     // A halt binds both instances, and leaves the one on duty ready.
     if (const CheckState* halts = find_failing(status.health.checks, Check::kHalts))
-        return {false, (halts->partial ? "NOT FOR ALL VALIDATORS: " : "NO: ") + check_summary(*halts)};
+        return stopped_line(halts->partial, *halts);
     if (status.stake && status.active_validators + status.held_back == 0) return inactive_line(*status.stake, status.now);
     if (status.other_performs || (status.other && status.other->ready))
-        return {true, "yes, by " + other + ", according to the protectors"};
-    return {false, "NOT CONFIRMED: " + other + " is on duty, but not healthy"};
+        return {SigningState::kWorking, "yes, by " + other + ", according to the protectors"};
+    return {SigningState::kUnconfirmed, "NOT CONFIRMED: " + other + " is on duty, but not healthy"};
 }
 
-VerdictLine signing_line(const StatusDocument& status, const std::optional<HealthSummary>& on_duty) {
-    if (on_duty && !on_duty->signing_text.empty()) return {on_duty->signing, on_duty->signing_text};
+SigningLine signing_line(const StatusDocument& status, const std::optional<HealthSummary>& on_duty,
+                         const std::optional<Problem>& cause) {
+    const auto has = [&status](health::ProblemCode code) {
+        return std::ranges::count(status.problems, code, &Problem::code) > 0;
+    };
+    // The other two machines have a quorum if they are running.
+    if (has(health::ProblemCode::kIsolated))
+        return {SigningState::kUnconfirmed, "NOT CONFIRMED: not by this instance, which reaches no other machine"};
+    if (on_duty && !on_duty->signing_text.empty())
+        return {on_duty->signing ? SigningState::kWorking : on_duty->signing_state, on_duty->signing_text};
     if (other_is_on_duty(status)) return line_by_heartbeats(status);
-    if (status.health.state == "starting") return {false, "NOT YET: this instance is starting: " + status.health.reason};
-    if (other_summary_of(status)) return {false, "NO: neither instance is on duty"};
-    return {false, own_machine_of(status).empty() ? "NO: this instance is not on duty"
-                                                  : "NOT CONFIRMED: no instance is known to be on duty"};
+    // Without word from the other instance of a pair, that one may be on duty.
+    const bool is_known = own_machine_of(status).empty() || other_summary_of(status) || status.other_problems;
+    if (status.health.state == "starting") {
+        const bool is_stuck = cause && cause->effect == health::Effect::kStopped;
+        const SigningState state = is_stuck ? SigningState::kStopped : SigningState::kWaiting;
+        return {is_known ? state : SigningState::kUnconfirmed, "NOT YET: this instance is starting: " + status.health.reason};
+    }
+    if (!is_known) return {SigningState::kUnconfirmed, "NOT CONFIRMED: no instance is known to be on duty"};
+    return {SigningState::kStopped,
+            own_machine_of(status).empty() ? "NO: this instance is not on duty" : "NO: neither instance is on duty"};
 }
 
 std::string duties_line(const StatusDocument& status, const std::optional<HealthSummary>& on_duty) {
@@ -147,7 +173,6 @@ std::optional<HealthSummary> summary_on_standby(const StatusDocument& status) {
     return status.health.on_duty ? other_summary_of(status) : summarize(status.health);
 }
 
-// The doppelganger check passes while keys wait, so no problem would explain this line.
 VerdictLine unready_standby_line(const StatusDocument& status, const std::string& name) {
     std::string text = "NOT READY: " + name + " cannot take over";
     const HealthSummary standby = summary_on_standby(status).value_or(HealthSummary{});
@@ -188,7 +213,7 @@ VerdictLine failover_line(const StatusDocument& status) {
     if (!problem.empty()) return {false, std::move(problem)};
     for (const Check binds_both : {Check::kHalts, Check::kCheckpoints}) {
         const CheckState* stop = find_failing(health.checks, binds_both);
-        if (stop != nullptr && !stop->partial) return {false, "NOT READY: " + check_summary(*stop)};
+        if (stop != nullptr && !stop->partial) return {false, "NOT READY: " + sentence_of(Problem{stop->code()})};
     }
     if (standby_would_miss_duties(status))
         return {false, "NOT READY: " + (health.on_duty ? other : "this instance") + " would miss duties"};
@@ -199,22 +224,26 @@ VerdictLine failover_line(const StatusDocument& status) {
                       (may_be_paused ? ", unless holdfast status shows a pause there" : "")};
 }
 
-std::optional<page::Problem> cause_of(const StatusDocument& status) {
-    const auto first = std::ranges::find_if(status.problems, [](const page::Problem& problem) {
-        return !problem.planned && (problem.id != "missed_duties" || !problem.advice.empty());
+std::optional<Problem> cause_of(const StatusDocument& status) {
+    const auto first = std::ranges::find_if(status.problems, [](const Problem& problem) {
+        return !problem.planned && !is_advisory(problem) && !action_of(problem).empty();
     });
     return first == status.problems.end() ? std::nullopt : std::optional{*first};
 }
 
-std::string action_line(const page::Problem& cause) {
+std::string action_line(const Problem& cause) {
     // The advice needs the names of the instances and their nodes.
-    if (cause.id == health::row_of(Check::kChainSplit).name) return cause.what + ": " + cause.detail + ". " + cause.advice;
-    return title_of(cause) + ". " + (cause.advice.empty() ? cause.detail : cause.advice);
+    const bool is_hold = row_of(cause.code).check == Check::kChainSplit;
+    return title_of(cause) + (is_hold ? ": " + cause.detail : "") + ". " + action_of(cause);
 }
 
 }  // namespace
 
 bool standby_would_miss_duties(const StatusDocument& status) {
+    const auto refuses = [](const Problem& problem) { return problem.code == health::ProblemCode::kNodeRefusesMessages; };
+    const std::vector<Problem> found =
+        status.health.on_duty ? status.other_problems.value_or(std::vector<Problem>{}) : find_own_problems(status);
+    if (std::ranges::any_of(found, refuses)) return true;
     const std::optional<HealthSummary> standby = summary_on_standby(status);
     return standby && std::ranges::any_of(standby->checks, [](const CheckState& check) {
                return !check.ok && !check.planned_until &&
@@ -224,8 +253,9 @@ bool standby_would_miss_duties(const StatusDocument& status) {
 
 void describe_signing(HealthDocument& health, std::size_t signers, std::size_t held_back) {
     if (!health.on_duty) return;
-    VerdictLine line = own_signing_line(health, signers, held_back);
-    health.signing = line.good;
+    SigningLine line = own_signing_line(health, signers, held_back);
+    health.signing = line.state == SigningState::kWorking;
+    health.signing_state = line.state;
     health.signing_text = std::move(line.text);
     if (!health.performance || !health.performance->progress.outcome) return;
     const validator::Outcome& outcome = *health.performance->progress.outcome;
@@ -233,37 +263,47 @@ void describe_signing(HealthDocument& health, std::size_t signers, std::size_t h
 }
 
 void describe_inactive(HealthDocument& health, const StakeSummary& stake, WallTime now) {
-    if (health.signing_text != kInactiveLine) return;
-    health.signing_text = inactive_line(stake, now).text;
+    if (health.signing_state != SigningState::kInactive) return;
+    SigningLine line = inactive_line(stake, now);
+    health.signing_state = line.state;
+    health.signing_text = std::move(line.text);
     if (health.duties_text.empty()) health.duties_text = "no attestation is due";
 }
 
-std::string headline_of(const Verdict& verdict) {
-    const std::string& line = verdict.signing_text;
-    if (verdict.signing) return "The validators are working";
-    if (line == kFinishedLine) return "All validators have exited";
-    if (line.starts_with(kInactiveLine)) return "No validator is active yet";
-    if (line.starts_with("NOT NOW")) return "The validators have exited, but keep Holdfast running";
-    if (line.starts_with("NOT YET FOR ALL")) return "Some validators are not working yet";
-    if (line.starts_with("NOT YET")) return "The validators are not working yet";
-    if (line.starts_with("NOT FOR ALL")) return "Some validators are not working";
-    if (line.starts_with("NOT CONFIRMED")) return "The validators may not be working";
-    return line.starts_with("NO:") ? "The validators are not working" : "The validators are missing duties";
+std::string headline_of(SigningState state) {
+    switch (state) {
+        case SigningState::kWorking: return "The validators are working";
+        case SigningState::kFinished: return "All validators have exited";
+        case SigningState::kInactive: return "No validator is active yet";
+        case SigningState::kExited: return "The validators have exited, but keep Holdfast running";
+        case SigningState::kSomeWaiting: return "Some validators are not working yet";
+        case SigningState::kWaiting: return "The validators are not working yet";
+        case SigningState::kSomeStopped: return "Some validators are not working";
+        case SigningState::kStopped: return "The validators are not working";
+        case SigningState::kLosing: return "The validators are missing duties";
+        case SigningState::kUnconfirmed: break;
+    }
+    return "The validators may not be working";
 }
 
 Verdict verdict_of(const StatusDocument& status) {
     const std::optional<HealthSummary> on_duty = summary_on_duty(status);
-    VerdictLine signing = signing_line(status, on_duty);
+    const std::optional<Problem> cause = cause_of(status);
+    SigningLine signing = signing_line(status, on_duty, cause);
     VerdictLine failover = failover_line(status);
-    const std::optional<page::Problem> cause = cause_of(status);
-    return {signing.good,
+    const bool signs = signing.state == SigningState::kWorking;
+    const bool loses = signs && cause && cause->effect >= health::Effect::kSomeLost;
+    const SigningState state =
+        loses && cause->effect == health::Effect::kUnknown ? SigningState::kUnconfirmed : SigningState::kLosing;
+    return {signs,
             failover.good,
             std::move(signing.text),
             duties_line(status, on_duty),
             std::move(failover.text),
             cause ? action_line(*cause) : "",
-            signing.good ? std::nullopt : start_of_signing(status, on_duty),
-            cause};
+            signs ? std::nullopt : start_of_signing(status, on_duty),
+            cause,
+            loses ? state : signing.state};
 }
 
 }  // namespace holdfast::healthcheck

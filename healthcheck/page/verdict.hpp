@@ -5,17 +5,18 @@
 
 namespace holdfast::healthcheck {
 
-// Fills in `signing`, `signing_text` and `duties_text` of an instance on duty. Of its active validators, `signers` may sign and
-// `held_back` may not.
+// Fills in `signing`, `signing_state`, `signing_text` and `duties_text` of an instance on duty. Of its active validators,
+// `signers` may sign and `held_back` may not.
 void describe_signing(HealthDocument& health, std::size_t signers, std::size_t held_back);
 // Says why none of the validators is active, and when that changes. Call it after describe_signing().
 void describe_inactive(HealthDocument& health, const StakeSummary& stake, WallTime now);
 // The answer to "are the validators working?", as a heading.
-[[nodiscard]] std::string headline_of(const Verdict& verdict);
+[[nodiscard]] std::string headline_of(SigningState state);
 // `status.problems` must be filled in.
 [[nodiscard]] Verdict verdict_of(const StatusDocument& status);
 
-// The instance that is off duty could take over, but it does not know all duties, or its last attestations failed.
+// The instance that is off duty could take over, but it does not know all duties, its last attestations failed, or its
+// beacon node refuses them.
 [[nodiscard]] bool standby_would_miss_duties(const StatusDocument& status);
 
 }  // namespace holdfast::healthcheck

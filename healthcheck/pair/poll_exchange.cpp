@@ -14,6 +14,13 @@ constexpr const char* kHasHeader = "holdfast-has";  // the tag of the receiver's
 // The other side only echoes a tag, so the two need not use the same hash.
 std::string tag_of(const std::string& state) { return std::to_string(std::hash<std::string>{}(state)); }
 
+}  // namespace
+
+void add_startup_report(net::Headers& request, const PairReport& ours) {
+    request.push_back({kTagHeader, "starting"});
+    request.push_back({kReportHeader, render(ours)});
+}
+
 std::optional<PairReport> report_in(const net::Headers& headers) {
     const auto text = net::find_header(headers, kReportHeader);
     if (!text) return std::nullopt;
@@ -21,8 +28,6 @@ std::optional<PairReport> report_in(const net::Headers& headers) {
     if (!report) return std::nullopt;
     return std::move(report).value();
 }
-
-}  // namespace
 
 void PollingSide::prepare(net::Headers& request, const PairReport& ours) {
     std::string text = render(ours);

@@ -13,6 +13,11 @@ namespace holdfast::healthcheck {
 // The status of a response whose document and report are those that the request named.
 inline constexpr int kPollUnchanged = 204;
 
+// For a secondary that is still starting. Its report has no `poller`, so failover ignores it.
+void add_startup_report(net::Headers& request, const PairReport& ours);
+// The report in a request or a response, if it has a valid one.
+[[nodiscard]] std::optional<PairReport> report_in(const net::Headers& headers);
+
 class PollingSide {
 public:
     void prepare(net::Headers& request, const PairReport& ours);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "healthcheck/document_forms.hpp"
+#include "healthcheck/problems/problem_json.hpp"
 #include "shared/base/json_fields.hpp"
 
 namespace holdfast::healthcheck {
@@ -13,6 +14,9 @@ constexpr std::size_t kReportTextMax = 300;
 // Proxies commonly limit a header to 8 kB.
 constexpr std::size_t kReportChecksMax = 5;
 constexpr std::size_t kReportRemedyMax = 450;
+constexpr std::size_t kReportProblemsMax = 12;
+constexpr std::size_t kReportDetailsMax = 3;
+constexpr std::size_t kReportNameMax = 100;
 constexpr json::Rules kReportRules{"the other instance's report", json::Strictness::kExtensible, true};
 constexpr json::Format<Reason> kReasonJson{[](JsonReader& reader) { return parse_reason(reader.string()); },
                                            [](JsonWriter& out, const Reason& reason) { out.value(to_string(reason)); }};
@@ -44,6 +48,7 @@ void pair_report_fields(json::Fields& fields, PairReport& report) {
     fields.omit_empty("poller", report.poller, kPollerJson);
     fields.omit_empty("health", report.health, json::Format<HealthSummary>{read_summary, write_summary});
     fields.omit_empty("notifications", report.notifications);
+    fields.omit_empty("problems", report.problems, json::List{kProblemJson, 256, "more than 256 problems"});
 }
 constexpr json::Object kPairReportJson{pair_report_fields, kReportRules};
 
@@ -67,6 +72,18 @@ void fit_into_header(HealthSummary& health) {
     }
 }
 
+// The most important ones come first.
+void fit_into_header(std::vector<Problem>& problems) {
+    std::ranges::stable_sort(problems, {}, [](const Problem& one) { return std::pair{one.consequence, one.code}; });
+    if (problems.size() > kReportProblemsMax) problems.resize(kReportProblemsMax);
+    for (std::size_t i = 0; i < problems.size(); ++i) {
+        Problem& problem = problems[i];
+        if (i >= kReportDetailsMax) problem.detail.clear();
+        for (std::string* text : {&problem.detail, &problem.action}) fit_into_header(*text);
+        for (std::string* name : {&problem.subject, &problem.value, &problem.machine}) fit_into_header(*name, kReportNameMax);
+    }
+}
+
 }  // namespace
 
 std::string render(PairReport report) {
@@ -76,6 +93,7 @@ std::string render(PairReport report) {
         fit_into_header(report.poller->performance.impaired);
     }
     if (report.health) fit_into_header(*report.health);
+    if (report.problems) fit_into_header(*report.problems);
     return kPairReportJson.render(report);
 }
 

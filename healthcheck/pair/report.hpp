@@ -10,6 +10,8 @@
 #include "healthcheck/check.hpp"
 #include "healthcheck/pair/comparison.hpp"
 #include "healthcheck/pair/reason.hpp"
+#include "healthcheck/problems/problem.hpp"
+#include "healthcheck/signing_state.hpp"
 #include "shared/base/result.hpp"
 
 namespace holdfast::healthcheck {
@@ -21,6 +23,7 @@ struct HealthSummary {
     std::string signing_text{};
     std::string duties_text{};
     std::vector<CheckState> checks{};  // only failures and planned waits
+    SigningState signing_state{};
     friend bool operator==(const HealthSummary&, const HealthSummary&) = default;
 };
 
@@ -46,7 +49,8 @@ struct PairReport {
     bool backs_off{false};                  // by the sender's history, which outlasts a restart of the receiver, no try is due
     std::optional<HealthSummary> health{};  // of the instance that polls
     std::string notifications{};            // an instance::NotificationRecord as JSON; empty if the sender has no receivers
-    std::vector<std::string> needed_hosts{};  // see DutyView
+    std::vector<std::string> needed_hosts{};         // see DutyView
+    std::optional<std::vector<Problem>> problems{};  // from find_own_problems()
     friend bool operator==(const PairReport&, const PairReport&) = default;
 };
 

@@ -417,11 +417,16 @@ std::string find_split_risk(const Settings& settings) {
     return settings.data_dir.empty() ? "without data-dir, a restart during a chain split can end this instance's hold" : "";
 }
 
+std::size_t count_unpaid(const Settings& settings, const duties::ValidatorRegistry& registry,
+                         const std::vector<PublicKey>& keys) {
+    if (settings.in_shares()) return 0;  // the cluster's lock says it
+    return static_cast<std::size_t>(std::ranges::count_if(
+        keys, [&](const PublicKey& key) { return !registry.proposers().fee_recipient(key).has_value(); }));
+}
+
 std::string find_unpaid(const Settings& settings, const duties::ValidatorRegistry& registry,
                         const std::vector<PublicKey>& keys) {
-    if (settings.in_shares()) return {};  // the cluster's lock says it
-    const auto unpaid =
-        std::ranges::count_if(keys, [&](const PublicKey& key) { return !registry.proposers().fee_recipient(key).has_value(); });
+    const std::size_t unpaid = count_unpaid(settings, registry, keys);
     if (unpaid == 0) return {};
     return std::to_string(unpaid) +
            " keys have no fee recipient, so the beacon node chooses who receives their fees; set --fee-recipient";

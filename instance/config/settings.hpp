@@ -188,6 +188,8 @@ struct Settings : BeaconNodeSettings, KeySourceSettings, ListenerSettings, Block
 // A sentence if blocks of some of these keys pay nobody that we know; else empty.
 [[nodiscard]] std::string find_unpaid(const Settings& settings, const duties::ValidatorRegistry& registry,
                                       const std::vector<PublicKey>& keys);
+[[nodiscard]] std::size_t count_unpaid(const Settings& settings, const duties::ValidatorRegistry& registry,
+                                       const std::vector<PublicKey>& keys);
 
 // Where nothing is said of the keys, a cluster's node has its shares in its folder.
 void choose_keystores(Settings& settings);

@@ -45,7 +45,7 @@ void FailoverRuntime::make_peer() {
     peer_ = std::make_unique<Peer>(deps_.clock, deps_.http, deps_.settings.primary_url, deps_.settings.failover_times(),
                                    std::move(on_poll));
     peer_->exchange_reports([this] {
-        healthcheck::PairReport report = deps_.notifications.add_record(driver_.coordinator().report());
+        healthcheck::PairReport report = deps_.problems.add_to(driver_.coordinator().report());
         if (health_) report.health = health_();
         return report;
     });
@@ -63,7 +63,7 @@ void FailoverRuntime::on_primary_polled(const healthcheck::PolledAnswer& answer)
     deps_.configuration.on_primary(answer);
     if (answer.health) deps_.evidence.on_primary(*answer.health);
     deps_.configuration.on_spec(deps_.nodes.spec());
-    if (answer.report) deps_.notifications.on_report(*answer.report);
+    if (answer.health) deps_.problems.on_report(answer.report.value_or(healthcheck::PairReport{}));
     driver_.on_poll(answer);
     if (answer.health) deps_.peer_report = {answer.health->redundancy, deps_.clock.steady()};
     peer_->report(own_redundancy(driver_.coordinator(), deps_.engine));

@@ -11,6 +11,7 @@
 #include "instance/failover/peer_evidence.hpp"
 #include "instance/live_configuration.hpp"
 #include "instance/monitoring/documents.hpp"
+#include "instance/monitoring/problem_watch.hpp"
 #include "instance/notify/notifications.hpp"
 #include "instance/signing/remote_signers.hpp"
 
@@ -35,6 +36,7 @@ public:
         PeerReport& peer_report;
         HaMetrics& metrics;
         Notifications& notifications;
+        ProblemWatch& problems;
         ManagedKeys* managed;  // null without a data directory
     };
 

@@ -17,16 +17,25 @@ public:
     explicit StartupPeer(Clock& clock) : clock_{clock} {}
 
     // At the primary: the secondary has polled.
-    void on_polled(const healthcheck::PollerState& secondary);
-    // At the secondary: reads the primary's /healthz until `started` returns true. `url` has no path.
-    Task<void> poll(net::HttpClient& http, std::string url, std::function<bool()> started);
+    void on_polled(const healthcheck::PairReport& report);
 
-    // Nothing without a recent response or poll.
+    // What the secondary tells the primary, and does with its response.
+    struct Exchange {
+        std::function<healthcheck::PairReport()> own_report;
+        std::function<void(const healthcheck::PairReport&)> on_report;
+    };
+    // At the secondary: reads the primary's /healthz until `started` returns true. `url` has no path.
+    Task<void> poll(net::HttpClient& http, std::string url, Exchange exchange, std::function<bool()> started);
+    Task<void> poll_once(net::HttpClient& http, std::string url, Exchange exchange);
+
+    // These two are empty without a recent response or poll.
     [[nodiscard]] std::optional<healthcheck::OtherInstance> other() const;
+    [[nodiscard]] std::optional<healthcheck::HealthSummary> health() const;
 
 private:
     Clock& clock_;
     std::optional<healthcheck::OtherInstance> other_;
+    std::optional<healthcheck::HealthSummary> health_;
     SteadyTime heard_;
 };
 

@@ -166,8 +166,8 @@ bool print_shortages(const std::vector<NodeReport>& reports, std::size_t thresho
 bool print_clock(const beacon::BeaconNodes& nodes, const std::vector<beacon::NodeState>& states, WallTime now,
                  CheckReport& out) {
     const ethereum::SlotClock slots{nodes.spec(), nodes.genesis().time};
-    const std::string off = validator::compare_clocks(states, nodes.threshold(), slots, now);
-    const bool old_heads = !validator::compare_clocks(states, nodes.threshold(), slots, now, Slot{0}).empty();
+    const std::string off = validator::compare_clocks(states, nodes.threshold(), slots, now).text;
+    const bool old_heads = !validator::compare_clocks(states, nodes.threshold(), slots, now, Slot{0}).text.empty();
     if (off.empty() && old_heads) {
         out.warn(
             "clock: cannot be checked: the beacon nodes report an old head and no sync distance, as in a long run of empty "

@@ -2,11 +2,9 @@
 
 #include <algorithm>
 
-#include "healthcheck/page/causes.hpp"
-#include "healthcheck/page/problems.hpp"
 #include "healthcheck/page/verdict.hpp"
+#include "healthcheck/problems/own_problems.hpp"
 #include "instance/failover/registry_comparison.hpp"
-#include "instance/monitoring/restart_facts.hpp"
 #include "instance/notify/ping.hpp"
 #include "instance/validators/remaining_duties.hpp"
 #include "shared/base/program.hpp"
@@ -35,7 +33,6 @@ void fill_chain(const Parts& parts, StatusDocument& document) {
     const Slot slot = slots->slot_at(now);
     document.slot = slot;
     document.epoch = parts.nodes->spec().epoch_of(slot);
-    document.validators = parts.engine->validators().keys().size() - parts.engine->validators().unknown().size();
     document.active_validators = parts.engine->validators().active().size();
     document.held_back = parts.engine->validators().held_back();
     if (parts.engine->safety() != nullptr) document.first_vote = parts.engine->safety()->first_vote();
@@ -49,11 +46,16 @@ void fill_chain(const Parts& parts, StatusDocument& document) {
         document.other_hold = split->other_hold();
         document.branch_accepted = split->accepted() || split->other_accepted();
     }
+}
+
+void fill_duties(const Parts& parts, StatusDocument& document) {
+    if (!document.slot) return;
+    document.validators = parts.engine->validators().keys().size() - parts.engine->validators().unknown().size();
     if (parts.engine->duties() == nullptr) return;
     document.other_duties.assign(parts.engine->reports().recent_duties().begin(),
                                  parts.engine->reports().recent_duties().end());
     document.recent.assign(parts.engine->reports().recent().begin(), parts.engine->reports().recent().end());
-    UpcomingSlots coming = parts.coming.update(*parts.engine->duties(), parts.nodes->spec(), slot);
+    UpcomingSlots coming = parts.coming.update(*parts.engine->duties(), parts.nodes->spec(), *document.slot);
     document.coming = std::move(coming.slots);
 }
 
@@ -70,12 +72,30 @@ std::optional<healthcheck::OtherInstance> find_other(const healthcheck::Sight& s
     return healthcheck::OtherInstance{sight.other, answers, sight.other_on_duty, ready};
 }
 
-std::string standby_problem(const healthcheck::Coordinator& coordinator, const healthcheck::OtherInstance& other) {
-    if (other.instance.empty()) return {};
-    if (!other.answers) return coordinator.sight().other_lives ? "" : other.instance + " is unreachable or still starting";
-    const healthcheck::Comparison& comparison = coordinator.comparison();
-    if (!comparison.conflict.empty()) return other.instance + " follows another branch";
-    return comparison.peer.deficit.exists() ? comparison.peer.deficit.why : other.instance + " is not ready";
+// The waiver of a restart's bound needs a block after it, and the next preview shows that.
+bool restart_bound_applies(const StatusDocument& status) {
+    constexpr std::uint64_t kWaiverSlots = 4;
+    return status.slot && status.epoch &&
+           std::ranges::any_of(status.protectors, [&status](const protection::MemberStatus& member) {
+               const protection::Bound& bound = member.restart_bound;
+               return bound.is_set() && bound.target <= *status.epoch + 1 &&
+                      status.slot->value < (bound.target.value + 1) * status.slots_per_epoch + kWaiverSlots;
+           });
+}
+
+healthcheck::MachineFacts machine_facts(const Parts& parts, const StatusDocument& status) {
+    healthcheck::MachineFacts facts{.shutdowns = parts.shutdowns,
+                                    .restart_bound_applies = restart_bound_applies(status),
+                                    .keys_without_fee_recipient = parts.keys_without_fee_recipient};
+    if (status.health.state == healthcheck::state::kStarting) facts.start = {parts.start_waits_for};
+    if (parts.driver == nullptr || parts.engine->duties() == nullptr) return facts;
+    const validator::EngineReports& reports = parts.engine->reports();
+    for (const validator::RefusingNode& node : reports.refusing_nodes())
+        facts.refusing_nodes.push_back({node.url, node.detail});
+    if (parts.dv_node == nullptr) return facts;
+    for (const auto& [node, why] : parts.dv_node->availability().unavailable)
+        facts.absent_dv_peers.push_back({std::to_string(node), why});
+    return facts;
 }
 
 bool duties_reach_chain(const HealthDocument& health, const validator::Engine& engine, Slot now) {
@@ -189,7 +209,7 @@ HealthDocument make_health(const Parts& parts) {
         if (!std::ranges::all_of(document.checks, &healthcheck::CheckState::ok)) {
             const Duration epoch =
                 static_cast<std::int64_t>(parts.engine->slots_per_epoch()) * parts.nodes->spec().slot_duration();
-            healthcheck::explain_checks(document, parts.nodes->states(), parts.clock.now(), epoch);
+            healthcheck::classify_checks(document, parts.nodes->states(), parts.clock.now(), epoch);
         }
         healthcheck::describe_signing(document, validators.active().size(), validators.held_back());
         if (document.on_duty && validators.active().empty() && validators.held_back() == 0) {
@@ -204,7 +224,7 @@ HealthDocument make_health(const Parts& parts) {
     return document;
 }
 
-StatusDocument make_status(const Parts& parts) {
+StatusDocument make_situation(const Parts& parts) {
     StatusDocument document;
     document.health = make_health(parts);
     document.now = parts.clock.now();
@@ -218,10 +238,10 @@ StatusDocument make_status(const Parts& parts) {
     std::erase_if(document.beacon_nodes, [](const beacon::NodeState& node) { return node.removed; });
     document.remote_signers = parts.remote_signers;
     if (parts.driver == nullptr) document.other = parts.startup_other;
+    if (parts.driver == nullptr) document.other_health = parts.startup_health;
     document.machines = machine_names(parts.settings);
     document.certificate = parts.certificate;
     if (parts.quorum != nullptr) document.protectors = parts.quorum->members();
-    document.stake = make_stake(parts);
     if (parts.driver != nullptr) {
         const healthcheck::Coordinator& coordinator = parts.driver->coordinator();
         document.seen = coordinator.sight().sentence;
@@ -231,7 +251,6 @@ StatusDocument make_status(const Parts& parts) {
             document.other_health = parts.peer_report.health;
         document.alarm = coordinator.alarm();
         document.paused_since = coordinator.operator_overrides().paused_since;
-        document.changes.assign(coordinator.changes().begin(), coordinator.changes().end());
         if (document.peer) document.peer->differences = coordinator.differences();
         document.other = find_other(coordinator.sight(), parts.peer);
         // Without a quorum, a primary knows the secondary only from its polls.
@@ -243,50 +262,38 @@ StatusDocument make_status(const Parts& parts) {
         if (document.other) document.other->redundancy = peer_redundancy(parts);
     }
     if (parts.engine != nullptr) fill_chain(parts, document);
-    if (const auto at = parts.role.failback_at()) document.failback_at = document.now + (*at - document.steady_now);
-    document.restart = healthcheck::advise_restart(document, make_restart_facts(parts, document));
-    document.problems = healthcheck::find_problems(document);
-    document.verdict = healthcheck::verdict_of(document);
+    // The verdict needs it only while no validator is active.
+    if (!document.health.on_duty && document.active_validators + document.held_back == 0) document.stake = make_stake(parts);
+    document.facts = machine_facts(parts, document);
     return document;
 }
 
-Condition make_condition(const Parts& parts) {
-    Condition now{make_health(parts), parts.startup_other.value_or(healthcheck::OtherInstance{}), parts.shutdowns};
-    now.certificate = parts.certificate;
-    now.awaits_nodes = parts.quorum == nullptr;
-    if (parts.driver == nullptr) return now;
-    const healthcheck::Coordinator& coordinator = parts.driver->coordinator();
-    now.other = find_other(coordinator.sight(), parts.peer).value_or(healthcheck::OtherInstance{});
-    // Either the polls or the heartbeats may be interrupted.
-    if (!now.other.answers && parts.startup_other) now.other = *parts.startup_other;
-    now.other.on_duty = now.other.on_duty || coordinator.sight().other_performs;
-    now.standby_problem = standby_problem(coordinator, now.other);
-    now.alarm = coordinator.alarm();
-    now.quorum = parts.quorum->quorum();
+StatusDocument make_status(const Parts& parts) {
+    StatusDocument document = make_situation(parts);
+    document.stake = make_stake(parts);
+    if (parts.driver != nullptr) {
+        const std::deque<healthcheck::ChangeAt>& changes = parts.driver->coordinator().changes();
+        document.changes.assign(changes.begin(), changes.end());
+    }
+    if (parts.engine != nullptr) fill_duties(parts, document);
+    if (const auto at = parts.role.failback_at()) document.failback_at = document.now + (*at - document.steady_now);
+    return document;
+}
+
+ValidatorFacts make_validator_facts(const Parts& parts, const HealthDocument& health) {
+    ValidatorFacts facts;
+    if (parts.driver == nullptr) return facts;
     const validator::Engine& engine = *parts.engine;
     const Slot slot = engine.slots()->slot_at(parts.clock.now());
     const Epoch epoch{slot.value / engine.slots_per_epoch()};
-    for (const protection::MemberStatus& member : parts.quorum->members()) {
-        ++now.protectors;
-        if (!member.votes()) now.unavailable.push_back(member.name);
-        // The waiver needs a block after the bound, and the next preview shows it.
-        constexpr std::uint64_t kWaiverSlots = 4;
-        const protection::Bound& bound = member.restart_bound;
-        const bool recent = bound.is_set() && bound.target <= epoch + 1 &&
-                            slot.value < (bound.target.value + 1) * engine.slots_per_epoch() + kWaiverSlots;
-        now.restart_bound_applies = now.restart_bound_applies || recent;
-    }
-    if (!now.unavailable.empty()) now.machines = machine_names(parts.settings);
-    if (engine.safety() != nullptr) now.slashed = engine.safety()->slashing().slashed().size();
-    const std::deque<duties::SlotReport>& recent = engine.reports().recent();
-    now.last_duty_on_standby = !recent.empty() && recent.front().only_decided;
-    if (duties_reach_chain(now.health, engine, slot)) now.working_epoch = epoch;
+    if (engine.safety() != nullptr) facts.slashed = engine.safety()->slashing().slashed().size();
+    if (duties_reach_chain(health, engine, slot)) facts.working_epoch = epoch;
     if (engine.validators().known() && engine.duties() != nullptr &&
-        healthcheck::find_failing(now.health.checks, health::Check::kClock) == nullptr) {
-        now.epoch = epoch;
-        now.milestones = [&engine, epoch] { return recent_milestones(engine, epoch); };
+        healthcheck::find_failing(health.checks, health::Check::kClock) == nullptr) {
+        facts.epoch = epoch;
+        facts.milestones = [&engine, epoch] { return recent_milestones(engine, epoch); };
     }
-    return now;
+    return facts;
 }
 
 }  // namespace holdfast::instance

@@ -10,6 +10,7 @@
 #include "instance/monitoring/ha_metrics.hpp"
 #include "instance/monitoring/upcoming_duties.hpp"
 #include "instance/notify/events.hpp"
+#include "shared/distributed/node.hpp"
 #include "shared/signing/remote/signer_state.hpp"
 
 namespace holdfast::instance {
@@ -42,8 +43,12 @@ struct Parts {
     std::optional<healthcheck::RecentIncome> income{};
     PeerReport peer_report{};
     bool keys_removed{false};
-    std::optional<healthcheck::OtherInstance> startup_other{};  // StartupPeer::other()
+    std::optional<healthcheck::OtherInstance> startup_other{};   // StartupPeer::other()
+    std::optional<healthcheck::HealthSummary> startup_health{};  // StartupPeer::health()
     healthcheck::CleanShutdowns shutdowns{};
+    healthcheck::StartFacts::Wait start_waits_for{};
+    std::size_t keys_without_fee_recipient{0};
+    const distributed::DistributedNode* dv_node{nullptr};
 };
 
 // What must be the same at both; of the keys only once they are known (not empty).
@@ -60,10 +65,12 @@ bool update_last_fork(healthcheck::Configuration& configuration, const ethereum:
 [[nodiscard]] bool has_started(const Parts& parts);
 
 [[nodiscard]] healthcheck::HealthDocument make_health(const Parts& parts);
+// The part of the status from which the problems are found. It is cheap, whatever the number of validators.
+[[nodiscard]] healthcheck::StatusDocument make_situation(const Parts& parts);
+// Without the problems and the verdict, which ProblemWatch adds, and the restart advice, which depends on them.
 [[nodiscard]] healthcheck::StatusDocument make_status(const Parts& parts);
 // Nothing until the validators are known.
 [[nodiscard]] std::optional<healthcheck::StakeSummary> make_stake(const Parts& parts);
-// The input of notifications and pings.
-[[nodiscard]] Condition make_condition(const Parts& parts);
+[[nodiscard]] ValidatorFacts make_validator_facts(const Parts& parts, const healthcheck::HealthDocument& health);
 
 }  // namespace holdfast::instance

@@ -1,5 +1,11 @@
 #include "instance/monitoring/ha_metrics.hpp"
 
+#include <algorithm>
+#include <utility>
+
+#include "healthcheck/problems/problem_list.hpp"
+#include "shared/health/problems.hpp"
+
 namespace holdfast::instance {
 
 namespace {
@@ -98,13 +104,42 @@ void HaMetrics::read(const healthcheck::HealthDocument& health, const std::optio
     if (peer_last_seen_) peer_last_seen_->set(peer_silence ? seconds(*peer_silence) : -1);
 }
 
-void HaMetrics::read_reboots(const Condition& now, WallTime wall) {
+void HaMetrics::read_reboots(const healthcheck::StatusDocument& status) {
+    const healthcheck::CleanShutdowns& shutdowns = status.facts.shutdowns;
+    const auto is_excused = [&](const protection::MemberStatus& member) {
+        const auto shutdown = shutdowns.protectors.find(member.name);
+        return member.votes() ||
+               (shutdown != shutdowns.protectors.end() && healthcheck::is_rebooting(shutdown->second, status.now));
+    };
+    const bool all_available = std::ranges::all_of(status.protectors, &protection::MemberStatus::votes);
     const char* const help =
         "1 while the other instance, or every unavailable protector, was shut down cleanly less than 15 minutes ago";
     metrics_.gauge("holdfast_rebooting", help, {{"part", "instance"}})
-        .set(is_rebooting(now.shutdowns.other_instance, wall) ? 1 : 0);
+        .set(healthcheck::is_rebooting(shutdowns.other_instance, status.now) ? 1 : 0);
     metrics_.gauge("holdfast_rebooting", help, {{"part", "protector"}})
-        .set(only_rebooting_protectors_are_missing(now, wall) ? 1 : 0);
+        .set(!all_available && std::ranges::all_of(status.protectors, is_excused) ? 1 : 0);
+}
+
+void HaMetrics::read_problems(const healthcheck::StatusDocument& status) {
+    const char* const help =
+        "1 for each root cause among the installation's problems that has lasted its delay; otherwise absent";
+    std::set<MetricLabels> current;
+    for (const healthcheck::Problem& problem : status.problems) {
+        // These two describe the past, and other metrics count it.
+        const bool is_past =
+            problem.code == health::ProblemCode::kMissedDuties || problem.code == health::ProblemCode::kProcessSuspended;
+        if (!problem.due || is_past) continue;
+        const MetricLabels labels{{"code", std::string{row_of(problem.code).name}},
+                                  {"severity", std::string{to_string(problem.severity)}},
+                                  {"machine", problem.machine},
+                                  {"subject", problem.subject},
+                                  {"alert", std::string{alert_of(problem, status)}}};
+        metrics_.gauge("holdfast_problem", help, labels).set(1);
+        current.insert(labels);
+    }
+    for (const MetricLabels& labels : std::exchange(problems_, current)) {
+        if (!current.contains(labels)) metrics_.remove_gauge("holdfast_problem", help, labels);
+    }
 }
 
 }  // namespace holdfast::instance

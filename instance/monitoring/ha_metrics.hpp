@@ -3,13 +3,13 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "healthcheck/document.hpp"
 #include "instance/config/settings.hpp"
-#include "instance/notify/alerts.hpp"
 #include "shared/base/metrics.hpp"
 
 namespace holdfast::instance {
@@ -29,7 +29,8 @@ public:
 
     // How often duty was taken other than by going on after a handover that nobody took.
     [[nodiscard]] std::uint64_t takeovers() const { return takeovers_; }
-    void read_reboots(const Condition& now, WallTime wall);
+    void read_reboots(const healthcheck::StatusDocument& status);
+    void read_problems(const healthcheck::StatusDocument& status);
 
 private:
     Metrics& metrics_;
@@ -43,6 +44,7 @@ private:
     std::optional<Histogram> poll_;
     std::uint64_t takeovers_{0};
     std::optional<SteadyTime> suspected_;
+    std::set<MetricLabels> problems_;
 
     void read_outcome(const healthcheck::Performance& performance);
 };

@@ -16,6 +16,7 @@ namespace {
 constexpr Duration kDeliveryTimeout = std::chrono::seconds{10};
 constexpr Duration kPause = std::chrono::seconds{1};  // services accept about one message a second
 constexpr Duration kFirstRetry = std::chrono::seconds{5};
+// After an outage, messages are delayed by a minute, or a tenth of its length, up to this.
 constexpr Duration kLastRetry = std::chrono::minutes{10};
 constexpr Duration kTooOld = std::chrono::hours{12};
 constexpr Duration kRetryAfterMax = std::chrono::hours{1};
@@ -54,37 +55,69 @@ std::string describe_failure(const net::HttpResponse& response, const std::vecto
 }  // namespace
 
 NotificationDispatcher::NotificationDispatcher(Clock& clock, net::HttpClient& http, Metrics& metrics,
-                                               const std::vector<Receiver>& receivers, Sender sender)
+                                               const std::vector<Receiver>& receivers, Sender sender,
+                                               std::function<void(const Notification&)> on_delivered)
     : clock_{clock},
       http_{http},
       sender_{std::move(sender)},
+      on_delivered_{std::move(on_delivered)},
       sent_{metrics.counter("holdfast_notifications_total", kHelp, {{"result", "sent"}})},
       given_up_{metrics.counter("holdfast_notifications_total", kHelp, {{"result", "given_up"}})} {
-    for (const Receiver& receiver : receivers) queues_.push_back(std::make_unique<Queue>(receiver));
+    use_receivers(receivers);
 }
 
 void NotificationDispatcher::start(TaskGroup& tasks) {
+    tasks_ = &tasks;
     for (const std::unique_ptr<Queue>& queue : queues_) tasks.spawn("notifications", run_queue(*queue));
 }
 
-void NotificationDispatcher::enqueue(const Notification& notification) {
-    gave_up_ = false;
-    unfinished_ += queues_.size();
-    for (const std::unique_ptr<Queue>& queue : queues_) {
-        if (queue->waiting.size() == kWaitingMax) {
-            give_up(queue->receiver, queue->waiting.front(), "the queue is full");
-            queue->waiting.pop_front();
+bool NotificationDispatcher::use_receivers(const std::vector<Receiver>& receivers) {
+    bool added = false;
+    std::set<const Queue*> used;
+    for (const Receiver& receiver : receivers) {
+        auto queue = std::ranges::find_if(queues_, [&receiver](const std::unique_ptr<Queue>& one) {
+            return one->receiver.url == receiver.url && one->receiver.format == receiver.format;
+        });
+        added = added || queue == queues_.end() || !(*queue)->in_use;
+        if (queue == queues_.end()) {
+            queue = queues_.insert(queue, std::make_unique<Queue>(receiver));
+            if (tasks_ != nullptr) tasks_->spawn("notifications", run_queue(**queue));
         }
-        queue->waiting.push_back({notification, clock_.now(), clock_.steady()});
+        used.insert(queue->get());
+    }
+    for (const std::unique_ptr<Queue>& queue : queues_) queue->in_use = used.contains(queue.get());
+    return added;
+}
+
+void NotificationDispatcher::enqueue(const Notification& notification) {
+    for (const std::unique_ptr<Queue>& queue : queues_) {
+        if (!queue->in_use) continue;
+        if (const std::optional<QueuedMessage> dropped = queue->waiting.push({notification, clock_.now(), clock_.steady()}))
+            give_up(queue->receiver, *dropped, "the queue is full");
         queue->more.notify_all();
     }
 }
 
-void NotificationDispatcher::give_up(const Receiver& receiver, const Waiting& message, const std::string& why) {
-    log_warn("Dropped a notification for {} (\"{}\"): {}", receiver.shown, message.notification.text, why);
+void NotificationDispatcher::withdraw(FaultId fault) {
+    for (const std::unique_ptr<Queue>& queue : queues_) queue->waiting.withdraw(fault);
+}
+
+bool NotificationDispatcher::idle() const {
+    return std::ranges::all_of(queues_, [](const auto& queue) { return !queue->sending && queue->waiting.empty(); });
+}
+
+std::string NotificationDispatcher::error() const {
+    for (const std::unique_ptr<Queue>& queue : queues_) {
+        const bool is_current = queue->gave_up || queue->sending || !queue->waiting.empty();
+        if (queue->in_use && is_current && !queue->failures.why().empty())
+            return queue->receiver.shown + ": " + queue->failures.why();
+    }
+    return {};
+}
+
+void NotificationDispatcher::give_up(const Receiver& receiver, const QueuedMessage& message, const std::string& why) {
+    log_warn("Dropped a notification for {} (\"{}\"): {}", receiver.shown, message.notification.whole_text(), why);
     given_up_.add();
-    gave_up_ = true;
-    --unfinished_;
 }
 
 Task<Result<void>> NotificationDispatcher::deliver(const Receiver& receiver, Notification notification, WallTime when) {
@@ -96,7 +129,7 @@ Task<NotificationDispatcher::Delivery> NotificationDispatcher::send(const Receiv
                                                                     WallTime when) {
     // Mark a late message, or the reader would take it as current. The JSON format has its own timestamp.
     if (clock_.now() - when > kLate && receiver.format != MessageFormat::kJson) {
-        notification.text = clock_text(when, clock_.now()) + " UTC, delayed: " + notification.text;
+        notification.text += " (Delayed: this was at " + clock_text(when, clock_.now()) + " UTC.)";
     }
     net::HttpRequest request = make_post(receiver, sender_, notification, when);
     const Result<net::HttpResponse> response = co_await http_.send(std::move(request), clock_.steady() + kDeliveryTimeout);
@@ -109,35 +142,41 @@ Task<NotificationDispatcher::Delivery> NotificationDispatcher::send(const Receiv
     co_return Delivery{std::move(error), retry_after_of(response.value())};
 }
 
-Task<void> NotificationDispatcher::run_queue(Queue& queue) {
-    for (;;) {
-        while (queue.waiting.empty()) co_await queue.more.wait();
-        Waiting message = std::move(queue.waiting.front());
-        queue.waiting.pop_front();
-        co_await deliver_with_retries(queue, std::move(message));
-        co_await sleep_for(clock_, kPause);
+bool NotificationDispatcher::on_failure(Queue& queue, QueuedMessage message, const Error& error) {
+    const bool is_new = queue.failures.on_failure(error.message, clock_.steady());
+    queue.gave_up = error.code == ErrorCode::kRefused || clock_.steady() - message.since > kTooOld || !queue.in_use;
+    if (queue.gave_up) {
+        give_up(queue.receiver, message, error.message);
+        return false;
     }
+    if (is_new) log_warn("Cannot deliver a notification to {}; retrying: {}", queue.receiver.shown, error.message);
+    queue.waiting.put_back(std::move(message));
+    return true;
 }
 
-Task<void> NotificationDispatcher::deliver_with_retries(Queue& queue, Waiting message) {
-    const Receiver& receiver = queue.receiver;
-    for (Duration pause = kFirstRetry;; pause = std::min(2 * pause, kLastRetry)) {
-        const Delivery delivery = co_await send(receiver, message.notification, message.when);
-        if (delivery.outcome) {
-            sent_.add();
-            --unfinished_;
-            if (queue.complaint.on_success()) log_info("Notifications to {} are being delivered again", receiver.shown);
-            co_return;
+Task<void> NotificationDispatcher::run_queue(Queue& queue) {
+    for (Duration retry = kFirstRetry;;) {
+        while (queue.waiting.empty()) co_await queue.more.wait();
+        std::optional<QueuedMessage> message = queue.waiting.take(in_doubt_, clock_.steady());
+        Duration pause = kPause;
+        if (message) {
+            if (message->notification.state == Notification::State::kEvent) message->notification.effect = effect_;
+            queue.sending = true;
+            const Delivery delivery = co_await send(queue.receiver, message->notification, message->when);
+            queue.sending = false;
+            if (delivery.outcome) {
+                sent_.add();
+                queue.gave_up = false;
+                retry = kFirstRetry;
+                if (queue.failures.on_success())
+                    log_info("Notifications to {} are being delivered again", queue.receiver.shown);
+                if (on_delivered_) on_delivered_(message->notification);
+            } else if (on_failure(queue, *message, delivery.outcome.error())) {
+                const Duration longest = std::clamp<Duration>((clock_.steady() - message->since) / 10, kLate, kLastRetry);
+                pause = std::max(std::exchange(retry, std::min(2 * retry, longest)), delivery.not_before);
+            }
         }
-        const Error& error = delivery.outcome.error();
-        if (error.code == ErrorCode::kRefused || clock_.steady() - message.since > kTooOld) {
-            give_up(receiver, message, error.message);
-            co_return;
-        }
-        if (queue.complaint.on_failure(error.message, clock_.steady())) {
-            log_warn("Cannot deliver a notification to {}; retrying: {}", receiver.shown, error.message);
-        }
-        co_await sleep_for(clock_, std::max(pause, delivery.not_before));
+        co_await sleep_for(clock_, pause);
     }
 }
 

@@ -7,11 +7,13 @@
 #pragma once
 
 #include <cstddef>
-#include <deque>
+#include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
+#include "instance/notify/message_queue.hpp"
 #include "instance/notify/receiver.hpp"
 #include "shared/base/log_throttle.hpp"
 #include "shared/base/metrics.hpp"
@@ -23,30 +25,32 @@ namespace holdfast::instance {
 
 class NotificationDispatcher {
 public:
-    static constexpr std::size_t kWaitingMax = 20;  // per receiver; beyond that the oldest is dropped
-
-    // Everything passed must outlive the tasks of start().
+    // Everything passed must outlive the tasks of start(). `on_delivered` is called once per receiver.
     NotificationDispatcher(Clock& clock, net::HttpClient& http, Metrics& metrics, const std::vector<Receiver>& receivers,
-                           Sender sender);
+                           Sender sender, std::function<void(const Notification&)> on_delivered = {});
 
     // Starts the delivery tasks in `tasks`. They end by cancellation.
     void start(TaskGroup& tasks);
+    // Returns whether one of them is new. A removed receiver gets no more than one attempt for each queued message.
+    bool use_receivers(const std::vector<Receiver>& receivers);
     // Queues a notification. Never blocks, and may be called before start().
     void enqueue(const Notification& notification);
+    // Replaces the first sentence of single events, which may have waited for long.
+    void set_effect(std::string sentence) { effect_ = std::move(sentence); }
+    // See Warnings::take_withdrawn() and Warnings::in_doubt().
+    void withdraw(FaultId fault);
+    void set_in_doubt(const std::set<FaultId>& faults) { in_doubt_ = faults; }
     // For --check: sends one notification immediately. Fails with kUnavailable or kRefused; the message has no secrets.
     Task<Result<void>> deliver(const Receiver& receiver, Notification notification, WallTime when);
 
     // Every notification has been delivered or given up.
-    [[nodiscard]] bool idle() const { return unfinished_ == 0; }
+    [[nodiscard]] bool idle() const;
     // It is idle, and the last one was not given up.
-    [[nodiscard]] bool delivered() const { return idle() && !gave_up_; }
+    [[nodiscard]] bool delivered() const { return idle() && error().empty(); }
+    // Why a receiver did not get its last message; empty if all did.
+    [[nodiscard]] std::string error() const;
 
 private:
-    struct Waiting {
-        Notification notification;
-        WallTime when;
-        SteadyTime since;
-    };
     struct Delivery {
         Result<void> outcome;
         Duration not_before{0};  // the service's Retry-After
@@ -54,24 +58,30 @@ private:
     struct Queue {
         explicit Queue(Receiver target) : receiver{std::move(target)} {}
         Receiver receiver;
-        std::deque<Waiting> waiting;
+        MessageQueue waiting;
         Notifier more;
-        LogThrottle complaint;
+        LogThrottle failures;
+        bool in_use{true};
+        bool sending{false};
+        bool gave_up{false};
     };
 
     Clock& clock_;
     net::HttpClient& http_;
     Sender sender_;
+    std::function<void(const Notification&)> on_delivered_;
     Counter sent_;
     Counter given_up_;
     std::vector<std::unique_ptr<Queue>> queues_;
-    std::size_t unfinished_{0};
-    bool gave_up_{false};
+    std::set<FaultId> in_doubt_;
+    std::string effect_;
+    TaskGroup* tasks_{nullptr};
 
     Task<void> run_queue(Queue& queue);
     Task<Delivery> send(const Receiver& receiver, Notification notification, WallTime when);
-    Task<void> deliver_with_retries(Queue& queue, Waiting message);
-    void give_up(const Receiver& receiver, const Waiting& message, const std::string& why);
+    // Returns whether it is to be tried again.
+    bool on_failure(Queue& queue, QueuedMessage message, const Error& error);
+    void give_up(const Receiver& receiver, const QueuedMessage& message, const std::string& why);
 };
 
 }  // namespace holdfast::instance

@@ -3,135 +3,123 @@
 #include <algorithm>
 #include <iterator>
 
-#include "healthcheck/page/wording.hpp"
-#include "healthcheck/role.hpp"
+#include "healthcheck/other_instance.hpp"
+#include "healthcheck/page/missed.hpp"
+#include "instance/notify/messages.hpp"
 
 namespace holdfast::instance {
 
 namespace {
 
-constexpr Duration kOtherRecordValid = std::chrono::seconds{10};
-// After a start or a move of duty, a continuing problem needs this long to show again.
-constexpr Duration kChecksSettle = std::chrono::seconds{20};
+constexpr Duration kOtherHeardFor = std::chrono::seconds{10};
+// After a start, the other instance's record arrives within this time.
+constexpr Duration kRecordArrives = std::chrono::seconds{20};
+// After a takeover, the checks describe the instance on duty within this time.
+constexpr Duration kTakeoverSettles = std::chrono::seconds{2};
 // In a reboot, the beacon node may stop this long before its instance.
 constexpr Duration kShutdownSpread = std::chrono::seconds{30};
-// A clean shutdown is known this long after the instance has gone.
-constexpr Duration kShutdownKnown = std::chrono::seconds{4};
 constexpr Duration kMilestoneInterval = std::chrono::seconds{30};
-
-std::string reason_summary(duties::MissedReason reason) {
-    return std::string{std::ranges::find(duties::missed_reasons(), reason, &duties::MissedReasonText::reason)->summary};
-}
 
 }  // namespace
 
 void NotableEvents::restore(const NotificationRecord& stored) {
-    alerts_.adopt(stored.open);
-    other_open_ = stored.other_open;
+    warnings_.restore(stored);
     activations_.skip_through(stored.activations);
     exits_.skip_through(stored.exits);
 }
 
-void NotableEvents::on_other(NotificationRecord other, SteadyTime now) {
-    // A replaced machine takes over its predecessor's alerts at the first exchange. Until it has, the copy must stay.
-    if (!other_open_ && other.other_open) alerts_.adopt(*other.other_open);
-    if (!other_open_ || other.other_open) other_open_ = other.open;
+void NotableEvents::on_other(const NotificationRecord& other, SteadyTime now) {
+    warnings_.on_other(other, now);
     activations_.skip_through(other.activations);
     exits_.skip_through(other.exits);
-    other_ = std::move(other);
     other_heard_ = now;
 }
 
 NotificationRecord NotableEvents::record() const {
-    return {alerts_.ids(), other_open_, activations_.through(), exits_.through(), current_};
+    NotificationRecord record{.activations = activations_.through(), .exits = exits_.through()};
+    warnings_.describe(record);
+    return record;
 }
 
 void NotableEvents::on_change(const healthcheck::Change& change, SteadyTime now) {
     if (change.to != "on_duty" || change.from == "draining" || change.from == "yielding") return;
-    const Severity severity = change.from == "starting" || change.planned ? Severity::kInfo : Severity::kWarning;
-    // The evidence for a planned move, after the colon, is only of use in the log.
-    const std::string why = change.planned ? change.why.substr(0, change.why.find(": ")) : change.why;
-    takeovers_.push_back({{"takeover", severity, "on duty now: " + why}, now, now});
+    // The evidence, after the colon, is only of use in the log.
+    takeover_ = {change.why.substr(0, change.why.find_first_of(":;")), change.from == "starting" || change.planned, now};
 }
 
-std::vector<Notification> NotableEvents::update(const Condition& now, SteadyTime steady, WallTime wall) {
-    if (other_heard_ && steady - *other_heard_ > kOtherRecordValid) {
-        other_ = {};
-        other_heard_.reset();
+std::vector<Notification> NotableEvents::update(const healthcheck::StatusDocument& status, const ValidatorFacts& validators) {
+    const std::pair phase{status.facts.start.has_value(), status.health.on_duty};
+    if (std::exchange(phase_, phase) != phase) phase_since_ = status.steady_now;
+    if (std::optional<Notification> takeover = takeover_ ? describe_takeover(*takeover_, status) : std::nullopt) {
+        takeover_.reset();
+        announce(std::move(*takeover));
     }
-    std::vector<Notification> notifications;
-    add_takeovers(now, steady, wall, notifications);
-    if (now.health.on_duty && std::exchange(slashed_, now.slashed) < now.slashed) {
-        notifications.push_back({"slashing", Severity::kCritical,
-                                 std::to_string(now.slashed) +
-                                     (now.slashed == 1 ? " validator has been slashed" : " validators have been slashed") +
-                                     "; check whether another client uses the same keys before you restart anything"});
+    if (status.health.on_duty && std::exchange(slashed_, validators.slashed) < validators.slashed) {
+        announce({"slashing", Severity::kCritical,
+                  std::to_string(slashed_) + (slashed_ == 1 ? " validator has" : " validators have") + " been slashed. " +
+                      action_of(healthcheck::Problem{health::ProblemCode::kSlashed})});
     }
-    add_alerts(now, steady, wall, notifications);
-    add_milestones(now, steady, wall, notifications);
-    for (Notification& one : notifications) one.text = healthcheck::plain_text(std::move(one.text));
+    // If the other instance is running, it reports whether its block was lost.
+    for (Notification& block : std::exchange(blocks_of_other_, {})) {
+        if (!other_summary_of(status)) announce(std::move(block));
+    }
+    add_milestones(status, validators);
+    std::vector<Notification> notifications = std::exchange(announced_, {});
+    for (Notification& event : notifications) {
+        if (event.state == Notification::State::kEvent) event.text = as_sentence(std::move(event.text));
+    }
+    std::ranges::move(warnings_.update(status), std::back_inserter(notifications));
     return notifications;
 }
 
-// An unplanned takeover waits until it is known not to be the beginning of a reboot.
-void NotableEvents::add_takeovers(const Condition& now, SteadyTime steady, WallTime wall,
-                                  std::vector<Notification>& notifications) {
-    for (Takeover& takeover : std::exchange(takeovers_, {})) {
-        Notification& notification = takeover.notification;
-        if (notification.severity != Severity::kInfo && is_rebooting(now.shutdowns.other_instance, wall))
-            notification = {"takeover", Severity::kInfo, "on duty now: the other instance was shut down"};
-        if (now.other.answers && !now.other.ready) takeover.other_seen_failing = steady;
-        const SteadyTime due = std::min(takeover.when + kShutdownSpread, takeover.other_seen_failing + kShutdownKnown);
-        if (notification.severity == Severity::kInfo || steady >= due || !now.health.on_duty) {
-            // The all-clear is the recovery of the instance that failed, because duty may never return to it.
-            const bool failed = !now.other.ready || takeover.other_seen_failing >= takeover.when + kShutdownKnown;
-            if (notification.severity != Severity::kInfo && failed && !now.other.instance.empty())
-                alerts_.adopt({"check/standby"});
-            notifications.push_back(std::move(notification));
-        } else {
-            takeovers_.push_back(std::move(takeover));
-        }
-    }
-}
-
-void NotableEvents::add_alerts(const Condition& now, SteadyTime steady, WallTime wall,
-                               std::vector<Notification>& notifications) {
-    const healthcheck::HealthDocument& health = now.health;
-    const std::pair phase{health.state == healthcheck::state::kStarting, health.on_duty};
-    if (std::exchange(phase_, phase) != phase) phase_since_ = steady;
-    // The outcome stays poor after a stop until the next inclusion, which takes minutes with few validators.
-    const bool stopped = std::ranges::any_of(health.checks, [this](const healthcheck::CheckState& check) {
-        return !check.ok && (check.impact == health::Impact::kSafetyStop ||
-                             (check.is(health::Check::kProtectors) && alerts_.is_critical(kQuorumAlert)));
+// An unplanned takeover is reported in the warning about its cause, once that is known not to be the beginning of a reboot.
+std::optional<Notification> NotableEvents::describe_takeover(const Takeover& takeover,
+                                                             const healthcheck::StatusDocument& status) {
+    const Duration age = status.steady_now - takeover.when;
+    if (age < kTakeoverSettles) return std::nullopt;
+    const bool rebooting = healthcheck::is_rebooting(status.facts.shutdowns.other_instance, status.now);
+    Notification plain{"takeover", Severity::kInfo,
+                       "the " + status.health.role + " is on duty now: " +
+                           (rebooting && !takeover.planned ? "the other instance was shut down" : takeover.why)};
+    if (takeover.planned || rebooting) return plain;
+    const auto cause = std::ranges::find_if(status.problems, [&status](const healthcheck::Problem& problem) {
+        return !problem.consequence && !problem.machine.empty() && problem.effect != health::Effect::kNone &&
+               healthcheck::machines_overlap(problem.machine, other_machine_of(status));
     });
-    if (stopped && health.performance && health.performance->progress.outcome)
-        explained_ = health.performance->progress.outcome->last_slot;
-
-    const std::vector<Alert> alerts = find_alerts(now, other_, explained_, wall);
-    current_.clear();
-    for (const Alert& alert : alerts) {
-        if (alert.mode != Alert::Mode::kSilent) current_.insert(alert.id);
-    }
-    const bool may_clear = steady - phase_since_ >= kChecksSettle;
-    std::ranges::move(alerts_.update(alerts, may_clear, steady), std::back_inserter(notifications));
+    const bool known = cause != status.problems.end();
+    if (known && (cause->planned || cause->expected) && cause->code != health::ProblemCode::kStarting) return plain;
+    if (age < kShutdownSpread && !(known && cause->due)) return std::nullopt;
+    if (known) return warnings_.explain_takeover(*cause, status).value_or(plain);
+    if (status.verdict.cause) return plain;
+    plain.text = "the " + status.health.role + " took over because of a short fault on " + other_machine_of(status) +
+                 ", which has ended. If this happens again, read the log there. Detail: " + takeover.why;
+    return plain;
 }
 
-void NotableEvents::add_milestones(const Condition& now, SteadyTime steady, WallTime wall,
-                                   std::vector<Notification>& notifications) {
-    if (!now.epoch || (milestones_read_ && steady - *milestones_read_ < kMilestoneInterval)) return;
+void NotableEvents::add_milestones(const healthcheck::StatusDocument& status, const ValidatorFacts& validators) {
+    const SteadyTime now = status.steady_now;
+    if (!validators.epoch || (milestones_read_ && now - *milestones_read_ < kMilestoneInterval)) return;
     // What happened before the first start is not reported.
     for (MilestoneBatches* batches : {&activations_, &exits_}) {
-        if (!batches->through()) batches->skip_through(now.epoch);
+        if (!batches->through()) batches->skip_through(validators.epoch);
     }
     // After a start, the other instance's record must arrive first. A standby that gets none assumes that they were sent.
-    if (steady - phase_since_ < kChecksSettle || (!now.health.on_duty && (other_heard_ || !now.other.on_duty))) return;
-    milestones_read_ = steady;
-    Milestones recent = now.milestones();
-    const std::vector<Milestone> activated = activations_.take(std::move(recent.activations), steady);
-    const std::vector<Milestone> exited = exits_.take(std::move(recent.exits), steady);
-    if (!now.health.on_duty) return;
-    if (!activated.empty()) notifications.push_back(activation_notice(activated));
-    if (!exited.empty()) notifications.push_back(exit_notice(exited, wall));
+    const bool hears_other = other_heard_ && now - *other_heard_ <= kOtherHeardFor;
+    if (now - phase_since_ < kRecordArrives || (!status.health.on_duty && (hears_other || !other_is_on_duty(status)))) return;
+    milestones_read_ = now;
+    Milestones recent = validators.milestones();
+    const std::vector<Milestone> activated = activations_.take(std::move(recent.activations), now);
+    const std::vector<Milestone> exited = exits_.take(std::move(recent.exits), now);
+    if (!status.health.on_duty) return;
+    if (!activated.empty()) announce(activation_notice(activated));
+    if (!exited.empty()) announce(exit_notice(exited, status.now));
+}
+
+void NotableEvents::on_report(const duties::DutyReport& report) {
+    std::optional<Notification> missed = on_duty(report);
+    if (!missed) return;
+    const bool signed_by_other = report.taken_over && report.missed.contains(duties::MissedReason::kAlreadyRecorded);
+    (signed_by_other ? blocks_of_other_ : announced_).push_back(std::move(*missed));
 }
 
 std::optional<Notification> NotableEvents::on_duty(const duties::DutyReport& report) {
@@ -143,13 +131,17 @@ std::optional<Notification> NotableEvents::on_duty(const duties::DutyReport& rep
                                 " was due during a takeover and was left to the other instance; check that it is in the chain"};
     }
     return Notification{"proposal", Severity::kCritical,
-                        "the block of slot " + std::to_string(report.slot.value) + " was missed: " + reason_summary(reason) +
-                            (what.detail.empty() ? "" : " (" + what.detail + ")") + report.validators.suffix("; ")};
+                        "the block of slot " + std::to_string(report.slot.value) +
+                            " was missed: " + std::string{healthcheck::text_of(reason).summary} +
+                            report.validators.suffix("; ") + ". The status page's table of missed duties says what to check." +
+                            (what.detail.empty() ? "" : " Detail: " + what.detail)};
 }
 
 Notification NotableEvents::on_orphaned_block(Slot slot) {
-    return {"proposal", Severity::kCritical,
-            "the block of slot " + std::to_string(slot.value) + " was published but is not in the chain"};
+    return {
+        "proposal", Severity::kCritical,
+        "the block of slot " + std::to_string(slot.value) +
+            " was published but is not in the chain. If this happens again, check the load of the beacon node and the relays"};
 }
 
 }  // namespace holdfast::instance

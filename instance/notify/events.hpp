@@ -2,28 +2,44 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
-#include "instance/notify/alerts.hpp"
+#include "instance/notify/milestones.hpp"
+#include "instance/notify/warnings.hpp"
 #include "shared/duties/duty_report.hpp"
 
 namespace holdfast::instance {
+
+// What notifications need besides the list of problems.
+struct ValidatorFacts {
+    std::size_t slashed{0};                    // the number of our slashed validators
+    std::optional<Epoch> epoch{};              // the current one, once the validators are known
+    std::optional<Epoch> working_epoch{};      // the current one, while duties are being done
+    std::function<Milestones()> milestones{};  // set with `epoch`; it reads all validators
+};
 
 class NotableEvents {
 public:
     // Continues the record of an earlier process.
     void restore(const NotificationRecord& stored);
     // The other instance's record, with each poll.
-    void on_other(NotificationRecord other, SteadyTime now);
+    void on_other(const NotificationRecord& other, SteadyTime now);
     // update() reports that this instance went on duty, unless it only resumed after a failed handover.
     void on_change(const healthcheck::Change& change, SteadyTime now);
-    void on_delivered() { alerts_.on_delivered(); }
+    // update() reports a missed block.
+    void on_report(const duties::DutyReport& report);
+    // A single event.
+    void announce(Notification event) { announced_.push_back(std::move(event)); }
     // Returns the new notifications since the last call.
-    [[nodiscard]] std::vector<Notification> update(const Condition& now, SteadyTime steady, WallTime wall);
+    [[nodiscard]] std::vector<Notification> update(const healthcheck::StatusDocument& status, const ValidatorFacts& validators);
 
-    // Without `delivered`.
+    [[nodiscard]] Warnings& warnings() { return warnings_; }
+    [[nodiscard]] const Warnings& warnings() const { return warnings_; }
+    // Without `delivered` and `failing_since`.
     [[nodiscard]] NotificationRecord record() const;
 
     // Reports a missed block proposal.
@@ -33,28 +49,27 @@ public:
 
 private:
     struct Takeover {
-        Notification notification;
+        std::string why;
+        bool planned{false};
         SteadyTime when;
-        SteadyTime other_seen_failing;
     };
 
-    OpenAlerts alerts_;
-    AlertIds current_;
-    NotificationRecord other_;
-    std::optional<SteadyTime> other_heard_;  // nothing once `other_` has expired
-    std::optional<AlertIds> other_open_;
+    Warnings warnings_;
+    std::vector<Notification> announced_;
+    std::vector<Notification> blocks_of_other_;
+    std::optional<SteadyTime> other_heard_;
     std::optional<std::pair<bool, bool>> phase_;  // starting, on duty
     SteadyTime phase_since_;
-    std::optional<Slot> explained_;
-    std::vector<Takeover> takeovers_;
+    std::optional<Takeover> takeover_;
     std::size_t slashed_{0};
     MilestoneBatches activations_;
     MilestoneBatches exits_;
     std::optional<SteadyTime> milestones_read_;
 
-    void add_takeovers(const Condition& now, SteadyTime steady, WallTime wall, std::vector<Notification>& notifications);
-    void add_alerts(const Condition& now, SteadyTime steady, WallTime wall, std::vector<Notification>& notifications);
-    void add_milestones(const Condition& now, SteadyTime steady, WallTime wall, std::vector<Notification>& notifications);
+    // Nothing while its cause is not known yet.
+    [[nodiscard]] std::optional<Notification> describe_takeover(const Takeover& takeover,
+                                                                const healthcheck::StatusDocument& status);
+    void add_milestones(const healthcheck::StatusDocument& status, const ValidatorFacts& validators);
 };
 
 }  // namespace holdfast::instance

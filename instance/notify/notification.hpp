@@ -1,21 +1,44 @@
-// An event that the operator should learn of immediately. docs/reference/status.md lists them.
+// A message for the operator. docs/reference/status.md lists the events.
 #pragma once
 
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
+
+#include "shared/base/time.hpp"
+#include "shared/health/problems.hpp"
 
 namespace holdfast::instance {
 
-// kCritical: the installation loses duties, or the operator must act now. kWarning: nothing is lost yet. kInfo: a problem is
-// resolved, or a planned event.
-enum class Severity : std::uint8_t { kInfo, kWarning, kCritical };
-[[nodiscard]] std::string_view to_string(Severity severity);  // "info", "warning", "critical"
+using health::Severity;
+
+// Identifies one occurrence of a fault, from its warning to its all-clear, at both instances.
+using FaultId = std::uint64_t;
 
 struct Notification {
+    // kSummary: of problems that ended before they could be reported.
+    enum class State : std::uint8_t { kEvent, kOpen, kResolved, kSummary };
+
     std::string event;  // such as "takeover" or "check"
     Severity severity{Severity::kInfo};
-    std::string text;  // a sentence without a full stop
+    std::string text;      // what follows `effect`
+    std::string effect{};  // a sentence that says whether the validators are working; empty in a test
+
+    // The rest describes problems.
+    State state{State::kEvent};
+    std::string code{};
+    std::string machine{};
+    std::string subject{};
+    std::vector<FaultId> faults{};
+    std::uint64_t version{0};  // of an open fault: 0 in its first warning
+    std::string title{};       // these two are for a summary
+    WallTime since{};
+
+    [[nodiscard]] std::string whole_text() const { return effect.empty() ? text : effect + " " + text; }
 };
+
+// Empty for kEvent.
+[[nodiscard]] std::string_view to_string(Notification::State state);
 
 }  // namespace holdfast::instance

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "instance/notify/ping.hpp"
+#include "instance/notify/messages.hpp"
 #include "shared/base/file.hpp"
 #include "shared/base/log.hpp"
 
@@ -10,7 +10,10 @@ namespace holdfast::instance {
 
 namespace {
 
-constexpr Duration kEventPollInterval = std::chrono::seconds{1};
+constexpr Duration kLastDeliveryWait = std::chrono::seconds{6};
+constexpr Duration kLastDeliveryPoll = std::chrono::milliseconds{50};
+// One failed ping is ordinary.
+constexpr std::size_t kPingFailuresShown = 2;
 constexpr Duration kRecordRetry = std::chrono::minutes{1};
 constexpr std::size_t kNotificationRecordBytesMax = 64U << 10U;
 
@@ -24,41 +27,54 @@ net::HttpClientOptions client_options() {
 
 }  // namespace
 
-Notifications::Notifications(Executor executor, Clock& clock, Metrics& metrics, std::vector<Receiver> receivers, Sender sender)
+Notifications::Notifications(Executor executor, Clock& clock, Metrics& metrics, AlarmTargets targets, Sender sender)
     : clock_{clock},
-      receivers_{std::move(receivers)},
       http_{net::make_http_client(std::move(executor), clock, client_options())},
-      dispatcher_{clock, *http_, metrics, receivers_, std::move(sender)} {}
-
-void Notifications::start(TaskGroup& tasks, std::function<Condition()> condition, const std::string& ping_url) {
-    if (!ping_url.empty())
-        tasks.spawn("pings", send_pings(clock_, *http_, ping_url, [condition] { return condition().working_epoch; }));
-    if (receivers_.empty()) return;
-    watching_ = true;
-    dispatcher_.start(tasks);
-    tasks.spawn("notification events", watch(std::move(condition)));
+      dispatcher_{clock, *http_, metrics, {}, std::move(sender), [this](const Notification& delivered) {
+                      events_.warnings().on_delivered(delivered);
+                      updated_.notify_all();
+                  }} {
+    use_targets(std::move(targets));
 }
 
-void Notifications::keep_record(TaskGroup& tasks, WorkerPool& workers, const std::string& path) {
-    if (receivers_.empty() || path.empty()) return;
-    const Result<std::string> text = read_file(path, kNotificationRecordBytesMax);
+void Notifications::use_targets(AlarmTargets targets) {
+    if (targets.ping_url != pings_.url) pings_ = {targets.ping_url, pings_.working_epoch};
+    if (dispatcher_.use_receivers(targets.receivers)) events_.warnings().retry_undelivered();
+    targets_ = std::move(targets);
+}
+
+void Notifications::start(TaskGroup& tasks, WorkerPool& workers, std::string path) {
+    tasks.spawn("pings", send_pings(clock_, *http_, pings_));
+    dispatcher_.start(tasks);
+    path_ = std::move(path);
+    if (path_.empty()) return;
+    const Result<std::string> text = read_file(path_, kNotificationRecordBytesMax);
     const Result<NotificationRecord> stored = text ? parse_notification_record(text.value()) : text.error();
     if (stored) {
         events_.restore(stored.value());
+        failing_since_ = stored.value().failing_since;
     } else if (stored.error().code != ErrorCode::kNotFound) {
-        log_warn("Cannot read {}: {}; it is replaced, and earlier warnings may get no all-clear", path, stored.error().message);
+        log_warn("Cannot read {}: {}; it is replaced, and earlier warnings may get no all-clear", path_,
+                 stored.error().message);
     }
-    tasks.spawn("record of notifications", save_record(workers, path));
+    tasks.spawn("record of notifications", save_record(workers));
 }
 
-Task<void> Notifications::save_record(WorkerPool& workers, std::string path) {
+NotificationRecord Notifications::stored_record() const {
+    NotificationRecord record = events_.record();
+    record.current.clear();
+    record.summaries = 0;
+    record.failing_since = failing_since_;
+    return record;
+}
+
+Task<void> Notifications::save_record(WorkerPool& workers) {
     LogThrottle throttle;
-    for (NotificationRecord saved = events_.record();;) {
+    for (NotificationRecord saved = stored_record();;) {
         co_await updated_.wait();
-        NotificationRecord record = events_.record();
-        record.current.clear();
-        if (record == saved) continue;
-        auto write = [path, text = render(record)] { return write_private_file(path, text); };
+        NotificationRecord record = stored_record();
+        if (record == saved || exiting_) continue;
+        auto write = [path = path_, text = render(record)] { return write_private_file(path, text); };
         const Result<void> written = co_await workers.run(std::move(write), 0);
         if (written) {
             saved = std::move(record);
@@ -70,40 +86,78 @@ Task<void> Notifications::save_record(WorkerPool& workers, std::string path) {
     }
 }
 
+void Notifications::update(const healthcheck::StatusDocument& status, const ValidatorFacts& validators) {
+    pings_.working_epoch = validators.working_epoch;
+    if (!status.facts.start) failing_since_.reset();
+    if (has_receivers()) {
+        Warnings& warnings = events_.warnings();
+        if (dispatcher_.idle()) warnings.on_idle(status.steady_now);
+        for (const FaultId fault : warnings.take_withdrawn()) dispatcher_.withdraw(fault);
+        for (const Notification& one : events_.update(status, validators)) dispatcher_.enqueue(one);
+        dispatcher_.set_effect(effect_sentence(status));
+        dispatcher_.set_in_doubt(warnings.in_doubt());
+    }
+    updated_.notify_all();
+}
+
+Task<void> Notifications::report_failed_start(const healthcheck::StatusDocument& status, bool restarts) {
+    exiting_ = true;
+    if (!failing_since_) failing_since_ = clock_.now();
+    const auto save = [this] { return !path_.empty() && write_private_file(path_, render(stored_record())).has_value(); };
+    if (!has_receivers()) co_return;
+    if (!save() && restarts) {
+        log_warn("The failed start is not notified: without a writable data directory, every attempt would repeat the message");
+        co_return;
+    }
+    update(status, {});
+    const SteadyTime deadline = clock_.steady() + kLastDeliveryWait;
+    while (!dispatcher_.idle() && dispatcher_.error().empty() && clock_.steady() < deadline)
+        co_await sleep_for(clock_, kLastDeliveryPoll);
+    save();
+}
+
 void Notifications::on_change(const healthcheck::Change& change) {
-    if (!receivers_.empty()) events_.on_change(change, clock_.steady());
+    if (has_receivers()) events_.on_change(change, clock_.steady());
 }
 
 void Notifications::on_report(const healthcheck::PairReport& report) {
-    if (!watching_ || report.notifications.empty()) return;
-    Result<NotificationRecord> record = parse_notification_record(report.notifications);
-    if (record) events_.on_other(std::move(record).value(), clock_.steady());
+    if (!has_receivers() || report.notifications.empty()) return;
+    if (report.notifications != other_record_) {
+        Result<NotificationRecord> record = parse_notification_record(report.notifications);
+        if (!record) return;
+        other_ = std::move(record).value();
+        other_record_ = report.notifications;
+    }
+    events_.on_other(other_, clock_.steady());
 }
 
 healthcheck::PairReport Notifications::add_record(healthcheck::PairReport report) const {
-    if (!watching_) return report;
+    if (!has_receivers()) return report;
     NotificationRecord record = events_.record();
     record.delivered = dispatcher_.delivered();
     report.notifications = render(record);
     return report;
 }
 
-void Notifications::enqueue(const std::optional<Notification>& notification) {
-    if (notification) dispatcher_.enqueue(*notification);
+void Notifications::announce(Notification event) {
+    if (has_receivers()) events_.announce(std::move(event));
 }
 
-Task<void> Notifications::watch(std::function<Condition()> condition) {
-    for (;;) {
-        if (dispatcher_.idle()) events_.on_delivered();
-        for (const Notification& one : events_.update(condition(), clock_.steady(), clock_.now())) dispatcher_.enqueue(one);
-        updated_.notify_all();
-        co_await sleep_for(clock_, kEventPollInterval);
-    }
+void Notifications::on_duty(const duties::DutyReport& report) {
+    if (has_receivers()) events_.on_report(report);
+}
+
+void Notifications::describe(healthcheck::MachineFacts& facts) const {
+    facts.lacks_notifications = !has_receivers() && !targets_.external_monitoring;
+    facts.lacks_ping = targets_.ping_url.empty() && !targets_.external_monitoring;
+    facts.notification_error = dispatcher_.error();
+    if (pings_.failures >= kPingFailuresShown && pings_.working_epoch) facts.ping_error = pings_.error;
+    if (facts.start && failing_since_) facts.start->earlier_attempts = clock_.now() - *failing_since_;
 }
 
 Task<void> Notifications::send_tests(CheckReport& out) {
-    if (!receivers_.empty()) out << "notifications\n";
-    for (const Receiver& receiver : receivers_) {
+    if (has_receivers()) out << "notifications\n";
+    for (const Receiver& receiver : targets_.receivers) {
         Notification test{"test", Severity::kInfo, "this is a test notification"};
         const Result<void> delivered = co_await dispatcher_.deliver(receiver, std::move(test), clock_.now());
         if (delivered) {

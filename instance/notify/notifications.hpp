@@ -1,50 +1,71 @@
-// Implements --notify: checks for new events once per second and sends them. Not thread-safe.
+// Implements --notify and --ping-url. Not thread-safe.
 #pragma once
 
-#include <functional>
 #include <memory>
 
 #include "instance/monitoring/check_report.hpp"
 #include "instance/notify/dispatcher.hpp"
 #include "instance/notify/events.hpp"
+#include "instance/notify/ping.hpp"
 #include "shared/base/worker_pool.hpp"
 
 namespace holdfast::instance {
 
+struct AlarmTargets {
+    std::vector<Receiver> receivers;
+    std::string ping_url;
+    bool external_monitoring{false};  // missing targets are no problem
+};
+
 class Notifications {
 public:
     // Everything passed must outlive the tasks of start().
-    Notifications(Executor executor, Clock& clock, Metrics& metrics, std::vector<Receiver> receivers, Sender sender);
+    Notifications(Executor executor, Clock& clock, Metrics& metrics, AlarmTargets targets, Sender sender);
 
+    void use_targets(AlarmTargets targets);
     // Reads the record at `path`, blocking on the disk, and keeps it up to date. Without a path, only the other instance has
     // it.
-    void keep_record(TaskGroup& tasks, WorkerPool& workers, const std::string& path);
-    // `condition` returns the current state. `ping_url` may be empty.
-    void start(TaskGroup& tasks, std::function<Condition()> condition, const std::string& ping_url = {});
+    void start(TaskGroup& tasks, WorkerPool& workers, std::string path);
+    // Call about once a second.
+    void update(const healthcheck::StatusDocument& status, const ValidatorFacts& validators);
+    // Instead of update(), before the process exits because its start has failed: delivers what is due, blocking on the disk.
+    // `restarts`: the service manager will try again, so nothing is sent that could not be recorded.
+    Task<void> report_failed_start(const healthcheck::StatusDocument& status, bool restarts);
+
     void on_change(const healthcheck::Change& change);
     // These two exchange the records through the polls.
     void on_report(const healthcheck::PairReport& report);
     [[nodiscard]] healthcheck::PairReport add_record(healthcheck::PairReport report) const;
+    // A single event.
+    void announce(Notification event);
+    void on_duty(const duties::DutyReport& report);
+    void on_orphaned_block(Slot slot) { announce(NotableEvents::on_orphaned_block(slot)); }
+    void on_node_change(std::string text) { announce({"beacon_nodes", Severity::kInfo, std::move(text)}); }
+
     // The operator was told that all keys were removed, and not yet that there are keys again.
-    [[nodiscard]] bool keys_were_removed() const { return events_.record().open.contains(kKeysRemovedAlert); }
-    void on_duty(const duties::DutyReport& report) { enqueue(NotableEvents::on_duty(report)); }
-    void on_orphaned_block(Slot slot) { enqueue(NotableEvents::on_orphaned_block(slot)); }
-    void on_node_change(std::string text) { dispatcher_.enqueue({"beacon_nodes", Severity::kInfo, std::move(text)}); }
+    [[nodiscard]] bool keys_were_removed() const { return events_.warnings().is_open(health::ProblemCode::kKeysRemoved); }
+    // Sets the facts about the alarms and about earlier starts.
+    void describe(healthcheck::MachineFacts& facts) const;
     // For --check: sends each receiver a test message, and writes a line for each on `out`.
     Task<void> send_tests(CheckReport& out);
 
 private:
     Clock& clock_;
-    std::vector<Receiver> receivers_;
+    AlarmTargets targets_;
     std::unique_ptr<net::HttpClient> http_;  // dedicated, so that a hanging receiver cannot hold other connections
-    NotificationDispatcher dispatcher_;
     NotableEvents events_;
+    NotificationDispatcher dispatcher_;
+    PingState pings_;
+    std::string path_;
+    std::optional<WallTime> failing_since_;
+    std::string other_record_;  // as it last arrived
+    NotificationRecord other_;
+    bool exiting_{false};
     Notifier updated_;
-    bool watching_{false};
 
-    void enqueue(const std::optional<Notification>& notification);
-    Task<void> save_record(WorkerPool& workers, std::string path);
-    Task<void> watch(std::function<Condition()> condition);
+    [[nodiscard]] bool has_receivers() const { return !targets_.receivers.empty(); }
+    [[nodiscard]] NotificationRecord stored_record() const;
+    Task<void> save_record(WorkerPool& workers);
 };
 
 }  // namespace holdfast::instance

@@ -67,13 +67,16 @@ bool performs_sync_duties(const healthcheck::HealthDocument& health) {
     return outcome && 2 * outcome->sync.included > outcome->sync.due;
 }
 
-Task<void> send_pings(Clock& clock, net::HttpClient& http, std::string url, std::function<std::optional<Epoch>()> epoch) {
+Task<void> send_pings(Clock& clock, net::HttpClient& http, PingState& state) {
     LogThrottle throttle;
-    for (std::optional<Epoch> last;;) {
+    for (std::pair<std::optional<Epoch>, std::string> last;;) {
         co_await sleep_for(clock, kPingPollInterval);
-        const std::optional<Epoch> current = epoch();
-        if (!current || std::exchange(last, current) == current) continue;
+        const std::pair current{state.working_epoch, state.url};
+        const std::string& url = current.second;
+        if (!current.first || url.empty() || std::exchange(last, current) == current) continue;
         const std::string problem = co_await send_ping(clock, http, url);
+        state.failures = problem.empty() ? 0 : state.failures + 1;
+        state.error = problem.empty() ? "" : net::redact(url) + ": " + problem;
         if (problem.empty()) {
             if (throttle.on_success()) log_info("Pings to {} are being delivered again", net::redact(url));
         } else if (throttle.on_failure(problem, clock.steady())) {

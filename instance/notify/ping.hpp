@@ -2,7 +2,6 @@
 #pragma once
 
 #include <deque>
-#include <functional>
 #include <optional>
 #include <string>
 
@@ -18,7 +17,14 @@ namespace holdfast::instance {
 // Likewise for exited validators, whose only duty is in a sync committee.
 [[nodiscard]] bool performs_sync_duties(const healthcheck::HealthDocument& health);
 
-// `epoch` returns the current epoch while duties are being done. Runs until it is cancelled.
-Task<void> send_pings(Clock& clock, net::HttpClient& http, std::string url, std::function<std::optional<Epoch>()> epoch);
+struct PingState {
+    std::string url{};                     // empty: no pings
+    std::optional<Epoch> working_epoch{};  // the current one, while duties are being done
+    std::size_t failures{0};               // consecutive
+    std::string error{};                   // of the last ping, without secrets
+};
+
+// Runs until it is cancelled. `state` must outlive it.
+Task<void> send_pings(Clock& clock, net::HttpClient& http, PingState& state);
 
 }  // namespace holdfast::instance

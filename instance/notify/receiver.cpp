@@ -122,7 +122,11 @@ std::string json_document(const Sender& sender, const Notification& notification
         json.member("instance", sender.instance);
         json.member("role", sender.role);
         json.member("when", when);
-        json.member("text", notification.text);
+        json.member("text", notification.whole_text());
+        json.member("state", to_string(notification.state));
+        json.member("code", notification.code);
+        json.member("machine", notification.machine);
+        json.member("subject", notification.subject);
     });
     return json.take_line();
 }
@@ -148,19 +152,10 @@ void write_ntfy(const Sender& sender, const Notification& notification, net::Htt
                        {"tags", bad                                           ? "rotating_light"
                                 : notification.severity == Severity::kWarning ? "warning"
                                                                               : "white_check_mark"}};
-    request.body = shortened(without_controls(notification.text), kTextMax);
+    request.body = shortened(without_controls(notification.whole_text()), kTextMax);
 }
 
 }  // namespace
-
-std::string_view to_string(Severity severity) {
-    switch (severity) {
-        case Severity::kInfo: return "info";
-        case Severity::kWarning: return "warning";
-        case Severity::kCritical: return "critical";
-    }
-    return "info";
-}
 
 Result<Receiver> parse_receiver(std::string_view text) {
     Receiver receiver;
@@ -185,9 +180,9 @@ net::HttpRequest make_post(const Receiver& receiver, const Sender& sender, const
     request.method = "POST";
     request.url = receiver.url;
     request.headers = {{"content-type", "application/json"}};
-    const std::string line = shortened(
-        std::string{emoji_of(notification.severity)} + " " + subject(sender) + ": " + without_controls(notification.text),
-        kTextMax);
+    const std::string line = shortened(std::string{emoji_of(notification.severity)} + " " + subject(sender) + ": " +
+                                           without_controls(notification.whole_text()),
+                                       kTextMax);
     JsonWriter json;
     switch (receiver.format) {
         case MessageFormat::kJson: request.body = json_document(sender, notification, when); break;

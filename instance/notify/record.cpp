@@ -1,5 +1,7 @@
 #include "instance/notify/record.hpp"
 
+#include "healthcheck/document_forms.hpp"
+#include "healthcheck/problems/problem_json.hpp"
 #include "shared/base/json_fields.hpp"
 
 namespace holdfast::instance {
@@ -19,9 +21,21 @@ std::string read_alert_id(JsonReader& reader) {
 }
 constexpr json::List kAlertIdsJson{json::Format<std::string>{read_alert_id}, kAlertIdsMax, "too many alerts"};
 
+void warning_fields(json::Fields& fields, Warning& warning) {
+    fields.required("fault", warning.fault);
+    fields.omit_empty("version", warning.version);
+    fields.required("problem", warning.problem, healthcheck::kProblemJson);
+    fields.omit_empty("critical", warning.critical);
+    fields.required("event", warning.event, json::Format<std::string>{read_alert_id});
+}
+constexpr json::Object kWarningJson{warning_fields, {"a warning", json::Strictness::kExtensible, true}};
+
 void notification_record_fields(json::Fields& fields, NotificationRecord& record) {
     fields.required("open", record.open, kAlertIdsJson);
-    fields.omit_empty("other_open", record.other_open, kAlertIdsJson);
+    fields.omit_empty("warnings", record.warnings, json::List{kWarningJson, kAlertIdsMax, "too many warnings"});
+    fields.omit_empty("resolved", record.resolved, json::List{json::Plain{}, kAlertIdsMax, "too many faults"});
+    fields.omit_empty("failing_since", record.failing_since, json::Format<WallTime>{healthcheck::read_time});
+    fields.omit_empty("summaries", record.summaries);
     fields.omit_empty("activations", record.activations);
     fields.omit_empty("exits", record.exits);
     fields.omit_empty("current", record.current, kAlertIdsJson);

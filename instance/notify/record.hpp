@@ -1,27 +1,45 @@
-// What an instance has notified. It is stored in INSTANCE.notifications.json, and travels with the polls in both directions.
+// What the operator has been told. It is stored in INSTANCE.notifications.json, and travels with the polls in both directions,
+// so that either instance can send an all-clear, and neither repeats the other's warning.
 #pragma once
 
 #include <optional>
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "healthcheck/problems/problem.hpp"
+#include "instance/notify/notification.hpp"
 #include "shared/base/result.hpp"
 #include "shared/base/types.hpp"
 
 namespace holdfast::instance {
 
+// How releases up to 0.4.0 name problems: "EVENT" or "EVENT/CHECK".
 using AlertIds = std::set<std::string>;
 
+struct Warning {
+    FaultId fault{0};
+    std::uint64_t version{0};        // counts the warnings about this fault
+    healthcheck::Problem problem{};  // only its code, subject, machine and revision
+    bool critical{false};
+    std::string event{};  // of its all-clear
+    friend bool operator==(const Warning&, const Warning&) = default;
+};
+
 struct NotificationRecord {
-    AlertIds open{};                       // alerts whose all-clear has not been delivered
-    std::optional<AlertIds> other_open{};  // the other instance's, for its replacement; nothing before the first exchange
+    // Delivered warnings whose all-clear has not been delivered. Nothing from releases up to 0.4.0.
+    std::optional<std::vector<Warning>> warnings{};
+    std::vector<FaultId> resolved{};  // the latest ones whose all-clear has been delivered
+    AlertIds open{};                  // `warnings`, for those releases
     // The epochs up to which validators' activations and exits need no further notification.
     std::optional<Epoch> activations{};
     std::optional<Epoch> exits{};
-    // These two are not stored.
-    AlertIds current{};     // alerts whose condition holds, sent or not
-    bool delivered{false};  // the receivers have accepted everything
+    std::optional<WallTime> failing_since{};  // the first of the starts that have failed since the last good one
+    // These three are not stored.
+    AlertIds current{};          // the problems that exist, notified or not
+    bool delivered{false};       // the receivers have accepted everything
+    std::uint64_t summaries{0};  // delivered by this process
     friend bool operator==(const NotificationRecord&, const NotificationRecord&) = default;
 };
 

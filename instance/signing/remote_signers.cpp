@@ -8,6 +8,7 @@
 #include "instance/signing/signer_client.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
+#include "shared/health/problems.hpp"
 #include "shared/net/url.hpp"
 #include "shared/validator/engine_metrics.hpp"
 
@@ -211,6 +212,8 @@ std::optional<validator::HealthCheck> RemoteSigners::check(const signing::Signin
     validator::HealthCheck result{health::Check::kRemoteSigners, true, ""};
     result.ok = coverage.complete() && std::ranges::none_of(backends_of(*this), &signing::RemoteSignerPool::has_health_warning);
     result.extent = validator::total_if(!coverage.out_of_reach.empty() && coverage.out_of_reach.size() >= all.key_count());
+    if (result.extent == validator::Extent::kPartial)
+        result.problem = coverage.complete() ? health::ProblemCode::kSignerFault : health::ProblemCode::kSignerLacksKeys;
     result.detail = std::to_string(std::ranges::count_if(known, &signing::RemoteSignerState::well)) + " of " +
                     std::to_string(known.size()) + " healthy, " + count_text(coverage.keys, "key") + describe_gaps(coverage);
     result.detail += describe_faults(known);

@@ -191,8 +191,10 @@ Task<Result<SignerPointer>> SignerStack::connect_signers(std::vector<PublicKey> 
     notify_starting(start_limit + kStartMargin);
     const bool alone = local.empty() && !(managed_ && managed_->has_keys());
     const Duration limit = alone && !settings.check ? start_limit : kOptionalSignerWait;
+    awaits_signers_ = alone;
     const Result<void> known = co_await remote->begin(alone, deps_.clock.steady() + limit);
     HOLDFAST_CO_TRY(known);
+    awaits_signers_ = false;
     log_keys(*remote);
     remote_ = remote.get();
     remote_->follow(deps_.background);

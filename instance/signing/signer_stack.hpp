@@ -68,8 +68,11 @@ public:
     [[nodiscard]] std::vector<PublicKey> validator_keys() const;
     // Tells the registry which keys the remote signers have now.
     void update_registry() const;
+    // load() waits for a remote signer, or has failed for lack of one.
+    [[nodiscard]] bool awaits_signers() const { return awaits_signers_; }
 
 private:
+    bool awaits_signers_{false};
     SignerStackDependencies deps_;
     std::unique_ptr<signing::FolderUse> folder_use_;
     std::unique_ptr<ManagedKeys> managed_;

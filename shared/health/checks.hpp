@@ -1,5 +1,5 @@
-// The table of health checks, and of the ways in which signing stops. Failover, the status page, the commands, notifications,
-// DV readiness and the manual all read it. Pure.
+// The table of health checks, and of the ways in which signing stops. Failover, DV readiness and the manual read it.
+// problems.hpp has what the operator is told about a failure. Pure.
 #pragma once
 
 #include <cstdint>
@@ -50,6 +50,8 @@ enum class Check : std::uint8_t {
 
 // Defined in problems.hpp, so that a new problem recompiles only the code that names one.
 enum class ProblemCode : std::uint8_t;
+enum class Effect : std::uint8_t;
+enum class Severity : std::uint8_t;
 
 // The effect of a failing check on failover.
 enum class Impact : std::uint8_t {
@@ -95,9 +97,6 @@ struct CheckRow {
     bool needs_beacon_nodes{false};  // it is not listed while `beacon_nodes` fails
     std::optional<distributed::Obstacle> obstacle{};  // what a DV node tells its peers; not if partial
     std::string_view passes;                          // follows "Passes when"
-    std::string_view what;                            // follows "On duty, but"
-    std::string_view advice;                          // complete sentences
-    std::string_view alert{"HoldfastCheckBad"};       // in packaging/prometheus
     std::optional<Stop> stop{};                       // the one that a failure reports
     std::optional<Stop> other_stop{};                 // a routine wait, or a stop of the other instance
 };

@@ -78,11 +78,11 @@ void write_problem_list(Html& html, const std::vector<Problem>& problems, bool c
 
 }  // namespace
 
-void write_problems(Html& html, const std::vector<Problem>& problems, std::string_view heading) {
+void write_problems(Html& html, const std::vector<Problem>& problems, std::string_view heading, std::string_view id) {
     const auto consequences = static_cast<std::size_t>(std::ranges::count(problems, true, &Problem::consequence));
     if (consequences < problems.size()) {
-        html.element("section", {{"class", "problems"}, {"aria-labelledby", "wrong"}}, [&] {
-            html.element("h2", {{"id", "wrong"}}, heading);
+        html.element("section", {{"class", "problems"}, {"aria-labelledby", id}}, [&] {
+            html.element("h2", {{"id", id}}, heading);
             write_problem_list(html, problems, false);
         });
     }

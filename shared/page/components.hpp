@@ -24,6 +24,9 @@ struct Problem {
     bool planned{false};      // the operator has announced it, or it ends by itself: no action is needed
     std::string machine{};    // where it is, such as "the witness"; empty if it concerns the whole installation
     bool consequence{false};  // another problem in the list explains it
+    bool advisory{false};     // a warning about the setup, rather than a fault
+    std::string code{};       // these two are empty from releases up to 0.4.0
+    std::string subject{};
 };
 
 // Adds a problem if the certificate named `what` has expired or expires within 30 days.
@@ -36,8 +39,9 @@ void write_top(Html& html, std::string_view name, std::string_view program, std:
 enum class Section : std::uint8_t { kStatus, kValidators, kEarnings };
 // `root`: the relative path from this page to the status page's directory, "" or "../".
 void write_navigation(Html& html, Section current, bool has_earnings, std::string_view root = "");
-// Writes nothing if `problems` is empty. Consequences are collapsed.
-void write_problems(Html& html, const std::vector<Problem>& problems, std::string_view heading = "Problems");
+// Writes nothing if `problems` is empty. Consequences are collapsed. `id` must be unique on the page.
+void write_problems(Html& html, const std::vector<Problem>& problems, std::string_view heading = "Problems",
+                    std::string_view id = "wrong");
 // Shows the parts of `text` between backticks as code.
 void write_with_code(Html& html, std::string_view text);
 // A list item with a label, a prominent number and a short caption.

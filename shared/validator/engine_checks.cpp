@@ -7,6 +7,7 @@
 
 #include "shared/base/text.hpp"
 #include "shared/duties/duty_parts.hpp"
+#include "shared/health/problems.hpp"
 #include "shared/validator/clock/clock_comparison.hpp"
 #include "shared/validator/reports/outcome_window.hpp"
 
@@ -25,6 +26,11 @@ constexpr std::uint64_t kSlotsAheadMax = 4;
 constexpr std::uint64_t kEventLagMax = 2;
 
 std::string of(std::size_t count, std::size_t all) { return std::to_string(count) + " of " + std::to_string(all); }
+
+HealthCheck because_of(health::ProblemCode problem, HealthCheck check) {
+    check.problem = problem;
+    return check;
+}
 
 std::string ms(Duration duration) { return std::to_string(std::llround(to_ms(duration))) + " ms"; }
 
@@ -108,6 +114,7 @@ HealthCheck EngineChecks::check_protectors() const {
     const auto deciding = static_cast<std::size_t>(std::ranges::count_if(members, &protection::MemberStatus::decides));
     check.safety_stop = total && deciding >= parts_.quorum.quorum();
     const bool locked_out = std::ranges::any_of(members, &protection::MemberStatus::locked_out);
+    if (!total) check.problem = health::ProblemCode::kNoQuorumForBlocks;
     if (!check.ok && !total) check.detail += locked_out ? ": attestations are locked out" : ": no block can be signed";
     // A new database or an unconfirmed start costs at most the rest of its epoch and the next. Repeated starts are a fault.
     if (const std::optional<WallTime> end = end_of_protectors_wait()) {
@@ -140,8 +147,9 @@ HealthCheck EngineChecks::check_duties() const {
     if (count == 0 && !unknown.empty()) return {Check::kDuties, false, unknown};
     const bool second_half = slot.value - spec.first_slot(epoch).value >= spec.slots_per_epoch() / 2;
     if (second_half && !attesters.complete(epoch + 1)) {
-        return {Check::kDuties, false, "the attester duties of epoch " + to_string(epoch + 1) + " are not known yet",
-                Extent::kPartial};
+        return because_of(health::ProblemCode::kSomeDutiesUnknown,
+                          {Check::kDuties, false, "the attester duties of epoch " + to_string(epoch + 1) + " are not known yet",
+                           Extent::kPartial});
     }
     return {Check::kDuties, true, count_text(count, "attester duty", "attester duties") + " in epoch " + to_string(epoch)};
 }
@@ -195,13 +203,17 @@ std::vector<Duration> EngineChecks::offsets(std::size_t nodes) const {
 // half a slot or more, over several slots, is called a wrong clock. Without blocks nothing is seen at all.
 HealthCheck EngineChecks::check_clock() const {
     const std::string trouble = parts_.clock_trouble ? parts_.clock_trouble() : std::string{};
-    if (!trouble.empty()) return {Check::kClock, false, trouble + "; duties continue on the previous time", Extent::kPartial};
+    if (!trouble.empty()) {
+        return because_of(health::ProblemCode::kClockJumped,
+                          {Check::kClock, false, trouble + "; duties continue on the previous time", Extent::kPartial});
+    }
     const Duration slot = parts_.nodes.spec().slot_duration();
     const bool blocks_arrive = !announced_.empty() && parts_.clock.steady() - announced_.front().received.back() < 2 * slot;
     const std::optional<Slot> new_block = blocks_arrive ? std::optional{announced_.front().slot} : std::nullopt;
-    const std::string off =
+    const ClockError off =
         compare_clocks(parts_.nodes.states(), parts_.nodes.threshold(), parts_.slots, parts_.clock.now(), new_block);
-    if (!off.empty()) return {Check::kClock, false, off};
+    if (off.may_be_old_blocks) return because_of(health::ProblemCode::kBlocksLate, {Check::kClock, false, off.text});
+    if (!off.text.empty()) return {Check::kClock, false, off.text};
     const std::vector<Duration> came = offsets(nodes_needed());
     if (came.empty()) return {Check::kClock, true, "no block has been seen yet"};
     std::vector<Duration> lately = offsets(nodes_to_refute_clock(nodes_with_events(), parts_.nodes.threshold()));
@@ -215,9 +227,10 @@ HealthCheck EngineChecks::check_clock() const {
     const Duration span = announced_.front().received.front() - announced_.back().received.front();
     const bool caught_up = span < static_cast<int>(kAnnouncedMax / 2) * slot;
     if (came.size() == kAnnouncedMax && earliest > slot / 2 && !caught_up) {
-        return {Check::kClock, false,
-                "no block arrived earlier than " + ms(earliest) +
-                    " into its slot: the system clock is ahead, or all blocks are late"};
+        return because_of(health::ProblemCode::kBlocksLate,
+                          {Check::kClock, false,
+                           "no block arrived earlier than " + ms(earliest) +
+                               " into its slot: the beacon nodes are slow, or the system clock is ahead"});
     }
     return {Check::kClock, true, "the last block arrived " + ms(came.front()) + " into its slot"};
 }
@@ -230,6 +243,7 @@ HealthCheck EngineChecks::check_forks() const {
         if (warning.stops_duties) check.extent = Extent::kTotal;
         check.detail += (check.detail.empty() ? "" : "; ") + warning.text;
     }
+    if (check.extent == Extent::kPartial) check.problem = health::ProblemCode::kUpgradeDue;
     if (check.ok) check.detail = "all beacon nodes have the same fork schedule, and this version supports it";
     return check;
 }

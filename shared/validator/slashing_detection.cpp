@@ -5,6 +5,7 @@
 
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
+#include "shared/health/problems.hpp"
 #include "shared/signing/safety_rule.hpp"
 #include "shared/validator/safety/foreign_signers.hpp"
 
@@ -206,9 +207,14 @@ HealthCheck SlashingDetection::check() const {
                            : "slashed: ";
         check.detail += names({fresh_.begin(), fresh_.end()});
     }
+    if (!std::ranges::any_of(fresh_, [this](const PublicKey& key) { return confirmed_.contains(key); })) {
+        check.problem = std::ranges::all_of(fresh_, denied) && !stops_all_ ? health::ProblemCode::kSlashingDenied
+                                                                           : health::ProblemCode::kSlashingReported;
+    }
     if (stops_all_) check.detail += "; all validators are stopped, and will be halted unless another beacon node denies this";
     if (const std::string halt = halts_.explain(HaltWatch::Reason::kSlashing); !halt.empty()) {
         check.ok = false;
+        check.problem.reset();
         check.detail = fresh_.empty() ? halt : check.detail + "; " + halt;
     }
     return check;

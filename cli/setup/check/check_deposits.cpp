@@ -27,7 +27,7 @@ void check_deposits(const Layout& layout, const std::string& role, Findings& fin
         std::string text = stage_line(validators.front());
         if (validators.size() > 1)
             text += " `holdfast validators` lists " + count_text(validators.size() - 1, "more such key") + ".";
-        stage == "queued" ? findings.pass(text) : findings.note(text);
+        stage == "queued" ? findings.pass(text) : findings.warn(text);
         if (stage != "no_deposit") continue;
         findings.set_summary("No problems found on this machine, but " + count_text(validators.size(), "key has", "keys have") +
                              " no deposit on its network.");

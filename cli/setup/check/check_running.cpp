@@ -15,11 +15,11 @@
 #include "cli/setup/machine/machine_lock.hpp"
 #include "cli/setup/protector_cluster_view.hpp"
 #include "cli/shell_word.hpp"
-#include "healthcheck/page/causes.hpp"
 #include "healthcheck/page/wording.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/program.hpp"
 #include "shared/base/text.hpp"
+#include "shared/health/problems.hpp"
 
 namespace holdfast::cli {
 
@@ -77,13 +77,6 @@ void report_protector(const Layout& layout, const ProtectorProbe& probe, const p
     if (!probe.answer->change.empty()) findings.note(name + ": " + probe.answer->change);
 }
 
-// A pause with a time limit announces it.
-bool in_maintenance(const Layout& layout, const std::string& part) {
-    if (part == "protector") return false;
-    const Result<InstanceStatus> status = local_status(layout, part);
-    return status && status.value().health.paused && status.value().health.paused_until;
-}
-
 // The state of a machine that was installed early in a growth. Its files do not show that a growth is in progress.
 bool waits_alone(const std::vector<ProtectorProbe>& members, const std::string& own) {
     const auto waits = [&own](const ProtectorProbe& probe) { return probe.member == own && probe.waits_to_rejoin; };
@@ -95,7 +88,7 @@ bool waits_alone(const std::vector<ProtectorProbe>& members, const std::string& 
 
 // Returns the line with the digests of the configured keys and fee recipients, if there is one.
 Json::Value report_check_output(const Layout& layout, const std::string& part, const ProgramResult& finished,
-                                Findings& findings, bool nodes_explained = false) {
+                                Findings& findings, bool nodes_explained = false, bool start_explained = false) {
     const std::string advice = "for details, run holdfast-" + part + " --check with its " + part + ".toml as --config";
     bool failed = false;
     Json::Value digests;
@@ -109,7 +102,7 @@ Json::Value report_check_output(const Layout& layout, const std::string& part, c
         if (result == "ok") {
             findings.pass(what);
         } else if (result == "warning") {
-            findings.note(what);
+            findings.warn(what);
         } else if (result == "failed" && nodes_explained &&
                    text_in(object, "check") == health::row_of(health::Check::kBeaconNodes).name) {
             failed = true;
@@ -124,47 +117,61 @@ Json::Value report_check_output(const Layout& layout, const std::string& part, c
             messages += (messages.empty() ? "" : "; ") + line;
         }
     }
-    if (finished.code != kExitDone && !failed)
+    if (finished.code != kExitDone && !failed && !start_explained)
         findings.fail(messages.empty() ? part + ": its check ended without a result" : messages,
                       "change it in " + layout.file_of(part).string() + ", or in the file that the message names");
     return digests;
 }
 
-// Protectors and certificates are checked directly, which also works without an instance.
+bool is_one_of(const page::Problem& problem, std::initializer_list<health::ProblemCode> codes) {
+    return std::ranges::any_of(codes, [&problem](health::ProblemCode code) { return row_of(code).name == problem.code; });
+}
+
+// The checks of this machine's protectors and files show these with more detail, and also work without an instance.
+bool is_checked_directly(const page::Problem& problem, const InstanceStatus& status) {
+    using enum health::ProblemCode;
+    if (problem.id == "protector")
+        return !is_one_of(problem, {kProtectorLinkDown, kProtectorClockWrong, kProtectorWouldRefuse});
+    const bool is_here = healthcheck::machines_overlap(problem.machine, healthcheck::machine_of_role(status.health.role));
+    return problem.id == "certificate" || (is_here && is_one_of(problem, {kGrowthUnfinished, kSecretReadable, kEditNotLoaded}));
+}
+
 void report_problems(const std::string& part, const InstanceStatus& status, Findings& findings) {
     const std::vector<page::Problem> problems = problems_of(status);
     const bool effect_fails =
         std::ranges::any_of(problems, [](const page::Problem& one) { return one.consequence && one.failing; });
     bool healthy = true;
     for (const page::Problem& problem : problems) {
-        if (problem.id == "protector" || problem.id == "certificate") continue;
-        const std::string check{healthcheck::kind_of(problem)};
-        const bool of_other = check != problem.id;
-        const std::string detail = problem.detail.empty() ? "" : ": " + problem.detail;
-        const std::string title = healthcheck::within_sentence(healthcheck::title_of(problem));
-        if (problem.consequence) {
-            findings.effect(title + detail);
-            continue;
-        }
+        if (is_checked_directly(problem, status)) continue;
+        const std::string check = problem.id.substr(problem.id.find('/') + 1);
+        const std::string what = healthcheck::within_sentence(healthcheck::title_of(problem)) +
+                                 (problem.detail.empty() ? "" : ": " + problem.detail);
         const bool fails = problem.failing || (effect_fails && &problem == &problems.front());
-        if (!fails || problem.planned) {
-            findings.note(std::string{part}.append(": ").append(healthcheck::title_of(problem)).append(detail),
-                          problem.planned ? "" : problem.advice);
-            continue;
-        }
-        healthy = healthy && of_other;
-        std::string what =
-            of_other || !problem.failing ? title : std::string{"the running "}.append(part).append(", ").append(check);
-        what.append(detail);
-        if (check == health::row_of(health::Check::kProtectors).name ||
-            check == health::row_of(health::Check::kMissedAttestations).name) {
+        if (problem.consequence) {
+            findings.effect(what);
+        } else if (!fails || problem.planned) {
+            findings.note(what, problem.planned ? "" : problem.advice);
+        } else if (check == health::row_of(health::Check::kProtectors).name ||
+                   check == health::row_of(health::Check::kMissedAttestations).name) {
             findings.fail_without_quorum(what, problem.advice);
         } else {
             findings.fail(what, problem.advice);
         }
+        healthy = healthy && (problem.consequence || !fails || problem.planned || check != problem.id);
     }
-    if (healthy && !status.health.keys_removed)
+    if (healthy && !status.health.keys_removed && status.health.state != "starting")
         findings.pass("the " + part + " is healthy, and " + (status.health.on_duty ? "active" : "on standby"));
+}
+
+// The instance's list has a failure that explains why this protector is unavailable, such as its machine's.
+bool has_listed_cause(const Result<InstanceStatus>& status, const std::string& protector) {
+    if (!status) return false;
+    const std::vector<page::Problem> problems = problems_of(status.value());
+    const auto of_protector = std::ranges::find(problems, protector, &page::Problem::subject);
+    return of_protector != problems.end() && std::ranges::any_of(problems, [&](const page::Problem& one) {
+               return one.failing && !one.planned && !one.consequence && one.machine == of_protector->machine &&
+                      is_one_of(one, {health::ProblemCode::kMachineDown});
+           });
 }
 
 // False also if either side does not know its keys.
@@ -203,11 +210,17 @@ void check_members(const Layout& layout, const std::string& part, const std::str
     const std::size_t failures_before = findings.failure_count();
     const auto voting = std::ranges::count_if(members, &ProtectorProbe::available);
     const bool enough = std::cmp_greater_equal(voting, view.value().cluster().quorum);
+    const Result<InstanceStatus> status =
+        part == "protector" ? failure(ErrorCode::kNotFound, "no instance") : local_status(layout, part);
+    // A pause with a time limit announces it.
+    const bool in_maintenance = status && status.value().health.paused && status.value().health.paused_until;
     for (const ProtectorProbe& probe : members) {
         const bool is_down = !probe.answer && !probe.elsewhere && !probe.tls_failed && probe.member != own;
-        if (is_down && enough && in_maintenance(layout, part)) {
+        if (is_down && enough && in_maintenance) {
             findings.note(healthcheck::MachineNames{view.value().cluster()}.label(probe.member) +
                           " is down during the announced maintenance");
+        } else if (is_down && enough && has_listed_cause(status, probe.member)) {
+            findings.effect(healthcheck::MachineNames{view.value().cluster()}.label(probe.member) + ": " + probe.problem);
         } else {
             report_protector(layout, probe, view.value().cluster(), own, services, findings);
         }
@@ -262,11 +275,14 @@ void check_instance(const Layout& layout, const std::string& part, const Service
     const Result<InstanceStatus> status = local_status(layout, part);
     const bool nodes_explained =
         status && healthcheck::find_failing(status.value().health.checks, health::Check::kBeaconNodes) != nullptr;
+    // The running instance waits for the same thing, and names it.
+    const bool start_explained = status && status.value().health.state == "starting" &&
+                                 std::ranges::any_of(problems_of(status.value()), &page::Problem::failing);
     Json::Value digests;
     if (!finished) {
         findings.fail(finished.error().message, "install the holdfast package");
     } else {
-        digests = report_check_output(layout, part, finished.value(), findings, nodes_explained);
+        digests = report_check_output(layout, part, finished.value(), findings, nodes_explained, start_explained);
     }
     if (!status) return findings.fail("the " + part + " is not running", stopped_part_advice(layout, part, services));
     report_running_instance(layout, part, status.value(), digests, services, findings);

@@ -6,12 +6,14 @@
 
 #include "cli/screen.hpp"
 #include "healthcheck/page/wording.hpp"
+#include "shared/base/text.hpp"
 
 namespace holdfast::cli {
 
 namespace {
 
 constexpr std::size_t kGradeWidth = 7;
+constexpr std::size_t kWarningShownMax = 80;
 
 }  // namespace
 
@@ -30,10 +32,23 @@ std::string Findings::text() const {
             if (!finding.remedy.empty()) screen.line(std::string(kGradeWidth, ' ') + "-> " + finding.remedy);
         }
     }
-    const std::string text = screen.text(false);
+    screen.gap();
+    screen.line(last_line());
+    return screen.text(false);
+}
+
+std::string Findings::last_line() const {
+    std::size_t count = 0;
+    std::string warnings;
+    for (const Finding& finding : all_) {
+        if (finding.is_warning)
+            warnings += (count++ == 0 ? "" : "; ") + shortened(healthcheck::plain_text(finding.what), kWarningShownMax);
+    }
     const std::size_t failures = failure_count();
-    if (failures == 0) return text + "\n" + summary_ + "\n";
-    return text + "\n" + std::to_string(failures) + (failures == 1 ? " problem found.\n" : " problems found.\n");
+    const std::string result = failures == 0 ? summary_ : count_text(failures, "problem") + " found.";
+    if (count == 0) return result.empty() ? "No problems found." : result;
+    return (result.empty() ? "Nothing has failed, but note " : result + " Also note ") + count_text(count, "warning") + ": " +
+           warnings + ".";
 }
 
 }  // namespace holdfast::cli

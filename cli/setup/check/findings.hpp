@@ -9,8 +9,13 @@ namespace holdfast::cli {
 class Findings {
 public:
     void pass(std::string what) { all_.push_back({"ok", std::move(what), {}}); }
-    // Deserves attention, but does not stop duties.
-    void note(std::string what, std::string remedy = {}) { all_.push_back({"note", std::move(what), std::move(remedy)}); }
+    // Deserves attention, but does not stop duties. One with a remedy is a warning.
+    void note(std::string what, std::string remedy = {}) {
+        const bool is_warning = !remedy.empty();
+        all_.push_back({"note", std::move(what), std::move(remedy), is_warning});
+    }
+    // The last line names each warning.
+    void warn(std::string what) { all_.push_back({"note", std::move(what), {}, true}); }
     void fail(std::string what, std::string remedy) { all_.push_back({"WRONG", std::move(what), std::move(remedy)}); }
 
     // Follows from another finding, and is not counted.
@@ -24,7 +29,7 @@ public:
         effect(std::move(what));
     }
 
-    // The last line if nothing fails.
+    // Begins the last line if nothing fails.
     void set_summary(std::string summary) { summary_ = std::move(summary); }
 
     [[nodiscard]] std::size_t failure_count() const;
@@ -37,10 +42,13 @@ private:
         const char* grade;
         std::string what;
         std::string remedy;
+        bool is_warning{false};
     };
     std::vector<Finding> all_;
-    std::string summary_{"No problems found."};
+    std::string summary_;
     bool quorum_explained_{false};
+
+    [[nodiscard]] std::string last_line() const;
 };
 
 }  // namespace holdfast::cli

@@ -30,8 +30,8 @@ std::size_t nodes_to_refute_clock(std::size_t nodes, std::size_t threshold) {
     return std::max(needed, nodes - needed + 1);
 }
 
-std::string compare_clocks(const std::vector<beacon::NodeState>& nodes, std::size_t threshold, const ethereum::SlotClock& slots,
-                           WallTime now, std::optional<Slot> new_block) {
+ClockError compare_clocks(const std::vector<beacon::NodeState>& nodes, std::size_t threshold, const ethereum::SlotClock& slots,
+                          WallTime now, std::optional<Slot> new_block) {
     const Duration slot = slots.start_of(Slot{1}) - slots.start_of(Slot{0});
     const std::uint64_t tolerance = 1 + static_cast<std::uint64_t>(kStateAge / slot);
     const Slot ours = slots.slot_at(now);
@@ -58,10 +58,11 @@ std::string compare_clocks(const std::vector<beacon::NodeState>& nodes, std::siz
     const std::size_t needed = nodes_to_refute_clock(synced, threshold);
     if (ahead.size() >= needed) {
         // An old head with a sync distance of 0 does not reveal the node's clock.
-        const char* const other_causes = ahead_by_distance >= needed ? "" : "the beacon nodes are importing old blocks, or ";
-        return other_causes + describe_offset("ahead", std::move(ahead), synced, ours, slot);
+        const bool may_be_old_blocks = ahead_by_distance < needed;
+        const char* const other_causes = may_be_old_blocks ? "the beacon nodes are importing old blocks, or " : "";
+        return {other_causes + describe_offset("ahead", std::move(ahead), synced, ours, slot), may_be_old_blocks};
     }
-    if (behind.size() >= needed) return describe_offset("behind", std::move(behind), synced, ours, slot);
+    if (behind.size() >= needed) return {describe_offset("behind", std::move(behind), synced, ours, slot)};
     return {};
 }
 

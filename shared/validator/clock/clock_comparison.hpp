@@ -10,6 +10,11 @@
 
 namespace holdfast::validator {
 
+struct ClockError {
+    std::string text{};             // empty if the clocks agree
+    bool may_be_old_blocks{false};  // nodes that catch up look the same
+};
+
 // The maximum clock disparity that the network tolerates.
 inline constexpr Duration kClockDisparityMax = std::chrono::milliseconds{500};
 
@@ -20,8 +25,8 @@ inline constexpr Duration kClockDisparityMax = std::chrono::milliseconds{500};
 // machine; otherwise empty. An error below one or two slots shows only in block arrival times. Teku and Lodestar report a sync
 // distance of 0 however old their head is. Such a head may be the last one before a run of empty slots, so it shows a clock
 // that is ahead only together with `new_block`: the slot of a block that a node has just announced.
-[[nodiscard]] std::string compare_clocks(const std::vector<beacon::NodeState>& nodes, std::size_t threshold,
-                                         const ethereum::SlotClock& slots, WallTime now,
-                                         std::optional<Slot> new_block = std::nullopt);
+[[nodiscard]] ClockError compare_clocks(const std::vector<beacon::NodeState>& nodes, std::size_t threshold,
+                                        const ethereum::SlotClock& slots, WallTime now,
+                                        std::optional<Slot> new_block = std::nullopt);
 
 }  // namespace holdfast::validator

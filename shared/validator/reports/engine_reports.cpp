@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "shared/distributed/node.hpp"
+#include "shared/health/problems.hpp"
 #include "shared/validator/reports/checkpoint_check.hpp"
 
 namespace holdfast::validator {
@@ -20,6 +21,17 @@ distributed::Readiness readiness_of(const std::vector<HealthCheck>& checks) {
         if (check.impact() == health::Impact::kLosesDuties || check.id == Check::kProposals) readiness.duties_failing = true;
     }
     return readiness;
+}
+
+health::ProblemCode problem_of(duties::PreparationFault fault) {
+    switch (fault) {
+        case duties::PreparationFault::kWrongFeeRecipient: return health::ProblemCode::kWrongFeeRecipient;
+        case duties::PreparationFault::kFeesBurned: return health::ProblemCode::kFeesBurned;
+        case duties::PreparationFault::kFeeRecipientRejected: return health::ProblemCode::kFeeRecipientRejected;
+        case duties::PreparationFault::kBuilderRejected: return health::ProblemCode::kBuilderRejected;
+        case duties::PreparationFault::kOtherRejected: break;
+    }
+    return health::ProblemCode::kPreparationRejected;
 }
 
 }  // namespace
@@ -92,7 +104,8 @@ HealthCheck EngineReports::check_preparation() const {
     const std::vector<duties::PreparationProblem> problems = preparation_problems();
     if (problems.empty()) return {Check::kPreparation, true, "fee recipients registered"};
     const std::string others = problems.size() > 1 ? " (and " + std::to_string(problems.size() - 1) + " more)" : "";
-    return {Check::kPreparation, false, problems.front().detail + others};
+    return {
+        .id = Check::kPreparation, .detail = problems.front().detail + others, .problem = problem_of(problems.front().fault)};
 }
 
 // The other instance of this node would see the same nodes.

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "shared/health/problems.hpp"
+
 namespace holdfast::validator {
 
 namespace {
@@ -105,7 +107,16 @@ HealthCheck OutcomeChecks::check_miss(Check id, const std::optional<Miss>& miss,
 HealthCheck OutcomeChecks::check_missed(const Now& now, const OutcomeWindow& window) const {
     if (!now.on_duty && !window.loss().empty() &&
         now.slot.value / slots_per_epoch_ <= window.last_loss().value / slots_per_epoch_ + 1) {
-        return {Check::kMissedAttestations, false, "while this instance was on duty, " + window.loss()};
+        return {.id = Check::kMissedAttestations,
+                .detail = "while this instance was on duty, " + window.loss(),
+                .problem = health::ProblemCode::kFailedOnDuty};
+    }
+    // The other instance's messages soon end the loss in the window.
+    if (now.on_duty && !window.sync().loss().empty()) lost_sync_ = Miss{now.slot, window.sync().loss()};
+    if (!now.on_duty && lost_sync_ && now.slot.value / slots_per_epoch_ <= lost_sync_->slot.value / slots_per_epoch_ + 1) {
+        return {.id = Check::kMissedAttestations,
+                .detail = "while this instance was on duty, " + lost_sync_->text,
+                .problem = health::ProblemCode::kFailedOnDuty};
     }
     return check_miss(Check::kMissedAttestations, lost_repeatedly_ ? lost_ : std::nullopt, now);
 }

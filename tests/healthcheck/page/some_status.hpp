@@ -2,6 +2,7 @@
 #pragma once
 
 #include "healthcheck/document.hpp"
+#include "healthcheck/problems/own_problems.hpp"
 
 namespace holdfast::healthcheck {
 
@@ -65,6 +66,43 @@ inline StatusDocument some_status() {
     status.restart.next_attestation = Slot{43};
     status.changes = {{status.now - seconds{300}, {"standby", "on_duty", "no other instance performs"}}};
     return status;
+}
+
+// The primary of a pair that `holdfast setup` has installed, with one beacon node.
+inline StatusDocument installed_status() {
+    StatusDocument status = some_status();
+    protection::Cluster cluster;
+    cluster.members = {{"p1", "https://a:1"}, {"p2", "https://b:1"}, {"p3", "https://c:1"}};
+    status.machines = MachineNames{cluster};
+    status.health.instance = "primary";
+    status.other = OtherInstance{"secondary", true, false, true};
+    status.beacon_nodes.resize(1);
+    return status;
+}
+
+// A single machine whose instance is loading its keys.
+inline StatusDocument starting_status() {
+    StatusDocument status;
+    status.health.role = status.health.instance = "primary";
+    status.health.state = "starting";
+    status.threshold = 1;
+    status.facts.start.emplace();
+    return status;
+}
+
+// All other checks pass.
+inline void fail_checks(StatusDocument& status, std::initializer_list<Check> ids) {
+    std::vector<validator::HealthCheck> samples;
+    for (const Check id : ids) samples.push_back({id, false, "why"});
+    Checks checks{1, 1};
+    checks.sample(samples, {});
+    status.health.checks = checks.all();
+    classify_checks(status.health, status.beacon_nodes, status.now, std::chrono::seconds{96});
+}
+
+inline void stop_node(StatusDocument& status) {
+    status.beacon_nodes.front().fitness = beacon::Fitness::kUnreachable;
+    fail_checks(status, {Check::kBeaconNodes, Check::kHeadEvents});
 }
 
 }  // namespace holdfast::healthcheck

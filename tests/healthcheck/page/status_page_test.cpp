@@ -6,6 +6,8 @@
 
 #include <regex>
 
+#include "healthcheck/page/verdict.hpp"
+#include "healthcheck/problems/problem_list.hpp"
 #include "tests/healthcheck/page/some_status.hpp"
 
 namespace holdfast::healthcheck {
@@ -21,7 +23,13 @@ std::string text_of(const std::string& html) {
     return std::regex_replace(text, std::regex{"\\s+"}, " ");
 }
 
-std::string text_of(const StatusDocument& status) { return text_of(status_page(status).html); }
+page::Content page_of(StatusDocument status) {
+    status.problems = find_problems(status);
+    status.verdict = verdict_of(status);
+    return status_page(status);
+}
+
+std::string text_of(const StatusDocument& status) { return text_of(page_of(status).html); }
 
 std::size_t count(const std::string& text, const std::string& what) {
     std::size_t found = 0;
@@ -30,7 +38,7 @@ std::size_t count(const std::string& text, const std::string& what) {
 }
 
 TEST(StatusPage, HealthyPair) {
-    const page::Content content = status_page(some_status());
+    const page::Content content = page_of(some_status());
     EXPECT_EQ(content.overall_status, PageStatus::kGood);
     EXPECT_EQ(content.title, "On duty: alpha");
     const std::string text = text_of(content.html);
@@ -84,7 +92,7 @@ TEST(StatusPage, OnlyPassingChecksAreCollapsed) {
                             {"signer", false, status.now, "no key", true, false}};
     EXPECT_THAT(text_of(status),
                 HasSubstr("signer failing 10:30:00 no key 1 of 2 checks passing Check Result Since Detail clock ok"));
-    EXPECT_THAT(status_page(status).html, HasSubstr("</table><details><summary>1 of 2 checks passing"));
+    EXPECT_THAT(page_of(status).html, HasSubstr("</table><details><summary>1 of 2 checks passing"));
 }
 
 TEST(StatusPage, UnresponsivePrimaryIsAWarning) {
@@ -94,8 +102,9 @@ TEST(StatusPage, UnresponsivePrimaryIsAWarning) {
     status.other = OtherInstance{"beta", false, false, false};
     status.peer = PeerDocument{};
     status.peer->last_poll.sentence = "connection refused";
-    EXPECT_EQ(status_page(status).overall_status, PageStatus::kNotice);
-    EXPECT_THAT(text_of(status), HasSubstr("The validators may not be working Beta does not respond"));
+    EXPECT_EQ(page_of(status).overall_status, PageStatus::kNotice);
+    EXPECT_THAT(text_of(status),
+                HasSubstr("The validators may not be working On the secondary's machine, Holdfast does not respond"));
     EXPECT_THAT(text_of(status),
                 HasSubstr("beta Not responding connection refused; according to the protectors, beta was last seen 0.2 s ago"));
     status.health.on_duty = true;
@@ -134,7 +143,7 @@ TEST(StatusPage, BeforeGenesis) {
 TEST(StatusPage, SlotsInWhichTheProcessDidNotRunAreUnknown) {
     StatusDocument status = some_status();
     status.awake = {{Slot{34}, Slot{36}}, {Slot{39}, Slot{42}}};
-    const std::string html = status_page(status).html;
+    const std::string html = page_of(status).html;
     EXPECT_THAT(html, HasSubstr("title=\"slot 32: unknown, because this process was not running\""));
     EXPECT_THAT(html, HasSubstr("title=\"slot 33: 4 of 4 attested\"")) << "a report takes precedence";
     EXPECT_THAT(html, HasSubstr("title=\"slot 34: no duty\""));
@@ -147,20 +156,20 @@ TEST(StatusPage, CurrentSlotIsDueUntilItsAttestationsAndBlockAreReported) {
     StatusDocument status = some_status();
     status.coming = {{Slot{42}, 1, false}};
     SlotOutcome& current = *status.slots.insert(status.slots.begin(), some_outcome(42, 0, 0));
-    EXPECT_THAT(status_page(status).html, HasSubstr("slot 42: 1 attestation is due"));
+    EXPECT_THAT(page_of(status).html, HasSubstr("slot 42: 1 attestation is due"));
     current.due = current.attested = 1;
-    EXPECT_THAT(status_page(status).html, HasSubstr("slot 42: 1 of 1 attested"));
+    EXPECT_THAT(page_of(status).html, HasSubstr("slot 42: 1 of 1 attested"));
     status.coming.front().block = true;
-    EXPECT_THAT(status_page(status).html, HasSubstr("slot 42: a proposal is due"));
+    EXPECT_THAT(page_of(status).html, HasSubstr("slot 42: a proposal is due"));
     current.missed = {{duties::DutyKind::kProposal, duties::MissedReason::kNoQuorum, 1, "p1 is unreachable"}};
-    EXPECT_THAT(status_page(status).html, HasSubstr("slot 42: 1 of 1 attested; missed"));
+    EXPECT_THAT(page_of(status).html, HasSubstr("slot 42: 1 of 1 attested; missed"));
 }
 
 TEST(StatusPage, SlotsAsAGridAndAsText) {
     StatusDocument status = some_status();
     status.slots[1].attested = 1;
     status.slots[1].missed = {{duties::DutyKind::kAttestation, duties::MissedReason::kNoQuorum, 3, "p1 is silent"}};
-    const std::string html = status_page(status).html;
+    const std::string html = page_of(status).html;
     EXPECT_EQ(count(html, "role=\"gridcell\""), 2U * 8U) << "the last epoch and this one";
     EXPECT_THAT(html, HasSubstr("title=\"slot 39: 1 of 4 attested; missed 3 attestations: too few protectors approved in time "
                                 "(p1 is silent)\"><span class=\"unseen\">partly missed</span>"));
@@ -176,7 +185,7 @@ TEST(StatusPage, ProblemsComeFirst) {
     StatusDocument status = some_status();
     status.protectors[0].reachable = status.protectors[1].reachable = false;
     status.health.checks.push_back({"protectors", false, status.now, "1 of 3 vote, 2 are needed", true, false});
-    const page::Content content = status_page(status);
+    const page::Content content = page_of(status);
     EXPECT_EQ(content.overall_status, PageStatus::kBad);
     const std::string text = text_of(content.html);
     EXPECT_THAT(text, HasSubstr("too few protectors are available"));
@@ -188,7 +197,7 @@ TEST(StatusPage, UntrustedTextIsEscaped) {
     const std::string evil = "</td></table><script>alert(1)</script>\"'><img src=x onerror=alert(1)>";
     StatusDocument status = some_status();
     status.beacon_nodes[0].version = "an unknown client";
-    const std::size_t tags = count(status_page(status).html, "<");
+    const std::size_t tags = count(page_of(status).html, "<");
     status.beacon_nodes[0].version = evil;
     status.beacon_nodes[1].detail = evil;
     status.protectors[0].detail = evil;
@@ -200,7 +209,7 @@ TEST(StatusPage, UntrustedTextIsEscaped) {
     status.health.reason = evil;
     status.changes[0].change.why = evil;
     status.restart.sentence = evil;
-    const page::Content content = status_page(status);
+    const page::Content content = page_of(status);
     EXPECT_EQ(count(content.html, "<"), tags) << "no tag was added";
     EXPECT_THAT(content.html, Not(HasSubstr("<script")));
     EXPECT_THAT(content.html, Not(HasSubstr("<img")));
@@ -210,7 +219,7 @@ TEST(StatusPage, UntrustedTextIsEscaped) {
 TEST(StatusPage, PasswordsInAddressesAreNotShown) {
     StatusDocument status = some_status();
     status.beacon_nodes[0].url = "http://anna:secret@node.example";
-    EXPECT_THAT(status_page(status).html, Not(HasSubstr("secret")));
+    EXPECT_THAT(page_of(status).html, Not(HasSubstr("secret")));
 }
 
 TEST(StatusPage, RemoteSigners) {
@@ -228,7 +237,7 @@ TEST(StatusPage, DuringStartup) {
     status.health.role = "secondary";
     status.health.state = status.health.rules_state = "starting";
     status.health.reason = "decrypting keystores";
-    const page::Content content = status_page(status);
+    const page::Content content = page_of(status);
     EXPECT_EQ(content.overall_status, PageStatus::kNotice);
     EXPECT_THAT(text_of(content.html), HasSubstr("decrypting keystores"));
     EXPECT_THAT(text_of(content.html), Not(HasSubstr("another instance"))) << "the other instance has not been looked for yet";

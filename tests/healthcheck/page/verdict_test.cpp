@@ -4,9 +4,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "healthcheck/page/causes.hpp"
-#include "healthcheck/page/pair_problems.hpp"
-#include "healthcheck/page/problems.hpp"
+#include "healthcheck/other_instance.hpp"
+#include "healthcheck/problems/problem_list.hpp"
+#include "shared/health/problems.hpp"
 #include "tests/healthcheck/page/some_status.hpp"
 
 namespace holdfast::healthcheck {
@@ -51,9 +51,7 @@ TEST(StatusVerdict, EveryStop_IsNotGreenAndHasItsRemedy) {
         if (!row.stop) continue;
         const Verdict verdict = verdict_for(failing(row.name));
         EXPECT_FALSE(verdict.signing) << row.name;
-        // The alarm's own text says what to do.
-        if (row.name == "alarm") continue;
-        EXPECT_THAT(verdict.action, HasSubstr(std::string{row.advice})) << row.name;
+        EXPECT_THAT(verdict.action, HasSubstr(std::string{row_of(health::default_problem(row.id)).action})) << row.name;
     }
 }
 
@@ -126,19 +124,18 @@ TEST(StatusVerdict, APauseAtOneInstanceNeedsAction) {
     EXPECT_THAT(verdict_for(status).action, StartsWith("Only the primary is paused"));
 }
 
-TEST(StatusVerdict, ThePrimaryShowsEveryFailingCheckOfItsStandby) {
-    for (const health::CheckRow& row : health::check_rows()) {
-        if (row.id == Check::kStandby) continue;
-        PairReport report;
-        report.health.emplace(summarize(failing(row.name).health)).on_duty = false;
-        StatusDocument status = some_status();
-        status.other_health = parse_pair_report(render(report)).value().health;
-        const std::string machine = concerns_installation(row.name) ? "" : "On the secondary's machine, ";
-        const std::string action = verdict_for(status).action;
-        EXPECT_THAT(action, StartsWith(machine + std::string{row.what}));
-        // An alarm has two possible remedies, and its detail names the one that applies.
-        EXPECT_THAT(action, testing::EndsWith(row.id == Check::kAlarm ? "why" : std::string{row.advice}));
-    }
+TEST(StatusVerdict, AdviceAboutTheSetupIsNoAction) {
+    StatusDocument status = some_status();
+    status.facts.lacks_notifications = true;
+    EXPECT_EQ(verdict_for(status).action, "");
+    status.facts.keys_without_fee_recipient = 1;
+    EXPECT_THAT(verdict_for(status).action, HasSubstr("1 key has no fee recipient"));
+}
+
+TEST(StatusVerdict, AStandbyWhoseNodeRefusesPublicationsIsNotReady) {
+    StatusDocument status = installed_status();
+    status.other_problems = {Problem{health::ProblemCode::kNodeRefusesMessages}};
+    EXPECT_FALSE(verdict_for(status).failover_ready);
 }
 
 TEST(StatusVerdict, AnyNumberOfFailuresFitsIntoAPoll) {
@@ -184,7 +181,7 @@ TEST(StatusVerdict, AWaitThatLacksBlocksIsNotTheCause) {
 TEST(StatusVerdict, RefusalsAfterAMoveBetweenBranchesBlameNoOtherClient) {
     StatusDocument status = failing("refusals");
     const auto action = [&status] {
-        explain_checks(status.health, status.beacon_nodes, status.now, std::chrono::seconds{384});
+        classify_checks(status.health, status.beacon_nodes, status.now, std::chrono::seconds{384});
         return verdict_for(status).action;
     };
     status.health.checks.push_back({"pair_chain", true, {}, ""});

@@ -109,9 +109,8 @@ TEST_F(NotificationDispatcherTest, AFullQueueDropsTheOldest) {
     }
     services.statuses[kFailingUrl] = 204;
     time.advance(hours{1});
-    ASSERT_EQ(services.delivered[kFailingUrl].size(), 1 + NotificationDispatcher::kWaitingMax)
-        << "the one that was being sent, and the queued ones";
-    EXPECT_THAT(services.delivered[kFailingUrl].back(), EndsWith(" UTC, delayed: 99"));
+    ASSERT_EQ(services.delivered[kFailingUrl].size(), MessageQueue::kWaitingMax);
+    EXPECT_THAT(services.delivered[kFailingUrl].back(), testing::StartsWith("99 (Delayed: this was at "));
     EXPECT_EQ(services.delivered[kWorkingUrl].size(), 100U);
 }
 
@@ -126,7 +125,7 @@ TEST_F(NotificationDispatcherTest, ARejectionIsNotRetried_ButARateLimitIs) {
     EXPECT_GT(services.attempts[kFailingUrl], 2);
     services.statuses[kFailingUrl] = 200;
     time.advance(hours{1});
-    EXPECT_THAT(services.delivered[kFailingUrl], ElementsAre(EndsWith("two")));
+    EXPECT_THAT(services.delivered[kFailingUrl], ElementsAre(testing::StartsWith("two")));
 }
 
 // A home router may redirect temporarily while it is offline; a service that has moved redirects permanently.

@@ -1,274 +1,266 @@
+// Goal: one warning for each root cause and one all-clear, from a pair as from one instance. Method: the statuses of both
+// instances pass through the list, its timer and the notifications, once a second.
 #include "instance/notify/events.hpp"
 
 #include <gmock/gmock.h>
+
+#include "healthcheck/other_instance.hpp"
+#include "healthcheck/page/verdict.hpp"
+#include "healthcheck/problems/problem_list.hpp"
+#include "healthcheck/problems/timers.hpp"
+#include "tests/healthcheck/page/some_status.hpp"
 
 namespace holdfast::instance {
 namespace {
 
 using health::Check;
+using healthcheck::StatusDocument;
 using std::chrono::days;
 using std::chrono::hours;
 using std::chrono::seconds;
 using testing::HasSubstr;
-using testing::IsEmpty;
+using testing::StartsWith;
+
+struct NotifyingInstance {
+    StatusDocument status{healthcheck::installed_status()};
+    ValidatorFacts validators;
+    healthcheck::ProblemTimer timer;
+    NotableEvents events;
+    bool runs{true};
+    bool delivers{true};
+
+    void restart() {
+        const std::string stored = render(events.record());
+        timer = {};
+        events = {};
+        events.restore(parse_notification_record(stored).value());
+    }
+    void hear(const NotifyingInstance& other, bool connected) {
+        const healthcheck::HealthDocument& health = other.status.health;
+        status.other = {health.instance, other.runs, other.runs && health.on_duty, other.runs && health.ready};
+        status.other_health.reset();
+        status.other_problems.reset();
+        if (!other.runs || !connected) return;
+        status.other_health = summarize(health);
+        status.other_problems = find_own_problems(other.status);
+        events.on_other(parse_notification_record(render(other.events.record())).value(), status.steady_now);
+    }
+    std::vector<Notification> update() {
+        if (!status.health.performance) status.health.performance.emplace().able = true;
+        describe_signing(status.health, 4, 0);
+        status.problems = find_problems(status);
+        timer.update(status.problems, status.steady_now);
+        timer.mark(status.problems);
+        status.verdict = verdict_of(status);
+        std::vector<Notification> sent = events.update(status, validators);
+        if (!delivers) return {};
+        for (const Notification& one : sent) events.warnings().on_delivered(one);
+        return sent;
+    }
+};
 
 class NotableEventsTest : public testing::Test {
 protected:
     NotableEventsTest() {
-        now.health.role = "primary";
-        now.health.on_duty = now.health.ready = true;
-        now.other = {"secondary", true, false, true};
-        now.protectors = 3;
-        now.quorum = 2;
+        secondary.status.health.role = secondary.status.health.instance = "secondary";
+        secondary.status.health.on_duty = false;
     }
-    // Returns the notifications of that time, with one update per second.
-    std::vector<Notification> pass(seconds time) {
-        std::vector<Notification> all;
-        for (seconds i{}; i < time; ++i) {
-            steady += seconds{1};
-            wall += seconds{1};
-            if (other) events.on_other(*other, steady);
-            for (Notification& one : events.update(now, steady, wall)) all.push_back(std::move(one));
-        }
-        return all;
-    }
-    // "warning quorum, info check". Sets `text` to the last one's.
+    // "primary warning quorum, secondary info check". Sets `text` to the last one's.
     std::string sent(int time = 120) {
         std::string all;
-        for (const Notification& one : pass(seconds{time})) {
-            all += (all.empty() ? "" : ", ") + std::string{to_string(one.severity)} + " " + one.event;
-            text = one.text;
+        for (int second = 0; second < time; ++second) {
+            for (auto [own, other] : {std::pair{&primary, &secondary}, std::pair{&secondary, &primary}}) {
+                own->status.now += seconds{1};
+                own->status.steady_now += seconds{1};
+                if (!own->runs) continue;
+                own->hear(*other, connected);
+                for (const Notification& one : own->update()) {
+                    all += (all.empty() ? "" : ", ") + own->status.health.role + " " + std::string{to_string(one.severity)} +
+                           " " + one.event;
+                    text = one.whole_text();
+                }
+            }
         }
         return all;
     }
-    void fail(std::initializer_list<Check> ids) {
-        std::vector<validator::HealthCheck> samples;
-        for (const Check id : ids) samples.push_back({id, false, "why"});
-        healthcheck::Checks checks{1, 1};
-        checks.sample(samples, {});
-        now.health.checks = checks.all();
-        now.health.ready = now.health.on_duty || samples.empty() || checks.able();
+    void set_protector(std::size_t index, bool reachable) {
+        primary.status.protectors[index].reachable = secondary.status.protectors[index].reachable = reachable;
     }
-    void hand_over() { std::swap(now.health.on_duty, now.other.on_duty); }
-    void restart() {
-        const std::string stored = render(events.record());
-        events = {};
-        events.restore(parse_notification_record(stored).value());
+    static void repair_node(NotifyingInstance& instance) {
+        instance.status.beacon_nodes.front().fitness = beacon::Fitness::kFit;
+        fail_checks(instance.status, {});
+    }
+    void take_over(bool planned = false) {
+        std::swap(primary.status.health.on_duty, secondary.status.health.on_duty);
+        secondary.events.on_change({"taking_over", "on_duty", "the primary failed: GET http://primary", planned},
+                                   secondary.status.steady_now);
+    }
+    void cut_primarys_power() {
+        primary.runs = false;
+        set_protector(0, false);
+        take_over();
     }
 
-    Condition now;
-    std::optional<NotificationRecord> other;
-    NotableEvents events;
+    NotifyingInstance primary;
+    NotifyingInstance secondary;
+    bool connected{true};
     std::string text;
-    SteadyTime steady{};
-    WallTime wall{seconds{1'800'000'000}};
 };
 
-TEST_F(NotableEventsTest, EachStateOfTheQuorumIsReportedOnce) {
-    now.unavailable = {"p2"};
+TEST_F(NotableEventsTest, ALastingFaultGetsOneWarningAndOneAllClear) {
+    set_protector(2, false);
     EXPECT_EQ(sent(15), "") << "a protector restart";
-    EXPECT_EQ(sent(), "warning quorum");
-    EXPECT_EQ(text, "protector p2 is not available, so signing stops if one more fails (2 of 3 available, 2 needed)");
-    now.unavailable = {"p2", "p3"};
-    fail({Check::kProtectors});
-    EXPECT_EQ(sent(), "critical quorum");
-    now.unavailable.clear();
-    fail({});
-    EXPECT_EQ(sent(), "info quorum");
-    now.protectors = now.quorum = 1;
-    EXPECT_EQ(sent(), "") << "a cluster without spares";
+    EXPECT_EQ(sent(3000), "primary warning quorum");
+    EXPECT_THAT(text, StartsWith("The validators are working, but one more fault could stop them. Protector p3 on the witness "
+                                 "is unreachable. Check"));
+    set_protector(2, true);
+    EXPECT_EQ(sent(), "primary info quorum");
+    EXPECT_EQ(text, "The validators are working. Protector p3 on the witness is available again.");
 }
 
-TEST_F(NotableEventsTest, OnlyTheInstanceOnDutyReportsOnTheInstallation) {
-    hand_over();
-    now.unavailable = {"p2", "p3"};
-    now.slashed = 1;
-    fail({Check::kHalts});
+TEST_F(NotableEventsTest, AFaultThatGetsWorseIsReportedAgain_AndSoIsItsImprovement) {
+    stop_node(secondary.status);
+    EXPECT_EQ(sent(), "primary warning check");
+    stop_node(primary.status);
+    EXPECT_EQ(sent(), "primary critical outage");
+    EXPECT_THAT(text, StartsWith("The validators are not working. On both machines, the beacon node does not respond."));
+    repair_node(primary);
+    EXPECT_EQ(sent(), "primary warning check");
+    repair_node(secondary);
+    EXPECT_EQ(sent(), "primary info check");
+}
+
+TEST_F(NotableEventsTest, TheStandbySendsWhatTheInstanceOnDutyCannotDeliver) {
+    primary.delivers = false;
+    set_protector(2, false);
+    EXPECT_EQ(sent(), "secondary warning quorum");
+    EXPECT_THAT(primary.events.warnings().take_withdrawn(), testing::SizeIs(1));
+    set_protector(2, true);
+    EXPECT_EQ(sent(), "secondary info quorum");
+    EXPECT_FALSE(primary.events.warnings().is_open(health::ProblemCode::kProtectorDown));
+}
+
+TEST_F(NotableEventsTest, InstancesThatCouldNotReachEachOtherSendOneAllClear) {
+    connected = false;
+    set_protector(2, false);
+    EXPECT_EQ(sent(), "primary warning quorum, secondary warning quorum");
+    connected = true;
     EXPECT_EQ(sent(), "");
-    hand_over();
-    EXPECT_EQ(sent(), "critical slashing, critical check, critical quorum");
+    set_protector(2, true);
+    EXPECT_EQ(sent(), "primary info quorum");
 }
 
-TEST_F(NotableEventsTest, AStandbyWarnsOfItsOwnFaults) {
-    hand_over();
-    for (const Check id :
-         {Check::kBeaconNodes, Check::kProtectors, Check::kSigner, Check::kDuties, Check::kForks, Check::kClock,
-          Check::kChainHead, Check::kAllDuties, Check::kPreparation, Check::kValidators, Check::kDoppelganger}) {
-        const std::string name{health::row_of(id).name};
-        fail({id});
-        EXPECT_EQ(sent(), "warning check") << name;
-        EXPECT_THAT(text, HasSubstr("the primary's machine"));
-        fail({});
-        EXPECT_EQ(sent(), "info check");
-        EXPECT_EQ(text, name + " has recovered");
-    }
-}
-
-TEST_F(NotableEventsTest, AStandbyThatHasReportedItselfIsNotReportedAgain) {
-    fail({Check::kStandby});
-    other = {.open = {"check/beacon_nodes"}, .delivered = true};
+TEST_F(NotableEventsTest, NeitherARestartNorATakeoverRepeatsAWarning_AndTheSurvivorSendsItsAllClear) {
+    set_protector(2, false);
+    EXPECT_EQ(sent(), "primary warning quorum");
+    primary.restart();
+    secondary.restart();
     EXPECT_EQ(sent(), "");
-    other->delivered = false;
-    EXPECT_EQ(sent(), "warning check");
+    primary.runs = false;
+    take_over();
+    EXPECT_EQ(sent(), "secondary warning takeover");
+    set_protector(2, true);
+    EXPECT_EQ(sent(), "secondary info quorum");
+    EXPECT_THAT(text, HasSubstr("Still open: on the primary's machine, Holdfast does not respond."));
+    primary.restart();
+    primary.runs = true;
+    EXPECT_EQ(sent(), "secondary info check");
 }
 
-TEST_F(NotableEventsTest, AStartIsAnOutageOnlyIfNoInstanceIsOnDuty) {
-    hand_over();
-    now.health.state = "starting";
-    now.awaits_nodes = true;
-    EXPECT_EQ(sent(), "warning check");
-    now.other = {};
-    EXPECT_EQ(sent(), "critical outage");
+TEST_F(NotableEventsTest, ADeadMachineIsOneMessage_AndItsAllClearWaitsForItsNode) {
+    cut_primarys_power();
+    EXPECT_EQ(sent(1000), "secondary warning takeover");
+    EXPECT_EQ(text,
+              "The validators are working: the secondary has taken over. The primary's machine does not respond. Check its "
+              "power and its network connection.");
+    primary.runs = true;
+    set_protector(0, true);
+    stop_node(primary.status);
+    EXPECT_EQ(sent(800), "");
+    repair_node(primary);
+    EXPECT_EQ(sent(), "secondary info check");
 }
 
-TEST_F(NotableEventsTest, AnOutageNamesItsCause_AndLastsUntilAnInstancePerforms) {
-    fail({Check::kBeaconNodes, Check::kHeadEvents});
-    EXPECT_EQ(sent(50), "") << "a beacon node restart";
-    EXPECT_EQ(sent(), "critical outage");
-    EXPECT_THAT(text, HasSubstr("too few beacon nodes are synced: why"));
-    hand_over();
-    fail({});
-    other = {.current = {"outage"}};
-    EXPECT_EQ(sent(), "");
-    other->current.clear();
-    EXPECT_EQ(sent(), "info outage");
+TEST_F(NotableEventsTest, ANodeThatDoesNotReturnWithItsMachineIsReported) {
+    cut_primarys_power();
+    EXPECT_EQ(sent(), "secondary warning takeover");
+    primary.runs = true;
+    set_protector(0, true);
+    stop_node(primary.status);
+    EXPECT_EQ(sent(1000), "secondary warning check, secondary info check");
+    EXPECT_THAT(text, HasSubstr("Still open: on the primary's machine, the beacon node does not respond."));
 }
 
-TEST_F(NotableEventsTest, WithoutDutiesAnOutageIsAWarning) {
-    now.health.configuration.key_count = 1;
-    validator::KeyCounts& keys = now.health.performance.emplace().progress.duty_keys.emplace();
-    fail({Check::kBeaconNodes});
-    EXPECT_EQ(sent(), "warning outage");
-    keys.loaded = 1;
-    EXPECT_EQ(sent(), "critical outage");
+TEST_F(NotableEventsTest, MissingEvidenceIsNoRecovery) {
+    fail_checks(secondary.status, {Check::kPreparation});
+    EXPECT_EQ(sent(), "primary warning check");
+    secondary.runs = false;
+    EXPECT_EQ(sent(), "primary warning check");
+    secondary.runs = true;
+    stop_node(secondary.status);
+    EXPECT_EQ(sent(), "primary info check, primary warning check") << "the node's own problem hides the first";
+    repair_node(secondary);
+    EXPECT_EQ(sent(), "primary info check, primary info check");
+}
+
+TEST_F(NotableEventsTest, ARebootWithholdsOnlyItsOwnEffects_For15Minutes) {
+    secondary.status.facts.shutdowns.other_instance = secondary.status.now;
+    cut_primarys_power();
+    fail_checks(secondary.status, {Check::kDataDir});
+    EXPECT_EQ(sent(899), "secondary info takeover, secondary warning check");
+    EXPECT_THAT(text, HasSubstr("data directory"));
+    EXPECT_EQ(sent(2), "secondary warning check");
+}
+
+TEST_F(NotableEventsTest, ATakeoverWithoutALastingCauseIsNoWarning) {
+    take_over();
+    EXPECT_EQ(sent(), "secondary info takeover");
+    EXPECT_THAT(text, testing::AllOf(HasSubstr("a short fault on the primary's machine"), testing::Not(HasSubstr("http"))));
 }
 
 TEST_F(NotableEventsTest, EveryStopIsCritical_AndHasAnAllClear) {
     for (const health::CheckRow& row : health::check_rows()) {
-        // The last two have events of their own.
-        if (!row.stop || row.id == Check::kProtectors || row.id == Check::kAlarm) continue;
-        fail({row.id});
-        EXPECT_THAT(sent(), testing::AnyOf("critical check", "critical outage")) << row.name;
-        EXPECT_THAT(text + ".", testing::EndsWith(std::string{row.advice}));
-        fail({});
-        EXPECT_THAT(sent(), testing::AnyOf("info check", "info outage")) << row.name;
+        // A slashing has an event of its own.
+        if (!row.stop || row.id == Check::kSlashing) continue;
+        fail_checks(primary.status, {row.id});
+        EXPECT_THAT(sent(), testing::MatchesRegex("primary critical [a-z]*")) << row.name;
+        fail_checks(primary.status, {});
+        EXPECT_THAT(sent(), testing::MatchesRegex("primary info [a-z]*")) << row.name;
     }
-    now.alarm = "NOBODY IS ON DUTY";
-    EXPECT_EQ(sent(), "critical alarm");
-    now.alarm.clear();
-    EXPECT_EQ(sent(), "info alarm");
+    primary.validators.slashed = 1;
+    fail_checks(primary.status, {Check::kSlashing, Check::kHalts});
+    EXPECT_EQ(sent(), "primary critical slashing");
 }
 
 TEST_F(NotableEventsTest, ALockoutAfterARestartIsReportedOnlyIfItLasts) {
-    validator::Outcome& outcome = now.health.performance.emplace().progress.outcome.emplace();
-    outcome.poor = now.restart_bound_applies = true;
-    fail({Check::kLockedOut});
+    primary.status.facts.restart_bound_applies = true;
+    fail_checks(primary.status, {Check::kLockedOut});
     EXPECT_EQ(sent(), "");
-    now.restart_bound_applies = false;
-    EXPECT_EQ(sent(1), "critical check");
-    fail({});
-    EXPECT_EQ(sent(), "info check") << "the lockout explains the poor outcome";
-    outcome.last_slot = Slot{9};
-    EXPECT_EQ(sent(), "critical outage");
-}
-
-TEST_F(NotableEventsTest, NeitherAHandoverNorMissingEvidenceIsARecovery) {
-    fail({Check::kLockedOut, Check::kPreparation});
-    EXPECT_EQ(sent(), "critical check, warning check");
-    hand_over();
-    fail({Check::kBeaconNodes});
-    EXPECT_EQ(sent(12), "");
-    other = {.current = {"check/locked_out"}};
-    EXPECT_EQ(sent(40), "");
-    fail({});
-    other->current.clear();
-    EXPECT_EQ(sent(), "info check, info check");
-}
-
-TEST_F(NotableEventsTest, AnAllClearOutlastsRestartsUntilItIsDelivered) {
-    now.unavailable = {"p3"};
-    EXPECT_EQ(sent(), "warning quorum");
-    hand_over();
-    restart();
-    EXPECT_EQ(sent(), "");
-    now.unavailable.clear();
-    EXPECT_EQ(sent(), "info quorum");
-    restart();
-    EXPECT_EQ(sent(), "info quorum");
-    events.on_delivered();
-    restart();
-    EXPECT_EQ(sent(), "");
-}
-
-TEST_F(NotableEventsTest, ARebootWithholdsOnlyItsOwnEffects_For15Minutes) {
-    now.shutdowns = {.other_instance = wall, .protectors = {{"p2", wall}}};
-    now.unavailable = {"p2"};
-    fail({Check::kStandby, Check::kDataDir});
-    EXPECT_EQ(sent(899), "warning check");
-    EXPECT_THAT(text, HasSubstr("data_dir"));
-    EXPECT_EQ(sent(1), "warning quorum, warning check");
-}
-
-TEST_F(NotableEventsTest, ASecondFaultDuringARebootIsReported) {
-    now.shutdowns.protectors = {{"p3", wall}};
-    now.unavailable = {"p3"};
-    fail({Check::kStandby});
-    EXPECT_EQ(sent(61), "warning check");
-    now.shutdowns.protectors["p2"] = wall;
-    now.unavailable = {"p2", "p3"};
-    EXPECT_EQ(sent(21), "critical quorum");
-}
-
-TEST_F(NotableEventsTest, ATimedPauseWithholdsTheLossOfSpares) {
-    now.health.paused = true;
-    now.health.paused_until = wall;
-    now.unavailable = {"p2"};
-    fail({Check::kStandby});
-    EXPECT_EQ(sent(), "");
-    now.health.paused = false;
-    EXPECT_EQ(sent(1), "warning quorum, warning check");
-}
-
-TEST_F(NotableEventsTest, ATakeoverIsAWarningUnlessItWasPlanned) {
-    events.on_change({"yielding", "on_duty", "nobody took it"}, steady);
-    events.on_change({"on_duty", "standby", "fenced"}, steady);
-    events.on_change({"taking_over", "on_duty", "handed over", true}, steady);
-    EXPECT_EQ(sent(1), "info takeover");
-    events.on_change({"taking_over", "on_duty", "it failed"}, steady);
-    EXPECT_EQ(sent(4), "warning takeover");
-    EXPECT_EQ(text, "on duty now: it failed");
-    now.other.ready = false;
-    events.on_change({"taking_over", "on_duty", "its node is down"}, steady);
-    fail({Check::kStandby});
-    EXPECT_EQ(sent(30), "warning takeover");
-    fail({});
-    EXPECT_EQ(sent(), "info check");
-    events.on_change({"taking_over", "on_duty", "its node is down"}, steady);
-    EXPECT_EQ(sent(20), "");
-    now.shutdowns.other_instance = wall;
-    EXPECT_EQ(sent(), "info takeover");
+    primary.status.facts.restart_bound_applies = false;
+    EXPECT_EQ(sent(1), "primary critical check");
 }
 
 TEST_F(NotableEventsTest, MilestonesAreBatched_AndNotRepeated) {
     Milestones recent{{{ValidatorIndex{1}, Epoch{9}}}, {}};
-    now.epoch = Epoch{10};
-    now.milestones = [&recent] { return recent; };
+    primary.validators.epoch = Epoch{10};
+    primary.validators.milestones = [&recent] { return recent; };
     EXPECT_EQ(sent(), "") << "it was active before the first start";
     for (std::uint64_t index = 11; index < 19; ++index) {
         recent.activations.push_back({ValidatorIndex{index}, Epoch{index}});
-        EXPECT_EQ(sent(384), index == 11 ? "info validator" : "");
+        EXPECT_EQ(sent(384), index == 11 ? "primary info validator" : "");
     }
-    EXPECT_EQ(sent(600), "info validator");
-    EXPECT_EQ(text, "7 validators (12, 13, 14, 15, 16 and 2 more) became active in epochs 12 to 18");
-    restart();
+    EXPECT_EQ(sent(600), "primary info validator");
+    EXPECT_EQ(text, "7 validators (12, 13, 14, 15, 16 and 2 more) became active in epochs 12 to 18.");
+    primary.restart();
     EXPECT_EQ(sent(), "");
     recent.exits.push_back({ValidatorIndex{1}, Epoch{20}});
-    other = {.exits = Epoch{20}};
+    secondary.events.restore({.exits = Epoch{20}});
     EXPECT_EQ(sent(), "") << "the other instance has sent it";
 }
 
 TEST_F(NotableEventsTest, AnExitSaysWhenTheLastDutyEnds) {
-    const auto notice = [this](hours end, hours latest) {
+    const WallTime wall{seconds{1'800'000'000}};
+    const auto notice = [wall](hours end, hours latest) {
         return exit_notice({{ValidatorIndex{1}, Epoch{20}, wall + end, wall + latest}}, wall).text;
     };
     EXPECT_EQ(notice(hours{0}, hours{0}), "validator 1 exited in epoch 20; its last duty ended at 2027-01-15 08:00:00 UTC");
@@ -280,33 +272,28 @@ TEST(NotificationRecordTest, RejectsDamage_AndIgnoresUnknownFields) {
     for (const char* json : {"", "{}", R"({"open":[""]})", R"({"open":["a\r\nb"]})", R"({"open":[],"exits":"x"})"})
         EXPECT_FALSE(parse_notification_record(json)) << json;
     EXPECT_EQ(render(parse_notification_record(R"({"open":["quorum"],"other_open":[],"exits":"7","later":1})").value()),
-              R"({"open":["quorum"],"other_open":[],"exits":"7"})");
+              R"({"open":["quorum"],"exits":"7"})");
 }
 
 TEST_F(NotableEventsTest, CertificateExpiryIsReportedAMonthAWeekAndADayAhead) {
-    now.certificate.expires = wall + days{31} + hours{1};
-    hand_over();
-    EXPECT_THAT(pass(seconds{5}), IsEmpty());
-    std::vector<Notification> all;
+    StatusDocument& status = secondary.status;
+    status.certificate.expires = status.now + days{31} + hours{1};
+    std::string all;
     for (int day = 0; day < 40; ++day) {
-        wall += days{1};
-        for (Notification& one : pass(seconds{3})) all.push_back(std::move(one));
+        status.now += days{1};
+        all += sent(30);
     }
-    ASSERT_EQ(all.size(), 3U);
-    EXPECT_EQ(all[0].text, "the certificate expires in 29 days; renew it with `holdfast setup renew`");
-    EXPECT_EQ(all[0].severity, Severity::kWarning);
-    EXPECT_EQ(all[2].severity, Severity::kCritical);
-    now.certificate.expires = wall + days{800};
-    EXPECT_EQ(sent(), "info certificate");
-    now.certificate.expires = wall + days{3};
-    EXPECT_EQ(pass(seconds{3}).size(), 1U) << "a renewed certificate is reported too";
+    EXPECT_EQ(all, "primary warning certificateprimary critical certificateprimary critical certificate");
+    EXPECT_THAT(text, HasSubstr("On the secondary's machine, the instance's certificate expires in less than a day"));
+    status.certificate.expires = status.now + days{800};
+    EXPECT_EQ(sent(), "primary info certificate");
 }
 
 TEST_F(NotableEventsTest, AnOrphanedBlockIsReported) {
     const Notification reported = NotableEvents::on_orphaned_block(Slot{77});
     EXPECT_EQ(reported.event, "proposal");
     EXPECT_EQ(reported.severity, Severity::kCritical);
-    EXPECT_EQ(reported.text, "the block of slot 77 was published but is not in the chain");
+    EXPECT_THAT(reported.text, StartsWith("the block of slot 77 was published but is not in the chain"));
 }
 
 TEST_F(NotableEventsTest, AMissedBlockIsReported) {
@@ -318,7 +305,9 @@ TEST_F(NotableEventsTest, AMissedBlockIsReported) {
     report.miss(duties::MissedReason::kNoBlock, 1, "no node made one");
     const auto reported = NotableEvents::on_duty(report);
     ASSERT_TRUE(reported);
-    EXPECT_EQ(reported->text, "the block of slot 77 was missed: no valid block was available to sign (no node made one)");
+    EXPECT_THAT(reported->text,
+                testing::MatchesRegex(
+                    "the block of slot 77 was missed: no valid block was available to sign.* Detail: no node made one"));
     report.missed.clear();
     report.miss(duties::MissedReason::kAlreadyRecorded, 1, "another block is recorded");
     EXPECT_EQ(NotableEvents::on_duty(report).value_or(Notification{}).severity, Severity::kCritical);

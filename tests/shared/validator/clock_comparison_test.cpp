@@ -26,7 +26,7 @@ struct ClockComparisonTest : ::testing::Test {
     }
     [[nodiscard]] std::string at(std::uint64_t slot, const std::vector<beacon::NodeState>& nodes,
                                  std::optional<Slot> new_block = Slot{100}) const {
-        return compare_clocks(nodes, threshold, slots, slots.start_of(Slot{slot}) + 3s, new_block);
+        return compare_clocks(nodes, threshold, slots, slots.start_of(Slot{slot}) + 3s, new_block).text;
     }
 };
 

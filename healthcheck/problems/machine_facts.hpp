@@ -1,0 +1,52 @@
+// What an instance knows about itself beyond its health checks. It affects reports, never a decision.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "healthcheck/clean_shutdowns.hpp"
+#include "shared/base/time.hpp"
+
+namespace holdfast::healthcheck {
+
+struct StartFacts {
+    enum class Wait : std::uint8_t { kOther, kSigners, kNodes };
+
+    Wait wait{Wait::kOther};
+    Duration without_progress{};
+    Duration earlier_attempts{};  // the time since the first of the failed starts before this one
+    std::string error{};          // the process is about to exit with it
+    std::string error_kind{};     // the same for the same cause; empty if the cause may end by itself
+    bool stored_hold{false};      // it was holding in a chain split when it last ran
+};
+
+// Something that fails, and why.
+struct Failure {
+    std::string subject;
+    std::string detail;
+};
+
+struct MachineFacts {
+    enum class Growth : std::uint8_t { kNone, kRunning, kInterrupted };
+
+    std::optional<StartFacts> start{};  // while the instance is starting
+    CleanShutdowns shutdowns{};
+    bool restart_bound_applies{false};  // a protector's restart may still explain a lockout, which then ends by itself
+    bool recurring_losses{false};       // see LossWatch
+    std::vector<Failure> refusing_nodes{};
+    std::vector<Failure> absent_dv_peers{};
+    std::size_t keys_without_fee_recipient{0};
+    std::string unloaded_edit{};  // describes an edited fee recipient that needs a restart
+    std::vector<std::string> readable_secrets{};
+    std::string disk_error{};
+    Growth growth{Growth::kNone};
+    bool lacks_notifications{false};  // these two are false if the operator has other monitoring
+    bool lacks_ping{false};
+    std::string notification_error{};
+    std::string ping_error{};
+};
+
+}  // namespace holdfast::healthcheck

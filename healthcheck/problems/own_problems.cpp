@@ -1,0 +1,364 @@
+#include "healthcheck/problems/own_problems.hpp"
+
+#include <algorithm>
+#include <array>
+#include <iterator>
+#include <utility>
+
+#include "healthcheck/other_instance.hpp"
+#include "shared/base/text.hpp"
+#include "shared/base/time_text.hpp"
+#include "shared/health/problems.hpp"
+#include "shared/net/url.hpp"
+#include "shared/page/number_text.hpp"
+
+namespace holdfast::healthcheck {
+
+namespace {
+
+using Code = health::ProblemCode;
+
+constexpr Duration kFirstSamplesWait = std::chrono::seconds{10};
+// A conflicting record is refused up to the next epoch, and the check remembers a refusal for one more.
+constexpr int kRefusalEpochs = 3;
+constexpr std::int64_t kUsualWaitEpochs = 4;  // of a protector, at most
+// During a start: the time for the first responses, and for a step that shows no progress.
+constexpr Duration kFirstResponses = std::chrono::seconds{3};
+constexpr Duration kStepTime = std::chrono::seconds{30};
+constexpr std::array<std::int64_t, 3> kDaysLeft{1, 7, 30};  // each is notified once
+
+// Nothing while the node is in use, or has not been judged.
+std::optional<Code> fault_of(const beacon::NodeState& node) {
+    using enum beacon::Fitness;
+    if (node.removed) return std::nullopt;
+    switch (node.fitness) {
+        case kOptimistic: return Code::kExecutionOffline;
+        case kUnreachable: return Code::kNodeDown;
+        case kBehind: return Code::kNodeSyncing;
+        case kForeign: return Code::kNodeOnOtherNetwork;
+        case kFailing:
+            if (node.no_peers) return Code::kNodeWithoutPeers;
+            return node.refuses_duties ? Code::kNodeSyncing : Code::kNodeErrors;
+        default: return std::nullopt;
+    }
+}
+
+// The fault of too few usable nodes: the one that all faulty nodes have, if they are all faulty.
+Code common_fault(std::span<const beacon::NodeState> nodes) {
+    std::optional<Code> common;
+    for (const beacon::NodeState& node : nodes) {
+        if (node.removed) continue;
+        const std::optional<Code> fault = fault_of(node);
+        if (!fault || (common && common != fault)) return Code::kTooFewNodes;
+        common = fault;
+    }
+    return common.value_or(Code::kTooFewNodes);
+}
+
+void append_sentence(std::string& text, const std::string& more) { text += (text.empty() ? "" : "; ") + more; }
+
+std::string describe_node_faults(std::span<const beacon::NodeState> nodes) {
+    std::string text;
+    for (const beacon::NodeState& node : nodes) {
+        if (fault_of(node)) append_sentence(text, net::redact(node.url) + ": " + node.detail);
+    }
+    return text;
+}
+
+bool moved_between_branches(const HealthDocument& health, WallTime first_sample, WallTime after) {
+    const auto was_split = [&](const CheckState& check) {
+        return check.is(Check::kPairChain) && (!check.ok || check.since > std::max(first_sample, after));
+    };
+    return health.on_duty && health.since > after && std::ranges::any_of(health.checks, was_split) &&
+           find_failing(health.checks, Check::kHalts) == nullptr;
+}
+
+// More than an epoch ahead of most others, it approves nothing.
+bool has_fast_clock(const protection::MemberStatus& member, std::span<const protection::MemberStatus> all,
+                    std::uint64_t slots_per_epoch) {
+    const auto is_behind = [&](const protection::MemberStatus& other) {
+        return other.decides() && other.slot != Slot{} && other.slot + slots_per_epoch < member.slot;
+    };
+    return slots_per_epoch > 0 && member.decides() && std::cmp_greater(2 * std::ranges::count_if(all, is_behind), all.size());
+}
+
+class OwnProblemFinder {
+public:
+    explicit OwnProblemFinder(const StatusDocument& status) : status_{status}, facts_{status.facts} {}
+
+    std::vector<Problem> find() {
+        if (status_.health.keys_removed) return {Problem{Code::kKeysRemoved}};
+        problems_ = find_check_problems(status_.health.checks, status_.health.on_duty, status_.now);
+        for (Problem& problem : problems_) add_to_check(problem);
+        add_start();
+        add_spares();
+        add_fees();
+        add_certificates();
+        add_setup();
+        add_alarms();
+        const std::string machine = own_machine_of(status_);
+        for (Problem& problem : problems_) {
+            if (!row_of(problem.code).shared) problem.machine = machine;
+            problem.rebooting = is_rebooting(facts_.shutdowns.own, status_.now);
+            // No check runs yet that could fail.
+            problem.failing = problem.failing ||
+                              (facts_.start && !problem.planned && row_of(problem.code).effect == health::Effect::kStopped);
+            problem.lasted = facts_.start && !problem.planned && !is_advisory(problem) &&
+                             facts_.start->earlier_attempts >= row_of(problem.code).delay;
+        }
+        if (has_waited()) add_protectors();
+        return std::move(problems_);
+    }
+
+private:
+    const StatusDocument& status_;
+    const MachineFacts& facts_;
+    std::vector<Problem> problems_;
+
+    Problem& add(Code code, std::string detail = {}, std::string subject = {}) {
+        return problems_.emplace_back(Problem{code, std::move(detail), std::move(subject)});
+    }
+    [[nodiscard]] bool has_waited() const {
+        return !facts_.start || facts_.start->without_progress >= kFirstResponses || !facts_.start->error.empty();
+    }
+
+    [[nodiscard]] std::string list_unavailable_protectors() const {
+        std::string names;
+        for (const protection::MemberStatus& member : status_.protectors) {
+            if (!member.votes()) names += (names.empty() ? "" : " and ") + status_.machines.label(member.name);
+        }
+        return names.empty() ? "" : " (without " + names + ")";
+    }
+
+    void add_to_check(Problem& problem) const {
+        const std::optional<Check> check = row_of(problem.code).check;
+        if (check == Check::kProtectors) problem.value = list_unavailable_protectors();
+        if (check == Check::kBeaconNodes) append_sentence(problem.detail, describe_node_faults(status_.beacon_nodes));
+        // Each halt needs a decision of its own.
+        if (check == Check::kHalts) problem.revision = std::to_string(std::hash<std::string>{}(problem.detail));
+        if (check == Check::kLockedOut) problem.expected = facts_.restart_bound_applies;
+    }
+
+    void add_start() {
+        if (!facts_.start) return;
+        const StartFacts& start = *facts_.start;
+        if (start.stored_hold) add(Code::kChainSplit, "this instance was holding when it last ran");
+        if (!start.error_kind.empty()) {
+            add(Code::kStartFailed, start.error).revision = start.error_kind;
+            return;
+        }
+        const std::size_t before = problems_.size();
+        if (has_waited()) add_wait(start);
+        add(Code::kStarting, start.error.empty() ? status_.health.reason : start.error).planned =
+            problems_.size() == before && start.error.empty() && start.without_progress < kStepTime;
+    }
+
+    // No health check runs yet.
+    void add_wait(const StartFacts& start) {
+        if (start.wait == StartFacts::Wait::kSigners) add(Code::kSignerDown, "none has listed its keys since the start");
+        if (!status_.health.checks.empty()) return;
+        const auto usable = std::ranges::count(status_.beacon_nodes, beacon::Fitness::kFit, &beacon::NodeState::fitness);
+        const std::string faults = describe_node_faults(status_.beacon_nodes);
+        if (!faults.empty() && std::cmp_less(usable, status_.threshold)) {
+            add(common_fault(status_.beacon_nodes), faults);
+        } else if (start.wait == StartFacts::Wait::kNodes) {
+            add(status_.beacon_nodes.size() == 1 ? Code::kNodeDown : Code::kTooFewNodes,
+                "too few have responded since the start; the log has each node's error");
+        }
+        const auto deciding = std::ranges::count_if(status_.protectors, &protection::MemberStatus::decides);
+        if (!status_.protectors.empty() && std::cmp_less(deciding, status_.quorum))
+            add(Code::kNoQuorum).value = list_unavailable_protectors();
+    }
+
+    void add_spares() {
+        for (const beacon::NodeState& node : status_.beacon_nodes) {
+            const std::optional<Code> fault = fault_of(node);
+            if (!fault || status_.beacon_nodes.size() == 1) continue;
+            const std::string url = net::redact(node.url);
+            Problem& problem = add(Code::kSpareNodeDown, url + ": " + node.detail, url);
+            problem.value = row_of(*fault).sentence;
+            problem.action = row_of(*fault).action;
+        }
+        for (const signing::RemoteSignerState& signer : status_.remote_signers) {
+            if (!signer.well && has_waited() && status_.remote_signers.size() > 1)
+                add(Code::kSpareSignerDown, signer.name + ": " + signer.detail, signer.name);
+        }
+        for (const Failure& peer : facts_.absent_dv_peers) add(Code::kDvPeerDown, peer.detail, peer.subject);
+        // A node beyond the threshold publishes the attestations too.
+        const auto refuses = [this](const beacon::NodeState& node) {
+            return std::ranges::count(facts_.refusing_nodes, net::redact(node.url), &Failure::subject) > 0;
+        };
+        const bool one_publishes = std::ranges::any_of(status_.beacon_nodes, [&](const beacon::NodeState& node) {
+            return node.fitness == beacon::Fitness::kFit && !refuses(node);
+        });
+        for (const Failure& node : facts_.refusing_nodes) {
+            Problem& problem = add(one_publishes ? Code::kSpareNodeDown : Code::kNodeRefusesMessages,
+                                   node.subject + ": " + node.detail, one_publishes ? node.subject : "");
+            if (one_publishes) problem.value = "it refuses to publish attestations";
+        }
+    }
+
+    void add_fees() {
+        if (!facts_.unloaded_edit.empty()) add(Code::kEditNotLoaded, facts_.unloaded_edit);
+        if (facts_.keys_without_fee_recipient > 0)
+            add(Code::kNoFeeRecipient).value = count_text(facts_.keys_without_fee_recipient, "key has", "keys have");
+        if (facts_.recurring_losses && status_.health.performance && status_.health.performance->progress.outcome)
+            add(Code::kRecurringLosses, status_.health.performance->progress.outcome->text());
+    }
+
+    void add_expiry(Code code, const std::optional<WallTime>& expires) {
+        if (!expires) return;
+        const std::int64_t left = std::chrono::duration_cast<std::chrono::days>(*expires - status_.now).count();
+        const auto* const mark = std::ranges::find_if(kDaysLeft, [left](std::int64_t days) { return left < days; });
+        if (mark == kDaysLeft.end()) return;
+        Problem& problem = add(code);
+        problem.value =
+            left == 0 ? "expires in less than a day" : "expires in " + count_text(static_cast<std::size_t>(left), "day");
+        if (*expires <= status_.now) problem.value = "has expired";
+        problem.urgent = left < kDaysLeft[1];
+        problem.revision = std::to_string(*mark);
+    }
+
+    void add_certificates() {
+        if (!status_.certificate.problem.empty()) add(Code::kCertificateUnusable, status_.certificate.problem);
+        add_expiry(Code::kCertificateExpires, status_.certificate.expires);
+        add_expiry(Code::kCaExpires, status_.certificate.ca_expires);
+    }
+
+    void add_setup() {
+        if (!facts_.disk_error.empty()) add(Code::kDiskFull, facts_.disk_error);
+        if (facts_.growth != MachineFacts::Growth::kNone) {
+            Problem& growth = add(Code::kGrowthUnfinished);
+            growth.planned = facts_.growth == MachineFacts::Growth::kRunning;
+            if (growth.planned) growth.action = "Leave `holdfast setup grow` running.";
+        }
+        std::string files;
+        for (const std::string& file : facts_.readable_secrets) append_sentence(files, file);
+        if (!files.empty()) add(Code::kSecretReadable, std::move(files));
+        if (!status_.peer) return;
+        for (const Difference& difference : status_.peer->differences) {
+            if (difference.warning && !difference.accepted) add(Code::kSettingsDiffer, difference.sentence).planned = true;
+        }
+    }
+
+    void add_alarms() {
+        if (facts_.lacks_notifications) add(Code::kNoNotifications);
+        if (facts_.lacks_ping) add(Code::kNoPing);
+        if (!facts_.notification_error.empty()) add(Code::kNotificationsFail, facts_.notification_error);
+        if (!facts_.ping_error.empty()) add(Code::kPingsFail, facts_.ping_error);
+    }
+
+    // A protector that starts with a fast clock waits for that time, also after the clock is corrected.
+    void judge_wait(Problem& wait, const protection::MemberStatus& member) const {
+        if (has_fast_clock(member, status_.protectors, status_.slots_per_epoch)) wait.code = Code::kProtectorClockWrong;
+        const Duration usual = kUsualWaitEpochs * static_cast<std::int64_t>(status_.slots_per_epoch) * status_.slot_duration;
+        const bool is_long = status_.slots_per_epoch > 0 && find_failing(status_.health.checks, Check::kClock) == nullptr &&
+                             std::max(member.attests_from, member.proposes_from) > status_.now + usual;
+        wait.planned = wait.code == Code::kProtectorWaits && !is_long;
+    }
+
+    void add_protectors() {
+        for (Problem& problem : find_protector_problems(status_.protectors, status_.quorum, status_.now, status_.machines)) {
+            const auto& member = *std::ranges::find(status_.protectors, problem.subject, &protection::MemberStatus::name);
+            if (problem.planned) judge_wait(problem, member);
+            // An instance may not notice that its machine's clock is wrong, and finds only that blocks are missing.
+            if (problem.code == Code::kProtectorClockWrong && has_instance(problem.machine))
+                problems_.push_back({.code = Code::kClockWrong,
+                                     .detail = "protector " + member.name + " has another time than the others",
+                                     .machine = problem.machine});
+            const auto shutdown = facts_.shutdowns.protectors.find(problem.subject);
+            problem.rebooting = shutdown != facts_.shutdowns.protectors.end() && is_rebooting(shutdown->second, status_.now);
+            problems_.push_back(std::move(problem));
+        }
+    }
+};
+
+std::optional<Code> fault_of(const protection::MemberStatus& member, bool others_have_spare) {
+    if (member.votes() && member.slow_clock) return Code::kProtectorClockWrong;
+    if (member.votes()) return member.dissents ? std::optional{Code::kProtectorWouldRefuse} : std::nullopt;
+    if (member.decides() && (member.attests_from || member.proposes_from)) return Code::kProtectorWaits;
+    if (others_have_spare) return Code::kExtraProtectorDown;
+    return member.reachable ? Code::kProtectorUnavailable : Code::kProtectorDown;
+}
+
+}  // namespace
+
+void classify_checks(HealthDocument& health, std::span<const beacon::NodeState> nodes, WallTime now, Duration epoch) {
+    if (health.checks.empty()) return;
+    const WallTime first_sample = std::ranges::min_element(health.checks, {}, &CheckState::since)->since;
+    for (CheckState& check : health.checks) {
+        if (check.ok) continue;
+        const bool is_new = check.since == first_sample && now >= first_sample && now < first_sample + kFirstSamplesWait;
+        if (is_new && (check.is(Check::kDutyLoop) || check.is(Check::kDuties) || check.is(Check::kAllDuties))) {
+            check.summary = "the instance has just started";
+            check.planned_until = first_sample + kFirstSamplesWait;
+            check.remedy.clear();
+            continue;
+        }
+        if (check.is(Check::kBeaconNodes)) check.problem = common_fault(nodes);
+        if (check.is(Check::kRefusals) && moved_between_branches(health, first_sample, now - kRefusalEpochs * epoch))
+            check.problem = Code::kRefusedAfterMove;
+        if (!check.problem) continue;
+        check.summary = sentence_of(Problem{*check.problem});
+        if (!check.remedy.empty()) check.remedy = action_of(Problem{*check.problem});
+    }
+}
+
+bool repeats_cause(const CheckState& check, std::span<const CheckState> checks) {
+    const auto is_failing = [checks](Check id) {
+        const CheckState* cause = find_failing(checks, id);
+        return cause != nullptr && !cause->planned_until;
+    };
+    const health::CheckRow* row = health::find_row(check.name);
+    if (row != nullptr && row->needs_beacon_nodes) return is_failing(Check::kBeaconNodes);
+    const health::CheckRow* cause = health::find_row(check.cause);
+    if (cause == nullptr) return false;
+    return find_failing(checks, cause->id) != nullptr || (cause->needs_beacon_nodes && is_failing(Check::kBeaconNodes));
+}
+
+std::vector<Problem> find_check_problems(std::span<const CheckState> checks, bool on_duty, WallTime now) {
+    std::vector<Problem> problems;
+    for (const CheckState& check : checks) {
+        // A standby has no duties for the protectors to delay.
+        const bool waits = check.planned_until && (on_duty || !check.ok || check.is(Check::kDoppelganger));
+        if ((check.ok && !waits) || check.is(Check::kStandby)) continue;
+        Problem& problem = problems.emplace_back(Problem{check.code(), check.detail});
+        problem.id = check.name;
+        problem.failing = !check.ok;
+        problem.consequence = !check.ok && repeats_cause(check, checks);
+        if (!check.ok) problem.since = check.since;
+        // A check keeps failing until several consecutive samples have passed.
+        if (!check.ok && check.last_sample_good && !check.is(Check::kHalts))
+            problem.detail += ": recovered, awaiting confirmation";
+        // Its `remedy` tells a difference that prevents a takeover.
+        problem.urgent = check.is(Check::kConfiguration) && !check.remedy.empty();
+        if (!waits) continue;
+        problem.code = Code::kPlannedWait;
+        problem.subject = check.name;
+        problem.value = clock_text(*check.planned_until, now);
+        problem.planned = true;
+    }
+    return problems;
+}
+
+std::vector<Problem> find_protector_problems(std::span<const protection::MemberStatus> protectors, std::size_t quorum,
+                                             WallTime now, const MachineNames& machines) {
+    const bool has_spare = std::cmp_greater(std::ranges::count_if(protectors, &protection::MemberStatus::votes), quorum);
+    std::vector<Problem> problems;
+    for (const protection::MemberStatus& member : protectors) {
+        const std::string machine = machines.machine_of(member.name);
+        if (!member.twin.empty())
+            problems.push_back({Code::kDuplicateProtector, "the other one is " + member.twin, member.name, {}, {}});
+        const std::optional<Code> fault = fault_of(member, has_spare);
+        if (!fault) continue;
+        Problem& problem =
+            problems.emplace_back(Problem{*fault, member.votes() ? "" : member.detail, member.name, {}, machine});
+        problem.planned = *fault == Code::kProtectorWaits;
+        if (problem.planned) problem.value = clock_text(member.attests_from.value_or(member.proposes_from.value_or(now)), now);
+    }
+    return problems;
+}
+
+std::vector<Problem> find_own_problems(const StatusDocument& status) { return OwnProblemFinder{status}.find(); }
+
+}  // namespace holdfast::healthcheck

@@ -1,0 +1,165 @@
+#include "healthcheck/problems/problem_list.hpp"
+
+#include <algorithm>
+#include <string>
+#include <tuple>
+#include <utility>
+
+#include "healthcheck/other_instance.hpp"
+#include "healthcheck/problems/missed_problems.hpp"
+#include "healthcheck/problems/own_problems.hpp"
+#include "healthcheck/problems/pair_problems.hpp"
+#include "shared/health/problems.hpp"
+
+namespace holdfast::healthcheck {
+
+namespace {
+
+using health::Effect;
+using health::ProblemCode;
+using health::Severity;
+
+// Without a target at either instance, nobody is told of anything. With one, the instance that lacks it is the problem.
+void name_one_sided_alarms(const StatusDocument& status, std::vector<Problem>& problems) {
+    if (!status.other_problems || std::ranges::count(problems, ProblemCode::kNoNotifications, &Problem::code) != 1) return;
+    std::ranges::find(problems, ProblemCode::kNoNotifications, &Problem::code)->code = ProblemCode::kNotificationsOneSided;
+}
+
+void set_effects(const StatusDocument& status, std::vector<Problem>& problems) {
+    std::string standby;
+    if (performs_duties_here(status)) standby = other_machine_of(status);
+    if (other_is_on_duty(status)) standby = own_machine_of(status);
+    for (Problem& problem : problems) {
+        const health::ProblemRow& row = row_of(problem.code);
+        const bool at_standby = !standby.empty() && problem.machine == standby;
+        problem.effect = at_standby ? std::min(row.effect, Effect::kNoSpare) : row.effect;
+        if (problem.machine == other_machine_of(status) && is_rebooting(status.facts.shutdowns.other_instance, status.now))
+            problem.rebooting = problem.rebooting || row.component != health::Component::kProtector;
+    }
+}
+
+// What both instances report becomes one entry. The primary's words are kept, whichever instance makes the list.
+void merge_equal_problems(const StatusDocument& status, std::vector<Problem>& problems, std::size_t own_count) {
+    if (status.health.role == "secondary")
+        std::rotate(problems.begin(), problems.begin() + static_cast<std::ptrdiff_t>(own_count), problems.end());
+    std::vector<Problem> merged;
+    for (Problem& problem : problems) {
+        const auto first = std::ranges::find_if(merged, [&problem](const Problem& one) {
+            return one.code == problem.code && one.subject == problem.subject && one.planned == problem.planned;
+        });
+        if (first == merged.end()) {
+            merged.push_back(std::move(problem));
+            continue;
+        }
+        if (first->machine != problem.machine) first->machine = kBothMachines;
+        if (first->detail.find(problem.detail) == std::string::npos &&
+            row_of(problem.code).component == health::Component::kSplit)
+            first->detail += "; " + problem.detail;
+        // Without a role in it, the id names this instance's check.
+        if (id_of(problem).find('/') == std::string::npos) first->id = problem.id;
+        first->effect = std::max(first->effect, problem.effect);
+        first->failing = first->failing || problem.failing;
+        first->urgent = first->urgent || problem.urgent;
+        first->rebooting = first->rebooting || problem.rebooting;
+        first->lasted = first->lasted || problem.lasted;
+        first->consequence = first->consequence && problem.consequence;
+    }
+    problems = std::move(merged);
+}
+
+// A cause on one machine does not explain a problem on both.
+bool explains(const Problem& cause, const Problem& effect) {
+    if (cause.planned || effect.planned || &cause == &effect) return false;
+    if (effect.machine == kBothMachines && !cause.machine.empty() && cause.machine != kBothMachines) return false;
+    return can_explain(cause, effect) || (is_same_fault(cause, effect) && cause.code < effect.code);
+}
+
+// A planned wait is why its instance is not ready.
+void excuse_waiting_standby(std::vector<Problem>& problems) {
+    for (Problem& problem : problems) {
+        if (row_of(problem.code).component != health::Component::kStandby || problem.consequence) continue;
+        const bool waits = std::ranges::any_of(problems, [&problem](const Problem& wait) {
+            const bool is_wait = wait.code == ProblemCode::kPlannedWait || wait.code == ProblemCode::kStarting;
+            return is_wait && wait.planned && machines_overlap(wait.machine, problem.machine);
+        });
+        if (waits) problem.consequence = problem.planned = true;
+    }
+}
+
+void mark_consequences(std::vector<Problem>& problems) {
+    for (Problem& effect : problems) {
+        for (Problem& cause : problems) {
+            if (!explains(cause, effect)) continue;
+            effect.consequence = true;
+            // One instance alone cannot know more than that.
+            if (cause.effect != Effect::kUnknown) cause.effect = std::max(cause.effect, effect.effect);
+        }
+    }
+    excuse_waiting_standby(problems);
+}
+
+// Nothing is lost while all validators are queued or done.
+bool has_duties(const HealthDocument& health) {
+    const auto keys = health.performance ? health.performance->progress.duty_keys : std::nullopt;
+    return !keys || keys->loaded > 0 || health.configuration.key_count == 0;
+}
+
+void set_severity(const StatusDocument& status, Problem& problem) {
+    const health::ProblemRow& row = row_of(problem.code);
+    const bool loses = problem.effect >= Effect::kSomeLost;
+    if (row.during_reboot && !loses) {
+        problem.planned = problem.planned || in_maintenance(status);
+        problem.expected = problem.expected || problem.rebooting;
+    }
+    const bool critical = problem.urgent || row.urgency == health::Urgency::kCritical ||
+                          (row.urgency == health::Urgency::kByEffect && loses && has_duties(status.health));
+    problem.severity = critical ? Severity::kCritical : Severity::kWarning;
+    if (problem.planned) problem.severity = Severity::kInfo;
+}
+
+// The runbook of a chain split has the operator stop a beacon node, and a restart or a resync can put one on the invalid
+// branch.
+void protect_nodes_in_split(const StatusDocument& status, std::vector<Problem>& problems) {
+    const bool undecided = std::ranges::any_of(
+        problems, [](const Problem& one) { return row_of(one.code).component == health::Component::kSplit; });
+    for (Problem& problem : problems) {
+        if (row_of(problem.code).component != health::Component::kNode && problem.code != ProblemCode::kSpareNodeDown) continue;
+        if (undecided) {
+            problem.action = "Decide the chain split first.";
+        } else if (status.branch_accepted) {
+            problem.action = "If this node followed the invalid branch, repair or replace it before you use it again.";
+        }
+    }
+}
+
+}  // namespace
+
+std::vector<Problem> find_problems(const StatusDocument& status) {
+    std::vector<Problem> problems = find_own_problems(status);
+    if (!status.health.keys_removed) add_missed_duty_problems(status, problems);
+    const std::size_t own_count = problems.size();
+    if (!status.health.keys_removed) add_pair_problems(status, problems);
+    name_one_sided_alarms(status, problems);
+    set_effects(status, problems);
+    merge_equal_problems(status, problems, own_count);
+    mark_consequences(problems);
+    protect_nodes_in_split(status, problems);
+    for (Problem& problem : problems) set_severity(status, problem);
+    std::ranges::stable_sort(problems, {}, [](const Problem& problem) {
+        const bool is_hold = row_of(problem.code).check == Check::kChainSplit;
+        return std::tuple{
+            !is_hold,     is_advisory(problem), problem.planned, problem.consequence, problem.severity != Severity::kCritical,
+            problem.code, problem.machine,      problem.subject};
+    });
+    return problems;
+}
+
+std::string_view alert_of(const Problem& problem, const StatusDocument& status) {
+    const health::ProblemRow& row = row_of(problem.code);
+    const bool costs_only_the_spare = row.effect >= Effect::kSomeLost && problem.effect == Effect::kNoSpare;
+    if (row.alert.empty() || !(costs_only_the_spare || row.alert == "HoldfastNoRelief")) return row.alert;
+    const bool secondary_on_duty = performs_duties_here(status) == (status.health.role == "secondary");
+    return secondary_on_duty ? "HoldfastSecondaryOnDuty" : "HoldfastNoRelief";
+}
+
+}  // namespace holdfast::healthcheck

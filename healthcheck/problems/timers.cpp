@@ -1,0 +1,65 @@
+#include "healthcheck/problems/timers.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "shared/health/problems.hpp"
+
+namespace holdfast::healthcheck {
+
+namespace {
+
+// After this long without it, a fault starts from zero.
+constexpr Duration kFaultForgottenAfter = std::chrono::seconds{60};
+// Duty moves in less, and until it has moved, the effect of a fault is not known.
+constexpr Duration kSeveritySettles = std::chrono::seconds{8};
+// A longer step means that this process did not run, and saw nothing.
+constexpr Duration kTimerStepMax = std::chrono::seconds{2};
+constexpr Duration kLossLasts = std::chrono::seconds{60};
+
+bool is_root_cause(const Problem& problem) { return !problem.consequence && !problem.planned; }
+
+}  // namespace
+
+void ProblemTimer::update(const std::vector<Problem>& problems, SteadyTime now) {
+    const Duration step = std::min<Duration>(now - std::exchange(updated_, now).value_or(now), kTimerStepMax);
+    std::erase_if(faults_, [now](const Fault& fault) { return now - fault.last_seen > kFaultForgottenAfter; });
+    for (const Problem& problem : problems) {
+        if (!is_root_cause(problem)) continue;
+        auto fault = std::ranges::find_if(faults_, [&](const Fault& one) { return is_same_fault(one.problem, problem); });
+        if (fault == faults_.end()) fault = faults_.insert(fault, Fault{problem});
+        if (fault->last_seen != now) fault->lasted += step;
+        fault->unchanged = fault->problem.severity == problem.severity ? fault->unchanged + step : Duration{};
+        fault->problem = problem;
+        fault->last_seen = now;
+        const Duration delay = row_of(problem.code).delay;
+        // Its code may change to one with a longer delay.
+        const bool lasted = fault->due || problem.lasted || fault->lasted >= delay;
+        fault->due = lasted && (problem.lasted || fault->unchanged >= std::min(delay, kSeveritySettles));
+    }
+}
+
+void ProblemTimer::mark(std::vector<Problem>& problems) const {
+    for (Problem& problem : problems) {
+        problem.due =
+            is_root_cause(problem) && !problem.expected && std::ranges::any_of(faults_, [&](const Fault& fault) {
+                return fault.due && is_same_fault(fault.problem, problem) && fault.problem.severity == problem.severity;
+            });
+    }
+}
+
+void LossWatch::update(const StatusDocument& status) {
+    const std::optional<validator::Outcome> outcome =
+        status.health.performance ? status.health.performance->progress.outcome : std::nullopt;
+    const bool has_cause = std::ranges::any_of(status.problems, [](const Problem& problem) {
+        if (problem.code == health::ProblemCode::kRecurringLosses) return false;
+        const bool is_stop = problem.expected || problem.planned || row_of(problem.code).component == health::Component::kSplit;
+        return is_stop ? problem.failing : problem.due && problem.effect >= health::Effect::kSomeLost;
+    });
+    if (outcome && has_cause) explained_ = outcome->last_slot;
+    const bool unexplained = outcome && outcome->poor && outcome->last_slot > explained_;
+    since_ = unexplained ? std::optional{since_.value_or(status.steady_now)} : std::nullopt;
+    recurring_ = since_ && status.steady_now - *since_ >= kLossLasts;
+}
+
+}  // namespace holdfast::healthcheck

@@ -1,0 +1,91 @@
+#include "instance/monitoring/file_watch.hpp"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+#include <filesystem>
+#include <utility>
+
+#include "shared/base/environment.hpp"
+#include "shared/base/file.hpp"
+#include "shared/base/options_file.hpp"
+#include "shared/base/secret_files.hpp"
+#include "shared/base/tick.hpp"
+#include "shared/protection/growth_file.hpp"
+
+namespace holdfast::instance {
+
+namespace {
+
+using Growth = healthcheck::MachineFacts::Growth;
+
+constexpr Duration kFileWatchInterval = std::chrono::seconds{10};
+
+// `holdfast setup grow` keeps the file beside the cluster file until it has finished, and locks that folder while it runs.
+Growth find_growth(const std::filesystem::path& folder) {
+    std::error_code error;
+    if (!std::filesystem::exists(folder / protection::kLastClusterFile, error)) return Growth::kNone;
+    const int descriptor = ::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (descriptor < 0) return Growth::kInterrupted;
+    const bool is_free = current_environment().lock_file(descriptor, LOCK_SH | LOCK_NB) == 0;
+    ::close(descriptor);
+    return is_free ? Growth::kInterrupted : Growth::kRunning;
+}
+
+// Free space alone does not show a quota, a lack of inodes or a read-only file system.
+std::string test_disk(const std::string& data_dir) {
+    const std::string path = data_dir + "/disk-test";
+    const Result<void> written = write_private_file(path, "This file tests whether the disk can be written.\n");
+    std::error_code ignored;
+    std::filesystem::remove(path, ignored);
+    return written ? "" : written.error().message;
+}
+
+}  // namespace
+
+// Empty if the fee recipient does not come from a file, because a flag overrides it.
+std::string FileWatch::configuration_file() const {
+    for (const char* option : {"fee-recipient", "cluster"}) {
+        if (const auto source = settings_.option_sources.find(option); source != settings_.option_sources.end())
+            return source->second;
+    }
+    return {};
+}
+
+Task<void> FileWatch::run(std::function<bool(const Address&)> is_paid, std::function<std::string()> fee_recipients) {
+    for (std::string in_use;;) {
+        const bool tests_disk = disk_suspected_ || !seen_.disk_error.empty();
+        auto look = [data_dir = tests_disk ? settings_.data_dir : "",
+                     folder = std::filesystem::path{settings_.cluster_file}.parent_path(), file = configuration_file(),
+                     secrets = std::vector{settings_.tls_files().key_file, settings_.password_file}] {
+            Seen seen{find_growth(folder)};
+            for (const std::string& secret : secrets) {
+                if (!secret.empty() && open_to_other_users(secret)) seen.readable_secrets.push_back(secret);
+            }
+            if (!data_dir.empty()) seen.disk_error = test_disk(data_dir);
+            if (file.empty()) return seen;
+            if (const Result<OptionValues> options = read_options_file(file))
+                seen.fee_recipient = option_text(options.value(), "fee-recipient");
+            return seen;
+        };
+        seen_ = co_await workers_.run(std::move(look), 0);
+        unloaded_edit_.clear();
+        // A later change of the fee recipients outranks the edit, also after a restart.
+        const std::string before = std::exchange(in_use, fee_recipients());
+        if (!before.empty() && before != in_use) accepted_fee_recipient_ = seen_.fee_recipient;
+        const Result<Address> edited = duties::parse_fee_recipient(seen_.fee_recipient);
+        if (edited && seen_.fee_recipient != accepted_fee_recipient_ && !in_use.empty() && !is_paid(edited.value()))
+            unloaded_edit_ = configuration_file() + " names " + to_hex(edited.value());
+        co_await sleep_until(clock_, next_aligned_tick(clock_.steady(), kFileWatchInterval));
+    }
+}
+
+void FileWatch::describe(healthcheck::MachineFacts& facts) const {
+    facts.disk_error = seen_.disk_error;
+    facts.growth = seen_.growth;
+    facts.readable_secrets = seen_.readable_secrets;
+    facts.unloaded_edit = unloaded_edit_;
+}
+
+}  // namespace holdfast::instance
