@@ -134,7 +134,10 @@ void OptionReader::read_leftovers(const std::vector<std::string>& leftovers) {
             problems_.push_back(word.substr(0, word.find('=')) + " is not an option; see --help");
         } else if (!after_unknown) {
             // What stands behind a sign may be a secret that a blank has cut off from its option.
-            problems_.push_back("unexpected argument '" + word.substr(0, word.find('=')) + "'; see --help");
+            const std::string shown = word.substr(0, word.find('='));
+            const std::size_t url = shown.find("://");
+            problems_.push_back("unexpected argument '" + (url == std::string::npos ? shown : shown.substr(0, url) + "://...") +
+                                "'; see --help");
         }
         after_unknown = flag;
     }
