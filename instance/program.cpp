@@ -8,6 +8,7 @@
 #include "healthcheck/endpoint.hpp"
 #include "healthcheck/other_instance.hpp"
 #include "healthcheck/page/status_page.hpp"
+#include "instance/alarms/alarm_settings.hpp"
 #include "instance/between_attestations.hpp"
 #include "instance/config/cluster_tls.hpp"
 #include "instance/config/data_dir_check.hpp"
@@ -108,6 +109,7 @@ private:
     NodeClients node_clients_;
     Notifications news_;
     ProblemWatch problems_{clock_, workers_, settings_, news_, [this] { return parts(); }};
+    AlarmSettings alarms_{settings_, news_};
     StartupPeer startup_peer_{clock_};
     protection::CertificateSync certificate_sync_{executor_, clock_, workers_, certificate_files(settings_)};
     std::unique_ptr<net::HttpClient> cluster_http_;  // to protectors and the other instance
@@ -277,6 +279,7 @@ Task<void> Program::Impl::report_failed_start() {
 }
 
 Task<Result<void>> Program::Impl::perform() {
+    alarms_.load(clock_.now());
     for (const std::string& risk : find_risks(settings_)) log_warn("{}", risk);
     certificate_sync_.load(settings_.data_dir);
     if (!settings_.check) {
@@ -411,11 +414,15 @@ Task<Result<void>> Program::Impl::open_cluster_node() {
 }
 
 void Program::Impl::make_signer_stack() {
+    const auto on_settings = [this] {
+        live_.on_settings();
+        alarms_.update(managed()->stored_alarms());
+    };
     signer_ = std::make_unique<SignerStack>(SignerStackDependencies{
         executor_, clock_, settings_, registry_, workers_, *cluster_http_, signer_metrics_, engine_metrics_, background_,
         covalidation_.get(), [this] { return engine_.get(); }, [this] { return nodes_.get(); },
         [this] { return quorum_.get(); }, [this](std::string step) { begin_step(std::move(step)); },
-        [this] { live_.on_keys(); }, [this] { live_.on_settings(); }});
+        [this] { live_.on_keys(); }, on_settings});
 }
 
 Task<Result<void>> Program::Impl::load_keys() {

@@ -247,6 +247,9 @@ void add_process(OptionSet& options, Settings& settings) {
                   .help = "requested once an epoch while duties are being done, for Healthchecks or Uptime Kuma",
                   .standard = "none"},
                  settings.ping_url);
+    options.toggle({.name = "external-monitoring",
+                    .help = "other monitoring alerts you, so do not warn that notify or ping-url is missing"},
+                   settings.external_monitoring);
     options.toggle({.name = "validator-metrics", .help = "add each validator's balance to /metrics; two series per validator"},
                    settings.validator_metrics);
     options.toggle({.name = "check",
@@ -254,7 +257,7 @@ void add_process(OptionSet& options, Settings& settings) {
                     .in_file = false},
                    settings.check);
     options.toggle({.name = "test-notifications",
-                    .help = "with --check, send a test notification to each URL of --notify",
+                    .help = "with --check, send a test notification to each notification target",
                     .in_file = false},
                    settings.test_notifications);
     options.toggle({.name = "json", .help = "with --check, print each result as a line of JSON", .in_file = false},

@@ -119,6 +119,7 @@ struct Settings : BeaconNodeSettings, KeySourceSettings, ListenerSettings, Block
     LogLevel log_level{LogLevel::kInfo};
     std::vector<std::string> notify;  // who is told what an operator should know, as parse_receiver() takes them
     std::string ping_url;
+    bool external_monitoring{false};  // `holdfast set` overrides these three: see AlarmSettings
     bool check{false};
     bool test_notifications{false};  // with `check`
     bool json{false};                // likewise
@@ -180,7 +181,9 @@ struct Settings : BeaconNodeSettings, KeySourceSettings, ListenerSettings, Block
 // Puts together what blocks are to be like, and reads the files with what single keys want; what is wrong, one sentence each.
 [[nodiscard]] std::vector<std::string> read_proposers(Settings& settings);
 
-// When each proposer option that is given was last changed, at the latest: its file's modification time, or else `now`.
+// When an option was last changed, at the latest: its file's modification time, or else `now`. Nothing if it is not given.
+[[nodiscard]] std::optional<WallTime> date_option(const Settings& settings, const std::string& name, WallTime now);
+// The same for each proposer option that is given.
 [[nodiscard]] keymanager::OptionDates date_options(const Settings& settings, WallTime now);
 // Why the options do not allow so many builders in --proposer-settings; empty if they do.
 [[nodiscard]] std::string builders_problem(const Settings& settings, std::size_t builders_in_file);

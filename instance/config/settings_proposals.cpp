@@ -86,18 +86,21 @@ void check_source_url(const std::string& option, const std::string& source, std:
 
 }  // namespace
 
+std::optional<WallTime> date_option(const Settings& settings, const std::string& name, WallTime now) {
+    const auto source = settings.option_sources.find(name);
+    if (source == settings.option_sources.end()) return std::nullopt;
+    std::error_code error;
+    const auto modified = std::filesystem::last_write_time(source->second, error);
+    if (error) return now;
+    return std::min<WallTime>(now, std::chrono::time_point_cast<Duration>(std::chrono::file_clock::to_sys(modified)));
+}
+
 keymanager::OptionDates date_options(const Settings& settings, WallTime now) {
     keymanager::OptionDates dates;
     for (const keymanager::Setting setting : keymanager::kSettings) {
         std::string name{to_string(setting)};
         std::ranges::replace(name, '_', '-');
-        const auto source = settings.option_sources.find(name);
-        if (source == settings.option_sources.end()) continue;
-        std::error_code error;
-        const auto modified = std::filesystem::last_write_time(source->second, error);
-        dates[setting] =
-            error ? now
-                  : std::min<WallTime>(now, std::chrono::time_point_cast<Duration>(std::chrono::file_clock::to_sys(modified)));
+        if (const std::optional<WallTime> date = date_option(settings, name, now)) dates[setting] = *date;
     }
     return dates;
 }

@@ -7,6 +7,7 @@
 #include <memory>
 #include <utility>
 
+#include "instance/keymanager/alarms_api.hpp"
 #include "instance/keymanager/requests.hpp"
 #include "shared/base/json_tree.hpp"
 #include "shared/base/json_writer.hpp"
@@ -69,8 +70,7 @@ Task<Result<LocalApi::Report>> LocalApi::delete_keys(std::string body) {
     co_return report;
 }
 
-Result<LocalApi::SettingsChange> LocalApi::parse_change(const std::string& body) const {
-    HOLDFAST_TRY(const Json::Value object, parse_object(body));
+Result<LocalApi::SettingsChange> LocalApi::parse_change(const Json::Value& object) const {
     SettingsChange change;
     HOLDFAST_TRY(change.values, read_settings(object["set"]));
     for (const Setting setting : kSettings) {
@@ -171,9 +171,24 @@ Task<Result<bool>> LocalApi::switch_builder_configs(SettingsChange change) {
     co_return !groups.empty();
 }
 
+Task<Result<LocalApi::Report>> LocalApi::change_alarms(AlarmChange change) {
+    const Result<bool> changed = co_await manager_.set_alarms(std::move(change));
+    if (!changed) co_return changed.error();
+    Report report;
+    report.changed = changed.value();
+    co_return report;
+}
+
 Task<Result<LocalApi::Report>> LocalApi::change_settings(std::string body) {
     HOLDFAST_CO_TRY(check_partner_version());
-    const Result<SettingsChange> change = parse_change(body);
+    const Result<Json::Value> object = parse_object(body);
+    if (!object) co_return object.error();
+    if (object.value().isMember("alarms")) {
+        Result<AlarmChange> alarms = parse_alarm_change(object.value()["alarms"]);
+        if (!alarms) co_return alarms.error();
+        co_return co_await change_alarms(std::move(alarms).value());
+    }
+    const Result<SettingsChange> change = parse_change(object.value());
     if (!change) co_return change.error();
     SettingsChange copy = change.value();
     const Result<bool> changed =
@@ -235,6 +250,7 @@ Task<net::Reply> LocalApi::answer(net::ServerRequest request) {
         });
         text.object("options", [&] { write_settings(text, manager_.dependencies().options); });
         text.object("defaults", [&] { duties::write_entry(text, registry_.find_unnamed({})); });
+        write_alarms_in_effect(text, manager_);
     });
     co_return net::make_response(200, "application/json", text.take_line());
 }

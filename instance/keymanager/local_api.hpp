@@ -30,8 +30,9 @@ private:
     [[nodiscard]] Result<void> check_partner_version() const;
     Task<Result<Report>> add_keys(std::string body);
     Task<Result<Report>> delete_keys(std::string body);
-    [[nodiscard]] Result<SettingsChange> parse_change(const std::string& body) const;
+    [[nodiscard]] Result<SettingsChange> parse_change(const Json::Value& object) const;
     Task<Result<Report>> change_settings(std::string body);
+    Task<Result<Report>> change_alarms(AlarmChange change);
     [[nodiscard]] bool overrides_builder(const PublicKey& key, const SettingsChange& change) const;
     Task<Result<bool>> switch_builder_configs(SettingsChange change);
     void check_effect(const SettingsChange& change, Report& report) const;

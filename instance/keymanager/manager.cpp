@@ -69,12 +69,16 @@ bool Manager::apply_edited_options(bool synchronized) {
     for (const Setting setting : applied)
         log_warn("The edited option for {} replaces the value from `holdfast set`, at both instances of a pair",
                  to_string(setting));
-    return !applied.empty();
+    const std::vector<std::string> alarms = key_registry_.apply_alarm_edits(synchronized);
+    for (const std::string& name : alarms)
+        log_warn("The edited option {} replaces the value from `holdfast set`, at both instances of a pair", name);
+    return !applied.empty() || !alarms.empty();
 }
 
 Result<signing::LoadedKeys> Manager::begin(bool read_only) {
     HOLDFAST_TRY(key_registry_, files_.load_registry(deps_.instance));
     key_registry_.record_options(deps_.options, deps_.option_dates);
+    key_registry_.record_options(deps_.alarm_options);
     apply_edited_options(false);
     for (const Setting setting : kSettings) {
         const signing::KeySettings stored = only(setting, key_registry_.choice(kDefaultsKey));
@@ -634,6 +638,17 @@ Task<Result<bool>> Manager::set_settings(std::vector<PublicKey> keys, std::vecto
         for (const Setting setting : settings) key_registry_.choose(key, setting, choice, deps_.clock.now());
         changed = changed || key_registry_.choice(key) != before;
     }
+    notify_changed(false, true);
+    const Result<void> saved = co_await save();
+    if (!saved)
+        co_return with_context("the change applies, but a restart would undo it; repeat it after fixing this", saved.error());
+    co_return changed;
+}
+
+Task<Result<bool>> Manager::set_alarms(AlarmChange change) {
+    const AlarmValues before = key_registry_.alarms().values();
+    key_registry_.set_alarms(change, deps_.clock.now());
+    const bool changed = key_registry_.alarms().values() != before;
     notify_changed(false, true);
     const Result<void> saved = co_await save();
     if (!saved)

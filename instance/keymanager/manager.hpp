@@ -72,6 +72,7 @@ struct ManagerDependencies {
     std::set<std::string> retired{};
     signing::KeySettings options{};  // the defaults in this instance's configuration
     OptionDates option_dates{};
+    AlarmOptions alarm_options{};
 };
 
 class Manager {
@@ -101,6 +102,10 @@ public:
     Task<Result<void>> set_setting(PublicKey key, Setting setting, signing::KeySettings choice);
     // The same for several keys and settings at once. Returns whether a stored value has changed.
     Task<Result<bool>> set_settings(std::vector<PublicKey> keys, std::vector<Setting> settings, signing::KeySettings choice);
+    // Stores alarm settings. They are on disk when this returns. Returns whether a stored value has changed.
+    Task<Result<bool>> set_alarms(AlarmChange change);
+    // The name of a partner whose version ignores the stored alarm settings; empty if there is no such partner or setting.
+    [[nodiscard]] std::string partner_without_alarms() const;
     // Whether each other instance has confirmed all changes made so far. Waits for them, up to `confirmation_timeout`.
     Task<std::map<std::string, bool>> wait_for_partners();
     // Whether another instance has ever synchronized, and is not retired.
@@ -170,6 +175,7 @@ private:
     ManagerHooks hooks_;
     KeyRegistry key_registry_;
     std::map<std::string, Partner> partners_;
+    std::string partner_without_alarms_;  // the sender of the last message, if that had no alarm settings
     std::vector<PublicKey> unlisted_;
     TaskMutex changing_;  // serialises requests that change keys
     TaskMutex saving_;

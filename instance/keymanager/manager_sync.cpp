@@ -32,6 +32,7 @@ struct Manager::SyncMessage {
     std::vector<std::pair<PublicKey, KeyRow>> keys;
     std::vector<std::pair<PublicKey, ChoiceRow>> choices;
     std::map<PublicKey, DecryptedKey> opened;  // the local keys among `keys` that are in use
+    std::optional<StoredAlarms> alarms;        // all of them, in every message; none from versions that ignore them
 };
 
 Task<Result<std::string>> Manager::write_sync_message(std::string to) {
@@ -74,6 +75,7 @@ Task<Result<std::string>> Manager::write_sync_message(std::string to) {
         text.array("settings", [&] {
             for (const auto& row : part.choices) text.object([&] { write_row(text, row.first, row.second); });
         });
+        text.object("alarms", [&] { key_registry_.alarms().write_values(text); });
     });
     co_return text.take_line();
 }
@@ -107,6 +109,9 @@ std::unique_ptr<Result<Manager::SyncMessage>> Manager::parse_sync_message(const 
         for (const Json::Value& one : object["settings"]) {
             HOLDFAST_TRY(auto row, read_choice_row(one));
             update.choices.push_back(std::move(row));
+        }
+        if (object.isMember("alarms")) {
+            HOLDFAST_TRY(update.alarms, StoredAlarms::read(object["alarms"]));
         }
         return update;
     };
@@ -150,6 +155,10 @@ bool Manager::has_partner() const {
     return std::ranges::any_of(key_registry_.partners(), [this](const std::string& name) {
         return !deps_.retired.contains(name) && name != healthcheck::kTemporaryStandby;
     });
+}
+
+std::string Manager::partner_without_alarms() const {
+    return key_registry_.alarms().values().empty() ? std::string{} : partner_without_alarms_;
 }
 
 bool Manager::is_synchronized() const {
@@ -241,6 +250,8 @@ Task<Result<Manager::SyncResult>> Manager::read_sync_message(std::string text) {
     if (!keys) co_return keys.error();
     bool choices = false;
     for (const auto& [key, row] : update->choices) choices = key_registry_.merge(key, row, update->from) || choices;
+    if (update->alarms) choices = key_registry_.merge(*update->alarms) || choices;
+    partner_without_alarms_ = update->alarms ? std::string{} : update->from;
     // Only a message that knows this run has all rows that a restart may have lost.
     const bool synchronized = update->known_run == deps_.run && !restarted && !update->more;
     choices = apply_edited_options(synchronized) || choices;

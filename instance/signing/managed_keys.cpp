@@ -6,6 +6,7 @@
 
 #include "healthcheck/routes.hpp"
 #include "healthcheck/sight.hpp"
+#include "instance/alarms/alarm_settings.hpp"
 #include "instance/keymanager/access.hpp"
 #include "shared/base/log.hpp"
 #include "shared/base/random.hpp"
@@ -80,6 +81,7 @@ keymanager::ManagerDependencies ManagedKeys::manager_dependencies() {
     deps.retired = {settings_.keymanager_retired.begin(), settings_.keymanager_retired.end()};
     deps.options = registry_.options().defaults;
     deps.option_dates = date_options(settings_, clock_.now());
+    deps.alarm_options = alarm_options(settings_, clock_.now());
     return deps;
 }
 
@@ -199,6 +201,8 @@ void ManagedKeys::add_check(std::vector<validator::HealthCheck>& checks) const {
             "the other instance has not confirmed the keys and settings of this one, and may use older ones after a takeover. "
             "Start it, and check that the secondary reaches the primary's control port";
     }
+    if (const std::string older = manager_.partner_without_alarms(); problem.empty() && !older.empty())
+        problem = older + " runs an earlier version, which ignores the alarm settings from `holdfast set`. Upgrade it";
     checks.push_back({health::Check::kKeymanager, problem.empty(), problem.empty() ? "no problems" : problem});
 }
 

@@ -70,6 +70,9 @@ public:
     // Adds the check "keymanager" if the API is in use.
     void add_check(std::vector<validator::HealthCheck>& checks) const;
 
+    // See keymanager::Manager.
+    [[nodiscard]] const keymanager::StoredAlarms& stored_alarms() const { return manager_.key_registry().alarms(); }
+
     // Before a planned handover: waits briefly for key sync. Returns false if one instance may lack changes.
     Task<bool> synchronize();
 

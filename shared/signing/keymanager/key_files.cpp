@@ -104,6 +104,18 @@ Result<KeyRegistry> KeyFiles::load_registry(const std::string& owner) const {
                        folder_.string() + " away and keep it: it holds the keystores. See docs/reference/keymanager-api.md");
 }
 
+StoredAlarms KeyFiles::load_alarms() const {
+    std::optional<StoredAlarms> found;
+    for (const char* name : {kRegistryFile, kRegistryCopyFile}) {
+        const Result<std::string> text = read_file((folder_ / name).string(), kRegistryBytesMax);
+        const Result<StoredAlarms> alarms = text ? KeyRegistry::parse_alarms(text.value()) : text.error();
+        if (!alarms) continue;
+        if (!found) found = alarms.value();
+        found->merge(alarms.value());
+    }
+    return found.value_or(StoredAlarms{});
+}
+
 Result<void> KeyFiles::save_registry(std::string_view text) const {
     std::error_code error;
     fs::create_directories(folder_, error);

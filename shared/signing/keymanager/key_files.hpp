@@ -51,6 +51,8 @@ public:
     // The registry is stored twice, and either file suffices. Returns an empty registry for a store that has never been used.
     // Fails if both files are lost: it is then unknown which keys were deleted, and which fee recipients were set.
     [[nodiscard]] Result<KeyRegistry> load_registry(const std::string& owner) const;
+    // Only the registry's alarm settings. Empty if neither file is usable, which load_registry() reports.
+    [[nodiscard]] StoredAlarms load_alarms() const;
     [[nodiscard]] Result<void> save_registry(std::string_view text) const;
     // Rewrites the registry's files unless both have this content.
     [[nodiscard]] Result<void> repair_registry(std::string_view text) const;

@@ -145,8 +145,7 @@ bool KeyRow::replaces(const KeyRow& other) const {
 }
 
 Stamp KeyRegistry::stamp_after(const Stamp& replaced, WallTime now) const {
-    const std::int64_t time = std::chrono::duration_cast<std::chrono::microseconds>(now.time_since_epoch()).count();
-    return {std::max(replaced.number + 1, static_cast<std::uint64_t>(std::max<std::int64_t>(time, 0))), owner_};
+    return {stamp_number_after(replaced, now), owner_};
 }
 
 void KeyRegistry::put(const PublicKey& key, KeyRow row, WallTime now) {
@@ -228,6 +227,23 @@ std::vector<Setting> KeyRegistry::apply_edits(bool synchronized) {
     return applied;
 }
 
+void KeyRegistry::set_alarms(const AlarmChange& change, WallTime now) {
+    alarms_.set(change, owner_, now);
+    ++changes_;
+}
+
+bool KeyRegistry::merge(const StoredAlarms& alarms) {
+    if (!alarms_.merge(alarms)) return false;
+    ++changes_;
+    return true;
+}
+
+std::vector<std::string> KeyRegistry::apply_alarm_edits(bool synchronized) {
+    std::vector<std::string> applied = alarms_.apply_edits(owner_, synchronized);
+    changes_ += applied.size();
+    return applied;
+}
+
 void KeyRegistry::forget_origin(const std::string& partner) {
     const auto forget = [&partner](auto& rows) {
         for (auto& [key, entry] : rows) {
@@ -243,6 +259,7 @@ void KeyRegistry::merge(const KeyRegistry& copy) {
     for (const auto& [key, entry] : copy.choices_) merge(key, entry.row, {});
     partners_.insert(copy.partners_.begin(), copy.partners_.end());
     if (!options_) options_ = copy.options_;
+    merge(copy.alarms_);
     // An older version drops this record when it rewrites the file.
     if (pairing_ == PairingRecord{}) pairing_ = copy.pairing_;
 }
@@ -423,6 +440,12 @@ std::string KeyRegistry::render() const {
                 for (const auto& [setting, time] : edits_) text.decimal(to_string(setting), time);
             });
         }
+        if (alarms_ != StoredAlarms{}) {
+            text.object("alarms", [&] {
+                alarms_.write_values(text);
+                alarms_.write_options(text);
+            });
+        }
         text.array("keys", [&] {
             for (const auto& [key, entry] : keys_) text.object([&, &of = key, &row = entry.row] { write_row(text, of, row); });
         });
@@ -457,6 +480,9 @@ Result<KeyRegistry> KeyRegistry::parse(std::string_view text, const std::string&
         if (bool_in(file["absent_options"], name.c_str())) registry.absent_options_.insert(setting);
         if (const std::uint64_t time = number_in(file["edits"], name.c_str())) registry.edits_[setting] = time;
     }
+    HOLDFAST_TRY(registry.alarms_, StoredAlarms::read(file["alarms"]));
+    // The other instance may not have them yet.
+    if (StoredAlarms{}.merge(registry.alarms_)) ++registry.changes_;
     for (const std::string_view stored : parts.keys) {
         HOLDFAST_TRY(const Json::Value one, parse_object(stored));
         HOLDFAST_TRY(const auto row, read_key_row(one));
@@ -468,6 +494,11 @@ Result<KeyRegistry> KeyRegistry::parse(std::string_view text, const std::string&
         registry.merge(row.first, row.second, {});
     }
     return registry;
+}
+
+Result<StoredAlarms> KeyRegistry::parse_alarms(std::string_view text) {
+    HOLDFAST_TRY(const StoredParts parts, split_stored(text));
+    return StoredAlarms::read(parts.head["alarms"]);
 }
 
 }  // namespace holdfast::keymanager

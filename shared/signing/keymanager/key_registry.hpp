@@ -18,20 +18,14 @@
 #include "shared/base/time.hpp"
 #include "shared/base/types.hpp"
 #include "shared/signing/key_settings.hpp"
+#include "shared/signing/keymanager/stamp.hpp"
+#include "shared/signing/keymanager/stored_alarms.hpp"
 
 namespace holdfast {
 class JsonWriter;
 }
 
 namespace holdfast::keymanager {
-
-// A hybrid logical timestamp: the time of the change in microseconds, or one more than the stamp that it replaces if that is
-// higher. So a wrong clock never reverses two changes of which the later one knew the earlier. Older versions only count.
-struct Stamp {
-    std::uint64_t number{0};
-    std::string by{};
-    friend auto operator<=>(const Stamp&, const Stamp&) = default;
-};
 
 enum class KeyState : std::uint8_t {
     kUsed,
@@ -111,6 +105,11 @@ public:
     // Each edit replaces an earlier default from `holdfast set`, at both instances. Returns those that do. Until the instances
     // are `synchronized`, such a default may still arrive, so the other edits are kept.
     std::vector<Setting> apply_edits(bool synchronized);
+    // As in StoredAlarms. A changed value counts in changes().
+    void set_alarms(const AlarmChange& change, WallTime now);
+    bool merge(const StoredAlarms& alarms);
+    void record_options(const AlarmOptions& options) { alarms_.record_options(options); }
+    std::vector<std::string> apply_alarm_edits(bool synchronized);
     void set_pairing(PairingRecord pairing) { pairing_ = std::move(pairing); }
     // Adds a replication partner. Returns false if it was already known.
     bool add_partner(const std::string& partner) { return partners_.insert(partner).second; }
@@ -126,6 +125,7 @@ public:
     // Whether the builder configurations of all keys would still fit into the file, if `key` had that of `choice`.
     [[nodiscard]] bool has_room_for(const PublicKey& key, const signing::KeySettings& choice) const;
     [[nodiscard]] const std::set<std::string>& partners() const { return partners_; }
+    [[nodiscard]] const StoredAlarms& alarms() const { return alarms_; }
     [[nodiscard]] const PairingRecord& pairing() const { return pairing_; }
 
     // A change counter that starts at 1 and restarts with each run.
@@ -143,6 +143,8 @@ public:
     // The file format. parse() returns kMalformed for invalid input.
     [[nodiscard]] std::string render() const;
     [[nodiscard]] static Result<KeyRegistry> parse(std::string_view text, const std::string& owner);
+    // Skips the rows, so it is fast with any number of keys.
+    [[nodiscard]] static Result<StoredAlarms> parse_alarms(std::string_view text);
 
 private:
     struct Change {
@@ -160,6 +162,7 @@ private:
     std::map<PublicKey, Entry<ChoiceRow>> choices_;
     std::set<std::string> partners_;
     PairingRecord pairing_;
+    StoredAlarms alarms_;
     std::optional<signing::KeySettings> options_;
     std::set<Setting> absent_options_;        // built-in defaults in options_
     std::map<Setting, std::uint64_t> edits_;  // as stamp numbers

@@ -90,6 +90,32 @@ struct KeySyncTest : ::testing::Test {
     }
 };
 
+TEST_F(KeySyncTest, AlarmsTravelEncrypted_AndTheLaterChangeOfEachWins) {
+    ASSERT_TRUE(env.run(primary.manager->set_alarms(
+        {{kNotifyOption, AlarmValue{"https://a.example/secret"}}, {kPingUrlOption, AlarmValue{"https://b.example/secret"}}})));
+    env.time.advance(std::chrono::seconds{1});
+    ASSERT_TRUE(env.run(secondary.manager->set_alarms({{kNotifyOption, AlarmValue{}}})));
+    primary.start();
+    ASSERT_TRUE(synchronise());
+    const AlarmValues expected{{kNotifyOption, {}}, {kPingUrlOption, {"https://b.example/secret"}}};
+    EXPECT_EQ(primary.manager->files().load_alarms().values(), expected);
+    EXPECT_EQ(secondary.manager->files().load_alarms().values(), expected);
+    EXPECT_THAT(traffic, ::testing::Not(::testing::HasSubstr("secret")));
+}
+
+TEST_F(KeySyncTest, AVersionThatIgnoresAlarmsIsNamedUntilItIsUpgraded) {
+    std::string older = env.run(secondary.manager->write_sync_message("primary")).value();
+    const std::string_view field = R"(,"alarms":{})";
+    older.erase(older.find(field), field.size());
+    ASSERT_TRUE(env.run(primary.manager->read_sync_message(older)));
+    EXPECT_EQ(primary.manager->partner_without_alarms(), "");
+    ASSERT_TRUE(env.run(primary.manager->set_alarms({{kNotifyOption, AlarmValue{"https://a.example/secret"}}})));
+    EXPECT_EQ(primary.manager->partner_without_alarms(), "secondary");
+    const std::string upgraded = env.run(secondary.manager->write_sync_message("primary")).value();
+    ASSERT_TRUE(env.run(primary.manager->read_sync_message(upgraded)));
+    EXPECT_EQ(primary.manager->partner_without_alarms(), "");
+}
+
 TEST_F(KeySyncTest, KeystoresTravelEncrypted_InBothDirections) {
     primary.import({sealed(0)});
     secondary.import({sealed(1)});
