@@ -33,7 +33,7 @@ CommandGroup all_commands() {
     const std::vector<Command> first{{"setup", "install a validator client on one machine, or a pair with failover", run_setup},
                                      {"run", "run a single-machine installation in the foreground", run_single_service},
                                      {"check", "find problems on this machine and suggest fixes", run_check},
-                                     {"set", "change fee recipient, builder settings, graffiti or beacon nodes", run_set}};
+                                     {"set", "change fee recipient, builder, graffiti, alarms or beacon nodes", run_set}};
     all.commands.insert(all.commands.begin(), first.begin(), first.end());
     groups.push_back({"exit", "sign and publish voluntary exits", run_exit});
     groups.push_back({"distributed", "create and operate distributed validator (DV) clusters",

@@ -1,5 +1,6 @@
 #include "cli/prompter.hpp"
 
+#include <poll.h>
 #include <termios.h>
 #include <unistd.h>
 
@@ -88,6 +89,17 @@ Result<bool> Prompter::agree(const std::string& question, bool by_default) const
     };
     HOLDFAST_TRY(ask(question, by_default ? "yes" : "no", accept_input));
     return yes;
+}
+
+bool Prompter::offer(const std::string& question, Duration limit) const {
+    if (!possible_) return false;
+    const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(limit).count();
+    put(question + " (skipped after " + std::to_string(seconds) + " s) [yes]: ");
+    pollfd input{STDIN_FILENO, POLLIN, 0};
+    const auto milliseconds = static_cast<int>(std::chrono::duration_cast<std::chrono::milliseconds>(limit).count());
+    const std::optional<std::string> answer = ::poll(&input, 1, milliseconds) > 0 ? read_line() : std::nullopt;
+    if (!answer) put("\n");
+    return answer && !answer->starts_with('n') && !answer->starts_with('N');
 }
 
 Result<void> confirm_by_typing(const std::string& word, bool yes, const std::string& what) {

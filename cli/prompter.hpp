@@ -6,6 +6,7 @@
 #include <string>
 
 #include "shared/base/result.hpp"
+#include "shared/base/time.hpp"
 
 namespace holdfast::cli {
 
@@ -22,6 +23,8 @@ public:
     Result<std::string> ask_secret(const std::string& question) const;
     // A yes/no prompt. Empty input selects `by_default`.
     Result<bool> agree(const std::string& question, bool by_default = true) const;
+    // A yes/no prompt that need not be answered. Empty input means yes; no answer within `limit`, in real time, means no.
+    [[nodiscard]] bool offer(const std::string& question, Duration limit) const;
 
 private:
     bool possible_;

@@ -10,7 +10,7 @@ namespace {
 
 bool has_keys_or_settings(const keymanager::KeyRegistry& registry) {
     return !registry.in_state(keymanager::KeyState::kUsed).empty() || !registry.chosen().empty() ||
-           !registry.choice(keymanager::kDefaultsKey).empty();
+           !registry.choice(keymanager::kDefaultsKey).empty() || !registry.alarms().values().empty();
 }
 
 // "PATH" or "PATH and PATH"; empty if there are none. A damaged store counts.

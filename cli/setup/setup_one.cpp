@@ -4,6 +4,8 @@
 
 #include "cli/pair/instance_client.hpp"
 #include "cli/setup/advice.hpp"
+#include "cli/setup/alarms/alarm_dialog.hpp"
+#include "cli/setup/alarms/alarm_options.hpp"
 #include "cli/setup/check/check_deployment.hpp"
 #include "cli/setup/check/other_clients.hpp"
 #include "cli/setup/earlier_installation.hpp"
@@ -55,7 +57,7 @@ struct SetupOptions {
         flags.declare(set);
         target.declare(set);
         set.set_common({"beacon-nodes", "attestation-threshold", "keystores", "password-file", "slashing-protection-file",
-                        "fee-recipient", "builder", "yes"});
+                        "fee-recipient", "builder", "notify-file", "ping-url-file", "yes"});
         set.number({.name = "protector-port", .value = "PORT", .help = "loopback port of the protector"}, ports.protector,
                    {1, 65'535});
         set.number({.name = "status-port", .value = "PORT", .help = "loopback port of the status page, health and metrics"},
@@ -96,7 +98,13 @@ int configure(const SetupOptions& options, OneMachine& machine) {
     const auto lock = MachineLock::take(layout);
     if (!lock) return fail(kSetupProgram, lock.error().message);
     const Result<void> done = machine.configure(inputs.value());
-    return done ? kExitDone : fail(kSetupProgram, done.error().message);
+    if (!done) return fail(kSetupProgram, done.error().message);
+    // After the files are written, so that an interruption here loses no other answer.
+    test_given_alarms(inputs.value().alarms);
+    const keymanager::AlarmValues alarms = offer_alarms(inputs.value().alarms, prompter);
+    if (alarms == inputs.value().alarms) return kExitDone;
+    const Result<void> added = add_alarms_to_file(layout.file_of("primary"), alarms);
+    return added ? kExitDone : fail(kSetupProgram, added.error().message);
 }
 
 bool responds_at(const std::string& socket) {
@@ -139,9 +147,9 @@ int run_setup_one(const Words& words) {
     OptionSet set{kSetupProgram, "install and start a validator client on this machine", kSetupExamples};
     options.declare(set);
     Words none;
-    if (const auto code =
-            read_words(set, {.program = kSetupProgram, .repeatable = {"beacon-nodes", "remote-signer", "remote-signer-keys"}},
-                       words, none))
+    if (const auto code = read_words(
+            set, {.program = kSetupProgram, .repeatable = {"beacon-nodes", "remote-signer", "remote-signer-keys", "notify"}},
+            words, none))
         return *code;
     OneMachine machine{options.target.layout(), options.ports};
     const Services services{options.target.layout(), options.target.how()};

@@ -9,6 +9,7 @@
 
 #include "cli/cluster/new_cluster.hpp"
 #include "cli/setup/advice.hpp"
+#include "cli/setup/alarms/alarm_dialog.hpp"
 #include "cli/setup/check/fault_tolerance.hpp"
 #include "cli/setup/inputs/node_threshold.hpp"
 #include "cli/setup/inputs/setup_inputs.hpp"
@@ -76,7 +77,8 @@ struct SetupPairOptions {
                    {1, 65'535});
         set.toggle({.name = "yes", .help = "do not ask questions; report all missing options at once", .in_file = false}, yes);
         set.set_common({"dir", "witness", "chain", "primary-beacon-nodes", "secondary-beacon-nodes", "attestation-threshold",
-                        "keystores", "password-file", "slashing-protection-file", "fee-recipient", "builder", "yes"});
+                        "keystores", "password-file", "slashing-protection-file", "fee-recipient", "builder", "notify-file",
+                        "ping-url-file", "yes"});
         set.check_with([this](Problems& problems) {
             hosts.check(problems);
             std::error_code error;
@@ -177,6 +179,12 @@ Result<OptionValues> digests_of(const SetupPairOptions& options, const SetupInpu
     add("fee-recipient", inputs.fee_recipient);
     add("builder", inputs.builder ? "on" : "off");
     add("remote-signer", render_options(inputs.signers.options()));
+    for (const char* name : keymanager::kAlarmOptions) {
+        const auto given = inputs.alarms.find(name);
+        if (given != inputs.alarms.end() && !given->second.empty()) add(name, toml_list(given->second));
+        // The records of versions without these inputs compare as empty.
+        digests.try_emplace(name, OptionValue::text(""));
+    }
     std::set<std::string> keys;
     for (const PublicKey& key : inputs.keys.loaded.keys) keys.insert(to_hex(key));
     for (const auto& [key, settings] : inputs.keys.settings) keys.insert(signing::render_key_settings(key, settings));
@@ -187,6 +195,15 @@ Result<OptionValues> digests_of(const SetupPairOptions& options, const SetupInpu
     }
     add("slashing-protection-file", history);
     return digests;
+}
+
+// A repeated command needs the same alarms as the first one, so it asks only if that had any.
+keymanager::AlarmValues collect_pair_alarms(const SetupPairOptions& options, const Prompter& prompter) {
+    const Result<OptionValues> recorded = read_options_file(options.record().string());
+    if (!recorded) test_given_alarms(options.flags.alarms());
+    const bool ask = !recorded || !option_text(recorded.value(), keymanager::kNotifyOption).empty() ||
+                     !option_text(recorded.value(), keymanager::kPingUrlOption).empty();
+    return ask ? offer_alarms(options.flags.alarms(), prompter) : options.flags.alarms();
 }
 
 // Records the inputs of a new folder. For an existing one, returns those that differ.
@@ -242,7 +259,7 @@ int run_setup_pair(const Words& words) {
     Words none;
     const Form form{.program = kPairProgram,
                     .repeatable = {"protector", "beacon-nodes", "primary-beacon-nodes", "secondary-beacon-nodes",
-                                   "remote-signer", "remote-signer-keys"}};
+                                   "remote-signer", "remote-signer-keys", "notify"}};
     if (const auto code = read_words(set, form, words, none)) return *code;
     Prompter prompter{!options.yes};
     // An installation on this machine is not part of the pair, so use an empty layout.
@@ -256,6 +273,7 @@ int run_setup_pair(const Words& words) {
     const Result<std::uint64_t> threshold = threshold_of(options, prompter);
     if (!threshold) return complain(kPairProgram, {threshold.error().message});
     inputs.value().threshold = threshold.value();
+    inputs.value().alarms = collect_pair_alarms(options, prompter);
     const Result<Problems> differences = compare_inputs(options, inputs.value());
     if (!differences) return fail(kPairProgram, differences.error().message);
     if (!differences.value().empty()) return complain(kPairProgram, differences.value());

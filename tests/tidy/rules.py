@@ -12,8 +12,10 @@ PROGRAMS = {"primary": "instance", "secondary": "instance", "protector": "shared
             "extras/stakewise/relayer": "shared/stakewise", "extras/stakewise/sidecar": "shared/stakewise"}
 # `holdfast run` accepts the primary's options, and reaches the beacon nodes as the primary will. `setup grow` checks the
 # failover times that the secondary will inherit. `set` changes the beacon nodes of a stopped instance by its rules.
+# Both test alarms with the instance's messages.
 EXCEPTIONS = {"cli/run/": {"instance/config/options.hpp", "instance/config/settings.hpp", "instance/node_clients.hpp"},
-              "cli/setup/": {"instance/config/options.hpp", "instance/config/node_list.hpp"}}
+              "cli/setup/": {"instance/config/options.hpp", "instance/config/node_list.hpp"},
+              "cli/setup/alarms/": {"instance/alarms/alarm_values.hpp"}}
 # Directions within a folder: the files that match the first pattern include no header that matches the second.
 SUBFOLDERS = [
     (r"shared/duties/[^/]+$", r"shared/duties/[^/]+/"),

@@ -13,6 +13,7 @@
 #include "cli/keys/installed_keys.hpp"
 #include "cli/pair/local_instance.hpp"
 #include "cli/setup/advice.hpp"
+#include "cli/setup/alarms/alarm_options.hpp"
 #include "cli/setup/growth/growth_rollback.hpp"
 #include "cli/setup/growth/member_change.hpp"
 #include "cli/setup/key_transfer.hpp"
@@ -201,7 +202,7 @@ Result<std::vector<SetupBundle>> Growth::pack(const GrowthPlan& plan, const std:
             bundle.plan.control_listen = listen_text(hosts[i], plan.control_port);
             bundle.plan.primary = https_url(plan.hosts.primary, plan.control_port);
             bundle.plan.fee_recipient = option_text(primary, "fee-recipient");
-            bundle.options = options_for_secondary(primary);
+            bundle.options = options_for_secondary(with_stored_alarms(primary));
             bundle.options.erase("fee-recipient");
             bundle.keys = &keys;
             bundle.first_cluster = middle;

@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "cli/keys/installed_keys.hpp"
+#include "cli/setup/alarms/alarm_options.hpp"
 #include "cli/setup/inputs/node_threshold.hpp"
 #include "cli/setup/machine/config_files.hpp"
 #include "cli/shell_word.hpp"
@@ -119,6 +120,7 @@ Result<Problems> find_differences(const SetupFlags& flags, const Ports& ports, c
         differences.emplace_back("fee-recipient: not applied; change it with `holdfast set --fee-recipient`");
     }
     std::ranges::move(find_node_differences(flags.beacon_nodes, flags.threshold, options), std::back_inserter(differences));
+    std::ranges::move(find_alarm_differences(flags.alarms(), options), std::back_inserter(differences));
     if (flags.builder && !stored.builder.value_or(option_text(options, "builder") == "true")) {
         differences.emplace_back("builder: not applied; change it with `holdfast set --builder on`");
     }

@@ -11,6 +11,7 @@
 #include "cli/keys/deposit_data.hpp"
 #include "cli/keys/installed_keys.hpp"
 #include "cli/protection/history.hpp"
+#include "cli/setup/alarms/alarm_options.hpp"
 #include "cli/setup/check/other_clients.hpp"
 #include "cli/setup/inputs/node_threshold.hpp"
 #include "cli/setup/inputs/rocket_pool.hpp"
@@ -123,10 +124,20 @@ void SetupFlags::declare(OptionSet& set) {
                new_validators);
     set.toggle({.name = "builder", .help = "use MEV-Boost: register with the beacon nodes' builders, and accept their blocks"},
                builder);
+    alarm_urls.declare(set);
+    set.toggle({.name = keymanager::kExternalMonitoringOption,
+                .help = "other monitoring alerts you, so do not ask for alarms or warn that they are missing"},
+               external_monitoring);
     set.check_with([this](Problems& problems) {
         keys.check(problems);
         if (const auto ports = ports_of(node_ports); !ports) problems.push_back("node-ports: " + ports.error().message);
     });
+}
+
+keymanager::AlarmValues SetupFlags::alarms() const {
+    keymanager::AlarmValues values = alarm_urls.values();
+    if (external_monitoring) values[keymanager::kExternalMonitoringOption] = {"true"};
+    return values;
 }
 
 void SetupFlags::declare_chain(OptionSet& set) {
@@ -159,7 +170,7 @@ Result<duties::ValidatorRegistry> SetupInputs::registry() const {
 }
 
 OptionValues SetupInputs::instance_options() const {
-    OptionValues options = signers.options();
+    OptionValues options = with_alarms(signers.options(), alarms);
     // A slashing usually means that a second client has all the keys.
     options.emplace("on-slashing", OptionValue::text("halt-all"));
     if (!fee_recipient_file.empty()) options.emplace("fee-recipient-file", OptionValue::text(fee_recipient_file));
@@ -172,6 +183,7 @@ InputCollector::InputCollector(const SetupFlags& flags, const Layout& layout, Pr
     : flags_{flags}, layout_{layout}, prompter_{prompter} {}
 
 Result<SetupInputs> InputCollector::collect() {
+    inputs_.alarms = flags_.alarms();
     HOLDFAST_TRY(collect_nodes());
     HOLDFAST_TRY(collect_keys());
     HOLDFAST_TRY(confirm_network());

@@ -9,6 +9,7 @@
 #include "cli/keys/key_choice.hpp"
 #include "cli/layout.hpp"
 #include "cli/prompter.hpp"
+#include "cli/setup/alarms/alarm_flags.hpp"
 #include "cli/setup/inputs/node_search.hpp"
 #include "cli/setup/inputs/signer_choice.hpp"
 #include "shared/base/config.hpp"
@@ -30,8 +31,11 @@ struct SetupFlags {
     bool new_validators{false};
     bool builder{false};
     SignerChoice signers;
+    AlarmFlags alarm_urls;
+    bool external_monitoring{false};
 
     void declare(OptionSet& set);
+    [[nodiscard]] keymanager::AlarmValues alarms() const;
     // For setting up other machines, whose beacon nodes may be unreachable from here.
     void declare_chain(OptionSet& set);
 };
@@ -50,6 +54,7 @@ struct SetupInputs {
     std::string fee_recipient_file;      // Rocket Pool's, to be followed; empty: none
     Address file_address;                // the file's current address
     std::string proposer_config;         // found next to the keys; empty: none
+    keymanager::AlarmValues alarms;
 
     [[nodiscard]] std::vector<PublicKey> all_keys() const;
     // The registry that the new instance will have.

@@ -1,10 +1,12 @@
-// `holdfast set`: changes the proposer settings or the beacon nodes of running instances.
+// `holdfast set`: changes the proposer settings, the alarms or the beacon nodes of running instances.
 #include <algorithm>
 #include <array>
 #include <cstdio>
 
 #include "cli/keys.hpp"
 #include "cli/screen.hpp"
+#include "cli/setup/alarms/alarm_flags.hpp"
+#include "cli/setup/alarms/set_alarms.hpp"
 #include "cli/setup/check/check_deployment.hpp"
 #include "cli/setup/inputs/node_threshold.hpp"
 #include "cli/setup/machine/config_files.hpp"
@@ -24,7 +26,8 @@ namespace {
 constexpr const char* kSetProgram = "holdfast set";
 constexpr const char* kSetExamples =
     "Examples:\n"
-    "  sudo holdfast set                          shows the current defaults\n"
+    "  sudo holdfast set                          shows the current defaults and alarms\n"
+    "  sudo holdfast set --alarms                 asks for a notification URL and a ping URL\n"
     "  sudo holdfast set --fee-recipient ADDRESS --builder on\n"
     "  sudo holdfast set --graffiti hello --validators 0x8f..\n"
     "  sudo holdfast set --add-beacon-node http://10.0.1.9:5052 --attestation-threshold 1\n"
@@ -56,7 +59,10 @@ struct SetOptions {
     std::vector<std::string> unset;
     std::vector<std::string> validators;
     instance::NodeChange nodes;
+    AlarmFlags alarm_urls;
+    bool external_monitoring{false};
     // Filled in by check().
+    AlarmRequest alarms;
     signing::KeySettings values;
     std::vector<PublicKey> keys;
 
@@ -78,6 +84,13 @@ struct SetOptions {
         set.number({.name = "gas-limit", .value = "GAS", .help = "gas limit", .standard = kUnchanged}, gas_limit,
                    {1, ~std::uint64_t{0} >> 1U});
         set.text({.name = "graffiti", .value = "TEXT", .help = "graffiti, at most 32 bytes"}, graffiti);
+        set.toggle({.name = "alarms", .help = "ask for a notification URL and a ping URL, and test them", .in_file = false},
+                   alarms.ask);
+        alarm_urls.declare(set);
+        set.choice({.name = keymanager::kExternalMonitoringOption,
+                    .help = "on or off: other monitoring alerts you, so do not warn that alarms are missing",
+                    .standard = kUnchanged},
+                   external_monitoring, {{"on", true}, {"off", false}, {"true", true}, {"false", false}});
         set.list({.name = "unset", .value = "NAME,..", .help = "remove values set earlier, so that the files apply again"},
                  unset);
         set.list({.name = "validators",
@@ -91,16 +104,35 @@ struct SetOptions {
         set.list({.name = "beacon-nodes", .value = "URL,URL", .help = "all beacon nodes of this machine's instance"},
                  nodes.nodes);
         declare_threshold(set, nodes.threshold);
-        set.toggle({.name = "force", .help = "accept beacon nodes that do not respond or are not synced", .in_file = false},
+        set.toggle({.name = "force",
+                    .help = "accept beacon nodes that do not respond or are not synced, and alarm URLs whose test fails",
+                    .in_file = false},
                    nodes.force);
         target.declare_for_change(set);
         set.record_in(given);
         set.set_common({"fee-recipient", "builder", "builder-boost-factor", "gas-limit", "graffiti", "unset", "validators",
-                        "add-beacon-node", "remove-beacon-node", "beacon-nodes", kThresholdOption});
+                        "add-beacon-node", "remove-beacon-node", "beacon-nodes", kThresholdOption, "alarms", "notify-file",
+                        "ping-url-file", keymanager::kExternalMonitoringOption});
         set.check_with([this](Problems& problems) { check(problems); });
     }
 
+    // Moves the names of alarms out of `unset`.
+    void check_alarms(Problems& problems) {
+        alarms.values = alarm_urls.values();
+        alarms.force = nodes.force;
+        if (alarms.ask && (!alarms.values.empty() || target.yes))
+            problems.emplace_back("alarms: asks for the URLs, so it cannot be combined with them or with --yes");
+        if (given.contains(keymanager::kExternalMonitoringOption))
+            alarms.values[keymanager::kExternalMonitoringOption] = {external_monitoring ? "true" : "false"};
+        for (const char* name : keymanager::kAlarmOptions) {
+            if (std::erase(unset, name) == 0) continue;
+            alarms.unset.emplace_back(name);
+            if (alarms.values.contains(name) || alarms.ask) problems.push_back("unset: " + std::string{name} + " is set too");
+        }
+    }
+
     void check(Problems& problems) {
+        check_alarms(problems);
         const auto parse = [&problems](const char* name, const auto& parsed, auto& into) {
             if (parsed) into = parsed.value();
             if (!parsed) problems.push_back(std::string{name} + ": " + parsed.error().message);
@@ -115,7 +147,8 @@ struct SetOptions {
         for (const std::string& name : unset) {
             if (std::ranges::find(kSettable, name) == kSettable.end()) {
                 problems.push_back("unset: '" + name +
-                                   "' is not one of fee-recipient, builder, builder-boost-factor, gas-limit, graffiti");
+                                   "' is not one of fee-recipient, builder, builder-boost-factor, gas-limit, graffiti, notify, "
+                                   "ping-url, external-monitoring");
             }
             if (given.contains(name)) problems.push_back("unset: --" + name + " is given too");
         }
@@ -124,6 +157,8 @@ struct SetOptions {
             problems.emplace_back("validators: give public keys or `all`, and a setting to change");
         }
         if (changes_nodes() && changes_settings()) problems.emplace_back("beacon-nodes: change them in a separate command");
+        if (!alarms.empty() && (changes_nodes() || changes_settings()))
+            problems.emplace_back("alarms: change them in a separate command");
         if (changes_both_lists() && !nodes.nodes.empty())
             problems.emplace_back("beacon-nodes: cannot be combined with --add-beacon-node or --remove-beacon-node");
     }
@@ -214,20 +249,24 @@ int change_nodes(const SetOptions& options, const LocalInstance& local) {
 
 int run_set(const Words& words) {
     SetOptions options;
-    OptionSet set{kSetProgram, "change fee recipient, builder settings, graffiti or beacon nodes of a running installation",
+    OptionSet set{kSetProgram,
+                  "change fee recipient, builder settings, graffiti, alarms or beacon nodes of a running installation",
                   kSetExamples};
     options.declare(set);
     Words none;
     const Form form{.program = kSetProgram,
-                    .repeatable = {"unset", "validators", "beacon-nodes", "add-beacon-node", "remove-beacon-node"}};
+                    .repeatable = {"unset", "validators", "beacon-nodes", "add-beacon-node", "remove-beacon-node", "notify"}};
     if (const auto code = read_words(set, form, words, none)) return *code;
     const Result<LocalInstance> instance = LocalInstance::find(options.target.layout().settings());
     if (!instance) return fail(kSetProgram, instance.error().message);
+    if (!options.alarms.empty()) return set_alarms(kSetProgram, options.alarms, instance.value());
     if (options.changes_nodes()) return change_nodes(options, instance.value());
     if (options.changes_settings()) return change_settings(options, instance.value());
     const Result<Json::Value> current = instance.value().call("GET", "/v1/settings");
     if (!current) return fail(kSetProgram, current.error().message);
     print_defaults(current.value());
+    print_line("");
+    print_alarms(current.value());
     return kExitDone;
 }
 

@@ -8,6 +8,7 @@
 
 #include "cli/ask.hpp"
 #include "cli/pair/local_instance.hpp"
+#include "cli/setup/alarms/alarm_options.hpp"
 #include "cli/setup/growth/growth.hpp"
 #include "cli/setup/machine/config_files.hpp"
 #include "cli/setup/machine/derived_options.hpp"
@@ -41,7 +42,7 @@ Result<void> plan_instance(const LocalInstance& survivor, SetupBundle& bundle) {
     const std::uint64_t port = net::port_of("https://" + control);
     bundle.plan.operator_name = kFirstOperator;
     bundle.plan.control_listen = listen_text(bundle.host, port);
-    bundle.options = options_for_secondary(survivor.options);
+    bundle.options = options_for_secondary(with_stored_alarms(survivor.options));
     bundle.plan.fee_recipient = option_text(survivor.options, "fee-recipient");
     for (const char* name : {"fee-recipient", "primary", "failback", "accept-drift"}) bundle.options.erase(name);
     return success();
@@ -71,6 +72,8 @@ std::string describe_not_inherited(const LocalInstance& survivor, const SetupBun
     text += "\n";
     for (const auto& [name, value] : survivor.options) {
         if (bundle.options.contains(name) || std::ranges::find(kWrittenBySetup, name) != kWrittenBySetup.end()) continue;
+        // `holdfast set` has turned it off.
+        if (std::ranges::find(keymanager::kAlarmOptions, name) != keymanager::kAlarmOptions.end()) continue;
         const bool shown = name.ends_with("listen") || value.form == OptionValue::Form::kBare;
         text += "  " + name + (shown ? ": " + option_text(survivor.options, name) : "") + "\n";
     }

@@ -270,6 +270,7 @@ class AtATerminal(OneMachineTest):
         typist.answer("Fallback or agreement: ", "both")
         typist.answer("Fallback or agreement: ", "fallback")
         typist.answer("Start validating [no]: ", "yes")
+        typist.answer("[yes]: ", "no")
         code, output = typist.finish()
         self.assertEqual(code, 0, output)
         self.assertNotIn(password, output)
