@@ -11,7 +11,7 @@ holdfast_module(instance_services
         validators/detail_page.cpp validators/list_builder.cpp validators/list_page.cpp validators/validator_json.cpp
         validators/validator_list.cpp validators/validator_pages.cpp validators/validator_text.cpp
         validators/life_stage.cpp validators/queue_cache.cpp validators/remaining_duties.cpp
-        alarms/alarm_values.cpp keymanager/alarms_api.cpp
+        alarms/alarm_values.cpp alarms/fee_recipient_changes.cpp keymanager/alarms_api.cpp
     LINKS healthcheck page validator distributed_duties distributed duties protection signing
         beacon ethereum net storage base OpenSSL::Crypto PkgConfig::JSONCPP)
 
@@ -20,7 +20,7 @@ holdfast_local_names(monitoring/ha_metrics.cpp seconds)
 holdfast_module(instance
     SOURCES failover/aggregators.cpp between_attestations.cpp monitoring/check.cpp monitoring/upcoming_duties.cpp
         failover/commands.cpp distributed/distributed_runtime.cpp monitoring/documents.cpp failover/drill.cpp
-        failover/attestation_preview.cpp alarms/alarm_settings.cpp
+        failover/attestation_preview.cpp alarms/alarm_settings.cpp alarms/fee_recipient_watch.cpp
         failover/driver.cpp failover/duty.cpp free_memory.cpp monitoring/ha_metrics.cpp listeners.cpp signing/managed_keys.cpp
         monitoring/measured.cpp config/node_access.cpp node_clients.cpp monitoring/node_survey.cpp config/options.cpp
         config/options_duties.cpp failover/operator_overrides_file.cpp failover/peer.cpp failover/presence.cpp failover/startup_peer.cpp

@@ -9,6 +9,7 @@
 #include "healthcheck/other_instance.hpp"
 #include "healthcheck/page/status_page.hpp"
 #include "instance/alarms/alarm_settings.hpp"
+#include "instance/alarms/fee_recipient_watch.hpp"
 #include "instance/between_attestations.hpp"
 #include "instance/config/cluster_tls.hpp"
 #include "instance/config/data_dir_check.hpp"
@@ -110,6 +111,7 @@ private:
     Notifications news_;
     ProblemWatch problems_{clock_, workers_, settings_, news_, [this] { return parts(); }};
     AlarmSettings alarms_{settings_, news_};
+    FeeRecipientWatch fee_watch_{{clock_, workers_, settings_, registry_, alarms_, news_}};
     StartupPeer startup_peer_{clock_};
     protection::CertificateSync certificate_sync_{executor_, clock_, workers_, certificate_files(settings_)};
     std::unique_ptr<net::HttpClient> cluster_http_;  // to protectors and the other instance
@@ -149,6 +151,7 @@ private:
     LiveConfiguration live_{
         settings_, registry_, make_configuration(settings_, registry_, {}), exclusions_, signer_, engine_, [this] {
             if (running_) running_->driver().use_configuration(live_.current());
+            fee_watch_.on_change();
         }};
     std::unique_ptr<FailoverRuntime> running_;  // null during the start
     ServiceManager service_manager_;
@@ -618,6 +621,7 @@ void Program::Impl::make_driver() {
         deps, more_checks, [this] { return find_needed_hosts(parts()); }, maybe_cloned_);
     running_->share_health([this] { return healthcheck::summarize(make_health(parts())); });
     background_.spawn("excluded keys", exclusions_.run());
+    background_.spawn("fee recipients", fee_watch_.run(managed()));
     auto on_change = [this] { live_.on_sources_changed(); };
     background_.spawn("followed settings", follower_.run(std::move(on_change)));
 }

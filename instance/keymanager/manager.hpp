@@ -16,6 +16,7 @@
 #include <string>
 #include <vector>
 
+#include "instance/alarms/announced_fees.hpp"
 #include "instance/keymanager/protectors.hpp"
 #include "shared/base/notifier.hpp"
 #include "shared/base/time.hpp"
@@ -106,6 +107,9 @@ public:
     Task<Result<bool>> set_alarms(AlarmChange change);
     // The name of a partner whose version ignores the stored alarm settings; empty if there is no such partner or setting.
     [[nodiscard]] std::string partner_without_alarms() const;
+    // Each sync message carries the sender's latest value.
+    void share_fees(instance::AnnouncedFees fees) { own_fees_ = std::move(fees); }
+    [[nodiscard]] const std::optional<instance::AnnouncedFees>& fees_of_partner() const { return partner_fees_; }
     // Whether each other instance has confirmed all changes made so far. Waits for them, up to `confirmation_timeout`.
     Task<std::map<std::string, bool>> wait_for_partners();
     // Whether another instance has ever synchronized, and is not retired.
@@ -176,6 +180,8 @@ private:
     KeyRegistry key_registry_;
     std::map<std::string, Partner> partners_;
     std::string partner_without_alarms_;  // the sender of the last message, if that had no alarm settings
+    std::optional<instance::AnnouncedFees> own_fees_;
+    std::optional<instance::AnnouncedFees> partner_fees_;
     std::vector<PublicKey> unlisted_;
     TaskMutex changing_;  // serialises requests that change keys
     TaskMutex saving_;

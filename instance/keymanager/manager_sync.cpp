@@ -33,6 +33,7 @@ struct Manager::SyncMessage {
     std::vector<std::pair<PublicKey, ChoiceRow>> choices;
     std::map<PublicKey, DecryptedKey> opened;  // the local keys among `keys` that are in use
     std::optional<StoredAlarms> alarms;        // all of them, in every message; none from versions that ignore them
+    std::optional<instance::AnnouncedFees> fees;
 };
 
 Task<Result<std::string>> Manager::write_sync_message(std::string to) {
@@ -76,6 +77,12 @@ Task<Result<std::string>> Manager::write_sync_message(std::string to) {
             for (const auto& row : part.choices) text.object([&] { write_row(text, row.first, row.second); });
         });
         text.object("alarms", [&] { key_registry_.alarms().write_values(text); });
+        if (!own_fees_) return;
+        const instance::AnnouncedFees& fees = *own_fees_;
+        text.object("announced_fees", [&] {
+            text.member("digest", fees.digest);
+            text.decimal("number", fees.number);
+        });
     });
     co_return text.take_line();
 }
@@ -113,6 +120,8 @@ std::unique_ptr<Result<Manager::SyncMessage>> Manager::parse_sync_message(const 
         if (object.isMember("alarms")) {
             HOLDFAST_TRY(update.alarms, StoredAlarms::read(object["alarms"]));
         }
+        if (const Json::Value& fees = object["announced_fees"]; fees.isObject())
+            update.fees = instance::AnnouncedFees{text_in(fees, "digest"), number_in(fees, "number")};
         return update;
     };
     return std::make_unique<Result<SyncMessage>>(parse());
@@ -252,6 +261,7 @@ Task<Result<Manager::SyncResult>> Manager::read_sync_message(std::string text) {
     for (const auto& [key, row] : update->choices) choices = key_registry_.merge(key, row, update->from) || choices;
     if (update->alarms) choices = key_registry_.merge(*update->alarms) || choices;
     partner_without_alarms_ = update->alarms ? std::string{} : update->from;
+    partner_fees_ = update->fees;
     // Only a message that knows this run has all rows that a restart may have lost.
     const bool synchronized = update->known_run == deps_.run && !restarted && !update->more;
     choices = apply_edited_options(synchronized) || choices;

@@ -72,6 +72,8 @@ public:
 
     // See keymanager::Manager.
     [[nodiscard]] const keymanager::StoredAlarms& stored_alarms() const { return manager_.key_registry().alarms(); }
+    void share_fees(AnnouncedFees fees) { manager_.share_fees(std::move(fees)); }
+    [[nodiscard]] const std::optional<AnnouncedFees>& fees_of_partner() const { return manager_.fees_of_partner(); }
 
     // Before a planned handover: waits briefly for key sync. Returns false if one instance may lack changes.
     Task<bool> synchronize();

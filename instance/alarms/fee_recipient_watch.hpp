@@ -1,0 +1,37 @@
+// Sends the notification "fee_recipient", as FeeRecipientChanges decides. I/O thread only.
+#pragma once
+
+#include <vector>
+
+#include "instance/alarms/alarm_settings.hpp"
+#include "instance/alarms/fee_recipient_changes.hpp"
+#include "instance/signing/managed_keys.hpp"
+
+namespace holdfast::instance {
+
+class FeeRecipientWatch {
+public:
+    // The references must outlive run().
+    struct Dependencies {
+        Clock& clock;
+        WorkerPool& workers;
+        const Settings& settings;
+        const duties::ValidatorRegistry& registry;
+        const AlarmSettings& alarms;
+        Notifications& notifications;
+    };
+    explicit FeeRecipientWatch(const Dependencies& deps) : deps_{deps} {}
+
+    // Keys or their settings may have changed.
+    void on_change() { outdated_ = true; }
+    // After the keys are loaded. `managed` is null without a data directory. Ends by cancellation.
+    Task<void> run(ManagedKeys* managed);
+
+private:
+    Dependencies deps_;
+    bool outdated_{false};
+
+    [[nodiscard]] std::vector<KeyFeeRecipient> read_fee_recipients(bool at_start) const;
+};
+
+}  // namespace holdfast::instance
