@@ -1,14 +1,26 @@
-"""Generates the tables of checks and stops in operate/alerts.md from shared/health/checks.cpp."""
-import dataclasses
-import re
+"""Generates the tables of operate/alerts.md. Those of checks and stops come from shared/health/checks.cpp.
 
-from .metrics import arguments, string_value
-from .pages import ROOT, escape, table
+`python3 -m manual.stops` regenerates only that page, and needs no programs."""
+import dataclasses
+import sys
+
+from . import problems
+from .metrics import arguments
+from .pages import ROOT, GenerationError, escape, regenerated, table
+from .problems import alert_link, read_rows, value_of
 
 PAGE = ROOT / "docs/operate/alerts.md"
 SOURCE = ROOT / "shared/health/checks.cpp"
 NEEDS_OPERATOR = {"kTime": "no", "kCause": "if the cause lasts", "kOperator": "yes", "kStart": "yes"}
 CLASSES = {"kUnable": "unable", "kSafetyStop": "safety stop"}
+ABOUT_CHECKS = """\
+A failing check is reported as a [problem](#problems), which has the action. A check's
+[class](../concepts/failover.md#what-moves-duty) determines whether duty moves. "503" marks the checks that make
+`/healthz` fail. A degraded instance stays ready, so `/readyz` can be 200 meanwhile. `protectors` is a safety stop if a quorum
+responds but refuses attestations. With a 0.1.0 secondary, `halts` leaves the primary's `/healthz` at 200."""
+ABOUT_STOPS = """\
+These are all the ways in which signing stops. One that may need an operator is critical in alerts and notifications. During a
+routine wait the check passes, and the alert is a warning."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -16,25 +28,19 @@ class Stop:
     name: str
     end: str  # a value of StopEnd
     trigger: str
-    exit: str
+    exit: str  # this and `alert` are empty if a problem of the check reports the stop
     alert: str
     check: str
 
 
 @dataclasses.dataclass(frozen=True)
 class Check:
+    id: str  # a value of Check
     name: str
     impact: str  # a value of Impact
     effect: str
     passes: str
-    advice: str
-    alert: str
     stops: list[Stop]
-
-
-def value_of(literal: str) -> str:
-    """A string, or an enumerator without its type."""
-    return string_value(literal, "", "") if literal.startswith('"') else literal.split("::")[-1]
 
 
 def values_in(initializer: str) -> list[str]:
@@ -46,35 +52,34 @@ def effect_of(impact: str, fails_health: bool = False) -> str:
 
 
 def read_check(fields: dict[str, str]) -> Check:
-    name, impact, passes, advice = (value_of(fields[key]) for key in ("name", "impact", "passes", "advice"))
-    alert = value_of(fields.get("alert", '"HoldfastCheckBad"'))
+    check, name, impact, passes = (value_of(fields[key]) for key in ("id", "name", "impact", "passes"))
     effect = effect_of(impact, "fails_health" in fields)
     if "partial" in fields:
         lesser, when = values_in(fields["partial"])
         effect += f"; {effect_of(lesser)} if {when}"
-    stops = [Stop(*[*[*values_in(fields[key]), "", alert][:5], name]) for key in ("stop", "other_stop") if key in fields]
-    return Check(name, impact, effect, passes, advice, alert, stops)
+    stops = [Stop(*[*[*values_in(fields[key]), "", ""][:5], name]) for key in ("stop", "other_stop") if key in fields]
+    return Check(check, name, impact, effect, passes, stops)
 
 
 def read_checks() -> list[Check]:
-    text = SOURCE.read_text(encoding="utf-8")
-    rows = ([one.partition("=") for one in arguments(text, row.end())] for row in re.finditer(r"\bCheckRow\{", text))
-    return [read_check({key.strip(". \n"): value.strip() for key, _, value in row}) for row in rows]
+    return [read_check(row) for row in read_rows(SOURCE.read_text(encoding="utf-8"), "CheckRow")]
 
 
 def read_stops() -> list[Stop]:
     return [stop for check in read_checks() for stop in check.stops]
 
 
-def alert_link(alert: str) -> str:
-    return f"[{alert}](#{alert.lower()})"
-
-
 def render() -> str:
-    checks = table(["Check", "Class", "Passes when", "If it fails", "Alert"], (
-        [f"`{check.name}`", check.effect, escape(check.passes), escape(check.advice), alert_link(check.alert)]
-        for check in read_checks()))
+    checks = table(["Check", "Class", "Passes when"], (
+        [f"`{check.name}`", check.effect, escape(check.passes)] for check in read_checks()))
     stops = table(["Stop", "Trigger", "Needs an operator", "Check"], (
         [stop.name, escape(stop.trigger) + (f" {escape(stop.exit)} Alert: {alert_link(stop.alert)}." if stop.exit else ""),
          NEEDS_OPERATOR[stop.end], f"`{stop.check}`"] for stop in read_stops()))
-    return f"{checks.rstrip()}\n\n## Stops\n\n{stops}"
+    return f"{problems.render()}\n\n## Health checks\n\n{ABOUT_CHECKS}\n\n{checks}\n\n## Stops\n\n{ABOUT_STOPS}\n\n{stops}"
+
+
+if __name__ == "__main__":
+    try:
+        PAGE.write_text(regenerated(PAGE, render()), encoding="utf-8")
+    except GenerationError as error:
+        sys.exit(str(error))
