@@ -1,4 +1,5 @@
 """Tests Prometheus' alert rules with `promtool test rules` (Debian package: prometheus)."""
+import json
 import os
 import pathlib
 import re
@@ -27,7 +28,7 @@ def run_promtool(file):
 
 
 def promtool_test(alerts, series, seconds):
-    """A promtool test which asserts that only these alerts fire, and that none fires twice."""
+    """A promtool test which asserts that only these alerts fire, that none fires twice, and that none is pending at the end."""
     fired, all_time = 'ALERTS{alertstate="firing"}', f"{seconds + INTERVAL}s"
     # An alert that fires continuously has a sample at every evaluation between its first and its last.
     when = f"timestamp({fired})[{all_time}:{INTERVAL}s]"
@@ -35,10 +36,11 @@ def promtool_test(alerts, series, seconds):
     lines = [f"rule_files: [{RULES}]", f"evaluation_interval: {INTERVAL}s",
              "tests:", f"  - interval: {INTERVAL}s", "    input_series:"]
     for name, values in series:
-        lines += [f"      - series: '{name}'", f"        values: '{values}'"]
+        lines += [f"      - series: {json.dumps(name)}", f"        values: '{values}'"]
     lines += ["    promql_expr_test:", f"      - expr: count by (alertname) (count_over_time({fired}[{all_time}]))",
               f"        eval_time: {seconds}s", "        exp_samples:" + ("" if alerts else " []")]
     for name in alerts:
         lines += [f"          - labels: '{{alertname=\"{name}\"}}'", "            value: 1"]
-    lines += [f"      - expr: {paused}", f"        eval_time: {seconds}s", "        exp_samples: []"]
+    for none in (paused, 'ALERTS{alertstate="pending"}'):
+        lines += [f"      - expr: {none}", f"        eval_time: {seconds}s", "        exp_samples: []"]
     return "\n".join(lines) + "\n"

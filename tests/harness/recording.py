@@ -1,16 +1,11 @@
-"""Records /metrics of several programs over time, as input series for a Prometheus rule test.
-
-A recording with short slots is replayed as if slots took 12 seconds: each sample then stands for INTERVAL seconds.
-"""
+"""Records /metrics of several programs over time, as input series for a Prometheus rule test."""
 import collections
 import re
 
 from . import clock, simulation
 from .http_json import HttpError, request
 
-INTERVAL = 15  # seconds between samples, in replay time
-PLAYED_SLOT_MS = 12000
-AGES = {"ha_peer_last_seen_seconds"}  # durations, which are scaled to replay time too
+INTERVAL = 15  # seconds between samples
 _LOOK_TIMEOUT = 0.5
 _SAMPLE = re.compile(r"([a-zA-Z_:][\w:]*)(?:\{(.*)\})? (\S+)")
 _NAME = re.compile(r"\b[a-z]\w*\b")
@@ -66,18 +61,12 @@ def notation(values):
     return " ".join(words)
 
 
-def aged(value, speed):
-    """Scales an age in seconds to replay time. A negative age means never, and is unchanged."""
-    return value if value is None or float(value) < 0 else f"{float(value) * speed:.0f}"
-
-
 class Recorder:
     """Scrapes the metrics with these names from all targets from now on, in virtual time."""
 
-    def __init__(self, targets, slot_ms, names):
+    def __init__(self, targets, names):
         self._names = names
         self._targets = targets
-        self._speed = PLAYED_SLOT_MS / slot_ms
         self._looks = []  # each is {target: {series: value}, or None if it did not respond}
         simulation.current().spawn(self._scrape)
 
@@ -85,7 +74,7 @@ class Recorder:
         due = clock.monotonic()
         while True:
             self._looks.append({target: self._look(target) for target in self._targets})
-            due += INTERVAL / self._speed
+            due += INTERVAL
             clock.sleep(max(0.0, due - clock.monotonic()))
 
     def _look(self, target):
@@ -97,7 +86,7 @@ class Recorder:
 
     @property
     def seconds(self):
-        """The duration in replay time."""
+        """The duration of the recording."""
         return INTERVAL * len(self._looks)
 
     def series(self):
@@ -112,8 +101,6 @@ class Recorder:
             idle = set()
             for name, own in known:
                 values = [None if look is None else look.get((name, own)) for look in looks]
-                if name in AGES:
-                    values = [aged(value, self._speed) for value in values]
                 if name.endswith("_total") and set(values) <= {None, "0"}:
                     kind = name, own.split(",")[0]
                     if kind in idle:

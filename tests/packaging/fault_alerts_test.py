@@ -1,17 +1,19 @@
-"""Each fault fires exactly its alert, once. The programs run in virtual time with short slots, and promtool replays their metrics
-as if slots took 12 seconds."""
+"""Each fault fires exactly its alert, once. The programs run in virtual time, and promtool replays their metrics."""
 import pathlib
 import unittest
 
 from harness import clock, simulation
 from harness.alert_rules import PROMTOOL, RULES, promtool_test, run_promtool
+from harness.cluster import Primary
 from harness.http_server import Handler, Server
 from harness.pair import Pair
-from harness.recording import PLAYED_SLOT_MS, Recorder, Target, names_in
-from harness.rig import NO_DETECTION, RigTest
+from harness.processes import wait_until
+from harness.recording import Recorder, Target, names_in
+from harness.rig import FEE_RECIPIENT, NO_DETECTION, RigTest
 from harness.signer import Signer, fork_versions
 
 OF_PRIMARY, OF_SECONDARY = range(3), range(3, 6)  # beacon nodes
+OPTIONS = (*NO_DETECTION, "--fee-recipient", FEE_RECIPIENT)
 
 
 class Proxy(Handler):
@@ -26,22 +28,23 @@ class Proxy(Handler):
 
 @unittest.skipUnless(PROMTOOL, "promtool is missing: apt install prometheus")
 class AlertTest(RigTest):
-    slot_ms = 1500
     validators = 8
 
     def record(self, *targets):
-        self.recorder = Recorder(targets, self.slot_ms, names_in(RULES.read_text()))
-        self.wait(2)
+        self.recorder = Recorder(targets, names_in(RULES.read_text()))
+        self.wait(0.25)
 
     def wait(self, minutes):
-        clock.sleep(60 * minutes * self.slot_ms / PLAYED_SLOT_MS)
+        clock.sleep(60 * minutes)
 
-    def assert_fired(self, *alerts, after=5):
+    def assert_fired(self, *alerts, after=1):
         """Only these, once each, by `after` minutes from now."""
         self.wait(after)
         file = pathlib.Path(self.run_.path("test.yml"))
-        file.write_text(promtool_test(alerts, self.recorder.series(), self.recorder.seconds))
-        self.assertEqual("", run_promtool(file))
+        series = self.recorder.series()
+        file.write_text(promtool_test(alerts, series, self.recorder.seconds))
+        problems = "".join(f"\n{name} {values}" for name, values in series if name.startswith("holdfast_problem") and 'alert=""' not in name)
+        self.assertEqual("", run_promtool(file), problems)
 
     def protectors_down(self, count, minutes):
         for protector in self.protectors[:count]:
@@ -58,8 +61,8 @@ class OfAPair(AlertTest):
         self.link = Server(Proxy)
         self.link.target = None
         # Epochs are short, so doppelganger detection would start after an outage of a few minutes.
-        self.pair = Pair(self.run_, self.chain, self.keystores, self.cluster, primary_options=NO_DETECTION, primary_url=self.link.url,
-                         secondary_options=[*NO_DETECTION, "--failback", "manual"], primary_nodes=self.chain.nodes[:3],
+        self.pair = Pair(self.run_, self.chain, self.keystores, self.cluster, primary_options=OPTIONS, primary_url=self.link.url,
+                         secondary_options=[*OPTIONS, "--failback", "manual"], primary_nodes=self.chain.nodes[:3],
                          secondary_nodes=self.chain.nodes[3:])
         self.primary, self.secondary = self.pair.both
         self.link.target = self.primary.control_url
@@ -80,14 +83,14 @@ class OfAPair(AlertTest):
 
     def test_primary_killed(self):
         self.primary.kill()
-        self.wait(5)
+        self.wait(2.5)
         self.primary.start()
         self.fail_back()
         self.assert_fired("HoldfastSecondaryOnDuty")
 
     def test_primary_frozen(self):
         self.primary.process.pause()
-        self.wait(5)
+        self.wait(2.5)
         self.primary.process.resume()
         self.fail_back()
         self.assert_fired("HoldfastSecondaryOnDuty")
@@ -106,57 +109,78 @@ class OfAPair(AlertTest):
             self.chain.time.wait_slot(self.chain.time.slot() + 2)
             self.primary.start()
             self.fail_back()
-            self.wait(2)
+            self.wait(0.5)
         self.assert_fired("HoldfastDutyMoves")
 
     def test_secondary_killed(self):
         self.secondary.kill()
-        self.wait(8)
+        self.wait(2.5)
         self.secondary.start()
         self.assert_fired("HoldfastNoRelief")
 
     def test_both_killed(self):
         for instance in self.pair.both:
             instance.kill()
-        self.wait(4)
+        self.wait(2)
         for instance in self.pair.both:
             instance.start()
-        self.assert_fired("HoldfastNobodyOnDuty", after=6)
+        self.assert_fired("HoldfastNobodyOnDuty")
 
     def test_one_protector_down(self):
-        self.protectors_down(1, 8)
+        self.protectors_down(1, 2)
         self.assert_fired("HoldfastQuorumAtMinimum")
 
     def test_two_protectors_down(self):
-        self.protectors_down(2, 5)
-        self.assert_fired("HoldfastNoQuorum", after=6)
+        self.protectors_down(2, 2)
+        self.assert_fired("HoldfastNoQuorum")
 
-    def test_one_node_down(self):
-        self.nodes_down([0], 7)
+    def test_spare_node_down(self):
+        self.nodes_down([0], 6.5)
         self.assert_fired("HoldfastBeaconNodeUnfit")
 
     def test_nodes_of_the_primary_down(self):
-        self.nodes_down(OF_PRIMARY, 8)
+        self.nodes_down(OF_PRIMARY, 2.5)
+        self.wait(0.25)  # a failback is refused until the primary has seen a new head
         self.fail_back()
         self.assert_fired("HoldfastSecondaryOnDuty")
 
     def test_nodes_of_the_secondary_down(self):
-        self.nodes_down(OF_SECONDARY, 8)
+        self.nodes_down(OF_SECONDARY, 2.5)
         self.assert_fired("HoldfastNoRelief")
 
     def test_all_nodes_down(self):
         """The primary's nodes return first. Otherwise the secondary may notice its own first, and take over."""
         for node in OF_SECONDARY:
             self.chain.faults(node, down=True)
-        self.nodes_down(OF_PRIMARY, 5)
+        self.nodes_down(OF_PRIMARY, 2.5)
         self.nodes_down(OF_SECONDARY, 0.5)
-        self.assert_fired("HoldfastNoBeaconNodes", after=6)
+        self.assert_fired("HoldfastNoBeaconNodes")
 
     def test_no_link_from_the_secondary_to_the_primary(self):
         self.link.target = None
-        self.wait(8)
+        self.wait(2.5)
         self.link.target = self.primary.control_url
         self.assert_fired("HoldfastPrimaryNotSeen")
+
+
+class OfASingleInstance(AlertTest):
+    nodes = 1
+    members = quorum = 1
+
+    def start_instances(self) -> None:
+        """The test starts the instance."""
+
+    def test_start_waits_for_a_remote_signer(self) -> None:
+        """The instance gives up after five minutes, and is started again as systemd would."""
+        signer = Server(Proxy)
+        signer.target = None
+        options = [*OPTIONS, "--remote-signer", signer.url, "--data-dir", self.make_directory("data")]
+        self.primary = Primary(self.run_, self.chain.nodes, None, self.cluster, options)
+        self.record(Target("holdfast", "primary", self.primary.url))
+        wait_until(lambda: not self.primary.process.running, 360, "the start to fail")
+        clock.sleep(3)
+        self.primary.start()
+        self.assert_fired("HoldfastCannotSign", after=2)
 
 
 class OfASigner(AlertTest):
@@ -169,6 +193,10 @@ class OfASigner(AlertTest):
         self.record(Target("holdfast-signer", "signer", signer.health_url),
                     *(Target("holdfast-protector", one.name, one.url) for one in self.protectors))
 
+    def test_one_protector_down(self) -> None:
+        self.protectors_down(1, 3)
+        self.assert_fired("HoldfastQuorumAtMinimum")
+
     def test_two_protectors_down(self):
-        self.protectors_down(2, 5)
-        self.assert_fired("HoldfastNoSigner", after=6)
+        self.protectors_down(2, 3)
+        self.assert_fired("HoldfastNoSigner")
