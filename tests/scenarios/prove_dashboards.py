@@ -30,7 +30,7 @@ SLOT_MS = 1500
 WATCHED = 60  # seconds in total
 # Panels that have no data on a healthy cluster without TLS.
 MAY_BE_EMPTY = {"Time to certificate expiry", "Alert history", "Missed, by reason", "Failed requests per minute",
-                "Refused requests", "Not signed"}
+                "Refused requests", "Not signed", "Problems"}
 
 
 def arguments():
