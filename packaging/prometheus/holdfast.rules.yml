@@ -2,6 +2,167 @@
 # Required job names: "holdfast" for the primary and the secondary, "holdfast-protector" and "holdfast-signer".
 # With several pairs, or a pair and signers, give the targets of each deployment a common "pair" label.
 groups:
+  - name: holdfast-problems
+    interval: 15s
+    rules:
+      # The root causes that the instances report, once for each pair. Those of a failed start are kept until the next attempt.
+      # An instance that is cut off from the other machines cannot know that duties continue, so it is ignored while the other
+      # one has a quorum.
+      - record: holdfast:problem
+        expr: |
+          max by (pair, alert, code, severity, machine, subject, check) (
+            (holdfast_problem{alert!=""}
+             or max_over_time(holdfast_problem{alert!=""}[40s]) unless on (pair, instance) ha_state{state="starting"} == 0)
+            unless on (pair, instance) (holdfast_problem{code="isolated"} and on (pair) holdfast_check_good{check="protectors"} == 1))
+
+      # The instances have already waited for each problem's delay. `for` only skips the codes that appear during a recovery.
+      # These alerts are always critical.
+      - alert: HoldfastNobodyOnDuty
+        expr: holdfast:problem{alert="HoldfastNobodyOnDuty"}
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "No instance is on duty: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
+          description: &see_status "Run `holdfast status` for the details and the fix, or look the code up in operate/alerts.md#problems."
+          runbook: "operate/alerts.md#holdfastnobodyonduty"
+      - alert: HoldfastNoQuorum
+        expr: holdfast:problem{alert="HoldfastNoQuorum"}
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "Too few protectors are available: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
+          description: *see_status
+          runbook: "operate/alerts.md#holdfastnoquorum"
+      - alert: HoldfastNoBeaconNodes
+        expr: holdfast:problem{alert="HoldfastNoBeaconNodes"}
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "Too few beacon nodes are usable: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
+          description: *see_status
+          runbook: "operate/alerts.md#holdfastnobeaconnodes"
+      - alert: HoldfastCannotSign
+        expr: holdfast:problem{alert="HoldfastCannotSign"}
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "Some or all validators cannot sign: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
+          description: *see_status
+          runbook: "operate/alerts.md#holdfastcannotsign"
+      - alert: HoldfastSigningStopped
+        expr: holdfast:problem{alert="HoldfastSigningStopped"}
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "Signing or failover has stopped: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
+          description: *see_status
+          runbook: "operate/alerts.md#holdfastsigningstopped"
+      - alert: HoldfastChainSplit
+        expr: holdfast:problem{alert="HoldfastChainSplit"}
+        labels: {severity: critical}
+        annotations:
+          summary: "A chain split needs your decision: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
+          description: "Run `holdfast status`. It names both sides' beacon nodes and says how to decide. Restart nothing before that."
+          runbook: "operate/alerts.md#holdfastchainsplit"
+      - alert: HoldfastAttestationsLost
+        expr: holdfast:problem{alert="HoldfastAttestationsLost"}
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "Attestations or sync committee messages are being lost: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
+          description: *see_status
+          runbook: "operate/alerts.md#holdfastattestationslost"
+      - alert: HoldfastDistributedCannotSign
+        expr: holdfast:problem{alert="HoldfastDistributedCannotSign"}
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "The distributed validator cannot sign: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
+          description: *see_status
+          runbook: "operate/alerts.md#holdfastdistributedcannotsign"
+      - alert: HoldfastValidatorSlashed
+        expr: holdfast:problem{alert="HoldfastValidatorSlashed"}
+        labels: {severity: critical}
+        annotations:
+          summary: "A validator has been slashed."
+          description: "Another client may be using the keys. Find and stop it before you restart anything."
+          runbook: "operate/alerts.md#holdfastvalidatorslashed"
+
+      # These are warnings, unless the problem is critical, such as a certificate that expires within a week.
+      - alert: HoldfastSecondaryOnDuty
+        expr: holdfast:problem{alert="HoldfastSecondaryOnDuty"}
+        for: 30s
+        labels: {severity: "{{ $labels.severity }}"}
+        annotations:
+          summary: "The secondary is on duty, and the primary cannot take over: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
+          description: *see_status
+          runbook: "operate/alerts.md#holdfastsecondaryonduty"
+      - alert: HoldfastNoRelief
+        expr: holdfast:problem{alert="HoldfastNoRelief"}
+        for: 30s
+        labels: {severity: "{{ $labels.severity }}"}
+        annotations:
+          summary: "The primary is on duty, and the secondary cannot take over: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
+          description: *see_status
+          runbook: "operate/alerts.md#holdfastnorelief"
+      - alert: HoldfastPrimaryNotSeen
+        expr: holdfast:problem{alert="HoldfastPrimaryNotSeen"}
+        for: 30s
+        labels: {severity: "{{ $labels.severity }}"}
+        annotations:
+          summary: "The secondary cannot connect to the primary: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
+          description: *see_status
+          runbook: "operate/alerts.md#holdfastprimarynotseen"
+      - alert: HoldfastQuorumAtMinimum
+        expr: holdfast:problem{alert="HoldfastQuorumAtMinimum"}
+        for: 30s
+        labels: {severity: "{{ $labels.severity }}"}
+        annotations:
+          summary: "There is no spare protector: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
+          description: *see_status
+          runbook: "operate/alerts.md#holdfastquorumatminimum"
+      - alert: HoldfastProtectorDown
+        expr: holdfast:problem{alert="HoldfastProtectorDown"}
+        for: 30s
+        labels: {severity: "{{ $labels.severity }}", member: "{{ $labels.subject }}"}
+        annotations:
+          summary: "A protector is unavailable, but another one may still fail: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
+          description: *see_status
+          runbook: "operate/alerts.md#holdfastprotectordown"
+      - alert: HoldfastBeaconNodeUnfit
+        expr: holdfast:problem{alert="HoldfastBeaconNodeUnfit"}
+        for: 30s
+        labels: {severity: "{{ $labels.severity }}", host: '{{ reReplaceAll "^.*://|/.*$" "" $labels.subject }}'}
+        annotations:
+          summary: "A spare beacon node is not in use: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
+          description: *see_status
+          runbook: "operate/alerts.md#holdfastbeaconnodeunfit"
+      - alert: HoldfastDistributedNodeDown
+        expr: holdfast:problem{alert="HoldfastDistributedNodeDown"}
+        for: 30s
+        labels: {severity: "{{ $labels.severity }}", node: "{{ $labels.subject }}"}
+        annotations:
+          summary: "A node of the distributed validator cannot sign: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
+          description: *see_status
+          runbook: "operate/alerts.md#holdfastdistributednodedown"
+      - alert: HoldfastCertificateEnding
+        expr: holdfast:problem{alert="HoldfastCertificateEnding"}
+        for: 30s
+        labels: {severity: "{{ $labels.severity }}"}
+        annotations:
+          summary: "A certificate must be renewed: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
+          description: *see_status
+          runbook: "operate/alerts.md#holdfastcertificateending"
+      - alert: HoldfastCheckBad
+        expr: holdfast:problem{alert="HoldfastCheckBad"}
+        for: 30s
+        labels: {severity: "{{ $labels.severity }}"}
+        annotations:
+          summary: "Holdfast reports a problem: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
+          description: *see_status
+          runbook: "operate/alerts.md#holdfastcheckbad"
+
+  # What no instance can report. Where an alert has a second rule here, the label `code` tells the two apart.
   - name: holdfast-states
     interval: 15s
     rules:
@@ -11,20 +172,124 @@ groups:
       # Number of secondaries on duty.
       - record: holdfast:relieved
         expr: sum by (pair) (ha_state{state=~"on_duty|yielding"} * on (pair, instance) group_left () (ha_role{role="secondary"} == 1))
+      # The instances that export holdfast_problem, which 0.4.0 and earlier releases do not.
+      - record: holdfast:reports_problems
+        expr: max by (pair, instance) (holdfast_info{job="holdfast", version!~"0\\.[0-3]\\..*|0\\.4\\.0(\\+8e54cab.*)?"})
+      # Number of a signer's protectors that are available, while a signer has a quorum.
+      - record: holdfast:signer_protectors
+        expr: |
+          sum by (pair) (max by (pair, member) (sp_member_votes{job="holdfast-signer"}))
+          unless on (pair) max by (pair) (holdfast_signer_state{state="ready"}) == 0
+
+      - alert: HoldfastNobodyOnDuty
+        # An instance that responds has three more minutes to name the cause.
+        expr: |
+          max by (pair) (up{job="holdfast"}) == 0
+          or (max_over_time(holdfast:performing[3m]) == 0 and holdfast:performing offset 3m unless on (pair) holdfast:problem)
+        for: 1m
+        labels: {severity: critical, code: none_seen_on_duty}
+        annotations:
+          summary: "No instance is on duty, or Prometheus cannot reach the one that is."
+          description: "Run `holdfast status` on both machines to see why. If neither instance is running, run `systemctl start holdfast-primary`."
+          runbook: "operate/alerts.md#holdfastnobodyonduty"
+      - alert: HoldfastTwoOnDuty
+        # An instance that cannot reach the protectors does not know that it was replaced, so it is not counted.
+        expr: |
+          count by (pair) (
+            ha_state{state=~"on_duty|draining|yielding"} == 1
+            unless on (pair, instance) holdfast_check_good{check="protectors"} == 0) > 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Both instances report that they are on duty, and both reach a quorum of protectors."
+          description: "Compare `cluster` in /healthz of both instances. If it differs, stop one instance immediately. If it matches, nothing slashable can be signed."
+          runbook: "operate/alerts.md#holdfasttwoonduty"
+      - alert: HoldfastNoSigner
+        expr: max by (pair) (holdfast_signer_state{state="ready"} or 0 * up{job="holdfast-signer"}) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "No signer can sign blocks or attestations: none responds, or too few protectors are available."
+          description: "Check the signer's status page or /healthcheck. Start the protectors that are down, or run `systemctl start holdfast-signer`."
+          runbook: "operate/alerts.md#holdfastnosigner"
+      - alert: HoldfastQuorumAtMinimum
+        expr: |
+          holdfast:signer_protectors <= on (pair) max by (pair) (sp_quorum{job="holdfast-signer"})
+          and on (pair) max by (pair, member) (sp_member_votes{job="holdfast-signer"}) == 0
+        for: 2m
+        labels: {severity: warning, code: signer_protector_down}
+        annotations:
+          summary: "Only {{ $value }} protectors of the signer are available. If one more fails, no attestation or block can be signed."
+          description: "Run `holdfast protection status` to see which protector is unavailable and why. Restore it before you work on another one."
+          runbook: "operate/alerts.md#holdfastquorumatminimum"
+      - alert: HoldfastProtectorDown
+        expr: |
+          max by (pair, member) (sp_member_votes{job="holdfast-signer"}) == 0
+          and on (pair) holdfast:signer_protectors > on (pair) max by (pair) (sp_quorum{job="holdfast-signer"})
+        for: 5m
+        labels: {severity: warning, code: signer_protector_down}
+        annotations:
+          summary: "Protector {{ $labels.member }} of the signer is unavailable. The quorum can still tolerate another failure."
+          description: "Run `holdfast protection status` to see why."
+          runbook: "operate/alerts.md#holdfastprotectordown"
+      - alert: HoldfastCertificateEnding
+        expr: |
+          min by (pair, job, instance) ({__name__=~"holdfast(_protector|_signer|_signer_server)?_(certificate|ca)_expiry_seconds"} > 0) - time() < 30 * 86400
+          unless on (pair, instance) holdfast:reports_problems
+        for: 1h
+        labels: {severity: warning, code: certificate_expires}
+        annotations:
+          summary: "A certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
+          description: "Run `holdfast setup renew` on that machine. The certificates are reloaded without a restart."
+          runbook: "operate/alerts.md#holdfastcertificateending"
+      - alert: HoldfastRelayerNotReady
+        expr: min by (pair, instance) (holdfast_relayer_ready) == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The StakeWise relayer {{ $labels.instance }} is not ready."
+          description: "Run `holdfast stakewise status`. Validators cannot be registered, or do not pay their vault's MEV escrow."
+          runbook: "operate/alerts.md#holdfastrelayernotready"
+
+      # While only instances of 0.4.0 or earlier respond, these three report a dead machine, a stop, and that nothing else is seen.
+      - alert: HoldfastNoRelief
+        expr: |
+          (sum by (pair) (ha_ready) == 1 and on (pair) count by (pair) (up{job="holdfast"}) > 1
+           or min by (pair) (holdfast_check_good{check="standby"}) == 0)
+          unless on (pair) (holdfast:reports_problems or holdfast_maintenance == 1 or holdfast_rebooting{part="instance"} == 1)
+        for: 3m
+        labels: {severity: warning, code: older_release}
+        annotations:
+          summary: "One instance of the pair is down or not ready, so there is no failover."
+          description: "Run `holdfast status` on both machines."
+          runbook: "operate/alerts.md#holdfastnorelief"
+      - alert: HoldfastSigningStopped
+        expr: |
+          (max by (pair) (holdfast_able) == 0
+           or min by (pair) (holdfast_check_good{check=~"chain_split|checkpoints|halts|slashing"}) == 0)
+          unless on (pair) holdfast:reports_problems
+        for: 2m
+        labels: {severity: critical, code: older_release}
+        annotations:
+          summary: "Signing has stopped."
+          description: "Run `holdfast status`. It shows the reason and how to end the stop."
+          runbook: "operate/alerts.md#holdfastsigningstopped"
+      - alert: HoldfastRulesTooNew
+        expr: min by (pair) (up{job="holdfast"}) == 1 unless on (pair) holdfast:reports_problems
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Every instance runs Holdfast 0.4.0 or earlier, so most of these alerts cannot fire."
+          description: "Upgrade Holdfast, or load the rules of the release that you run."
+          runbook: "operate/alerts.md#holdfastrulestoonew"
+
+  # Rates and counts over time.
+  - name: holdfast-statistics
+    interval: 15s
+    rules:
       # The latest generation. Unlike the takeover counters, it is not reset by a crash loop.
       - record: holdfast:generation
         expr: max by (pair) (ha_generation) > 0
-      # Protectors that refused every request for ten minutes while others approved, for example because of a slow clock.
-      - record: holdfast:protector_refuses
-        expr: |
-          sum by (pair, member) (increase(sp_member_verdicts_total{result="refused"}[10m])) > 0
-          unless on (pair, member) sum by (pair, member) (increase(sp_member_verdicts_total{result="approved"}[10m])) > 0
-          and on (pair) sum by (pair) (increase(sp_member_verdicts_total{result="approved"}[10m])) > 0
-      # Number of protectors, and of those that at least one instance reports as available.
-      - record: holdfast:protectors
-        expr: count by (pair) (max by (pair, member) (sp_member_votes))
-      - record: holdfast:protectors_voting
-        expr: sum by (pair) (max by (pair, member) (sp_member_votes) unless on (pair, member) holdfast:protector_refuses)
       # 1 during an outage: no instance is on duty, has a quorum, or has enough beacon nodes.
       - record: holdfast:outage
         expr: |
@@ -33,19 +298,6 @@ groups:
             + on (pair) (max by (pair) (holdfast_check_good{check="protectors"}) == bool 0)
             + on (pair) (max by (pair) (holdfast_check_good{check="beacon_nodes"}) == bool 0), 1)
           or (holdfast:performing == bool 0)
-      # The instances that are on duty.
-      - record: holdfast:on_duty
-        expr: max by (pair, instance) (ha_state{state=~"on_duty|draining|yielding"}) == 1
-      # Failing checks that report a stop (operate/alerts.md) without an alert of its own. A standby's count only if they
-      # concern the pair.
-      - record: holdfast:stopped
-        expr: |
-          min by (pair, check) (
-            (holdfast_check_good{check=~"checkpoints|doppelganger|halts|locked_out|missing_keys|refusals|slashing"}
-             and on (pair, instance) holdfast:on_duty)
-            or holdfast_check_good{check="alarm"}
-            or (holdfast_check_good{check="configuration"} and on (pair, instance) (ha_ready == 0 and holdfast_able == 1))
-          ) == 0
       # Instances that lost their protectors or beacon nodes while the secondary was on duty. Their misses are not counted.
       - record: holdfast:stood_in_for
         expr: |
@@ -65,101 +317,6 @@ groups:
           / on (pair, duty) (holdfast:missed_30m{duty="sync-committee-message"} + on (pair) group_left ()
                              sum by (pair) (increase(vc_published_sync_committee_messages_total[30m])) > 0)
 
-  - name: holdfast
-    interval: 15s
-    rules:
-      # Critical: rewards are being lost, or a validator was slashed.
-      - alert: HoldfastNobodyOnDuty
-        expr: holdfast:performing == 0 unless on (pair) max by (pair) (holdfast_check_good{check=~"protectors|beacon_nodes"}) == 0
-        for: 1m
-        labels: {severity: critical}
-        annotations:
-          summary: "No instance is on duty, or Prometheus cannot reach either instance."
-          description: "Run `holdfast status` on both machines to see why. If neither instance is running, run `systemctl start holdfast-primary`."
-          runbook: "operate/alerts.md#holdfastnobodyonduty"
-      - alert: HoldfastNoQuorum
-        expr: max by (pair) (holdfast_check_good{check="protectors"}) == 0 unless on (pair) holdfast_check_planned{check="protectors"} == 1
-        for: 1m
-        labels: {severity: critical}
-        annotations:
-          summary: "Too few protectors are available. No attestation or block can be signed."
-          description: "Run `holdfast protection status` and start the protectors that are down. Never create an empty protector under an existing name."
-          runbook: "operate/alerts.md#holdfastnoquorum"
-      - alert: HoldfastNoBeaconNodes
-        expr: max by (pair) (holdfast_check_good{check="beacon_nodes"}) == 0
-        for: 1m
-        labels: {severity: critical}
-        annotations:
-          summary: "No instance has enough synced beacon nodes to perform duties."
-          description: "Run `holdfast status` to see why each beacon node is excluded. Start them or wait for them to sync."
-          runbook: "operate/alerts.md#holdfastnobeaconnodes"
-      - alert: HoldfastCannotSign
-        expr: max by (pair) (holdfast_able) == 0 unless on (pair) holdfast:outage == 1
-        for: 2m
-        labels: {severity: critical}
-        annotations:
-          summary: "No instance can sign: keys, signers or duties are missing, or the fork is not supported."
-          description: "Run `holdfast status` on the instance on duty. It shows the reason and how to end the stop."
-          runbook: "operate/alerts.md#holdfastcannotsign"
-      - alert: HoldfastSigningStopped
-        expr: |
-          holdfast:stopped
-          unless on (pair, check) (holdfast:stopped{check="slashing"} and on (pair) slashing_detected == 1)
-          unless on (pair, check) (holdfast:stopped{check="alarm"} and on (pair) holdfast:performing == 0)
-        for: 2m
-        labels: {severity: critical}
-        annotations:
-          summary: "Signing or failover has stopped: the health check {{ $labels.check }} is failing."
-          description: "Run `holdfast status`. It shows the reason and how to end the stop."
-          runbook: "operate/alerts.md#holdfastsigningstopped"
-      - alert: HoldfastChainSplit
-        # The check has already waited for eight slots.
-        expr: holdfast_check_good{check="chain_split"} == 0
-        labels: {severity: critical}
-        annotations:
-          summary: "A chain split needs your decision: {{ $labels.instance }} signs no attestation with a new source."
-          description: "Run `holdfast status`. It names both sides' beacon nodes and says how to decide."
-          runbook: "operate/alerts.md#holdfastchainsplit"
-      - alert: HoldfastAttestationsLost
-        # With an old head or duties that fail before signing, the outcome may be unknown.
-        # Lost sync committee messages show only in the check `inclusion`.
-        expr: |
-          max by (pair) (
-            holdfast_outcome_poor == 1
-            or (holdfast_check_good{check=~"chain_head|inclusion|last_duties"} == 0 and on (pair, instance) holdfast:on_duty))
-          unless on (pair) holdfast:outage == 1
-          unless on (pair) max by (pair) (holdfast_able) == 0
-          unless on (pair) holdfast_check_good{check="cluster_nodes"} == 0
-          unless on (pair) holdfast:stopped{check=~"checkpoints|locked_out|refusals"}
-        for: 3m
-        labels: {severity: critical}
-        annotations:
-          summary: "Validators are active, but their attestations or sync committee messages are not reaching the chain."
-          description: "Run `holdfast status` on the instance on duty. Its first lines give the number of misses for each reason."
-          runbook: "operate/alerts.md#holdfastattestationslost"
-      - alert: HoldfastNoSigner
-        expr: max by (pair) (holdfast_signer_state{state="ready"} or 0 * up{job="holdfast-signer"}) == 0
-        for: 1m
-        labels: {severity: critical}
-        annotations:
-          summary: "No signer can sign blocks or attestations: none responds, or too few protectors are available."
-          description: "Check the signer's status page or /healthcheck. Start the protectors that are down, or run `systemctl start holdfast-signer`."
-          runbook: "operate/alerts.md#holdfastnosigner"
-      - alert: HoldfastDistributedCannotSign
-        expr: max by (pair) (holdfast_check_good{check="cluster_nodes"}) == 0 unless on (pair) holdfast_check_planned{check="cluster_nodes"} == 1
-        for: 1m
-        labels: {severity: critical}
-        annotations:
-          summary: "Too few nodes of the distributed validator can sign."
-          description: "Run `holdfast distributed status` to see which nodes cannot sign and why."
-          runbook: "operate/alerts.md#holdfastdistributedcannotsign"
-      - alert: HoldfastValidatorSlashed
-        expr: max by (pair) (slashing_detected) == 1
-        labels: {severity: critical}
-        annotations:
-          summary: "A validator has been slashed."
-          description: "Another client may be using the keys. Find and stop it before you restart anything."
-          runbook: "operate/alerts.md#holdfastvalidatorslashed"
       - alert: HoldfastProposalMissed
         expr: sum by (pair) (holdfast:missed_30m{duty="block-proposal"}) > 0
         labels: {severity: critical}
@@ -174,48 +331,6 @@ groups:
           summary: "A published block is not in the chain."
           description: "Check the log of the proposing instance for the slot and the time of publication."
           runbook: "operate/alerts.md#holdfastblockorphaned"
-
-      # Warning: redundancy or performance is reduced.
-      - alert: HoldfastSecondaryOnDuty
-        # After a reboot, duty returns once the primary has been ready for five minutes.
-        expr: |
-          holdfast:relieved > 0
-          unless on (pair) holdfast:outage == 1
-          unless on (pair) (max_over_time(holdfast_rebooting{part="instance"}[6m]) == 1 and on (pair) sum by (pair) (ha_ready) == 2)
-          unless on (pair) holdfast_maintenance == 1
-          unless on (pair) holdfast_rebooting{part="instance"} == 1
-        for: 1m
-        labels: {severity: warning}
-        annotations:
-          summary: "The secondary is on duty. There may be no standby."
-          description: "Run `holdfast status` on the secondary to see why it took over. Restore the primary, then wait for automatic failback or run `holdfast failback`."
-          runbook: "operate/alerts.md#holdfastsecondaryonduty"
-      - alert: HoldfastNoRelief
-        expr: |
-          ((sum by (pair) (ha_ready) == 1 and on (pair) count by (pair) (up{job="holdfast"}) > 1)
-           or min by (pair) (holdfast_check_good{check="standby"}) == 0)
-          unless on (pair) holdfast:relieved > 0
-          unless on (pair) holdfast:outage == 1
-          unless on (pair) holdfast_maintenance == 1
-          unless on (pair) holdfast_rebooting{part="instance"} == 1
-        for: 3m
-        labels: {severity: warning}
-        annotations:
-          summary: "The primary is on duty, but the secondary is not ready to take over."
-          description: "Run `holdfast status` on the secondary. If it does not respond, run `systemctl start holdfast-secondary`."
-          runbook: "operate/alerts.md#holdfastnorelief"
-      - alert: HoldfastTwoOnDuty
-        # An instance that cannot reach the protectors does not know that it was replaced, so it is not counted.
-        expr: |
-          count by (pair) (
-            ha_state{state=~"on_duty|draining|yielding"} == 1
-            unless on (pair, instance) holdfast_check_good{check="protectors"} == 0) > 1
-        for: 1m
-        labels: {severity: warning}
-        annotations:
-          summary: "Both instances report that they are on duty, and both reach a quorum of protectors."
-          description: "Compare `cluster` in /healthz of both instances. If it differs, stop one instance immediately. If it matches, nothing slashable can be signed."
-          runbook: "operate/alerts.md#holdfasttwoonduty"
       - alert: HoldfastDutyMoves
         expr: changes(holdfast:generation[6h]) > 4 and on (pair) count by (pair) (up{job="holdfast"}) > 1
         labels: {severity: warning}
@@ -223,77 +338,8 @@ groups:
           summary: "The instance on duty has changed {{ $value | humanize }} times in six hours."
           description: "Run `holdfast status` to list the changes and their causes. `holdfast pause` stops automatic failover while you investigate."
           runbook: "operate/alerts.md#holdfastdutymoves"
-      - alert: HoldfastPrimaryNotSeen
-        expr: |
-          (ha_peer_last_seen_seconds > 30 or ha_peer_last_seen_seconds == -1)
-          unless on (pair, instance) ha_ready == 0
-          unless on (pair) holdfast:relieved > 0
-          unless on (pair) holdfast:outage == 1
-          unless on (pair) holdfast_maintenance == 1
-          unless on (pair) holdfast_rebooting{part="instance"} == 1
-        for: 3m
-        labels: {severity: warning}
-        annotations:
-          summary: "The primary is on duty but does not respond to the secondary, so a failure would be detected late."
-          description: "Check the network between the two machines and the address in the secondary's --primary option."
-          runbook: "operate/alerts.md#holdfastprimarynotseen"
-      - alert: HoldfastQuorumAtMinimum
-        expr: |
-          (holdfast:protectors_voting <= on (pair) max by (pair) (sp_quorum) and on (pair) holdfast:protectors_voting < holdfast:protectors)
-          unless on (pair) max by (pair) (holdfast_check_good{check="protectors"}) == 0
-          unless on (pair) max by (pair) (holdfast_signer_state{state="ready"}) == 0
-          unless on (pair) holdfast_maintenance == 1
-          unless on (pair) holdfast_rebooting{part="protector"} == 1
-        for: 2m
-        labels: {severity: warning}
-        annotations:
-          summary: "Only {{ $value }} protectors are available. If one more fails, no attestation or block can be signed."
-          description: "Run `holdfast protection status` to see which protector is unavailable and why. Restore it before you work on another one."
-          runbook: "operate/alerts.md#holdfastquorumatminimum"
-      - alert: HoldfastProtectorDown
-        expr: |
-          (max by (pair, member) (sp_member_votes) == 0 or holdfast:protector_refuses)
-          and on (pair) holdfast:protectors_voting > on (pair) max by (pair) (sp_quorum)
-          unless on (pair) holdfast_maintenance == 1
-          unless on (pair) holdfast_rebooting{part="protector"} == 1
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: "Protector {{ $labels.member }} is unavailable. The quorum can still tolerate another failure."
-          description: "Run `holdfast protection status` to see why."
-          runbook: "operate/alerts.md#holdfastprotectordown"
-      - alert: HoldfastBeaconNodeUnfit
-        # Other alerts cover an instance that has too few beacon nodes left.
-        expr: |
-          beacon_node_fit == 0
-          unless on (pair, instance) holdfast_check_good{check="beacon_nodes"} == 0
-          unless on (pair) holdfast:outage == 1
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: "Instance {{ $labels.instance }} has excluded beacon node {{ $labels.host }}."
-          description: "Run `holdfast status` to see why. Duties continue on the other beacon nodes."
-          runbook: "operate/alerts.md#holdfastbeaconnodeunfit"
-      - alert: HoldfastRelayerNotReady
-        expr: min by (pair, instance) (holdfast_relayer_ready) == 0
-        for: 15m
-        labels: {severity: warning}
-        annotations:
-          summary: "The StakeWise relayer {{ $labels.instance }} is not ready."
-          description: "Run `holdfast stakewise status`. Validators cannot be registered, or do not pay their vault's MEV escrow."
-          runbook: "operate/alerts.md#holdfastrelayernotready"
-      - alert: HoldfastDistributedNodeDown
-        expr: |
-          max by (pair, node) (holdfast_node_can_sign) == 0
-          unless on (pair) max by (pair) (holdfast_check_good{check="cluster_nodes"}) == 0
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: "Node {{ $labels.node }} of the distributed validator cannot sign."
-          description: "Run `holdfast distributed status` to see why. Notify that node's operator, and postpone maintenance on the other nodes."
-          runbook: "operate/alerts.md#holdfastdistributednodedown"
       - alert: HoldfastDistributedLowParticipation
-        # Ignores outages that were long enough to fire HoldfastDistributedNodeDown.
+        # Ignores outages of five minutes or more. HoldfastDistributedNodeDown reports those that last.
         expr: |
           sum by (pair, node, duty) (increase(holdfast_node_partial_signatures_received_total[30m]))
           / (sum by (pair, node, duty) (increase(holdfast_node_partial_signatures_expected_total[30m])) >= 4) < 0.8
@@ -304,19 +350,6 @@ groups:
           summary: "Node {{ $labels.node }} delivered {{ $value | humanizePercentage }} of its partial signatures for {{ $labels.duty }} in the last half hour."
           description: "Its operator should check its log, clock and network, and that it has all key shares."
           runbook: "operate/alerts.md#holdfastdistributedlowparticipation"
-      - alert: HoldfastCheckBad
-        expr: |
-          holdfast_check_good{check!~"beacon_nodes|protectors|slashing|last_duties|standby|cluster_nodes|chain_split"} == 0
-          unless on (pair, check) holdfast:stopped
-          unless on (pair, instance, check) holdfast_check_planned == 1
-          unless on (pair, instance) holdfast_check_good{check="beacon_nodes"} == 0
-          unless on (pair) holdfast:outage == 1
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: "Health check {{ $labels.check }} is failing on {{ $labels.instance }}."
-          description: "Run `holdfast status` or open the status page for the cause and the fix."
-          runbook: "operate/alerts.md#holdfastcheckbad"
       - alert: HoldfastDutiesMissed
         # After a failover, one instance may report as missed a duty that the other performed.
         # This alert and the next two need a minimum count, which matters with few validators. increase() extrapolates,
@@ -357,19 +390,10 @@ groups:
           description: "Check the head event times on the beacon nodes dashboard, and this machine's clock."
           runbook: "operate/alerts.md#holdfastwrongheads"
       - alert: HoldfastValidatorsHeldBack
-        expr: max by (pair) (validators_held_back) > 0
+        expr: max by (pair) (validators_held_back) > 0 unless on (pair) holdfast:problem{alert=~"HoldfastSigningStopped|HoldfastValidatorSlashed"}
         for: 30m
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} active validators are suspended and sign nothing."
           description: "Run `holdfast status` and read the `doppelganger` and `slashing` checks."
           runbook: "operate/alerts.md#holdfastvalidatorsheldback"
-      - alert: HoldfastCertificateEnding
-        expr: |
-          min by (pair, job, instance) ({__name__=~"holdfast(_protector|_signer|_signer_server)?_(certificate|ca)_expiry_seconds"} > 0) - time() < 30 * 86400
-        for: 1h
-        labels: {severity: warning}
-        annotations:
-          summary: "A certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
-          description: "Run `holdfast setup renew` on that machine. The certificates are reloaded without a restart."
-          runbook: "operate/alerts.md#holdfastcertificateending"

@@ -10,7 +10,7 @@ import unittest
 import yaml
 from harness.alert_rules import PROMTOOL, RULES, promtool_test, run_promtool
 from harness.dashboards import lost_in_grafana, queries
-from harness.recording import aged, notation
+from harness.recording import notation
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 HERE = pathlib.Path(__file__).parent
@@ -32,7 +32,7 @@ def metrics_in(expr):
     """Returns the metric names in a PromQL expression."""
     bare = re.sub(r'"[^"]*"|\{[^}]*\}|\b(?:by|on|ignoring|group_left|group_right)\s*\([^)]*\)|\[[^\]]*\]', " ", expr)
     names = set(re.findall(r"(?<![\w.])[a-zA-Z_][\w:]*(?!\s*\(|\w)", bare))
-    return {re.sub("_(bucket|sum|count)$", "", word) for word in names} - {"and", "or", "unless", "bool", "by", "on"}
+    return {re.sub("_(bucket|sum|count)$", "", word) for word in names} - {"and", "or", "unless", "bool", "by", "on", "offset"}
 
 
 class Alerts(unittest.TestCase):
@@ -52,7 +52,8 @@ class Alerts(unittest.TestCase):
             for values, alerts, right in ((once, ["HoldfastNobodyOnDuty"], True), (once, [], False), (twice, ["HoldfastNobodyOnDuty"], False),
                                           (once, ["HoldfastNobodyOnDuty", "HoldfastNoQuorum"], False)):
                 with self.subTest(values=values, alerts=alerts):
-                    series = [('up{job="holdfast", instance="primary"}', values), ('ha_state{job="holdfast", instance="primary", state="on_duty"}', values)]
+                    series = [('up{job="holdfast", instance="primary"}', values), ('ha_state{job="holdfast", instance="primary", state="on_duty"}', values),
+                              ('holdfast_info{job="holdfast", instance="primary", version="1.0.0"}', "1+0x70")]
                     file = pathlib.Path(folder) / "made.yml"
                     file.write_text(promtool_test(alerts, series, 60 * 15))
                     self.assertEqual(right, not run_promtool(file))
@@ -62,16 +63,13 @@ class Alerts(unittest.TestCase):
         self.assertEqual("0+0x2 4+4x2 20 1.5+0x1 stale _x2 3", notation(values))
         self.assertEqual("_x2 1 2", notation([None, None, "1", "2"]))
 
-    def test_ages_are_scaled_with_the_playback_speed(self):
-        self.assertEqual(["240", "-1", None], [aged(value, 8) for value in ("30.01", "-1", None)])
-
     def test_every_alert_has_annotations_and_a_runbook_entry(self):
         entries = re.findall(r"(?m)^### (Holdfast\w+)$", (ROOT / "docs" / "operate/alerts.md").read_text())
         alerts = [rule for rule in rules() if "alert" in rule]
-        self.assertEqual(sorted(entries), sorted(rule["alert"] for rule in alerts))
+        self.assertEqual(sorted(entries), sorted({rule["alert"] for rule in alerts}))
         for rule in alerts:
             with self.subTest(alert=rule["alert"]):
-                self.assertIn(rule["labels"]["severity"], ("critical", "warning"))
+                self.assertIn(rule["labels"]["severity"], ("critical", "warning", "{{ $labels.severity }}"))
                 self.assertTrue(rule["annotations"]["summary"].endswith("."))
                 self.assertTrue(rule["annotations"]["description"].endswith("."), "the description must give the first step")
                 self.assertEqual("operate/alerts.md#" + rule["alert"].lower(), rule["annotations"]["runbook"])

@@ -1,32 +1,33 @@
-"""The table of stops, the health checks, the Prometheus rules and the manual agree."""
+"""The tables of problems, checks and stops, the Prometheus rules and the manual agree."""
+import itertools
+import json
 import pathlib
+import re
 import tempfile
 import unittest
+from typing import Any
 
 import yaml
-from harness.alert_rules import PROMTOOL, RULES, promtool_test, run_promtool
-from manual import stops
-from manual.pages import regenerated
+from harness.alert_rules import PROMTOOL, RULES, run_promtool
+from manual import problems, stops
+from manual.pages import GenerationError, regenerated
 
-STEPS = 40  # of 15 s
 CHECKS = [(check.name, check.impact) for check in stops.read_checks()]
+# alert_of() in problem_list.cpp chooses between these for a problem of the standby.
+STANDBY_ALERTS = {"HoldfastNoRelief", "HoldfastSecondaryOnDuty"}
 
 
-def severities() -> dict[str, str]:
+def alert_rules() -> list[dict[str, Any]]:
     groups = yaml.safe_load(RULES.read_text(encoding="utf-8"))["groups"]
-    return {rule["alert"]: rule["labels"]["severity"] for group in groups for rule in group["rules"] if "alert" in rule}
+    return [rule for group in groups for rule in group["rules"] if "alert" in rule]
 
 
-def series_of(failing: str = "", state: str = "on_duty", **gauges: int) -> list[tuple[str, str]]:
-    """Ten minutes of an instance in which one check fails. `gauges` replace the values of a healthy one."""
-    own = 'job="holdfast", instance="primary"'
-    values = {"up": 1, "ha_ready": 1, "holdfast_able": int((failing, "kUnable") not in CHECKS), "holdfast_outcome_poor": 0, **gauges}
-    found = {f"{name}{{{own}}}": value for name, value in values.items()}
-    found |= {f'holdfast_check_good{{{own}, check="{name}"}}': int(name != failing) for name, _ in CHECKS}
-    found[f'ha_state{{{own}, state="{state}"}}'] = 1
-    if state != "on_duty":
-        found['ha_state{job="holdfast", instance="other", state="on_duty"}'] = 1
-    return [(name, f"{value}+0x{STEPS}") for name, value in found.items()]
+def critical_alerts() -> set[str]:
+    return {rule["alert"] for rule in alert_rules() if rule["labels"]["severity"] == "critical"}
+
+
+def problem_alerts() -> set[str]:
+    return {problem.alert for problem in problems.read_problems() if problem.alert} | STANDBY_ALERTS
 
 
 class Table(unittest.TestCase):
@@ -35,54 +36,62 @@ class Table(unittest.TestCase):
                         "run scripts/docs")
 
     def test_every_stop_has_a_check_and_an_alert(self) -> None:
-        alerts = severities()
-        for stop in stops.read_stops():
-            with self.subTest(stop=stop.name):
-                self.assertIn(stop.check, dict(CHECKS))
-                self.assertEqual("warning" if stop.end == "kTime" else "critical", alerts.get(stop.alert))
+        # A check's first problem is what its failure means by default.
+        default_alerts = {problem.check: problem.alert for problem in reversed(problems.read_problems())}
+        for check in stops.read_checks():
+            for stop in check.stops:
+                with self.subTest(stop=stop.name):
+                    alert = stop.alert or default_alerts[check.id]
+                    self.assertIn(alert, {rule["alert"] for rule in alert_rules()})
+                    # Only a difference that prevents a takeover is a stop, and that problem is critical.
+                    if check.name != "configuration":
+                        self.assertEqual(stop.end != "kTime", alert in critical_alerts())
 
     def test_every_check_that_stops_signing_has_one_row(self) -> None:
         reported = [stop.check for stop in stops.read_stops() if stop.end in ("kCause", "kOperator")]
         self.assertEqual(len(set(reported)), len(reported))
         self.assertLessEqual({name for name, impact in CHECKS if impact in ("kUnable", "kSafetyStop")}, set(reported))
 
-    def test_every_check_names_an_alert(self) -> None:
-        self.assertLessEqual({check.alert for check in stops.read_checks()}, set(severities()))
+    def test_every_check_has_a_problem_with_an_alert(self) -> None:
+        self.assertLessEqual({check.id for check in stops.read_checks()},
+                             {problem.check for problem in problems.read_problems() if problem.alert})
+
+    def test_the_rules_select_exactly_the_alerts_of_the_problems(self) -> None:
+        selected = [rule["alert"] for rule in alert_rules() if rule["expr"] == f'holdfast:problem{{alert="{rule["alert"]}"}}']
+        self.assertEqual(sorted(problem_alerts()), sorted(selected))
+
+    def test_every_problem_is_read(self) -> None:
+        codes = problems.HEADER.read_text(encoding="utf-8").partition("enum class ProblemCode")[2].partition("};")[0]
+        self.assertEqual(len(re.findall(r"(?m)^ +k\w+", codes)), len(problems.read_problems()))
+
+    def test_a_row_is_rendered_with_its_defaults(self) -> None:
+        source = """ProblemRow{.name = "a",  // a comment, with a comma
+                               .causes = {kNode, kClock}, .delay = 2min, .sentence = "{subject} on {machine} " "is down{value}",
+                               .action = "Open http://a, or b.",}"""
+        row = problems.read_defaults() | problems.read_rows(source, "ProblemRow")[0]
+        self.assertEqual(["`a`", "NAME on MACHINE is down", "Open http://a, or b.", "none", "2 min", "`check`",
+                          "[HoldfastCheckBad](#holdfastcheckbad)"], problems.cells_of(problems.read_problem(row)))
+        for unreadable in ({"delay": "kLong"}, {"action": "kAdvice"}):
+            with self.subTest(row=unreadable), self.assertRaises(GenerationError):
+                problems.read_problem(row | unreadable)
 
 
 @unittest.skipUnless(PROMTOOL, "promtool is missing: apt install prometheus")
 class Alerts(unittest.TestCase):
-    def assert_fires(self, series: list[tuple[str, str]], *alerts: str) -> None:
+    def test_a_problem_that_both_instances_report_fires_one_alert(self) -> None:
+        """It is critical if the alert or the problem is. Each case is a pair of its own."""
+        critical, series, expected = critical_alerts(), [], []
+        for alert, severity in itertools.product(["", *problem_alerts()], ["warning", "critical"]):
+            cause = f'pair="{alert} {severity}", code="a", machine="b", subject="c"'
+            series += [{"series": f'holdfast_problem{{{cause}, instance="{name}", alert="{alert}", severity="{severity}"}}',
+                        "values": "1x4"} for name in ("primary", "secondary")]
+            if alert:
+                routed = "critical" if alert in critical else severity
+                expected.append({"labels": f'{{{cause}, alertname="{alert}", severity="{routed}"}}', "value": 1})
+        query = {"expr": 'count by (pair, code, machine, subject, alertname, severity) (ALERTS{alertstate="firing"})',
+                 "eval_time": "30s", "exp_samples": expected}
+        test = {"interval": "15s", "input_series": series, "promql_expr_test": [query]}
         with tempfile.TemporaryDirectory() as folder:
-            file = pathlib.Path(folder) / "stop.yml"
-            file.write_text(promtool_test(alerts, series, STEPS * 15), encoding="utf-8")
+            file = pathlib.Path(folder) / "problems.yml"
+            file.write_text(json.dumps({"rule_files": [str(RULES)], "evaluation_interval": "15s", "tests": [test]}), "utf-8")
             self.assertEqual("", run_promtool(file))
-
-    def test_every_failing_stop_fires_its_critical_alert(self) -> None:
-        special = {"slashing": series_of("slashing", slashing_detected=1),
-                   "configuration": series_of("configuration", "standby", ha_ready=0),
-                   "clock": series_of("clock", holdfast_outcome_poor=1)}
-        for stop in stops.read_stops():
-            if stop.end in ("kTime", "kStart"):
-                continue
-            also = ["HoldfastCheckBad"] if stop.alert in ("HoldfastCannotSign", "HoldfastAttestationsLost") else []
-            with self.subTest(stop=stop.name):
-                self.assert_fires(special.get(stop.check) or series_of(stop.check), stop.alert, *also)
-
-    def test_the_hold_of_a_standby_is_critical(self) -> None:
-        self.assert_fires(series_of("chain_split", "standby"), "HoldfastChainSplit")
-
-    def test_a_healthy_instance_fires_nothing(self) -> None:
-        self.assert_fires(series_of())
-
-    def test_a_poor_outcome_is_critical_without_a_failing_check(self) -> None:
-        self.assert_fires(series_of(holdfast_outcome_poor=1), "HoldfastAttestationsLost")
-
-    def test_lost_sync_committee_messages_are_critical_without_a_poor_outcome(self) -> None:
-        self.assert_fires(series_of("inclusion"), "HoldfastAttestationsLost", "HoldfastCheckBad")
-
-    def test_a_difference_that_blocks_nothing_is_a_warning(self) -> None:
-        self.assert_fires(series_of("configuration", "standby"), "HoldfastCheckBad")
-
-    def test_an_expected_secondary_is_missed_without_being_a_scrape_target(self) -> None:
-        self.assert_fires(series_of("standby"), "HoldfastNoRelief")

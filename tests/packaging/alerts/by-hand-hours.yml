@@ -69,6 +69,8 @@ tests:
         values: '1x60'
       - series: 'up{job="holdfast", instance="secondary"}'
         values: '1x60'
+      - series: 'holdfast_info{job="holdfast", instance="primary", version="1.0.0"}'
+        values: '1x60'
       - series: 'ha_generation{job="holdfast", instance="primary"}'
         values: '1x9 3x9 5x39'
       - series: 'ha_generation{job="holdfast", instance="secondary"}'
@@ -84,45 +86,7 @@ tests:
           - {labels: '{alertname="HoldfastTwoOnDuty"}', value: 1}
           - {labels: '{alertname="HoldfastDutyMoves"}', value: 1}
 
-  - name: a secondary that doesn't reach its primary
-    interval: 1m
-    input_series:
-      - series: 'ha_state{job="holdfast", instance="primary", state="on_duty"}'
-        values: '1x60'
-      - series: 'ha_peer_last_seen_seconds{job="holdfast", instance="secondary"}'
-        values: '0x10 60+60x49'
-    promql_expr_test:
-      - expr: count by (alertname) (ALERTS{alertstate="firing"})
-        eval_time: 30m
-        exp_samples:
-          - {labels: '{alertname="HoldfastPrimaryNotSeen"}', value: 1}
-
-  - name: one of five protectors refuses every request while another approves
-    interval: 1m
-    input_series:
-      - series: 'sp_quorum{job="holdfast", instance="primary"}'
-        values: '3x40'
-      - series: 'sp_member_votes{job="holdfast", instance="primary", member="p1"}'
-        values: '1x40'
-      - series: 'sp_member_votes{job="holdfast", instance="primary", member="p2"}'
-        values: '1x40'
-      - series: 'sp_member_votes{job="holdfast", instance="primary", member="p3"}'
-        values: '1x40'
-      - series: 'sp_member_votes{job="holdfast", instance="primary", member="p4"}'
-        values: '1x40'
-      - series: 'sp_member_votes{job="holdfast", instance="primary", member="p5"}'
-        values: '1x40'
-      - series: 'sp_member_verdicts_total{job="holdfast", instance="primary", member="p1", result="refused"}'
-        values: '0+8x40'
-      - series: 'sp_member_verdicts_total{job="holdfast", instance="primary", member="p2", result="approved"}'
-        values: '0+8x40'
-    promql_expr_test:
-      - expr: count by (alertname, member) (ALERTS{alertstate="firing"})
-        eval_time: 30m
-        exp_samples:
-          - {labels: '{alertname="HoldfastProtectorDown", member="p1"}', value: 1}
-
-  - name: a primary that is cut off from the protectors for hours fires no missed-duty alert while the secondary is on duty
+  - name: a primary that is cut off from the protectors for hours fires no critical or missed-duty alert while the secondary is on duty
     interval: 1m
     input_series:
       - series: 'ha_role{job="holdfast", instance="secondary", role="secondary"}'
@@ -141,6 +105,10 @@ tests:
         values: '0x10 0+1x109'
       - series: 'vc_published_attestations_total{job="holdfast", instance="secondary"}'
         values: '0x10 0+40x109'
+      - series: 'holdfast_problem{job="holdfast", instance="primary", alert="HoldfastNoQuorum", code="isolated", severity="critical"}'
+        values: '_x11 1x109'
+      - series: 'holdfast_problem{job="holdfast", instance="secondary", alert="HoldfastSecondaryOnDuty", code="machine_down", severity="warning"}'
+        values: '_x11 1x109'
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 110m

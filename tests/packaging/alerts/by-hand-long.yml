@@ -11,18 +11,23 @@ tests:
         values: '90000000x400'
       - series: 'holdfast_protector_certificate_expiry_seconds{job="holdfast-protector", instance="p1"}'
         values: '90000000x400'
+      # This instance reports its certificate as a problem.
+      - series: 'holdfast_certificate_expiry_seconds{job="holdfast", instance="secondary"}'
+        values: '2600000x400'
+      - series: 'holdfast_info{job="holdfast", instance="secondary", version="1.0.0"}'
+        values: '1x400'
     alert_rule_test:
       - {eval_time: 2h, alertname: HoldfastCertificateEnding}
       - eval_time: 5h
         alertname: HoldfastCertificateEnding
         exp_alerts:
-          - exp_labels: {severity: warning, job: holdfast, instance: primary}
+          - exp_labels: {severity: warning, code: certificate_expires, job: holdfast, instance: primary}
             exp_annotations:
               summary: "A certificate of primary expires in 29d 21h 13m 20s."
               description: "Run `holdfast setup renew` on that machine. The certificates are reloaded without a restart."
               runbook: "operate/alerts.md#holdfastcertificateending"
 
-  - name: wrong head votes, attestations not included, suspended validators, a failing check
+  - name: wrong head votes, attestations not included, suspended validators
     interval: 1m
     input_series:
       - series: 'ha_state{job="holdfast", instance="primary", state="on_duty"}'
@@ -37,8 +42,6 @@ tests:
         values: '0+10x200'
       - series: 'validators_held_back{job="holdfast", instance="primary"}'
         values: '2x200'
-      - series: 'holdfast_check_good{job="holdfast", instance="primary", check="clock"}'
-        values: '0x200'
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 3h
@@ -46,7 +49,6 @@ tests:
           - {labels: '{alertname="HoldfastWrongHeads"}', value: 1}
           - {labels: '{alertname="HoldfastNotIncluded"}', value: 1}
           - {labels: '{alertname="HoldfastValidatorsHeldBack"}', value: 1}
-          - {labels: '{alertname="HoldfastCheckBad"}', value: 1}
 
   - name: one validator raises no alert for two misses or three wrong head votes, but does for one more
     interval: 1m

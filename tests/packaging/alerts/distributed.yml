@@ -5,7 +5,6 @@ tests:
   - name: a short restart of a peer fires nothing
     interval: 1m
     input_series:
-      - {series: 'holdfast_check_good{instance="node0", check="cluster_nodes"}', values: '1x60'}
       - {series: 'holdfast_node_can_sign{instance="node0", node="3"}', values: '1x20 0 0 1x38'}
       - {series: 'holdfast_node_partial_signatures_expected_total{instance="node0", node="3", duty="attestation"}', values: '0+10x60'}
       - {series: 'holdfast_node_partial_signatures_received_total{instance="node0", node="3", duty="attestation"}', values: '0+10x20 200 200+10x38'}
@@ -15,44 +14,24 @@ tests:
   - name: a peer that cannot sign fires one alert, also after it is back
     interval: 1m
     input_series:
-      - {series: 'holdfast_check_good{instance="node0", check="cluster_nodes"}', values: '1x120'}
+      - {series: 'holdfast_problem{instance="node0", alert="HoldfastDistributedNodeDown", code="dv_peer_down", severity="warning", subject="3"}', values: '_x26 1x14 stale'}
       - {series: 'holdfast_node_can_sign{instance="node0", node="3"}', values: '1x10 0x29 1x79'}
       - {series: 'holdfast_node_partial_signatures_expected_total{instance="node0", node="3", duty="attestation"}', values: '0+10x120'}
       - {series: 'holdfast_node_partial_signatures_received_total{instance="node0", node="3", duty="attestation"}', values: '0+10x10 100x29 110+10x79'}
     alert_rule_test:
-      - {eval_time: 15m, alertname: HoldfastDistributedNodeDown}
-      - eval_time: 17m
+      - {eval_time: 25m, alertname: HoldfastDistributedNodeDown}
+      - eval_time: 27m
         alertname: HoldfastDistributedNodeDown
         exp_alerts:
-          - exp_labels: {severity: warning, node: "3"}
+          - exp_labels: {severity: warning, node: "3", subject: "3", code: dv_peer_down, alert: HoldfastDistributedNodeDown}
             exp_annotations:
-              summary: "Node 3 of the distributed validator cannot sign."
-              description: "Run `holdfast distributed status` to see why. Notify that node's operator, and postpone maintenance on the other nodes."
+              summary: "A node of the distributed validator cannot sign: dv_peer_down (3)."
+              description: "Run `holdfast status` for the details and the fix, or look the code up in operate/alerts.md#problems."
               runbook: "operate/alerts.md#holdfastdistributednodedown"
     promql_expr_test:
       - expr: 'count by (alertname) (count_over_time(ALERTS{alertstate="firing"}[2h]))'
         eval_time: 2h
         exp_samples: [{labels: '{alertname="HoldfastDistributedNodeDown"}', value: 1}]
-
-  - name: too few nodes can sign
-    interval: 1m
-    input_series:
-      - {series: 'holdfast_check_good{instance="node0", check="cluster_nodes"}', values: '1x10 0x20'}
-      - {series: 'holdfast_node_can_sign{instance="node0", node="2"}', values: '1x10 0x20'}
-      - {series: 'holdfast_node_can_sign{instance="node0", node="3"}', values: '1x10 0x20'}
-    alert_rule_test:
-      - eval_time: 13m
-        alertname: HoldfastDistributedCannotSign
-        exp_alerts:
-          - exp_labels: {severity: critical}
-            exp_annotations:
-              summary: "Too few nodes of the distributed validator can sign."
-              description: "Run `holdfast distributed status` to see which nodes cannot sign and why."
-              runbook: "operate/alerts.md#holdfastdistributedcannotsign"
-    promql_expr_test:
-      - expr: 'count by (alertname) (count_over_time(ALERTS{alertstate="firing"}[30m]))'
-        eval_time: 30m
-        exp_samples: [{labels: '{alertname="HoldfastDistributedCannotSign"}', value: 1}]
 
   - name: a ready peer delivers half of the partial signatures of one duty
     interval: 1m

@@ -4,6 +4,8 @@ evaluation_interval: 15s
 tests:
   - interval: 15s
     input_series:
+      - series: 'holdfast_info{job="holdfast", instance="primary", version="1.0.0"}'
+        values: '1+0x248'
       - series: 'up{job="holdfast", instance="primary"}'
         values: '1+0x248'
       - series: 'beacon_node_fit{job="holdfast", instance="primary", host="127.0.0.1:33091"}'
