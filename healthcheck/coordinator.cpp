@@ -365,7 +365,10 @@ validator::HealthCheck Coordinator::check_configuration() const {
     }
     if (detail.empty())
         return {Check::kConfiguration, true, "no difference from the primary needs attention", validator::Extent::kPartial};
-    return {Check::kConfiguration, false, detail, validator::total_if(std::ranges::any_of(differences_, &Difference::blocks))};
+    const bool blocks = std::ranges::any_of(differences_, &Difference::blocks);
+    validator::HealthCheck check{Check::kConfiguration, false, detail, validator::total_if(blocks)};
+    if (blocks) check.problem = health::ProblemCode::kOtherCluster;
+    return check;
 }
 
 validator::HealthCheck Coordinator::check_missing_keys() const {

@@ -21,7 +21,9 @@ using Code = health::ProblemCode;
 constexpr Duration kFirstSamplesWait = std::chrono::seconds{10};
 // A conflicting record is refused up to the next epoch, and the check remembers a refusal for one more.
 constexpr int kRefusalEpochs = 3;
-constexpr std::int64_t kUsualWaitEpochs = 4;  // of a protector, at most
+// A protector waits for less after a rejoin.
+constexpr std::uint64_t kUsualWaitEpochs = 3;
+constexpr std::uint64_t kUsualWaitSlots = 64;
 // During a start: the time for the first responses, and for a step that shows no progress.
 constexpr Duration kFirstResponses = std::chrono::seconds{3};
 constexpr Duration kStepTime = std::chrono::seconds{30};
@@ -251,7 +253,8 @@ private:
     // A protector that starts with a fast clock waits for that time, also after the clock is corrected.
     void judge_wait(Problem& wait, const protection::MemberStatus& member) const {
         if (has_fast_clock(member, status_.protectors, status_.slots_per_epoch)) wait.code = Code::kProtectorClockWrong;
-        const Duration usual = kUsualWaitEpochs * static_cast<std::int64_t>(status_.slots_per_epoch) * status_.slot_duration;
+        const Duration usual =
+            static_cast<std::int64_t>(kUsualWaitEpochs * status_.slots_per_epoch + kUsualWaitSlots) * status_.slot_duration;
         const bool is_long = status_.slots_per_epoch > 0 && find_failing(status_.health.checks, Check::kClock) == nullptr &&
                              std::max(member.attests_from, member.proposes_from) > status_.now + usual;
         wait.planned = wait.code == Code::kProtectorWaits && !is_long;
@@ -330,8 +333,6 @@ std::vector<Problem> find_check_problems(std::span<const CheckState> checks, boo
         // A check keeps failing until several consecutive samples have passed.
         if (!check.ok && check.last_sample_good && !check.is(Check::kHalts))
             problem.detail += ": recovered, awaiting confirmation";
-        // Its `remedy` tells a difference that prevents a takeover.
-        problem.urgent = check.is(Check::kConfiguration) && !check.remedy.empty();
         if (!waits) continue;
         problem.code = Code::kPlannedWait;
         problem.subject = check.name;

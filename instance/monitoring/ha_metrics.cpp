@@ -129,7 +129,9 @@ void HaMetrics::read_problems(const healthcheck::StatusDocument& status) {
         const bool is_past =
             problem.code == health::ProblemCode::kMissedDuties || problem.code == health::ProblemCode::kProcessSuspended;
         if (!problem.due || is_past) continue;
-        const MetricLabels labels{{"code", std::string{row_of(problem.code).name}},
+        const std::optional<health::Check> check = row_of(problem.code).check;
+        const MetricLabels labels{{"check", check ? std::string{health::row_of(*check).name} : ""},
+                                  {"code", std::string{row_of(problem.code).name}},
                                   {"severity", std::string{to_string(problem.severity)}},
                                   {"machine", problem.machine},
                                   {"subject", problem.subject},
@@ -137,6 +139,7 @@ void HaMetrics::read_problems(const healthcheck::StatusDocument& status) {
         metrics_.gauge("holdfast_problem", help, labels).set(1);
         current.insert(labels);
     }
+    metrics_.gauge("holdfast_problems", "Number of series of holdfast_problem").set(static_cast<double>(current.size()));
     for (const MetricLabels& labels : std::exchange(problems_, current)) {
         if (!current.contains(labels)) metrics_.remove_gauge("holdfast_problem", help, labels);
     }

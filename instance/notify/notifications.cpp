@@ -102,10 +102,11 @@ void Notifications::update(const healthcheck::StatusDocument& status, const Vali
 
 Task<void> Notifications::report_failed_start(const healthcheck::StatusDocument& status, bool restarts) {
     exiting_ = true;
-    if (!failing_since_) failing_since_ = clock_.now();
+    if (!failing_since_) failing_since_ = started_;
     const auto save = [this] { return !path_.empty() && write_private_file(path_, render(stored_record())).has_value(); };
+    const bool saved = save();
     if (!has_receivers()) co_return;
-    if (!save() && restarts) {
+    if (!saved && restarts) {
         log_warn("The failed start is not notified: without a writable data directory, every attempt would repeat the message");
         co_return;
     }

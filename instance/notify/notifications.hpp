@@ -57,6 +57,7 @@ private:
     NotificationDispatcher dispatcher_;
     PingState pings_;
     std::string path_;
+    WallTime started_{clock_.now()};
     std::optional<WallTime> failing_since_;
     std::string other_record_;  // as it last arrived
     NotificationRecord other_;

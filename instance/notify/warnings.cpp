@@ -56,7 +56,8 @@ bool may_be_hidden(const Problem& problem, const StatusDocument& status) {
     return std::ranges::any_of(status.problems, [&](const Problem& one) {
         if (!one.planned && can_explain(one, problem)) return true;
         if (!kAbsences.contains(row_of(one.code).component)) return false;
-        if (problem.code == health::ProblemCode::kProtectorLinkDown) return true;
+        // Only one of the instances finds these.
+        if (problem.code == health::ProblemCode::kProtectorLinkDown || row.component == Component::kSettings) return true;
         return !seen_from_here && !problem.machine.empty() && healthcheck::machines_overlap(one.machine, problem.machine);
     });
 }

@@ -174,7 +174,7 @@ groups:
         expr: sum by (pair) (ha_state{state=~"on_duty|yielding"} * on (pair, instance) group_left () (ha_role{role="secondary"} == 1))
       # The instances that export holdfast_problem, which 0.4.0 and earlier releases do not.
       - record: holdfast:reports_problems
-        expr: max by (pair, instance) (holdfast_info{job="holdfast", version!~"0\\.[0-3]\\..*|0\\.4\\.0(\\+8e54cab.*)?"})
+        expr: max by (pair, instance) (holdfast_problems)
       # Number of a signer's protectors that are available, while a signer has a quorum.
       - record: holdfast:signer_protectors
         expr: |

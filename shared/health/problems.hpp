@@ -83,6 +83,7 @@ enum class ProblemCode : std::uint8_t {
     kBuilderRejected,
     kValidatorsUnknown,
     kSettingsDiffer,
+    kOtherCluster,
     kSettingsNotUpdated,
     kEditNotLoaded,
     kNoFeeRecipient,

@@ -53,7 +53,7 @@ class Alerts(unittest.TestCase):
                                           (once, ["HoldfastNobodyOnDuty", "HoldfastNoQuorum"], False)):
                 with self.subTest(values=values, alerts=alerts):
                     series = [('up{job="holdfast", instance="primary"}', values), ('ha_state{job="holdfast", instance="primary", state="on_duty"}', values),
-                              ('holdfast_info{job="holdfast", instance="primary", version="1.0.0"}', "1+0x70")]
+                              ('holdfast_problems{job="holdfast", instance="primary"}', "1+0x70")]
                     file = pathlib.Path(folder) / "made.yml"
                     file.write_text(promtool_test(alerts, series, 60 * 15))
                     self.assertEqual(right, not run_promtool(file))

@@ -69,7 +69,7 @@ tests:
         values: '1x60'
       - series: 'up{job="holdfast", instance="secondary"}'
         values: '1x60'
-      - series: 'holdfast_info{job="holdfast", instance="primary", version="1.0.0"}'
+      - series: 'holdfast_problems{job="holdfast", instance="primary"}'
         values: '1x60'
       - series: 'ha_generation{job="holdfast", instance="primary"}'
         values: '1x9 3x9 5x39'

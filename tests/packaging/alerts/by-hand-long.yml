@@ -14,7 +14,7 @@ tests:
       # This instance reports its certificate as a problem.
       - series: 'holdfast_certificate_expiry_seconds{job="holdfast", instance="secondary"}'
         values: '2600000x400'
-      - series: 'holdfast_info{job="holdfast", instance="secondary", version="1.0.0"}'
+      - series: 'holdfast_problems{job="holdfast", instance="secondary"}'
         values: '1x400'
     alert_rule_test:
       - {eval_time: 2h, alertname: HoldfastCertificateEnding}

@@ -43,10 +43,10 @@ tests:
     interval: 1m
     input_series:
       - {series: 'up{job="holdfast", instance="primary"}', values: '1 0x9'}
-      - {series: 'holdfast_info{job="holdfast", instance="primary", version="0.5.0"}', values: '1 stale'}
+      - {series: 'holdfast_problems{job="holdfast", instance="primary"}', values: '1 stale'}
       - {series: 'ha_ready{job="holdfast", instance="primary"}', values: '1 stale'}
       - {series: 'up{job="holdfast", instance="secondary"}', values: '1x10'}
-      - {series: 'holdfast_info{job="holdfast", instance="secondary", version="0.5.0"}', values: '1x10'}
+      - {series: 'holdfast_problems{job="holdfast", instance="secondary"}', values: '1x10'}
       - {series: 'ha_ready{job="holdfast", instance="secondary"}', values: '1x10'}
     promql_expr_test:
       - expr: count by (alertname, member, host) (count_over_time(ALERTS{alertstate="firing"}[10m]))
@@ -76,7 +76,7 @@ tests:
       - {series: 'holdfast_info{job="holdfast", instance="primary", version="0.4.0+8e54cab"}', values: '1x10'}
       - {series: 'ha_ready{job="holdfast", instance="primary"}', values: '1x10'}
       - {series: 'up{job="holdfast", instance="secondary"}', values: '1x10'}
-      - {series: 'holdfast_info{job="holdfast", instance="secondary", version="0.5.0"}', values: '1x10'}
+      - {series: 'holdfast_problems{job="holdfast", instance="secondary"}', values: '1x10'}
       - {series: 'ha_ready{job="holdfast", instance="secondary"}', values: '1x10'}
       - {series: 'ha_state{job="holdfast", instance="primary", state="on_duty"}', values: '1x10'}
     promql_expr_test:
@@ -91,7 +91,7 @@ tests:
       - {series: 'holdfast_info{job="holdfast", instance="primary", version="0.4.0+8e54cab"}', values: '1 stale'}
       - {series: 'ha_ready{job="holdfast", instance="primary"}', values: '1 stale'}
       - {series: 'up{job="holdfast", instance="secondary"}', values: '1x10'}
-      - {series: 'holdfast_info{job="holdfast", instance="secondary", version="0.5.0"}', values: '1x10'}
+      - {series: 'holdfast_problems{job="holdfast", instance="secondary"}', values: '1x10'}
       - {series: 'ha_ready{job="holdfast", instance="secondary"}', values: '1x10'}
       - {series: 'ha_state{job="holdfast", instance="secondary", state="on_duty"}', values: '1x10'}
       - {series: 'holdfast_problem{job="holdfast", instance="secondary", alert="HoldfastSecondaryOnDuty", code="machine_down", severity="warning"}', values: '_ 1x9'}
@@ -108,7 +108,7 @@ tests:
       - {series: 'holdfast_info{job="holdfast", instance="primary", version="0.4.0+8e54cab"}', values: '1x10'}
       - {series: 'ha_ready{job="holdfast", instance="primary"}', values: '1x10'}
       - {series: 'up{job="holdfast", instance="secondary"}', values: '1 0x9'}
-      - {series: 'holdfast_info{job="holdfast", instance="secondary", version="0.5.0"}', values: '1 stale'}
+      - {series: 'holdfast_problems{job="holdfast", instance="secondary"}', values: '1 stale'}
       - {series: 'ha_ready{job="holdfast", instance="secondary"}', values: '1 stale'}
       - {series: 'ha_state{job="holdfast", instance="primary", state="on_duty"}', values: '1x10'}
     promql_expr_test:

@@ -4,7 +4,7 @@ evaluation_interval: 15s
 tests:
   - interval: 15s
     input_series:
-      - series: 'holdfast_info{job="holdfast", instance="primary", version="1.0.0"}'
+      - series: 'holdfast_problems{job="holdfast", instance="primary"}'
         values: '1+0x248'
       - series: 'up{job="holdfast", instance="primary"}'
         values: '1+0x248'
