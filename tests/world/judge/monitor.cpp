@@ -232,7 +232,8 @@ private:
             if (changed)
                 world_.trace("monitor", world_.scenario.name(instance) + ": " + (problems.empty() ? "healthy" : problems));
             const bool routine = health.value().on_duty && !world_.scenario.is_cluster() && slot % kStatusEverySlots == 0;
-            if (changed || routine) status_warns = co_await read_status(instance);
+            // During a start, /healthz does not change when the status names what it waits for.
+            if (changed || routine || health.value().state == "starting") status_warns = co_await read_status(instance);
             const bool only_inclusion = std::ranges::all_of(
                 health.value().checks, [](const auto& check) { return check.ok != (check.name == "inclusion"); });
             world_.recording.health.push_back(
