@@ -167,7 +167,7 @@ void show_verdict(Screen& screen, const std::vector<SeenInstance>& instances, Wa
     const std::string none = from ? "none; signing starts by " + clock_text(from.value(), now) + " UTC" : "none";
     screen.line("Action:    " + (action.empty() ? none : action), action.empty() ? Tone::kGood : Tone::kBad);
     for (const page::Problem& problem : problems_of(*source)) {
-        if (problem.advisory) screen.line("Warning:   " + problem.what + ". " + problem.advice);
+        if (problem.advisory && !problem.consequence) screen.line("Warning:   " + problem.what + ". " + problem.advice);
     }
 }
 

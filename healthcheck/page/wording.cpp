@@ -60,7 +60,7 @@ std::string as_sentence_start(std::string text) {
 }
 
 std::string within_sentence(std::string text) {
-    const bool word = text.size() > 1 && text[1] >= 'a' && text[1] <= 'z';
+    const bool word = text.size() > 1 && text[1] >= 'a' && text[1] <= 'z' && !text.starts_with("Holdfast");
     if (word && text[0] >= 'A' && text[0] <= 'Z') text[0] = static_cast<char>(text[0] - 'A' + 'a');
     return text;
 }

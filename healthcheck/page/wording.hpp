@@ -16,7 +16,7 @@ namespace holdfast::healthcheck {
 [[nodiscard]] std::string plain_text(std::string text);
 
 [[nodiscard]] std::string as_sentence_start(std::string text);
-// Lower-cases the first letter, unless it begins an acronym.
+// Lower-cases the first letter, unless it begins an acronym or the name Holdfast.
 [[nodiscard]] std::string within_sentence(std::string text);
 // What is wrong, after its machine unless the problem's own texts name that.
 [[nodiscard]] std::string title_of(const page::Problem& problem);

@@ -45,7 +45,8 @@ private:
         if (!status_.slot || *status_.slot < sum.last) return false;
         const WallTime missed_at =
             status_.now - status_.into_slot - static_cast<std::int64_t>(*status_.slot - sum.last) * status_.slot_duration;
-        const bool of_nodes = sum.reason == kTooFewNodes || sum.reason == kNoHead || sum.reason == kNoData || sum.reason == kNoBlock;
+        const bool of_nodes =
+            sum.reason == kTooFewNodes || sum.reason == kNoHead || sum.reason == kNoData || sum.reason == kNoBlock;
         return std::ranges::any_of(status_.health.checks, [&](const CheckState& check) {
             const bool shows_cause =
                 of_nodes ? check.is(Check::kBeaconNodes) : sum.reason == kNoQuorum && check.is(Check::kProtectors);

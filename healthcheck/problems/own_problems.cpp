@@ -329,9 +329,11 @@ std::vector<Problem> find_check_problems(std::span<const CheckState> checks, boo
         problem.id = check.name;
         problem.failing = !check.ok;
         problem.consequence = !check.ok && repeats_cause(check, checks);
+        // It would repeat that of its cause.
+        if (problem.consequence) problem.detail.clear();
         if (!check.ok) problem.since = check.since;
         // A check keeps failing until several consecutive samples have passed.
-        if (!check.ok && check.last_sample_good && !check.is(Check::kHalts))
+        if (!check.ok && !problem.consequence && check.last_sample_good && !check.is(Check::kHalts))
             problem.detail += ": recovered, awaiting confirmation";
         if (!waits) continue;
         problem.code = Code::kPlannedWait;

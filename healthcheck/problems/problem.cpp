@@ -61,7 +61,10 @@ bool is_same_fault(const Problem& one, const Problem& other) {
 }
 
 bool can_explain(const Problem& cause, const Problem& effect) {
-    return row_of(effect.code).causes.contains(row_of(cause.code).component) && machines_overlap(cause.machine, effect.machine);
+    const Component component = row_of(cause.code).component;
+    // The quorum that an instance lacks is on the other machines.
+    const bool anywhere = component == Component::kQuorum && row_of(effect.code).component == Component::kProtector;
+    return row_of(effect.code).causes.contains(component) && (anywhere || machines_overlap(cause.machine, effect.machine));
 }
 
 bool is_advisory(const Problem& problem) { return row_of(problem.code).urgency == health::Urgency::kAdvice; }

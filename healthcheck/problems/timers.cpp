@@ -11,7 +11,7 @@ namespace {
 
 // After this long without it, a fault starts from zero.
 constexpr Duration kFaultForgottenAfter = std::chrono::seconds{60};
-// Duty moves in less, and until it has moved, the effect of a fault is not known.
+// Within this time, duty has moved and a clean shutdown is known. Until then, the effect of a fault is not.
 constexpr Duration kSeveritySettles = std::chrono::seconds{8};
 // A longer step means that this process did not run, and saw nothing.
 constexpr Duration kTimerStepMax = std::chrono::seconds{2};
@@ -29,7 +29,8 @@ void ProblemTimer::update(const std::vector<Problem>& problems, SteadyTime now) 
         auto fault = std::ranges::find_if(faults_, [&](const Fault& one) { return is_same_fault(one.problem, problem); });
         if (fault == faults_.end()) fault = faults_.insert(fault, Fault{problem});
         if (fault->last_seen != now) fault->lasted += step;
-        fault->unchanged = fault->problem.severity == problem.severity ? fault->unchanged + step : Duration{};
+        const bool continues = fault->problem.severity == problem.severity && now - fault->last_seen <= kTimerStepMax;
+        fault->unchanged = continues ? fault->unchanged + step : Duration{};
         fault->problem = problem;
         fault->last_seen = now;
         const Duration delay = row_of(problem.code).delay;

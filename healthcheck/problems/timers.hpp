@@ -20,7 +20,7 @@ private:
     struct Fault {
         Problem problem;
         Duration lasted{};
-        Duration unchanged{};  // in its severity
+        Duration unchanged{};  // present, with the same severity
         SteadyTime last_seen{};
         bool due{false};
     };

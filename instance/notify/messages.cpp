@@ -43,7 +43,10 @@ std::string effect_sentence(const StatusDocument& status) { return headline_of(s
 
 std::string as_sentence(std::string text) {
     if (!text.ends_with('.')) text += '.';
-    return healthcheck::as_sentence_start(healthcheck::plain_text(std::move(text)));
+    text = healthcheck::plain_text(std::move(text));
+    // It may begin with a name, such as operator/admin.
+    const bool is_word = text.find_first_not_of("abcdefghijklmnopqrstuvwxyz") == text.find(' ');
+    return is_word ? healthcheck::as_sentence_start(std::move(text)) : text;
 }
 
 std::string event_of(const Problem& problem) {

@@ -21,21 +21,21 @@ constexpr Components kCausesAtProtector{kMachine, kNetwork, kClock, kDisk, kQuor
 
 // scripts/manual reads these rows, so their texts are literals.
 constexpr std::array kProblemRows{
-    ProblemRow{
-        .code = Code::kChainSplit,
-        .name = "chain_split",
-        .check = Check::kChainSplit,
-        .component = kSplit,
-        .effect = Effect::kNone,
-        .urgency = Urgency::kCritical,
-        .shared = true,
-        .delay = 10s,
-        .alert = "HoldfastChainSplit",
-        .sentence = "a chain split needs your decision",
-        .action = "Find out which branch is valid from the client teams; the majority can be wrong. Stop the beacon node that "
-                  "is wrong. If the holding instance's node is right, also run `holdfast accept-branch` on its machine.",
-        .ended = "the chain split hold has ended",
-        .needs_detail = true},
+    ProblemRow{.code = Code::kChainSplit,
+               .name = "chain_split",
+               .check = Check::kChainSplit,
+               .component = kSplit,
+               .effect = Effect::kNone,
+               .urgency = Urgency::kCritical,
+               .shared = true,
+               .delay = 10s,
+               .alert = "HoldfastChainSplit",
+               .sentence = "a chain split needs your decision",
+               .action =
+                   "Find out which branch is valid from the client teams; the majority can be wrong. Stop the beacon node that "
+                   "is wrong. If the holding instance's node is right, also run `holdfast accept-branch` on its machine.",
+               .ended = "the chain split hold has ended",
+               .needs_detail = true},
     ProblemRow{.code = Code::kRejectedBranch,
                .name = "rejected_branch",
                .check = Check::kChainSplit,
@@ -217,7 +217,6 @@ constexpr std::array kProblemRows{
                .component = kDisk,
                .effect = Effect::kNone,
                .delay = 20s,
-
                .sentence = "the disk is full, or cannot be written",
                .action = "Free disk space, or repair the file system. Never delete Holdfast's files.",
                .ended = "the disk can be written again"},
@@ -1069,7 +1068,7 @@ constexpr std::array kProblemRows{
                .urgency = Urgency::kAdvice,
                .delay = 3600s,
                .alert = "",
-               .sentence = "no notification target is set, so nobody is told if the other machine fails",
+               .sentence = "no notification target is set, so you are not told if the other machine fails",
                .action = "Set one for both instances with `sudo holdfast set --alarms`.",
                .ended = "a notification target is set"},
     ProblemRow{.code = Code::kNoNotifications,
@@ -1079,7 +1078,7 @@ constexpr std::array kProblemRows{
                .urgency = Urgency::kAdvice,
                .event = "",
                .alert = "",
-               .sentence = "no notification target is set, so nobody is told when you must act",
+               .sentence = "no notification target is set, so you are not told of any problem",
                .action = "Run `sudo holdfast set --alarms`. If you have other monitoring, run `sudo holdfast set "
                          "--external-monitoring on`."},
     ProblemRow{
@@ -1093,11 +1092,12 @@ constexpr std::array kProblemRows{
         .needs_detail = true},
     ProblemRow{.code = Code::kNoPing,
                .name = "no_ping",
+               .causes = {kAlarms},
                .effect = Effect::kNone,
                .urgency = Urgency::kAdvice,
                .event = "",
                .alert = "",
-               .sentence = "no ping URL is set, so nobody is told if the power or the Internet connection fails",
+               .sentence = "no ping URL is set, so you are not told if the power or the Internet connection fails",
                .action = "Run `sudo holdfast set --alarms`. If you have other monitoring, run `sudo holdfast set "
                          "--external-monitoring on`."},
     ProblemRow{.code = Code::kPingsFail,

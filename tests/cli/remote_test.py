@@ -4,7 +4,7 @@ import types
 from harness.cluster import Primary, TlsCluster
 from harness.pair import ARMED, ON_DUTY, Secondary
 from harness.processes import free_ports
-from harness.rig import TIMEOUT, RigTest
+from harness.rig import FEE_RECIPIENT, TIMEOUT, RigTest
 from tool import holdfast
 
 
@@ -17,7 +17,7 @@ class RemoteTest(RigTest):
     def start_instances(self):
         self.ports = free_ports(4)
         self.cluster = TlsCluster(self.run_, "home", self.chain, self.ports).start()
-        self.primary = Primary(self.run_, self.chain.nodes, self.keystores, self.cluster, control=True)
+        self.primary = Primary(self.run_, self.chain.nodes, self.keystores, self.cluster, ["--fee-recipient", FEE_RECIPIENT], control=True)
         self.primary.wait_state(ON_DUTY, timeout=TIMEOUT)
 
     @staticmethod
@@ -34,7 +34,8 @@ class Remote(RemoteTest):
     def start_instances(self):
         super().start_instances()
         machine = types.SimpleNamespace(file=self.cluster.path("secondary", "cluster.toml"))
-        self.secondary = Secondary(self.run_, self.chain.nodes, self.keystores, machine, self.remote(self.primary)).start()
+        self.secondary = Secondary(self.run_, self.chain.nodes, self.keystores, machine, self.remote(self.primary),
+                                   ["--fee-recipient", FEE_RECIPIENT]).start()
         self.secondary.wait_state(ARMED, timeout=TIMEOUT)
         self.chain.time.wait_slot(2, 0.1)
 

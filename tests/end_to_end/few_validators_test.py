@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from harness import clock, http_json
 from harness.cluster import Instance
 from harness.pair import ON_DUTY, moves
-from harness.rig import NO_DETECTION, TIMEOUT, RigTest, check_of
+from harness.rig import FEE_RECIPIENT, NO_DETECTION, TIMEOUT, RigTest, check_of
 from harness.webhook import Receiver
 
 OTHERS = ("--others", 1024)
@@ -26,7 +26,7 @@ class FewValidators(RigTest):
     def begin(self, on_duty: str, **options: object) -> None:
         """Starts the pair. `first` is then on duty with the beacon node `node`, and `standby` is ready."""
         self.hook = Receiver()
-        self.primary_options = [*self.primary_options, "--notify", self.hook.url]
+        self.primary_options = [*self.primary_options, "--fee-recipient", FEE_RECIPIENT, "--notify", self.hook.url]
         self.start_pair(primary_nodes=self.chain.nodes[:1], secondary_nodes=self.chain.nodes[1:], **options)
         self.node = ("primary", "secondary").index(on_duty)
         self.first: Instance = self.pair.both[self.node]

@@ -97,7 +97,7 @@ class SplitTest(RigTest):
         return {None: "none", True: "young", False: "critical"}[check_of(instance.health(), "chain_split")["ok"]]
 
     def notified(self) -> list[str]:
-        return [one["severity"] for one in self.receiver.of("check") if "chain_split" in one["text"]]
+        return [one["severity"] for one in self.receiver.of("check") if one.get("code") == "chain_split"]
 
     def sources(self, first: int, last: int) -> list[int | None]:
         """For each attestation that was due in these slots, its source, or None."""

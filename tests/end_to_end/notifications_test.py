@@ -135,5 +135,5 @@ class Reporting(RigTest):
         notifications = wait_until(lambda: [one for one in self.receiver.of("takeover") if one["role"] == "secondary"], TIMEOUT,
                           "the takeover notification")
         self.assertEqual("warning", notifications[0]["severity"])
-        self.assertRegex(notifications[0]["text"], "on duty now: .*the primary is unreachable")
+        self.assertRegex(notifications[0]["text"], "^The validators are working: the secondary has taken over. On the primary's machine, Holdfast does not")
         self.assertNotIn("a-secret-path", self.secondary.process.printed())

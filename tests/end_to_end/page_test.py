@@ -141,7 +141,7 @@ class Page(PageTest):
         self.wait_text("ready to take over")
         self.kill(self.primary)
         self.wait_text("yes, by secondary")
-        self.wait_text("rimary does not respond")
+        self.wait_text("On the primary's machine, Holdfast does not respond")
         self.assertTrue(self.browser.run("document.title").startswith("On duty"))
         self.assert_no_barriers()
 

@@ -129,6 +129,7 @@ class OneMachine(AlarmTest):
 
 
 class Pair(AlarmTest, PairTest):
+    alarm_options = ()
     nodes = 2
     proposals_of_ours = 0
 

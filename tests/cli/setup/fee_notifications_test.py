@@ -37,7 +37,7 @@ class FeeNotifications(PairTest):
         self.keys("primary", "add", "--from", folder, "--new-validators", "--fee-recipient", POOL)
         self.assert_sent()
         self.set_address("secondary", NEW)
-        self.assert_sent(rf"^info primary: The fee recipient of 3 validators changed from {FEE_RECIPIENT} to {NEW} \(source: holdfast set\)\. If")
+        self.assert_sent(rf"^info primary: The validators are working. The fee recipient of 3 validators changed from {FEE_RECIPIENT} to {NEW} \(source: holdfast set\)\. If")
         self.keys("primary", "delete", key, "--to", self.run_.path("moved"))
         self.restart(*BOTH)
         self.assert_sent()

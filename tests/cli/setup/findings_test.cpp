@@ -15,7 +15,7 @@ TEST(Findings, FailuresComeLast_WithTheirFixes) {
               "ok     the clock is right\n"
               "note   p1.pem expires in 20 days\n       -> renew it\n"
               "WRONG  p1 does not respond\n       -> systemctl start holdfast-protector@p1\n"
-              "\n1 problem found.\n");
+              "\n1 problem found. Also note 1 warning: p1.pem expires in 20 days.\n");
     EXPECT_EQ(findings.failure_count(), 1U);
 }
 
@@ -32,6 +32,15 @@ TEST(Findings, UnexplainedMissingQuorum_IsCounted) {
     Findings findings;
     findings.fail_without_quorum("the primary reaches no protector", "check its certificate");
     EXPECT_EQ(findings.failure_count(), 1U);
+}
+
+TEST(Findings, AWarningIsInTheLastLine) {
+    Findings findings;
+    findings.note("lighthouse.service is enabled", "disable it");
+    findings.warn("a key has no deposit");
+    EXPECT_TRUE(findings.text().ends_with(
+        "\nNothing has failed, but note 2 warnings: lighthouse.service is enabled; a key has no deposit.\n"));
+    EXPECT_EQ(findings.failure_count(), 0U);
 }
 
 TEST(Findings, WithoutFailures_ReportsNoProblems) {

@@ -18,10 +18,10 @@ class BrokenStandby(NotifiedPair):
     def test_a_standby_without_attestation_data_is_notified(self) -> None:
         self.begin()
         self.chain.faults(1, path_latency_ms={"attestation_data": 60000})
-        self.assert_sent("warning secondary check: last_duties: .*not on duty", within=140)
+        self.assert_sent("warning primary check duties_failing: .*the secondary's machine", within=140)
         self.assert_not_ready("primary")
         self.chain.faults(1)
-        self.assert_sent("info secondary check: last_duties has recovered", within=50)
+        self.assert_sent("info primary check duties_failing", within=50)
 
     def test_a_standby_without_proposer_duties_is_not_called_ready(self) -> None:
         self.begin()
@@ -59,7 +59,7 @@ class RebootLoop(NotifiedPair):
             self.boot("secondary")
             self.assert_sent(within=20)
         self.machines["secondary"].end()
-        self.assert_sent("warning primary check: standby", "warning primary quorum", within=130)
+        self.assert_sent("warning primary check machine_down", within=130)
 
     def test_a_crash_after_a_reboot_is_reported_by_a_restarted_instance(self) -> None:
         self.begin()
@@ -72,7 +72,7 @@ class RebootLoop(NotifiedPair):
             self.machines["secondary"].stop(program, signal.SIGKILL)
         self.boot("primary")
         clock.sleep(130)
-        self.assertLessEqual({"check", "quorum"}, {one["event"] for one in self.receiver.received if one["severity"] == "warning"})
+        self.assertEqual([one["code"] for one in self.receiver.received if one["severity"] == "warning"], ["machine_down"])
 
 
 class ExitedMember(NotifiedPair):

@@ -17,11 +17,12 @@ class PairTest(SetupTest):
     nodes = 3
     proposals_of_ours = 1
     sim_options = FINALIZING
+    alarm_options = ("--external-monitoring",)
 
     def pair_words(self, *more):
         return ["setup", "pair", "--yes", "--dir", self.run_.path("pair"), *(f"--{name}={host}" for name, host in HOSTS.items()),
                 "--primary-beacon-nodes", self.chain.nodes[0], "--secondary-beacon-nodes", self.chain.nodes[1], "--keystores", self.keystores,
-                "--slashing-protection-file", "none", *more]
+                "--slashing-protection-file", "none", *self.alarm_options, *more]
 
     def install_words(self, name):
         port = [] if name == "witness" else ["--status-port", self.machines[name].status_port]

@@ -36,7 +36,7 @@ class NotifiedPair(PairTest):
     def assert_sent(self, *patterns: str, within: float = 0) -> None:
         """Each notification since the last call matches one pattern, in any order."""
         clock.sleep(within)
-        sent = sorted("{severity} {instance} {event}: {text}".format(**one) for one in self.receiver.received)
+        sent = sorted("{severity} {instance} {event} {code}".format(**one).strip() + ": " + one["text"] for one in self.receiver.received)
         self.receiver.received.clear()
         self.assertEqual(len(sent), len(patterns), "\n" + "\n".join(sent))
         for text, pattern in zip(sent, sorted(patterns), strict=True):
@@ -88,7 +88,7 @@ class WholeLife(NotifiedPair):
 
         self.run_noisy_epoch(3)
         self.assert_stage("active", "active")
-        self.assert_sent("info primary validator: validator 0 became active in epoch 3$")
+        self.assert_sent("info primary validator: The validators are working. Validator 0 became active in epoch 3.$")
         self.run_noisy_epoch(4)
         request(exit=0, epoch=6)
         self.assert_all_done([self.proposals_of_ours], ["proposal"])
@@ -102,7 +102,7 @@ class WholeLife(NotifiedPair):
 
         self.run_noisy_epoch(6)
         end = datetime.datetime.fromtimestamp(time.start_of(time.first_slot(8)), datetime.UTC)
-        self.assert_sent(f"info primary validator: validator 0 exited in epoch 6; its last duty is in a sync committee and ends at {end:%F %T} UTC")
+        self.assert_sent(f"info primary validator: The validators are working. Validator 0 exited in epoch 6; its last duty is in a sync committee and ends at {end:%F %T} UTC")
         self.assert_stage("exiting", "(?i)sync committee")
         self.restart("primary")
         self.run_noisy_epoch(7, on_duty=1)
@@ -133,7 +133,7 @@ class Reboots(NotifiedPair):
         self.reboot("secondary")
         self.assert_sent(within=80)
         self.machines["witness"].end(signal.SIGKILL)
-        self.assert_sent("warning primary quorum: protector p3 on the witness", within=30)
+        self.assert_sent("warning primary quorum protector_down: .*p3 on the witness", within=30)
         self.boot("witness")
         self.assert_sent("info primary quorum", within=60)
         for _ in range(31):
@@ -142,9 +142,9 @@ class Reboots(NotifiedPair):
             if "secondary" not in self.machines["secondary"].pids():
                 self.boot("secondary")
         self.assert_sent()
-        self.assert_sent("warning primary check: standby", "warning secondary check: beacon_nodes", within=70)
+        self.assert_sent("warning primary check node_down: .*the secondary's machine", within=70)
         self.chain.faults(1)
-        self.assert_sent("info primary check: standby has recovered", "info secondary check: beacon_nodes has recovered", within=60)
+        self.assert_sent("info primary check node_down", within=60)
 
 
 class Restarts(NotifiedPair):
@@ -153,14 +153,14 @@ class Restarts(NotifiedPair):
     def test_a_restarted_or_replaced_sender_sends_the_all_clear(self) -> None:
         self.begin()
         self.chain.faults(1, down=True)
-        self.assert_sent("warning secondary check: beacon_nodes", within=90)
-        self.machines["secondary"].end(signal.SIGKILL)
+        self.assert_sent("warning primary check node_down", within=90)
+        self.machines["primary"].end(signal.SIGKILL)
         self.chain.faults(1)
-        self.replace("secondary")
-        self.enable_notifications("secondary")
-        clock.sleep(40)
-        self.assertEqual([one["text"] for one in self.receiver.of("check")], ["beacon_nodes has recovered"])
-        self.assertEqual(set({one["event"]: one["severity"] for one in self.receiver.received}.values()), {"info"})
+        self.replace("primary")
+        self.instance("primary", "failback")
+        clock.sleep(60)
+        self.assertEqual([one["state"] for one in self.receiver.received if one["code"] == "node_down"], ["resolved"])
+        self.assertEqual(set({one["code"]: one["severity"] for one in self.receiver.received}.values()), {"info"})
         self.receiver.received.clear()
 
         self.machines["witness"].end(signal.SIGKILL)
@@ -176,7 +176,7 @@ class Restarts(NotifiedPair):
     def test_a_restart_without_keys_is_no_outage(self) -> None:
         self.begin()
         self.keys("primary", "delete", "--all", "--to", self.run_.path("leaving"))
-        self.assert_sent(*(f"warning {name} check: signer: all keys were deleted" for name in BOTH), within=10)
+        self.assert_sent("warning primary check keys_removed", within=30)
         for name in BOTH:
             self.machines[name].stop(name)
             self.boot(name)
@@ -197,6 +197,6 @@ class Standby(NotifiedPair):
     def test_a_standby_reports_its_broken_builder(self) -> None:
         self.begin()
         self.chain.faults(1, path_latency_ms={"register_validator": 60000})
-        self.assert_sent("warning secondary check: preparation: .*the secondary's machine", within=150)
+        self.assert_sent("warning primary check builder_rejected: .*the secondary's machine", within=150)
         self.chain.faults(1)
-        self.assert_sent("info secondary check: preparation has recovered", within=60)
+        self.assert_sent("info primary check builder_rejected", within=60)

@@ -52,7 +52,7 @@ class OneMachine(OneMachineTest):
     def test_from_nothing_to_an_attestation_in_the_chain(self):
         chain = self.chain
         history = history_of(chain, self.keystores, self.run_.path("history.json"))
-        args = ["setup", "--yes", "--node-ports", self.node_port(), "--keystores", self.keystores, "--fee-recipient",
+        args = ["setup", "--yes", "--external-monitoring", "--node-ports", self.node_port(), "--keystores", self.keystores, "--fee-recipient",
                  FEE_RECIPIENT, "--history", history, *self.machine.ports()]
         output = self.machine.holdfast(*args)
         self.assertIn(f"{VALIDATORS} keys: {VALIDATORS} active on the chain", output)

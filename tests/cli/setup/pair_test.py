@@ -20,7 +20,8 @@ class Pair(SetupTest):
         protector_port, control_port = free_ports(2)
         folder = self.run_.path("pair")
         made = self.holdfast("setup", "pair", "--dir", folder, "--primary", HOSTS["primary"], "--secondary", HOSTS["secondary"], "--protector",
-                             HOSTS["p3"], "--protector", HOSTS["p4"], *self.inputs(), "--protector-port", protector_port, "--control-port", control_port)
+                             HOSTS["p3"], "--protector", HOSTS["p4"], *self.inputs(), "--protector-port", protector_port, "--control-port", control_port,
+                             "--external-monitoring")
         self.assertIn("Layout: a pair on four machines; 3 of 4 protectors", made)
         lines = re.findall(r"(\S+)\.tar\.gz +(\S+) +sudo (holdfast setup install (\w+)\.tar\.gz)", made)
         self.assertEqual({name: host for _, host, _, name in lines}, HOSTS, made)

@@ -223,7 +223,7 @@ class Reports(PairTest):
         for key in self.pubkeys()[:2]:
             self.cluster_command("primary", "halt", key)
             clock.sleep(240)
-        self.assertEqual(len([one for one in critical() if "halts: " in str(one)]), 2)
+        self.assertEqual(len([one for one in critical() if one["code"] == "halted"]), 2)
 
     def test_pings_follow_the_duties(self):
         self.install()

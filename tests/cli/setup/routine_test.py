@@ -254,7 +254,7 @@ class Faults(PairTest):
         self.assertIn("\nholdfast_restart_safe 1\n", http_json.request("GET", metrics)[1])
 
         self.machines["secondary"].stop("secondary", signal.SIGKILL)
-        self.assertRegex(self.wait_verdict("primary", "Failover", "NOT READY")["Action"], "^secondary does not respond")
+        self.assertRegex(self.wait_verdict("primary", "Failover", "NOT READY")["Action"], "^On the secondary's machine, Holdfast does not respond")
         self.instance("primary", "pause", "--for", "1h")
         self.assertEqual(self.wait_verdict("primary", "Failover", "PAUSED until")["Action"], "none")
         self.assertIn("\nholdfast_maintenance 1\n", http_json.request("GET", metrics)[1])

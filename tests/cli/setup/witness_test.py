@@ -19,7 +19,7 @@ class Witness(SetupTest):
     def test_three_machines(self) -> None:
         run, chain, folder = self.run_, self.chain, self.run_.path("pair")
         machines = {name: self.make_machine(name) for name in HOSTS}
-        made = self.holdfast("setup", "pair", "--dir", folder, *(f"--{name}={host}" for name, host in HOSTS.items()), *self.inputs())
+        made = self.holdfast("setup", "pair", "--dir", folder, *(f"--{name}={host}" for name, host in HOSTS.items()), *self.inputs(), "--external-monitoring")
         compare(self, "holdfast setup pair", made.replace(folder, "holdfast-pair"))
         with tarfile.open(os.path.join(folder, "witness.tar.gz")) as archive:
             self.assertEqual(sorted(os.path.basename(entry.name) for entry in archive if entry.isfile()),
@@ -60,7 +60,7 @@ class Witness(SetupTest):
 
     def test_installations_are_interrupted_and_repeated(self) -> None:
         folder = self.run_.path("pair")
-        self.holdfast("setup", "pair", "--dir", folder, *(f"--{name}={host}" for name, host in HOSTS.items()), *self.inputs())
+        self.holdfast("setup", "pair", "--dir", folder, *(f"--{name}={host}" for name, host in HOSTS.items()), *self.inputs(), "--external-monitoring")
         machines = {name: self.make_machine(name) for name in HOSTS}
         words = {name: ["setup", "install", f"{folder}/{name}.tar.gz", "--status-port", machine.status_port] for name, machine in machines.items()}
         for seconds in (0.05, 0.3, 0.6, 1, 2):

@@ -95,16 +95,16 @@ TEST(StatusPage, OnlyPassingChecksAreCollapsed) {
     EXPECT_THAT(page_of(status).html, HasSubstr("</table><details><summary>1 of 2 checks passing"));
 }
 
-TEST(StatusPage, UnresponsivePrimaryIsAWarning) {
+TEST(StatusPage, UnresponsivePrimaryIsCriticalUntilTheTakeover) {
     StatusDocument status = some_status();
     status.health.on_duty = false;
     status.health.rules_state = "suspecting";
     status.other = OtherInstance{"beta", false, false, false};
     status.peer = PeerDocument{};
     status.peer->last_poll.sentence = "connection refused";
-    EXPECT_EQ(page_of(status).overall_status, PageStatus::kNotice);
+    EXPECT_EQ(page_of(status).overall_status, PageStatus::kBad);
     EXPECT_THAT(text_of(status),
-                HasSubstr("The validators may not be working On the secondary's machine, Holdfast does not respond"));
+                HasSubstr("The validators may not be working On the secondary&#39;s machine, Holdfast does not respond"));
     EXPECT_THAT(text_of(status),
                 HasSubstr("beta Not responding connection refused; according to the protectors, beta was last seen 0.2 s ago"));
     status.health.on_duty = true;
@@ -237,6 +237,7 @@ TEST(StatusPage, DuringStartup) {
     status.health.role = "secondary";
     status.health.state = status.health.rules_state = "starting";
     status.health.reason = "decrypting keystores";
+    status.facts.start.emplace();
     const page::Content content = page_of(status);
     EXPECT_EQ(content.overall_status, PageStatus::kNotice);
     EXPECT_THAT(text_of(content.html), HasSubstr("decrypting keystores"));

@@ -353,7 +353,7 @@ int seconds_until_due(int present, int period) {
 
 TEST(ProblemTimerTest, AddsUpAFaultThatComesAndGoes_WhateverItsCode) {
     EXPECT_EQ(seconds_until_due(1, 1), 61);
-    EXPECT_EQ(seconds_until_due(20, 40), 121);
+    EXPECT_EQ(seconds_until_due(20, 40), 128);
     EXPECT_EQ(seconds_until_due(50, 200), 0) << "restarts of a beacon node";
 }
 

@@ -15,9 +15,9 @@ using std::chrono::hours;
 using std::chrono::minutes;
 using std::chrono::seconds;
 using testing::ElementsAre;
-using testing::EndsWith;
 using testing::HasSubstr;
 using testing::Not;
+using testing::StartsWith;
 
 // Responds to each URL with its status. Status 0 is a connection error that names the URL.
 class FakeServices final : public net::HttpClient {
@@ -110,7 +110,7 @@ TEST_F(NotificationDispatcherTest, AFullQueueDropsTheOldest) {
     services.statuses[kFailingUrl] = 204;
     time.advance(hours{1});
     ASSERT_EQ(services.delivered[kFailingUrl].size(), MessageQueue::kWaitingMax);
-    EXPECT_THAT(services.delivered[kFailingUrl].back(), testing::StartsWith("99 (Delayed: this was at "));
+    EXPECT_THAT(services.delivered[kFailingUrl].back(), StartsWith("99 (Delayed: this was at "));
     EXPECT_EQ(services.delivered[kWorkingUrl].size(), 100U);
 }
 
@@ -125,7 +125,7 @@ TEST_F(NotificationDispatcherTest, ARejectionIsNotRetried_ButARateLimitIs) {
     EXPECT_GT(services.attempts[kFailingUrl], 2);
     services.statuses[kFailingUrl] = 200;
     time.advance(hours{1});
-    EXPECT_THAT(services.delivered[kFailingUrl], ElementsAre(testing::StartsWith("two")));
+    EXPECT_THAT(services.delivered[kFailingUrl], ElementsAre(StartsWith("two")));
 }
 
 // A home router may redirect temporarily while it is offline; a service that has moved redirects permanently.
@@ -147,7 +147,7 @@ TEST_F(NotificationDispatcherTest, ARedirectIsReportedButNotFollowed) {
     time.advance(minutes{1});
     services.statuses[kFailingUrl] = 200;
     time.advance(minutes{10});
-    EXPECT_THAT(services.delivered[kFailingUrl], ElementsAre(EndsWith("two")));
+    EXPECT_THAT(services.delivered[kFailingUrl], ElementsAre(StartsWith("two")));
 }
 
 TEST_F(NotificationDispatcherTest, HonoursRetryAfter) {
@@ -158,7 +158,7 @@ TEST_F(NotificationDispatcherTest, HonoursRetryAfter) {
     EXPECT_EQ(services.attempts[kFailingUrl], 1);
     services.statuses[kFailingUrl] = 200;
     time.advance(seconds{2});
-    EXPECT_THAT(services.delivered[kFailingUrl], ElementsAre(EndsWith("one")));
+    EXPECT_THAT(services.delivered[kFailingUrl], ElementsAre(StartsWith("one")));
     services.statuses[kFailingUrl] = 503;
     for (const char* retry_after : {"99999999999999999999", "-5", "Wed, 21 Oct 2015 07:28:00 GMT", "1.5", ""}) {
         services.retry_after = retry_after;

@@ -46,7 +46,7 @@ struct NotifyingInstance {
         events.on_other(parse_notification_record(render(other.events.record())).value(), status.steady_now);
     }
     std::vector<Notification> update() {
-        if (!status.health.performance) status.health.performance.emplace().able = true;
+        status.health.performance.emplace().able = find_failing(status.health.checks, Check::kBeaconNodes) == nullptr;
         describe_signing(status.health, 4, 0);
         status.problems = find_problems(status);
         timer.update(status.problems, status.steady_now);
@@ -223,6 +223,7 @@ TEST_F(NotableEventsTest, EveryStopIsCritical_AndHasAnAllClear) {
         // A slashing has an event of its own.
         if (!row.stop || row.id == Check::kSlashing) continue;
         fail_checks(primary.status, {row.id});
+        if (row.id == Check::kConfiguration) primary.status.health.checks.front().problem = health::ProblemCode::kOtherCluster;
         EXPECT_THAT(sent(), testing::MatchesRegex("primary critical [a-z]*")) << row.name;
         fail_checks(primary.status, {});
         EXPECT_THAT(sent(), testing::MatchesRegex("primary info [a-z]*")) << row.name;
