@@ -3,6 +3,7 @@
 Three pairs go through the same faults and commands: one of the earlier release alone, one with this version as its primary, and one
 with this version as its secondary. Each instance has its own beacon node. After each step, the expected instance must be on duty
 and attest. A mixed pair may take at most two slots longer than the earlier release alone, and nothing may be slashable.
+Either instance must notify the death of the other, and its return.
 """
 import argparse
 import concurrent.futures
@@ -19,6 +20,7 @@ from harness.pair import Secondary
 from harness.processes import ProcessError, Run, program, run_program, wait_until
 from harness.proof import conclude
 from harness.rig import FINALIZING, NO_DETECTION, start_rig
+from harness.webhook import Receiver
 
 SLOT_S = 3
 FAILBACK_SLOTS = 4
@@ -48,9 +50,10 @@ class MixedPair:
         self.secondary = Secondary(run, self.chain.nodes[1:], rig.keystores, rig.cluster, self.primary.control_url,
                                    ["--failback-after", wait, "--failback-after-max", wait])
         self.both = (self.primary, self.secondary)
+        self.receiver = Receiver()
         for instance in self.both:
             os.mkdir(run.path(instance.name), 0o700)
-            instance.argv += [*NO_DETECTION, "--data-dir", run.path(instance.name)]
+            instance.argv += [*NO_DETECTION, "--data-dir", run.path(instance.name), "--notify", self.receiver.url]
             if instance.name in PAIRS[name]:
                 instance.argv[0] = older_program("holdfast-" + instance.name)
             instance.start().wait_state("on_duty", "armed")
@@ -76,6 +79,23 @@ class MixedPair:
             with self.step(f"{number.name} to the secondary", self.primary):
                 self.secondary.process.signal(number)
             self.start_again(self.secondary)
+
+    def deaths(self) -> None:
+        for dead, survivor in (self.both[::-1], self.both):
+            self.settle()
+            self.receiver.received.clear()
+            dead.kill()
+            self.wait_notified(survivor, "warning", {"check", "takeover"})
+            self.start_again(dead)
+            self.wait_notified(None, "info", {"check"})
+        self.primary.wait_for(lambda health: health["on_duty"], TIMEOUT_S, "the failback")
+
+    def wait_notified(self, sender: Instance | None, severity: str, events: set[str]) -> None:
+        def arrived() -> bool:
+            return any(one["severity"] == severity and one["event"] in events and (sender is None or one["role"] == sender.name)
+                       for one in self.receiver.received)
+
+        wait_until(arrived, TIMEOUT_S, f"a notification of severity {severity}", lambda: time.sleep(0.2))
 
     def stuck_nodes(self) -> None:
         self.settle()
@@ -167,6 +187,7 @@ def exercise(name: str, keep_logs: bool) -> tuple[dict[str, float], list[str]]:
         pair = MixedPair(run, name)
         problems = []
         try:
+            pair.deaths()
             pair.commands()
             pair.stops()
             pair.pauses()

@@ -8,4 +8,5 @@ holdfast_python_test(upgrade_keys MODULE keys_2644558_test LABELS process upgrad
 holdfast_python_test(upgrade_settings_files MODULE settings_files_test LABELS process upgrade)
 holdfast_python_test(upgrade_restart_bounds MODULE bounds_fd46cc11_test LABELS process upgrade PROGRAMS holdfast-protector)
 holdfast_python_test(upgrade_edits MODULE keys_fd46cc11_test LABELS process upgrade)
+holdfast_python_test(upgrade_notifications MODULE notifications_8e54cabd_test LABELS process upgrade)
 holdfast_python_test(upgrade_alarms MODULE alarms_8e54cabd_test LABELS process upgrade)
