@@ -14,8 +14,6 @@ namespace holdfast::healthcheck {
 
 namespace {
 
-constexpr const char* kHeldLine = "HELD: a chain split stops attestations with a new source at ";
-
 constexpr const char* kInactiveLine = "NOT YET: no validator is active on the chain";
 constexpr const char* kFinishedLine = "no longer needed: all validators have exited";
 
@@ -28,6 +26,11 @@ struct SigningLine {
     SigningState state{};
     std::string text{};
 };
+
+// A hold costs nothing until the chain justifies another epoch.
+SigningLine held_line(const std::string& instance) {
+    return {SigningState::kUnconfirmed, "HELD: a chain split stops attestations with a new source at " + instance};
+}
 
 SigningLine stopped_line(bool some_sign, const CheckState& cause) {
     const std::string why = cause.summary.empty() ? sentence_of(Problem{cause.code()}) : cause.summary;
@@ -50,7 +53,7 @@ std::optional<WallTime> end_of_planned_waits(std::span<const CheckState> checks)
 
 SigningLine own_signing_line(const HealthDocument& health, std::size_t signers, std::size_t held_back) {
     const Performance performance = health.performance.value_or(Performance{});
-    if (find_failing(health.checks, Check::kChainSplit) != nullptr) return {SigningState::kLosing, kHeldLine + health.instance};
+    if (find_failing(health.checks, Check::kChainSplit) != nullptr) return held_line(health.instance);
     const auto stop = std::ranges::find_if(health.checks, [&health](const CheckState& check) {
         return check.reports_stop() && !repeats_cause(check, health.checks);
     });
@@ -113,7 +116,7 @@ SigningLine line_by_heartbeats(const StatusDocument& status) {
     const std::string other = other_name_of(status);
     if (find_failing(status.health.checks, Check::kProtectors) != nullptr)
         return {SigningState::kUnconfirmed, "NOT CONFIRMED: " + other + " is on duty, but this instance sees no quorum"};
-    if (!other_hold_of(status).empty()) return {SigningState::kLosing, kHeldLine + other};
+    if (!other_hold_of(status).empty()) return held_line(other);
     // A halt binds both instances, and leaves the one on duty ready.
     if (const CheckState* halts = find_failing(status.health.checks, Check::kHalts))
         return stopped_line(halts->partial, *halts);

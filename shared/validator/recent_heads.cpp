@@ -22,8 +22,10 @@ Task<void> RecentHeads::run() {
 void RecentHeads::on_head(std::size_t node, const beacon::HeadEvent& event) {
     std::deque<RecentHead>& events = events_[node];
     const WallTime now = clock_.now();
-    const bool late =
-        event.slot <= slots_.slot_at(now) && now > slots_.start_of(event.slot) + nodes_.spec().attestation_due(event.slot);
+    // A block that is older than an epoch shows a wrong clock or a node that catches up, not a slow node.
+    const Slot current = slots_.slot_at(now);
+    const bool late = event.slot <= current && current - event.slot <= nodes_.spec().slots_per_epoch() &&
+                      now > slots_.start_of(event.slot) + nodes_.spec().attestation_due(event.slot);
     // A block may be announced again, for example with its payload.
     const auto earlier = std::ranges::find(events, event.block, &RecentHead::root);
     events.push_front({event.slot, event.block, false, earlier == events.end() ? late : earlier->late});
