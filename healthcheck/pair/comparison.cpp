@@ -67,6 +67,13 @@ std::ptrdiff_t blocks_only_at(const HeadList& one, const HeadList& other) {
         one, [&](const auto& head) { return head.slot >= first && !head.own && !has_block(other, head.root); });
 }
 
+// A list begins anew after 16 slots without a block, so the lists of two branches may then overlap by a single slot.
+bool is_on_nearly_empty_branch(const HeadList& follower, const HeadList& leader) {
+    if (has_followed(leader, follower) || has_followed(follower, leader)) return false;
+    const auto is_recent = [&](const auto& head) { return head.slot + kBranchSlots > follower.front().slot; };
+    return std::ranges::count_if(leader, is_recent) >= std::ssize(follower) + kBehindBlocksUnrelated;
+}
+
 std::ptrdiff_t blocks_late_only_at(const HeadList& one, const HeadList& other, Slot after) {
     return std::ranges::count_if(one, [&](const validator::RecentHead& head) {
         const auto there = std::ranges::find(other, head.root, &validator::RecentHead::root);
@@ -80,6 +87,8 @@ bool imports_later(const HeadList& left, const HeadList& right, Slot after) {
 }
 
 std::string describe_lag(const HeadList& follower, const HeadList& leader, std::string_view name) {
+    if (follower.front().slot + kBranchSlots > leader.front().slot && is_on_nearly_empty_branch(follower, leader))
+        return fmt::format("the beacon nodes of {} follow a branch with few recent blocks ({})", name, follower.size());
     if (on_different_branches(follower, leader)) {
         return fmt::format("the beacon nodes of {} follow a branch with fewer recent blocks ({} against {})", name,
                            blocks_only_at(follower, leader), blocks_only_at(leader, follower));
@@ -116,6 +125,7 @@ bool Comparer::Timers::is_behind(const validator::Progress& follower, const vali
     const std::optional<Root> before = std::exchange(lagging_head, std::nullopt);
     // After a reorg the leader's list still has the blocks of its old branch.
     if (has_block(follower.heads, leader.heads.front().root)) return false;
+    if (is_on_nearly_empty_branch(follower.heads, leader.heads)) return in_force(FailoverRule::kBranchWithMoreBlocksIsBetter);
     if (on_different_branches(follower.heads, leader.heads)) {
         return blocks_only_at(leader.heads, follower.heads) >= blocks_only_at(follower.heads, leader.heads) + kBehindBlocks &&
                in_force(FailoverRule::kBranchWithMoreBlocksIsBetter);

@@ -29,7 +29,7 @@ void ProblemTimer::update(const std::vector<Problem>& problems, SteadyTime now) 
         auto fault = std::ranges::find_if(faults_, [&](const Fault& one) { return is_same_fault(one.problem, problem); });
         if (fault == faults_.end()) fault = faults_.insert(fault, Fault{problem});
         if (fault->last_seen != now) fault->lasted += step;
-        const bool continues = fault->problem.severity == problem.severity && now - fault->last_seen <= kTimerStepMax;
+        const bool continues = fault->problem.severity == problem.severity && now - fault->last_seen <= kSeveritySettles;
         fault->unchanged = continues ? fault->unchanged + step : Duration{};
         fault->problem = problem;
         fault->last_seen = now;
