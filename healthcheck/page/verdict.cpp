@@ -172,6 +172,17 @@ std::string redundancy_problem(Redundancy redundancy, const std::string& instanc
     }
 }
 
+// `signing` is what the checks of the instance on duty say.
+SigningState state_of_validators(const StatusDocument& status, SigningState signing, const std::optional<Problem>& cause) {
+    if (!cause) return signing;
+    const bool loses = signing == SigningState::kWorking && cause->effect >= health::Effect::kSomeLost;
+    const bool others_may_sign = status.facts.has_key_shares && cause->code != health::ProblemCode::kTooFewDvPeers &&
+                                 cause->code != health::ProblemCode::kSlashed;
+    if (others_may_sign && (loses || signing == SigningState::kStopped)) return SigningState::kUnconfirmed;
+    if (!loses) return signing;
+    return cause->effect == health::Effect::kUnknown ? SigningState::kUnconfirmed : SigningState::kLosing;
+}
+
 std::optional<HealthSummary> summary_on_standby(const StatusDocument& status) {
     return status.health.on_duty ? other_summary_of(status) : summarize(status.health);
 }
@@ -295,9 +306,6 @@ Verdict verdict_of(const StatusDocument& status) {
     SigningLine signing = signing_line(status, on_duty, cause);
     VerdictLine failover = failover_line(status);
     const bool signs = signing.state == SigningState::kWorking;
-    const bool loses = signs && cause && cause->effect >= health::Effect::kSomeLost;
-    const SigningState state =
-        loses && cause->effect == health::Effect::kUnknown ? SigningState::kUnconfirmed : SigningState::kLosing;
     return {signs,
             failover.good,
             std::move(signing.text),
@@ -306,7 +314,7 @@ Verdict verdict_of(const StatusDocument& status) {
             cause ? action_line(*cause) : "",
             signs ? std::nullopt : start_of_signing(status, on_duty),
             cause,
-            loses ? state : signing.state};
+            state_of_validators(status, signing.state, cause)};
 }
 
 }  // namespace holdfast::healthcheck

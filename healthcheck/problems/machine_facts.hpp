@@ -37,6 +37,7 @@ struct MachineFacts {
     bool restart_bound_applies{false};  // a protector's restart may still explain a lockout, which then ends by itself
     bool recurring_losses{false};       // see LossWatch
     std::vector<Failure> refusing_nodes{};
+    bool has_key_shares{false};  // the other nodes of a distributed validator can sign without this one
     std::vector<Failure> absent_dv_peers{};
     std::size_t keys_without_fee_recipient{0};
     std::string unloaded_edit{};  // describes an edited fee recipient that needs a restart

@@ -2,7 +2,8 @@
 foreach(name
         adoption all_duties attesting bad_input catch_up checks client_mix clients cluster_nodes containers disabled_keys
         dispute distributed distributed_attesting distributed_fees distributed_life distributed_manual distributed_operations
-        distributed_pair distributed_readiness duties evidence exits failover faulty_duties faulty_signer followed_settings
+        distributed_pair distributed_problems distributed_readiness
+        duties evidence exits failover faulty_duties faulty_signer followed_settings
         fee_changes services
         forgotten_history forks gloas_parents halts harness incidents keymanager kills nodes notifications orphaned_block
         outcome page protector quorum read_only_data_dir real_processes recovery remote_signer replacing safety secondary
