@@ -19,7 +19,7 @@ from harness.cluster import Instance, primary_argv
 from harness.pair import Secondary
 from harness.processes import ProcessError, Run, program, run_program, wait_until
 from harness.proof import conclude
-from harness.rig import FINALIZING, NO_DETECTION, start_rig
+from harness.rig import FEE_RECIPIENT, FINALIZING, NO_DETECTION, start_rig
 from harness.webhook import Receiver
 
 SLOT_S = 3
@@ -53,7 +53,7 @@ class MixedPair:
         self.receiver = Receiver()
         for instance in self.both:
             os.mkdir(run.path(instance.name), 0o700)
-            instance.argv += [*NO_DETECTION, "--data-dir", run.path(instance.name), "--notify", self.receiver.url]
+            instance.argv += [*NO_DETECTION, "--fee-recipient", FEE_RECIPIENT, "--data-dir", run.path(instance.name), "--notify", self.receiver.url]
             if instance.name in PAIRS[name]:
                 instance.argv[0] = older_program("holdfast-" + instance.name)
             instance.start().wait_state("on_duty", "armed")
