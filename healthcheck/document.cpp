@@ -103,6 +103,7 @@ void performance_fields(json::Fields& fields, Performance& performance) {
     fields.required("impaired", performance.impaired);
     fields.required("disputed", performance.disputed);
     fields.required("included", performance.progress.included);
+    fields.omit_empty("some_included", performance.some_included);
     fields.required("signable_keys", performance.progress.signable_keys, json::kCount);
     fields.required("heads", performance.progress.heads, json::List{kRecentHeadJson, 256, "more than 256 heads"});
 }

@@ -68,6 +68,12 @@ std::string other_hold_of(const StatusDocument& status) {
     return status.other_hold.empty() && check != nullptr ? check->detail : status.other_hold;
 }
 
+bool is_included_on_duty(const StatusDocument& status) {
+    if (status.health.on_duty) return status.health.performance && status.health.performance->some_included;
+    // Releases up to 0.4.0 send only `included`.
+    return other_is_on_duty(status) && (status.comparison.peer.some_included || status.comparison.peer.included);
+}
+
 bool has_hold(const StatusDocument& status) {
     return find_failing(status.health.checks, Check::kChainSplit) != nullptr || !other_hold_of(status).empty();
 }

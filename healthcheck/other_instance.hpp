@@ -30,5 +30,7 @@ namespace holdfast::healthcheck {
 [[nodiscard]] std::string other_hold_of(const StatusDocument& status);
 // Whether either instance has a critical hold.
 [[nodiscard]] bool has_hold(const StatusDocument& status);
+// The instance on duty has had a message included since duty last moved.
+[[nodiscard]] bool is_included_on_duty(const StatusDocument& status);
 
 }  // namespace holdfast::healthcheck

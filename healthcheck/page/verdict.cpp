@@ -174,11 +174,19 @@ std::string redundancy_problem(Redundancy redundancy, const std::string& instanc
 
 // `signing` is what the checks of the instance on duty say.
 SigningState state_of_validators(const StatusDocument& status, SigningState signing, const std::optional<Problem>& cause) {
+    if (signing == SigningState::kSomeStopped && status.active_validators == 1 && status.held_back == 0)
+        return SigningState::kUnconfirmed;
     if (!cause) return signing;
     const bool loses = signing == SigningState::kWorking && cause->effect >= health::Effect::kSomeLost;
     const bool others_may_sign = status.facts.has_key_shares && cause->code != health::ProblemCode::kTooFewDvPeers &&
                                  cause->code != health::ProblemCode::kSlashed;
     if (others_may_sign && (loses || signing == SigningState::kStopped)) return SigningState::kUnconfirmed;
+    const bool is_critical = cause->severity == health::Severity::kCritical && cause->effect >= health::Effect::kSomeLost;
+    if (is_critical && signing == SigningState::kWaiting) return SigningState::kStopped;
+    if (is_critical && signing == SigningState::kSomeWaiting) return SigningState::kSomeStopped;
+    // The instance that took over may fare no better.
+    if (signing == SigningState::kWorking && cause->code == health::ProblemCode::kFailedOnDuty && !is_included_on_duty(status))
+        return SigningState::kUnconfirmed;
     if (!loses) return signing;
     return cause->effect == health::Effect::kUnknown ? SigningState::kUnconfirmed : SigningState::kLosing;
 }

@@ -111,7 +111,7 @@ Deficit find_deficit(const Performance& one, const Performance& other, bool is_b
 }
 
 Standing own_standing(const Performance& performance) {
-    return {{}, performance.losing_duties, !performance.able, performance.progress.included};
+    return {{}, performance.losing_duties, !performance.able, performance.progress.included, performance.some_included};
 }
 
 std::string name_head(const HeadList& heads) {

@@ -18,6 +18,7 @@ struct Performance {
     std::string impaired;       // likewise
     bool disputed{false};       // it refuses disputed checkpoints
     validator::Progress progress;
+    bool some_included{false};  // since it went on duty; only for reports
     friend bool operator==(const Performance&, const Performance&) = default;
 };
 
@@ -38,7 +39,8 @@ struct Standing {
     std::string loses;  // Performance::losing_duties
     bool unable{false};
     bool included{false};  // Progress::included
-    bool behind{false};    // it lacks blocks at this moment
+    bool some_included{false};
+    bool behind{false};  // it lacks blocks at this moment
     bool has_newer_head{false};
     bool late{false};             // its beacon nodes miss attestation deadlines that the other's meet
     bool late_since_move{false};  // likewise, counting only the blocks that both have followed since duty last moved

@@ -38,8 +38,11 @@ Performance PairObserver::own_performance() const {
     const CheckState* impairment = checks_.first_bad(Impact::kImpaired);
     // A duty that is unknown never counts as missed, so the outcome would not reveal this loss.
     if (impairment == nullptr) impairment = find_failing(checks_.all(), Check::kAllDuties);
-    return {checks_.able(), describe(checks_.first_bad(Impact::kLosesDuties)), describe(impairment),
-            has_failing_check(checks_.all(), Check::kCheckpoints), std::move(progress)};
+    const std::optional<validator::Outcome>& outcome = progress.outcome;
+    const bool some_included = outcome && (outcome->included > 0 || outcome->sync.included > 0);
+    return {checks_.able(),       describe(checks_.first_bad(Impact::kLosesDuties)),
+            describe(impairment), has_failing_check(checks_.all(), Check::kCheckpoints),
+            std::move(progress),  some_included};
 }
 
 // The two instances detect a shared outage at different times, so a failing instance on duty is compared with a fresh sample.

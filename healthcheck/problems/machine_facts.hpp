@@ -36,6 +36,7 @@ struct MachineFacts {
     CleanShutdowns shutdowns{};
     bool restart_bound_applies{false};  // a protector's restart may still explain a lockout, which then ends by itself
     bool recurring_losses{false};       // see LossWatch
+    bool lost_at_both{false};           // duty has moved back and forth for losses, and nothing was included since
     std::vector<Failure> refusing_nodes{};
     bool has_key_shares{false};  // the other nodes of a distributed validator can sign without this one
     std::vector<Failure> absent_dv_peers{};

@@ -22,6 +22,8 @@ public:
         add_holds();
         // The check waits for an ordinary reorg to end.
         if (status_.comparison.across_branches && !has(Code::kDifferentBranches)) add(Code::kDifferentBranches, {}, {});
+        if (status_.facts.lost_at_both)
+            add(Code::kNotIncluded, "each instance has lost its attestations on duty", kBothMachines).lasted = true;
         add_standing(status_.comparison.ours, own_machine_);
         add_standing(status_.comparison.peer, machine_);
         if (!status_.facts.start) {

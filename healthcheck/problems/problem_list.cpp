@@ -75,6 +75,19 @@ bool explains(const Problem& cause, const Problem& effect) {
     return can_explain(cause, effect) || (is_same_fault(cause, effect) && cause.code < effect.code);
 }
 
+// If one machine has a more specific fault of its beacon node, what both report remains a problem of the other alone.
+void narrow_to_unexplained_machine(const StatusDocument& status, std::vector<Problem>& problems) {
+    for (Problem& problem : problems) {
+        if (problem.machine != kBothMachines || row_of(problem.code).component != health::Component::kNode) continue;
+        const auto cause = std::ranges::find_if(problems, [&problem](const Problem& one) {
+            return !one.planned && !one.consequence && one.code < problem.code && is_same_fault(one, problem);
+        });
+        if (cause == problems.end()) continue;
+        if (cause->machine == own_machine_of(status)) problem.machine = other_machine_of(status);
+        if (cause->machine == other_machine_of(status)) problem.machine = own_machine_of(status);
+    }
+}
+
 // A planned wait is why its instance is not ready.
 void excuse_waiting_standby(std::vector<Problem>& problems) {
     for (Problem& problem : problems) {
@@ -143,6 +156,7 @@ std::vector<Problem> find_problems(const StatusDocument& status) {
     name_one_sided_alarms(status, problems);
     set_effects(status, problems);
     merge_equal_problems(status, problems, own_count);
+    narrow_to_unexplained_machine(status, problems);
     mark_consequences(problems);
     protect_nodes_in_split(status, problems);
     for (Problem& problem : problems) set_severity(status, problem);

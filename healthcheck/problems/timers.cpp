@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "healthcheck/other_instance.hpp"
 #include "shared/health/problems.hpp"
 
 namespace holdfast::healthcheck {
@@ -19,13 +20,20 @@ constexpr Duration kLossLasts = std::chrono::seconds{60};
 
 bool is_root_cause(const Problem& problem) { return !problem.consequence && !problem.planned; }
 
+// A fault that is listed twice is timed and reported in its worst form.
+bool has_worse_form(const Problem& problem, const std::vector<Problem>& problems) {
+    return std::ranges::any_of(problems, [&problem](const Problem& one) {
+        return is_root_cause(one) && one.severity > problem.severity && is_same_fault(one, problem);
+    });
+}
+
 }  // namespace
 
 void ProblemTimer::update(const std::vector<Problem>& problems, SteadyTime now) {
     const Duration step = std::min<Duration>(now - std::exchange(updated_, now).value_or(now), kTimerStepMax);
     std::erase_if(faults_, [now](const Fault& fault) { return now - fault.last_seen > kFaultForgottenAfter; });
     for (const Problem& problem : problems) {
-        if (!is_root_cause(problem)) continue;
+        if (!is_root_cause(problem) || has_worse_form(problem, problems)) continue;
         auto fault = std::ranges::find_if(faults_, [&](const Fault& one) { return is_same_fault(one.problem, problem); });
         if (fault == faults_.end()) fault = faults_.insert(fault, Fault{problem});
         if (fault->last_seen != now) fault->lasted += step;
@@ -43,7 +51,8 @@ void ProblemTimer::update(const std::vector<Problem>& problems, SteadyTime now) 
 void ProblemTimer::mark(std::vector<Problem>& problems) const {
     for (Problem& problem : problems) {
         problem.due =
-            is_root_cause(problem) && !problem.expected && std::ranges::any_of(faults_, [&](const Fault& fault) {
+            is_root_cause(problem) && !problem.expected && !has_worse_form(problem, problems) &&
+            std::ranges::any_of(faults_, [&](const Fault& fault) {
                 return fault.due && is_same_fault(fault.problem, problem) && fault.problem.severity == problem.severity;
             });
     }
@@ -60,6 +69,10 @@ void LossWatch::update(const StatusDocument& status) {
     if (outcome && has_cause) explained_ = outcome->last_slot;
     const bool unexplained = outcome && outcome->poor && outcome->last_slot > explained_;
     since_ = unexplained ? std::optional{since_.value_or(status.steady_now)} : std::nullopt;
+    for (const Problem& problem : status.problems) {
+        if (problem.code == health::ProblemCode::kFailedOnDuty && !problem.consequence) failed_on_duty_.insert(problem.machine);
+    }
+    if (is_included_on_duty(status)) failed_on_duty_.clear();
     recurring_ = since_ && status.steady_now - *since_ >= kLossLasts;
 }
 

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <optional>
+#include <set>
+#include <string>
 #include <vector>
 
 #include "healthcheck/document.hpp"
@@ -37,11 +39,14 @@ public:
     void update(const StatusDocument& status);
     // For MachineFacts::recurring_losses.
     [[nodiscard]] bool recurring() const { return recurring_; }
+    // For MachineFacts::lost_at_both.
+    [[nodiscard]] bool at_both() const { return failed_on_duty_.size() > 1; }
 
 private:
     std::optional<Slot> explained_;  // the outcome stays poor after a stop until the next attestation
     std::optional<SteadyTime> since_;
     bool recurring_{false};
+    std::set<std::string> failed_on_duty_;  // machines, since the last inclusion
 };
 
 }  // namespace holdfast::healthcheck

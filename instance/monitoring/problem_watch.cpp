@@ -115,6 +115,7 @@ void ProblemWatch::diagnose(healthcheck::StatusDocument& status) const {
         facts.start->stored_hold = start_.stored_hold && status.health.checks.empty();
     }
     facts.recurring_losses = losses_.recurring();
+    facts.lost_at_both = losses_.at_both();
     files_.describe(facts);
     notifications_.describe(facts);
     if (knows_other_problems(status)) status.other_problems = others_;

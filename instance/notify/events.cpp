@@ -44,7 +44,9 @@ NotificationRecord NotableEvents::record() const {
 void NotableEvents::on_change(const healthcheck::Change& change, SteadyTime now) {
     if (change.to != "on_duty" || change.from == "draining" || change.from == "yielding") return;
     // The evidence, after the colon, is only of use in the log.
-    takeover_ = {change.why.substr(0, change.why.find_first_of(":;")), change.from == "starting" || change.planned, now};
+    const bool started = change.from == "starting";
+    const std::string why = change.why.substr(0, change.why.find_first_of(":;"));
+    takeover_ = {started ? "it has just started, and " + why : why, started || change.planned, now};
 }
 
 std::vector<Notification> NotableEvents::update(const healthcheck::StatusDocument& status, const ValidatorFacts& validators) {

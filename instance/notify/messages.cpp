@@ -93,7 +93,8 @@ Notification all_clear_message(const Warning& warning, const StatusDocument& sta
     message.text = end_of(warning.problem) + ".";
     const bool is_alone = !status.other && !status.other_problems && !status.peer;
     if (is_alone && warning.problem.machine == other_machine_of(status)) message.text = "No secondary is expected any more.";
-    const auto open = std::ranges::find_if(status.problems, [](const Problem& one) { return one.due && !is_advisory(one); });
+    const auto open = std::ranges::find_if(
+        status.problems, [](const Problem& one) { return one.due && !is_advisory(one) && !row_of(one.code).event.empty(); });
     if (open != status.problems.end()) message.text += " Still open: " + healthcheck::within_sentence(title_of(*open)) + ".";
     return message;
 }

@@ -39,7 +39,7 @@ Notifications::Notifications(Executor executor, Clock& clock, Metrics& metrics, 
 
 void Notifications::use_targets(AlarmTargets targets) {
     if (targets.ping_url != pings_.url) pings_ = {targets.ping_url, pings_.working_epoch};
-    if (dispatcher_.use_receivers(targets.receivers)) events_.warnings().retry_undelivered();
+    if (dispatcher_.use_receivers(targets.receivers)) events_.warnings().on_new_receiver();
     targets_ = std::move(targets);
 }
 

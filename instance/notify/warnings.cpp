@@ -26,6 +26,11 @@ constexpr Duration kImprovementLasts = std::chrono::seconds{60};
 constexpr Duration kResumptionWait = std::chrono::minutes{30};
 // An all-clear that our receivers refused stays in the record this long, for the other instance to send.
 constexpr Duration kGivenUpKept = std::chrono::minutes{1};
+// A warning that our receivers refused is sent again after this long. A proxy refuses requests while its service restarts.
+constexpr Duration kGivenUpRepeated = std::chrono::minutes{10};
+// A fault that has ended twice within the first time must be absent for the second before its next all-clear.
+constexpr Duration kEndRemembered = std::chrono::hours{1};
+constexpr Duration kAbsenceConfirmsRecurring = std::chrono::minutes{10};
 constexpr std::size_t kResolvedKept = 16;
 constexpr std::size_t kWarningsKept = 32;
 
@@ -48,6 +53,9 @@ health::ProblemCode code_of_released(const std::string& id) {
 bool may_be_hidden(const Problem& problem, const StatusDocument& status) {
     if (status.facts.start || status.health.keys_removed) return true;
     const health::ProblemRow& row = row_of(problem.code);
+    // The loss has only moved if the instance that took over gets nothing included either.
+    if (problem.code == health::ProblemCode::kFailedOnDuty && !is_included_on_duty(status) && status.active_validators > 0)
+        return true;
     // Most checks of the duties run only on duty.
     if (row.shared && row.effect >= health::Effect::kSomeLost && !status.health.on_duty && !other_is_on_duty(status))
         return true;
@@ -100,10 +108,13 @@ void Warnings::adopt(const Warning& warning) {
         if (own->latest.version > warning.version) return;
         if (!own->resolved_at) withdrawn_.push_back(warning.fault);
         own->latest = warning;
+        own->repeat = false;
     }
 }
 
 void Warnings::forget(FaultId fault) {
+    const auto known = std::ranges::find(faults_, fault, [](const Fault& one) { return one.latest.fault; });
+    if (known != faults_.end() && known->last_seen) ended_.emplace_back(known->latest.problem, *known->last_seen);
     std::erase_if(faults_, [fault](const Fault& one) { return one.latest.fault == fault; });
     if (std::ranges::count(resolved_, fault) > 0) return;
     resolved_.push_back(fault);
@@ -141,13 +152,19 @@ void Warnings::on_idle(SteadyTime now) {
     for (const Fault& fault : std::vector{faults_}) {
         if (fault.resolved_at && now - *fault.resolved_at >= kGivenUpKept) forget(fault.latest.fault);
     }
+    for (Fault& fault : faults_) {
+        const bool given_up = !fault.delivered || fault.delivered->version < fault.latest.version;
+        if (given_up && now - fault.queued_at >= kGivenUpRepeated) fault.repeat = true;
+    }
 }
 
-void Warnings::retry_undelivered() {
+void Warnings::on_new_receiver() {
     std::erase_if(faults_, [this](const Fault& fault) {
         if (!fault.delivered) withdrawn_.push_back(fault.latest.fault);
         return !fault.delivered;
     });
+    // During a start, the receivers are only being loaded.
+    for (Fault& fault : faults_) fault.repeat = has_started_;
 }
 
 bool Warnings::hears_other(SteadyTime now) const { return other_heard_ && now - *other_heard_ <= kOtherRecordValid; }
@@ -197,6 +214,8 @@ Notification Warnings::warn(const Problem& problem, const StatusDocument& status
         warning.version = known->latest.version + 1;
         if (warning.problem.revision.empty()) warning.problem.revision = known->latest.problem.revision;
         known->latest = warning;
+        known->queued_at = status.steady_now;
+        known->repeat = false;
     } else {
         // Odd at the secondary, so that the two never choose the same.
         const auto milliseconds = std::chrono::duration_cast<std::chrono::milliseconds>(status.now.time_since_epoch()).count();
@@ -204,7 +223,7 @@ Notification Warnings::warn(const Problem& problem, const StatusDocument& status
         warning.fault = 2 * last_id_ + (status.health.role == "secondary" ? 1 : 0);
         std::erase_if(faults_,
                       [&warning](const Fault& one) { return one.of_older_release && one.latest.event == warning.event; });
-        faults_.push_back({.latest = warning, .last_seen = status.steady_now});
+        faults_.push_back({.latest = warning, .last_seen = status.steady_now, .queued_at = status.steady_now});
     }
     Notification message = warning_message(problem, status, took_over);
     message.faults = {warning.fault};
@@ -226,7 +245,7 @@ void Warnings::add_warnings(const StatusDocument& status, std::vector<Notificati
             if (is_covered(problem, status.steady_now)) continue;
         } else {
             const Warning& sent = known->latest;
-            const bool is_new = (!problem.revision.empty() && problem.revision != sent.problem.revision) ||
+            const bool is_new = known->repeat || (!problem.revision.empty() && problem.revision != sent.problem.revision) ||
                                 (problem.machine == healthcheck::kBothMachines && !sent.problem.machine.empty() &&
                                  sent.problem.machine != problem.machine);
             if (!is_new && sent.critical == is_critical(problem)) continue;
@@ -254,7 +273,9 @@ bool Warnings::has_ended(Fault& fault, const StatusDocument& status) {
     in_doubt_.insert(fault.latest.fault);
     if (!fault.absent_since) fault.absent_since = now;
     const Duration absent = now - *fault.absent_since;
-    return absent >= kAbsenceConfirms && (!fault.latest.critical || !awaits_validators(status) || absent >= kResumptionWait);
+    const bool recurs = std::ranges::count_if(ended_, [&sent](const auto& one) { return is_same_fault(one.first, sent); }) > 1;
+    return absent >= (recurs ? kAbsenceConfirmsRecurring : kAbsenceConfirms) &&
+           (!fault.latest.critical || !awaits_validators(status) || absent >= kResumptionWait);
 }
 
 void Warnings::add_all_clears(const StatusDocument& status, std::vector<Notification>& messages) {
@@ -279,6 +300,8 @@ void Warnings::add_all_clears(const StatusDocument& status, std::vector<Notifica
 
 std::vector<Notification> Warnings::update(const StatusDocument& status) {
     waited_ = std::exchange(waiting_, {});
+    has_started_ = !status.facts.start;
+    std::erase_if(ended_, [&status](const auto& one) { return status.steady_now - one.second > kEndRemembered; });
     current_.clear();
     for (const Problem& problem : status.problems) {
         if (is_fault(problem)) current_.insert(released_id_of(problem, event_of(problem)));

@@ -9,6 +9,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "healthcheck/document.hpp"
@@ -27,8 +28,8 @@ public:
     void on_delivered(const Notification& notification);
     // The queues are empty, so whatever is undelivered by now has been given up.
     void on_idle(SteadyTime now);
-    // There is a new receiver, which may accept what the others did not.
-    void retry_undelivered();
+    // There is a new receiver, which needs the open warnings too.
+    void on_new_receiver();
 
     // Call about once a second, with problems that the timer has marked.
     [[nodiscard]] std::vector<Notification> update(const healthcheck::StatusDocument& status);
@@ -52,11 +53,15 @@ private:
         std::optional<SteadyTime> last_seen{};
         std::optional<SteadyTime> absent_since{};
         std::optional<SteadyTime> resolved_at{};  // its all-clear is queued
+        SteadyTime queued_at{};
+        bool repeat{false};  // a receiver has not had its warning
     };
 
     std::vector<Fault> faults_;
     std::vector<FaultId> resolved_;
     std::vector<FaultId> withdrawn_;
+    std::vector<std::pair<healthcheck::Problem, SteadyTime>> ended_;  // recently, and when each was last present
+    bool has_started_{false};
     std::set<FaultId> in_doubt_;
     AlertIds current_;
     FaultId last_id_{0};

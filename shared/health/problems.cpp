@@ -99,7 +99,8 @@ constexpr std::array kProblemRows{
                .event = "",
                .alert = "HoldfastValidatorSlashed",
                .sentence = "a validator was slashed",
-               .action = "Find and stop the other client with these keys before you restart anything or lift a halt."},
+               .action = "Find and stop the other client with these keys before you restart anything or lift a halt. "
+                         "`holdfast protection halts` lists the validators that stay stopped until then."},
     ProblemRow{.code = Code::kSlashingReported,
                .name = "slashing_reported",
                .check = Check::kSlashing,
@@ -638,8 +639,9 @@ constexpr std::array kProblemRows{
         .delay = 0s,
         .sentence = "a block paid another address than your fee recipient",
         .action =
-            "Check whether the beacon node's own settings, or another validator client on it, override the fee recipient.",
-        .ended = "no recent block has paid another address",
+            "Check whether the beacon node's own settings, or another validator client on it, override the fee recipient. "
+            "Restarting Holdfast does not fix it.",
+        .ended = "the block that paid another address is no longer listed. That proves no fix, so check the next block",
         .needs_detail = true},
     ProblemRow{.code = Code::kNotIncluded,
                .name = "not_included",

@@ -105,17 +105,13 @@ HealthCheck OutcomeChecks::check_miss(Check id, const std::optional<Miss>& miss,
 
 // The other instance has only just begun and may fare no better, so the one that it replaced keeps reporting the loss.
 HealthCheck OutcomeChecks::check_missed(const Now& now, const OutcomeWindow& window) const {
-    if (!now.on_duty && !window.loss().empty() &&
-        now.slot.value / slots_per_epoch_ <= window.last_loss().value / slots_per_epoch_ + 1) {
+    // What the other instance gets included soon ends the loss in the window.
+    if (now.on_duty && !window.sync().loss().empty()) lost_on_duty_ = Miss{now.slot, window.sync().loss()};
+    if (!window.loss().empty()) lost_on_duty_ = Miss{window.last_loss(), window.loss()};
+    if (!now.on_duty && lost_on_duty_ &&
+        now.slot.value / slots_per_epoch_ <= lost_on_duty_->slot.value / slots_per_epoch_ + 1) {
         return {.id = Check::kMissedAttestations,
-                .detail = "while this instance was on duty, " + window.loss(),
-                .problem = health::ProblemCode::kFailedOnDuty};
-    }
-    // The other instance's messages soon end the loss in the window.
-    if (now.on_duty && !window.sync().loss().empty()) lost_sync_ = Miss{now.slot, window.sync().loss()};
-    if (!now.on_duty && lost_sync_ && now.slot.value / slots_per_epoch_ <= lost_sync_->slot.value / slots_per_epoch_ + 1) {
-        return {.id = Check::kMissedAttestations,
-                .detail = "while this instance was on duty, " + lost_sync_->text,
+                .detail = "while this instance was on duty, " + lost_on_duty_->text,
                 .problem = health::ProblemCode::kFailedOnDuty};
     }
     return check_miss(Check::kMissedAttestations, lost_repeatedly_ ? lost_ : std::nullopt, now);

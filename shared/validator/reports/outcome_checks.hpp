@@ -56,7 +56,7 @@ private:
     std::uint64_t slots_per_epoch_;
     std::optional<Miss> refused_;
     std::optional<Miss> locked_out_;
-    mutable std::optional<Miss> lost_sync_;  // as all() last saw it on duty
+    mutable std::optional<Miss> lost_on_duty_;  // as all() last saw it
     std::optional<Miss> lost_;
     bool lost_repeatedly_{false};
     Failures failed_blocks_;
