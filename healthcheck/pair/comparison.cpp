@@ -68,10 +68,10 @@ std::ptrdiff_t blocks_only_at(const HeadList& one, const HeadList& other) {
 }
 
 // A list begins anew after 16 slots without a block, so the lists of two branches may then overlap by a single slot.
-bool is_on_nearly_empty_branch(const HeadList& follower, const HeadList& leader) {
-    if (has_followed(leader, follower) || has_followed(follower, leader)) return false;
-    const auto is_recent = [&](const auto& head) { return head.slot + kBranchSlots > follower.front().slot; };
-    return std::ranges::count_if(leader, is_recent) >= std::ssize(follower) + kBehindBlocksUnrelated;
+bool is_on_nearly_empty_branch(const HeadList& one, const HeadList& other) {
+    if (has_followed(one, other) || has_followed(other, one)) return false;
+    const auto is_recent = [&](const auto& head) { return head.slot + kBranchSlots > one.front().slot; };
+    return std::ranges::count_if(other, is_recent) >= std::ssize(one) + kBehindBlocksUnrelated;
 }
 
 std::ptrdiff_t blocks_late_only_at(const HeadList& one, const HeadList& other, Slot after) {
