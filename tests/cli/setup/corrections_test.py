@@ -179,6 +179,8 @@ class Machines(SmallPair):
         for name in ("secondary", "witness"):
             self.assertIn(f"{HOSTS[name]}:  sudo holdfast setup address primary 127.0.0.9\n", printed)
             self.machines[name].holdfast("setup", "address", "primary", "127.0.0.9")
+        self.assertIn("Nothing has failed, but note 1 warning: ", self.machines["secondary"].check())
+        pathlib.Path(self.machines["secondary"].settings("archives", "primary.tar.gz")).unlink()
         self.assertIn("No problems found.", self.machines["secondary"].check())
         self.machines["secondary"].end()
         self.begin_epoch()

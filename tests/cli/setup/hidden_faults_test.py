@@ -21,7 +21,7 @@ class BrokenStandby(NotifiedPair):
         self.assert_sent("warning primary check duties_failing: .*the secondary's machine", within=140)
         self.assert_not_ready("primary")
         self.chain.faults(1)
-        self.assert_sent("info primary check duties_failing", within=50)
+        self.assert_sent("info primary check duties_failing", within=50 + 20)  # the recovery, and its confirmation
 
     def test_a_standby_without_proposer_duties_is_not_called_ready(self) -> None:
         self.begin()

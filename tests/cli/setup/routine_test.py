@@ -82,8 +82,8 @@ class Keys(PairTest):
         self.start("secondary")
         self.instance("primary", "failover")
         self.assertEqual(len(self.attested(self.next_epoch())), self.validators - 2)
-        for name in ("primary", "secondary"):
-            self.assertIn("No problems found.", self.machines[name].check())
+        self.assertIn("No problems found.", self.machines["primary"].check())
+        self.assertIn("note 1 warning: this machine still has the keystore and password of 1 deleted key.", self.machines["secondary"].check())
 
         self.assertIn("holdfast protection lift", self.keys("primary", "add", "--from", moved, code=1))
         self.holdfast("protection", "lift", key, of_setup, "--cluster", self.machines["primary"].settings("cluster.toml"))
