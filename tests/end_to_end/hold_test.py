@@ -142,7 +142,9 @@ class InvalidMajority(SplitTest):
         self.branch(0, nodes=[0])
         self.chain.faults(0)
         self.assert_held(32, 54)
-        self.assertEqual((self.hold_of(self.primary), self.notified()), ("none", ["critical", "info"]))
+        self.assertEqual(self.hold_of(self.primary), "none")
+        self.until(56)  # an all-clear needs 20 s of evidence
+        self.assertEqual(self.notified(), ["critical", "info"])
         self.assertIn('holdfast_check_good{check="chain_split"} 1', self.primary.metrics())
 
     def test_an_orphan_that_the_node_calls_canonical_ends_no_hold(self) -> None:
