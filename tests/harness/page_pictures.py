@@ -80,7 +80,7 @@ def take_pictures(folder: pathlib.Path) -> dict[str, object]:
                       genesis_delay_ms=12000,
                       options=["--block-ms", 200, "--makes", "lighthouse,teku,prysm", "--score", f"0:{OURS}", "--proposals-of-ours", 9])
         cluster = Cluster(run, 4, 3, chain.time, chain.info["genesis_validators_root"]).start()
-        options = [*NO_DETECTION, "--fee-recipient", FEE_RECIPIENT]
+        options = [*NO_DETECTION, "--fee-recipient", FEE_RECIPIENT, "--external-monitoring"]
         link = Link()
         pair = Pair(run, chain, keystores, cluster, primary_options=options, secondary_options=[*options, "--failback", "manual"],
                     primary_url=link.url)
