@@ -202,7 +202,7 @@ const Block* Node::block_of(const std::string& id) const {
 HttpResponse Node::header(const std::string& id) const {
     const Block* const block = block_of(id);
     if (block == nullptr) return net::make_error(404, "Block not found: no blocks found for " + id);
-    const Root parent = block->parent == nullptr ? Root{} : block->parent->root;
+    const Root parent = block->parent == nullptr ? Root{} : shown(block->parent->root);
     const ValidatorIndex proposer = proposer_at(*block, block->slot);
     Root state_root = digest("state", {}, block->root);
     Root body_root = digest("body", {}, block->root);

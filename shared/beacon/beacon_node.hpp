@@ -11,6 +11,7 @@
 #include "shared/base/result.hpp"
 #include "shared/base/task.hpp"
 #include "shared/base/time.hpp"
+#include "shared/beacon/chain_view.hpp"
 #include "shared/beacon/messages/attesting_types.hpp"
 #include "shared/beacon/messages/blocks_types.hpp"
 #include "shared/beacon/messages/chain_types.hpp"
@@ -40,6 +41,10 @@ public:
     virtual Task<Result<SyncStatus>> syncing(SteadyTime deadline) = 0;
     virtual Task<Result<PeerCount>> peer_count(SteadyTime deadline) = 0;
     virtual Task<Result<Root>> block_root(std::string block_id, SteadyTime deadline) = 0;
+    // kNotFound also for an empty slot.
+    virtual Task<Result<BlockHeader>> block_header(std::string block_id, SteadyTime deadline) = 0;
+    // An error means unknown. It is kNotFound if the node lacks the blocks around that slot, as after a checkpoint sync.
+    Task<Result<bool>> is_on_chain(ChainQuery query, SteadyTime deadline);
     virtual Task<Result<std::vector<Validator>>> validators(std::vector<PublicKey> keys, SteadyTime deadline) = 0;
     virtual Task<Result<AttesterDuties>> attester_duties(Epoch epoch, std::vector<ValidatorIndex> indices,
                                                          SteadyTime deadline) = 0;

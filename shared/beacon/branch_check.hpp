@@ -9,8 +9,7 @@
 
 namespace holdfast::beacon {
 
-// Requests both nodes' block at the slot of the lower head. False if the heads are equal or the higher one descends from the
-// lower one. Returns nullopt if the responses are inconclusive.
+// False if the heads are equal or the higher one descends from the lower one. Returns nullopt if that is unknown.
 Task<std::optional<bool>> check_branches_conflict(std::shared_ptr<NodeSet> set, std::size_t one, std::size_t other);
 
 }  // namespace holdfast::beacon

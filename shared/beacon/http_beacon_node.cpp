@@ -42,6 +42,7 @@ public:
     Task<Result<PeerCount>> peer_count(SteadyTime deadline) override;
     Task<Result<SyncStatus>> syncing(SteadyTime deadline) override;
     Task<Result<Root>> block_root(std::string block_id, SteadyTime deadline) override;
+    Task<Result<BlockHeader>> block_header(std::string block_id, SteadyTime deadline) override;
     Task<Result<std::vector<Validator>>> validators(std::vector<PublicKey> keys, SteadyTime deadline) override;
     Task<Result<AttesterDuties>> attester_duties(Epoch epoch, std::vector<ValidatorIndex> indices,
                                                  SteadyTime deadline) override;
@@ -203,18 +204,23 @@ Task<Result<SyncStatus>> HttpBeaconNode::syncing(SteadyTime deadline) {
 }
 
 Task<Result<Root>> HttpBeaconNode::block_root(std::string block_id, SteadyTime deadline) {
-    const Result<std::uint64_t> slot = parse_decimal(block_id);
-    if (!slot) {
+    if (!parse_decimal(block_id)) {
         const std::string path = "/eth/v1/beacon/blocks/" + block_id + "/root";
         co_return co_await ask(path.c_str(), decode_block_root, deadline);
     }
     // For blocks/{slot}/root, Lodestar returns the previous block if the slot is empty, and Prysm before 7.1.3 an orphan.
-    const std::string path = "/eth/v1/beacon/headers/" + block_id;
-    const Result<BlockHeader> header = co_await ask(path.c_str(), decode_block_header, deadline);
+    const Result<BlockHeader> header = co_await block_header(std::move(block_id), deadline);
     if (!header) co_return header.error();
-    if (header.value().slot.value != slot.value())
-        co_return with_context(link_.context(path), failure(ErrorCode::kNotFound, "the slot is empty"));
     co_return header.value().root;
+}
+
+Task<Result<BlockHeader>> HttpBeaconNode::block_header(std::string block_id, SteadyTime deadline) {
+    const std::string path = "/eth/v1/beacon/headers/" + block_id;
+    Result<BlockHeader> header = co_await ask(path.c_str(), decode_block_header, deadline);
+    const Result<std::uint64_t> slot = parse_decimal(block_id);
+    if (header && slot && header.value().slot.value != slot.value())
+        co_return with_context(link_.context(path), failure(ErrorCode::kNotFound, "the slot is empty"));
+    co_return header;
 }
 
 // Sends one request, by POST, or by GET if the node does not support POST.

@@ -134,6 +134,7 @@ Result<BlockHeader> decode_block_header(std::string_view body) {
     BlockHeader header;
     HOLDFAST_TRY(header.slot, slot_field(*message, "slot"));
     HOLDFAST_TRY(header.root, bytes_field<Root>(*data, "root"));
+    HOLDFAST_TRY(header.parent, bytes_field<Root>(*message, "parent_root"));
     return header;
 }
 

@@ -19,10 +19,6 @@ namespace holdfast::beacon {
 [[nodiscard]] Result<PeerCount> decode_peer_count(std::string_view body);
 [[nodiscard]] Result<SyncStatus> decode_syncing(std::string_view body);
 [[nodiscard]] Result<Root> decode_block_root(std::string_view body);
-struct BlockHeader {
-    Slot slot{};
-    Root root{};
-};
 [[nodiscard]] Result<BlockHeader> decode_block_header(std::string_view body);
 
 // Each validator must be one of `keys` and appear at most once. Keys that the node does not know are omitted.

@@ -9,6 +9,13 @@
 
 namespace holdfast::beacon {
 
+// GET /eth/v1/beacon/headers/{block_id}
+struct BlockHeader {
+    Slot slot{};
+    Root root{};
+    Root parent{};
+};
+
 // GET /eth/v1/node/syncing
 struct SyncStatus {
     Slot head_slot;

@@ -89,10 +89,11 @@ Task<bool> LiveChain::contains(std::vector<OtherHeads> others, Slot head) {
     for (const OtherHeads& other : others) {
         const bool is_ahead = other.newest.slot > head && other.newest.slot >= now();
         const protection::ChainHead block = is_ahead ? other.previous.value_or(other.newest) : other.newest;
-        std::string id = to_string(block.slot);
+        const beacon::ChainQuery query{block.slot, block.root, head};
         const SteadyTime deadline = parts_.clock.steady() + 3 * parts_.nodes.fair_wait();
-        const Result<Root> root = co_await parts_.nodes.first(&beacon::BeaconNode::block_root, deadline, std::move(id));
-        if (!root || root.value() != block.root) co_return false;
+        const Result<bool> found = co_await parts_.nodes.first(&beacon::BeaconNode::is_on_chain, deadline, query);
+        // Unknown counts as no, so that nothing is waived.
+        if (!found || !found.value()) co_return false;
     }
     co_return true;
 }

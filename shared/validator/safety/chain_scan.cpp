@@ -27,8 +27,6 @@ namespace {
 constexpr int kNewBlocksMax = 4;
 // A scan needs at most three epochs of blocks.
 constexpr std::uint64_t kFetchedEpochsMax = 6;
-// Limits the requests that look for a dependent block.
-constexpr std::uint64_t kDependentSlotsMax = 8;
 constexpr Duration kScanRetry = std::chrono::seconds{1};
 
 class NodeScan {
@@ -126,7 +124,7 @@ private:
             if (indices.empty()) continue;
             const Result<beacon::AttesterDuties> duties = co_await node_.attester_duties(epoch, std::move(indices), deadline_);
             if (!duties) co_return duties.error();
-            const bool abandoned = co_await is_of_other_branch(epoch, duties.value().dependent_root);
+            const bool abandoned = co_await is_of_other_branch(epoch, duties.value().dependent_root, head);
             if (abandoned) co_return failure(ErrorCode::kUnavailable, "its duties are those of a branch that it has left");
             for (const beacon::AttesterDuty& duty : duties.value().duties) {
                 searched_.emplace(duty.validator_index, epoch);
@@ -139,20 +137,16 @@ private:
         co_return success();
     }
 
-    // A node computes a past epoch's duties from an older state, and Prysm may take that of an orphan. Only a contradiction
-    // counts: a node that was synced from a checkpoint lacks the blocks that could confirm the root.
-    Task<bool> is_of_other_branch(Epoch epoch, Root dependent_root) {
+    // A node computes a past epoch's duties from an older state, and Prysm may take that of an orphan. Unknown counts as on
+    // its chain: a node that was synced from a checkpoint lacks the blocks that could confirm the root.
+    Task<bool> is_of_other_branch(Epoch epoch, Root dependent_root, Slot head) {
         if (epoch >= now_ || epoch < Epoch{2} || dependent_root.is_zero()) co_return false;
-        const Slot last = spec_.first_slot(epoch - 1) - 1;
-        Result<Root> root = co_await node_.block_root(to_string(last), deadline_);
-        if (root && root.value() == dependent_root) co_return false;
+        const beacon::ChainQuery query{spec_.first_slot(epoch - 1) - 1, dependent_root, head};
+        const Result<bool> found = co_await node_.is_on_chain(query, deadline_);
+        if (!found || found.value()) co_return false;
+        // Some nodes name a block that no duties depend on.
         const Result<Header> named = co_await fetch(dependent_root);
-        if (!named || named.value().slot > last) co_return false;
-        for (std::uint64_t back = 1; back < std::min(kDependentSlotsMax, last.value); ++back) {
-            if (root || root.error().code != ErrorCode::kNotFound) break;
-            root = co_await node_.block_root(to_string(last - back), deadline_);
-        }
-        co_return root.has_value() && root.value() != dependent_root;
+        co_return named.has_value() && named.value().slot <= query.slot;
     }
 
     [[nodiscard]] std::optional<Slot> first_block() const {

@@ -195,12 +195,14 @@ Task<void> EvidenceWatch::ask(std::size_t node) {
     settle();
 }
 
-// Whether the node's chain contains the accusing node's head.
+// Whether the node's chain contains the accusing node's head. Unknown counts as no, so that the node denies nothing.
 Task<bool> EvidenceWatch::has_head(std::size_t node, Claim claim) {
     if (!in_force(SafetyRule::kDenialNeedsRecentState)) co_return true;
-    if (claim.block.is_zero()) co_return nodes_.states()[node].head_slot >= claim.slot;
-    const Result<Root> root = co_await nodes_.node(node).block_root(to_string(claim.slot), clock_.steady() + slot() / 2);
-    co_return root.has_value() && root.value() == claim.block;
+    const Slot head = nodes_.states()[node].head_slot;
+    if (claim.block.is_zero()) co_return head >= claim.slot;
+    const beacon::ChainQuery query{claim.slot, claim.block, head, slot() / 2};
+    const Result<bool> found = co_await nodes_.node(node).is_on_chain(query, clock_.steady() + slot() / 2);
+    co_return found.has_value() && found.value();
 }
 
 // The heads are compared first, so that the state is at least as recent.

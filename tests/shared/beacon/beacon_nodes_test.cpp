@@ -137,6 +137,7 @@ TEST_F(BeaconNodesTest, OfTwoNodesTheOneThatLagsIsBehind_TheOneOnAConflictingBra
     make(2);
     connect_and_start();
     fakes[0]->sync.head_slot = Slot{10};
+    fakes[0]->headers = {{Slot{0}, {Slot{0}, fakes[1]->head}}, {Slot{10}, {Slot{10}, Root{{10}}, fakes[1]->head}}};
     time.advance(seconds{130});
     EXPECT_EQ(fitness(1), Fitness::kBehind);
     fakes[1]->head.bytes.fill(0x77);
@@ -148,7 +149,8 @@ TEST_F(BeaconNodesTest, AMissingBlockShowsAConflictOnlyIfItIsRecent) {
     make(2);
     time.advance(seconds{12 * 200});
     fakes[0]->sync.head_slot = Slot{200};
-    fakes[0]->behaviour["block_root"].error = failure(ErrorCode::kNotFound, "status 404");
+    fakes[0]->headers = {{Slot{180}, {Slot{180}, Root{{180}}, Root{{179}}}},
+                         {Slot{200}, {Slot{200}, Root{{200}}, Root{{180}}}}};
     fakes[1]->sync.head_slot = Slot{100};
     connect_and_start();
     EXPECT_EQ(fitness(1), Fitness::kBehind);

@@ -68,6 +68,14 @@ Task<Result<Root>> FakeBeaconNode::block_root(std::string /*block_id*/, SteadyTi
     co_return head;
 }
 
+Task<Result<BlockHeader>> FakeBeaconNode::block_header(std::string block_id, SteadyTime deadline) {
+    HOLDFAST_CO_TRY(co_await behave("block_header", deadline));
+    for (const auto& [slot, header] : headers) {
+        if (block_id == to_string(slot) || block_id == to_hex(header.root)) co_return header;
+    }
+    co_return failure(ErrorCode::kNotFound, "no such block");
+}
+
 Task<Result<std::vector<Validator>>> FakeBeaconNode::validators(std::vector<PublicKey> keys, SteadyTime deadline) {
     HOLDFAST_CO_TRY(co_await behave("validators", deadline));
     if (!on_validators) co_return std::vector<Validator>{};

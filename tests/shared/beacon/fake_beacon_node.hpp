@@ -46,6 +46,7 @@ public:
     SyncStatus sync;
     Result<PeerCount> peers{PeerCount{}};
     Root head;
+    std::map<Slot, BlockHeader> headers;
     std::function<Result<std::vector<Validator>>(const std::vector<PublicKey>&)> on_validators;
     std::function<Result<AttesterDuties>(Epoch, const std::vector<ValidatorIndex>&)> on_attester_duties;
     std::function<Result<ProposerDuties>(Epoch)> on_proposer_duties;
@@ -93,6 +94,7 @@ public:
     Task<Result<PeerCount>> peer_count(SteadyTime /*deadline*/) override { co_return peers; }
     Task<Result<SyncStatus>> syncing(SteadyTime deadline) override;
     Task<Result<Root>> block_root(std::string block_id, SteadyTime deadline) override;
+    Task<Result<BlockHeader>> block_header(std::string block_id, SteadyTime deadline) override;
     Task<Result<std::vector<Validator>>> validators(std::vector<PublicKey> keys, SteadyTime deadline) override;
     Task<Result<AttesterDuties>> attester_duties(Epoch epoch, std::vector<ValidatorIndex> indices,
                                                  SteadyTime deadline) override;

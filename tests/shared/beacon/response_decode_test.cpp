@@ -58,7 +58,8 @@ std::vector<Case> cases() {
          [](std::string_view body) { return outcome(decode_block_root(body)); },
          {"finalized"}},
         {"block_header",
-         R"({"data":{"header":{"message":{"slot":"7"}},"root":")" + hex('a', 32) + R"("},"execution_optimistic":false})",
+         R"({"data":{"header":{"message":{"slot":"7","parent_root":")" + hex('b', 32) + R"("}},"root":")" + hex('a', 32) +
+             R"("},"execution_optimistic":false})",
          [](std::string_view body) { return outcome(decode_block_header(body)); },
          {}},
         {"validators", validators_json(), validators, {"execution_optimistic", "finalized", "balance", "slashed"}},

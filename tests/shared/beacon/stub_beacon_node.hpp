@@ -19,6 +19,9 @@ public:
     Task<Result<void>> publish_envelope(std::shared_ptr<const SignedEnvelope> /*envelope*/, SteadyTime /*deadline*/) override {
         co_return unsupported();
     }
+    Task<Result<BlockHeader>> block_header(std::string /*block_id*/, SteadyTime /*deadline*/) override {
+        co_return unsupported();
+    }
     Task<Result<ChainBlock>> block(std::string /*block_id*/, SteadyTime /*deadline*/) override { co_return unsupported(); }
     Task<Result<Aggregate>> aggregate(Slot /*slot*/, CommitteeIndex /*committee*/, Root /*data_root*/,
                                       SteadyTime /*deadline*/) override {

@@ -172,6 +172,14 @@ public:
         if (slot > head() || chain_.head_at(slot) != slot) return refuse<Root>();
         return answer(root_at(slot), deadline);
     }
+    Task<Result<beacon::BlockHeader>> block_header(std::string block_id, SteadyTime deadline) override {
+        for (Slot slot{}; slot <= head(); slot = slot + 1) {
+            if (chain_.head_at(slot) != slot || (block_id != to_string(slot) && block_id != to_hex(root_at(slot)))) continue;
+            const Root parent = slot == Slot{} ? Root{} : root_at(chain_.head_at(slot - 1));
+            return answer(beacon::BlockHeader{slot, root_at(slot), parent}, deadline);
+        }
+        return refuse<beacon::BlockHeader>();
+    }
 
     Task<Result<std::vector<beacon::Validator>>> validators(std::vector<PublicKey> keys, SteadyTime deadline) override {
         if (control_.validators_refused) return refuse<std::vector<beacon::Validator>>();
