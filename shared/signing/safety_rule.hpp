@@ -44,6 +44,16 @@ enum class SafetyRule : std::uint8_t {
     kHoldOutlastsSilence,
     kHoldIsStored,
     kLaterLossIsNoSplit,
+    kNextBlockIsSkipped,
+    kSyncingNodeHasHead,
+    kCommonBlockIsChecked,
+    kEarlierCommonBlockApplies,
+    kLackingCommonBlockIsMissing,
+    kFirstUseNeedsTest,
+    kFailedTestPostpones,  // also while the other instance's head is newer
+    kReportedBlockNeedsNoTest,
+    kPassedTestEndsHold,
+    kCriticalHoldNeedsOther,
     // Disputes
     kDisagreementOpensDispute,
     kDisputeNeedsLiveBranch,

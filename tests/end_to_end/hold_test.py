@@ -236,6 +236,16 @@ class InvalidMajority(SplitTest):
         self.assert_held(32, 44)
         self.assertIs(self.pair.holder(), self.secondary)
 
+    def test_stake_that_joins_the_invalid_branch_ends_no_critical_hold(self) -> None:
+        self.until(12)
+        self.split(0)
+        self.until(24)
+        self.branch(1, participation=100)
+        self.until(30)
+        self.restart(self.primary)
+        self.assert_held(32, 36)
+        self.assertEqual(self.hold_of(self.primary), "critical")
+
     def test_a_standby_does_not_catch_up_on_a_branch_that_it_left(self) -> None:
         self.until(12)
         self.secondary.must("pause")
@@ -455,6 +465,39 @@ class LateArrival(SplitTest):
         self.reorg()
         self.assert_primary_holds(78, 95)
 
+    def test_with_slow_headers(self) -> None:
+        self.follow_valid_branch(70, 78)
+        self.pair.hand_over(self.primary)
+        self.chain.faults(0, path_latency_ms={"beacon/headers": 2500})
+        self.until(82)
+        self.reorg()
+        self.assert_primary_holds(82, 94)
+
+    def test_by_checkpoint_sync_past_the_head_of_the_other_node(self) -> None:
+        node = self.restart_on_syncing_node(self.primary)
+        self.split_without_the_node()
+        self.branch(0, block_percent=0)
+        self.until(70)
+        node.oldest = START + 32
+        self.reorg()
+        self.chain.faults(0)
+        self.assert_primary_holds(70, 84)
+
+    def test_on_duty_while_the_other_head_is_newer(self) -> None:
+        """The common block is on both branches, and no hold can begin."""
+        self.secondary.must("pause")
+        self.until(12)
+        self.branch(1, nodes=[], participation=75, block_percent=75)
+        self.branch(0, participation=25, block_percent=0)
+        self.until(36)
+        self.branch(1, block_percent=0)
+        self.branch(0, block_percent=100)
+        self.chain.faults(0, stuck=True)
+        self.until(38)
+        self.branch(1, nodes=[0])
+        self.chain.faults(0)
+        self.assertLessEqual(set(self.sources(38, 42)), {None, EPOCH - 1})
+
     def test_while_the_instance_is_down(self) -> None:
         self.follow_valid_branch(60, 66)
         self.primary.kill()
@@ -471,6 +514,33 @@ class LateArrival(SplitTest):
         self.reorg(valid_blocks=25)
         self.chain.faults(0)
         self.assert_primary_holds(70, 90)
+
+
+class UnreadableBlocks(SplitTest):
+    """The secondary's node is stuck, and the primary's does not serve the blocks that the test needs."""
+
+    def wait_for_the_alarm(self) -> None:
+        self.until(24)
+        self.chain.faults(0, path_latency_ms={"v2/beacon/blocks": 100_000})
+        self.chain.faults(1, stuck=True)
+        self.assert_attests(24, 31)
+        self.until(39)
+        self.assertEqual((self.hold_of(self.primary), self.notified()), ("none", []))
+        self.assert_held(32, 43)
+        self.assertEqual((self.hold_of(self.primary), self.notified()), ("critical", ["critical"]))
+        self.assertIn("/eth/v2/beacon/blocks/", check_of(self.primary.health(), "chain_split")["detail"])
+        self.assertIn("HELD", self.secondary.status()["verdict"]["signing_text"])
+
+    def test_a_passed_test_ends_the_wait(self) -> None:
+        self.wait_for_the_alarm()
+        self.chain.faults(0)
+        self.assert_attests(40, 48)
+        self.assertEqual(self.notified(), ["critical", "info"])
+
+    def test_the_operator_ends_the_wait(self) -> None:
+        self.wait_for_the_alarm()
+        self.primary.must("accept-branch")
+        self.assert_attests(40, 46)
 
 
 class OrdinaryFaults(SplitTest):
@@ -496,6 +566,23 @@ class OrdinaryFaults(SplitTest):
         self.until(30)
         self.branch(1, block_percent=0)
         self.assert_attests(6, 42)
+        self.assert_never_held()
+
+    def test_a_slow_test_only_delays_attestations(self) -> None:
+        self.branch(0, participation=80)
+        self.until(24)
+        self.chain.faults(0, path_latency_ms={"beacon/headers": 2500, "v2/beacon/blocks": 2500})
+        self.chain.faults(1, stuck=True)
+        self.assert_attests(24, 42)
+        self.assert_never_held()
+
+    def test_a_lagging_node_attests_without_headers_after_a_loss_of_stake(self) -> None:
+        self.secondary.must("pause")
+        self.until(10)
+        self.chain.faults(0, lag_ms=25_000, path_latency_ms={"beacon/headers": 100_000})
+        self.until(14)
+        self.branch(0, participation=75)
+        self.assert_attests(30, 40)
         self.assert_never_held()
 
     def test_the_other_node_stays_on_an_orphan_that_both_had_at_a_steady_80_percent(self) -> None:
@@ -532,13 +619,10 @@ class OrdinaryFaults(SplitTest):
         self.assert_attests(32, 36)
         self.assert_never_held()
         self.branch(0, participation=100)
-        stored = json.loads(self.file_of(self.primary).read_text())
-        old_hold = json.dumps({**stored, "hold": {"since_slot": str(START + 7), "lost_percent": "25"}})
-        for slot, text in (38, old_hold), (43, "{"):
-            self.until(slot)
-            self.file_of(self.primary).write_text(text)
-            self.restart(self.primary)
-            self.assert_attests(slot + 1, slot + 5)
+        self.until(38)
+        self.file_of(self.primary).write_text("{")
+        self.restart(self.primary)
+        self.assert_attests(39, 43)
         self.assertIn("chain-split.json", self.primary.process.log())
 
     def test_the_other_node_syncs_from_far_behind_and_ours_from_a_checkpoint(self) -> None:
@@ -551,9 +635,11 @@ class OrdinaryFaults(SplitTest):
         for slot, theirs.head in (31, START + 2), (33, START + 5), (35, START + 9):
             self.until(slot)
         self.assert_never_held()
+        self.branch(0, participation=100)  # below 90 %, a missing common block causes a hold
+        self.until(37)
         self.restart_on_syncing_node(self.primary).oldest = START + 32
         self.secondary.must("resume")
-        self.assert_attests(28, 41)
+        self.assert_attests(28, 43)
         self.assert_never_held()
 
     def test_an_idle_pair_sends_and_reads_nothing_more(self) -> None:

@@ -10,15 +10,16 @@ namespace holdfast::validator {
 namespace {
 
 constexpr std::size_t kKnownEntriesMax = 4096;
-// A branch that finalizes has two thirds of the blocks, so this many orphans in a row are rare.
-constexpr std::size_t kDescendantsChecked = 4;
+// Up to this many slots below the head, a query costs no more than checking what is already known.
+constexpr std::uint64_t kRecentSlots = 2;
+constexpr const char* kBlocksAreLacking = "the beacon nodes lack the blocks up to the last head that both instances had";
 
 }  // namespace
 
 void ChainReader::follow(const protection::ChainHead& head, const std::vector<std::size_t>& sources) {
     head_ = head;
     node_ = sources.at(failures_ % sources.size());
-    if (chain_.roots.size() + chain_.sync_bits.size() > kKnownEntriesMax) chain_ = {};
+    if (chain_.roots.size() + chain_.sync_bits.size() + contained_.size() > kKnownEntriesMax) chain_ = {};
 }
 
 Task<Result<std::optional<Root>>> ChainReader::request_root(Slot slot) {
@@ -26,8 +27,13 @@ Task<Result<std::optional<Root>>> ChainReader::request_root(Slot slot) {
     const Result<Root> root = co_await nodes_.node(node_).block_root(std::move(id), deadline());
     if (root) co_return std::optional{root.value()};
     if (root.error().code == ErrorCode::kNotFound) co_return std::optional<Root>{};
+    co_return note_failure(root.error());
+}
+
+Error ChainReader::note_failure(Error error) {
     ++failures_;
-    co_return root.error();
+    problem_ = error.message;
+    return error;
 }
 
 // Keeps the known roots only if the head descends from the one under which they were read.
@@ -39,7 +45,10 @@ Task<Result<void>> ChainReader::extend() {
         if (!found) co_return found.error();
         ancestor = found.value();
     }
-    if (!ancestor || chain_.roots[chain_.head] != ancestor) chain_.roots.clear();
+    if (!ancestor || chain_.roots[chain_.head] != ancestor) {
+        chain_.roots.clear();
+        contained_.clear();
+    }
     chain_.head = head_.slot;
     chain_.roots[head_.slot] = head_.root;
     co_return success();
@@ -55,32 +64,28 @@ Task<Result<std::optional<Root>>> ChainReader::root_at(Slot slot) {
     co_return root;
 }
 
-Task<Result<bool>> ChainReader::reaches_back_to(Slot slot) {
-    for (std::uint64_t back = 0; back <= std::min(slot.value, nodes_.spec().slots_per_epoch()); ++back) {
-        const Result<std::optional<Root>> root = co_await root_at(slot - back);
-        if (!root) co_return root.error();
-        if (root.value()) co_return true;
-    }
-    co_return false;
+Task<Result<bool>> ChainReader::request_contains(Slot slot, Root root) {
+    const beacon::ChainQuery query{slot, root, head_.slot, nodes_.spec().slot_duration()};
+    const Result<bool> found = co_await nodes_.node(node_).is_on_chain(query, deadline());
+    if (!found) co_return note_failure(found.error());
+    co_return found.value();
 }
 
-Task<Result<bool>> ChainReader::is_built_on(protection::ChainHead block) {
-    Root parent = block.root;
-    std::size_t checked = 0;
-    for (Slot slot = block.slot + 1; slot <= head_.slot && checked < kDescendantsChecked; slot = slot + 1) {
-        const Result<std::optional<Root>> root = co_await root_at(slot);
-        if (!root) co_return root.error();
-        const std::optional<Root> child = root.value();
-        if (!child) continue;
-        if (!chain_.parents.contains(*child)) {
-            const Result<void> done = co_await read(*child);
-            if (!done) co_return done.error();
-        }
-        if (chain_.parents.at(*child) != parent) co_return false;
-        parent = *child;
-        ++checked;
-    }
-    co_return true;
+Task<Result<bool>> ChainReader::contains(Slot slot, Root root) {
+    if (slot >= head_.slot) co_return root == head_.root;
+    if (head_.slot - slot <= kRecentSlots) co_return co_await request_contains(slot, root);
+    const Result<void> extended = co_await extend();
+    if (!extended) co_return extended.error();
+    if (const auto known = contained_.find({slot, root}); known != contained_.end()) co_return known->second;
+    const Result<bool> found = co_await request_contains(slot, root);
+    if (found) contained_[{slot, root}] = found.value();
+    co_return found;
+}
+
+Task<Result<bool>> ChainReader::confirm_head() {
+    const Result<bool> found = co_await request_contains(head_.slot, head_.root);
+    if (found && !found.value()) chain_ = {};
+    co_return found;
 }
 
 Task<Result<void>> ChainReader::read(StakeStep step) {
@@ -91,20 +96,18 @@ Task<Result<void>> ChainReader::read(StakeStep step) {
     }
     std::string id = to_hex(std::get<Root>(step));
     const Result<beacon::ChainBlock> block = co_await nodes_.node(node_).block(std::move(id), deadline());
-    if (!block) {
-        ++failures_;
-        co_return block.error();
-    }
+    if (!block) co_return note_failure(block.error());
     const auto bits = block.value().object.find({"message", "body", "sync_aggregate", "sync_committee_bits"}).bytes;
     chain_.sync_bits[std::get<Root>(step)] = duties::count_set_bits(bits);
-    chain_.parents[std::get<Root>(step)] = block.value().object.find({"message", "parent_root"}).as_bytes<Root>();
     co_return success();
 }
 
-Task<StakeResult> ChainReader::run(StakeTest test) {
-    problem_ = "the beacon nodes lack the blocks up to the last head that both instances had";
-    const StakeStep by_slots = next_step(test, KnownChain{head_.slot});
-    if (const auto* result = std::get_if<StakeResult>(&by_slots)) co_return *result;
+Task<StakeResult> ChainReader::run(StakeTest test, Slot earliest_head) {
+    const StakeStep by_slots = head_.slot < earliest_head ? StakeResult{} : next_step(test, KnownChain{head_.slot});
+    if (const auto* result = std::get_if<StakeResult>(&by_slots)) {
+        if (result->kind == StakeResult::Kind::kUnreadable) problem_ = kBlocksAreLacking;
+        co_return *result;
+    }
     Result<void> done = co_await extend();
     while (done) {
         const StakeStep step = next_step(test, chain_);
@@ -112,22 +115,13 @@ Task<StakeResult> ChainReader::run(StakeTest test) {
             if (result->kind != StakeResult::Kind::kUnreadable) co_return *result;
             // Another node may have the old blocks, or this one later.
             ++failures_;
+            problem_ = kBlocksAreLacking;
             chain_.roots.clear();
             co_return *result;
         }
         done = co_await read(step);
     }
-    problem_ = done.error().message;
     co_return StakeResult{};
-}
-
-Task<bool> is_canonical(beacon::BeaconNode& node, Root block, SteadyTime deadline) {
-    std::string id = to_hex(block);
-    const Result<beacon::ChainBlock> found = co_await node.block(std::move(id), deadline);
-    if (!found) co_return false;
-    std::string slot = std::to_string(found.value().object.find({"message", "slot"}).as_uint());
-    const Result<Root> root = co_await node.block_root(std::move(slot), deadline);
-    co_return root.has_value() && root.value() == block;
 }
 
 }  // namespace holdfast::validator

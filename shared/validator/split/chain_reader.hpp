@@ -2,7 +2,9 @@
 // stays valid while new heads extend the chain. One call at a time.
 #pragma once
 
+#include <map>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "shared/beacon/beacon_nodes.hpp"
@@ -20,13 +22,13 @@ public:
     void follow(const protection::ChainHead& head, const std::vector<std::size_t>& sources);
     // Nothing for an empty slot, and for one that is older than the node's blocks.
     Task<Result<std::optional<Root>>> root_at(Slot slot);
-    // Whether the node has a block in this slot or the epoch before it. If not, it was probably synced from a later checkpoint.
-    Task<Result<bool>> reaches_back_to(Slot slot);
-    // Whether the next few blocks descend from one that root_at() has returned. Prysm also serves orphans by slot, once a
-    // finalized checkpoint has removed them from its fork choice.
-    Task<Result<bool>> is_built_on(protection::ChainHead block);
-    Task<StakeResult> run(StakeTest test);
-    // Why the last result was kUnreadable.
+    // As BeaconNode::is_on_chain().
+    Task<Result<bool>> contains(Slot slot, Root root);
+    // Whether the node still has the selected head on its chain, so that what was read belongs to that chain.
+    Task<Result<bool>> confirm_head();
+    // kUnreadable while the head is before `earliest_head`: a node that syncs again has yet to show which branch it follows.
+    Task<StakeResult> run(StakeTest test, Slot earliest_head);
+    // The cause of the latest error or kUnreadable.
     [[nodiscard]] const std::string& problem() const { return problem_; }
 
 private:
@@ -36,15 +38,15 @@ private:
     std::size_t node_{0};
     std::size_t failures_{0};  // each moves on to the next source
     KnownChain chain_;
+    std::map<std::pair<Slot, Root>, bool> contained_;  // valid as long as chain_.roots
     std::string problem_;
 
     Task<Result<void>> extend();
     Task<Result<std::optional<Root>>> request_root(Slot slot);
+    Task<Result<bool>> request_contains(Slot slot, Root root);
     Task<Result<void>> read(StakeStep step);
+    Error note_failure(Error error);
     [[nodiscard]] SteadyTime deadline() const { return clock_.steady() + nodes_.spec().slot_duration(); }
 };
-
-// Whether the block is in the node's chain. False also if the node does not say.
-Task<bool> is_canonical(beacon::BeaconNode& node, Root block, SteadyTime deadline);
 
 }  // namespace holdfast::validator

@@ -98,9 +98,10 @@ std::string describe_hold(const HoldState& state, const SplitSide& held, const S
             "the last block that both followed, after a reorg or a resync, or the file chain-split.json was unreadable",
             name_side(held), name_side(other));
     }
-    const std::string lost = state.hold->lost_percent == 0 ? "part" : fmt::format("{} %", state.hold->lost_percent);
+    const std::uint64_t percent = state.hold->lost_percent;
+    const std::string lost = percent == 0 ? "may have lost part" : fmt::format("lost {} %", percent);
     return fmt::format(
-        "the chain of {} lost {} of its stake after slot {}, where {} stopped following it. "
+        "the chain of {} {} of its stake after slot {}, where {} stopped following it. "
         "Since slot {}, {} signs no attestation with source epoch {} or later",
         name_side(held), lost, shared->value, name_side(other), state.hold->since.value, held.instance,
         state.first_new_source(slots_per_epoch).value);

@@ -10,10 +10,13 @@ namespace {
 
 // Enough for ordinary reorgs, which must not cause the stricter test that a missing common block gets.
 constexpr std::size_t kEarlierCommonBlocks = 4;
+// Our nodes may lag, and an attestation can be included for two epochs.
+constexpr std::size_t kOtherHeadsMax = 64;
 
 }  // namespace
 
-HoldRule::HoldRule(std::uint64_t slots_per_epoch, HoldState state) : slots_per_epoch_{slots_per_epoch}, state_{state} {
+HoldRule::HoldRule(std::uint64_t slots_per_epoch, HoldState state)
+    : slots_per_epoch_{slots_per_epoch}, state_{state}, hold_is_presumed_{state.hold && !state.common_slot} {
     if (state_.hold) lowest_refused_ = state_.first_new_source(slots_per_epoch_);
 }
 
@@ -27,24 +30,17 @@ void HoldRule::on_common_head(Slot slot, const Root& root) {
     }
     state_.common_slot = slot;
     state_.common_root = root;
-    state_.common_missing = common_slot_fell_ = false;
+    state_.common_missing = false;
 }
 
-bool HoldRule::on_block_in_common_slot(const std::optional<Root>& root) {
-    if (root && root == state_.common_root.value_or(*root)) return false;
-    if (earlier_.empty()) {
+void HoldRule::on_common_block_lost() {
+    if (earlier_.empty() || !in_force(SafetyRule::kEarlierCommonBlockApplies)) {
         state_.common_missing = true;
-        return false;
+        return;
     }
     state_.common_slot = earlier_.back().slot;
     state_.common_root = earlier_.back().root;
     earlier_.pop_back();
-    common_slot_fell_ = true;
-    return true;
-}
-
-bool HoldRule::lost_common_block(Slot head) const {
-    return state_.common_missing || common_slot_fell_ || head < state_.common_slot;
 }
 
 void HoldRule::on_other_state(const HoldState& other) {
@@ -62,16 +58,32 @@ void HoldRule::on_test(const StakeResult& result, bool other_reports, Slot now) 
     if (result.kind == StakeResult::Kind::kUnreadable) return;
     // Our node may have been rewound to the common slot, and be about to import the same branch again.
     if (result.kind == StakeResult::Kind::kNoBlocks && !other_reports) return;
-    if (result.kind != StakeResult::Kind::kLost) return state_.hold.reset();
+    if (result.kind != StakeResult::Kind::kLost) {
+        if (passed_test_ends_hold(now)) state_.hold.reset();
+        return;
+    }
     if (state_.hold && !other_reports && !in_force(SafetyRule::kHoldOutlastsSilence)) return state_.hold.reset();
+    // A postponement that was reported stays critical.
+    const std::optional<Hold> before = reported_state(now).hold;
     // The clock may have been ahead when the hold began.
-    state_.hold = Hold{state_.hold ? std::min(state_.hold->since, now) : now, result.lost_percent};
+    state_.hold = Hold{before ? std::min(before->since, now) : now, result.lost_percent};
+    if (other_reports && state_.common_slot) hold_is_presumed_ = false;
     lowest_refused_ = std::min(lowest_refused_, state_.first_new_source(slots_per_epoch_));
 }
 
+// Stake that returns to a critical hold proves nothing, because operators resync onto the majority. The other instance must
+// have followed the blocks that showed the loss: its node may also have been late in reaching the last block before the split.
+bool HoldRule::passed_test_ends_hold(Slot now) const {
+    if (!state_.hold || !in_force(SafetyRule::kPassedTestEndsHold)) return false;
+    if (!state_.hold->is_critical(now) || hold_is_presumed_ || state_.shared_slot() >= state_.hold->since) return true;
+    return !in_force(SafetyRule::kCriticalHoldNeedsOther);
+}
+
 bool HoldRule::suspend(const HoldState& other, Slot now) {
-    if (!state_.hold && !other.suspended) return false;
+    if (!state_.hold && !postponed_since_ && !other.suspended) return false;
     state_.hold.reset();
+    postponed_since_.reset();
+    hold_is_presumed_ = false;
     state_.suspended = true;
     state_.suspended_at = other.suspended ? std::max(now, other.suspended_at + 1) : now;
     return true;
@@ -85,6 +97,35 @@ bool HoldRule::yield_to(const HoldState& other, Slot now) {
     last_held_ = now;
     lowest_refused_ = std::min(lowest_refused_, state_.first_new_source(slots_per_epoch_));
     return true;
+}
+
+void HoldRule::on_other_head(const Root& root) {
+    if (std::ranges::find(other_heads_, root) != other_heads_.end()) return;
+    other_heads_.push_back(root);
+    if (other_heads_.size() > kOtherHeadsMax) other_heads_.pop_front();
+}
+
+bool HoldRule::other_has_verified(const Root& root) const {
+    return std::ranges::find(other_heads_, root) != other_heads_.end() && in_force(SafetyRule::kReportedBlockNeedsNoTest);
+}
+
+bool HoldRule::test_permits(const StakeResult& result, Epoch source) const {
+    if (result.kind == StakeResult::Kind::kUnreadable || refuses(source)) return false;
+    return result.kind != StakeResult::Kind::kLost || !is_new(source) || !in_force(SafetyRule::kFailedTestPostpones);
+}
+
+void HoldRule::permit(Epoch source) {
+    permitted_ = std::max(source, permitted_.value_or(Epoch{}));
+    postponed_since_.reset();
+}
+
+// The clock may have been ahead when the postponement began.
+void HoldRule::on_postponed(Slot now) { postponed_since_ = std::min(postponed_since_.value_or(now), now); }
+
+HoldState HoldRule::reported_state(Slot now) const {
+    HoldState state = state_;
+    if (!state.hold && postponed_since_ && Hold{*postponed_since_}.is_critical(now)) state.hold = Hold{*postponed_since_};
+    return state;
 }
 
 bool HoldRule::is_new(Epoch source) const { return source >= state_.first_new_source(slots_per_epoch_); }

@@ -1,7 +1,8 @@
-// The common slot and the hold of invariant S6 (docs/concepts/chain-splits.md). Pure.
+// The common slot, the hold and a source's first use under invariant S6 (docs/concepts/chain-splits.md). Pure.
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <optional>
 #include <vector>
 
@@ -45,21 +46,31 @@ public:
 
     // A head that the other instance reports was found on our chain.
     void on_common_head(Slot slot, const Root& root);
-    // `root`: our chain's block in the common slot, if it has one. If that is not the common block, an earlier one takes its
-    // place, or else it counts as missing. Returns true if the common slot has fallen, and must be checked in turn.
-    bool on_block_in_common_slot(const std::optional<Root>& root);
+    // Our chain lacks the common block. An earlier one takes its place, and must be checked in turn; or else it is missing.
+    void on_common_block_lost();
     // The other instance's common slot replaces one that was lost with the data directory.
     void on_other_state(const HoldState& other);
     // Whether a test could begin or end a hold.
     [[nodiscard]] bool needs_test(bool other_reports) const;
     void on_test(const StakeResult& result, bool other_reports, Slot now);
-    // False if there is neither a hold nor a suspension of the other instance to overrule.
+    // False if there is no hold, no postponed source and no suspension of the other instance to overrule.
     bool suspend(const HoldState& other, Slot now);
     // Only the operator's last choice counts. Returns true if that was the other branch, and our suspension has become a hold.
     bool yield_to(const HoldState& other, Slot now);
 
-    // Whether our chain is known to have lost a common block, and has not gained one since.
-    [[nodiscard]] bool lost_common_block(Slot head) const;
+    // The other instance's nodes have verified this block, and so every source that its chain has justified.
+    void on_other_head(const Root& root);
+    [[nodiscard]] bool other_has_verified(const Root& root) const;
+    // Whether this result, which on_test() has seen, permits the first use of a source that the tested chain has.
+    [[nodiscard]] bool test_permits(const StakeResult& result, Epoch source) const;
+    // A validator can still attest on the valid branch after any source up to a permitted one.
+    [[nodiscard]] bool is_permitted(Epoch source) const { return source <= permitted_ || state_.suspended; }
+    void permit(Epoch source);
+    void on_postponed(Slot now);
+    void end_postponement() { postponed_since_.reset(); }
+    // The state for the operator, in which a postponement that has lasted too long is a critical hold.
+    [[nodiscard]] HoldState reported_state(Slot now) const;
+
     // Whether the epoch may have been justified by blocks that the other instance has not followed.
     [[nodiscard]] bool is_new(Epoch source) const;
     [[nodiscard]] bool refuses(Epoch source) const;
@@ -78,10 +89,15 @@ private:
     std::uint64_t slots_per_epoch_;
     HoldState state_;
     std::vector<CommonBlock> earlier_;  // the predecessors of the common block, oldest first
-    bool common_slot_fell_{false};
+    bool hold_is_presumed_{false};      // from a damaged file, until a test has failed against a common block
+    std::deque<Root> other_heads_;      // oldest first
+    std::optional<Epoch> permitted_;
+    std::optional<Slot> postponed_since_;
     // Of the holds of this process.
     std::optional<Slot> last_held_;
     Epoch lowest_refused_{kFarFutureEpoch};
+
+    [[nodiscard]] bool passed_test_ends_hold(Slot now) const;
 };
 
 }  // namespace holdfast::validator

@@ -5,6 +5,7 @@
 
 #include "shared/base/log.hpp"
 #include "shared/base/tick.hpp"
+#include "shared/signing/safety_rule.hpp"
 
 namespace holdfast::validator {
 
@@ -71,7 +72,10 @@ void SplitWatch::read_heartbeats() {
         if (!beat.head) beat.head = heard.beat.head;
         if (beat.split.nodes.empty()) beat.split = heard.beat.split;
     }
-    if (beat.head) beat.head->own = false;
+    if (beat.head) {
+        beat.head->own = false;
+        rule_.on_other_head(beat.head->root);
+    }
     if (beat.instance != other_side_.instance || !beat.split.nodes.empty()) other_side_ = {beat.instance, beat.split.nodes};
     other_expires_ = clock_.steady() + kCurrentHeartbeatAge - current.front().age;
     other_ = std::move(beat);
@@ -90,8 +94,11 @@ Task<void> SplitWatch::watch(Duration period) {
     for (;;) {
         read_heartbeats();
         store();
+        // A standby signs nothing, and tests again when it takes over.
+        if (first_use_ && (!must_wait(*first_use_) || (other_ && other_->on_duty))) drop_first_use();
+        first_use_tested_ = false;
         const bool retry = result_.kind == StakeResult::Kind::kUnreadable && tested_in_ != now();
-        if (heads() != tested_ || retry) test_wanted_.raise();
+        if (heads() != tested_ || retry || first_use_) test_wanted_.raise();
         co_await sleep_until(clock_, next_aligned_tick(clock_.steady(), period));
     }
 }
@@ -104,154 +111,172 @@ void SplitWatch::store() {
 Task<void> SplitWatch::run_tests() {
     for (;;) {
         co_await test_wanted_.wait_until(clock_, clock_.steady() + std::chrono::hours{1});
-        if (std::exchange(fresh_test_wanted_, false)) tested_ = {};
         const Heads current = heads();
-        if (current == tested_ && tested_in_ == now()) continue;
-        testing_ = true;
-        const StakeResult result = co_await test(current);
-        testing_ = false;
+        const std::optional<ethereum::AttestationData> first_use = first_use_;
+        if (current == tested_ && tested_in_ == now() && (!first_use || first_use_tested_)) continue;
+        first_use_tested_ = true;
+        comparing_ = current.theirs.has_value();
+        const StakeResult result = co_await test(current, first_use.has_value());
         const bool was_held = rule_.state().hold.has_value();
         rule_.on_test(result, current.other_reports(), chain_slot());
         if (!was_held && rule_.state().hold) log_warn("Chain split: holding, because {}", describe_own_hold());
         if (was_held && !rule_.state().hold) log_info("Chain split: the hold has ended");
+        if (result.kind == StakeResult::Kind::kUnreadable && result_.kind != result.kind && current.ours)
+            log_warn("Cannot test for a chain split: {}", reader_.problem());
         store();
         tested_ = current;
         tested_in_ = now();
         result_ = result;
-        first_test_done_ = first_test_done_ || current.other_reports();
+        if (first_use && current.ours && current.theirs) co_await decide_first_use(*first_use, *current.ours, result);
+        comparing_ = false;
         test_done_.notify_all();
     }
 }
 
-Task<Result<bool>> SplitWatch::is_on_our_chain(protection::ChainHead theirs, Slot our_head) {
-    const std::optional<Slot> common = rule_.state().common_slot;
-    const Result<std::optional<Root>> root = co_await reader_.root_at(theirs.slot);
-    if (!root) co_return root.error();
-    // A node that syncs again may report a block that is older than any that ours has.
-    if (!root.value()) co_return theirs.slot < common;
-    if (root.value() != theirs.root) co_return false;
-    // A branch that left ours within the last epoch cannot conflict with a finalized checkpoint yet.
-    const bool may_be_orphan = theirs.slot > common && our_head > common.value_or(Slot{}) + nodes_.spec().slots_per_epoch();
-    if (!may_be_orphan && !rule_.state().common_missing) co_return true;
-    co_return co_await reader_.is_built_on(theirs);
+// An error if a request fails. If our nodes lack that part of the chain, a head before the common slot counts as on it: the
+// other node is syncing again.
+Task<Result<bool>> SplitWatch::is_on_our_chain(protection::ChainHead theirs) {
+    const Result<bool> found = co_await reader_.contains(theirs.slot, theirs.root);
+    if (!found && found.error().code == ErrorCode::kNotFound) co_return theirs.slot < rule_.state().common_slot;
+    co_return found;
 }
 
-// After a reorg, the common slot may lie beyond the split, where the test would see no loss.
-Task<Result<void>> SplitWatch::check_common_block(Slot their_head, Slot our_head) {
-    // A head that is older than our nodes' blocks may be on our chain.
-    const Result<bool> comparable = co_await reader_.reaches_back_to(std::min(their_head, our_head));
-    if (!comparable) co_return comparable.error();
-    if (!comparable.value()) co_return success();
+// After a reorg, the common slot may lie beyond the split, where the test would see no loss. A block that our nodes lack counts
+// as lost. An error if a request fails.
+Task<Result<void>> SplitWatch::check_common_block(Slot our_head) {
     for (;;) {
         const std::optional<Slot> shared = rule_.state().shared_slot();
-        if (!shared || our_head < *shared || accepted()) co_return success();
-        const Result<std::optional<Root>> root = co_await reader_.root_at(*shared);
+        if (!shared || our_head < *shared || accepted() || !in_force(SafetyRule::kCommonBlockIsChecked)) co_return success();
+        // Of a common slot that was adopted from the other instance, only the number is known.
+        Result<std::optional<Root>> root = rule_.state().common_root;
+        if (!root.value()) root = co_await reader_.root_at(*shared);
         if (!root) co_return root.error();
-        if (!rule_.on_block_in_common_slot(root.value())) co_return success();
+        Result<bool> found = false;
+        if (const std::optional<Root> block = root.value()) found = co_await reader_.contains(*shared, *block);
+        if (!found && found.error().code != ErrorCode::kNotFound) co_return found.error();
+        if (found ? found.value() : !in_force(SafetyRule::kLackingCommonBlockIsMissing)) co_return success();
+        rule_.on_common_block_lost();
     }
 }
 
-Task<StakeResult> SplitWatch::test(Heads heads) {
+Task<StakeResult> SplitWatch::test(Heads heads, bool for_first_use) {
     const StakeResult passed{StakeResult::Kind::kNoBlocks};
     if (!heads.ours) co_return StakeResult{};
     rule_.on_other_state(other_state());
     reader_.follow(*heads.ours, head_.sources());
-    const bool is_fresh_test = !tested_.ours;
+    // A reorg can bring a source from before the common slot that the other instance has never seen.
+    const bool is_fresh_test = for_first_use || !tested_.ours;
     bool on_chain = false;
     if (heads.theirs && heads.other_reports()) {
         const protection::ChainHead theirs = *heads.theirs;
         // The usual case: our nodes were the first to import a block.
         if (!is_fresh_test && theirs.slot == rule_.state().shared_slot() && heads.ours->slot == theirs.slot + 1)
             co_return passed;
-        const Result<bool> found = co_await is_on_our_chain(theirs, heads.ours->slot);
+        const Result<bool> found = co_await is_on_our_chain(theirs);
         if (!found) co_return StakeResult{};
         on_chain = found.value();
         if (on_chain) rule_.on_common_head(theirs.slot, theirs.root);
         if (theirs == *heads.ours) co_return passed;
     }
-    if (heads.theirs && !on_chain && (heads.other_reports() || is_fresh_test)) {
-        const Result<void> checked = co_await check_common_block(heads.theirs->slot, heads.ours->slot);
+    const bool is_common_block = on_chain && heads.theirs && heads.theirs->slot == rule_.state().common_slot;
+    if (heads.theirs && !is_common_block && (heads.other_reports() || is_fresh_test)) {
+        const Result<void> checked = co_await check_common_block(heads.ours->slot);
         if (!checked) co_return StakeResult{};
     }
-    if (!rule_.needs_test(heads.other_reports())) co_return passed;
-    const bool was_unreadable = result_.kind == StakeResult::Kind::kUnreadable && tested_.ours;
-    if (was_unreadable && tested_.ours == heads.ours && tested_in_ == now()) co_return StakeResult{};
-    // A node that syncs again has yet to show which branch it follows.
-    if (rule_.state().common_missing && heads.ours->slot < rule_.state().common_slot) co_return StakeResult{};
+    if (!rule_.needs_test(heads.other_reports() || for_first_use)) co_return passed;
+    const bool was_unreadable = result_.kind == StakeResult::Kind::kUnreadable && tested_.ours == heads.ours;
+    if (was_unreadable && tested_in_ == now() && !for_first_use) co_return StakeResult{};
     // The first blocks must not end a hold: the other node may have restarted from a head long before the split.
     const StakeTest stake{rule_.state().shared_slot(), on_chain && !rule_.state().hold,
                           nodes_.types()->preset().sync_committee_size};
-    const StakeResult result = co_await reader_.run(stake);
-    if (result.kind == StakeResult::Kind::kUnreadable && !was_unreadable)
-        log_warn("Cannot test for a chain split: {}", reader_.problem());
-    co_return result;
+    co_return co_await reader_.run(stake, rule_.state().common_slot.value_or(Slot{}));
 }
 
-// Whether a test that has yet to run could change the answer of review().
-bool SplitWatch::test_is_due() const {
-    if (!heard_protectors_) return !first_test_done_;
-    const Heads current = heads();
-    if (!current.theirs && !rule_.state().hold) return false;
-    if (fresh_test_wanted_) return true;
-    // A spare that is stuck or syncing must not delay every attestation, and neither must blocks that our nodes lack.
-    const bool lasting = result_.kind == StakeResult::Kind::kKept || result_.kind == StakeResult::Kind::kUnreadable;
-    if (lasting && tested_.other_reports()) return false;
-    return !current.ours || current != tested_;
-}
-
-// No hold can begin while the other instance's head is newer, although our nodes may have just moved to an invalid branch.
-bool SplitWatch::awaits_comparison() const {
-    const Heads current = heads();
-    if (!current.ours || !current.theirs || current.other_reports() || current.theirs->slot > now()) return false;
-    return !accepted() && rule_.lost_common_block(current.ours->slot);
-}
-
-// False while the process's first test is outstanding. Later tests get a short wait, after which the last result applies.
-Task<bool> SplitWatch::wait_for_test(Epoch source, SteadyTime deadline) {
-    const SteadyTime start = clock_.steady();
-    const SteadyTime first_review = first_review_.value_or(start);
-    first_review_ = first_review;
-    deadline = std::min(deadline, start + (first_test_done_ ? 1 : 4) * nodes_.fair_wait());
-    read_heartbeats();
-    while ((rule_.is_new(source) || source > highest_permitted_) && test_is_due()) {
-        if (clock_.steady() >= deadline) {
-            // Heads that stay unknown are like unreadable blocks.
-            if (!testing_ && clock_.steady() > first_review + nodes_.spec().slot_duration()) first_test_done_ = true;
-            co_return first_test_done_;
+// A result counts only for a source of the tested chain. A chain that has an attestation's target has its source too.
+Task<void> SplitWatch::decide_first_use(ethereum::AttestationData data, protection::ChainHead tested, StakeResult result) {
+    const bool verified = rule_.other_has_verified(tested.root);
+    if (!verified && !rule_.test_permits(result, data.source.epoch)) co_return;
+    if (data.beacon_block_root != tested.root || head() != tested) {
+        const Slot checkpoint = nodes_.spec().first_slot(data.target.epoch);
+        Result<bool> has_target = true;
+        if (data.beacon_block_root != tested.root) has_target = co_await reader_.contains(checkpoint, data.target.root);
+        if (!has_target) co_return;
+        // Our nodes may have changed branches while they were read.
+        const Result<bool> unchanged = co_await reader_.confirm_head();
+        if (!unchanged || !unchanged.value()) co_return;
+        if (!has_target.value()) {
+            // They have left the attestation's branch, unless the tested head was merely too old.
+            if (tested.slot >= checkpoint && first_use_ == data) drop_first_use();
+            co_return;
         }
-        if (!head_.head()) head_.update_now();
-        test_wanted_.raise();
-        co_await test_done_.wait_until(clock_, std::min(deadline, clock_.steady() + kTestInputPoll));
-        read_heartbeats();
     }
-    // A test that is still running may have raised the common slot past this source, but not past the next one.
-    if (rule_.is_new(source)) first_test_done_ = true;
-    co_return true;
+    rule_.permit(data.source.epoch);
+}
+
+void SplitWatch::drop_first_use() {
+    first_use_.reset();
+    rule_.end_postponement();
+}
+
+// Whether the other instance has a head, or may have one. Protectors of the first release relay none.
+bool SplitWatch::may_differ() const {
+    if (heads().theirs || comparing_) return true;
+    return !heard_protectors_ && first_review_ && clock_.steady() <= *first_review_ + nodes_.spec().slot_duration();
+}
+
+// Whether this is a source's first use, and neither the other instance nor a test has shown that it is safe.
+bool SplitWatch::must_wait(const ethereum::AttestationData& data) {
+    if (rule_.refuses(data.source.epoch) || rule_.is_permitted(data.source.epoch)) return false;
+    if (!rule_.other_has_verified(data.beacon_block_root)) return may_differ();
+    rule_.permit(data.source.epoch);
+    return false;
+}
+
+// The test goes on afterwards, and its result applies when the attestation is retried.
+Task<void> SplitWatch::wait_for_test(ethereum::AttestationData data, SteadyTime deadline) {
+    if (!first_use_ || first_use_->slot <= data.slot || !must_wait(*first_use_)) {
+        first_use_ = data;
+        first_use_tested_ = false;
+    }
+    deadline = std::min(deadline - nodes_.fair_wait(), clock_.steady() + 4 * nodes_.fair_wait());
+    do {
+        if (!head()) head_.update_now();
+        test_wanted_.raise();
+        co_await test_done_.wait_until(clock_, clock_.steady() + kTestInputPoll);
+        read_heartbeats();
+    } while (first_use_ && must_wait(data) && clock_.steady() < deadline);
+}
+
+// Whether the data may have a source that a hold refused, from a branch that our nodes have left. Unknown counts as yes.
+Task<bool> SplitWatch::is_abandoned(ethereum::AttestationData data, SteadyTime deadline) {
+    if (!rule_.may_be_abandoned(data.slot, data.source.epoch)) co_return false;
+    const std::optional<protection::ChainHead> ours = head();
+    if (!ours) co_return true;
+    const Slot checkpoint = nodes_.spec().first_slot(data.target.epoch);
+    if (ours->root == data.beacon_block_root || ours->root == data.target.root) co_return false;
+    const beacon::ChainQuery query{checkpoint, data.target.root, ours->slot};
+    const Result<bool> found = co_await nodes_.node(head_.sources().front()).is_on_chain(query, deadline);
+    co_return !found || !found.value();
 }
 
 Task<std::optional<duties::HeldSource>> SplitWatch::review(ethereum::AttestationData data, SteadyTime deadline) {
     if (!options_.may_hold) co_return std::nullopt;
     // A delayed attestation still earns most of its reward.
     const bool is_recent = now() < data.slot + Hold::kCriticalSlots;
-    // A reorg can bring a source from before the common slot that the other instance has never seen.
-    const bool is_first_use = data.source.epoch > highest_permitted_;
-    if (is_first_use) fresh_test_wanted_ = true;
-    bool tested = true;
-    if (is_first_use || rule_.is_new(data.source.epoch)) tested = co_await wait_for_test(data.source.epoch, deadline);
+    if (!first_review_) first_review_ = clock_.steady();
+    read_heartbeats();
+    if (must_wait(data) && in_force(SafetyRule::kFirstUseNeedsTest)) {
+        co_await wait_for_test(data, deadline);
+        if (must_wait(data)) {
+            if (first_use_) rule_.on_postponed(chain_slot());
+            co_return duties::HeldSource{describe_wait(), is_recent};
+        }
+    }
     if (const std::optional<Hold> hold = rule_.state().hold; hold && rule_.refuses(data.source.epoch))
         co_return duties::HeldSource{describe_own_hold(), is_recent && !hold->is_critical(chain_slot())};
-    if (!tested) co_return duties::HeldSource{"the first test for a chain split has not finished", is_recent};
-    if (is_first_use && awaits_comparison())
-        co_return duties::HeldSource{"the beacon nodes have left the chain that both instances followed", is_recent};
-    if (is_first_use) highest_permitted_ = std::max(data.source.epoch, highest_permitted_.value_or(Epoch{}));
-
-    const std::optional<protection::ChainHead> ours = head_.head();
-    const bool is_current = ours && ours->root == data.beacon_block_root;
-    if (is_current || !rule_.may_be_abandoned(data.slot, data.source.epoch)) co_return std::nullopt;
-    bool canonical = false;
-    if (ours) canonical = co_await is_canonical(nodes_.node(head_.sources().front()), data.beacon_block_root, deadline);
-    if (canonical) co_return std::nullopt;
-    co_return duties::HeldSource{"the attestation dates from a hold, and its block is not on the beacon nodes' chain",
+    const bool abandoned = co_await is_abandoned(data, deadline);
+    if (!abandoned) co_return std::nullopt;
+    co_return duties::HeldSource{"the attestation dates from a hold, and its target is not on the beacon nodes' chain",
                                  is_recent};
 }
 
@@ -263,7 +288,7 @@ Task<Result<std::string>> SplitWatch::accept_branch(std::string by) {
                                                    "they are repaired, and run this again");
     }
     // The operator has probably just stopped this instance's node as the wrong one.
-    if ((rule_.state().hold || other_accepted()) && !head()) {
+    if ((rule_.state().hold || first_use_ || other_accepted()) && !head()) {
         co_return failure(ErrorCode::kRefused,
                           quorum_.instance() +
                               " follows no branch, because too few of its beacon nodes report a verified head. Run this on the "
@@ -288,16 +313,27 @@ Task<Result<std::string>> SplitWatch::accept_branch(std::string by) {
 SplitSide SplitWatch::own_side() const { return {quorum_.instance(), describe_split_nodes(nodes_.states())}; }
 
 std::string SplitWatch::describe_own_hold() const {
-    return describe_hold(rule_.state(), own_side(), other_side_, nodes_.spec().slots_per_epoch());
+    const std::string text = describe_hold(reported_state(), own_side(), other_side_, nodes_.spec().slots_per_epoch());
+    return rule_.state().hold ? text : text + ": " + describe_wait();
+}
+
+std::string SplitWatch::describe_wait() const {
+    if (!first_use_) return "the attestation's target is not on the beacon nodes' chain";
+    if (!head()) return "too few beacon nodes report a verified head for the test for a chain split";
+    if (result_.kind == StakeResult::Kind::kUnreadable) return "the test for a chain split cannot be run: " + reader_.problem();
+    if (result_.kind == StakeResult::Kind::kLost)
+        return "the chain has lost stake, and the other instance is on another branch";
+    return "the test for a chain split has not finished";
 }
 
 protection::SplitNote SplitWatch::note() const {
-    if (accepted() || concerns_operator(rule_.state().hold, other_)) return {render_hold_note(rule_.state()), own_side().nodes};
+    const HoldState state = reported_state();
+    if (accepted() || concerns_operator(state.hold, other_)) return {render_hold_note(state), own_side().nodes};
     return {"", other_state().hold ? own_side().nodes : ""};
 }
 
 std::optional<HealthCheck> SplitWatch::check() const {
-    const HoldState& state = rule_.state();
+    const HoldState state = reported_state();
     if (state.hold) {
         const bool critical = state.hold->is_critical(chain_slot()) && concerns_operator(state.hold, other_);
         return HealthCheck{Check::kChainSplit, !critical, describe_own_hold()};

@@ -1,6 +1,6 @@
 // Invariant S6: if the chain lost stake where the other instance stopped following it, sign no new source
 // (docs/concepts/chain-splits.md). Runs on duty and on standby, and takes the other instance's head from the heartbeats. While
-// both instances follow the chain, it reads no block, and only the first attestation with each source waits for a header.
+// both instances follow the chain, it reads no block, and a source's first use waits for at most one header.
 #pragma once
 
 #include <optional>
@@ -69,14 +69,13 @@ private:
     SteadyTime other_expires_{};
     SplitSide other_side_;  // the last that is known
 
+    std::optional<ethereum::AttestationData> first_use_;  // the newest attestation whose source waits for a test
+    std::optional<SteadyTime> first_review_;
     Heads tested_{};
     StakeResult result_{StakeResult::Kind::kNoBlocks};  // for `tested_`
     Slot tested_in_{};
-    bool testing_{false};
-    bool fresh_test_wanted_{false};  // one that relies on no earlier result
-    bool first_test_done_{false};
-    std::optional<SteadyTime> first_review_;
-    std::optional<Epoch> highest_permitted_;  // source
+    bool first_use_tested_{false};  // with `tested_`
+    bool comparing_{false};         // a test with the other instance's head is running
     WorkSignal test_wanted_;
     Notifier test_done_;
 
@@ -87,16 +86,21 @@ private:
     [[nodiscard]] HoldState other_state() const;
     [[nodiscard]] SplitSide own_side() const;
     [[nodiscard]] std::string describe_own_hold() const;
-    [[nodiscard]] bool test_is_due() const;
-    [[nodiscard]] bool awaits_comparison() const;
+    [[nodiscard]] HoldState reported_state() const { return rule_.reported_state(chain_slot()); }
+    [[nodiscard]] bool may_differ() const;
+    [[nodiscard]] bool must_wait(const ethereum::AttestationData& data);
+    [[nodiscard]] std::string describe_wait() const;
+    void drop_first_use();
     void read_heartbeats();
     void store();
     Task<void> watch(Duration period);
     Task<void> run_tests();
-    Task<StakeResult> test(Heads heads);
-    Task<Result<bool>> is_on_our_chain(protection::ChainHead theirs, Slot our_head);
-    Task<Result<void>> check_common_block(Slot their_head, Slot our_head);
-    Task<bool> wait_for_test(Epoch source, SteadyTime deadline);
+    Task<StakeResult> test(Heads heads, bool for_first_use);
+    Task<Result<bool>> is_on_our_chain(protection::ChainHead theirs);
+    Task<Result<void>> check_common_block(Slot our_head);
+    Task<void> decide_first_use(ethereum::AttestationData data, protection::ChainHead tested, StakeResult result);
+    Task<void> wait_for_test(ethereum::AttestationData data, SteadyTime deadline);
+    Task<bool> is_abandoned(ethereum::AttestationData data, SteadyTime deadline);
 };
 
 }  // namespace holdfast::validator

@@ -79,7 +79,7 @@ StakeStep next_step(const StakeTest& test, const KnownChain& chain) {
     if (test.with_first_blocks && in_force(SafetyRule::kLaterLossIsNoSplit)) {
         const BlockGroup first = find_blocks(chain, common + 1, chain.head, kGroupBlocks + 1);
         if (first.unknown) return *first.unknown;
-        after.assign(first.blocks.begin() + 1, first.blocks.end());
+        after.assign(first.blocks.begin() + (in_force(SafetyRule::kNextBlockIsSkipped) ? 1 : 0), first.blocks.end());
     }
     after.insert(after.end(), newest.blocks.begin(), newest.blocks.end() - 1);
     if (test.common_slot) before = find_blocks(chain, common, common - std::min(common.value, kSlotsBeforeMax), kGroupBlocks);

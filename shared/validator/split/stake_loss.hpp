@@ -17,7 +17,6 @@ struct KnownChain {
     Slot head{};
     std::map<Slot, std::optional<Root>> roots{};  // nothing: the slot is empty
     std::map<Root, std::uint64_t> sync_bits{};    // how many are set
-    std::map<Root, Root> parents{};
 };
 
 struct StakeTest {

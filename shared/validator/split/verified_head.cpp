@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "shared/base/tick.hpp"
+#include "shared/signing/safety_rule.hpp"
 
 namespace holdfast::validator {
 
@@ -45,7 +46,7 @@ std::vector<std::size_t> VerifiedHead::responding_nodes() {
     std::vector<std::size_t> plausible;
     std::vector<std::size_t> in_future;
     for (const beacon::NodeState& node : states) {
-        if (!node.verified_slot) {
+        if (!node.verified_slot || (!nodes_.fit(node.index) && !in_force(SafetyRule::kSyncingNodeHasHead))) {
             chains_[node.index].roots.clear();
             continue;
         }

@@ -132,25 +132,20 @@ TEST(HoldRule, AdoptsTheOtherCommonSlotOnlyWithoutItsOwn) {
     EXPECT_EQ(rule.state().common_slot, Slot{90});
 }
 
-TEST(HoldRule, AReorgLowersTheCommonSlotToABlockThatRemains) {
+TEST(HoldRule, AReorgLowersTheCommonSlotToAnEarlierCommonBlock) {
     HoldRule rule{32, {}};
     for (const std::uint64_t slot : {60U, 94U, 95U}) share_block(rule, slot);
-    EXPECT_FALSE(rule.on_block_in_common_slot(block_of_slot(95)));
-    EXPECT_FALSE(rule.lost_common_block(Slot{95}));
-    EXPECT_TRUE(rule.lost_common_block(Slot{94}));
-    EXPECT_TRUE(rule.on_block_in_common_slot(std::nullopt));
-    EXPECT_TRUE(rule.on_block_in_common_slot(block_of_slot(1)));
-    EXPECT_FALSE(rule.on_block_in_common_slot(block_of_slot(60)));
+    rule.on_common_block_lost();
+    rule.on_common_block_lost();
     EXPECT_EQ(rule.state().shared_slot(), Slot{60});
-    EXPECT_TRUE(rule.lost_common_block(Slot{96}));
-    share_block(rule, 96);
-    EXPECT_FALSE(rule.lost_common_block(Slot{96}));
+    EXPECT_EQ(rule.state().common_root, block_of_slot(60));
 }
 
 TEST(HoldRule, WithoutACommonBlockEverySourceIsNewUntilThereIsOneAgain) {
     HoldRule rule{32, {}};
     for (std::uint64_t slot = 60; slot <= 95; ++slot) share_block(rule, slot);
-    while (rule.on_block_in_common_slot(std::nullopt)) EXPECT_GE(rule.state().common_slot, Slot{91});
+    while (rule.state().shared_slot()) rule.on_common_block_lost();
+    EXPECT_EQ(rule.state().common_slot, Slot{91});
     rule.on_test(kStakeLost, true, Slot{100});
     const HoldState state = parse_stored_hold(render_stored_hold({Root{}, rule.state()})).value().state;
     HoldRule restarted{32, state};
@@ -162,26 +157,78 @@ TEST(HoldRule, WithoutACommonBlockEverySourceIsNewUntilThereIsOneAgain) {
     EXPECT_EQ(restarted.state().shared_slot(), Slot{101});
 }
 
-TEST(HoldRule, AnAdoptedCommonSlotNeedsOnlyABlock) {
-    HoldRule rule{32, {}};
-    rule.on_other_state({Slot{90}});
-    rule.on_block_in_common_slot(block_of_slot(1));
-    EXPECT_EQ(rule.state().shared_slot(), Slot{90});
-    rule.on_block_in_common_slot(std::nullopt);
-    EXPECT_FALSE(rule.state().shared_slot());
-}
-
 TEST(HoldRule, EndsOnlyWhenTheTestPasses) {
     HoldRule rule = held_since_slot_100(90);
     rule.on_test(kStakeLost, false, Slot{9000});
     rule.on_test({}, true, Slot{9001});
     rule.on_test({StakeKind::kNoBlocks}, false, Slot{9001});
     EXPECT_EQ(rule.state().hold, (Hold{Slot{100}, 25}));
+    share_block(rule, 9000);
     rule.on_test(kStakeKept, false, Slot{9002});
     EXPECT_FALSE(rule.refuses(Epoch{280}));
     EXPECT_TRUE(rule.may_be_abandoned(Slot{9002}, Epoch{2}));
     EXPECT_FALSE(rule.may_be_abandoned(Slot{9002}, Epoch{1}));
     EXPECT_FALSE(rule.may_be_abandoned(Slot{9003}, Epoch{280}));
+}
+
+TEST(HoldRule, ReturningStakeEndsAYoungHoldButNoCriticalOne) {
+    for (const std::uint64_t slot : {107U, 108U}) {
+        HoldRule rule = held_since_slot_100(90);
+        rule.on_test(kStakeKept, true, Slot{slot});
+        EXPECT_EQ(rule.state().hold.has_value(), slot == 108);
+    }
+}
+
+TEST(HoldRule, ACriticalHoldEndsOnceTheOtherInstanceHasFollowedTheLoss_AlsoAfterARestart) {
+    HoldRule rule = held_since_slot_100(90);
+    for (const std::uint64_t slot : {90U, 97U, 100U}) {
+        share_block(rule, slot);
+        rule = HoldRule{32, parse_stored_hold(render_stored_hold({Root{}, rule.state()})).value().state};
+        rule.on_test(kStakeKept, true, Slot{200});
+        EXPECT_EQ(rule.state().hold.has_value(), slot < 100) << slot;
+    }
+}
+
+TEST(HoldRule, AHoldFromADamagedFileEndsByAnyPassUntilALossIsMeasured) {
+    for (const bool measured : {false, true}) {
+        HoldRule rule{32, {std::nullopt, Hold{Slot{100}}}};
+        rule.on_test(kStakeLost, false, Slot{101});
+        share_block(rule, 90);
+        if (measured) rule.on_test(kStakeLost, true, Slot{102});
+        rule.on_test(kStakeKept, true, Slot{200});
+        EXPECT_EQ(rule.state().hold.has_value(), measured);
+    }
+}
+
+TEST(HoldRule, ANewSourceNeedsAPassedTestAndAnOldOneAReadableTest) {
+    HoldRule rule{32, {Slot{95}}};
+    EXPECT_FALSE(rule.test_permits({}, Epoch{2}));
+    EXPECT_TRUE(rule.test_permits(kStakeLost, Epoch{2}));
+    EXPECT_FALSE(rule.test_permits(kStakeLost, Epoch{3}));
+    EXPECT_TRUE(rule.test_permits(kStakeKept, Epoch{3}));
+    EXPECT_FALSE(held_since_slot_100(95).test_permits(kStakeKept, Epoch{3}));
+    EXPECT_FALSE(rule.is_permitted(Epoch{0}));
+    rule.permit(Epoch{3});
+    rule.permit(Epoch{1});
+    EXPECT_TRUE(rule.is_permitted(Epoch{3}));
+    EXPECT_FALSE(rule.is_permitted(Epoch{4}));
+}
+
+TEST(HoldRule, APostponementIsReportedAfterEightSlotsUntilATestOrTheOperatorEndsIt) {
+    HoldRule waiting{32, {Slot{90}}};
+    waiting.on_postponed(Slot{100});
+    waiting.on_postponed(Slot{105});
+    EXPECT_FALSE(waiting.reported_state(Slot{107}).hold);
+    EXPECT_EQ(waiting.reported_state(Slot{108}).hold, Hold{Slot{100}});
+    HoldRule passed = waiting;
+    passed.permit(Epoch{2});
+    EXPECT_FALSE(passed.reported_state(Slot{108}).hold);
+    HoldRule accepted = waiting;
+    EXPECT_TRUE(accepted.suspend({}, Slot{108}));
+    EXPECT_TRUE(accepted.is_permitted(Epoch{2}));
+    EXPECT_FALSE(accepted.reported_state(Slot{108}).hold);
+    waiting.on_test(kStakeLost, true, Slot{110});
+    EXPECT_EQ(waiting.state().hold, (Hold{Slot{100}, 25}));
 }
 
 TEST(HoldRule, RefusesEpochsThatEndAfterTheCommonSlot) {
