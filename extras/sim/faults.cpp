@@ -57,6 +57,7 @@ constexpr Amount kAmounts[] = {{"latency_ms", &Faults::latency_ms},
                                {"latency_max_ms", &Faults::latency_max_ms},
                                {"lag_max_ms", &Faults::lag_max_ms},
                                {"gossip_loss_percent", &Faults::gossip_loss_percent},
+                               {"checkpoint_slot", &Faults::checkpoint_slot},
                                {"false_slashings", &Faults::false_slashings}};
 
 Result<void> set_path_latencies(Faults& faults, const Json::Value& paths) {

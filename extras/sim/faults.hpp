@@ -59,6 +59,8 @@ struct Faults {
     // The attester duties of past epochs are those of a branch that lacks their dependent block. Prysm 7.1.6 counts a pruned
     // orphan as canonical for two epochs (beacon-chain/db/kv/finalized_block_roots.go), and then replays its state.
     bool orphaned_duties{false};
+    // It was synced from a checkpoint: it lacks the blocks and states before the last block up to this slot.
+    std::uint64_t checkpoint_slot{0};
 
     friend bool operator==(const Faults&, const Faults&) = default;
 };

@@ -189,14 +189,17 @@ const Block* Node::block_of(const std::string& id) const {
     if (id == "genesis") return &chain.genesis();
     if (id == "finalized") return of_checkpoint(head_->state.finality.finalized);
     if (id == "justified") return of_checkpoint(head_->state.finality.current_justified);
+    const auto is_stored = [&](const Block& block) {
+        return faults_.checkpoint_slot == 0 || block.slot >= chain.ancestor(*head_, Slot{faults_.checkpoint_slot}).slot;
+    };
     if (const auto root = parse_hex<Root>(id); id.starts_with("0x")) {
         const Block* const block = root ? chain.find(root.value()) : nullptr;
-        return block != nullptr && has_block(*block) ? block : nullptr;
+        return block != nullptr && has_block(*block) && is_stored(*block) ? block : nullptr;
     }
     const auto slot = parse_decimal(id);
     if (!slot || Slot{slot.value()} > head_->slot) return nullptr;
     const Block& block = chain.ancestor(*head_, Slot{slot.value()});
-    return block.slot.value == slot.value() ? &block : nullptr;
+    return block.slot.value == slot.value() && is_stored(block) ? &block : nullptr;
 }
 
 HttpResponse Node::header(const std::string& id) const {

@@ -95,8 +95,8 @@ Object SyncBook::give(Slot slot, std::uint64_t subcommittee, const Root& block, 
     return object;
 }
 
-// Each seat draws its percentile of the stake once per period. Branch 0 has the lowest percentiles and the others the highest,
-// so the two sides of a split have different seats.
+// Each seat draws its percentile of the stake once per period. Branch 0 has the lowest percentiles, and the others the highest
+// of those that are online. So the two sides of a split have different seats, which signed before it.
 std::vector<bool> SyncBook::bits(Slot slot, const Block& block) {
     SeededRandom random{draw("seats", {config_.seed, period(slot)})};
     // In the slot of a late block, the members sign its parent.
@@ -104,7 +104,8 @@ std::vector<bool> SyncBook::bits(Slot slot, const Block& block) {
     std::vector<bool> bits;
     for (const ValidatorIndex validator : committee(slot)) {
         const std::uint64_t percentile = random.below(100);
-        const bool follows = (block.branch == 0 ? percentile : 99 - percentile) < participation;
+        const std::uint64_t from_top = (config_.participation + 99 - percentile) % 100;
+        const bool follows = (block.branch == 0 ? percentile : from_top) < participation;
         bits.push_back(is_stranger(config_, validator) ? follows : signature_of(slot, validator.value, block.root) != nullptr);
     }
     return bits;
