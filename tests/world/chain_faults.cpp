@@ -98,7 +98,12 @@ sim::Faults ChainFaults::faults_of(std::size_t node) const {
     const bool foreign = node == world_.scenario.node_count();
     faults.lag_ms = foreign ? kForeignLagMs : 40;
     for (const Fault& fault : world_.scenario.faults) {
-        if (foreign || !fault.hits(node) || !fault.overlaps(world_.now(), world_.now())) continue;
+        if (foreign || !fault.hits(node)) continue;
+        if (fault.kind == kCheckpointSync && fault.end() <= world_.now()) {
+            const std::uint64_t end = slot_at(fault.end());
+            faults.checkpoint_slot = std::max(faults.checkpoint_slot, end - std::min(end, fault.amount));
+        }
+        if (!fault.overlaps(world_.now(), world_.now())) continue;
         switch (fault.kind) {
             case kNodeDown: faults.down = faults.stuck = true; break;
             case kStuck: faults.stuck = true; break;
@@ -106,6 +111,8 @@ sim::Faults ChainFaults::faults_of(std::size_t node) const {
             case kOptimistic: faults.optimistic = faults.refuses_duties = true; break;
             case kSlow: faults.latency_ms = std::max(faults.latency_ms, fault.amount); break;
             case kSlowData: faults.path_latency_ms["/attestation_data"] = fault.amount; break;
+            case kSlowHeaders: faults.path_latency_ms["/beacon/headers"] = fault.amount; break;
+            case kSlowBlocks: faults.path_latency_ms["/beacon/blocks/"] = fault.amount; break;
             case kNoEvents: faults.no_events = true; break;
             case kNoGossip: faults.gossip_loss_percent = 100; break;
             case kPartialGossip: faults.gossip_loss_percent = std::max(faults.gossip_loss_percent, fault.amount); break;
@@ -123,7 +130,7 @@ sim::Faults ChainFaults::faults_of(std::size_t node) const {
             default: break;
         }
     }
-    if (!foreign && division_ != nullptr && rejection(division_->hits(node)) == Rejection::kRefuses)
+    if (!foreign && division_ != nullptr && rejection(is_with_targets(node)) == Rejection::kRefuses)
         faults.syncing = faults.refuses_duties = true;
     // The two delays overlap.
     if (const auto data = faults.path_latency_ms.find("/attestation_data"); data != faults.path_latency_ms.end()) {
@@ -143,6 +150,20 @@ void ChainFaults::apply_to_node(std::size_t node) {
     for (std::uint64_t key = before.false_slashings; key < faults.false_slashings; ++key) {
         simulation_.node(node).send_slashing_event(key, false);
     }
+}
+
+// Whether the node is now on the same side of the present division as that fault's targets were at first.
+bool ChainFaults::is_with_targets(std::size_t node) const {
+    const auto moves = std::ranges::count_if(world_.scenario.faults, [&](const Fault& fault) {
+        return fault.kind == kOtherBranch && fault.hits(node) && fault.overlaps(world_.now(), world_.now());
+    });
+    return division_->hits(node) == (moves % 2 == 0);
+}
+
+// The percent of the online stake that is now on that side.
+std::uint64_t ChainFaults::share_of_targets() const {
+    const Fault* moved = world_.active(kBranchStake);
+    return moved != nullptr ? moved->amount : division_->amount;
 }
 
 // Of the side of the present division that has its targets, or of the other side.
@@ -171,13 +192,13 @@ void ChainFaults::apply_branches() {
         invalid.participation = split->amount < 100 ? scenario.participation : kLowParticipation;
         invalid.block_percent = 100;
     } else if (division_ != nullptr) {
-        const std::uint64_t leaving = (online * division_->amount + 50) / 100;
+        const std::uint64_t leaving = (online * share_of_targets() + 50) / 100;
         valid.participation = online - leaving;
         invalid.participation = leaving;
         invalid.block_percent.reset();  // see plan_division()
     }
     for (std::size_t node = 0; node < scenario.node_count(); ++node) {
-        const bool leaves = world_.active(kSplit, node) != nullptr || (division_ != nullptr && division_->hits(node));
+        const bool leaves = world_.active(kSplit, node) != nullptr || (division_ != nullptr && is_with_targets(node));
         (leaves ? invalid : valid).nodes.push_back(node);
     }
     order(valid);
@@ -261,7 +282,7 @@ bool ChainFaults::plan_division(std::uint64_t slot, bool proposed) {
     }
     if (division_ == nullptr || !invalid_branch_) return proposed;
     const bool by_targets =
-        begins ? division_->kind == kAcceptsInvalid : mix(mix(world_.scenario.seed, 7), slot) % 100 < division_->amount;
+        begins ? division_->kind == kAcceptsInvalid : mix(mix(world_.scenario.seed, 7), slot) % 100 < share_of_targets();
     const bool builds = proposed && rejection(by_targets) == Rejection::kBuilds;
     order({.branch = *invalid_branch_, .block_percent = builds && by_targets ? 100U : 0U});
     return builds && !by_targets;

@@ -36,6 +36,8 @@ private:
 
     [[nodiscard]] sim::Faults faults_of(std::size_t node) const;
     void apply_to_node(std::size_t node);
+    [[nodiscard]] bool is_with_targets(std::size_t node) const;
+    [[nodiscard]] std::uint64_t share_of_targets() const;
     [[nodiscard]] Rejection rejection(bool targets) const;
     void order(const sim::BranchOrder& wanted);
     void apply_branches();

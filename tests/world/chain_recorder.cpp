@@ -46,6 +46,16 @@ ChainRecorder::ChainRecorder(World& world, sim::Simulation& simulation, const Pr
         return
             [this, handler = std::move(handler)](net::ServerRequest request) { return observe(std::move(request), handler); };
     });
+    if (world.scenario.has_spare_client() || world.scenario.find_split(Time{}, Time::max()) != nullptr) record_heads();
+}
+
+void ChainRecorder::record_heads() {
+    constexpr Time kInterval = std::chrono::milliseconds{100};
+    for (std::size_t node = 0; node < world_.scenario.node_count(); ++node) {
+        const std::uint64_t head = id_of(simulation_.node(node).head().root);
+        if (std::exchange(heads_[node], head) != head) world_.recording.node_heads.push_back({world_.now(), node, head});
+    }
+    world_.scheduler().at(world_.now() + kInterval, [this] { record_heads(); });
 }
 
 // Messages are recorded on arrival, whatever the node then does with them.
@@ -232,6 +242,7 @@ void ChainRecorder::complete() {
                                is_final(block),
                                foreign_keys(known.inclusion),
                                block.participation};
+        recording.chain[id].invalid = block.branch != 0;
         if (!world_.scenario.has_spare_client()) continue;
         for (const sim::Included& group : known.inclusion) {
             for (const std::uint64_t key : group.validators)

@@ -61,12 +61,14 @@ private:
     std::set<std::tuple<bool, std::uint64_t, std::uint64_t>> signed_;          // foreign or not, key and data
     std::map<std::size_t, std::string> last_body_;                             // of attestations, by signer
     std::map<std::pair<std::size_t, std::uint64_t>, std::uint64_t> prepared_;  // by instance and key
+    std::map<std::size_t, std::uint64_t> heads_;                               // by beacon node
     std::map<std::uint64_t, Time> publications_;
     std::map<std::uint64_t, KnownBlock> blocks_;  // by id_of()
     std::map<std::uint64_t, SlotFacts> slots_;
     std::vector<const sim::Block*> final_;  // by slot: the final chain's last block up to it
 
     Task<net::Reply> observe(net::ServerRequest request, const net::HttpHandler& handler);
+    void record_heads();
     void record_preparations(const net::HttpRequest& request, std::size_t instance);
     void record_attestations(const net::HttpRequest& request, std::size_t signer);
     void record_block(const net::ServerRequest& request, std::size_t signer);

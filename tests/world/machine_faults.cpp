@@ -69,6 +69,8 @@ Scenario with_effects(Scenario scenario) {
         scenario.actions.insert(scenario.actions.begin(), {ActionKind::kFailover, 0, start_of(scenario.first_slot() - 3)});
     const std::vector<Fault> causes = scenario.faults;
     for (const Fault& fault : causes) {
+        if (fault.kind == FaultKind::kCheckpointSync)
+            scenario.faults.push_back({FaultKind::kNodeDown, fault.targets, fault.start, fault.length, 0, true});
         if (!is_machine_fault(fault.kind)) continue;
         fault.kind == FaultKind::kCutLinks ? add_link_effects(scenario, fault) : add_machine_effects(scenario, fault);
     }

@@ -74,6 +74,7 @@ struct ChainBlock {
     std::uint64_t stake{100};  // percent of the other validators that followed its branch
     // Only with a spare client: the key and data of each attestation that it includes, as in Recording::Attestation.
     std::set<std::pair<std::uint64_t, std::uint64_t>> attestations{};
+    bool invalid{false};
 };
 
 // What the reference client on an instance's machine saw in one slot.
@@ -177,7 +178,7 @@ struct NodeHead {
 
 struct Observations {
     std::vector<SpareImport> spare_imports;
-    std::vector<NodeHead> node_heads;  // only with a spare client
+    std::vector<NodeHead> node_heads;  // only with a spare client or a split
     std::vector<LoggedChange> logged_changes;
     std::vector<Preparation> preparations;
     std::vector<Act> acts;

@@ -53,6 +53,11 @@ constexpr std::array<std::string_view, kFaultKinds> kFaultNames{"kill",
                                                                 "disconnected",
                                                                 "rejects-valid",
                                                                 "accepts-invalid",
+                                                                "other-branch",
+                                                                "branch-stake",
+                                                                "checkpoint-sync",
+                                                                "slow-headers",
+                                                                "slow-blocks",
                                                                 "split",
                                                                 "protector-down",
                                                                 "disk-hang",
@@ -140,6 +145,7 @@ struct Setting {
 std::vector<Setting> settings_of(Scenario& scenario) {
     return {{"seed", &scenario.seed, 0, ~std::uint64_t{0}},
             {"epochs", &scenario.epochs, 1, 10000},
+            {"slots", &scenario.slots, 1, 10000},
             {"installed", &scenario.installed, 0, 1},
             {"host-names", &scenario.host_names, 0, 1},
             {"finality", &scenario.finality, 0, 1},
@@ -247,9 +253,10 @@ std::string why_invalid_chain(const Scenario& scenario) {
         const auto overlaps = [&](const Fault& other) {
             return &other != &fault && other.splits_chain() && other.start <= fault.end() && fault.start <= other.end();
         };
-        if (!fault.divides_stake()) continue;
-        if (fault.amount > 100) return to_text(fault) + " has more than 100 percent of the stake";
-        if (std::ranges::any_of(scenario.faults, overlaps)) return to_text(fault) + " overlaps another split";
+        if ((fault.divides_stake() || fault.kind == FaultKind::kBranchStake) && fault.amount > 100)
+            return to_text(fault) + " has more than 100 percent of the stake";
+        if (fault.divides_stake() && std::ranges::any_of(scenario.faults, overlaps))
+            return to_text(fault) + " overlaps another split";
     }
     return {};
 }
@@ -374,9 +381,9 @@ std::optional<Scenario> parse_scenario(const std::string& text) {
 std::string why_invalid(const Scenario& scenario) {
     using enum FaultKind;
     constexpr std::array kNotInClusters{
-        kCutPair,   kSignerDown, kSignerUnhealthy, kHalt,         kSecondSigner,  kSecondInstallation, kClone,
-        kConflicts, kLoseData,   kRestoreData,     kEmptyFile,    kMissingFile,   kLoseDisk,           kRestoreDisk,
-        kLostSync,  kOrphan,     kDisconnected,    kRejectsValid, kAcceptsInvalid};
+        kCutPair,      kSignerDown,   kSignerUnhealthy, kHalt,        kSecondSigner, kSecondInstallation, kClone,    kConflicts,
+        kLoseData,     kRestoreData,  kEmptyFile,       kMissingFile, kLoseDisk,     kRestoreDisk,        kLostSync, kOrphan,
+        kDisconnected, kRejectsValid, kAcceptsInvalid,  kOtherBranch, kBranchStake,  kCheckpointSync};
     if (std::string problem = why_invalid_chain(scenario); !problem.empty()) return problem;
     for (const Fault& fault : scenario.faults) {
         const std::string name{name_of(fault.kind)};

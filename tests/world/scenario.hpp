@@ -97,6 +97,11 @@ enum class FaultKind : std::uint8_t {
     kDisconnected,    // `amount`: percent of the other stake that is cut off with the targets
     kRejectsValid,    // the targets and `amount` percent of the other stake reject the next block
     kAcceptsInvalid,  // the next block is invalid, and only the targets and `amount` percent of the other stake accept it
+    kOtherBranch,     // the targets are on the other side of a split that divides the stake
+    kBranchStake,     // no targets; `amount` replaces that of such a split
+    kCheckpointSync,  // the targets are down, and return with only the blocks of the last `amount` slots
+    kSlowHeaders,     // `amount`: milliseconds for block headers
+    kSlowBlocks,      // `amount`: milliseconds for blocks and their roots
     kSplit,           // the targets follow an invalid branch; `amount`: percent of slots with a block on the valid one
     // `targets` are protectors.
     kProtectorDown,
@@ -252,6 +257,7 @@ struct Action {
 struct Scenario {
     std::uint64_t seed{1};  // determines everything else: shufflings, block times, client behaviour
     std::uint64_t epochs{4};
+    std::uint64_t slots{0};  // if not 0, so many are judged instead of whole epochs
     // 1: the layout of `holdfast setup`. Machine i runs protector i, and instance i with its beacon nodes and signer.
     std::uint64_t installed{0};
     // 1: each protector's URL has the host name of its machine, so that the programs can tell which machine runs it.
@@ -317,7 +323,7 @@ struct Scenario {
     [[nodiscard]] std::uint64_t first_slot() const { return mainnet != 0 ? 2 * epoch_slots() + 4 : kFirstSlot; }
     [[nodiscard]] std::uint64_t active_keys() const { return keys - 2 * inactive_keys; }
     // The first slot that is not judged.
-    [[nodiscard]] std::uint64_t end_slot() const { return first_slot() + epochs * epoch_slots(); }
+    [[nodiscard]] std::uint64_t end_slot() const { return first_slot() + (slots != 0 ? slots : epochs * epoch_slots()); }
     // The outcome window of invariant A2, in slots: two epochs or 16 attestations.
     [[nodiscard]] std::uint64_t outcome_window() const {
         return std::max(2 * epoch_slots(), 16 * epoch_slots() / active_keys());

@@ -30,6 +30,7 @@ std::vector<Scenario> simpler_than(const Scenario& scenario) {
           &Scenario::inactive_keys}) {
         offer([setting](Scenario& s) { s.*setting = 0; });
     }
+    offer([](Scenario& s) { s.slots -= s.slots / 8; });
     offer([](Scenario& s) { s.finality = 1; });
     offer([](Scenario& s) { s.keys = Scenario{}.keys; });
     offer([](Scenario& s) { s.peer_ms = Scenario{}.peer_ms; });

@@ -1,12 +1,10 @@
 #include "tests/world/installation/spare_client.hpp"
 
-#include "extras/sim/simulation.hpp"
 #include "tests/world/installation/key_procedures.hpp"
 
 namespace holdfast::world {
 
-SpareClient::SpareClient(World& world, Installation& installation)
-    : world_{world}, installation_{installation}, heads_(world.scenario.node_count()) {
+SpareClient::SpareClient(World& world, Installation& installation) : world_{world}, installation_{installation} {
     if (!world.scenario.has_spare_client()) return;
     for (std::size_t protector = 0; protector < kProtectorsMax; ++protector) {
         world.network().tap_servers([this, protector](Process& server, net::HttpHandler handler) -> net::HttpHandler {
@@ -18,7 +16,6 @@ SpareClient::SpareClient(World& world, Installation& installation)
             };
         });
     }
-    record_heads();
 }
 
 Task<void> SpareClient::perform(const Action& action) {
@@ -61,15 +58,6 @@ Task<net::Reply> SpareClient::receive_import(std::size_t protector, Import impor
     if (response != nullptr && response->ok())
         world_.recording.spare_imports.push_back({world_.now(), import.exported, protector});
     co_return reply;
-}
-
-void SpareClient::record_heads() {
-    constexpr Time kInterval = std::chrono::milliseconds{100};
-    for (std::size_t node = 0; node < heads_.size(); ++node) {
-        const std::uint64_t head = id_of(world_.chain().simulation().node(node).head().root);
-        if (std::exchange(heads_[node], head) != head) world_.recording.node_heads.push_back({world_.now(), node, head});
-    }
-    world_.scheduler().at(world_.now() + kInterval, [this] { record_heads(); });
 }
 
 }  // namespace holdfast::world

@@ -24,13 +24,11 @@ private:
     World& world_;
     Installation& installation_;
     KeySet keys_;
-    std::optional<Import> import_;      // in progress
-    std::vector<std::uint64_t> heads_;  // by beacon node
+    std::optional<Import> import_;  // in progress
 
     Task<void> import_data(SpareImportMethod method, std::size_t target);
     Task<net::Reply> receive_import(std::size_t protector, Import import, net::ServerRequest request,
                                     const net::HttpHandler& handler);
-    void record_heads();
 };
 
 }  // namespace holdfast::world
