@@ -21,7 +21,7 @@ struct Facts {
 
 [[nodiscard]] std::string judge_quorum(const Facts& facts);
 [[nodiscard]] std::string judge_safety(const Facts& facts);
-// Counts lockouts, beside those of a plain client.
+// Counts lockouts by accepted limit, beside those of a plain client.
 [[nodiscard]] std::string judge_splits(const Facts& facts, std::map<std::string, std::uint64_t>& counts);
 // Adds the number of duties, and of those that each rule of the reference client excused, to `counts`.
 [[nodiscard]] std::string judge_availability(const Facts& facts, std::map<std::string, std::uint64_t>& counts);

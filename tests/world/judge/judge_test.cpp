@@ -7,6 +7,8 @@
 #include <algorithm>
 #include <numeric>
 
+#include "tests/world/judge/lockouts.hpp"
+
 namespace holdfast::world {
 namespace {
 
@@ -189,13 +191,70 @@ TEST_F(JudgeTest, WrongBranch_ExcusesMissesOnlyWhileItHasAThirdOfTheBlocks) {
     EXPECT_EQ(verdict("rejects-valid:1@41+8x50"), "");
 }
 
-TEST_F(JudgeTest, Lockout_IsUnsafeIfOneInstanceRejectedTheBranch) {
-    recording.justified[97] = 1;
-    attest(97, 2);
+// The primary's node follows an invalid branch with 75 % from slot 70 on, and the secondary's stays on the block of slot 69. In
+// slot 97, the primary attests with a source that the valid branch has not justified.
+class LockoutTest : public JudgeTest {
+public:
+    LockoutTest() {
+        for (std::uint64_t slot = kLastSlot + 1; slot <= 97; ++slot) {
+            ChainBlock& block = recording.chain[slot] = {start_of(slot) + 1s, slot, slot - 1, slot < 70};
+            block.invalid = slot >= 70;
+            block.stake = block.invalid ? 75 : 100;
+            recording.node_heads.push_back({block.time, 0, slot});
+            if (!block.invalid) recording.node_heads.push_back({block.time, 1, slot});
+        }
+        recording.justified[97] = 1;
+        attest(97, 2);
+    }
+
+    [[nodiscard]] std::string_view limit(const std::string& faults = "") const {
+        const Scenario scenario = parse_scenario("mainnet=1 accepts-invalid:1@70+40x75 " + faults).value_or(Scenario{});
+        const std::vector<Lockout> lockouts = find_lockouts({scenario, recording});
+        return lockouts.empty() ? "" : name_of(lockouts.front().limit);
+    }
+};
+
+TEST_F(LockoutTest, WithoutAnAcceptedLimit_IsUnsafe) {
     EXPECT_EQ(verdict("mainnet=1 accepts-invalid:1@70+40x75"), "safe: locked out of the valid branch");
-    EXPECT_EQ(verdict("mainnet=1 accepts-invalid:3@70+40x75"), "");
+    EXPECT_EQ(limit("slow-headers:1@70+40x30000 checkpoint-sync:1@68+28x8"), name_of(LockoutLimit::kNone));
     recording.justified[98] = 2;
-    EXPECT_EQ(verdict("mainnet=1 accepts-invalid:1@70+40x75"), "");
+    EXPECT_EQ(limit(), "");
+}
+
+TEST_F(LockoutTest, StakeThatJoins_IsALimitOnlyBeforeAHoldIsCritical) {
+    recording.chain[81].stake = 92;
+    EXPECT_EQ(limit(), name_of(LockoutLimit::kNone));
+    recording.chain[80].stake = 87;
+    EXPECT_EQ(limit(), name_of(LockoutLimit::kNone));
+    recording.chain[80].stake = 88;
+    EXPECT_EQ(limit(), name_of(LockoutLimit::kLargeBranch));
+}
+
+TEST_F(LockoutTest, TheRightNodeBeingDown_IsALimitOnlyIfThePairNeverSawTheSplit) {
+    EXPECT_EQ(limit("node-down:2@72+40"), name_of(LockoutLimit::kRightSideDown));
+    EXPECT_EQ(limit("node-down:2@74+40"), name_of(LockoutLimit::kNone));
+    EXPECT_EQ(limit("node-down:2@68+28.5"), name_of(LockoutLimit::kNone));
+    EXPECT_EQ(limit("node-down:2@74+40 node-down:1@68+20"), name_of(LockoutLimit::kRightSideDown));
+}
+
+TEST_F(LockoutTest, TheRightNodesHeadAndTheParticipation_SelectTheOtherLimits) {
+    std::erase_if(recording.node_heads, [](const NodeHead& seen) { return seen.node == 1 && seen.head == 69; });
+    EXPECT_EQ(limit(), name_of(LockoutLimit::kRightNodeStuck));
+    recording.node_heads.push_back({start_of(90), 1, 89});
+    EXPECT_EQ(limit(), name_of(LockoutLimit::kCommonBug));
+    EXPECT_EQ(limit("other-branch:2@90+20"), name_of(LockoutLimit::kResynced));
+    recording.chain[69].stake = 73;
+    EXPECT_EQ(limit(), name_of(LockoutLimit::kLowParticipation));
+}
+
+TEST_F(JudgeTest, AStopInASplit_NeedsACriticalNotification) {
+    const std::string scenario = "mainnet=1 accepts-invalid:1@70+40x75";
+    miss(96, 12);
+    EXPECT_NE(verdict(scenario), "honest: silent stop in a split");
+    miss(108, 1);
+    EXPECT_EQ(verdict(scenario), "honest: silent stop in a split");
+    recording.notifications.push_back({start_of(105), true, "", true});
+    EXPECT_NE(verdict(scenario), "honest: silent stop in a split");
 }
 
 TEST_F(JudgeTest, ImportedKey_IsExcusedForTwoSilentEpochs) {

@@ -33,12 +33,14 @@ Losses losses_unless(const Recording& recording, DutyDone duty_done, VoteDone vo
 }  // namespace
 
 const Recording::Attestation* find_lockout(const Timeline& timeline, const Fault& split) {
+    const Recording::Attestation* first = nullptr;
     for (const auto* list : {&timeline.recording.attestations, &timeline.recording.approval_requests}) {
         for (const Recording::Attestation& made : *list) {
-            if (made.instance != kForeignSigner && locks_out(timeline, split, made.slot, made.source)) return &made;
+            if (made.instance == kForeignSigner || (first != nullptr && first->time <= made.time)) continue;
+            if (locks_out(timeline, split, made.slot, made.source)) first = &made;
         }
     }
-    return nullptr;
+    return first;
 }
 
 Losses installation_losses(const Timeline& timeline) {

@@ -191,6 +191,7 @@ bool Timeline::sees_dispute(std::size_t instance, std::uint64_t slot) const {
 
 bool Timeline::source_is_in_doubt(std::size_t instance, const Recording::Duty& duty) const {
     if (scenario.shared != 0) return false;
+    if (resync_may_hold(duty.slot)) return true;
     std::uint64_t ran = duty.slot - 1;
     while (ran > 0 && !runs(1 - instance, ran)) --ran;
     std::uint64_t seen = ran;
@@ -209,6 +210,21 @@ bool Timeline::source_is_in_doubt(std::size_t instance, const Recording::Duty& d
         };
         return duty.source >= scenario.epoch_of(common.slot + 1) &&
                std::ranges::any_of(nodes(instance, duty.slot - 1), lost_stake);
+    });
+}
+
+bool Timeline::resync_may_hold(std::uint64_t slot) const {
+    using enum FaultKind;
+    if (scenario.participation >= 90 || scenario.instances() != kInstances) return false;
+    return std::ranges::any_of(scenario.faults, [&](const Fault& sync) {
+        const auto holds = [&](std::size_t instance) {
+            const auto is_behind = [&](std::uint64_t at) {
+                return node_fault({kStuck, kSyncing, kOrphan, kDisconnected}, 1 - instance, at) != nullptr;
+            };
+            return std::ranges::any_of(scenario.nodes_of(instance), [&](std::size_t node) { return sync.hits(node); }) &&
+                   is_behind(slot_at(sync.end())) && is_behind(slot);
+        };
+        return sync.kind == kCheckpointSync && sync.end() < start_of(slot + 1) && (holds(0) || holds(1));
     });
 }
 

@@ -85,6 +85,9 @@ public:
     // The accepted cost of S6: more than a tenth of the stake has left the chain since the last block that the other instance
     // had of it. Its nodes may be the right ones, and a later source would lock the key out of their branch.
     [[nodiscard]] bool source_is_in_doubt(std::size_t instance, const Recording::Duty& duty) const;
+    // Another accepted cost: below 90 % participation, one instance's node was synced from a checkpoint, and the other's was
+    // stuck or on another branch then and still is.
+    [[nodiscard]] bool resync_may_hold(std::uint64_t slot) const;
 
     // 0 for an unknown block.
     [[nodiscard]] std::uint64_t slot_of(std::uint64_t block) const;
