@@ -34,7 +34,8 @@ Usage: holdfast-scenarios [OPTIONS]
   --told             judge the notifications, status and metrics of each single fault; a seed is a place in that list
   --costs            count what each single fault costs that pair in both roles, and a plain client
   --study NAME       count lockouts, losses and moves on the mainnet preset: splits, split-limits, orphans,
-                     ordinary-faults, late-node or day; or conflicts with a client that ran during an outage: spare-client
+                     ordinary-faults, late-node or day; or conflicts with a client that ran during an outage: spare-client;
+                     a later --replay, --shrink or --mutations takes its seeds from this study
   --progress FILE    record the scenarios that hold, or a study's results, and skip those that FILE already lists
   --first SEED       the first seed (default 1)
   --count N          how many scenarios to run (default 100; all with --told)
@@ -73,6 +74,7 @@ struct Options {
     std::vector<SingleFault> told;  // their scenarios are in `enumerated` too
 
     [[nodiscard]] Scenario draw(std::uint64_t seed) const {
+        if (study) return study->runs[(seed - 1) % study->runs.size()].scenario;
         if (!enumerated.empty()) return enumerated[(seed - 1) % enumerated.size()];
         if (clusters) return generate_cluster(seed);
         return claims ? generate_for_claims(seed) : generate(seed);
@@ -145,7 +147,7 @@ int run_one(const Scenario& scenario, const Options& options) {
 }
 
 int run(Options& options) {
-    if (options.claims) switch_rules_off(options.without);
+    if (options.claims || options.study) switch_rules_off(options.without);
     if (options.takeovers > 0) return measure_takeovers(options.takeovers, std::cout) ? 0 : 1;
     if (options.costs) return measure_fault_costs(options.campaign.first, options.campaign.count, std::cout) ? 0 : 1;
     if (options.list.is_open()) return (options.claims ? run_claim_list : run_list)(options.list) ? 0 : 1;
@@ -160,7 +162,7 @@ int run(Options& options) {
         options.campaign.count = std::min(options.campaign.count, size + 1 - options.campaign.first);
     }
     if (!options.told.empty()) return run_told_campaign(options.told, options.campaign) ? 0 : 1;
-    if (options.study) return run_study(*options.study, options.campaign, std::cout) ? 0 : 1;
+    if (options.study && options.mutations.empty()) return run_study(*options.study, options.campaign, std::cout) ? 0 : 1;
     options.campaign.draw = [&options](std::uint64_t seed) {
         return options.faults ? with_faults(options.draw(seed), options.faults->faults) : options.draw(seed);
     };

@@ -24,9 +24,12 @@ TEST(Generator, DrawsEveryFaultAndAction_InValidScenarios) {
             for (const Action& action : drawn.actions) actions.insert(action.kind);
         }
     }
-    const Study spare = find_study("spare-client").value_or(Study{});
-    for (const Study::Run& run : spare.runs) {
-        for (const Action& action : run.scenario.actions) actions.insert(action.kind);
+    for (const char* name : {"spare-client", "splits"}) {
+        const Study study = find_study(name).value_or(Study{});
+        for (const Study::Run& run : study.runs) {
+            for (const Fault& fault : run.scenario.faults) faults.insert(fault.kind);
+            for (const Action& action : run.scenario.actions) actions.insert(action.kind);
+        }
     }
     // Only listed scenarios have it.
     faults.insert(FaultKind::kInternetOutage);

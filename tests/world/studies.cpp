@@ -3,8 +3,8 @@
 #include <numeric>
 #include <utility>
 
-#include "tests/world/draws.hpp"
 #include "tests/world/spare_study.hpp"
+#include "tests/world/split_studies.hpp"
 
 namespace holdfast::world {
 
@@ -27,7 +27,6 @@ struct StudyRow {
     std::string name;
     FaultKind kind{};
     std::uint64_t amount{0};
-    bool restarts{false};
 };
 
 // One protector halves the processor time of a run.
@@ -41,7 +40,7 @@ Scenario mainnet_pair(std::uint64_t seed) {
     return scenario;
 }
 
-using Variation = std::function<void(Scenario&, const StudyRow&, Choices&)>;
+using Variation = std::function<void(Scenario&, Choices&)>;
 
 // Each row's fault strikes the side on duty in every slot of an epoch, with either instance on duty, and in `variants` ways.
 std::vector<Study::Run> study_runs(const std::vector<StudyRow>& rows, std::uint64_t variants, const Variation& vary) {
@@ -58,38 +57,11 @@ std::vector<Study::Run> study_runs(const std::vector<StudyRow>& rows, std::uint6
             scenario.on_duty = choices.next(2);
             const Time start = start_of(scenario.first_slot() + choices.next(kMainnetEpochSlots));
             scenario.faults.push_back({row.kind, 1 + scenario.on_duty, start, kUntilTheEnd, row.amount});
-            vary(scenario, row, choices);
+            vary(scenario, choices);
             runs[index] = {row.name, std::move(scenario)};
         }
     }
     return runs;
-}
-
-// Either node is wrong, with each kind of Rejection.
-std::vector<Study::Run> split_runs(const std::vector<StudyRow>& rows) {
-    return study_runs(rows, 6, [](Scenario& scenario, const StudyRow& row, Choices& choices) {
-        scenario.sync_committee = 0;
-        scenario.faults.front().targets = 1 + choices.next(2);
-        scenario.rejection = choices.next(3);
-        Draws draws{scenario.seed};
-        // Once every key has a record. Otherwise the doppelganger wait would prevent the lockout.
-        const Time earliest = std::max(scenario.faults.front().start, 3 * scenario.epoch_time());
-        if (row.restarts)
-            scenario.faults.push_back(
-                {FaultKind::kKill, draws.between(1, 3), earliest + draws.slots(0, 40), draws.slots(1, 8)});
-    });
-}
-
-Study splits_study() {
-    std::vector<StudyRow> rows;
-    for (const bool restarts : {false, true}) {
-        for (const std::uint64_t share : {70U, 75U, 80U}) {
-            rows.push_back({"Invalid branch with " + std::to_string(share) + (restarts ? " %, and a restart" : " %"),
-                            FaultKind::kAcceptsInvalid, share, restarts});
-        }
-    }
-    return {split_runs(rows), [](const RunFigures& run) { return run.locked_out != 0; }, 1,
-            "safe: locked out of the valid branch"};
 }
 
 Study split_limits_study() {
@@ -99,7 +71,13 @@ Study split_limits_study() {
                                      {"One node and 5 % reject a valid block", kRejectsValid, 5},
                                      {"One node and 12 % reject a valid block", kRejectsValid, 12},
                                      {"One node and 25 % reject a valid block", kRejectsValid, 25}};
-    return {split_runs(rows), [](const RunFigures&) { return false; }};
+    // Either node is wrong, with each kind of Rejection.
+    const auto vary = [](Scenario& scenario, Choices& choices) {
+        scenario.sync_committee = 0;
+        scenario.faults.front().targets = 1 + choices.next(2);
+        scenario.rejection = choices.next(3);
+    };
+    return {study_runs(rows, 6, vary), [](const RunFigures&) { return false; }};
 }
 
 Study orphans_study() {
@@ -108,31 +86,13 @@ Study orphans_study() {
                                      {"Disconnected", kDisconnected},
                                      {"On a block that no other node has", kAcceptsInvalid},
                                      {"Private branch with 3 % of the stake", kAcceptsInvalid, 3}};
-    const auto shorten = [](Scenario& scenario, const StudyRow&, Choices&) { scenario.epochs = 2; };
+    const auto shorten = [](Scenario& scenario, Choices&) { scenario.epochs = 2; };
     return {study_runs(rows, 1, shorten), [](const RunFigures& run) { return run.slots > 6; }, 5,
             "available: the reference client did more"};
 }
 
-// A hold that costs attestations violates `available`.
-Study ordinary_faults_study() {
-    using enum FaultKind;
-    const std::vector<StudyRow> rows{{"Beacon node stuck", kStuck},
-                                     {"Stuck on an orphan", kOrphan},
-                                     {"Disconnected", kDisconnected},
-                                     {"Beacon node syncing", kSyncing},
-                                     {"Beacon node five slots behind", kLag, 60'000},
-                                     {"Beacon node down", kNodeDown}};
-    const auto vary = [](Scenario& scenario, const StudyRow&, Choices& choices) {
-        scenario.participation = 80;
-        scenario.sync_committee = 0;
-        scenario.faults.front().targets = 1 + choices.next(2);
-        scenario.faults.front().length = start_of(64);
-    };
-    return {study_runs(rows, 2, vary), [](const RunFigures& run) { return run.hold_reported != 0; }};
-}
-
 Study late_node_study() {
-    const auto vary = [](Scenario& scenario, const StudyRow&, Choices& choices) {
+    const auto vary = [](Scenario& scenario, Choices& choices) {
         scenario.keys = 3;
         scenario.inactive_keys = 1;
         scenario.epochs = 2;

@@ -22,6 +22,14 @@ struct RunFigures {
     std::uint64_t moves{0};          // of duty
     std::uint64_t seconds{0};        // from the first fault to the first move; 0 without either
     std::uint64_t hold_reported{0};  // 0 or 1
+    // A lockout sets one of these to 1: see LockoutLimit.
+    std::uint64_t large_branch{0};
+    std::uint64_t low_participation{0};
+    std::uint64_t common_bug{0};
+    std::uint64_t resynced{0};
+    std::uint64_t right_side_down{0};
+    std::uint64_t right_node_stuck{0};
+    std::uint64_t unlisted{0};
     // With a spare client. The last five count keys: see SpareConflicts.
     std::uint64_t imported{0};       // 0 or 1
     std::uint64_t conflict_runs{0};  // 0 or 1
@@ -43,6 +51,9 @@ struct Study {
     std::uint64_t tolerated_percent{0};  // of the runs may exceed it
     // The kind of violation that the limit replaces.
     std::string counted_violation{};
+    // Violations of these properties are printed and counted, but do not fail the study.
+    std::vector<std::string> noted_properties{};
+    bool counts_limits{false};  // its table has the lockouts by accepted limit
 };
 
 // "splits", "split-limits", "orphans", "ordinary-faults", "late-node", "day" or "spare-client".

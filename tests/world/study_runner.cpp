@@ -5,6 +5,7 @@
 #include <span>
 #include <sstream>
 
+#include "tests/world/judge/lockouts.hpp"
 #include "tests/world/judge/losses.hpp"
 #include "tests/world/judge/spare_conflicts.hpp"
 #include "tests/world/machine_faults.hpp"
@@ -29,6 +30,18 @@ constexpr std::array<StudyColumn, 10> kStudyColumns{{{"locked_out", &RunFigures:
                                                      {"max_moves", &RunFigures::moves, true},
                                                      {"max_seconds", &RunFigures::seconds, true},
                                                      {"holds_reported", &RunFigures::hold_reported}}};
+constexpr std::array<StudyColumn, 12> kLimitColumns{{{"locked_out", &RunFigures::locked_out},
+                                                     {"plain_locked_out", &RunFigures::plain_locked_out},
+                                                     {"large_branch", &RunFigures::large_branch},
+                                                     {"low_participation", &RunFigures::low_participation},
+                                                     {"common_bug", &RunFigures::common_bug},
+                                                     {"resynced", &RunFigures::resynced},
+                                                     {"right_side_down", &RunFigures::right_side_down},
+                                                     {"right_node_stuck", &RunFigures::right_node_stuck},
+                                                     {"unlisted", &RunFigures::unlisted},
+                                                     {"due", &RunFigures::due},
+                                                     {"lost", &RunFigures::lost},
+                                                     {"plain_lost", &RunFigures::plain_lost}}};
 constexpr std::array<StudyColumn, 8> kSpareColumns{{{"imported", &RunFigures::imported},
                                                     {"conflict_runs", &RunFigures::conflict_runs},
                                                     {"plain_conflict_runs", &RunFigures::plain_conflict_runs},
@@ -38,6 +51,23 @@ constexpr std::array<StudyColumn, 8> kSpareColumns{{{"imported", &RunFigures::im
                                                     {"other_conflicts", &RunFigures::other_conflicts},
                                                     {"plain_conflicts", &RunFigures::plain_conflicts}}};
 using StudyColumns = std::span<const StudyColumn>;
+
+StudyColumns columns_of(const Study& study) {
+    if (study.counts_limits) return kLimitColumns;
+    return study.runs.front().scenario.has_spare_client() ? StudyColumns{kSpareColumns} : kStudyColumns;
+}
+
+std::uint64_t& count_of(LockoutLimit limit, RunFigures& run) {
+    switch (limit) {
+        case LockoutLimit::kLargeBranch: return run.large_branch;
+        case LockoutLimit::kLowParticipation: return run.low_participation;
+        case LockoutLimit::kCommonBug: return run.common_bug;
+        case LockoutLimit::kResynced: return run.resynced;
+        case LockoutLimit::kRightSideDown: return run.right_side_down;
+        case LockoutLimit::kRightNodeStuck: return run.right_node_stuck;
+        default: return run.unlisted;
+    }
+}
 
 RunFigures spare_figures(const Timeline& timeline) {
     const SpareConflicts keys = find_spare_conflicts(timeline);
@@ -66,6 +96,7 @@ RunFigures figures_of(const Scenario& scenario, const Recording& recording) {
         if (++run.moves == 1 && !scenario.faults.empty())
             run.seconds = static_cast<std::uint64_t>(std::chrono::ceil<std::chrono::seconds>(change.time - from).count());
     }
+    for (const Lockout& lockout : find_lockouts(timeline)) count_of(lockout.limit, run) = 1;
     run.hold_reported = std::ranges::any_of(recording.notifications, reports_hold) ? 1 : 0;
     return run;
 }
@@ -134,10 +165,12 @@ std::map<std::string, std::string> earlier_results(const std::string& file) {
 bool run_study(const Study& study, const Campaign& campaign, std::ostream& out) {
     std::map<std::string, std::string> results = earlier_results(campaign.progress_file);
     std::ofstream progress{campaign.progress_file, std::ios::app};
-    const StudyColumns columns = study.runs.front().scenario.has_spare_client() ? StudyColumns{kSpareColumns} : kStudyColumns;
+    const StudyColumns columns = columns_of(study);
     std::vector<RowTotal> rows;
+    RowTotal all{"All"};
     std::uint64_t exceeded = 0;
     std::uint64_t failed = 0;
+    std::uint64_t noted = 0;
     for (std::uint64_t place = campaign.first; place - campaign.first < campaign.count; ++place) {
         const Study::Run& run = study.runs.at(place - 1);
         const std::string text = to_text(run.scenario);
@@ -152,17 +185,22 @@ bool run_study(const Study& study, const Campaign& campaign, std::ostream& out) 
         const bool crashed = words.fail();
         std::string violation;
         std::getline(words >> std::ws, violation);
-        const bool fails = crashed || (!violation.empty() && kind_of(violation) != study.counted_violation);
+        const bool is_noted = std::ranges::count(study.noted_properties, violation.substr(0, violation.find(':'))) != 0;
+        if (is_noted) out << "NOTED " << text << "\n    " << result->second << std::endl;
+        noted += is_noted ? 1U : 0U;
+        const bool fails = crashed || (!violation.empty() && !is_noted && kind_of(violation) != study.counted_violation);
         const bool exceeds = study.exceeds_limit(figures);
         if (fails || exceeds) out << (fails ? "FAILED " : "OVER THE LIMIT ") << text << "\n    " << result->second << std::endl;
         failed += fails ? 1U : 0U;
         exceeded += exceeds ? 1U : 0U;
         const auto row = std::ranges::find(rows, run.row, &RowTotal::name);
         (row == rows.end() ? rows.emplace_back(RowTotal{run.row}) : *row).add(figures, columns);
+        all.add(figures, columns);
     }
+    if (study.counts_limits) rows.push_back(all);
     print_table(rows, columns, out);
     out << R"({"scenarios": )" << campaign.count << R"(, "listed": )" << study.runs.size() << R"(, "over_limit": )" << exceeded
-        << R"(, "failed": )" << failed << R"(, "rows": [)" << rows_json(rows, columns) << "]}\n";
+        << R"(, "failed": )" << failed << R"(, "noted": )" << noted << R"(, "rows": [)" << rows_json(rows, columns) << "]}\n";
     return failed == 0 && 100 * exceeded <= study.tolerated_percent * campaign.count;
 }
 
