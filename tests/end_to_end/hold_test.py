@@ -11,10 +11,8 @@ from harness.http_server import Handler, Server
 from harness.pair import Secondary
 from harness.processes import run_program
 from harness.rig import FEE_RECIPIENT, NO_DETECTION, TIMEOUT, RigTest, check_of
+from harness.split_pair import EPOCH, START, hold_of, set_branch, signed_sources
 from harness.webhook import Receiver
-
-EPOCH = 100
-START = 32 * EPOCH  # the tests count slots from here
 
 
 class SyncingNode(Server):
@@ -73,7 +71,7 @@ class SplitTest(RigTest):
         self.chain.time.wait_slot(START + slot, 0.9)
 
     def branch(self, number: int, **fields: object) -> None:
-        http_json.post(self.chain.admin + "/branch", {"branch": number, **fields})
+        set_branch(self.chain, number, **fields)
 
     def split(self, *invalid_nodes: int, valid_blocks: int = 0) -> None:
         self.branch(1, nodes=invalid_nodes, participation=75, block_percent=100)
@@ -93,20 +91,13 @@ class SplitTest(RigTest):
     def file_of(self, instance: Instance) -> pathlib.Path:
         return pathlib.Path(self.run_.path(instance.name), "chain-split.json")
 
-    def hold_of(self, instance: Instance) -> str:
-        return {None: "none", True: "young", False: "critical"}[check_of(instance.health(), "chain_split")["ok"]]
-
     def notified(self) -> list[str]:
         return [one["severity"] for one in self.receiver.of("check") if one.get("code") == "chain_split"]
 
     def sources(self, first: int, last: int) -> list[int | None]:
         """For each attestation that was due in these slots, its source, or None."""
         self.until(last)
-        sources = []
-        for slot in range(START + first, START + last + 1):
-            found = http_json.get(f"{self.chain.admin}/attestations?slot={slot}")
-            signed = {index: int(group["data"]["source"]["epoch"]) for group in found["signed"] for index in group["validators"]}
-            sources += [signed.get(index) for index in {*found["due"], *signed}]
+        sources = signed_sources(self.chain, range(START + first, START + last + 1))
         self.assertTrue(sources, "no attestation was due")
         return sources
 
@@ -122,7 +113,7 @@ class InvalidMajority(SplitTest):
         self.until(12)
         self.split(0)
         self.until(21)
-        self.assertEqual((self.hold_of(self.primary), self.notified()), ("young", []))
+        self.assertEqual((hold_of(self.primary), self.notified()), ("young", []))
         self.assertNotIn("chain split", self.secondary.status()["verdict"]["action"] or "")
         self.assert_attests(13, 31)
         self.assert_held(32, 44)
@@ -138,11 +129,11 @@ class InvalidMajority(SplitTest):
         self.chain.faults(0, down=True)
         self.branch(0, block_percent=100)
         self.assert_attests(47, 52)
-        self.assertEqual(self.hold_of(self.primary), "critical")
+        self.assertEqual(hold_of(self.primary), "critical")
         self.branch(0, nodes=[0])
         self.chain.faults(0)
         self.assert_held(32, 54)
-        self.assertEqual(self.hold_of(self.primary), "none")
+        self.assertEqual(hold_of(self.primary), "none")
         self.until(56)  # an all-clear needs 20 s of evidence
         self.assertEqual(self.notified(), ["critical", "info"])
         self.assertIn('holdfast_check_good{check="chain_split"} 1', self.primary.metrics())
@@ -158,7 +149,7 @@ class InvalidMajority(SplitTest):
         head = http_json.get(valid + "/eth/v1/beacon/headers/head")["data"]
         self.restart_on_syncing_node(self.primary).orphans = {head["header"]["message"]["slot"]: valid, head["root"]: valid}
         self.assertLessEqual(set(self.sources(98, 110)), {None, EPOCH - 1})
-        self.assertEqual(self.hold_of(self.primary), "critical")
+        self.assertEqual(hold_of(self.primary), "critical")
 
     def root_at(self, node: int, slot: int) -> Any:
         return http_json.get(f"{self.chain.nodes[node]}/eth/v1/beacon/blocks/{START + slot}/root")
@@ -174,7 +165,7 @@ class InvalidMajority(SplitTest):
         node.roots[START + 14] = self.root_at(0, 13)
         self.branch(1, block_percent=100)
         self.assert_held(32, 40)
-        self.assertEqual(self.hold_of(self.primary), "critical")
+        self.assertEqual(hold_of(self.primary), "critical")
 
     def test_blocks_of_the_other_branch_prevent_no_hold(self) -> None:
         """Before 7.1.3, Prysm's blocks/{slot}/root returns the only block that it has for a slot, even if that is not canonical."""
@@ -192,7 +183,7 @@ class InvalidMajority(SplitTest):
         self.branch(0, block_percent=0)
         self.branch(1, block_percent=100)
         self.assert_held(32, 40)
-        self.assertEqual(self.hold_of(self.primary), "critical")
+        self.assertEqual(hold_of(self.primary), "critical")
 
     def assert_both_report(self, action: str) -> None:
         for instance in self.pair.both:
@@ -244,7 +235,7 @@ class InvalidMajority(SplitTest):
         self.until(30)
         self.restart(self.primary)
         self.assert_held(32, 36)
-        self.assertEqual(self.hold_of(self.primary), "critical")
+        self.assertEqual(hold_of(self.primary), "critical")
 
     def test_a_standby_does_not_catch_up_on_a_branch_that_it_left(self) -> None:
         self.until(12)
@@ -256,7 +247,7 @@ class InvalidMajority(SplitTest):
         self.branch(0, nodes=[1])
         self.chain.faults(0, syncing=True, refuses_duties=True)
         self.until(42)
-        self.assertEqual(self.hold_of(self.secondary), "none")
+        self.assertEqual(hold_of(self.secondary), "none")
         self.secondary.must("resume")
         self.assert_attests(44, 48)
         self.assert_held(32, 48)
@@ -283,7 +274,7 @@ class InvalidMajority(SplitTest):
         node = self.restart_on_syncing_node(self.primary)
         for slot, node.head, node.oldest in (18, START + 1, 0), (20, START + 5, 0), (22, 0, START + 12):
             self.until(slot)
-            self.assertEqual(self.hold_of(self.primary), "critical")
+            self.assertEqual(hold_of(self.primary), "critical")
 
     def test_a_hold_outlasts_a_resync_of_the_other_node(self) -> None:
         node = self.restart_on_syncing_node(self.secondary)
@@ -296,7 +287,7 @@ class InvalidMajority(SplitTest):
         self.until(16)
         node.head = START + 3
         self.until(19)
-        self.assertEqual(self.hold_of(self.primary), "young")
+        self.assertEqual(hold_of(self.primary), "young")
 
     def test_a_replaced_machine_learns_the_common_slot(self) -> None:
         self.until(4)
@@ -325,7 +316,7 @@ class InvalidMajority(SplitTest):
         self.assertIs(self.pair.holder(), self.secondary)
         http_json.post(self.primary.control_url + "/v1/beacon-nodes", {"nodes": self.chain.nodes[1:], "force": True}, TIMEOUT)
         self.until(26)
-        self.assertEqual([self.hold_of(instance) for instance in self.pair.both], ["none", "none"])
+        self.assertEqual([hold_of(instance) for instance in self.pair.both], ["none", "none"])
 
     def test_check_warns_without_a_data_directory(self) -> None:
         argv = self.secondary.argv
@@ -369,7 +360,7 @@ class OneValidator(SplitTest):
         for instance in self.pair.both:
             self.restart(instance)
         self.assert_held(32, 63)
-        self.assertEqual(self.hold_of(self.secondary), "critical")
+        self.assertEqual(hold_of(self.secondary), "critical")
 
 
 class WrongMachine(SplitTest):
@@ -385,7 +376,7 @@ class WrongMachine(SplitTest):
     def assert_primary_holds_when_its_node_returns(self) -> None:
         self.chain.faults(0)
         self.until(22)
-        self.assertEqual([self.hold_of(instance) for instance in self.pair.both], ["critical", "young"])
+        self.assertEqual([hold_of(instance) for instance in self.pair.both], ["critical", "young"])
 
     def test_the_branch_of_a_stopped_node_is_refused(self) -> None:
         self.begin_hold(100)
@@ -430,7 +421,7 @@ class LateArrival(SplitTest):
         self.branch(1, block_percent=0)
         self.chain.faults(0)
         self.until(last)
-        self.assertEqual([self.hold_of(instance) for instance in self.pair.both], ["none", "none"])
+        self.assertEqual([hold_of(instance) for instance in self.pair.both], ["none", "none"])
 
     def reorg(self, valid_blocks: int = 0) -> None:
         self.branch(0, block_percent=valid_blocks)
@@ -438,7 +429,7 @@ class LateArrival(SplitTest):
 
     def assert_primary_holds(self, first: int, last: int) -> None:
         self.assertLessEqual(set(self.sources(first, last)), {None, EPOCH - 1})
-        self.assertEqual(self.hold_of(self.primary), "critical")
+        self.assertEqual(hold_of(self.primary), "critical")
 
     def test_after_one_block_of_the_valid_branch(self) -> None:
         self.follow_valid_branch(70, 71)
@@ -525,9 +516,9 @@ class UnreadableBlocks(SplitTest):
         self.chain.faults(1, stuck=True)
         self.assert_attests(24, 31)
         self.until(39)
-        self.assertEqual((self.hold_of(self.primary), self.notified()), ("none", []))
+        self.assertEqual((hold_of(self.primary), self.notified()), ("none", []))
         self.assert_held(32, 43)
-        self.assertEqual((self.hold_of(self.primary), self.notified()), ("critical", ["critical"]))
+        self.assertEqual((hold_of(self.primary), self.notified()), ("critical", ["critical"]))
         self.assertIn("/eth/v2/beacon/blocks/", check_of(self.primary.health(), "chain_split")["detail"])
         self.assertIn("HELD", self.secondary.status()["verdict"]["signing_text"])
 
@@ -654,7 +645,7 @@ class OrdinaryFaults(SplitTest):
         cluster = {"holdfast-cluster": self.primary.health()["configuration"]["cluster"]}
         before = block_requests()
         self.until(8)
-        self.assertEqual((block_requests(), heartbeat(), self.hold_of(self.primary)), (before, {"head"}, "none"))
+        self.assertEqual((block_requests(), heartbeat(), hold_of(self.primary)), (before, {"head"}, "none"))
         self.chain.faults(1, down=True)
         self.until(9)
         self.assertEqual(heartbeat(), set())

@@ -53,6 +53,12 @@ def medians(figures: Figures) -> str:
                   for row in figures["medians"]])
 
 
+def split_guard(figures: Figures) -> str:
+    rows = [(validators, ms(*values[:2]), ms(*values[2:])) for validators, *values in figures["latency_ms"]]
+    return table("Validators | First attestation of an epoch: p50 / max, ms | Baseline: 0.4.0", rows) + (
+        f"\n\nMixed pairs that held in a split, and after the upgrade: {figures['splits']}.")
+
+
 def chain_split(figures: Figures) -> str:
     phases = {"alone": "The node alone rejects a block; counted from three slots later",
               "held": "A quarter of the stake follows it; the epoch with the disputed source",
@@ -251,6 +257,7 @@ PROOFS = [
     Proof("upgrade", UPGRADE, older_release=True),
     Proof("upgrade-2644558", UPGRADE, command="upgrade --from 2644558", older_release=True),
     Proof("upgrade-5114cf6", UPGRADE, command="upgrade --from 5114cf6", older_release=True),
+    Proof("split-guard", split_guard, older_release=True),
     Proof("mixed-pair", MIXED_PAIR, older_release=True),
     Proof("mixed-pair-2644558", MIXED_PAIR, command="mixed-pair --from 2644558", older_release=True),
     Proof("idle-traffic", idle_traffic, older_release=True),
