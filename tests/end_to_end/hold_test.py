@@ -522,16 +522,19 @@ class UnreadableBlocks(SplitTest):
         self.assertIn("/eth/v2/beacon/blocks/", check_of(self.primary.health(), "chain_split")["detail"])
         self.assertIn("HELD", self.secondary.status()["verdict"]["signing_text"])
 
-    def test_a_passed_test_ends_the_wait(self) -> None:
+    def test_a_passed_test_ends_the_wait_but_silence_and_a_restart_do_not(self) -> None:
         self.wait_for_the_alarm()
+        self.secondary.kill()
+        self.restart(self.primary)
+        self.assert_held(32, 46)
         self.chain.faults(0)
-        self.assert_attests(40, 48)
+        self.assert_attests(48, 52)
         self.assertEqual(self.notified(), ["critical", "info"])
 
     def test_the_operator_ends_the_wait(self) -> None:
         self.wait_for_the_alarm()
         self.primary.must("accept-branch")
-        self.assert_attests(40, 46)
+        self.assert_attests(44, 48)
 
 
 class OrdinaryFaults(SplitTest):

@@ -15,13 +15,14 @@ constexpr std::size_t kOtherHeadsMax = 64;
 
 }  // namespace
 
-HoldRule::HoldRule(std::uint64_t slots_per_epoch, HoldState state)
-    : slots_per_epoch_{slots_per_epoch}, state_{state}, hold_is_presumed_{state.hold && !state.common_slot} {
+HoldRule::HoldRule(std::uint64_t slots_per_epoch, HoldState state) : slots_per_epoch_{slots_per_epoch}, state_{state} {
     if (state_.hold) lowest_refused_ = state_.first_new_source(slots_per_epoch_);
 }
 
 void HoldRule::on_common_head(Slot slot, const Root& root) {
     if (slot < state_.common_slot) return;
+    // After a damaged file, the loss was measured against the whole committee.
+    if (state_.hold && !state_.common_slot) state_.hold->lost_percent = 0;
     if (slot > state_.common_slot) {
         if (const std::optional<Slot> shared = state_.shared_slot()) earlier_.push_back({*shared, state_.common_root});
         if (earlier_.size() > kEarlierCommonBlocks) earlier_.erase(earlier_.begin());
@@ -59,15 +60,19 @@ void HoldRule::on_test(const StakeResult& result, bool other_reports, Slot now) 
     // Our node may have been rewound to the common slot, and be about to import the same branch again.
     if (result.kind == StakeResult::Kind::kNoBlocks && !other_reports) return;
     if (result.kind != StakeResult::Kind::kLost) {
-        if (passed_test_ends_hold(now)) state_.hold.reset();
+        if (!passed_test_ends_hold(now)) return;
+        state_.hold.reset();
+        postponed_since_.reset();
         return;
     }
     if (state_.hold && !other_reports && !in_force(SafetyRule::kHoldOutlastsSilence)) return state_.hold.reset();
-    // A postponement that was reported stays critical.
-    const std::optional<Hold> before = reported_state(now).hold;
     // The clock may have been ahead when the hold began.
-    state_.hold = Hold{before ? std::min(before->since, now) : now, result.lost_percent};
-    if (other_reports && state_.common_slot) hold_is_presumed_ = false;
+    set_hold(Hold{state_.hold ? std::min(state_.hold->since, now) : now, result.lost_percent}, now);
+}
+
+void HoldRule::set_hold(Hold hold, Slot now) {
+    state_.hold = hold;
+    last_held_ = now;
     lowest_refused_ = std::min(lowest_refused_, state_.first_new_source(slots_per_epoch_));
 }
 
@@ -75,7 +80,8 @@ void HoldRule::on_test(const StakeResult& result, bool other_reports, Slot now) 
 // have followed the blocks that showed the loss: its node may also have been late in reaching the last block before the split.
 bool HoldRule::passed_test_ends_hold(Slot now) const {
     if (!state_.hold || !in_force(SafetyRule::kPassedTestEndsHold)) return false;
-    if (!state_.hold->is_critical(now) || hold_is_presumed_ || state_.shared_slot() >= state_.hold->since) return true;
+    const bool has_shown_loss = state_.common_slot && state_.hold->lost_percent != 0;
+    if (!state_.hold->is_critical(now) || !has_shown_loss || state_.shared_slot() >= state_.hold->since) return true;
     return !in_force(SafetyRule::kCriticalHoldNeedsOther);
 }
 
@@ -83,7 +89,6 @@ bool HoldRule::suspend(const HoldState& other, Slot now) {
     if (!state_.hold && !postponed_since_ && !other.suspended) return false;
     state_.hold.reset();
     postponed_since_.reset();
-    hold_is_presumed_ = false;
     state_.suspended = true;
     state_.suspended_at = other.suspended ? std::max(now, other.suspended_at + 1) : now;
     return true;
@@ -91,11 +96,9 @@ bool HoldRule::suspend(const HoldState& other, Slot now) {
 
 bool HoldRule::yield_to(const HoldState& other, Slot now) {
     if (!state_.suspended || !other.suspended || other.suspended_at < state_.suspended_at) return false;
-    state_.hold = Hold{now};
+    set_hold(Hold{now}, now);
     state_.suspended = false;
     state_.suspended_at = {};
-    last_held_ = now;
-    lowest_refused_ = std::min(lowest_refused_, state_.first_new_source(slots_per_epoch_));
     return true;
 }
 
@@ -119,13 +122,11 @@ void HoldRule::permit(Epoch source) {
     postponed_since_.reset();
 }
 
-// The clock may have been ahead when the postponement began.
-void HoldRule::on_postponed(Slot now) { postponed_since_ = std::min(postponed_since_.value_or(now), now); }
-
-HoldState HoldRule::reported_state(Slot now) const {
-    HoldState state = state_;
-    if (!state.hold && postponed_since_ && Hold{*postponed_since_}.is_critical(now)) state.hold = Hold{*postponed_since_};
-    return state;
+void HoldRule::on_postponed(Slot now) {
+    // The clock may have been ahead when the postponement began.
+    const Hold wait{std::min(postponed_since_.value_or(now), now)};
+    postponed_since_ = wait.since;
+    if (!state_.hold && wait.is_critical(now)) set_hold(wait, now);
 }
 
 bool HoldRule::is_new(Epoch source) const { return source >= state_.first_new_source(slots_per_epoch_); }

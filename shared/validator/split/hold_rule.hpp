@@ -66,10 +66,9 @@ public:
     // A validator can still attest on the valid branch after any source up to a permitted one.
     [[nodiscard]] bool is_permitted(Epoch source) const { return source <= permitted_ || state_.suspended; }
     void permit(Epoch source);
+    // A source still waits for its test. After eight slots, that is a critical hold, which any passed test ends.
     void on_postponed(Slot now);
     void end_postponement() { postponed_since_.reset(); }
-    // The state for the operator, in which a postponement that has lasted too long is a critical hold.
-    [[nodiscard]] HoldState reported_state(Slot now) const;
 
     // Whether the epoch may have been justified by blocks that the other instance has not followed.
     [[nodiscard]] bool is_new(Epoch source) const;
@@ -89,7 +88,6 @@ private:
     std::uint64_t slots_per_epoch_;
     HoldState state_;
     std::vector<CommonBlock> earlier_;  // the predecessors of the common block, oldest first
-    bool hold_is_presumed_{false};      // from a damaged file, until a test has failed against a common block
     std::deque<Root> other_heads_;      // oldest first
     std::optional<Epoch> permitted_;
     std::optional<Slot> postponed_since_;
@@ -97,6 +95,7 @@ private:
     std::optional<Slot> last_held_;
     Epoch lowest_refused_{kFarFutureEpoch};
 
+    void set_hold(Hold hold, Slot now);
     [[nodiscard]] bool passed_test_ends_hold(Slot now) const;
 };
 

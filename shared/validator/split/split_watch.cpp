@@ -93,10 +93,8 @@ SplitWatch::Heads SplitWatch::heads() const { return {head_.head(), other_ ? oth
 Task<void> SplitWatch::watch(Duration period) {
     for (;;) {
         read_heartbeats();
+        follow_first_use();
         store();
-        // A standby signs nothing, and tests again when it takes over.
-        if (first_use_ && (!must_wait(*first_use_) || (other_ && other_->on_duty))) drop_first_use();
-        first_use_tested_ = false;
         const bool retry = result_.kind == StakeResult::Kind::kUnreadable && tested_in_ != now();
         if (heads() != tested_ || retry || first_use_) test_wanted_.raise();
         co_await sleep_until(clock_, next_aligned_tick(clock_.steady(), period));
@@ -179,7 +177,8 @@ Task<StakeResult> SplitWatch::test(Heads heads, bool for_first_use) {
         if (theirs == *heads.ours) co_return passed;
     }
     const bool is_common_block = on_chain && heads.theirs && heads.theirs->slot == rule_.state().common_slot;
-    if (heads.theirs && !is_common_block && (heads.other_reports() || is_fresh_test)) {
+    // A reorg must not make the test pass that ends a hold.
+    if (!is_common_block && (rule_.state().hold || (heads.theirs && (heads.other_reports() || is_fresh_test)))) {
         const Result<void> checked = co_await check_common_block(heads.ours->slot);
         if (!checked) co_return StakeResult{};
     }
@@ -211,6 +210,15 @@ Task<void> SplitWatch::decide_first_use(ethereum::AttestationData data, protecti
         }
     }
     rule_.permit(data.source.epoch);
+}
+
+void SplitWatch::follow_first_use() {
+    // A standby signs nothing, and tests again when it takes over.
+    if (!first_use_ || !must_wait(*first_use_) || (other_ && other_->on_duty)) return drop_first_use();
+    first_use_tested_ = false;
+    const bool was_held = rule_.state().hold.has_value();
+    rule_.on_postponed(chain_slot());
+    if (!was_held && rule_.state().hold) log_warn("Chain split: holding, because {}", describe_own_hold());
 }
 
 void SplitWatch::drop_first_use() {
@@ -267,10 +275,9 @@ Task<std::optional<duties::HeldSource>> SplitWatch::review(ethereum::Attestation
     read_heartbeats();
     if (must_wait(data) && in_force(SafetyRule::kFirstUseNeedsTest)) {
         co_await wait_for_test(data, deadline);
-        if (must_wait(data)) {
-            if (first_use_) rule_.on_postponed(chain_slot());
-            co_return duties::HeldSource{describe_wait(), is_recent};
-        }
+        if (must_wait(data) && !first_use_)
+            co_return duties::HeldSource{"the attestation's target is not on the beacon nodes' chain", is_recent};
+        if (must_wait(data)) co_return duties::HeldSource{describe_wait(), is_recent};
     }
     if (const std::optional<Hold> hold = rule_.state().hold; hold && rule_.refuses(data.source.epoch))
         co_return duties::HeldSource{describe_own_hold(), is_recent && !hold->is_critical(chain_slot())};
@@ -313,12 +320,13 @@ Task<Result<std::string>> SplitWatch::accept_branch(std::string by) {
 SplitSide SplitWatch::own_side() const { return {quorum_.instance(), describe_split_nodes(nodes_.states())}; }
 
 std::string SplitWatch::describe_own_hold() const {
-    const std::string text = describe_hold(reported_state(), own_side(), other_side_, nodes_.spec().slots_per_epoch());
-    return rule_.state().hold ? text : text + ": " + describe_wait();
+    const HoldState& state = rule_.state();
+    const std::string text = describe_hold(state, own_side(), other_side_, nodes_.spec().slots_per_epoch());
+    const bool awaits_test = state.common_slot && state.hold && state.hold->lost_percent == 0;
+    return awaits_test ? text + ": " + describe_wait() : text;
 }
 
 std::string SplitWatch::describe_wait() const {
-    if (!first_use_) return "the attestation's target is not on the beacon nodes' chain";
     if (!head()) return "too few beacon nodes report a verified head for the test for a chain split";
     if (result_.kind == StakeResult::Kind::kUnreadable) return "the test for a chain split cannot be run: " + reader_.problem();
     if (result_.kind == StakeResult::Kind::kLost)
@@ -327,13 +335,13 @@ std::string SplitWatch::describe_wait() const {
 }
 
 protection::SplitNote SplitWatch::note() const {
-    const HoldState state = reported_state();
+    const HoldState& state = rule_.state();
     if (accepted() || concerns_operator(state.hold, other_)) return {render_hold_note(state), own_side().nodes};
     return {"", other_state().hold ? own_side().nodes : ""};
 }
 
 std::optional<HealthCheck> SplitWatch::check() const {
-    const HoldState state = reported_state();
+    const HoldState& state = rule_.state();
     if (state.hold) {
         const bool critical = state.hold->is_critical(chain_slot()) && concerns_operator(state.hold, other_);
         return HealthCheck{Check::kChainSplit, !critical, describe_own_hold()};

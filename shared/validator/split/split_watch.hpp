@@ -86,10 +86,10 @@ private:
     [[nodiscard]] HoldState other_state() const;
     [[nodiscard]] SplitSide own_side() const;
     [[nodiscard]] std::string describe_own_hold() const;
-    [[nodiscard]] HoldState reported_state() const { return rule_.reported_state(chain_slot()); }
     [[nodiscard]] bool may_differ() const;
     [[nodiscard]] bool must_wait(const ethereum::AttestationData& data);
     [[nodiscard]] std::string describe_wait() const;
+    void follow_first_use();
     void drop_first_use();
     void read_heartbeats();
     void store();

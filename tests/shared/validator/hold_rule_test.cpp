@@ -214,20 +214,19 @@ TEST(HoldRule, ANewSourceNeedsAPassedTestAndAnOldOneAReadableTest) {
     EXPECT_FALSE(rule.is_permitted(Epoch{4}));
 }
 
-TEST(HoldRule, APostponementIsReportedAfterEightSlotsUntilATestOrTheOperatorEndsIt) {
+TEST(HoldRule, APostponementOfEightSlotsIsACriticalHoldThatAPassedTestEnds) {
     HoldRule waiting{32, {Slot{90}}};
     waiting.on_postponed(Slot{100});
-    waiting.on_postponed(Slot{105});
-    EXPECT_FALSE(waiting.reported_state(Slot{107}).hold);
-    EXPECT_EQ(waiting.reported_state(Slot{108}).hold, Hold{Slot{100}});
-    HoldRule passed = waiting;
-    passed.permit(Epoch{2});
-    EXPECT_FALSE(passed.reported_state(Slot{108}).hold);
-    HoldRule accepted = waiting;
-    EXPECT_TRUE(accepted.suspend({}, Slot{108}));
-    EXPECT_TRUE(accepted.is_permitted(Epoch{2}));
-    EXPECT_FALSE(accepted.reported_state(Slot{108}).hold);
+    waiting.on_postponed(Slot{107});
+    EXPECT_FALSE(waiting.state().hold);
+    EXPECT_TRUE(HoldRule{waiting}.suspend({}, Slot{107}));
+    waiting.on_postponed(Slot{108});
+    EXPECT_EQ(waiting.state().hold, Hold{Slot{100}});
+    HoldRule restarted{32, parse_stored_hold(render_stored_hold({Root{}, waiting.state()})).value().state};
+    restarted.on_test(kStakeKept, false, Slot{110});
+    EXPECT_FALSE(restarted.state().hold);
     waiting.on_test(kStakeLost, true, Slot{110});
+    waiting.on_test(kStakeKept, true, Slot{111});
     EXPECT_EQ(waiting.state().hold, (Hold{Slot{100}, 25}));
 }
 
