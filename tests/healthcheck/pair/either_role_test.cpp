@@ -109,8 +109,8 @@ TEST_P(EitherRole, BranchesThatLeadInTurnMoveDutyWithBackoff) {
     active.state.included = standby.state.included = true;
     pass_slots(1);
     for (int turn = 0; turn < 5; ++turn) {
-        active.block_every = turn % 2 == 0 ? 0 : 1;
-        standby.block_every = 1 - active.block_every;
+        active.block_every = turn % 2 == 0 ? 4 : 1;
+        standby.block_every = turn % 2 == 0 ? 1 : 4;
         pass_slots(12);
     }
     EXPECT_EQ(moves, 2);
