@@ -37,6 +37,7 @@ enum class FailoverRule : std::uint8_t {
     kDrainWaitsForProposal,
     // comparison and outcome
     kLaggingHeadMovesDuty,
+    kFarBehindAlwaysMovesDuty,  // whatever the earlier moves were
     kFewerKeysMoveDuty,
     kImpairmentMovesDuty,
     kAdvantageMustLast,

@@ -228,7 +228,8 @@ PairView Role::view(const Prompt& prompt, SteadyTime now) const {
             .past = past,
             .paused = paused_ || (own.on_duty && poll.paused),
             .branch_chosen = branch_chosen_ || peer_branch_chosen_ || (comparison_.is_split() && poll.keeps_branches_apart),
-            .acts_on_comparison = poll.mutual ? !own.on_duty : polls()};
+            .acts_on_comparison = poll.mutual ? !own.on_duty : polls(),
+            .informed = informed()};
 }
 
 void Role::apply_rules(const Prompt& prompt, SteadyTime now) {

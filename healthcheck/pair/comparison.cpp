@@ -16,8 +16,8 @@ using HeadList = std::vector<validator::RecentHead>;
 
 // Fewer may be an epoch transition or a short reorg.
 constexpr std::ptrdiff_t kBehindBlocks = 3;
-// Applies when one head is older than every head that the other instance lists, so that their relation is unknown.
-constexpr std::ptrdiff_t kBehindBlocksUnrelated = 8;
+// So many show a stuck node without any other evidence, such as how the two heads are related.
+constexpr std::ptrdiff_t kFarBehindBlocks = 8;
 constexpr std::uint64_t kBranchSlots = 16;
 // Both instances update their heads several times per slot, but not at the same moments.
 constexpr Duration kHeadSkew = std::chrono::seconds{1};
@@ -59,6 +59,8 @@ std::ptrdiff_t blocks_missing(const HeadList& leader, const HeadList& follower) 
                                  [&](const auto& head) { return head.slot > since && !has_block(follower, head.root); });
 }
 
+bool is_far_behind(const HeadList& one, const HeadList& other) { return blocks_missing(other, one) >= kFarBehindBlocks; }
+
 // Counts others' proposals in the last kBranchSlots slots, as far as both lists reach back.
 std::ptrdiff_t blocks_only_at(const HeadList& one, const HeadList& other) {
     const std::uint64_t newest = std::max(one.front().slot, other.front().slot).value;
@@ -71,7 +73,7 @@ std::ptrdiff_t blocks_only_at(const HeadList& one, const HeadList& other) {
 bool is_on_nearly_empty_branch(const HeadList& one, const HeadList& other) {
     if (has_followed(one, other) || has_followed(other, one)) return false;
     const auto is_recent = [&](const auto& head) { return head.slot + kBranchSlots > one.front().slot; };
-    return std::ranges::count_if(other, is_recent) >= std::ssize(one) + kBehindBlocksUnrelated;
+    return std::ranges::count_if(other, is_recent) >= std::ssize(one) + kFarBehindBlocks;
 }
 
 std::ptrdiff_t blocks_late_only_at(const HeadList& one, const HeadList& other, Slot after) {
@@ -131,7 +133,7 @@ bool Comparer::Timers::is_behind(const validator::Progress& follower, const vali
                in_force(FailoverRule::kBranchWithMoreBlocksIsBetter);
     }
     const std::ptrdiff_t missing = blocks_missing(leader.heads, follower.heads);
-    if (!has_followed(leader.heads, follower.heads)) return missing >= kBehindBlocksUnrelated;
+    if (!has_followed(leader.heads, follower.heads)) return missing >= kFarBehindBlocks;
     if (missing == 0) return false;
     lagging_head = network_head(follower.heads).root;
     if (lagging_head != before) lagging_since = now;
@@ -195,6 +197,8 @@ Comparison Comparer::compare(const Performance& ours, const std::optional<Perfor
         result.peer.has_newer_head = network_head(ours.progress.heads).slot < peer_head_;
         result.ours.behind = ours_.is_behind(ours.progress, peer->progress, slot, now);
         result.peer.behind = peer_.is_behind(peer->progress, ours.progress, slot, now);
+        result.ours.far_behind = result.ours.behind && is_far_behind(ours.progress.heads, peer->progress.heads);
+        result.peer.far_behind = result.peer.behind && is_far_behind(peer->progress.heads, ours.progress.heads);
     }
     const bool comparable = !result.disputed && ours.able && peer->able;
     if (comparable && !result.peer.behind) result.ours.deficit = find_deficit(ours, *peer, result.ours.behind, names_.ours);

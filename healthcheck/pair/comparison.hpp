@@ -40,7 +40,8 @@ struct Standing {
     bool unable{false};
     bool included{false};  // Progress::included
     bool some_included{false};
-    bool behind{false};  // it lacks blocks at this moment
+    bool behind{false};      // it lacks blocks at this moment
+    bool far_behind{false};  // eight of those are newer than its head, on whichever branch
     bool has_newer_head{false};
     bool late{false};             // its beacon nodes miss attestation deadlines that the other's meet
     bool late_since_move{false};  // likewise, counting only the blocks that both have followed since duty last moved

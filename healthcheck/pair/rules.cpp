@@ -98,7 +98,7 @@ Reason decide(const PairView& view) {
     const Standing& active = view.active();
     const bool acts = view.acts_on_comparison && (own.on_duty || peer.comparable);
     const bool across = view.comparison.across_branches;
-    // More blocks are of no use to an instance that has failed on duty, and visibly would again.
+    // A few more blocks are of no use to an instance that has failed on duty, and visibly would again.
     const bool would_fail_again = past.standby_failed && !standby.loses.empty();
     const Deficit::Kind deficit = acts && !would_fail_again ? active.deficit.kind : Deficit::Kind::kNone;
     const bool may_try = acts && !across && past.may_try;
@@ -106,6 +106,9 @@ Reason decide(const PairView& view) {
     if (view.branch_chosen || active.accepted) return kChosenBranch;
     if (acts && standby.accepted) return kAcceptedBranch;
     if (deficit == Deficit::Kind::kBlocks && !across) return kBehind;
+    // No earlier move outweighs a stuck node. The instance on duty acts too, because a standby of 0.4.0 may not.
+    const bool stuck = active.far_behind && active.deficit.kind == Deficit::Kind::kBlocks;
+    if (stuck && (acts || (own.on_duty && view.informed)) && in_force(Rule::kFarBehindAlwaysMovesDuty)) return kBehind;
     if (across && !(standby.has_newer_head && past.may_try)) return kBranchBackoff;
     if (deficit == Deficit::Kind::kBlocks) return kFewerBlocks;
     if (standby.behind || !standby.loses.empty()) return kStandbyFails;

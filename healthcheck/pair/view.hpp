@@ -61,6 +61,7 @@ struct PairView {
     // This instance acts on the comparison. That is the standby, if the polls carry state both ways. Otherwise only the
     // instance that polls has all the facts, so it acts on duty too.
     bool acts_on_comparison{false};
+    bool informed{false};  // Role::informed()
 
     // The instance on duty, or the one that should be.
     [[nodiscard]] const Standing& active() const { return own.on_duty ? comparison.ours : comparison.peer; }

@@ -206,7 +206,7 @@ TEST_P(EitherRole, EachGetsOneTryBeforeTheBackoff) {
     EXPECT_EQ(moves, 2);
 }
 
-TEST_P(EitherRole, InstanceThatStillFailsDoesNotWinDutyBackWithMoreBlocks) {
+TEST_P(EitherRole, InstanceThatStillFailsDoesNotWinDutyBackWithAFewMoreBlocks) {
     active.failing = {Check::kClock};
     EXPECT_EQ(slots_until_move(), 1);
     standby.block_every = 0;
@@ -215,6 +215,28 @@ TEST_P(EitherRole, InstanceThatStillFailsDoesNotWinDutyBackWithMoreBlocks) {
     active.failing.clear();
     pass_slots(1);
     EXPECT_TRUE(active.on_duty());
+}
+
+TEST_P(EitherRole, InstanceThatStillFailsReplacesOneThatIsEightBlocksBehind) {
+    active.failing = {Check::kClock};
+    ASSERT_EQ(slots_until_move(), 1);
+    standby.block_every = 0;
+    pass_slots(7);
+    EXPECT_EQ(moves, 1);
+    pass_slots(1);
+    EXPECT_TRUE(active.on_duty());
+    pass_slots(80);
+    EXPECT_EQ(moves, 2);
+}
+
+TEST_P(EitherRole, NodeOnAnOrphanLosesDutyAtTheEighthBlockDespiteTheBackoff) {
+    active.loses_on_duty = standby.loses_on_duty = true;
+    pass_slots(4);
+    ASSERT_EQ(moves, 2);
+    active.branch = 1;
+    active.block_every = 0;
+    active.import_block(++slot);
+    EXPECT_EQ(slots_until_move(), 8);
 }
 
 TEST_P(EitherRole, OnlyKeysWithDutiesAreCompared) {
@@ -284,6 +306,16 @@ TEST_F(RunningPair, BackoffSurvivesARestartOfTheStandby) {
     second.start();
     pass_slots(10);
     EXPECT_EQ(moves, 2);
+}
+
+// As a standby of 0.4.0 may, this one declines for a reason that the instance on duty does not share.
+TEST_F(RunningPair, InstanceThatIsEightBlocksBehindHandsOverByItself) {
+    second.role->restore(true, false);
+    first.block_every = 0;
+    pass_slots(7);
+    EXPECT_EQ(moves, 0);
+    pass_slots(1);
+    EXPECT_TRUE(second.on_duty());
 }
 
 TEST_F(RunningPair, HandoverCarriesItsReason) {
