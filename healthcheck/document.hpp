@@ -154,9 +154,10 @@ struct StatusDocument {
     std::string other_hold{};             // describes the other instance's hold in a chain split, once that is critical
     bool branch_accepted{false};          // by the operator, at either instance
     MachineNames machines{};
-    std::optional<HealthSummary> other_health{};  // of a secondary, from its current poll
-    Comparison comparison{};                      // as failover uses it
-    bool other_performs{false};                   // its heartbeats say that it is on duty and healthy
+    std::optional<HealthSummary> other_health{};         // of a secondary, from its current poll
+    Comparison comparison{};                             // as failover uses it
+    Reason decision_if_stuck{Reason::kStandbyNotReady};  // see decide_if_stuck()
+    bool other_performs{false};                          // its heartbeats say that it is on duty and healthy
     MachineFacts facts{};
     // What the other instance has found by itself. Nothing without a current report, and from releases up to 0.4.0.
     std::optional<std::vector<Problem>> other_problems{};

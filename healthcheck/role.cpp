@@ -234,6 +234,7 @@ PairView Role::view(const Prompt& prompt, SteadyTime now) const {
 
 void Role::apply_rules(const Prompt& prompt, SteadyTime now) {
     if (!started_) return;
+    applied_at_ = now;
     follow_readiness(now);
     backs_off_ = !history_.precedents(on_duty(), now).may_try;
     const PairView pair = view(prompt, now);
@@ -349,6 +350,8 @@ std::vector<std::string_view> Role::states() const {
     names.erase("");
     return {names.begin(), names.end()};
 }
+
+Reason Role::decision_if_stuck() const { return decide_if_stuck(view({}, applied_at_)); }
 
 bool Role::other_ready() const {
     return watch_.reports_ready() &&

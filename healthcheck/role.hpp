@@ -100,6 +100,8 @@ public:
     [[nodiscard]] bool ready() const { return !is_starting() && !has_generation() && phase_ != Phase::kNotReady; }
     [[nodiscard]] bool wants_duty() const { return traits_.preferred && ready() && !held_ && !paused_; }
     [[nodiscard]] bool asks_for_duty() const { return ready() && asks_; }
+    // See decide_if_stuck().
+    [[nodiscard]] Reason decision_if_stuck() const;
     // Whether the other instance could take over right now, on this branch and without missing duties.
     [[nodiscard]] bool other_ready() const;
     // The same for this instance.
@@ -135,6 +137,7 @@ private:
     Comparison comparison_;
     Readiness readiness_;
     bool started_{false};
+    SteadyTime applied_at_{};  // when the rules last ran
     Phase phase_{Phase::kStarting};
     std::string_view phase_name_;
     std::string reason_{"starting"};

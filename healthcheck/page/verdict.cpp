@@ -6,6 +6,7 @@
 
 #include "healthcheck/other_instance.hpp"
 #include "healthcheck/page/wording.hpp"
+#include "healthcheck/pair/rules.hpp"
 #include "healthcheck/problems/own_problems.hpp"
 #include "shared/base/time_text.hpp"
 #include "shared/health/problems.hpp"
@@ -195,54 +196,78 @@ std::optional<HealthSummary> summary_on_standby(const StatusDocument& status) {
     return status.health.on_duty ? other_summary_of(status) : summarize(status.health);
 }
 
-VerdictLine unready_standby_line(const StatusDocument& status, const std::string& name) {
-    std::string text = "NOT READY: " + name + " cannot take over";
+std::string name_standby(const StatusDocument& status) {
+    if (!status.health.on_duty) return "this instance";
+    return status.other ? status.other->instance : "the other instance";
+}
+
+std::string unready_standby_text(const StatusDocument& status) {
+    std::string text = "NOT READY: " + name_standby(status) + " cannot take over";
     const HealthSummary standby = summary_on_standby(status).value_or(HealthSummary{});
     for (const CheckState& check : standby.checks) {
         if (check.is(Check::kDoppelganger) && check.planned_until)
             text += "; its doppelganger check ends by " + clock_text(*check.planned_until, status.now) + " UTC";
     }
-    return {false, std::move(text)};
+    return text;
+}
+
+// Puts the refusal of the failover rules into words.
+std::string refusal_text(const StatusDocument& status) {
+    if (status.health.paused) {
+        const std::optional<WallTime>& until = status.health.paused_until;
+        return "PAUSED" + (until ? " until " + clock_text(*until, status.now) + " UTC" : "");
+    }
+    switch (status.decision_if_stuck) {
+        case Reason::kPaused: return redundancy_problem(Redundancy::kPaused, other_name_of(status));
+        case Reason::kDispute: return "NOT READY: " + sentence_of(Problem{health::ProblemCode::kCheckpointDispute});
+        case Reason::kChosenBranch: return "NOT READY: duty stays on its branch until the chain split ends";
+        default: return unready_standby_text(status);
+    }
+}
+
+std::size_t count_available_protectors(const StatusDocument& status) {
+    return static_cast<std::size_t>(std::ranges::count_if(status.protectors, &protection::MemberStatus::votes));
+}
+
+std::string too_few_protectors_text(const StatusDocument& status) {
+    const std::size_t available = count_available_protectors(status);
+    return "AT RISK: only " + std::to_string(available) + " of " + std::to_string(status.protectors.size()) +
+           " protectors are available" + (available < status.quorum ? "" : ", so one more failure stops signing");
+}
+
+// The rules would move duty. Empty if nothing is known that would cost duties afterwards.
+std::string loss_after_failover(const StatusDocument& status) {
+    const HealthDocument& health = status.health;
+    // The protectors would also refuse a lagging node's outdated checkpoints, but that is not the cause.
+    const Standing& standby = health.on_duty ? status.comparison.peer : status.comparison.ours;
+    if (standby.deficit.misses_duties() || !status.comparison.conflict.empty()) return unready_standby_text(status);
+    if (count_available_protectors(status) <= status.quorum && status.protectors.size() > status.quorum)
+        return too_few_protectors_text(status);
+    std::string problem = redundancy_problem(health.redundancy, "this instance");
+    if (problem.empty() && status.other) {
+        const bool poll_fails = health.on_duty && status.peer && polled_primary(status) == nullptr;
+        problem = redundancy_problem(poll_fails ? Redundancy::kUnconfirmed : status.other->redundancy, status.other->instance);
+    }
+    if (!problem.empty()) return problem;
+    if (const CheckState* halts = find_failing(health.checks, Check::kHalts); halts != nullptr && !halts->partial)
+        return "NOT READY: " + sentence_of(Problem{halts->code()});
+    return standby_would_miss_duties(status) ? "NOT READY: " + name_standby(status) + " would miss duties" : "";
 }
 
 VerdictLine failover_line(const StatusDocument& status) {
     if (has_hold(status)) return {false, "NOT READY: an instance holds in a chain split"};
     const HealthDocument& health = status.health;
-    const bool standby_fails =
-        std::ranges::any_of(health.checks, [](const auto& check) { return check.is(Check::kStandby) && !check.ok; });
-    const auto available = static_cast<std::size_t>(std::ranges::count_if(status.protectors, &protection::MemberStatus::votes));
-    if (!status.other && !status.peer && !standby_fails) {
-        // A primary hears of its secondary through the protectors.
-        const bool cut_off = status.protectors.size() > 1 && available < status.quorum;
+    // A primary hears of its secondary through the protectors.
+    const bool cut_off = status.protectors.size() > 1 && count_available_protectors(status) < status.quorum;
+    if (!status.other && !status.peer && find_failing(health.checks, Check::kStandby) == nullptr)
         return {false, health.on_duty && !cut_off ? "none: no other instance is known" : "not known"};
-    }
-    if (health.paused)
-        return {false, "PAUSED" + (status.health.paused_until
-                                       ? " until " + clock_text(*status.health.paused_until, status.now) + " UTC"
-                                       : "")};
-    const std::string other = status.other ? status.other->instance : "the other instance";
-    if (health.on_duty && (standby_fails || !status.other || !status.other->ready)) return unready_standby_line(status, other);
-    // The protectors would also refuse a lagging node's outdated checkpoints, but that is not the cause.
-    const bool lags = status.comparison.ours.deficit.misses_duties();
-    if (!health.on_duty && (!health.ready || lags)) return unready_standby_line(status, "this instance");
-    if (available <= status.quorum && status.protectors.size() > status.quorum) {
-        return {false, "AT RISK: only " + std::to_string(available) + " of " + std::to_string(status.protectors.size()) +
-                           " protectors are available" +
-                           (available < status.quorum ? "" : ", so one more failure stops signing")};
-    }
-    std::string problem = redundancy_problem(health.redundancy, "this instance");
-    if (problem.empty() && status.other) problem = redundancy_problem(status.other->redundancy, other);
-    if (!problem.empty()) return {false, std::move(problem)};
-    for (const Check binds_both : {Check::kHalts, Check::kCheckpoints}) {
-        const CheckState* stop = find_failing(health.checks, binds_both);
-        if (stop != nullptr && !stop->partial) return {false, "NOT READY: " + sentence_of(Problem{stop->code()})};
-    }
-    if (standby_would_miss_duties(status))
-        return {false, "NOT READY: " + (health.on_duty ? other : "this instance") + " would miss duties"};
+    if (health.on_duty && cut_off && !health.paused) return {false, too_few_protectors_text(status)};
+    if (step_of(status.decision_if_stuck) != Step::kMove) return {false, refusal_text(status)};
+    if (std::string loss = loss_after_failover(status); !loss.empty()) return {false, std::move(loss)};
     // A secondary before 0.3.0 does not report its pause.
     const bool may_be_paused =
         health.on_duty && !status.peer && status.other && status.other->redundancy == Redundancy::kUnknown;
-    return {true, "ready: " + (health.on_duty ? other : "this instance") + " can take over" +
+    return {true, "ready: " + name_standby(status) + " can take over" +
                       (may_be_paused ? ", unless holdfast status shows a pause there" : "")};
 }
 

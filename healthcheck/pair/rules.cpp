@@ -121,6 +121,30 @@ Reason decide(const PairView& view) {
     return kNone;
 }
 
+Reason decide_if_stuck(const PairView& view) {
+    const bool on_duty = view.own.on_duty && !view.own.drained;
+    Comparison comparison = view.comparison;
+    Standing& active = on_duty ? comparison.ours : comparison.peer;
+    active.deficit.kind = Deficit::Kind::kBlocks;
+    active.far_behind = true;
+    (on_duty ? comparison.peer : comparison.ours).has_newer_head = true;
+    // A move that is under way or due is left out. Whichever instance acts on the comparison, this one decides for it.
+    return decide({.own = {.on_duty = on_duty,
+                           .starting = view.own.starting,
+                           .handover_backoff = view.own.handover_backoff && view.acts_on_comparison,
+                           .stopping = view.own.stopping && !on_duty,
+                           .ready = view.own.ready},
+                   .peer = {.responds_on_duty = view.peer.responds_on_duty,
+                            .comparable = true,
+                            .ready = view.peer.ready,
+                            .in_start_grace = view.peer.in_start_grace},
+                   .comparison = comparison,
+                   .past = view.past,
+                   .paused = view.paused,
+                   .branch_chosen = view.branch_chosen,
+                   .acts_on_comparison = true});
+}
+
 bool is_worse(const Standing& standby) {
     return standby.deficit.exists() || standby.late || standby.outdated || !standby.loses.empty();
 }

@@ -30,6 +30,9 @@ struct RuleRow {
 
 // The first reason that applies.
 [[nodiscard]] Reason decide(const PairView& view);
+// What decide() would return if the instance on duty kept running, but its beacon nodes got stuck. A standby that replaces
+// such an instance also replaces a failed one. The status says `Failover: ready` only if the reason's step is kMove.
+[[nodiscard]] Reason decide_if_stuck(const PairView& view);
 
 // Whether the standby would do worse than the instance on duty, so that only a loss of duties justifies a move.
 [[nodiscard]] bool is_worse(const Standing& standby);

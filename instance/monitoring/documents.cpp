@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "healthcheck/page/verdict.hpp"
+#include "healthcheck/pair/rules.hpp"
 #include "healthcheck/problems/own_problems.hpp"
 #include "instance/failover/registry_comparison.hpp"
 #include "instance/notify/ping.hpp"
@@ -170,8 +171,10 @@ Redundancy own_redundancy(const healthcheck::Coordinator& coordinator, const val
         return Redundancy::kNoSpareProtector;
     if (engine.reports().expected_refusals().lasting()) return Redundancy::kRefused;
     if (coordinator.role().paused()) return Redundancy::kPaused;
-    const bool suited = coordinator.well() && coordinator.comparison().ours.shortfall.empty();
-    return coordinator.role().on_duty() || suited ? Redundancy::kReady : Redundancy::kUnsuited;
+    if (coordinator.role().on_duty()) return Redundancy::kReady;
+    const bool takes_over = step_of(coordinator.role().decision_if_stuck()) == healthcheck::Step::kMove;
+    const bool suited = takes_over && coordinator.well() && coordinator.comparison().ours.shortfall.empty();
+    return suited ? Redundancy::kReady : Redundancy::kUnsuited;
 }
 
 healthcheck::MachineNames machine_names(const Settings& settings) {
@@ -247,6 +250,7 @@ StatusDocument make_situation(const Parts& parts) {
         const healthcheck::Coordinator& coordinator = parts.driver->coordinator();
         document.seen = coordinator.sight().sentence;
         document.comparison = coordinator.comparison();
+        document.decision_if_stuck = parts.role.decision_if_stuck();
         document.other_performs = document.comparison.by_heartbeats && coordinator.sight().other_performs;
         if (parts.role.last_poll().outcome == healthcheck::Poll::Outcome::kAnswered)
             document.other_health = parts.peer_report.health;

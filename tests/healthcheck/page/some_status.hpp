@@ -44,6 +44,7 @@ inline StatusDocument some_status() {
     status.health.checks = {{"beacon_nodes", true, status.now, "2 of 2 fit, 1 needed", true, true},
                             {"clock", true, status.now, "in the nodes' slot", true, true}};
     status.other = OtherInstance{"beta", true, false, true};
+    status.decision_if_stuck = Reason::kBehind;
     status.seen = "beta was last seen 0.2 s ago, off duty and ready";
     status.slot = Slot{42};
     status.epoch = Epoch{5};

@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "healthcheck/other_instance.hpp"
+#include "healthcheck/pair/rules.hpp"
 #include "healthcheck/problems/problem_list.hpp"
 #include "shared/health/problems.hpp"
 #include "tests/healthcheck/page/some_status.hpp"
@@ -75,6 +76,7 @@ TEST(StatusVerdict, Failover_NeedsAStandbyAndASpareProtector) {
     status.protectors[2].reachable = false;
     EXPECT_THAT(verdict_for(status).failover_text, StartsWith("AT RISK"));
     status.other = OtherInstance{"beta", false, false, false};
+    status.decision_if_stuck = Reason::kStandbyNotReady;
     EXPECT_EQ(verdict_for(status).failover_text, "NOT READY: beta cannot take over");
     status.health.paused = true;
     EXPECT_THAT(verdict_for(status).action, StartsWith("Paused"));
@@ -83,12 +85,21 @@ TEST(StatusVerdict, Failover_NeedsAStandbyAndASpareProtector) {
     EXPECT_FALSE(verdict_for(status).failover_ready);
 }
 
+TEST(StatusVerdict, Failover_IsReadyOnlyIfTheRulesWouldMoveDuty) {
+    StatusDocument status = some_status();
+    for (const RuleRow& row : rule_rows()) {
+        status.decision_if_stuck = row.reason;
+        EXPECT_EQ(verdict_for(status).failover_ready, row.step == Step::kMove) << row.name;
+    }
+}
+
 TEST(StatusVerdict, WaitingStandby_NeedsNoActionAtEitherInstance) {
     StatusDocument status = some_status();
     CheckState wait{"doppelganger", true, status.now, "1 key is waiting"};
     wait.planned_until = status.now + std::chrono::minutes{10};
     status.other = OtherInstance{"beta", true, false, false};
     status.other_health = HealthSummary{.checks = {wait}};
+    status.comparison.peer.deficit.kind = Deficit::Kind::kKeys;
     EXPECT_EQ(verdict_for(status).action, "");
     EXPECT_EQ(verdict_for(status).failover_text,
               "NOT READY: beta cannot take over; its doppelganger check ends by 10:40:00 UTC");

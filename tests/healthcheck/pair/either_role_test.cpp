@@ -4,6 +4,7 @@
 
 #include <tuple>
 
+#include "healthcheck/pair/rules.hpp"
 #include "tests/healthcheck/pair/simulated_pair.hpp"
 
 namespace holdfast::healthcheck {
@@ -54,6 +55,21 @@ protected:
         int slots = 0;
         for (; slots < 20 && !standby.on_duty(); ++slots) pass_slots(1);
         return slots;
+    }
+
+    // Compares what the instances predict for the status with what happens when the node on duty gets stuck.
+    void expect_stuck_node_is_replaced(bool expected) {
+        pass_slots(4);
+        for (const Instance* one : {&first, &second}) {
+            // Without the reports, the primary shows what the secondary predicts.
+            if (!one->role->informed()) continue;
+            const Reason predicted = one->role->decision_if_stuck();
+            EXPECT_EQ(step_of(predicted) == Step::kMove, expected) << one->name << ": " << to_string(predicted);
+        }
+        Instance& holder = first.on_duty() ? first : second;
+        holder.block_every = 0;
+        pass_slots(12);
+        EXPECT_EQ(!holder.on_duty(), expected);
     }
 
     Instance& active{std::get<0>(GetParam()) ? second : first};
@@ -274,6 +290,39 @@ TEST_P(EitherRole, ShutdownHandsOverDuringAPauseWithoutTheLink) {
     pass(3s);
     EXPECT_TRUE(standby.on_duty());
     EXPECT_TRUE(active.role->may_stop());
+}
+
+TEST_P(EitherRole, PredictionHoldsForAHealthyPair) { expect_stuck_node_is_replaced(true); }
+
+TEST_P(EitherRole, PredictionHoldsForAStandbyThatStillFails) {
+    active.failing = {Check::kClock};
+    expect_stuck_node_is_replaced(true);
+}
+
+TEST_P(EitherRole, PredictionHoldsDuringTheBackoff) {
+    active.loses_on_duty = standby.loses_on_duty = true;
+    expect_stuck_node_is_replaced(true);
+}
+
+TEST_P(EitherRole, PredictionHoldsForAnUnableStandby) {
+    standby.failing = {Check::kBeaconNodes};
+    expect_stuck_node_is_replaced(false);
+}
+
+TEST_P(EitherRole, PredictionHoldsDuringAPause) {
+    ASSERT_TRUE(first.coordinator->command(Command::kPause, now));
+    expect_stuck_node_is_replaced(false);
+}
+
+TEST_P(EitherRole, PredictionHoldsDuringADispute) {
+    standby.failing = {Check::kCheckpoints};
+    expect_stuck_node_is_replaced(false);
+}
+
+TEST_P(EitherRole, PredictionHoldsOnAnAcceptedBranch) {
+    standby.branch = 1;
+    active.accepted = true;
+    expect_stuck_node_is_replaced(false);
 }
 
 INSTANTIATE_TEST_SUITE_P(Pair, EitherRole, testing::Combine(testing::Bool(), testing::Bool()));
