@@ -27,8 +27,8 @@ constexpr int kConflictSlots = 2;
 constexpr std::uint64_t kRivalBranchEpochs = 2;
 // An instance that has just started needs several blocks to find out that it is impaired too.
 constexpr int kImpairedSlots = 10;
-// Of the 16 listed heads. Fewer may have been published close to the deadline.
-constexpr std::ptrdiff_t kLateBlocks = 3;
+// Equal nodes reach a smaller lead by chance. A larger one could keep duty at an always late node for over two minutes.
+constexpr std::ptrdiff_t kLateBlocksLead = 6;
 
 bool has_block(const HeadList& heads, const Root& root) {
     return std::ranges::find(heads, root, &validator::RecentHead::root) != heads.end();
@@ -76,16 +76,17 @@ bool is_on_nearly_empty_branch(const HeadList& one, const HeadList& other) {
     return std::ranges::count_if(other, is_recent) >= std::ssize(one) + kFarBehindBlocks;
 }
 
-std::ptrdiff_t blocks_late_only_at(const HeadList& one, const HeadList& other, Slot after) {
-    return std::ranges::count_if(one, [&](const validator::RecentHead& head) {
+// Whether, from some block on, the late blocks of `one` clearly outnumber its timely ones. A block that `other` also had late,
+// or never had, says nothing about `one`.
+bool imports_later(const HeadList& one, const HeadList& other, Slot after) {
+    std::ptrdiff_t lead = 0;
+    for (const validator::RecentHead& head : one) {
         const auto there = std::ranges::find(other, head.root, &validator::RecentHead::root);
-        return head.late && head.slot > after && there != other.end() && !there->late;
-    });
-}
-
-bool imports_later(const HeadList& left, const HeadList& right, Slot after) {
-    return blocks_late_only_at(left, right, after) >= blocks_late_only_at(right, left, after) + kLateBlocks &&
-           in_force(FailoverRule::kLateNodesAreWorse);
+        if (head.slot <= after || there == other.end() || (head.late && there->late)) continue;
+        lead += head.late ? 1 : -1;
+        if (lead >= kLateBlocksLead) return in_force(FailoverRule::kLateNodesAreWorse);
+    }
+    return false;
 }
 
 std::string describe_lag(const HeadList& follower, const HeadList& leader, std::string_view name) {

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <random>
 #include <tuple>
 
 #include "healthcheck/pair/rules.hpp"
@@ -180,16 +181,33 @@ TEST_P(EitherRole, AcceptedBranchGetsAndKeepsDuty) {
     EXPECT_EQ(moves, 1);
 }
 
-TEST_P(EitherRole, LateNodeLosesDutyAtTheThirdBlock) {
+TEST_P(EitherRole, LateNodeLosesDutyAtTheSixthBlock) {
     active.late = true;
-    EXPECT_EQ(slots_until_move(), 3);
+    EXPECT_EQ(slots_until_move(), 6);
+}
+
+TEST_P(EitherRole, BlocksThatAreLateAtBothDoNotExcuseALateNode) {
+    active.late = true;
+    for (int i = 0; i < 9; ++i) {
+        standby.late = i % 3 == 1;
+        pass_slots(1);
+    }
+    EXPECT_TRUE(standby.on_duty());
+}
+
+TEST_P(EitherRole, NodeThatIsLateForMostBlocksLosesDuty) {
+    for (int i = 0; i < 11; ++i) {
+        active.late = i % 4 != 3;
+        pass_slots(1);
+    }
+    EXPECT_TRUE(standby.on_duty());
 }
 
 TEST_P(EitherRole, BlocksThatAreLateEverywhereMoveNothing) {
     active.late = standby.late = true;
-    pass_slots(5);
+    pass_slots(8);
     linked = false;
-    pass_slots(5);
+    pass_slots(8);
     linked = true;
     pass_slots(2);
     // A process that starts, or gets no events, does not know when blocks arrived.
@@ -200,7 +218,7 @@ TEST_P(EitherRole, BlocksThatAreLateEverywhereMoveNothing) {
     pass_slots(5);
     standby.failing = {Check::kHeadEvents};
     standby.late = false;
-    pass_slots(5);
+    pass_slots(8);
     standby.failing.clear();
     standby.late = true;
     pass_slots(5);
@@ -425,6 +443,28 @@ TEST_F(RunningPair, CorrectedClockAllowsFailback) {
     pass_slots(27);
     EXPECT_TRUE(first.on_duty());
 }
+
+// One block in so many is late, independently at each node.
+class EqualNodes : public testing::TestWithParam<std::uint64_t>, protected SimulatedPair {};
+
+TEST_P(EqualNodes, NeitherIsFoundLateInADay) {
+    constexpr std::uint64_t kDaySlots = 7200;
+    std::mt19937_64 random{GetParam()};
+    Comparer comparer{{"the primary", "the secondary"}};
+    int found = 0;
+    for (slot = 1; slot <= kDaySlots; ++slot) {
+        for (Instance* one : {&first, &second}) {
+            one->late = random() % GetParam() == 0;
+            one->import_block(slot);
+        }
+        const Comparison result =
+            comparer.compare({true, {}, {}, false, first.state}, Performance{true, {}, {}, false, second.state}, kSlot, 32, {});
+        found += result.ours.late || result.peer.late ? 1 : 0;
+    }
+    EXPECT_EQ(found, 0);
+}
+
+INSTANTIATE_TEST_SUITE_P(Jitter, EqualNodes, testing::Values(18, 10));
 
 }  // namespace
 }  // namespace holdfast::healthcheck
