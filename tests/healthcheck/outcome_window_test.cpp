@@ -152,18 +152,18 @@ TEST_F(OutcomeWindowTest, TotalLoss_TakesAWindowWhileFewOthersAttest) {
 }
 
 TEST_F(OutcomeWindowTest, WrongHeadsBeyondTheNetworksAreALoss) {
-    for (int i = 0; i < 4; ++i, ++slot) {
+    for (int i = 0; i < 10; ++i, ++slot) {
         EXPECT_FALSE(failing()) << i;
         window.update({{slot, 4, 1, 4, false, 104, 104, 4, 5}}, slot + 1);
     }
-    EXPECT_THAT(window.loss(), HasSubstr("16 with a wrong head vote"));
+    EXPECT_THAT(window.loss(), HasSubstr("40 with a wrong head vote"));
     on_chain(4);
     EXPECT_FALSE(failing());
 }
 
 TEST_F(OutcomeWindowTest, OfflineValidatorsElsewhereDoNotExplainWrongHeads) {
-    for (int i = 0; i < 4; ++i, ++slot) window.update({{slot, 4, 1, 4, false, 104, 49, 4, 4}}, slot + 1);
-    EXPECT_THAT(window.loss(), HasSubstr("16 with a wrong head vote"));
+    for (int i = 0; i < 10; ++i, ++slot) window.update({{slot, 4, 1, 4, false, 104, 49, 4, 4}}, slot + 1);
+    EXPECT_THAT(window.loss(), HasSubstr("40 with a wrong head vote"));
 }
 
 TEST_F(OutcomeWindowTest, WrongHeadsThatDivideTheNetworkOrCannotBeComparedAreNoLoss) {

@@ -15,6 +15,9 @@ namespace {
 constexpr std::size_t kBlocksToJudge = 2;
 // One slot may be spoilt by a late block or a reorg.
 constexpr std::size_t kLossySlotsMin = 2;
+// A healthy node imports some blocks late, and all of that slot's head votes are then wrong. So many slots with only wrong head
+// votes count as one slot with a miss.
+constexpr std::size_t kWrongHeadSlotsPerMiss = 5;
 constexpr std::size_t kStraySlotsMax = 2;
 // A loss counts if it exceeds the network's by this share of the due attestations, and by so many attestations plus two
 // standard deviations of the network's loss. With 16 due on mainnet, that takes four misses.
@@ -213,7 +216,7 @@ OutcomeWindow::Share OutcomeWindow::lost_share(std::size_t Entry::*unpublished) 
     Share share;
     double due = 0;
     Losses all;
-    double lossy_slots = 0;
+    std::size_t evidence = 0;  // in slots with wrong head votes
     std::size_t good_slots = 0;
     std::size_t longest_gap = 0;
     std::vector<std::size_t> runs;  // the lengths of the runs of lossy slots
@@ -228,8 +231,8 @@ OutcomeWindow::Share OutcomeWindow::lost_share(std::size_t Entry::*unpublished) 
         const double all_here = due_here + (pending ? static_cast<double>(entry.accepted) : 0);
         if (pending) due += all_here - due_here;
         if (here.excess() > 0 && here.excess() >= kExcessShareMin * all_here) {
-            if (lossy_slots > 0) longest_gap = std::max(longest_gap, good_slots);
-            lossy_slots += here.misses > 0 ? 1 : kWrongHeadWeight;
+            if (evidence > 0) longest_gap = std::max(longest_gap, good_slots);
+            evidence += here.misses > 0 ? kWrongHeadSlotsPerMiss : 1;
             if (runs.empty() || good_slots > 0) runs.push_back(0);
             ++runs.back();
             good_slots = 0;
@@ -240,7 +243,7 @@ OutcomeWindow::Share OutcomeWindow::lost_share(std::size_t Entry::*unpublished) 
         }
     }
     const double excess = all.excess();
-    share.excessive = lossy_slots >= kLossySlotsMin && excess >= kExcessShareMin * due &&
+    share.excessive = evidence >= kLossySlotsMin * kWrongHeadSlotsPerMiss && excess >= kExcessShareMin * due &&
                       excess >= kExcessMin + 2 * std::sqrt(all.explained());
     const std::size_t outage = runs.empty() ? 0 : std::ranges::max(runs);
     const bool one_outage = outage > kStraySlotsMax && std::reduce(runs.begin(), runs.end()) - outage <= kStraySlotsMax;
