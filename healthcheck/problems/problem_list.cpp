@@ -137,10 +137,12 @@ void protect_nodes_in_split(const StatusDocument& status, std::vector<Problem>& 
     const bool undecided = std::ranges::any_of(
         problems, [](const Problem& one) { return row_of(one.code).component == health::Component::kSplit; });
     for (Problem& problem : problems) {
-        if (row_of(problem.code).component != health::Component::kNode && problem.code != ProblemCode::kSpareNodeDown) continue;
-        if (undecided) {
+        const bool is_fault =
+            row_of(problem.code).component == health::Component::kNode || problem.code == ProblemCode::kSpareNodeDown;
+        const bool is_upgrade = problem.code == ProblemCode::kUpgradeDue;
+        if (undecided && (is_fault || is_upgrade)) {
             problem.action = "Decide the chain split first.";
-        } else if (status.branch_accepted) {
+        } else if (status.branch_accepted && is_fault) {
             problem.action = "If this node followed the invalid branch, repair or replace it before you use it again.";
         }
     }

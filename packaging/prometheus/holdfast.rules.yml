@@ -62,7 +62,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "A chain split needs your decision: {{ $labels.code }}{{ with $labels.subject }} ({{ . }}){{ end }}{{ with $labels.machine }} on {{ . }}{{ end }}."
-          description: "Run `holdfast status`. It names both sides' beacon nodes and says how to decide. Restart nothing before that."
+          description: "Do not resync or restart the node that looks stuck: it may be the correct one. Run `holdfast status`, which names both sides' beacon nodes and says how to decide."
           runbook: "operate/alerts.md#holdfastchainsplit"
       - alert: HoldfastAttestationsLost
         expr: holdfast:problem{alert="HoldfastAttestationsLost"}

@@ -178,11 +178,11 @@ constexpr std::array kCheckRows{
     CheckRow{.id = Check::kChainSplit,
              .name = "chain_split",
              .impact = Impact::kSafetyStop,
-             .passes = "this instance has not held for eight slots, or is a standby on a private branch. It is listed only "
-                       "during a hold, and after `accept-branch`",
+             .passes = "this instance has neither held nor waited for a readable test for eight slots, or is a standby on a "
+                       "private branch. It is listed only during a hold or such a wait, and after `accept-branch`",
              .stop = Stop{"Chain split hold", StopEnd::kCause,
-                          "The chain lost more than a tenth of its stake where the other instance stopped following it. "
-                          "Attestations with a newer source are not signed."}},
+                          "The chain lost more than a tenth of its stake where the other instance stopped following it, or the "
+                          "blocks that would show this cannot be read. Attestations with a newer source are not signed."}},
     CheckRow{.id = Check::kLockedOut,
              .name = "locked_out",
              .impact = Impact::kSafetyStop,

@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include <set>
+#include <span>
 
 #include "healthcheck/other_instance.hpp"
 #include "healthcheck/problems/own_problems.hpp"
@@ -26,6 +27,8 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::Not;
 using testing::SizeIs;
+
+constexpr const char* kDoNotResync = "Do not resync or restart the node that looks stuck: it may be the correct one.";
 
 std::vector<Problem> root_causes(const StatusDocument& status) {
     std::vector<Problem> problems = find_problems(status);
@@ -252,7 +255,24 @@ TEST(Problems, DuringAHoldNoAdviceTouchesANode) {
     for (const StatusDocument& status : {pair.primary, pair.secondary, restarted}) {
         const std::vector<Problem> problems = find_problems(status);
         EXPECT_GT(problems.size(), 1U);
-        for (const Problem& problem : problems) EXPECT_THAT(action_of(problem), Not(ContainsRegex("[Ss]tart|sync")));
+        EXPECT_THAT(action_of(problems.front()), testing::StartsWith(kDoNotResync));
+        for (const Problem& problem : std::span{problems}.subspan(1))
+            EXPECT_THAT(action_of(problem), Not(ContainsRegex("[Ss]tart|sync")));
+    }
+}
+
+TEST(Problems, DuringAHoldAStuckOrOutdatedNodeWaitsForTheDecision) {
+    InstalledPair pair;
+    fail_checks(pair.primary, {Check::kChainSplit});
+    fail_checks(pair.secondary, {Check::kChainHead, Check::kForks});
+    pair.secondary.health.checks.back().problem = ProblemCode::kUpgradeDue;
+    pair.primary.comparison.peer.deficit.kind = pair.secondary.comparison.ours.deficit.kind = Deficit::Kind::kBlocks;
+    pair.exchange();
+    for (const StatusDocument& status : {pair.primary, pair.secondary}) {
+        const std::vector<Problem> problems = find_problems(status);
+        ASSERT_THAT(problems, SizeIs(4));
+        for (const Problem& problem : std::span{problems}.subspan(1))
+            EXPECT_EQ(action_of(problem), "Decide the chain split first.") << title_of(problem);
     }
 }
 
