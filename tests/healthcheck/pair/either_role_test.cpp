@@ -375,14 +375,16 @@ TEST_F(RunningPair, BackoffSurvivesARestartOfTheStandby) {
     EXPECT_EQ(moves, 2);
 }
 
-// As a standby of 0.4.0 may, this one declines for a reason that the instance on duty does not share.
-TEST_F(RunningPair, InstanceThatIsEightBlocksBehindHandsOverByItself) {
-    second.role->restore(true, false);
-    first.block_every = 0;
-    pass_slots(7);
-    EXPECT_EQ(moves, 0);
-    pass_slots(1);
-    EXPECT_TRUE(second.on_duty());
+// A standby of 0.4.0 that has failed on duty does not take it by itself.
+TEST(FarBehind, InstanceOnDutyHandsOverIfItKnowsTheStandbysState) {
+    Comparison comparison;
+    comparison.ours.deficit.kind = Deficit::Kind::kBlocks;
+    PairView view{.own = {.on_duty = true}, .peer = {.ready = true}, .comparison = comparison, .past = {}, .informed = true};
+    EXPECT_EQ(decide(view), Reason::kNone);
+    comparison.ours.far_behind = true;
+    EXPECT_EQ(decide(view), Reason::kBehind);
+    view.informed = false;
+    EXPECT_EQ(decide(view), Reason::kNone);
 }
 
 TEST_F(RunningPair, HandoverCarriesItsReason) {
