@@ -22,8 +22,6 @@ constexpr Duration kTickOffDuty = std::chrono::milliseconds{500};
 constexpr int kStandbySampleFactor = 4;
 constexpr Duration kSteadyAfter = std::chrono::seconds{10};
 constexpr Duration kDriftGrace = std::chrono::seconds{3};
-// Beacon nodes are upgraded one by one, and each instance reads their fork schedules only now and then.
-constexpr Duration kForkDriftGrace = std::chrono::minutes{15};
 constexpr Duration kStandbyGrace = std::chrono::seconds{10};
 constexpr Duration kDrainStep = std::chrono::milliseconds{50};
 constexpr int kReportValidPolls = 3;
@@ -84,6 +82,8 @@ void Coordinator::on_poll(const PolledAnswer& answer, Moment now) {
         compare(now.steady);
     }
     if (answer.health) other_ = answer.health->instance;
+    if (answer.health && !answer.health->configuration.last_fork.empty())
+        peer_last_fork_ = answer.health->configuration.last_fork;
     sync_pause(answer, now);
     // Not before the first sample.
     if (!checks_.all().empty()) {
@@ -128,6 +128,7 @@ void Coordinator::on_polled(const PairReport& report, Moment now) {
     polled_until_ = now.steady + std::chrono::milliseconds{std::min(peer.valid_ms, kReportValidMsMax)};
     peer_has_had_head_ = true;
     hosts_needed_by_peer_ = report.needed_hosts;
+    peer_last_fork_ = peer.last_fork;
     observer_.on_request(peer, now.steady);
     role_.on_comparison(observer_.comparison());
     role_.on_poll({.outcome = Poll::Outcome::kAnswered,
@@ -157,6 +158,7 @@ PairReport Coordinator::report() const {
     state.on_duty = role_.on_duty();
     state.ready = role_.ready();
     state.draining = role_.draining();
+    state.last_fork = options_.configuration.last_fork;
     state.summary = checks_.able() ? role_.reason() : checks_.why_not();
     state.valid_ms =
         static_cast<std::uint64_t>(kReportValidPolls * options_.times.poll_interval / std::chrono::milliseconds{1});
@@ -473,10 +475,8 @@ void Coordinator::raise_alarm(std::string text, Moment now) {
 // Runs whenever either side may have changed, also while the primary is down.
 void Coordinator::compare(SteadyTime now) {
     if (!primary_configuration_) return;
-    Configuration primary = *primary_configuration_;
-    if (!forks_same_at_ || primary.last_fork == options_.configuration.last_fork) forks_same_at_ = now;
-    if (now - *forks_same_at_ < kForkDriftGrace) primary.last_fork.clear();
-    std::vector<Difference> found = healthcheck::differences(options_.configuration, primary, options_.accepted_drift);
+    std::vector<Difference> found =
+        healthcheck::differences(options_.configuration, *primary_configuration_, options_.accepted_drift);
     if (std::ranges::all_of(found, &Difference::is_tolerated)) same_at_ = now;
     // A change of keys or settings on one instance reaches the other a moment later.
     if (same_at_ && now - *same_at_ < kDriftGrace)

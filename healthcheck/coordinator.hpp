@@ -116,6 +116,8 @@ public:
     [[nodiscard]] const Sight& sight() const { return sight_; }
     // From the other instance's last report.
     [[nodiscard]] const std::vector<std::string>& hosts_needed_by_peer() const { return hosts_needed_by_peer_; }
+    // The other instance's Configuration::last_fork, as last reported.
+    [[nodiscard]] const std::string& peer_last_fork() const { return peer_last_fork_; }
     // For the other instance, with the next poll or response.
     [[nodiscard]] PairReport report() const;
     // Fills in the coordinator's and the role's fields of /healthz.
@@ -131,10 +133,10 @@ private:
     std::optional<Configuration> primary_configuration_;  // from its last response
     std::vector<Difference> differences_;
     std::optional<SteadyTime> same_at_;  // when the configurations last matched
-    std::optional<SteadyTime> forks_same_at_;
     PairObserver observer_;
     SteadyTime polled_until_{};  // the last poll that this instance received is current
     std::vector<std::string> hosts_needed_by_peer_;
+    std::string peer_last_fork_;
     bool peer_has_had_head_{false};
     // The other instance's name, once known, and since when it has been unable to take over.
     std::string other_;

@@ -153,6 +153,7 @@ struct StatusDocument {
     std::optional<StakeSummary> stake{};  // nothing until the validators are known
     std::string other_hold{};             // describes the other instance's hold in a chain split, once that is critical
     bool branch_accepted{false};          // by the operator, at either instance
+    std::string other_last_fork{};        // the other instance's Configuration::last_fork
     MachineNames machines{};
     std::optional<HealthSummary> other_health{};         // of a secondary, from its current poll
     Comparison comparison{};                             // as failover uses it

@@ -82,8 +82,6 @@ std::vector<Difference> differences(const Configuration& here, const Configurati
     add_setting("graffiti", "graffiti", &Configuration::graffiti, true);
     add("threshold", here.threshold == primary.threshold || !here.threshold_explicit || !primary.threshold_explicit, false,
         sentence("beacon node threshold", std::to_string(here.threshold), std::to_string(primary.threshold)));
-    add("last_fork", here.last_fork == primary.last_fork || here.last_fork.empty() || primary.last_fork.empty(), false,
-        sentence("last fork that the beacon nodes know", here.last_fork, primary.last_fork) + "; upgrade the outdated nodes");
     const bool same_release = release_of(here.version) == release_of(primary.version);
     // Only a warning: a package upgrade changes one machine at a time, and needs a ready secondary to restart the primary.
     if (!same_release)

@@ -33,7 +33,7 @@ struct Configuration {
     std::string excluded{};
     std::string peer_excluded{};
     std::size_t excluded_count{0};  // not in the health document
-    std::string last_fork{};        // of the beacon nodes' schedule. Empty until it is known, and from older versions.
+    std::string last_fork{};        // for fork_gap.hpp. Empty until it is known, and from older versions.
     friend bool operator==(const Configuration&, const Configuration&) = default;
 };
 

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "healthcheck/fork_gap.hpp"
 #include "healthcheck/other_instance.hpp"
 #include "healthcheck/page/wording.hpp"
 #include "healthcheck/pair/rules.hpp"
@@ -251,6 +252,8 @@ std::string loss_after_failover(const StatusDocument& status) {
     if (!problem.empty()) return problem;
     if (const CheckState* halts = find_failing(health.checks, Check::kHalts); halts != nullptr && !halts->partial)
         return "NOT READY: " + sentence_of(Problem{halts->code()});
+    if (const std::optional<ForkGap> gap = find_fork_gap(status); gap && gap->is_near)
+        return "NOT READY: the instances' beacon nodes disagree about the fork " + gap->name;
     return standby_would_miss_duties(status) ? "NOT READY: " + name_standby(status) + " would miss duties" : "";
 }
 

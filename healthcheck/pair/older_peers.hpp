@@ -1,6 +1,10 @@
 // What only a pair with an instance of an earlier release needs. Pure.
 #pragma once
 
+#include <algorithm>
+#include <string>
+#include <string_view>
+
 #include "healthcheck/document.hpp"
 #include "healthcheck/sight.hpp"
 
@@ -18,6 +22,15 @@ namespace holdfast::healthcheck::older_peers {
 // A secondary of 0.1.0 has no head in its heartbeats. It replaces any unhealthy primary, although a halt binds it too.
 [[nodiscard]] inline bool replaces_halted_primary(const Sight& sight, bool has_had_head) {
     return sight.other_lives && !has_had_head;
+}
+
+// Up to 0.4.0, a secondary sends its last fork only if that differs, at the end of the detail of its check `configuration`.
+inline constexpr std::string_view kLastForkDifference = "last fork that the beacon nodes know: ";
+[[nodiscard]] inline std::string last_fork_in(const std::string& detail) {
+    const std::size_t at = detail.find(kLastForkDifference);
+    const std::size_t end = detail.find(" at the secondary", at);
+    if (end == std::string::npos) return {};
+    return detail.substr(0, end).substr(std::min(end, at + kLastForkDifference.size()));
 }
 
 // Up to 0.2.0, a primary's pause has no version. Only an instance that has restarted learns the pause from the other.

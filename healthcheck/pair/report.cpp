@@ -36,6 +36,7 @@ void poller_fields(json::Fields& fields, PollerState& state) {
     fields.required("performance", state.performance, json::Format<Performance>{read_performance, write_performance});
     fields.required("peer_signable_keys", state.peer_signable_keys, json::kCount);
     fields.omit_empty("peer_outdated", state.peer_outdated);
+    fields.omit_empty("last_fork", state.last_fork);
 }
 constexpr json::Object kPollerJson{poller_fields, kReportRules};
 
@@ -89,6 +90,7 @@ void fit_into_header(std::vector<Problem>& problems) {
 std::string render(PairReport report) {
     if (report.poller) {
         fit_into_header(report.poller->summary);
+        fit_into_header(report.poller->last_fork, kReportNameMax);
         fit_into_header(report.poller->performance.losing_duties);
         fit_into_header(report.poller->performance.impaired);
     }

@@ -38,6 +38,7 @@ struct PollerState {
     // Only this instance has both configurations. It passes on what follows from them, so that both compare the same figures.
     std::uint64_t peer_signable_keys{0};
     bool peer_outdated{false};
+    std::string last_fork{};  // as in Configuration
     friend bool operator==(const PollerState&, const PollerState&) = default;
 };
 

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "healthcheck/fork_gap.hpp"
 #include "healthcheck/other_instance.hpp"
+#include "healthcheck/pair/older_peers.hpp"
 #include "healthcheck/problems/own_problems.hpp"
 #include "shared/base/time_text.hpp"
 #include "shared/health/problems.hpp"
@@ -20,6 +22,7 @@ public:
         add_reported();
         add_pause();
         add_holds();
+        add_fork_gap();
         // The check waits for an ordinary reorg to end.
         if (status_.comparison.across_branches && !has(Code::kDifferentBranches)) add(Code::kDifferentBranches, {}, {});
         if (status_.facts.lost_at_both)
@@ -41,6 +44,7 @@ private:
     std::optional<HealthSummary> summary_{other_summary_of(status_)};
     std::string own_machine_{own_machine_of(status_)};
     std::string machine_{other_machine_of(status_)};
+    std::optional<ForkGap> fork_gap_{find_fork_gap(status_)};
     const CheckState* standby_check_{find_failing(status_.health.checks, Check::kStandby)};
 
     Problem& add(Code code, std::string detail, std::string machine) {
@@ -71,6 +75,8 @@ private:
         for (Problem& problem : others) {
             // The protectors relay a hold with its whole description.
             if (problem.code == Code::kChainSplit && !other_hold_of(status_).empty()) continue;
+            // If that is its only difference, add_fork_gap() reports it.
+            if (problem.code == Code::kSettingsDiffer && problem.detail.starts_with(older_peers::kLastForkDifference)) continue;
             // It may not know yet that it is one of a pair.
             const bool of_protector = id_of(problem) == row_of(Code::kProtectorDown).id;
             if (problem.machine.empty() && !row_of(problem.code).shared && !of_protector) problem.machine = machine_;
@@ -117,9 +123,26 @@ private:
         if (const std::string hold = other_hold_of(status_); !hold.empty()) add(Code::kChainSplit, hold, {}).failing = true;
         for (Problem& problem : problems_) {
             if (problem.code == Code::kChainSplit && status_.branch_accepted) problem.code = Code::kRejectedBranch;
-            if (row_of(problem.code).check != Check::kChainSplit || !status_.health.paused) continue;
-            problem.action = action_of(problem) + " Failover is paused, so duty moves only after `holdfast resume`.";
+            if (row_of(problem.code).check != Check::kChainSplit) continue;
+            if (fork_gap_ && fork_gap_->has_begun) problem.action = action_of(problem) + " " + describe_sides(*fork_gap_);
+            if (status_.health.paused)
+                problem.action = action_of(problem) + " Failover is paused, so duty moves only after `holdfast resume`.";
         }
+    }
+
+    [[nodiscard]] static std::string describe_sides(const ForkGap& gap) {
+        if (gap.machine.empty()) return "The two machines' beacon nodes schedule the fork " + gap.name + " differently.";
+        return "The beacon nodes on " + gap.machine + " do not know the current fork, " + gap.name + ".";
+    }
+
+    void add_fork_gap() {
+        if (!fork_gap_) return;
+        const ForkGap& gap = *fork_gap_;
+        Problem& problem = add(Code::kNodeLacksFork, gap.detail, gap.machine);
+        problem.value = "the fork " + gap.name + (gap.has_begun ? ", which began at " : ", which begins at ") +
+                        clock_text(gap.begins, status_.now) + " UTC";
+        problem.urgent = gap.is_near;
+        if (gap.machine.empty()) problem.action = describe_sides(gap) + " Upgrade those whose schedule is outdated.";
     }
 
     // A node that calls itself synced fails no check for a while. Only the comparison shows that it is stuck or late.

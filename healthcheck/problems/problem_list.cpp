@@ -139,7 +139,7 @@ void protect_nodes_in_split(const StatusDocument& status, std::vector<Problem>& 
     for (Problem& problem : problems) {
         const bool is_fault =
             row_of(problem.code).component == health::Component::kNode || problem.code == ProblemCode::kSpareNodeDown;
-        const bool is_upgrade = problem.code == ProblemCode::kUpgradeDue;
+        const bool is_upgrade = problem.code == ProblemCode::kUpgradeDue || problem.code == ProblemCode::kNodeLacksFork;
         if (undecided && (is_fault || is_upgrade)) {
             problem.action = "Decide the chain split first.";
         } else if (status.branch_accepted && is_fault) {

@@ -254,6 +254,7 @@ StatusDocument make_situation(const Parts& parts) {
         document.other_performs = document.comparison.by_heartbeats && coordinator.sight().other_performs;
         if (parts.role.last_poll().outcome == healthcheck::Poll::Outcome::kAnswered)
             document.other_health = parts.peer_report.health;
+        document.other_last_fork = coordinator.peer_last_fork();
         document.alarm = coordinator.alarm();
         document.paused_since = coordinator.operator_overrides().paused_since;
         if (document.peer) document.peer->differences = coordinator.differences();

@@ -521,6 +521,17 @@ constexpr std::array kProblemRows{
                .action = "Upgrade Holdfast or the beacon node, as the detail says.",
                .ended = "the software supports the network's forks",
                .needs_detail = true},
+    // Beacon nodes are upgraded one by one, and each instance reads their fork schedules only now and then.
+    ProblemRow{.code = Code::kNodeLacksFork,
+               .name = "node_lacks_fork",
+               .causes = {kSplit},
+               .effect = Effect::kNone,
+               .delay = 900s,
+               .sentence = "the beacon node does not know {value}",
+               .action = "Upgrade its consensus and execution clients. Otherwise the fork can stop attestations on both "
+                         "machines.",
+               .ended = "the beacon node knows the same forks as the other machine's",
+               .needs_detail = true},
     ProblemRow{.code = Code::kDutiesUnknown,
                .name = "duties_unknown",
                .check = Check::kDuties,

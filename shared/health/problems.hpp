@@ -60,6 +60,7 @@ enum class ProblemCode : std::uint8_t {
     kSignerFault,
     kForkUnsupported,
     kUpgradeDue,
+    kNodeLacksFork,
     kDutiesUnknown,
     kSomeDutiesUnknown,
     kTooFewDvPeers,

@@ -127,18 +127,6 @@ TEST_F(CoordinatorTest, DifferentFeeRecipients_AreReported_AndBlockNoTakeover) {
     EXPECT_EQ(role->rules_state(), "taking_over");
 }
 
-TEST_F(CoordinatorTest, DifferentForkSchedules_AreReportedAfterTimeToUpgrade) {
-    options.configuration.last_fork = "fulu";
-    make_secondary();
-    PolledAnswer upgraded = performing();
-    upgraded.health->configuration.last_fork = "gloas";
-    poll(upgraded);
-    pass(14min);
-    EXPECT_THAT(coordinator->differences(), IsEmpty());
-    pass(2min);
-    EXPECT_THAT(check("configuration").detail, HasSubstr("fulu at the secondary, gloas at the primary"));
-}
-
 PolledAnswer with_other_keys(PolledAnswer answer) {
     answer.health->configuration.keys = "others";
     answer.health->configuration.key_count = 3;

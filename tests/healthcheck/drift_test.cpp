@@ -74,7 +74,6 @@ TEST(Drift, EachField) {
                 ElementsAre("fee recipients: digest 0xcccccccc at the secondary, digest 0xdd at the primary"));
     EXPECT_THAT(found([](Configuration& c) { c.threshold = 3; }),
                 ElementsAre("beacon node threshold: 2 at the secondary, 3 at the primary"));
-    EXPECT_THAT(found([](Configuration& c) { c.last_fork = "gloas"; }), IsEmpty()) << "unknown here";
     EXPECT_THAT(found([](Configuration& c) { c.version = "0.2.0"; }),
                 ElementsAre("version: 0.1.0 at the secondary, 0.2.0 at the primary"));
 }

@@ -387,6 +387,18 @@ TEST(FarBehind, InstanceOnDutyHandsOverIfItKnowsTheStandbysState) {
     EXPECT_EQ(decide(view), Reason::kNone);
 }
 
+TEST_F(RunningPair, EachInstanceKnowsTheOthersLastFork_WhichIsNoDrift) {
+    first.configuration.last_fork = "gloas";
+    second.configuration.last_fork = "fulu";
+    second.start();
+    pass_slots(80);
+    EXPECT_THAT(second.coordinator->differences(), testing::IsEmpty());
+    linked = false;
+    pass_slots(1);
+    EXPECT_EQ(first.coordinator->peer_last_fork(), "fulu");
+    EXPECT_EQ(second.coordinator->peer_last_fork(), "gloas");
+}
+
 TEST_F(RunningPair, HandoverCarriesItsReason) {
     ASSERT_TRUE(request_duty(second));
     pass_slots(1);

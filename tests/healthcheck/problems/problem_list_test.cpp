@@ -9,6 +9,7 @@
 #include <span>
 
 #include "healthcheck/other_instance.hpp"
+#include "healthcheck/page/verdict.hpp"
 #include "healthcheck/problems/own_problems.hpp"
 #include "healthcheck/problems/timers.hpp"
 #include "shared/health/problems.hpp"
@@ -58,6 +59,7 @@ struct InstalledPair {
             const PairReport received = parse_pair_report(render(sent)).value();
             to->other_health = received.health;
             to->other_problems = received.problems;
+            to->other_last_fork = from->health.configuration.last_fork;
         }
     }
     // The only root cause, which must be the same at both.
@@ -274,6 +276,68 @@ TEST(Problems, DuringAHoldAStuckOrOutdatedNodeWaitsForTheDecision) {
         for (const Problem& problem : std::span{problems}.subspan(1))
             EXPECT_EQ(action_of(problem), "Decide the chain split first.") << title_of(problem);
     }
+}
+
+constexpr const char* kFulu = "fork fulu 0x06000000 at epoch 0";
+
+// It is slot 42, and an epoch has 96 s.
+std::string gloas_at(std::uint64_t epoch) { return "fork gloas 0x07000000 at epoch " + std::to_string(epoch); }
+
+TEST(Problems, ANodeThatLacksAForkIsNamedWithTheDeadline_AndWithdrawsFailoverADayBefore) {
+    for (const bool primary_lacks : {false, true}) {
+        InstalledPair pair;
+        (primary_lacks ? pair.primary : pair.secondary).health.configuration.last_fork = kFulu;
+        std::string& upgraded = (primary_lacks ? pair.secondary : pair.primary).health.configuration.last_fork;
+        upgraded = gloas_at(906);
+        EXPECT_EQ(title_of(pair.cause()), std::string{"On the "} + (primary_lacks ? "primary" : "secondary") +
+                                              "'s machine, the beacon node does not know the fork gloas, which begins at "
+                                              "2026-11-22 10:31:12 UTC");
+        EXPECT_THAT(action_of(pair.cause()), AllOf(HasSubstr("Upgrade"), Not(HasSubstr("accept-drift"))));
+        EXPECT_EQ(pair.cause().severity, Severity::kWarning);
+        EXPECT_TRUE(verdict_of(pair.primary).failover_ready && verdict_of(pair.secondary).failover_ready);
+        upgraded = gloas_at(905);
+        EXPECT_EQ(pair.cause().severity, Severity::kCritical);
+        EXPECT_FALSE(verdict_of(pair.primary).failover_ready || verdict_of(pair.secondary).failover_ready);
+    }
+}
+
+TEST(Problems, AHoldNamesTheSideThatLacksTheCurrentFork) {
+    InstalledPair pair;
+    fail_checks(pair.primary, {Check::kChainSplit});
+    pair.secondary.health.configuration.last_fork = kFulu;
+    pair.primary.health.configuration.last_fork = gloas_at(6);
+    EXPECT_THAT(action_of(pair.cause()), Not(HasSubstr("fork"))) << "it has not begun";
+    pair.primary.health.configuration.last_fork = gloas_at(5);
+    EXPECT_THAT(action_of(pair.cause()),
+                AllOf(testing::StartsWith(kDoNotResync),
+                      HasSubstr("The beacon nodes on the secondary's machine do not know the current fork, gloas.")));
+}
+
+TEST(Problems, ARescheduledForkBlamesNeitherSide) {
+    InstalledPair pair;
+    pair.primary.health.configuration.last_fork = gloas_at(5000);
+    pair.secondary.health.configuration.last_fork = gloas_at(6);
+    EXPECT_EQ(pair.cause().machine, "");
+    EXPECT_THAT(title_of(pair.cause()), HasSubstr("begins at 10:31:12 UTC"));
+    EXPECT_THAT(action_of(pair.cause()), HasSubstr("schedule the fork gloas differently"));
+}
+
+TEST(Problems, AnUnknownOrUnscheduledLastForkIsNoProblem) {
+    StatusDocument status = installed_status();
+    status.health.configuration.last_fork = kFulu;
+    for (const std::string& fork : {std::string{}, std::string{"gloas"}, gloas_at(UINT64_MAX - 1)}) {
+        status.other_last_fork = fork;
+        EXPECT_THAT(find_problems(status), IsEmpty()) << fork;
+    }
+}
+
+TEST(Problems, AnOlderSecondaryNamesItsLastForkInACheck) {
+    StatusDocument status = installed_status();
+    status.health.configuration.last_fork = gloas_at(6);
+    const std::string detail = std::string{"last fork that the beacon nodes know: "} + kFulu + " at the secondary, " +
+                               gloas_at(6) + " at the primary; upgrade the outdated nodes";
+    status.other_health = HealthSummary{.checks = {{"configuration", false, status.now, detail}}};
+    EXPECT_THAT(title_of(only(status)), testing::StartsWith("On the secondary's machine, the beacon node does not know"));
 }
 
 TEST(Problems, MissingAlarmsAreAdvice) {
