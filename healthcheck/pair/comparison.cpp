@@ -76,13 +76,13 @@ bool is_on_nearly_empty_branch(const HeadList& one, const HeadList& other) {
     return std::ranges::count_if(other, is_recent) >= std::ssize(one) + kFarBehindBlocks;
 }
 
-// Whether, from some block on, the late blocks of `one` clearly outnumber its timely ones. A block that `other` also had late,
-// or never had, says nothing about `one`.
+// Whether, from some block on, the late blocks of `one` clearly outnumber its timely ones. Its own proposals say nothing about
+// that, and neither does a block that `other` also had late, or never had.
 bool imports_later(const HeadList& one, const HeadList& other, Slot after) {
     std::ptrdiff_t lead = 0;
     for (const validator::RecentHead& head : one) {
         const auto there = std::ranges::find(other, head.root, &validator::RecentHead::root);
-        if (head.slot <= after || there == other.end() || (head.late && there->late)) continue;
+        if (head.slot <= after || head.own || there == other.end() || (head.late && there->late)) continue;
         lead += head.late ? 1 : -1;
         if (lead >= kLateBlocksLead) return in_force(FailoverRule::kLateNodesAreWorse);
     }

@@ -195,6 +195,16 @@ TEST_P(EitherRole, BlocksThatAreLateAtBothDoNotExcuseALateNode) {
     EXPECT_TRUE(standby.on_duty());
 }
 
+TEST_P(EitherRole, OwnProposalsDoNotExcuseALateNode) {
+    active.late = true;
+    pass_slots(3);
+    active.late = false;
+    active.import_block(++slot, true);
+    standby.import_block(slot);
+    active.late = true;
+    EXPECT_EQ(slots_until_move(), 3);
+}
+
 TEST_P(EitherRole, NodeThatIsLateForMostBlocksLosesDuty) {
     for (int i = 0; i < 11; ++i) {
         active.late = i % 4 != 3;
@@ -259,7 +269,7 @@ TEST_P(EitherRole, InstanceThatStillFailsReplacesOneThatIsEightBlocksBehind) {
     EXPECT_EQ(moves, 1);
     pass_slots(1);
     EXPECT_TRUE(active.on_duty());
-    pass_slots(80);
+    pass_slots(10);
     EXPECT_EQ(moves, 2);
 }
 
