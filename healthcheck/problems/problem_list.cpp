@@ -91,7 +91,7 @@ void narrow_to_unexplained_machine(const StatusDocument& status, std::vector<Pro
 // A planned wait is why its instance is not ready.
 void excuse_waiting_standby(std::vector<Problem>& problems) {
     for (Problem& problem : problems) {
-        if (row_of(problem.code).component != health::Component::kStandby || problem.consequence) continue;
+        if (row_of(problem.code).component != health::Component::kStandby) continue;
         const bool waits = std::ranges::any_of(problems, [&problem](const Problem& wait) {
             const bool is_wait = wait.code == ProblemCode::kPlannedWait || wait.code == ProblemCode::kStarting;
             return is_wait && wait.planned && machines_overlap(wait.machine, problem.machine);
