@@ -1,6 +1,7 @@
 #include "tests/world/enumeration.hpp"
 
 #include <iterator>
+#include <string_view>
 #include <utility>
 
 #include "tests/world/draws.hpp"
@@ -139,6 +140,50 @@ std::vector<Scenario> other_shapes() {
     return all;
 }
 
+// Events that move duty away from the primary, and leave a ready standby.
+struct EarlierMove {
+    std::string_view events;  // as in the text of a scenario
+    std::uint64_t end_slot;
+    std::size_t holder{1};  // the instance that is on duty then
+};
+
+// The comments name the rule that moves duty.
+constexpr std::array kEarlierMoves{
+    EarlierMove{"kill:1@33.4+2", 41},                           // failed
+    EarlierMove{"node-down:1@33.4+3", 41},                      // failed, while it responds
+    EarlierMove{"no-gossip:1@33.4+6 cut-pair:3@33+7", 49},      // unhealthy
+    EarlierMove{"stop:1@33.4+2", 41},                           // shutdown
+    EarlierMove{"do-failover:0@33.4", 41},                      // requested
+    EarlierMove{"do-failover:1@33.4x1", 41},                    // forced
+    EarlierMove{"stuck:1@33.4+5", 41},                          // behind
+    EarlierMove{"accepts-invalid:1@33.4+7", 49},                // fewer_blocks
+    EarlierMove{"no-gossip:1@33.4+6", 41},                      // loses_duties
+    EarlierMove{"lag:1@33.4+32x7000 node-down:2@33.4+11", 49},  // loses_duties, and the standby still fails `clock`
+    EarlierMove{"no-gossip:3@33.4+10", 49, 0},                  // loses_duties twice, so that the next try has to wait
+    EarlierMove{"missing-file:1@33+8x6 kill:3@34.4+1 kill:1@42.4+1", 57},  // fewer_keys
+    EarlierMove{"lag:1@33.4+32x4200", 49},                                 // late
+    EarlierMove{"no-events:1@33.4+32", 49},                                // impaired
+    EarlierMove{"kill:1@33.4+2", 65, 0},                                   // failback
+};
+
+// After each kind of move, the node on duty gets stuck: on the chain, or on a block that no other node accepts.
+std::vector<Scenario> stuck_after_moves() {
+    std::vector<Scenario> all;
+    for (const EarlierMove& move : kEarlierMoves) {
+        const Scenario earlier = parse_scenario(std::string{move.events}).value();
+        for (const FaultKind kind : {FaultKind::kStuck, FaultKind::kAcceptsInvalid}) {
+            std::vector<Fault> faults = earlier.faults;
+            faults.push_back({kind, std::uint64_t{1} << move.holder, start_of(move.end_slot) + kTick * 400, start_of(16)});
+            Scenario scenario = installed_pair(1, std::move(faults));
+            scenario.actions = earlier.actions;
+            all.push_back(scenario);
+            // Duty returns by itself only to the primary.
+            if (&move != &kEarlierMoves.back()) all.push_back(with_roles_swapped(scenario));
+        }
+    }
+    return all;
+}
+
 }  // namespace
 
 // The validator has attested once before the fault, which lasts longer than an epoch.
@@ -164,6 +209,11 @@ Scenario with_roles_swapped(Scenario scenario) {
             }
         }
         fault.targets = fault.kind == FaultKind::kCutLinks ? links : machines;
+    }
+    for (Action& action : scenario.actions) {
+        if (action.kind != ActionKind::kFailover && action.kind != ActionKind::kFailback) continue;
+        action.kind = action.kind == ActionKind::kFailover ? ActionKind::kFailback : ActionKind::kFailover;
+        action.target = 1 - action.target;
     }
     return scenario;
 }
@@ -195,6 +245,7 @@ std::vector<Scenario> enumerate_scenarios() {
     }
     std::ranges::stable_sort(all, {}, order_of);
     std::ranges::move(other_shapes(), std::back_inserter(all));
+    std::ranges::move(stuck_after_moves(), std::back_inserter(all));
     return all;
 }
 

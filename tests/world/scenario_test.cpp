@@ -45,7 +45,7 @@ TEST(Enumeration, HasEachLinkStateSingleFaultAndOrderedPair_WithAndWithoutFinali
         distinct.insert(to_text(scenario));
     }
     EXPECT_EQ(single_faults().size(), 49U);
-    EXPECT_EQ(distinct.size(), 2U * (64 + 3 * 49 + 39 * 38));
+    EXPECT_EQ(distinct.size(), 2U * (64 + 3 * 49 + 39 * 38 + 29));
 }
 
 TEST(Enumeration, SwapsMachinesAndLinksWithTheRoles) {
