@@ -209,6 +209,22 @@ def study(name: str, count: int, columns: dict[str, str], limit: str = "") -> Pr
 
 LOCKOUTS = {"Runs with a lockout: pair, plain": "{locked_out}, {plain_locked_out}"}
 LOST = {"Lost attestations: pair, plain": "{lost:,} and {plain_lost:,} of {due:,}"}
+LIMITS = {"large_branch": "The invalid branch had over 87 % before a hold was critical", "low_participation": "Participation was below 74 %",
+          "common_bug": "Both nodes had the bug", "resynced": "The correct node was moved to the invalid branch",
+          "right_side_down": "The correct node or its instance was down", "right_node_stuck": "The correct node was stuck on an earlier block",
+          "unlisted": "None"}
+
+
+def generated_splits(figures: Figures) -> str:
+    """The last row has the totals."""
+    rows = figures["rows"]
+    arrivals = [(row["name"], row["runs"], *(cell.format_map(row) for cell in (LOCKOUTS | LOST).values())) for row in rows]
+    return (f"{table(' | '.join(['Situation', 'Runs', *LOCKOUTS, *LOST]), arrivals)}\n\n"
+            f"{table('Accepted limit | Lockouts of the pair', [(text, rows[-1][limit]) for limit, text in LIMITS.items()])}\n\n"
+            f"{figures['failed']} of {figures['scenarios']:,} runs failed. In {figures['noted']}, the moves of duty or the notifications "
+            "were not as required; the study only lists those.")
+
+
 UPGRADE = sentence("From {from}: {included} of {due} attestations and {blocks} blocks in {slots} slots, with {handovers} handovers.")
 SEEDS = sentence("{failed} of {scenarios:,} scenarios failed.")
 
@@ -237,14 +253,14 @@ PROOFS = [
     Proof("scenarios", SEEDS, "--count 500"),
     Proof("enumeration", SEEDS, command="scenarios --enumerate --keep-going"),
     Proof("fault-costs", fault_costs, command="scenarios --costs"),
-    study("splits", 102, LOCKOUTS | LOST, "locked a key out"),
+    Proof("splits", generated_splits, "--count 1000", command="scenarios --study splits"),
     study("split-limits", 30, LOCKOUTS | LOST),
     study("orphans", 40, {"Most slots with a loss: pair, plain": "{max_slots}, {plain_max_slots}"}, "cost more than six slots"),
     study("spare-client", 500, {"Avoidable conflicts": "{avoidable}", "Runs with a conflict: Holdfast, plain": "{conflict_runs}, {plain_conflict_runs}",
                                 "Keys with other conflicts: Holdfast, plain": "{other_conflicts}, {plain_conflicts}"}),
-    study("ordinary-faults", 18, LOST, "notified a hold"),
+    study("ordinary-faults", 240, LOST),
     study("late-node", 10, {"Slowest move, s": "{max_seconds}"}, "took more than two minutes"),
-    study("day", 1, {"Moves of duty": "{max_moves}"} | LOST, "moved duty more than once"),
+    study("day", 2, {"Moves of duty": "{max_moves}"} | LOST, "moved duty more than once"),
     Proof("claims", claims, "--count 500", command="scenarios --claims --keep-going"),
     Proof("cluster-scenarios", SEEDS, "--count 100", command="scenarios --clusters"),
     Proof("quorum-mutations", SEEDS, command="scenarios --list tests/world/mutations/quorum.txt"),
