@@ -152,6 +152,7 @@ std::vector<Setting> settings_of(Scenario& scenario) {
             {"mainnet", &scenario.mainnet, 0, 1},
             {"participation", &scenario.participation, 70, 100},
             {"irregular", &scenario.irregular, 0, 1},
+            {"jitter", &scenario.jitter, 0, 1},
             {"rejection", &scenario.rejection, 0, 2},
             {"on-duty", &scenario.on_duty, 0, 1},
             {"peers", &scenario.peers, kPeersMin, kPeersMax},

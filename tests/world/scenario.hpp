@@ -266,6 +266,7 @@ struct Scenario {
     std::uint64_t mainnet{0};          // 1: the mainnet preset, with 32 slots per epoch and 512 sync committee seats
     std::uint64_t participation{100};  // percent of the other stake that attests and signs sync committee messages
     std::uint64_t irregular{0};        // 1: some blocks are missed, late or orphaned
+    std::uint64_t jitter{0};           // 1: each node imports one block in 18 late, independently of the others
     std::uint64_t rejection{0};        // a Rejection
     std::uint64_t on_duty{0};          // 1: the operator hands duty to the secondary before the first judged slot
     std::uint64_t keys{16};

@@ -104,12 +104,17 @@ Study late_node_study() {
 
 Study day_study() {
     Study study{{}, [](const RunFigures& run) { return run.moves > 1; }};
-    for (const std::uint64_t keys : {1U, 32U}) {
+    const auto add = [&](std::string row, std::uint64_t keys, std::uint64_t jitter) {
         Scenario scenario = mainnet_pair(keys);
         scenario.keys = keys;
         scenario.epochs = 225;
-        study.runs.push_back({keys == 1 ? "A day with one validator" : "A day with 32 validators", scenario});
-    }
+        scenario.jitter = jitter;
+        study.runs.push_back({std::move(row), scenario});
+    };
+    add("One validator, and nodes that are each late for one block in 18", 1, 1);
+    add("8 validators, and the same nodes", 8, 1);
+    add("One validator", 1, 0);
+    add("32 validators", 32, 0);
     return study;
 }
 
