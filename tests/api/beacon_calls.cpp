@@ -103,6 +103,8 @@ private:
         std::string slot = "1";  // that of the documents' example
         const auto root_of_slot = co_await node_.block_root(slot, soon());
         print("block_root", root_of_slot);
+        const auto header = co_await node_.block_header(slot, soon());
+        print("block_header", header);
         std::vector<PublicKey> keys{asked_.key};
         const auto validators = co_await node_.validators(keys, soon());
         print("validators", validators, validators ? std::to_string(validators.value().size()) : "");
