@@ -34,9 +34,11 @@ public:
         if (const std::optional<Time> both = both_on_invalid_branch())
             return was_on_valid_branch(*both) ? kResynced : kCommonBug;
         const std::uint64_t visible = first_visible_slot();
+        std::uint64_t readable = visible;
+        while (readable < slot_ && !serves_blocks(wrong_, start_of(readable), start_of(readable + 1))) ++readable;
         const auto is_large = [&](const auto& entry) {
             const ChainBlock& one = entry.second;
-            return one.invalid && one.time < made_.time && one.slot <= visible + kSlotsUntilCritical &&
+            return one.invalid && one.time < made_.time && one.slot <= readable + kSlotsUntilCritical &&
                    100 * one.stake > kLargeBranchPercent * common.stake;
         };
         if (std::ranges::any_of(timeline_.recording.chain, is_large)) return kLargeBranch;
@@ -108,6 +110,17 @@ private:
         return std::ranges::none_of(std::array{kKill, kStop, kPowerOff, kFreeze, kIsolate, kCutNodes}, stops_instance) &&
                std::cmp_greater_equal(std::ranges::count_if(scenario_.nodes_of(instance), responds),
                                       scenario_.threshold(instance));
+    }
+
+    // Without headers and blocks, no hold can begin.
+    [[nodiscard]] bool serves_blocks(std::size_t instance, Time from, Time to) const {
+        const auto serves = [&](std::size_t node) {
+            return std::ranges::none_of(scenario_.faults, [&](const Fault& fault) {
+                const bool delays = fault.kind == FaultKind::kSlowHeaders || fault.kind == FaultKind::kSlowBlocks;
+                return delays && fault.amount >= kUnusableLatencyMs && fault.hits(node) && fault.overlaps(from, to);
+            });
+        };
+        return std::ranges::any_of(scenario_.nodes_of(instance), serves);
     }
 
     // Both sides are up, and the wrong side is not behind. It has two invalid blocks, because only the second shows the loss.
