@@ -26,7 +26,8 @@ Task<void> install(Installation& installation) {
         if (scenario.remote_signer == 0) write_keystores(world, installation.plan.folder, folder);
         installation.hosts.instances[instance].start();
     }
-    co_await installation.shell.wait(std::chrono::seconds{3});
+    // After the slot's aggregation, which would fail without the key's attestation: simulated pools hold only those of keys.
+    co_await installation.shell.wait(std::chrono::seconds{7});
     co_await import_through_api(installation, 0, first_keys(scenario.api_keys), History::kNone);
 }
 

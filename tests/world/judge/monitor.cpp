@@ -189,7 +189,11 @@ private:
             outcome.instance = instance;
         }
         const std::string text = cli::show(seen, process_.clock().now(), false).text(false);
-        co_return text.find("\n! ") != std::string::npos || reports_wait(text);
+        const std::size_t warning = text.find("\n! ");
+        if (warning == std::string::npos) co_return reports_wait(text);
+        const std::string line = text.substr(warning + 1, text.find('\n', warning + 1) - warning - 1);
+        world_.trace("monitor", "status of " + world_.scenario.name(instance) + ": " + line);
+        co_return true;
     }
 
     // At the end of each epoch, and before a restart resets the counters.
