@@ -52,6 +52,7 @@ enum class SafetyRule : std::uint8_t {
     kFirstUseNeedsTest,
     kFailedTestPostpones,  // also while the other instance's head is newer
     kReportedBlockNeedsNoTest,
+    kSilenceNeedsQuorum,
     kPassedTestEndsHold,
     kCriticalHoldNeedsOther,
     // Disputes

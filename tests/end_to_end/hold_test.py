@@ -57,11 +57,12 @@ class SplitTest(RigTest):
     members = 1
     quorum = 1
     sim_options = ("--others", 3200, "--start-slot", START - 1)
+    instance_options: Sequence[object] = ()
 
     def start_instances(self) -> None:
         self.receiver = Receiver()
         self.addCleanup(self.receiver.close)
-        options = [*NO_DETECTION, "--fee-recipient", FEE_RECIPIENT, "--notify", self.receiver.url]
+        options = [*NO_DETECTION, "--fee-recipient", FEE_RECIPIENT, "--notify", self.receiver.url, *self.instance_options]
         urls = [url.replace("//", "//user:hunter2@") for url in self.chain.nodes]
         self.start_pair(primary_nodes=urls[0::2], secondary_nodes=urls[1::2],
                         primary_options=[*options, "--data-dir", self.make_directory("primary")],
@@ -346,6 +347,29 @@ class TwoNodesEach(SplitTest):
         self.split(1, 2, 3, valid_blocks=50)
         self.until(23)
         self.assertRegex(check_of(self.secondary.health(), "chain_split")["detail"], f"after slot {START + 12},")
+
+
+class FallbackNode(SplitTest):
+    """The primary has nodes 0 and 2, and either is enough."""
+
+    nodes = 3
+    instance_options = ("--attestation-threshold", 1)
+
+    def test_a_critical_hold_lasts_until_the_wrong_node_is_stopped(self) -> None:
+        self.until(12)
+        self.split(2)
+        self.until(24)
+        self.branch(1, block_percent=50)
+        self.branch(0, block_percent=50)
+        for slot in range(25, 48):
+            self.until(slot)
+            self.assertEqual(hold_of(self.primary), "critical", slot)
+        self.assert_held(32, 47)
+        self.assertEqual(self.notified(), ["critical"])
+        self.chain.faults(2, down=True)
+        self.branch(0, block_percent=100)
+        self.assert_attests(50, 54)
+        self.assertEqual(hold_of(self.primary), "none")
 
 
 class OneValidator(SplitTest):

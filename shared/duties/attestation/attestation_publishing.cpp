@@ -120,6 +120,10 @@ Task<void> AttestationPublisher::attempt(SlotReport& report, Work& work) {
     std::optional<HeldSource> held;
     if (options_.source_guard != nullptr) held = co_await options_.source_guard->review(work.data, work.end);
     if (!may_go_on(work) || disputed(work)) co_return;
+    if (held && held->lacks_quorum) {
+        work.no_quorum = held->why;
+        co_return;
+    }
     if (held) {
         work.postponed = held->retry && !report.adopted;
         if (work.postponed) co_return;

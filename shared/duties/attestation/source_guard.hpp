@@ -12,7 +12,8 @@ namespace holdfast::duties {
 
 struct HeldSource {
     std::string why;
-    bool retry{false};  // in the next slot; otherwise the attestation is missed
+    bool retry{false};         // in the next slot; otherwise the attestation is missed
+    bool lacks_quorum{false};  // it is retried and reported like a request that got no quorum
 };
 
 class SourceGuard {

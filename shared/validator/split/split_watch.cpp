@@ -13,6 +13,8 @@ namespace {
 
 // Several heartbeats, and far less than the two blocks that a hold needs.
 constexpr Duration kCurrentHeartbeatAge = std::chrono::seconds{3};
+// After the protectors have returned, the other instance's next heartbeat may first have to open a connection.
+constexpr Duration kHeartbeatReturnTime = std::chrono::seconds{2};
 constexpr Duration kHoldFlushMax = std::chrono::seconds{2};
 // While an attestation waits for heartbeats or our head.
 constexpr Duration kTestInputPoll = std::chrono::milliseconds{20};
@@ -56,8 +58,9 @@ Task<void> SplitWatch::finish() {
 void SplitWatch::read_heartbeats() {
     if (clock_.steady() > other_expires_) other_.reset();
     std::vector<protection::Heard> current;
-    for (std::vector<protection::Heard>& at_protector : quorum_.heartbeats().heard_with_beats()) {
-        heard_protectors_ = true;
+    protection::HeartbeatChannel::Lists lists = quorum_.heartbeats().heard_with_beats();
+    if (!lists.empty()) on_quorum_heard();
+    for (std::vector<protection::Heard>& at_protector : lists) {
         for (protection::Heard& heard : at_protector) {
             const bool is_other = heard.beat.instance != quorum_.instance() && heard.beat.instance != options_.ignored_instance;
             if (is_other && heard.age <= kCurrentHeartbeatAge) current.push_back(std::move(heard));
@@ -78,9 +81,18 @@ void SplitWatch::read_heartbeats() {
     }
     if (beat.instance != other_side_.instance || !beat.split.nodes.empty()) other_side_ = {beat.instance, beat.split.nodes};
     other_expires_ = clock_.steady() + kCurrentHeartbeatAge - current.front().age;
+    silence_is_known_ = false;
     other_ = std::move(beat);
     if (rule_.yield_to(other_state(), chain_slot()))
         log_warn("Chain split: holding again, because the branch of {} was accepted instead", other_side_.instance);
+}
+
+// Without a quorum, the other instance only seems silent.
+void SplitWatch::on_quorum_heard() {
+    const SteadyTime time = clock_.steady();
+    if (!quorum_heard_at_ || time - *quorum_heard_at_ > kCurrentHeartbeatAge) quorum_heard_since_ = time;
+    quorum_heard_at_ = time;
+    if (!other_ && (time - quorum_heard_since_ >= kHeartbeatReturnTime || !rule_.state().common_slot)) silence_is_known_ = true;
 }
 
 Slot SplitWatch::chain_slot() const { return std::max(now(), head().value_or(protection::ChainHead{}).slot); }
@@ -114,9 +126,11 @@ Task<void> SplitWatch::run_tests() {
         if (current == tested_ && tested_in_ == now() && (!first_use || first_use_tested_)) continue;
         first_use_tested_ = true;
         comparing_ = current.theirs.has_value();
+        std::vector<protection::ChainHead> spare_heads = head_.spare_heads();
         const StakeResult result = co_await test(current, first_use.has_value());
+        const bool is_partial = co_await leaves_branch_untested(result, std::move(spare_heads));
         const bool was_held = rule_.state().hold.has_value();
-        rule_.on_test(result, current.other_reports(), chain_slot());
+        if (!is_partial) rule_.on_test(result, current.other_reports(), chain_slot());
         if (!was_held && rule_.state().hold) log_warn("Chain split: holding, because {}", describe_own_hold());
         if (was_held && !rule_.state().hold) log_info("Chain split: the hold has ended");
         if (result.kind == StakeResult::Kind::kUnreadable && result_.kind != result.kind && current.ours)
@@ -191,6 +205,20 @@ Task<StakeResult> SplitWatch::test(Heads heads, bool for_first_use) {
     co_return co_await reader_.run(stake, rule_.state().common_slot.value_or(Slot{}));
 }
 
+// With a low threshold, our head alternates between the branches of our own nodes. A test that passes on one of them must not
+// end a critical hold.
+Task<bool> SplitWatch::leaves_branch_untested(StakeResult result, std::vector<protection::ChainHead> spare_heads) {
+    const std::optional<Hold> hold = rule_.state().hold;
+    const bool passed = result.kind != StakeResult::Kind::kLost && result.kind != StakeResult::Kind::kUnreadable;
+    if (!passed || !hold || hold->lost_percent == 0 || !hold->is_critical(chain_slot())) co_return false;
+    std::size_t elsewhere = 0;
+    for (const protection::ChainHead& one : spare_heads) {
+        const Result<bool> found = co_await reader_.contains(one.slot, one.root);
+        if (found ? !found.value() : found.error().code != ErrorCode::kNotFound) ++elsewhere;
+    }
+    co_return elsewhere >= nodes_.threshold();
+}
+
 // A result counts only for a source of the tested chain. A chain that has an attestation's target has its source too.
 Task<void> SplitWatch::decide_first_use(ethereum::AttestationData data, protection::ChainHead tested, StakeResult result) {
     const bool verified = rule_.other_has_verified(tested.root);
@@ -226,18 +254,17 @@ void SplitWatch::drop_first_use() {
     rule_.end_postponement();
 }
 
-// Whether the other instance has a head, or may have one. Protectors of the first release relay none.
-bool SplitWatch::may_differ() const {
-    if (heads().theirs || comparing_) return true;
-    return !heard_protectors_ && first_review_ && clock_.steady() <= *first_review_ + nodes_.spec().slot_duration();
-}
-
 // Whether this is a source's first use, and neither the other instance nor a test has shown that it is safe.
-bool SplitWatch::must_wait(const ethereum::AttestationData& data) {
+bool SplitWatch::is_unverified(const ethereum::AttestationData& data) {
     if (rule_.refuses(data.source.epoch) || rule_.is_permitted(data.source.epoch)) return false;
-    if (!rule_.other_has_verified(data.beacon_block_root)) return may_differ();
+    if (!rule_.other_has_verified(data.beacon_block_root)) return true;
     rule_.permit(data.source.epoch);
     return false;
+}
+
+// Without the other instance's head, there is nothing to test. Protectors of the first release relay none.
+bool SplitWatch::must_wait(const ethereum::AttestationData& data) {
+    return is_unverified(data) && (heads().theirs || comparing_);
 }
 
 // The test goes on afterwards, and its result applies when the attestation is retried.
@@ -271,7 +298,6 @@ Task<std::optional<duties::HeldSource>> SplitWatch::review(ethereum::Attestation
     if (!options_.may_hold) co_return std::nullopt;
     // A delayed attestation still earns most of its reward.
     const bool is_recent = now() < data.slot + Hold::kCriticalSlots;
-    if (!first_review_) first_review_ = clock_.steady();
     read_heartbeats();
     if (must_wait(data) && in_force(SafetyRule::kFirstUseNeedsTest)) {
         co_await wait_for_test(data, deadline);
@@ -279,6 +305,8 @@ Task<std::optional<duties::HeldSource>> SplitWatch::review(ethereum::Attestation
             co_return duties::HeldSource{"the attestation's target is not on the beacon nodes' chain", is_recent};
         if (must_wait(data)) co_return duties::HeldSource{describe_wait(), is_recent};
     }
+    if (!other_ && !silence_is_known_ && is_unverified(data) && in_force(SafetyRule::kSilenceNeedsQuorum))
+        co_return duties::HeldSource{.why = "too few protectors have responded to heartbeats", .lacks_quorum = true};
     if (const std::optional<Hold> hold = rule_.state().hold; hold && rule_.refuses(data.source.epoch))
         co_return duties::HeldSource{describe_own_hold(), is_recent && !hold->is_critical(chain_slot())};
     const bool abandoned = co_await is_abandoned(data, deadline);

@@ -64,13 +64,14 @@ private:
     HoldFile file_;
     HoldRule rule_{nodes_.spec().slots_per_epoch(), {}};
 
-    bool heard_protectors_{false};
+    std::optional<SteadyTime> quorum_heard_at_;
+    SteadyTime quorum_heard_since_{};
+    bool silence_is_known_{false};                // a quorum of protectors has no current heartbeat of the other instance
     std::optional<protection::Heartbeat> other_;  // while it is current
     SteadyTime other_expires_{};
     SplitSide other_side_;  // the last that is known
 
     std::optional<ethereum::AttestationData> first_use_;  // the newest attestation whose source waits for a test
-    std::optional<SteadyTime> first_review_;
     Heads tested_{};
     StakeResult result_{StakeResult::Kind::kNoBlocks};  // for `tested_`
     Slot tested_in_{};
@@ -86,18 +87,20 @@ private:
     [[nodiscard]] HoldState other_state() const;
     [[nodiscard]] SplitSide own_side() const;
     [[nodiscard]] std::string describe_own_hold() const;
-    [[nodiscard]] bool may_differ() const;
+    [[nodiscard]] bool is_unverified(const ethereum::AttestationData& data);
     [[nodiscard]] bool must_wait(const ethereum::AttestationData& data);
     [[nodiscard]] std::string describe_wait() const;
     void follow_first_use();
     void drop_first_use();
     void read_heartbeats();
+    void on_quorum_heard();
     void store();
     Task<void> watch(Duration period);
     Task<void> run_tests();
     Task<StakeResult> test(Heads heads, bool for_first_use);
     Task<Result<bool>> is_on_our_chain(protection::ChainHead theirs);
     Task<Result<void>> check_common_block(Slot our_head);
+    Task<bool> leaves_branch_untested(StakeResult result, std::vector<protection::ChainHead> spare_heads);
     Task<void> decide_first_use(ethereum::AttestationData data, protection::ChainHead tested, StakeResult result);
     Task<void> wait_for_test(ethereum::AttestationData data, SteadyTime deadline);
     Task<bool> is_abandoned(ethereum::AttestationData data, SteadyTime deadline);

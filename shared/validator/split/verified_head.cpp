@@ -40,6 +40,16 @@ void VerifiedHead::on_head(std::size_t node, const beacon::HeadEvent& event) {
     wanted_.raise();
 }
 
+std::vector<protection::ChainHead> VerifiedHead::spare_heads() const {
+    std::vector<protection::ChainHead> heads;
+    for (const auto& [node, chain] : chains_) {
+        const auto known = chain.roots.find(chain.head);
+        const std::optional<Root> root = known == chain.roots.end() ? std::nullopt : known->second;
+        if (root && std::ranges::count(sources_, node) == 0) heads.push_back({chain.head, *root});
+    }
+    return heads;
+}
+
 std::vector<std::size_t> VerifiedHead::responding_nodes() {
     std::vector<beacon::NodeState> states = nodes_.states();
     std::ranges::stable_sort(states, {}, [](const beacon::NodeState& node) { return std::pair{node.slow, -node.score}; });

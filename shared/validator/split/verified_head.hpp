@@ -28,6 +28,8 @@ public:
     [[nodiscard]] const std::optional<protection::ChainHead>& head() const { return head_; }
     // The nodes that have head() in their chain, the best first.
     [[nodiscard]] const std::vector<std::size_t>& sources() const { return sources_; }
+    // The known heads of the other responding nodes.
+    [[nodiscard]] std::vector<protection::ChainHead> spare_heads() const;
 
 private:
     struct NodeChain {
