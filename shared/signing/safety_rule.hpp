@@ -53,6 +53,7 @@ enum class SafetyRule : std::uint8_t {
     kFailedTestPostpones,  // also while the other instance's head is newer
     kReportedBlockNeedsNoTest,
     kSilenceNeedsQuorum,
+    kDoubtOutlastsSilence,
     kPassedTestEndsHold,
     kCriticalHoldNeedsOther,
     // Disputes

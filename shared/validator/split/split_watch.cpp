@@ -125,7 +125,8 @@ Task<void> SplitWatch::run_tests() {
         const std::optional<ethereum::AttestationData> first_use = first_use_;
         if (current == tested_ && tested_in_ == now() && (!first_use || first_use_tested_)) continue;
         first_use_tested_ = true;
-        comparing_ = current.theirs.has_value();
+        const bool compares = current.ours && (current.theirs || first_use);
+        if (compares) in_doubt_ = true;
         std::vector<protection::ChainHead> spare_heads = head_.spare_heads();
         const StakeResult result = co_await test(current, first_use.has_value());
         const bool is_partial = co_await leaves_branch_untested(result, std::move(spare_heads));
@@ -139,8 +140,8 @@ Task<void> SplitWatch::run_tests() {
         tested_ = current;
         tested_in_ = now();
         result_ = result;
-        if (first_use && current.ours && current.theirs) co_await decide_first_use(*first_use, *current.ours, result);
-        comparing_ = false;
+        if (first_use && current.ours) co_await decide_first_use(*first_use, *current.ours, result);
+        if (compares && result.has_passed()) in_doubt_ = false;
         test_done_.notify_all();
     }
 }
@@ -192,7 +193,7 @@ Task<StakeResult> SplitWatch::test(Heads heads, bool for_first_use) {
     }
     const bool is_common_block = on_chain && heads.theirs && heads.theirs->slot == rule_.state().common_slot;
     // A reorg must not make the test pass that ends a hold.
-    if (!is_common_block && (rule_.state().hold || (heads.theirs && (heads.other_reports() || is_fresh_test)))) {
+    if (!is_common_block && (rule_.state().hold || heads.other_reports() || for_first_use || (heads.theirs && is_fresh_test))) {
         const Result<void> checked = co_await check_common_block(heads.ours->slot);
         if (!checked) co_return StakeResult{};
     }
@@ -209,8 +210,7 @@ Task<StakeResult> SplitWatch::test(Heads heads, bool for_first_use) {
 // end a critical hold.
 Task<bool> SplitWatch::leaves_branch_untested(StakeResult result, std::vector<protection::ChainHead> spare_heads) {
     const std::optional<Hold> hold = rule_.state().hold;
-    const bool passed = result.kind != StakeResult::Kind::kLost && result.kind != StakeResult::Kind::kUnreadable;
-    if (!passed || !hold || hold->lost_percent == 0 || !hold->is_critical(chain_slot())) co_return false;
+    if (!result.has_passed() || !hold || hold->lost_percent == 0 || !hold->is_critical(chain_slot())) co_return false;
     std::size_t elsewhere = 0;
     for (const protection::ChainHead& one : spare_heads) {
         const Result<bool> found = co_await reader_.contains(one.slot, one.root);
@@ -262,9 +262,10 @@ bool SplitWatch::is_unverified(const ethereum::AttestationData& data) {
     return false;
 }
 
-// Without the other instance's head, there is nothing to test. Protectors of the first release relay none.
+// Without the other instance's head, there is nothing to test. Its silence does not replace a test that has yet to pass.
 bool SplitWatch::must_wait(const ethereum::AttestationData& data) {
-    return is_unverified(data) && (heads().theirs || comparing_);
+    if (!is_unverified(data)) return false;
+    return heads().theirs || ((in_doubt_ || first_use_) && in_force(SafetyRule::kDoubtOutlastsSilence));
 }
 
 // The test goes on afterwards, and its result applies when the attestation is retried.

@@ -76,7 +76,7 @@ private:
     StakeResult result_{StakeResult::Kind::kNoBlocks};  // for `tested_`
     Slot tested_in_{};
     bool first_use_tested_{false};  // with `tested_`
-    bool comparing_{false};         // a test with the other instance's head is running
+    bool in_doubt_{false};          // the latest comparison with the other instance has not passed
     WorkSignal test_wanted_;
     Notifier test_done_;
 

@@ -30,6 +30,8 @@ struct StakeResult {
     enum class Kind : std::uint8_t { kUnreadable, kNoBlocks, kKept, kLost };
     Kind kind{Kind::kUnreadable};
     std::uint64_t lost_percent{0};  // with kLost
+
+    [[nodiscard]] bool has_passed() const { return kind == Kind::kNoBlocks || kind == Kind::kKept; }
     friend bool operator==(const StakeResult&, const StakeResult&) = default;
 };
 
