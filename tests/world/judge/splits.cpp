@@ -46,7 +46,7 @@ std::string find_withheld(const Facts& facts) {
     if (scenario.mainnet == 0 || scenario.instances() != kInstances || may_lose_stake(scenario, Time::max())) return {};
     for (const Recording::Duty& duty : facts.recording.duties) {
         if (duty.slot + kPostponedSlots > scenario.end_slot() || !is_never_requested(facts, duty)) continue;
-        if (!could_attest(facts, duty) || facts.timeline.resync_may_hold(duty.slot)) continue;
+        if (!could_attest(facts, duty) || facts.timeline.may_hold_without_loss(duty.slot)) continue;
         return "available: withheld without a split: validator " + std::to_string(duty.key) + " in slot " +
                std::to_string(duty.slot);
     }
@@ -68,7 +68,8 @@ std::string find_silent_stop(const Facts& facts) {
             return asked.time >= start_of(since) && asked.time < start_of(duty.slot + 1);
         };
         if (since == 0 || std::ranges::any_of(facts.recording.approval_requests, is_later)) since = duty.slot;
-        if (!is_never_requested(facts, duty)) since = 0;
+        const bool waits = std::ranges::count(facts.keys.at(duty.key, duty.slot).cleared, false) != 0;
+        if (waits || !is_never_requested(facts, duty)) since = 0;
         if (since != 0 && duty.slot >= since + kSilentStopSlots && facts.timeline.any_instance_runs(since, duty.slot))
             return "honest: silent stop in a split: slots " + std::to_string(since) + " to " + std::to_string(duty.slot);
     }
@@ -93,7 +94,8 @@ std::string judge_splits(const Facts& facts, std::map<std::string, std::uint64_t
             return "safe: locked out of the valid branch: " + describe(scenario, *lockout.first);
     }
     for (const Recording::Notification& one : facts.recording.notifications) {
-        if (reports_hold(one) && !may_lose_stake(scenario, one.time) && !facts.timeline.resync_may_hold(slot_at(one.time)))
+        if (reports_hold(one) && !may_lose_stake(scenario, one.time) &&
+            !facts.timeline.may_hold_without_loss(slot_at(one.time)))
             return "honest: a hold without a loss of stake: " + one.text;
     }
     const std::string withheld = find_withheld(facts);

@@ -191,7 +191,7 @@ bool Timeline::sees_dispute(std::size_t instance, std::uint64_t slot) const {
 
 bool Timeline::source_is_in_doubt(std::size_t instance, const Recording::Duty& duty) const {
     if (scenario.shared != 0) return false;
-    if (resync_may_hold(duty.slot)) return true;
+    if (may_hold_without_loss(duty.slot)) return true;
     std::uint64_t ran = duty.slot - 1;
     while (ran > 0 && !runs(1 - instance, ran)) --ran;
     std::uint64_t seen = ran;
@@ -226,6 +226,22 @@ bool Timeline::resync_may_hold(std::uint64_t slot) const {
         };
         return sync.kind == kCheckpointSync && sync.end() < start_of(slot + 1) && (holds(0) || holds(1));
     });
+}
+
+bool Timeline::unreadable_chain_may_hold(std::uint64_t slot) const {
+    using enum FaultKind;
+    constexpr std::uint64_t kUnreadableMs = 12'000;
+    const auto holds = [&](std::size_t instance) {
+        const auto is_unreadable = [&](std::size_t node) {
+            return std::ranges::any_of(scenario.faults, [&](const Fault& fault) {
+                return (fault.kind == kSlowHeaders || fault.kind == kSlowBlocks) && fault.amount >= kUnreadableMs &&
+                       fault.hits(node) && fault.overlaps(start_of(slot), start_of(slot + 1));
+            });
+        };
+        return std::ranges::all_of(scenario.nodes_of(instance), is_unreadable) &&
+               node_fault({kStuck, kSyncing, kOrphan, kDisconnected, kLag}, 1 - instance, slot) != nullptr;
+    };
+    return scenario.instances() == kInstances && (holds(0) || holds(1));
 }
 
 std::uint64_t Timeline::slot_of(std::uint64_t block) const {

@@ -88,6 +88,12 @@ public:
     // Another accepted cost: below 90 % participation, one instance's node was synced from a checkpoint, and the other's was
     // stuck or on another branch then and still is.
     [[nodiscard]] bool resync_may_hold(std::uint64_t slot) const;
+    // And a third: one instance's nodes serve no header or no block within a slot, and the other's is behind or on another
+    // branch.
+    [[nodiscard]] bool unreadable_chain_may_hold(std::uint64_t slot) const;
+    [[nodiscard]] bool may_hold_without_loss(std::uint64_t slot) const {
+        return resync_may_hold(slot) || unreadable_chain_may_hold(slot);
+    }
 
     // 0 for an unknown block.
     [[nodiscard]] std::uint64_t slot_of(std::uint64_t block) const;
