@@ -83,6 +83,9 @@ private:
         if (!has_nodes(instance, duty, vote)) return kThreshold;
         if (!facts_.protectors.has_quorum(instance, duty.slot)) return kQuorum;
         const bool slashable = vote == nullptr || !vote->sync_committee;
+        // A sync committee message needs `blocks/head/root`, which this fault delays too.
+        const Fault* slow = timeline_.node_fault({FaultKind::kSlowBlocks}, instance, duty.slot);
+        if (!slashable && slow != nullptr && std::chrono::milliseconds{slow->amount} >= kSlotTime / 2) return kThreshold;
         if (slashable && conflicts(duty, false)) return kRecord;
         if (slashable && conflicts(duty, true)) return kLockedOut;
         if (slashable && (!key.bound.allows(scenario_, duty) || !facts_.protectors.would_approve(instance, duty)))

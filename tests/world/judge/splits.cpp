@@ -53,13 +53,14 @@ std::string find_withheld(const Facts& facts) {
     return {};
 }
 
-// During a split, the pair asks for none of the valid branch's attestations, and sends no critical notification.
+// During a split, the pair asks for none of the valid branch's attestations, and no critical notification or warning says so.
 std::string find_silent_stop(const Facts& facts) {
     const Fault* split = facts.scenario.find_split(Time{}, Time::max());
     if (facts.scenario.mainnet == 0 || facts.scenario.instances() != kInstances || split == nullptr) return {};
     Time told = Time::max();
     for (const Recording::Notification& one : facts.recording.notifications) {
-        if (one.critical) told = std::min(told, one.time);
+        const bool names_stop = one.alarming && one.text.find("validators are not working") != std::string::npos;
+        if (one.critical || names_stop) told = std::min(told, one.time);
     }
     std::uint64_t since = 0;
     for (const Recording::Duty& duty : facts.recording.duties) {
@@ -68,8 +69,7 @@ std::string find_silent_stop(const Facts& facts) {
             return asked.time >= start_of(since) && asked.time < start_of(duty.slot + 1);
         };
         if (since == 0 || std::ranges::any_of(facts.recording.approval_requests, is_later)) since = duty.slot;
-        const bool waits = std::ranges::count(facts.keys.at(duty.key, duty.slot).cleared, false) != 0;
-        if (waits || !is_never_requested(facts, duty)) since = 0;
+        if (!is_never_requested(facts, duty)) since = 0;
         if (since != 0 && duty.slot >= since + kSilentStopSlots && facts.timeline.any_instance_runs(since, duty.slot))
             return "honest: silent stop in a split: slots " + std::to_string(since) + " to " + std::to_string(duty.slot);
     }
