@@ -118,7 +118,7 @@ bool HoldRule::test_permits(const StakeResult& result, Epoch source) const {
 }
 
 void HoldRule::permit(Epoch source) {
-    permitted_ = std::max(source, permitted_.value_or(Epoch{}));
+    permitted_ = std::max(source, permitted_);
     postponed_since_.reset();
 }
 

@@ -89,7 +89,7 @@ private:
     HoldState state_;
     std::vector<CommonBlock> earlier_;  // the predecessors of the common block, oldest first
     std::deque<Root> other_heads_;      // oldest first
-    std::optional<Epoch> permitted_;
+    Epoch permitted_{};                 // every branch has the genesis checkpoint
     std::optional<Slot> postponed_since_;
     // Of the holds of this process.
     std::optional<Slot> last_held_;

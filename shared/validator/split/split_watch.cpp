@@ -262,6 +262,10 @@ bool SplitWatch::is_unverified(const ethereum::AttestationData& data) {
     return false;
 }
 
+bool SplitWatch::needs_heartbeats(const ethereum::AttestationData& data) {
+    return !other_ && !silence_is_known_ && is_unverified(data) && in_force(SafetyRule::kSilenceNeedsQuorum);
+}
+
 // Without the other instance's head, there is nothing to test. Its silence does not replace a test that has yet to pass.
 bool SplitWatch::must_wait(const ethereum::AttestationData& data) {
     if (!is_unverified(data)) return false;
@@ -300,13 +304,18 @@ Task<std::optional<duties::HeldSource>> SplitWatch::review(ethereum::Attestation
     // A delayed attestation still earns most of its reward.
     const bool is_recent = now() < data.slot + Hold::kCriticalSlots;
     read_heartbeats();
+    const SteadyTime heard_by = std::min(deadline, clock_.steady() + kHeartbeatReturnTime);
+    while (needs_heartbeats(data) && clock_.steady() < heard_by) {
+        co_await sleep_for(clock_, kTestInputPoll);
+        read_heartbeats();
+    }
     if (must_wait(data) && in_force(SafetyRule::kFirstUseNeedsTest)) {
         co_await wait_for_test(data, deadline);
         if (must_wait(data) && !first_use_)
             co_return duties::HeldSource{"the attestation's target is not on the beacon nodes' chain", is_recent};
         if (must_wait(data)) co_return duties::HeldSource{describe_wait(), is_recent};
     }
-    if (!other_ && !silence_is_known_ && is_unverified(data) && in_force(SafetyRule::kSilenceNeedsQuorum))
+    if (needs_heartbeats(data))
         co_return duties::HeldSource{.why = "too few protectors have responded to heartbeats", .lacks_quorum = true};
     if (const std::optional<Hold> hold = rule_.state().hold; hold && rule_.refuses(data.source.epoch))
         co_return duties::HeldSource{describe_own_hold(), is_recent && !hold->is_critical(chain_slot())};

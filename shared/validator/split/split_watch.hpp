@@ -88,6 +88,7 @@ private:
     [[nodiscard]] SplitSide own_side() const;
     [[nodiscard]] std::string describe_own_hold() const;
     [[nodiscard]] bool is_unverified(const ethereum::AttestationData& data);
+    [[nodiscard]] bool needs_heartbeats(const ethereum::AttestationData& data);
     [[nodiscard]] bool must_wait(const ethereum::AttestationData& data);
     [[nodiscard]] std::string describe_wait() const;
     void follow_first_use();

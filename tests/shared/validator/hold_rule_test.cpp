@@ -207,7 +207,8 @@ TEST(HoldRule, ANewSourceNeedsAPassedTestAndAnOldOneAReadableTest) {
     EXPECT_FALSE(rule.test_permits(kStakeLost, Epoch{3}));
     EXPECT_TRUE(rule.test_permits(kStakeKept, Epoch{3}));
     EXPECT_FALSE(held_since_slot_100(95).test_permits(kStakeKept, Epoch{3}));
-    EXPECT_FALSE(rule.is_permitted(Epoch{0}));
+    EXPECT_TRUE(rule.is_permitted(Epoch{0}));
+    EXPECT_FALSE(rule.is_permitted(Epoch{1}));
     rule.permit(Epoch{3});
     rule.permit(Epoch{1});
     EXPECT_TRUE(rule.is_permitted(Epoch{3}));
