@@ -366,7 +366,7 @@ constexpr std::array kProblemRows{
                .causes = {kSplit, kClock},
                .effect = Effect::kNoSpare,
                .during_reboot = true,
-               .delay = 120s,
+               .delay = 30s,
                .alert = "HoldfastNoRelief",
                .sentence = "the beacon node imports blocks too late for attestations",
                .action = "Check the load and the disk of its consensus and execution clients.",
