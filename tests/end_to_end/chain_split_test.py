@@ -1,5 +1,6 @@
 """Duty moves between branches, and no move or short fault locks the validators out of the valid one (invariants A1 and S6)."""
 from harness.rig import check_of
+from harness.split_pair import hold_of
 from hold_test import SplitTest
 
 PRIMARY_NODE, SECONDARY_NODE = 0, 1
@@ -16,7 +17,7 @@ class ChainSplit(SplitTest):
         self.split(SECONDARY_NODE)
         self.chain.faults(PRIMARY_NODE, no_peers=True)
         self.until(24)
-        self.assertEqual((self.pair.holder(), self.hold_of(self.secondary)), (self.secondary, "critical"))
+        self.assertEqual((self.pair.holder(), hold_of(self.secondary)), (self.secondary, "critical"))
         self.chain.faults(PRIMARY_NODE)
         self.assert_no_lockout()
 
@@ -29,7 +30,7 @@ class ChainSplit(SplitTest):
             self.branch(1, block_percent=percent)
         self.assert_attests(11, 20)
         self.assertEqual(self.secondary.process.log().count("-> on_duty"), 1)
-        self.assertEqual((self.pair.holder(), self.hold_of(self.secondary)), (self.secondary, "none"))
+        self.assertEqual((self.pair.holder(), hold_of(self.secondary)), (self.secondary, "none"))
         self.assertIs(check_of(self.secondary.health(), "pair_chain")["ok"], False)
 
     def test_a_forced_choice_outlasts_resume_but_not_a_failure(self) -> None:
