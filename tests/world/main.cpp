@@ -30,6 +30,7 @@ Usage: holdfast-scenarios [OPTIONS]
 
   --clusters         generate distributed validator clusters instead of pairs
   --enumerate        take the enumerated faults of a pair with a witness instead; a seed is a place in that list
+  --single           with --enumerate: only the scenarios with one fault
   --claims           test what the operator is told by acting on it, instead of judging the properties; not with --shrink
   --told             judge the notifications, status and metrics of each single fault; a seed is a place in that list
   --costs            count what each single fault costs that pair in both roles, and a plain client
@@ -180,6 +181,8 @@ int run(std::span<char*> arguments) {
     // First, because they change what a seed means.
     options.clusters = given("--clusters");
     if (given("--enumerate")) options.enumerated = enumerate_scenarios();
+    if (given("--single"))
+        std::erase_if(options.enumerated, [](const Scenario& one) { return one.faults.size() + one.actions.size() != 1; });
     if (given("--told")) {
         options.told = told_scenarios();
         options.enumerated.clear();
@@ -194,7 +197,8 @@ int run(std::span<char*> arguments) {
             std::cout << kUsage;
             return 0;
         }
-        if (name == "--clusters" || name == "--enumerate" || name == "--costs" || name == "--claims" || name == "--told")
+        if (name == "--clusters" || name == "--enumerate" || name == "--costs" || name == "--claims" || name == "--told" ||
+            name == "--single")
             continue;
         if (name == "--keep-going") {
             options.campaign.keep_going = true;
