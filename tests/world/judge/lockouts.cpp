@@ -16,6 +16,8 @@ constexpr std::uint64_t kSlotsUntilCritical = 8;
 constexpr std::uint64_t kUnusableLatencyMs = 4000;
 // Until the other instance can have heard of a node or an instance that has returned.
 constexpr Time kReturnTime = kSlotTime / 2;
+// An instance whose node says that it is syncing first waits for a better one.
+constexpr Time kSlowStartTime = 2 * kSlotTime;
 
 class LockoutJudge {
 public:
@@ -101,12 +103,18 @@ private:
         using enum FaultKind;
         const auto responds = [&](std::size_t node) {
             return std::ranges::none_of(scenario_.faults, [&](const Fault& fault) {
-                const bool stops = fault.kind == kNodeDown || (fault.kind == kSlow && fault.amount >= kUnusableLatencyMs) ||
+                // Without blocks/head/root, the head of a node that gets no new block cannot be read.
+                const bool delays = fault.kind == kSlow || (fault.kind == kSlowBlocks && instance == right_);
+                const bool stops = fault.kind == kNodeDown || (delays && fault.amount >= kUnusableLatencyMs) ||
                                    (fault.kind == kNodeErrors && fault.amount >= 100);
                 return stops && fault.hits(node) && fault.overlaps(from, to);
             });
         };
-        const auto stops_instance = [&](FaultKind kind) { return scenario_.find(kind, instance, from, to) != nullptr; };
+        const bool starts_slowly = instance == right_ && static_cast<Rejection>(scenario_.rejection) == Rejection::kRefuses;
+        const auto stops_instance = [&](FaultKind kind) {
+            const bool restarts = kind == kKill || kind == kStop || kind == kPowerOff;
+            return scenario_.find(kind, instance, restarts && starts_slowly ? from - kSlowStartTime : from, to) != nullptr;
+        };
         return std::ranges::none_of(std::array{kKill, kStop, kPowerOff, kFreeze, kIsolate, kCutNodes}, stops_instance) &&
                std::cmp_greater_equal(std::ranges::count_if(scenario_.nodes_of(instance), responds),
                                       scenario_.threshold(instance));
