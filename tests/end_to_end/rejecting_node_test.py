@@ -9,8 +9,8 @@ from harness.rejection_probe import probe, send, summary
 from harness.rig import NO_DETECTION, TIMEOUT, RigTest
 
 # As recorded. Every other request of the probe got status 200, and no other flag was set.
-AFTER_REJECTION = {"root in the rejected slot": 404, "rejected block": 404, "rejected block header": 404, "descendant": 404,
-                   "descendant header": 404, "publish rejected block": 500, "publish descendant": 500}
+AFTER_REJECTION = {"root in the rejected slot": 404, "header in the rejected slot": 404, "rejected block": 404, "rejected block header": 404,
+                   "descendant": 404, "descendant header": 404, "publish rejected block": 500, "publish descendant": 500}
 IN_THE_NEXT_EPOCH = AFTER_REJECTION | {"liveness": 400}
 WHILE_SYNCING = IN_THE_NEXT_EPOCH | {
     "is_syncing": True, "health": 206, "attestation data": 503, "attester duties": 503, "proposer duties": 503, "sync duties": 503,

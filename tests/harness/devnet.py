@@ -51,9 +51,9 @@ DEPOSIT_CONTRACT_ADDRESS: 0x4242424242424242424242424242424242424242
 FORKS = {"ALTAIR": 0, "BELLATRIX": 0, "CAPELLA": 0, "DENEB": 0, "ELECTRA": 0, "FULU": 1, "GLOAS": NEVER}
 
 
-def forks():
+def forks(epochs=FORKS):
     lines = ["GENESIS_FORK_VERSION: 0x10000042\n"]
-    for number, (name, epoch) in enumerate(FORKS.items(), 2):
+    for number, (name, epoch) in enumerate(epochs.items(), 2):
         lines.append(f"{name}_FORK_VERSION: 0x{number}0000042\n{name}_FORK_EPOCH: {epoch}\n")
     return "".join(lines)
 
@@ -62,6 +62,7 @@ class Devnet:
     """Starts the chain and waits until every node responds and is connected to all others. Its processes end with the run."""
 
     preset = "minimal"
+    fork_epochs = FORKS
     validators = VALIDATORS
     keys: str | None = None  # FIRST:COUNT of the keystores to write; default: all
 
@@ -71,9 +72,10 @@ class Devnet:
         self.keystores = run.path("keystores")
         Chain(run, nodes=1, validators=self.validators, keystores=self.keystores, keys=self.keys).process.stop()  # it only writes the keys
         self._write(round(time.time()) + delay, slot_seconds)
-        places = self._places(len(clients))
+        self.places = places = self._places(len(clients))
         self.urls = [f"http://{place.host}:{place.http}" for place in places]
         self.metrics = [f"http://127.0.0.1:{place.metrics}/metrics" for place in places]
+        self.execution_clients = []
         self.nodes = [self._start(number, client, place) for number, (client, place) in enumerate(zip(clients, places), 1)]
         for url, node in zip(self.urls, self.nodes):
             wait_until(lambda url=url, node=node: self._peers(url, node) is not None, START_TIMEOUT, f"{node.name} to respond")
@@ -98,8 +100,8 @@ class Devnet:
     def _write(self, genesis_time, slot_seconds):
         """Writes the chain configuration, the genesis states and the JWT secret."""
         with open(self._run.path("config.yaml"), "w") as file:
-            file.write(CONFIG.format(validators=self.validators, genesis_time=genesis_time, forks=forks(), slot_seconds=slot_seconds,
-                                     slot_ms=slot_seconds * 1000, preset=self.preset))
+            file.write(CONFIG.format(validators=self.validators, genesis_time=genesis_time, forks=forks(self.fork_epochs),
+                                     slot_seconds=slot_seconds, slot_ms=slot_seconds * 1000, preset=self.preset))
         with open(self._run.path("jwt.hex"), "w") as file:
             file.write("0x" + secrets.token_hex(32))
         self._do(self._program("prysmctl"), "testnet", "generate-genesis", "--chain-config-file", self._run.path("config.yaml"),
@@ -137,16 +139,17 @@ class Devnet:
         folder = self._run.path(name)
         return Place(folder=folder, config=self._run.path("config.yaml"), genesis=self._run.path("genesis.ssz"), jwt=self._run.path("jwt.hex"),
                      key_file=folder + ".key", engine=f"http://127.0.0.1:{engine}", http=http, p2p=p2p, metrics=metrics,
-                     spare=tuple(spare), peers=tuple(peers), fee_recipient=UNWANTED)
+                     spare=tuple(spare), peers=tuple(peers), fee_recipient=UNWANTED, preset=self.preset)
 
     def _start(self, number, client, place):
         """Starts the execution client and then the beacon node, without waiting for either."""
         geth = [self._program("geth"), "--datadir", place.folder + "-geth"]
         self._do(geth[0], "init", *geth[1:], self._run.path("genesis.json"))
-        self._run.start(f"geth{number}", [*geth, "--config", place.folder + ".toml", "--nodekey", place.key_file, "--networkid", 1337,
-                                          "--syncmode", "full", "--gcmode", "archive", "--cache", 64, "--nodiscover", "--nat", "none",
-                                          "--netrestrict", "127.0.0.0/8", "--ipcdisable", "--authrpc.addr", "127.0.0.1",
-                                          "--authrpc.port", place.engine.rpartition(":")[2], "--authrpc.jwtsecret", place.jwt])
+        geth += ["--config", place.folder + ".toml", "--nodekey", place.key_file, "--networkid", 1337,
+                 "--syncmode", "full", "--gcmode", "archive", "--cache", 64, "--nodiscover", "--nat", "none",
+                 "--netrestrict", "127.0.0.0/8", "--ipcdisable", "--authrpc.addr", "127.0.0.1",
+                 "--authrpc.port", place.engine.rpartition(":")[2], "--authrpc.jwtsecret", place.jwt]
+        self.execution_clients.append(self._run.start(f"geth{number}", geth))
         return self._start_beacon_node(number, client, place)
 
     def _start_beacon_node(self, number, client, place):

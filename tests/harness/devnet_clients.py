@@ -24,6 +24,7 @@ class Place:
     host: str = "127.0.0.1"    # the address at which others reach it; only Prysm supports another one
     listen: str = "127.0.0.1"  # of its APIs and P2P port
     sync_peers: int = 1        # with 0, Prysm also works without peers
+    preset: str = "minimal"    # Prysm's is fixed when it is built
 
 
 def prysm(programs, place):
@@ -42,7 +43,7 @@ def prysm(programs, place):
 
 
 def lodestar(programs, place):
-    return [os.path.join(programs, "lodestar"), "beacon", "--preset", "minimal", "--dataDir", place.folder, "--paramsFile", place.config,
+    return [os.path.join(programs, "lodestar"), "beacon", "--preset", place.preset, "--dataDir", place.folder, "--paramsFile", place.config,
             "--genesisStateFile", place.genesis, "--jwtSecret", place.jwt, "--execution.urls", place.engine,
             "--rest.address", "127.0.0.1", "--rest.port", place.http, "--rest.namespace", "all",
             "--metrics", "true", "--metrics.address", "127.0.0.1", "--metrics.port", place.metrics,

@@ -1,7 +1,8 @@
-"""An Engine API proxy that makes an execution client reject a valid block, as a client bug would."""
+"""An Engine API proxy that makes an execution client reject a valid block, as a client bug would, or stop verifying blocks."""
 import contextlib
 import http.client
 import json
+import threading
 from typing import Any
 
 from .http_server import Handler, Server
@@ -10,13 +11,15 @@ from .http_server import Handler, Server
 class EngineProxy(Server):
     """Forwards requests from `url` to `port`, which the caller sets. Payloads that it rejects never reach the execution client."""
 
-    def __init__(self) -> None:
+    def __init__(self, own_port: int = 0) -> None:
         self.port = 0
         self.faulty = False
+        self.verifying = threading.Event()  # while it is clear, payloads get no response and are dropped
+        self.verifying.set()
         self.first_rejected: dict[str, Any] = {}  # an execution payload
         self._invalid: set[str] = set()  # block hashes
         self._built: set[str] = set()
-        super().__init__(_Handler)
+        super().__init__(_Handler, own_port)
 
     def reject_next(self) -> None:
         """While `faulty` stays set, the next payload that was built elsewhere is invalid, and so are its descendants."""
@@ -52,6 +55,9 @@ class _Handler(Handler):
         body, headers = self.read_body(), {"content-type": "application/json"}
         call = json.loads(body)
         method = call["method"] if isinstance(call, dict) else ""  # batches only read blocks
+        if method.startswith("engine_newPayload") and not self.server.verifying.is_set():
+            self.server.verifying.wait()
+            return
         if method and (result := self.server.rejection(method, call.get("params", []))):
             self.respond(200, json.dumps({"jsonrpc": "2.0", "id": call["id"], "result": result}), headers)
             return

@@ -1,4 +1,4 @@
-"""Asks a beacon node, real or simulated, what a validator client would ask after the node has rejected a block."""
+"""Asks a beacon node, real or simulated, what a validator client would ask after the node has rejected or missed a block."""
 import json
 from typing import Any
 
@@ -22,6 +22,7 @@ def probe(node: str, other: str, rejected_slot: int, slot: int, publish: bool) -
         "checkpoints": (BEACON + "/states/head/finality_checkpoints", None),
         "validator": (BEACON + "/states/head/validators/0", None),
         "root in the rejected slot": (f"{BEACON}/blocks/{rejected_slot}/root", None),
+        "header in the rejected slot": (f"{BEACON}/headers/{rejected_slot}", None),
         "attestation data": (f"{VALIDATOR}/attestation_data?slot={slot}&committee_index=0", None),
         "attester duties": (f"{VALIDATOR}/duties/attester/{epoch}", ["0"]),
         "proposer duties": (f"{VALIDATOR}/duties/proposer/{epoch}", None),

@@ -59,6 +59,9 @@ def split_guard(figures: Figures) -> str:
         f"\n\nMixed pairs that held in a split, and after the upgrade: {figures['splits']}.")
 
 
+SLASHABLE = "Slashable attestations and blocks: {slashable} of {messages_checked}."
+
+
 def chain_split(figures: Figures) -> str:
     phases = {"alone": "The node alone rejects a block; counted from three slots later",
               "held": "A quarter of the stake follows it; the epoch with the disputed source",
@@ -68,7 +71,14 @@ def chain_split(figures: Figures) -> str:
         "\n\nWithout the quarter, the secondary took over after {failover_slots} slots. With it, the signatures in the majority's blocks "
         "fell from {sync_seats[0]} to {sync_seats[1]} sync committee seats, and the critical notification came after {alarm_slots} slots. "
         "During the hold, the pair published {held[published]} attestations with the disputed source. "
-        "Slashable attestations and blocks: {slashable} of {messages_checked}.").format_map(figures)
+        + ("In the last split, the hold ended {hold_after_repair_slots} slots after the repair. " if "hold_after_repair_slots" in figures else "")
+        + SLASHABLE).format_map(figures)
+
+
+def node_faults(figures: Figures) -> str:
+    titles = {"stuck": "The node is stuck", "execution": "Its execution client is stopped", "peers": "It has no peers"}
+    rows = [(titles[name], fault["failover_slots"], "{included} of {due}".format_map(fault)) for name, fault in figures["faults"].items()]
+    return table("Fault | Slots until the takeover | The pair's attestations on the chain", rows) + "\n\n" + SLASHABLE.format_map(figures)
 
 
 def footprint(figures: Figures) -> str:
@@ -227,6 +237,7 @@ def generated_splits(figures: Figures) -> str:
 
 UPGRADE = sentence("From {from}: {included} of {due} attestations and {blocks} blocks in {slots} slots, with {handovers} handovers.")
 SEEDS = sentence("{failed} of {scenarios:,} scenarios failed.")
+TWO_CLIENTS = "Lodestar, Prysm for the mainnet preset, and geth (--programs DIR)"
 
 PROOFS = [
     # The benchmarks come first, before other tests have left work for the disk.
@@ -303,6 +314,8 @@ PROOFS = [
     Proof("dashboards", sentence("{empty} of {queries} queries returned no data.")),
     Proof("comparison", comparison, namespaces=True, third_party="Prysm and geth (--programs DIR)"),
     Proof("chain-split", chain_split, namespaces=True, third_party="Prysm for the mainnet preset, and geth (--programs DIR)"),
+    Proof("chain-split-lodestar", chain_split, command="chain-split --client lodestar", namespaces=True, third_party=TWO_CLIENTS),
+    Proof("node-faults", node_faults, namespaces=True, third_party=TWO_CLIENTS),
     Proof("devnet", devnet, "--epochs 5 --epochs-after-kill 5 --first-epoch 2", third_party="consensus clients (--clients LIST --programs DIR)",
           title="Real beacon nodes"),
     Proof("distributed-devnet", distributed_devnet,
