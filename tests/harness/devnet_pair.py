@@ -67,9 +67,9 @@ class InstalledPair:
     def has_held(self, name: str) -> bool:
         return "Chain split: holding" in self.machines[name].logs(sys.maxsize)
 
-    def notified(self, name: str) -> list[str]:
-        """The severities of an instance's notifications about a hold."""
-        return [one["severity"] for one in self.receiver.of("check") if one["instance"] == name and "chain_split" in one["text"]]
+    def notified(self) -> list[str]:
+        """The severities of the notifications about a hold. Each is sent by only one of the instances."""
+        return [one["severity"] for one in self.receiver.of("check") if one.get("code") == "chain_split"]
 
 
 class OtherStake:

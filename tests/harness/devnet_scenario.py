@@ -85,7 +85,8 @@ class DevnetScenario:
 
     def _expect_no_hold(self) -> None:
         for name in INSTANCES:
-            self._expect(not self._pair.has_held(name) and not self._pair.notified(name), f"the {name} held although the chain lost no stake")
+            self._expect(not self._pair.has_held(name), f"the {name} held although the chain lost no stake")
+        self._expect(not self._pair.notified(), "the pair has notified a hold")
 
     def _node_returns(self, slots: int) -> bool:
         """One slot is not enough: a node can catch up, and then fail to import the blocks that arrive by gossip."""

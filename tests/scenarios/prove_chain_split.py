@@ -80,7 +80,7 @@ class ChainSplit(DevnetScenario):
         rejected = self._reject(SPLIT_OFFSET)
         epoch = rejected // EPOCH
         held = range((epoch + 1) * EPOCH, (epoch + 2) * EPOCH)
-        self._within(held.start - self._time.slot(), lambda: bool(self._pair.notified(SECONDARY)), "no notification before the new source")
+        self._within(held.start - self._time.slot(), lambda: bool(self._pair.notified()), "no notification before the new source")
         self._figures["alarm_slots"] = self._time.slot() - rejected
         self._until(held[2])
         self._expect_alarm()
@@ -109,7 +109,7 @@ class ChainSplit(DevnetScenario):
     def _expect_alarm(self) -> None:
         pair = self._pair
         self._expect(pair.alarms(SECONDARY), "the secondary's check chain_split does not fail")
-        self._expect(pair.notified(SECONDARY) == ["critical"], f"the secondary has notified {pair.notified(SECONDARY)}")
+        self._expect(pair.notified() == ["critical"], f"the pair has notified {pair.notified()}")
         for name in INSTANCES:
             status = pair.command(name, "status")[1]
             self._expect("HELD" in status.partition("\n")[0] and "accept-branch" in status, f"the {name}'s status does not lead with the hold")
@@ -130,9 +130,8 @@ class ChainSplit(DevnetScenario):
         self._await_duties(self._time.slot())
         end = self._until(self._time.slot() + INCLUSION_SLOTS) - INCLUSION_SLOTS
         self._figures["resumed"] = self._expect_all_included(range(accepted + 1, end))
+        self._expect(pair.notified() == ["critical", "info"], f"the pair has notified {pair.notified()}")
         for name in INSTANCES:
-            expected = ["critical", "info"] if name == SECONDARY or pair.notified(name) else []
-            self._expect(pair.notified(name) == expected, f"the {name} has notified {pair.notified(name)}")
             self._expect(not pair.alarms(name) and "HELD" not in pair.command(name, "status")[1], f"the {name} still reports a hold")
 
     def _repair_without_operator(self) -> None:
