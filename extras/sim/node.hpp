@@ -177,6 +177,8 @@ private:
     [[nodiscard]] bool has_block(const Block& block) const;
     // The value of a manner that applies to realistic nodes only; 0 for others.
     [[nodiscard]] std::uint64_t if_realistic(Quirk manner) const;
+    [[nodiscard]] bool has_peers() const { return !faults_.no_peers && !faults_.disconnected; }
+    [[nodiscard]] bool is_stalled() const;
     [[nodiscard]] bool is_syncing() const;
     [[nodiscard]] std::uint64_t sync_distance() const;
     [[nodiscard]] std::uint64_t latency_ms(const net::ServerRequest& request);

@@ -95,11 +95,12 @@ std::optional<HttpResponse> Node::route_config(const std::string& path) {
     if (path == "/eth/v1/node/version") return json_reply(R"({"data":{"version":"holdfast-sim/0.1"}})");
     if (path == "/eth/v1/node/syncing") return syncing();
     if (path == "/eth/v1/node/peer_count") {
-        return json_reply(faults_.no_peers || faults_.disconnected
-                              ? R"({"data":{"disconnected":"2","connecting":"0","connected":"0","disconnecting":"0"}})"
-                              : R"({"data":{"disconnected":"0","connecting":"0","connected":"2","disconnecting":"0"}})");
+        const bool counts_disconnected = !has_peers() && !manners_.is(Client::kLodestar);
+        return json_reply(
+            fmt::format(R"({{"data":{{"disconnected":"{}","connecting":"0","connected":"{}","disconnecting":"0"}}}})",
+                        counts_disconnected ? 2 : 0, has_peers() ? 2 : 0));
     }
-    if (path == "/eth/v1/node/health") return is_syncing() ? plain_reply(206, "") : empty_reply();
+    if (path == "/eth/v1/node/health") return is_syncing() || faults_.el_offline ? plain_reply(206, "") : empty_reply();
     return std::nullopt;
 }
 
@@ -175,8 +176,8 @@ HttpResponse Node::syncing() const {
     const bool hides_distance = faults_.zero_sync_distance || if_realistic(Quirk::kZeroSyncDistance) > 0;
     const std::uint64_t distance = hides_distance && !is_syncing() ? 0 : sync_distance();
     return json_reply(fmt::format(
-        R"({{"data":{{"head_slot":"{}","sync_distance":"{}","is_syncing":{},"is_optimistic":{},"el_offline":false}}}})",
-        faults_.zero_head_slot ? 0 : head_->slot.value, distance, is_syncing(), faults_.optimistic));
+        R"({{"data":{{"head_slot":"{}","sync_distance":"{}","is_syncing":{},"is_optimistic":{},"el_offline":{}}}}})",
+        faults_.zero_head_slot ? 0 : head_->slot.value, distance, is_syncing(), faults_.optimistic, faults_.el_offline));
 }
 
 const Block* Node::block_of(const std::string& id) const {

@@ -164,7 +164,7 @@ Task<HttpResponse> Node::post_block(net::ServerRequest request, bool is_blinded)
     std::string builder_url{net::find_header(request.message.headers, "eth-builder-url").value_or("")};
     const Desk::Posted posted = co_await world_.desk.post_block(number_, std::move(signed_block), std::move(builder_url));
     if (posted.status == 200 && !importable) {
-        const int status = manners_.is(Client::kPrysm) ? 500 : 202;
+        const int status = manners_.is(Client::kPrysm) || manners_.is(Client::kLodestar) ? 500 : 202;
         co_return net::make_error(status, "block was broadcast, but its parent is unknown");
     }
     if (posted.status == 200) co_return empty_reply();

@@ -23,9 +23,13 @@ std::uint64_t Node::sync_distance() const {
     return now > head_->slot ? now - head_->slot : 0;
 }
 
+bool Node::is_stalled() const {
+    return manners_.of(Quirk::kStalls) > 0 && (!has_peers() || sync_distance() > config().slots_per_epoch);
+}
+
 bool Node::is_syncing() const {
     const std::uint64_t tolerance = if_realistic(Quirk::kSyncingAfterSlots);
-    return faults_.syncing || (tolerance > 0 && sync_distance() > tolerance);
+    return faults_.syncing || is_stalled() || (tolerance > 0 && sync_distance() > tolerance);
 }
 
 std::uint64_t Node::latency_ms(const net::ServerRequest& request) {
@@ -71,6 +75,10 @@ std::optional<net::HttpResponse> Node::refusal(const net::ServerRequest& request
         publishes || has("/pool/sync_committees") || has("/pool/payload_attestations") || has("_subscriptions");
     if (faults_.refuses_duties && (asks_duty || (submits && is_syncing() && manners_.is(Client::kPrysm))))
         return net::make_error(503, "Beacon node is currently syncing and not serving request on that endpoint");
+    // Lodestar 1.39.1: the callers of notWhileSyncing in api/impl/validator/index.ts.
+    const bool needs_sync = (asks_duty && !has("/sync_committee_contribution")) || has("_subscriptions") || has("_and_proofs");
+    if (needs_sync && is_stalled() && current_epoch() > Epoch{0})
+        return net::make_error(503, "Node is syncing - waiting for peers");
     if (faults_.refuses_posts && publishes) return net::make_error(500, "Internal server error");
     return std::nullopt;
 }

@@ -57,6 +57,7 @@ constexpr QuirkRule kQuirkRules[] = {
     {Client::kLodestar, kAll, Quirk::kPastData, 4, "ChainSafe/lodestar, produceAttestationData"},
     {Client::kLodestar, kAll, Quirk::kPastDataHasHeadSource, 1, "ChainSafe/lodestar, produceAttestationData"},
 
+    {Client::kLodestar, kAll, Quirk::kStalls, 1, "ChainSafe/lodestar 1fc7f36 sync/sync.ts"},
     {Client::kTeku, kAll, Quirk::kZeroSyncDistance, 1, "Consensys/teku 90ed09b GetSyncing.java"},
     {Client::kLodestar, kAll, Quirk::kZeroSyncDistance, 1, "ChainSafe/lodestar 6de0736 sync/sync.ts"},
     {Client::kLighthouse, kAll, Quirk::kSyncingAfterSlots, 8, "sigp/lighthouse 2e0eb6d http_api/src/lib.rs"},

@@ -53,6 +53,8 @@ enum class Quirk : std::size_t {
     kPastData,
     // 1: the attestation data of a past epoch has the head's source.
     kPastDataHasHeadSource,
+    // 1: without peers, or with a head that is more than an epoch old, the node reports is_syncing and refuses duties.
+    kStalls,
     // The following five apply to realistic nodes only (ChainConfig::realistic).
     // 1: sync_distance is 0 while the node is synced, however old its head is.
     kZeroSyncDistance,
