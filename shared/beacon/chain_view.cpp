@@ -47,10 +47,18 @@ Task<Result<std::optional<bool>>> is_built_on(HeaderRequests& headers, ChainQuer
             if (++empty_slots >= kEmptySlotsMax && !finds_block) break;
             continue;
         }
-        empty_slots = 0;
+        const Slot first_empty = slot - std::exchange(empty_slots, 0);
         if (branch.contains(child.value().parent)) {
             branch.insert(child.value().root);
             continue;
+        }
+        if (first_empty < slot) {
+            // Just after a finalization, Lodestar serves the newly finalized blocks only by root.
+            const Result<BlockHeader> parent = co_await headers.read(to_hex(child.value().parent));
+            if (parent && parent.value().slot >= first_empty)
+                co_return failure(ErrorCode::kNotFound, "the beacon node has a block in a slot that it reported as empty");
+            if (parent) co_return std::optional{false};
+            if (parent.error().code != ErrorCode::kNotFound) co_return parent.error();
         }
         if (is_first) {
             // The node's oldest block says nothing about the slots before it.

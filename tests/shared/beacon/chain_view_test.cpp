@@ -67,6 +67,19 @@ TEST_F(ChainViewTest, AnOrphanThatIsServedBySlotIsNotOnTheChain) {
     EXPECT_EQ(query(10, block(10)), "yes");
 }
 
+TEST_F(ChainViewTest, BlocksThatAreMissingOnlyBySlotMakeItUnknown) {
+    serve({28, 29, 30, 31, 32, 33, 34, 96}, block(27));
+    // Under other keys, the mock finds these headers only by root.
+    for (const std::uint64_t slot : {30U, 31U, 32U}) {
+        auto header = node().headers.extract(Slot{slot});
+        header.key() = Slot{slot - 30};
+        node().headers.insert(std::move(header));
+    }
+    for (const std::uint64_t slot : {28U, 29U, 31U}) EXPECT_EQ(query(slot, block(slot)), "lacks blocks") << slot;
+    EXPECT_EQ(query(32, block(32)), "yes");
+    EXPECT_EQ(query(32, block(32, 1)), "no");
+}
+
 TEST_F(ChainViewTest, AFailedRequestIsUnknown) {
     serve({10, 11}, block(9));
     node().behaviour["block_header"].error = failure(ErrorCode::kUnavailable, "connection refused");
