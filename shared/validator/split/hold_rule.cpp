@@ -66,8 +66,9 @@ void HoldRule::on_test(const StakeResult& result, bool other_reports, Slot now) 
         return;
     }
     if (state_.hold && !other_reports && !in_force(SafetyRule::kHoldOutlastsSilence)) return state_.hold.reset();
-    // The clock may have been ahead when the hold began.
-    set_hold(Hold{state_.hold ? std::min(state_.hold->since, now) : now, result.lost_percent}, now);
+    // A wait for this test counts. The clock may have been ahead when the hold began.
+    const Slot since = state_.hold ? state_.hold->since : postponed_since_.value_or(now);
+    set_hold(Hold{std::min(since, now), result.lost_percent}, now);
 }
 
 void HoldRule::set_hold(Hold hold, Slot now) {

@@ -215,6 +215,13 @@ TEST(HoldRule, ANewSourceNeedsAPassedTestAndAnOldOneAReadableTest) {
     EXPECT_FALSE(rule.is_permitted(Epoch{4}));
 }
 
+TEST(HoldRule, AHoldDatesFromTheWaitForItsTest) {
+    HoldRule rule{32, {Slot{90}}};
+    rule.on_postponed(Slot{100});
+    rule.on_test(kStakeLost, true, Slot{104});
+    EXPECT_EQ(rule.state().hold, (Hold{Slot{100}, 25}));
+}
+
 TEST(HoldRule, APostponementOfEightSlotsIsACriticalHoldThatAPassedTestEnds) {
     HoldRule waiting{32, {Slot{90}}};
     waiting.on_postponed(Slot{100});
