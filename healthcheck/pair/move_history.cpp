@@ -46,6 +46,7 @@ void MoveHistory::on_move(Reason reason, bool to_us, SteadyTime now) {
     const bool is_try = lost_duties || reason == Reason::kLate || reason == Reason::kFewerBlocks ||
                         (reason == Reason::kFailback && across_branches_);
     if (!is_try) return;
+    last_try_on_one_branch_ = reason != Reason::kFewerBlocks && !across_branches_;
     if (++tries_ < kFreeTries || !in_force(FailoverRule::kTrialsBackOff)) return;
     const Duration longest = std::max(times_.failback_after_max, kTryPauseMin);
     Duration pause = std::max(times_.failback_after, kTryPauseMin);
@@ -58,7 +59,8 @@ Precedents MoveHistory::precedents(bool we_are_on_duty, SteadyTime now) const {
             .standby_failed = (we_are_on_duty ? peer_ : ours_).failed,
             .both_tried = tries_ >= kFreeTries,
             .keys_differed_in_try = keys_differed_in_try_,
-            .impairment_accepted = (we_are_on_duty ? ours_ : peer_).impairment_accepted};
+            .impairment_accepted = (we_are_on_duty ? ours_ : peer_).impairment_accepted,
+            .last_try_on_one_branch = last_try_on_one_branch_};
 }
 
 }  // namespace holdfast::healthcheck

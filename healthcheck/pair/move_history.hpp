@@ -37,6 +37,7 @@ private:
     bool across_branches_{false};
     bool keys_differ_{false};
     bool keys_differed_in_try_{false};
+    bool last_try_on_one_branch_{false};
 };
 
 }  // namespace holdfast::healthcheck

@@ -109,7 +109,7 @@ Reason decide(const PairView& view) {
     // No earlier move outweighs a stuck node. The instance on duty acts too, because a standby of 0.4.0 may not.
     const bool stuck = active.far_behind && active.deficit.kind == Deficit::Kind::kBlocks;
     if (stuck && (acts || (own.on_duty && view.informed)) && in_force(Rule::kFarBehindAlwaysMovesDuty)) return kBehind;
-    if (across && !(standby.has_newer_head && past.may_try)) return kBranchBackoff;
+    if (across && !(standby.has_newer_head && (past.may_try || past.last_try_on_one_branch))) return kBranchBackoff;
     if (deficit == Deficit::Kind::kBlocks) return kFewerBlocks;
     if (standby.behind || !standby.loses.empty()) return kStandbyFails;
     if (may_try && !active.loses.empty() && in_force(Rule::kPoorOutcomeStartsTrial)) return kLosesDuties;

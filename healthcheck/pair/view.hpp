@@ -49,6 +49,7 @@ struct Precedents {
     bool keys_differed_in_try{false};
     bool impairment_accepted{false};  // the instance on duty was already impaired when it got duty
     bool failback_due{false};
+    bool last_try_on_one_branch{false};  // its backoff says nothing about which branch is better
 };
 
 struct PairView {

@@ -273,11 +273,25 @@ TEST_P(EitherRole, InstanceThatStillFailsReplacesOneThatIsEightBlocksBehind) {
     EXPECT_EQ(moves, 2);
 }
 
-TEST_P(EitherRole, NodeOnAnOrphanLosesDutyAtTheEighthBlockDespiteTheBackoff) {
+TEST_P(EitherRole, TriesOnOneBranchDoNotDelayAMoveFromAnOrphan) {
     active.loses_on_duty = standby.loses_on_duty = true;
     pass_slots(4);
     ASSERT_EQ(moves, 2);
     active.branch = 1;
+    active.block_every = 0;
+    active.import_block(++slot);
+    EXPECT_EQ(slots_until_move(), 4);
+}
+
+TEST_P(EitherRole, NodeOnAnOrphanLosesDutyAtTheEighthBlockDespiteTheBackoff) {
+    active.branch = 1;
+    active.state.included = standby.state.included = true;
+    for (int turn = 0; turn < 3; ++turn) {
+        active.block_every = turn % 2 == 0 ? 4 : 1;
+        standby.block_every = turn % 2 == 0 ? 1 : 4;
+        pass_slots(12);
+    }
+    ASSERT_EQ(moves, 2);
     active.block_every = 0;
     active.import_block(++slot);
     EXPECT_EQ(slots_until_move(), 8);
