@@ -34,7 +34,8 @@ bool could_attest(const Facts& facts, const Recording::Duty& duty) {
     const auto stays = [&](std::uint64_t slot) {
         const KeyHistory::State& key = facts.keys.at(duty.key, slot);
         return timeline.claims_duty(holder, start_of(slot)) && timeline.runs(holder, slot) && key.permitted() &&
-               key.cleared.at(holder) && facts.protectors.has_quorum(holder, slot) && timeline.nodes_agree(holder, slot);
+               !key.incident && !key.reported && key.cleared.at(holder) && facts.protectors.has_quorum(holder, slot) &&
+               timeline.nodes_agree(holder, slot);
     };
     return in_all_slots(duty.slot - 1, duty.slot + 2, stays) && facts.protectors.would_approve(holder, duty) &&
            timeline.has_threshold(holder, duty.slot, [&](const View::Node& node) { return timeline.serves(node, duty); });
