@@ -38,7 +38,7 @@ def mixed_split(older: int, wrong: int) -> list[str]:
     with Run(f"split-guard-{older}-{wrong}") as run:
         site = SplitPair(run, SLOT_MS)
         instances, name = site.pair.both, "holdfast-" + ROLES[older]
-        problems = []
+        problems: list[str] = []
 
         def expect_alarm(when: str) -> None:
             problems.extend(f"the {one.name} reports no hold {when}" for one in instances if "HELD" not in one.status()["verdict"]["signing_text"])
