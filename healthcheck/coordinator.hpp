@@ -116,6 +116,8 @@ public:
     [[nodiscard]] const Sight& sight() const { return sight_; }
     // From the other instance's last report.
     [[nodiscard]] const std::vector<std::string>& hosts_needed_by_peer() const { return hosts_needed_by_peer_; }
+    // The other instance has sent its state since this process started.
+    [[nodiscard]] bool knows_peer() const { return peer_has_had_head_; }
     // The other instance's Configuration::last_fork, as last reported.
     [[nodiscard]] const std::string& peer_last_fork() const { return peer_last_fork_; }
     // For the other instance, with the next poll or response.

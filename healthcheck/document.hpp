@@ -154,6 +154,7 @@ struct StatusDocument {
     std::string other_hold{};             // describes the other instance's hold in a chain split, once that is critical
     bool branch_accepted{false};          // by the operator, at either instance
     std::string other_last_fork{};        // the other instance's Configuration::last_fork
+    bool knows_peer{false};               // see Coordinator::knows_peer()
     MachineNames machines{};
     std::optional<HealthSummary> other_health{};         // of a secondary, from its current poll
     Comparison comparison{};                             // as failover uses it

@@ -136,6 +136,9 @@ SigningLine signing_line(const StatusDocument& status, const std::optional<Healt
     // The other two machines have a quorum if they are running.
     if (has(health::ProblemCode::kIsolated))
         return {SigningState::kUnconfirmed, "NOT CONFIRMED: not by this instance, which reaches no other machine"};
+    if (cause && cause->code == health::ProblemCode::kNoQuorum && cause->effect == health::Effect::kUnknown)
+        return {SigningState::kUnconfirmed,
+                "NOT CONFIRMED: not by this instance, which reaches no quorum and no other instance"};
     if (on_duty && !on_duty->signing_text.empty())
         return {on_duty->signing ? SigningState::kWorking : on_duty->signing_state, on_duty->signing_text};
     if (other_is_on_duty(status)) return line_by_heartbeats(status);
@@ -146,6 +149,8 @@ SigningLine signing_line(const StatusDocument& status, const std::optional<Healt
         const SigningState state = is_stuck ? SigningState::kStopped : SigningState::kWaiting;
         return {is_known ? state : SigningState::kUnconfirmed, "NOT YET: this instance is starting: " + status.health.reason};
     }
+    if (status.health.state == "yielding" || status.health.state == "draining")
+        return {SigningState::kUnconfirmed, "NOT CONFIRMED: this instance is handing over duty"};
     if (!is_known) return {SigningState::kUnconfirmed, "NOT CONFIRMED: no instance is known to be on duty"};
     return {SigningState::kStopped,
             own_machine_of(status).empty() ? "NO: this instance is not on duty" : "NO: neither instance is on duty"};

@@ -29,10 +29,15 @@ void set_effects(const StatusDocument& status, std::vector<Problem>& problems) {
     std::string standby;
     if (performs_duties_here(status)) standby = other_machine_of(status);
     if (other_is_on_duty(status)) standby = own_machine_of(status);
+    const bool other_is_unreachable = status.protectors.size() > 2 && (status.knows_peer || !own_machine_of(status).empty()) &&
+                                      !other_summary_of(status) && !status.other_problems;
     for (Problem& problem : problems) {
         const health::ProblemRow& row = row_of(problem.code);
         const bool at_standby = !standby.empty() && problem.machine == standby;
         problem.effect = at_standby ? std::min(row.effect, Effect::kNoSpare) : row.effect;
+        // The other instance may reach a quorum, and have taken over.
+        if (problem.code == ProblemCode::kNoQuorum && other_is_unreachable)
+            problem.effect = std::min(problem.effect, Effect::kUnknown);
         if (problem.machine == other_machine_of(status) && is_rebooting(status.facts.shutdowns.other_instance, status.now))
             problem.rebooting = problem.rebooting || row.component != health::Component::kProtector;
     }

@@ -250,6 +250,7 @@ StatusDocument make_situation(const Parts& parts) {
         const healthcheck::Coordinator& coordinator = parts.driver->coordinator();
         document.seen = coordinator.sight().sentence;
         document.comparison = coordinator.comparison();
+        document.knows_peer = coordinator.knows_peer();
         document.decision_if_stuck = parts.role.decision_if_stuck();
         document.other_performs = document.comparison.by_heartbeats && coordinator.sight().other_performs;
         if (parts.role.last_poll().outcome == healthcheck::Poll::Outcome::kAnswered)

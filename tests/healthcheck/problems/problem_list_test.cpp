@@ -178,6 +178,9 @@ TEST(Problems, AMachineThatReachesNoOtherDoesNotKnowTheEffect) {
     fail_checks(status, {Check::kProtectors});
     EXPECT_EQ(only(status).code, ProblemCode::kIsolated);
     EXPECT_EQ(only(status).effect, Effect::kUnknown);
+    status.machines = {};
+    EXPECT_EQ(find_problems(status).front().code, ProblemCode::kNoQuorum);
+    EXPECT_EQ(find_problems(status).front().effect, Effect::kUnknown);
 }
 
 TEST(Problems, AProtectorThatOnlyOneInstanceMissesIsABrokenLink) {
