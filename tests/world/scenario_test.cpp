@@ -63,7 +63,8 @@ TEST(MachineFaults, AnInternetOutageKeepsTheLinksBetweenItsMachines) {
 }
 
 TEST(Studies, ListEachValidCombinationOnce) {
-    for (const char* name : {"splits", "split-limits", "orphans", "ordinary-faults", "late-node", "day", "spare-client"}) {
+    for (const char* name :
+         {"splits", "split-limits", "orphans", "ordinary-faults", "late-node", "day", "jitter", "spare-client"}) {
         std::set<std::string> distinct;
         Study study = find_study(name).value_or(Study{});
         for (Study::Run& run : study.runs) {

@@ -102,19 +102,25 @@ Study late_node_study() {
             [](const RunFigures& run) { return run.moves == 0 || run.seconds > 120; }};
 }
 
+Scenario day_of(std::uint64_t keys) {
+    Scenario scenario = mainnet_pair(keys);
+    scenario.keys = keys;
+    scenario.epochs = 225;
+    return scenario;
+}
+
 Study day_study() {
-    Study study{{}, [](const RunFigures& run) { return run.moves > 1; }};
-    const auto add = [&](std::string row, std::uint64_t keys, std::uint64_t jitter) {
-        Scenario scenario = mainnet_pair(keys);
-        scenario.keys = keys;
-        scenario.epochs = 225;
-        scenario.jitter = jitter;
-        study.runs.push_back({std::move(row), scenario});
-    };
-    add("One validator, and nodes that are each late for one block in 18", 1, 1);
-    add("8 validators, and the same nodes", 8, 1);
-    add("One validator", 1, 0);
-    add("32 validators", 32, 0);
+    return {{{"A day with one validator", day_of(1)}, {"A day with 32 validators", day_of(32)}},
+            [](const RunFigures& run) { return run.moves > 1; }};
+}
+
+// The reference client votes through whichever node is in time, which no pair can do without moving duty.
+Study jitter_study() {
+    Study study{{{"One validator", day_of(1)}, {"8 validators", day_of(8)}},
+                [](const RunFigures& run) { return run.moves > 1 || run.lost > run.plain_lost; },
+                0,
+                "available: the reference client did more"};
+    for (Study::Run& run : study.runs) run.scenario.jitter = 1;
     return study;
 }
 
@@ -127,6 +133,7 @@ std::optional<Study> find_study(std::string_view name) {
     if (name == "ordinary-faults") return ordinary_faults_study();
     if (name == "late-node") return late_node_study();
     if (name == "day") return day_study();
+    if (name == "jitter") return jitter_study();
     if (name == "spare-client") return spare_client_study();
     return std::nullopt;
 }

@@ -56,7 +56,7 @@ struct Study {
     bool counts_limits{false};  // its table has the lockouts by accepted limit
 };
 
-// "splits", "split-limits", "orphans", "ordinary-faults", "late-node", "day" or "spare-client".
+// "splits", "split-limits", "orphans", "ordinary-faults", "late-node", "day", "jitter" or "spare-client".
 [[nodiscard]] std::optional<Study> find_study(std::string_view name);
 
 }  // namespace holdfast::world
