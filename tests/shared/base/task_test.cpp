@@ -52,6 +52,14 @@ TEST_F(TaskTest, Cancel_SleepingTaskEndsAndLeavesNoAlarm) {
     EXPECT_TRUE(seen.empty());
 }
 
+TEST_F(TaskTest, Cancel_OnTheLoopBeforeTheTaskHasStarted_EndsIt) {
+    boost::asio::post(io, [this] { group.cancel(); });
+    group.spawn("a", sleep_and_note(clock, seconds{2}, seen, "a"));
+    time.advance(seconds{5});
+    EXPECT_EQ(group.size(), 0U);
+    EXPECT_TRUE(seen.empty());
+}
+
 TEST_F(TaskTest, Cancel_BeforeTheFirstTurn_TaskDoesNotRunToItsEnd) {
     group.spawn("a", sleep_and_note(clock, seconds{2}, seen, "a"));
     group.cancel();
