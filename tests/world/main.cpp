@@ -35,8 +35,8 @@ Usage: holdfast-scenarios [OPTIONS]
   --told             judge the notifications, status and metrics of each single fault; a seed is a place in that list
   --costs            count what each single fault costs that pair in both roles, and a plain client
   --study NAME       count lockouts, losses and moves on the mainnet preset: splits, split-limits, orphans,
-                     ordinary-faults, late-node, day or jitter; or conflicts with a client that ran during an outage: spare-client;
-                     a later --replay, --shrink or --mutations takes its seeds from this study
+                     ordinary-faults, late-node, day or jitter; or conflicts with a client that ran during an outage:
+                     spare-client; a later --replay, --shrink or --mutations takes its seeds from this study
   --progress FILE    record the scenarios that hold, or a study's results, and skip those that FILE already lists
   --first SEED       the first seed (default 1)
   --count N          how many scenarios to run (default 100; all with --told)
