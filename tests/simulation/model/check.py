@@ -21,11 +21,13 @@ CHANGES = Path(__file__).with_name("membership.pml")  # its flags begin with -DS
 RECOVERY = Path(__file__).with_name("recovery.pml")  # its flags begin with -DRECOVERY
 HALTS = Path(__file__).with_name("halts.pml")  # its flags begin with -DHALTS
 EVIDENCE = Path(__file__).with_name("evidence.pml")  # its flags begin with -DEVIDENCE
+ABSENCE = Path(__file__).with_name("absence.pml")  # its flags begin with -DABSENCE
 SKIPPED = 77
 
 # Flags, what they stand for; whether something must be found. Requests that outlive the wait may also carry a promise, so that the
 # fence (which is not about safety) is not checked with them.
 INTACT = [
+    ("-DABSENCE", "absence: outages of any length, and a key that may move during a long one"),
     ("-DEVIDENCE -DREAL", "evidence: a real slashing, with dead and stuck nodes"),
     ("-DEVIDENCE", "evidence: one node lies"),
     ("-DEVIDENCE -DSHARED", "evidence: a node of both instances lies"),
@@ -88,6 +90,11 @@ MUTANTS = [
     ("-DRECOVERY -DN=3 -DQ=2 -DRESTORE -DCOPIED_RECORD_ENDS_BOUND", "one peer's record ends another peer's restart bound"),
 ]
 MUTANTS_LARGE = [
+    ("-DABSENCE -DNO_EXPIRY", "absence: the quick check never expires"),
+    ("-DABSENCE -DNO_OUTAGE_END", "absence: the full wait counts epochs from inside the outage"),
+    ("-DABSENCE -DNO_SEARCH", "absence: the recent blocks are not searched once the quick check has expired"),
+    ("-DABSENCE -DNO_STORE", "absence: a restart forgets the clearance of a key without a record"),
+    ("-DABSENCE -DDELAY=2", "absence: the other client starts at the same time, and waits as long"),
     ("-DEVIDENCE -DREAL -DNO_TIMEOUT", "evidence: proof needs a second node"),
     ("-DEVIDENCE -DREAL -DNO_RECENT_STATE", "evidence: a stuck node denies"),
     ("-DEVIDENCE -DREAL -DNO_REOPENING", "evidence: the denial of an event also covers a state"),
@@ -119,6 +126,7 @@ def search(flags):
         model = RECOVERY if flags.startswith("-DRECOVERY") else model
         model = HALTS if flags.startswith("-DHALTS") else model
         model = EVIDENCE if flags.startswith("-DEVIDENCE") else model
+        model = ABSENCE if flags.startswith("-DABSENCE") else model
         made = run(["spin", "-a", *flags.split(), str(model)], folder)
         built = run(["gcc", "-O1", "-w", "-DSAFETY", "-DCOLLAPSE", "-DMEMLIM=8000", "-o", "pan", "pan.c"], folder)
         if made.returncode or built.returncode:
