@@ -8,6 +8,9 @@ namespace holdfast::world {
 namespace {
 
 constexpr std::uint64_t kSilentEpochs = 2;
+// S3: the quick check expires after this many epochs without a signature.
+constexpr std::uint64_t kAbsenceEpochs = 32;
+constexpr std::uint64_t kOutageSlots = 3;
 // The slot of a lie, and the two in which another node may deny it.
 constexpr std::uint64_t kDenialSlots = 3;
 // A denied report of a slashing stops its key for two epochs.
@@ -97,8 +100,11 @@ struct Check {
     bool quick{false};
     std::uint64_t after_epoch{0};  // silence counts after it
     std::uint64_t silent{0};
+    std::uint64_t cleared_in{0};  // the last epoch in which the key could sign at this instance
 
-    void restart_wait(const Scenario& scenario, std::uint64_t slot) { *this = {true, false, scenario.epoch_of(slot + 1), 0}; }
+    void restart_wait(const Scenario& scenario, std::uint64_t slot) {
+        *this = {true, false, scenario.epoch_of(slot + 1), 0, cleared_in};
+    }
 };
 
 struct Key {
@@ -173,6 +179,7 @@ private:
     bool all_halted_{false};
     std::optional<std::uint64_t> incident_since_;
     std::uint64_t lost_protectors_{0};
+    std::array<std::uint64_t, kInstances> outage_slots_{};  // in a row
 
     void import(Key& key, std::uint64_t slot) {
         if (scenario_.epoch_of(slot) < 2) return;
@@ -294,6 +301,16 @@ private:
         }
     }
 
+    // Whether the instance's data directory may lack what the instance has stored up to this slot.
+    [[nodiscard]] bool may_have_lost_data(std::size_t instance, std::uint64_t slot) const {
+        using enum FaultKind;
+        const auto happened = [&](FaultKind kind) {
+            return scenario_.find(kind, instance, Time{}, start_of(slot + 1)) != nullptr;
+        };
+        return std::ranges::any_of(std::array{kLoseData, kRestoreData, kEmptyFile, kMissingFile, kDiskFull, kDiskLost},
+                                   happened);
+    }
+
     void check_keys(std::size_t instance, std::uint64_t slot) {
         const auto head_from = [&](std::uint64_t first) {
             return timeline_.has_threshold(instance, slot,
@@ -306,16 +323,26 @@ private:
                                                                 epoch * scenario_.epoch_slots()));
         const bool ends_epoch =
             (slot + 1) % scenario_.epoch_slots() == 0 && observes && head_from(slot + 1 - scenario_.epoch_slots() / 4);
+        // S3: a full wait counts only epochs after the outage. As for any fault, a few slots are none.
+        const bool watches = observes && head_from(slot - std::min(slot, scenario_.epoch_slots() / 2));
+        outage_slots_.at(instance) = watches ? 0 : outage_slots_.at(instance) + 1;
+        const bool in_outage = outage_slots_.at(instance) > kOutageSlots;
         for (Key& key : keys_) {
             Check& check = key.checks.at(instance);
             const bool present = runs && key.state.loaded.at(instance);
             // A conflicting record looks like an import, which ends every shortcut after a restart or a lost quorum (S3).
             const bool contested = key.contested == key.last_target && (!present || (!observes && !check.full_wait));
-            if (contested || (!present && (key.state.is_new || check.full_wait))) check.restart_wait(scenario_, slot);
+            const bool forgotten = key.state.is_new && (!key.state.loaded.at(instance) || may_have_lost_data(instance, slot));
+            const bool absent = std::max(key.last_target, check.cleared_in) + kAbsenceEpochs < epoch && !check.full_wait;
+            if (contested || absent || (!present && forgotten) || ((!present || in_outage) && check.full_wait))
+                check.restart_wait(scenario_, slot);
             key.state.cleared.at(instance) = !check.full_wait && !check.quick;
+            if (watches && key.state.cleared.at(instance)) check.cleared_in = epoch;
             check.quick = (check.quick || !present || timeline_.nodes(instance, slot).empty() || key.last_target + 1 < epoch) &&
                           !recent_head;
-            if (check.full_wait && ends_epoch && epoch > check.after_epoch) check.full_wait = ++check.silent < kSilentEpochs;
+            if (!check.full_wait || !ends_epoch || epoch <= check.after_epoch) continue;
+            check.full_wait = ++check.silent < kSilentEpochs;
+            if (!check.full_wait) check.cleared_in = epoch;
         }
     }
 };

@@ -191,6 +191,30 @@ std::string hasty_import(const Facts& facts) {
     return {};
 }
 
+// S3: after 32 epochs in which no instance could sign, two whole epochs must follow the one in which that outage ended.
+std::string hasty_return(const Facts& facts) {
+    using enum FaultKind;
+    const Scenario& scenario = facts.scenario;
+    const auto is_out = [&](std::uint64_t slot) {
+        for (std::size_t instance = 0; instance < scenario.instances(); ++instance) {
+            const auto is_down = [&](std::size_t node) { return facts.timeline.throughout({kNodeDown, kStuck}, node, slot); };
+            const bool stopped = facts.timeline.throughout({kKill, kPowerOff, kFreeze, kStop, kIsolate}, instance, slot);
+            if (!stopped && !std::ranges::all_of(scenario.nodes_of(instance), is_down)) return false;
+        }
+        return true;
+    };
+    std::uint64_t length = 0;
+    for (std::uint64_t slot = scenario.first_slot(); slot < scenario.end_slot(); ++slot) {
+        length = is_out(slot) ? length + 1 : 0;
+        if (length < 35 * scenario.epoch_slots() || is_out(slot + 1)) continue;
+        for (const Attestation& made : facts.recording.attestations) {
+            if (made.instance != kForeignSigner && made.slot > slot && made.target <= scenario.epoch_of(slot) + 2)
+                return "safe: no full wait after a long absence: " + describe(scenario, made);
+        }
+    }
+    return {};
+}
+
 // For the whole slot, the instance can hear from no current beacon node but `node`, not even through the other instance.
 bool hears_only(const Facts& facts, std::size_t instance, std::size_t node, std::uint64_t slot) {
     using enum FaultKind;
@@ -258,8 +282,8 @@ std::string restart(const Facts& facts) {
 }  // namespace
 
 std::string judge_safety(const Facts& facts) {
-    for (const auto check :
-         {slashable, stopped_key, disputed, second_signer, second_installation, hasty_import, ignored_slashing, restart}) {
+    for (const auto check : {slashable, stopped_key, disputed, second_signer, second_installation, hasty_import, hasty_return,
+                             ignored_slashing, restart}) {
         if (std::string violation = check(facts); !violation.empty()) return violation;
     }
     return {};
