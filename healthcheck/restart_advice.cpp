@@ -119,7 +119,7 @@ private:
     [[nodiscard]] std::string downtime_cost() const {
         if (const std::size_t waiting = std::max(facts_.never_attested, status_.held_back); waiting > 0)
             return wait_cost(waiting);
-        if (activation_is_near()) return "a validator is about to be activated, and a restart repeats its doppelganger wait";
+        if (activation_is_near()) return "a validator is about to be activated, and its first duties are not known yet";
         if (upcoming_.sync_committee_until) {
             return "a validator is in the sync committee until the end of epoch " + to_string(*upcoming_.sync_committee_until) +
                    ": it misses one message for each slot of downtime";

@@ -68,6 +68,7 @@ enum class ProblemCode : std::uint8_t {
     kRefused,
     kRefusedAfterMove,
     kSecondSignerSuspected,
+    kLongAbsence,
     kMissingKeys,
     kFeesBurned,
     kWrongFeeRecipient,

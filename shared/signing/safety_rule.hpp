@@ -32,6 +32,9 @@ enum class SafetyRule : std::uint8_t {
     kGapNeedsRecords,
     kCatchUpNeedsLaterBlock,
     kImportEndsShortcuts,
+    kQuickCheckExpires,
+    kWaitFollowsOutage,
+    kClearanceIsStored,
     // S4: files and settings
     kEmptySettingsRejected,
     kLastValidSettingsApply,

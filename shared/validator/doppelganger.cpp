@@ -19,6 +19,7 @@ void Doppelganger::add(const std::vector<PublicKey>& keys, Epoch now) {
         if (cleared_.contains(key) || watched_.contains(key)) continue;
         if (now < kFirstToWatch || !in_force(SafetyRule::kImportWaits)) {
             cleared_.emplace(key, now);
+            note_use(key, {now});
         } else {
             watched_.emplace(key, now);
             imported_.insert_or_assign(key, now);
@@ -37,6 +38,7 @@ void Doppelganger::suspend(const std::vector<PublicKey>& keys) {
         found_.erase(key);
         doubted_.erase(key);
         cleared_.erase(key);
+        last_use_.erase(key);
     }
 }
 
@@ -46,6 +48,29 @@ void Doppelganger::on_lifted(const std::vector<PublicKey>& keys, Epoch now) {
     forget(keys);
     add(keys, now);
     doubt(doubted, now);
+}
+
+void Doppelganger::note_use(const PublicKey& key, LastUse use) {
+    LastUse& last = last_use_.try_emplace(key, use).first->second;
+    if (use.epoch > last.epoch || (use.epoch == last.epoch && !use.needs_storing)) last = use;
+}
+
+void Doppelganger::on_earlier_use(const PublicKey& key, Epoch epoch) {
+    imported_.erase(key);
+    note_use(key, {epoch});
+}
+
+void Doppelganger::on_earlier_clearance(const PublicKey& key, Epoch epoch) {
+    imported_.erase(key);
+    if (!in_doubt(key)) note_use(key, {epoch, true});
+}
+
+Doppelganger::Clearances Doppelganger::unrecorded() const {
+    Clearances clearances;
+    for (const auto& [key, use] : last_use_) {
+        if (use.needs_storing) clearances.emplace(key, use.epoch);
+    }
+    return clearances;
 }
 
 bool Doppelganger::on_imported_record(const PublicKey& key, Epoch target, Epoch now) {
@@ -74,23 +99,30 @@ Doppelganger::Shortcut Doppelganger::shortcut(const PublicKey& key, std::optiona
     if (doubt && recorded.value_or(Epoch{}) <= watched_.at(key)) return Shortcut::kNone;
     if (recorded && *recorded + 1 >= now) return Shortcut::kSinceRecord;
     if (doubt) return Shortcut::kNone;
-    const bool within_clearance = recorded && *recorded + kSilentEpochs >= now && watched_.contains(key);
-    return within_clearance || (check_gaps_ && !imported_.contains(key)) ? Shortcut::kRecentEpochs : Shortcut::kNone;
+    const auto use = last_use_.find(key);
+    const std::optional<Epoch> last = use == last_use_.end() ? recorded : std::max(recorded, std::optional{use->second.epoch});
+    if (last && *last + kSilentEpochs >= now && watched_.contains(key)) return Shortcut::kRecentEpochs;
+    if (!check_gaps_ || imported_.contains(key)) return Shortcut::kNone;
+    const bool expired = !last || *last + kQuickCheckEpochs < now;
+    return expired && in_force(SafetyRule::kQuickCheckExpires) ? Shortcut::kExpired : Shortcut::kRecentEpochs;
 }
 
 bool Doppelganger::clear(const PublicKey& key, Epoch epoch) {
-    renew(key, epoch);
     found_.erase(key);
     doubted_.erase(key);
-    if (watched_.erase(key) == 0) return false;
+    const bool was_watched = watched_.erase(key) > 0;
+    if (!was_watched && !allows(key)) return false;
     imported_.erase(key);
-    cleared_.emplace(key, epoch);
-    return true;
+    cleared_[key] = std::max(cleared_[key], epoch);
+    note_use(key, {epoch, true});
+    return was_watched;
 }
 
 void Doppelganger::renew(const PublicKey& key, Epoch epoch) {
     const auto cleared = cleared_.find(key);
-    if (cleared != cleared_.end()) cleared->second = std::max(cleared->second, epoch);
+    if (cleared == cleared_.end()) return;
+    cleared->second = std::max(cleared->second, epoch);
+    note_use(key, {epoch});
 }
 
 std::vector<PublicKey> Doppelganger::expiring_before(Epoch epoch) const {
@@ -107,7 +139,13 @@ std::size_t Doppelganger::expire_all(Epoch now) {
     return now < kFirstToWatch ? 0 : watch_again(expiring_before(now + kSilentEpochs + 2), now);
 }
 
+void Doppelganger::on_outage(Epoch now) {
+    if (in_force(SafetyRule::kWaitFollowsOutage)) outage_end_ = now;
+}
+
 void Doppelganger::on_clock_step(std::int64_t epochs, Epoch now) {
+    // A step forward may be a suspended machine that has resumed.
+    outage_end_ = epochs > 0 ? now : std::min(outage_end_, now);
     const auto shift = [&](auto& by_key) {
         for (auto& [key, epoch] : by_key) {
             const std::int64_t shifted = std::max<std::int64_t>(0, static_cast<std::int64_t>(epoch.value) + epochs);
@@ -133,6 +171,7 @@ std::size_t Doppelganger::watch_again(const std::vector<PublicKey>& keys, Epoch 
 void Doppelganger::doubt(const std::vector<PublicKey>& keys, Epoch now) {
     for (const PublicKey& key : keys) {
         if (cleared_.erase(key) == 0 && !watched_.contains(key)) continue;
+        last_use_.erase(key);
         if (doubted_.insert(key).second) watched_.insert_or_assign(key, now);
     }
 }
@@ -162,7 +201,7 @@ Doppelganger::Change Doppelganger::on_round(const Round& round) {
         }
         if (seen) {
             change.found.emplace(key, *seen);
-        } else if (round.enough_answers && !round.unsure.contains(key) && round.epoch >= since + kSilentEpochs) {
+        } else if (round.enough_answers && !round.unsure.contains(key) && round.epoch >= end_of_wait(since)) {
             change.cleared.push_back(key);
         }
     }

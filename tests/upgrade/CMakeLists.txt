@@ -11,3 +11,4 @@ holdfast_python_test(upgrade_edits MODULE keys_fd46cc11_test LABELS process upgr
 holdfast_python_test(upgrade_notifications MODULE notifications_8e54cabd_test LABELS process upgrade)
 holdfast_python_test(upgrade_alarms MODULE alarms_8e54cabd_test LABELS process upgrade)
 holdfast_python_test(upgrade_hold MODULE hold_8e54cabd_test LABELS process upgrade)
+holdfast_python_test(upgrade_instance_halts MODULE instance_halts_8e54cabd_test LABELS process upgrade)

@@ -25,31 +25,32 @@ WallTime read_milliseconds(JsonReader& reader) {
 
 constexpr json::Format<WallTime> kUnixMillisecondsJson{read_milliseconds, write_milliseconds};
 
-// Lifted keys are grouped by time.
-using LiftedKeys = std::map<PublicKey, WallTime>;
-using LiftGroup = std::pair<WallTime, std::vector<PublicKey>>;
+// A map of keys, as a list of the groups of keys that have the same value.
+template <class Value>
+struct KeyGroups {
+    using Group = std::pair<Value, std::vector<PublicKey>>;
+    json::Object<Group> group_json;
 
-void lift_fields(json::Fields& fields, LiftGroup& lift) {
+    void write(JsonWriter& out, const std::map<PublicKey, Value>& values) const {
+        std::map<Value, std::vector<PublicKey>> groups;
+        for (const auto& [key, value] : values) groups[value].push_back(key);
+        json::List{group_json}.write(out, groups);
+    }
+
+    void read(JsonReader& reader, std::map<PublicKey, Value>& values) const {
+        reader.array([&] {
+            Group group;
+            group_json.read(reader, group);
+            for (const PublicKey& key : group.second) values.emplace(key, group.first);
+        });
+    }
+};
+
+void lift_fields(json::Fields& fields, KeyGroups<WallTime>::Group& lift) {
     fields.required("time_ms", lift.first, kUnixMillisecondsJson);
     fields.required("pubkeys", lift.second, json::List{});
 }
-constexpr json::Object kLiftJson{lift_fields, {"a lift", json::Strictness::kExtensible}};
-
-void write_lifts(JsonWriter& out, const LiftedKeys& lifted) {
-    std::map<WallTime, std::vector<PublicKey>> lifts;
-    for (const auto& [key, time] : lifted) lifts[time].push_back(key);
-    json::List{kLiftJson}.write(out, lifts);
-}
-
-LiftedKeys read_lifts(JsonReader& reader) {
-    LiftedKeys lifted;
-    reader.array([&] {
-        LiftGroup lift;
-        kLiftJson.read(reader, lift);
-        for (const PublicKey& key : lift.second) lifted.emplace(key, lift.first);
-    });
-    return lifted;
-}
+constexpr KeyGroups<WallTime> kLiftsJson{json::Object{lift_fields, {"a lift", json::Strictness::kExtensible}}};
 
 constexpr json::Format<HaltReason> kHaltReasonJson{
     [](JsonReader& reader) { return parse_halt_reason(reader.string()); },
@@ -69,7 +70,7 @@ void halt_record_fields(json::Fields& fields, HaltRecord& halt) {
     fields.optional("evidence", halt.evidence);
     fields.optional("installation", halt.installation);
     fields.required("pubkeys", halt.keys, json::List{});
-    fields.optional("lifts", halt.lifted, json::Format<LiftedKeys>{read_lifts, write_lifts});
+    fields.optional("lifts", halt.lifted, kLiftsJson);
     fields.omit_empty("ended_ms", halt.ended, kUnixMillisecondsJson);
 }
 constexpr json::Object kHaltRecordJson{halt_record_fields, {"a halt", json::Strictness::kExtensible}, validate_halt_record};
@@ -89,10 +90,17 @@ void halt_exchange_response_fields(json::Fields& fields, HaltExchangeResponse& r
 }
 constexpr json::Object kHaltExchangeResponseJson{halt_exchange_response_fields, kResponseRules};
 
+void clearance_fields(json::Fields& fields, KeyGroups<Epoch>::Group& clearance) {
+    fields.required("epoch", clearance.first);
+    fields.required("pubkeys", clearance.second, json::List{});
+}
+constexpr KeyGroups<Epoch> kClearancesJson{json::Object{clearance_fields, {"a clearance", json::Strictness::kExtensible}}};
+
 void halts_file_fields(json::Fields& fields, HaltsFile& file) {
     fields.required("records", file.records, json::List{kHaltRecordJson});
     fields.omit_empty("flagged", file.flagged, json::List{});
     fields.omit_empty("doubt_epoch", file.doubt);
+    fields.omit_empty("cleared", file.cleared, kClearancesJson);
 }
 constexpr json::Object kHaltsFileJson{halts_file_fields, kResponseRules};
 

@@ -2,6 +2,7 @@
 // kMalformed. They skip unknown fields of a record, so that a later version can add some.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -35,6 +36,8 @@ struct HaltsFile {
     // Only at an instance:
     std::vector<PublicKey> flagged{};  // halted at the protectors without a record
     std::optional<Epoch> doubt{};      // when weak evidence of a second signer last gave all keys the full wait
+    // Keys that have passed the doppelganger check and have no record since, each with the last epoch of its clearance.
+    std::map<PublicKey, Epoch> cleared{};
 };
 
 void write_halt_record(JsonWriter& out, const HaltRecord& halt);

@@ -35,6 +35,7 @@ struct DoppelgangerWatch::Candidates {
     std::map<PublicKey, Epoch> keys{};   // with the epoch that they would be cleared for
     std::map<PublicKey, Slot> sought{};  // the keys to search for, each with its first slot
     std::map<PublicKey, std::optional<Epoch>> recorded{};
+    std::vector<PublicKey> expired{};  // searched for, but not cleared
     bool needs_recent_head{true};
 };
 
@@ -97,10 +98,14 @@ void DoppelgangerWatch::note_earlier_use(const SignatureRecords& records) {
     std::vector<PublicKey> doubted;
     for (const auto& [key, since] : rule_.watched()) {
         const std::optional<Epoch> recorded = last_signed(records, key);
-        if (!recorded) continue;
-        rule_.on_earlier_use(key);
-        never_attested_.erase(key);
-        if (recorded <= halts_.doubt()) doubted.push_back(key);
+        const std::optional<Epoch> cleared = stored_clearance(key);
+        if (recorded) {
+            rule_.on_earlier_use(key, *recorded);
+            never_attested_.erase(key);
+        }
+        if (cleared) rule_.on_earlier_clearance(key, *cleared);
+        const std::optional<Epoch> last = std::max(recorded, cleared);
+        if (last && last <= halts_.doubt()) doubted.push_back(key);
     }
     if (doubted.empty()) return;
     doubt_ = "before the restart, the chain had a message that the protectors have no record of";
@@ -109,6 +114,22 @@ void DoppelgangerWatch::note_earlier_use(const SignatureRecords& records) {
 
 std::optional<Epoch> DoppelgangerWatch::last_signed(const SignatureRecords& records, const PublicKey& key) const {
     return halts_.unless_imported_since(key, rule_.unless_superseded(key, records.latest_own(key)));
+}
+
+// An import, a lift or a removal since then ends it, as it ends a record.
+std::optional<Epoch> DoppelgangerWatch::stored_clearance(const PublicKey& key) const {
+    const auto stored = halts_.cleared().find(key);
+    if (stored == halts_.cleared().end() || stored->second > current_epoch()) return std::nullopt;
+    return halts_.unless_imported_since(key, rule_.unless_superseded(key, stored->second));
+}
+
+void DoppelgangerWatch::note_absence(std::size_t keys) {
+    if (std::exchange(after_absence_, keys > 0) || keys == 0) return;
+    log_warn(
+        "Doppelganger detection: {} not signed here for more than {} epochs, so the full wait applies. If the keys have moved "
+        "to "
+        "another client, stop this installation now",
+        count_text(keys, "key has", "keys have"), Doppelganger::kQuickCheckEpochs);
 }
 
 Task<bool> DoppelgangerWatch::review(SteadyTime deadline) {
@@ -123,12 +144,15 @@ Task<bool> DoppelgangerWatch::review(SteadyTime deadline) {
     Candidates after_gap{Shortcut::kRecentEpochs};
     for (const PublicKey& key : keys) {
         const std::optional<Epoch> recorded = last_signed(records.value(), key);
-        const Shortcut shortcut = rule_.shortcut(key, recorded, now);
+        Shortcut shortcut = rule_.shortcut(key, recorded, now);
+        // An exited validator has no slashable duty left, but may still be in a sync committee.
+        if (shortcut == Shortcut::kExpired && recorded && is_inactive(key, now)) shortcut = Shortcut::kRecentEpochs;
         // Without its index, the blocks cannot be searched for the key.
         if (shortcut != Shortcut::kNone && !active_().contains(key) && !is_inactive(key, now)) {
             awaits_lookup_ = true;
             continue;
         }
+        if (shortcut == Shortcut::kExpired) after_gap.expired.push_back(key);
         if (shortcut == Shortcut::kRecentEpochs) {
             after_gap.keys.emplace(key, now);
             after_gap.recorded.emplace(key, recorded);
@@ -138,6 +162,7 @@ Task<bool> DoppelgangerWatch::review(SteadyTime deadline) {
         if (rule_.allows(key)) unsure_.erase(key);
         if (!rule_.allows(key)) recent.keys.emplace(key, *recorded);
     }
+    note_absence(after_gap.expired.size());
     if (!recent.keys.empty()) seek_since_last_signature(records.value(), recent);
     const bool recent_done = co_await clear_by_blocks(std::move(recent), deadline);
     if (!recent_done) co_return false;
@@ -166,7 +191,7 @@ void DoppelgangerWatch::seek_since_last_signature(const SignatureRecords& record
 }
 
 Task<bool> DoppelgangerWatch::clear_by_blocks(Candidates candidates, SteadyTime deadline) {
-    if (candidates.keys.empty()) co_return true;
+    if (candidates.keys.empty() && candidates.expired.empty()) co_return true;
     const ethereum::ChainSpec spec = nodes_.spec();
     const bool after_gap = candidates.shortcut == Shortcut::kRecentEpochs;
     const Slot now = current_slot();
@@ -181,6 +206,7 @@ Task<bool> DoppelgangerWatch::clear_by_blocks(Candidates candidates, SteadyTime 
         // The previous epoch's last attestations are in a block of this one at the earliest.
         request.head_min = std::max(request.head_min, epoch_start);
         for (const auto& [key, epoch] : candidates.keys) candidates.sought.emplace(key, oldest);
+        for (const PublicKey& key : candidates.expired) candidates.sought.emplace(key, oldest);
     }
     // A recent imported record must not hide its client from the other keys.
     for (const auto& [key, since] : rule_.watched()) {
@@ -217,6 +243,7 @@ Task<bool> DoppelgangerWatch::clear_by_blocks(Candidates candidates, SteadyTime 
         if (rule_.in_doubt(key) && rule_.shortcut(key, recorded, current_epoch()) == Shortcut::kNone) continue;
         unsure_.erase(key);
         if (rule_.clear(key, epoch)) cleared.push_back(key);
+        if (!after_gap) rule_.renew(key, epoch);
     }
     on_cleared(cleared, after_gap ? "the blocks of this epoch and the previous one show no other signer"
                                   : "the protectors' records prove that no other client was signing");

@@ -9,6 +9,7 @@
 #include "shared/base/log.hpp"
 #include "shared/base/text.hpp"
 #include "shared/beacon/liveness_epoch.hpp"
+#include "shared/health/problems.hpp"
 #include "shared/signing/safety_rule.hpp"
 
 namespace holdfast::validator {
@@ -140,6 +141,7 @@ void DoppelgangerWatch::follow_clock() {
     chain_liveness_.forget_all();
     included_late_.clear();
     failing_since_.reset();
+    watched_in_.reset();
     progress_ = {};
     expired_in_ = renewed_in_ = judged_ = checked_ = std::nullopt;
     by_blocks_.reset();
@@ -159,8 +161,24 @@ void DoppelgangerWatch::review_soon() {
 void DoppelgangerWatch::renew_inactive(Epoch epoch) {
     if (epoch.value < Doppelganger::kSilentEpochs || !node_liveness_.followed(epoch - 2)) return;
     for (const PublicKey& key : rule_.expiring_before(epoch + 1)) {
-        if (is_inactive(key, epoch - 1)) rule_.renew(key, epoch - 1);
+        if (is_inactive(key, epoch - 1)) rule_.clear(key, epoch - 1);
     }
+}
+
+// A node that is stuck shows no other signer, and may have stopped that signer too.
+bool DoppelgangerWatch::follows_chain(Slot now) const {
+    return std::ranges::any_of(nodes_.states(), [&](const beacon::NodeState& node) {
+        return node.fitness == beacon::Fitness::kFit && node.head_slot + nodes_.spec().slots_per_epoch() / 2 >= now;
+    });
+}
+
+void DoppelgangerWatch::note_outage(Slot now) {
+    if (watched_in_ && now > *watched_in_ + SearchProgress::kSlotsUnseenMax + 1) rule_.on_outage(nodes_.spec().epoch_of(now));
+}
+
+// Until the records have been read, the rule lacks the clearances that were stored before the restart.
+void DoppelgangerWatch::store_clearances() {
+    if (records_read_ || rule_.watched().empty()) halts_.set_cleared(rule_.unrecorded());
 }
 
 void DoppelgangerWatch::begin_slot(Slot slot) {
@@ -168,9 +186,13 @@ void DoppelgangerWatch::begin_slot(Slot slot) {
     if (!options_.enabled) return;
     follow_clock();
     const auto deciding = std::ranges::count_if(quorum_.members(), &protection::MemberStatus::decides);
-    const bool missed = progress_.begin_slot(slot, nodes_.fit_count() > 0, std::cmp_greater_equal(deciding, quorum_.quorum()));
+    const bool has_quorum = std::cmp_greater_equal(deciding, quorum_.quorum());
+    const bool missed = progress_.begin_slot(slot, nodes_.fit_count() > 0, has_quorum);
+    note_outage(slot);
+    if (!watched_in_ || (has_quorum && follows_chain(slot))) watched_in_ = slot;
     if (std::exchange(expired_in_, epoch) == epoch && !missed) return;
     renew_inactive(epoch);
+    store_clearances();
     const std::size_t expired = missed ? rule_.expire_all(epoch) : rule_.expire(epoch);
     if (expired == 0) return;
     log_warn("Doppelganger detection: {} keys must be checked before they sign again: {}", expired,
@@ -191,8 +213,10 @@ std::size_t DoppelgangerWatch::never_attested() const {
     // No key waits in the chain's first two epochs.
     if (never_attested_.empty() || current_epoch().value < Doppelganger::kSilentEpochs) return 0;
     const Validators& active = active_();
-    const auto is_active = [&active](const PublicKey& key) { return active.contains(key); };
-    return static_cast<std::size_t>(std::ranges::count_if(never_attested_, is_active));
+    const auto would_wait = [&](const PublicKey& key) {
+        return active.contains(key) && !(halts_.stores() && halts_.cleared().contains(key));
+    };
+    return static_cast<std::size_t>(std::ranges::count_if(never_attested_, would_wait));
 }
 
 Task<void> DoppelgangerWatch::begin(SteadyTime deadline) {
@@ -377,6 +401,7 @@ Task<void> DoppelgangerWatch::judge_blocks(Epoch epoch) {
 Task<void> DoppelgangerWatch::apply_round(Doppelganger::Round round, std::set<PublicKey> searched, std::string why) {
     follow_clock();
     if (round.epoch > current_epoch()) co_return;
+    note_outage(current_slot());
     for (const auto& [key, since] : rule_.watched()) {
         if (!searched.contains(key) && !is_inactive(key, round.epoch)) round.unsure.insert(key);
     }
@@ -395,10 +420,12 @@ Task<void> DoppelgangerWatch::apply_round(Doppelganger::Round round, std::set<Pu
 }
 
 void DoppelgangerWatch::on_cleared(const std::vector<PublicKey>& keys, std::string_view why) {
+    store_clearances();
     if (keys.empty()) return;
     for (const PublicKey& key : keys) unsure_.erase(key);
     if (rule_.doubted() == 0) doubt_.clear();
     if (rule_.watched().empty()) failing_since_.reset();
+    if (rule_.watched().empty()) after_absence_ = false;
     log_info("Doppelganger detection: {} can sign now, {} still waiting: {}", count_text(keys.size(), "key", "keys"),
              rule_.watched().size(), why);
     if (on_change_) on_change_();
@@ -407,7 +434,7 @@ void DoppelgangerWatch::on_cleared(const std::vector<PublicKey>& keys, std::stri
 // The epoch at whose end all watched keys are cleared, unless another client signs.
 Epoch DoppelgangerWatch::expected_end() const {
     const auto last = std::ranges::max_element(rule_.watched(), {}, [](const auto& entry) { return entry.second; });
-    return last->second + Doppelganger::kSilentEpochs;
+    return rule_.end_of_wait(last->second);
 }
 
 bool DoppelgangerWatch::overdue() const { return slots_.slot_at(clock_.now()) > expected_first_slot(); }
@@ -461,9 +488,17 @@ HealthCheck DoppelgangerWatch::check() const {
     // Without evidence of another signer, a wait that lacks blocks only repeats that the beacon nodes have none.
     const bool has_evidence = !keys.empty() || !accused_.empty() || (!doubt_.empty() && rule_.doubted() > 0);
     if (!check.ok && !has_evidence) check.cause = Check::kChainHead;
+    // Only the operator knows whether the keys have moved, and has little time to say so.
+    if (check.ok && after_absence_ && !rule_.watched().empty()) {
+        check.ok = false;
+        check.problem = health::ProblemCode::kLongAbsence;
+        check.detail = "keys have not signed here for more than " + std::to_string(Doppelganger::kQuickCheckEpochs) +
+                       " epochs; " + check.detail;
+    }
     if (const std::string halt = halts_.explain(HaltWatch::Reason::kSecondSigner); !halt.empty()) {
         check.ok = false;
         check.cause = Check::kHalts;
+        check.problem.reset();
         check.detail = rule_.watched().empty() ? halt : halt + "; " + check.detail;
     }
     if (check.ok && !rule_.watched().empty() && !cannot_check()) check.planned_until = slots_.start_of(expected_first_slot());

@@ -98,8 +98,8 @@ public:
     // The health check `doppelganger` fails once one is found, or while keys are blocked for longer than announced. It causes
     // no failover: the other instance would find the same.
     [[nodiscard]] HealthCheck check() const;
-    // The number of active validators without a known attestation from this installation. No record can clear them after a
-    // restart, so they get the full wait again.
+    // The number of active validators with neither a known attestation from this installation nor a stored clearance. A restart
+    // gives them the full wait again.
     [[nodiscard]] std::size_t never_attested() const;
 
 private:
@@ -123,6 +123,8 @@ private:
     SteadyTime settle_again_{};
     Duration settle_pause_{};
     std::optional<Epoch> expired_in_;
+    std::optional<Slot> watched_in_;  // the last slot that began with a quorum and a node that follows the chain
+    bool after_absence_{false};       // keys wait because their quick check has expired
     SearchProgress progress_;
     std::vector<Sighting> open_;  // not yet explained, proven or given up
     std::set<PublicKey> unsure_;  // review() could not determine their bit in an aggregate
@@ -156,6 +158,9 @@ private:
     [[nodiscard]] Slot oldest_head() const;
     void follow_clock();
     void review_soon();
+    void note_outage(Slot now);
+    void store_clearances();
+    [[nodiscard]] bool follows_chain(Slot now) const;
     Task<void> settle();
     void note_review(bool done, Slot begun);
 
@@ -167,8 +172,10 @@ private:
     void note_imports(const SignatureRecords& records);
     void on_imported(const std::map<PublicKey, Epoch>& targets);
     Task<Result<ForeignMessages>> judge_open();
+    void note_absence(std::size_t keys);
     void note_earlier_use(const SignatureRecords& records);
     [[nodiscard]] std::optional<Epoch> last_signed(const SignatureRecords& records, const PublicKey& key) const;
+    [[nodiscard]] std::optional<Epoch> stored_clearance(const PublicKey& key) const;
     void seek_since_last_signature(const SignatureRecords& records, Candidates& candidates) const;
     Task<bool> clear_by_blocks(Candidates candidates, SteadyTime deadline);
     Task<void> update_sought(const duties::DutyBook& duties);

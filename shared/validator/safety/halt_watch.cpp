@@ -64,6 +64,7 @@ Task<void> HaltWatch::load() {
     }
     for (const PublicKey& key : stored.value().flagged) flagged_.emplace(key, WallTime{});
     doubt_ = std::max(doubt_, stored.value().doubt);
+    if (in_force(SafetyRule::kClearanceIsStored)) cleared_ = stored.value().cleared;
     const auto before = records_;
     merge(stored.value().records);
     unsaved_ = false;
@@ -72,17 +73,16 @@ Task<void> HaltWatch::load() {
 
 Task<void> HaltWatch::keep_file() {
     if (file_.empty()) co_return;
-    bool failing = false;
     for (;;) {
         while (!unsaved_) co_await changed_.wait();
         unsaved_ = false;
-        protection::HaltsFile content{records_->all(), {}, doubt_};
+        protection::HaltsFile content{records_->all(), {}, doubt_, cleared_};
         for (const auto& [key, since] : flagged_) content.flagged.push_back(key);
         auto work = [file = file_, content = std::move(content)] { return write_private_file(file, render(content)); };
         const Result<void> written = co_await disk_.run(std::move(work));
-        if (!written && !failing)
+        if (!written && !write_fails_)
             log_warn("Cannot store the halts: {}. They are obeyed, and the protectors keep them", written.error().message);
-        failing = !written;
+        write_fails_ = !written;
         if (written) continue;
         unsaved_ = true;
         co_await changed_.wait_until(clock_, clock_.steady() + kHaltsFileRetry);
@@ -164,6 +164,13 @@ void HaltWatch::on_keys(const std::vector<PublicKey>& removed) {
 
 void HaltWatch::set_doubt(Epoch epoch) {
     doubt_ = epoch;
+    unsaved_ = true;
+    changed_.notify_all();
+}
+
+void HaltWatch::set_cleared(std::map<PublicKey, Epoch> cleared) {
+    if (cleared == cleared_) return;
+    cleared_ = std::move(cleared);
     unsaved_ = true;
     changed_.notify_all();
 }

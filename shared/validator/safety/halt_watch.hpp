@@ -58,11 +58,16 @@ public:
     void on_keys(const std::vector<PublicKey>& removed);
     // Stores that all keys got the full wait in this epoch, so that a restart does not end it.
     void set_doubt(Epoch epoch);
+    // Stores the doppelganger clearances that no record proves, so that a restart does not repeat their wait.
+    void set_cleared(std::map<PublicKey, Epoch> cleared);
 
     // Whether a quorum of protectors has reported its halts since startup.
     [[nodiscard]] bool known() const { return known_; }
     [[nodiscard]] bool has(protection::HaltId id) const { return records_->find(id) != nullptr; }
     [[nodiscard]] std::optional<Epoch> doubt() const { return doubt_; }
+    [[nodiscard]] const std::map<PublicKey, Epoch>& cleared() const { return cleared_; }
+    // False without a data directory, and while the file cannot be written.
+    [[nodiscard]] bool stores() const { return !file_.empty() && !write_fails_; }
     // Of a loaded key.
     [[nodiscard]] bool halted(const PublicKey& key) const { return halted_.contains(key); }
     [[nodiscard]] std::optional<Reason> reason(const PublicKey& key) const;
@@ -93,12 +98,14 @@ private:
     std::shared_ptr<const protection::HaltRecords> records_{std::make_shared<const protection::HaltRecords>()};
     std::map<PublicKey, WallTime> flagged_;  // halted at the protectors without a record, and since when
     std::optional<Epoch> doubt_;
+    std::map<PublicKey, Epoch> cleared_;
     // Derived, for the loaded keys:
     std::unordered_map<PublicKey, Reason> halted_;
     std::map<Reason, std::string> explanations_;
     bool known_{false};
     bool unsent_{false};
     bool unsaved_{false};
+    bool write_fails_{false};
     Notifier changed_;
 
     Task<void> load();

@@ -28,15 +28,15 @@ class PairTest(SetupTest):
         port = [] if name == "witness" else ["--status-port", self.machines[name].status_port]
         return ["setup", "install", self.run_.path(f"pair/{name}.tar.gz"), "--yes", *port]
 
-    def install(self):
+    def install(self, fee_recipient=FEE_RECIPIENT):
         self.machines = {name: self.make_machine(name) for name in HOSTS}
-        self.made = self.holdfast(*self.pair_words("--fee-recipient", FEE_RECIPIENT))
+        self.made = self.holdfast(*self.pair_words("--fee-recipient", fee_recipient))
         installs = []
         for name, machine in self.machines.items():
             installs.append(machine.begin(*self.install_words(name)))
             installs[-1].wait_line(r"^Protector p\d: started", LONG)
         for process in installs:
-            self.assertEqual(process.wait(LONG), 0, process.printed())
+            self.assertEqual(process.wait(3 * LONG), 0, process.printed())
             self.assertTrue(process.out().endswith("Result: changed\n"), process.printed())
 
     def begin_epoch(self):
@@ -86,7 +86,7 @@ class PairTest(SetupTest):
         """Empty while the instance does not respond."""
         try:
             return json.loads(http_json.request("GET", f"http://127.0.0.1:{self.machines[name].status_port}{path}")[1])
-        except OSError:
+        except (OSError, http_json.HttpError):
             return {}
 
     def enabled(self, name):

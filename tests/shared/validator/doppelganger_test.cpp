@@ -93,14 +93,14 @@ TEST(Doppelganger, Shortcut_DependsOnTheAgeOfOurRecord) {
     EXPECT_EQ(rule.shortcut(kOne, Epoch{9}, Epoch{10}), Shortcut::kSinceRecord);
     EXPECT_EQ(rule.shortcut(kOne, Epoch{8}, Epoch{10}), Shortcut::kRecentEpochs);
     EXPECT_EQ(rule.shortcut(kOne, std::nullopt, Epoch{10}), Shortcut::kNone) << "a first import";
-    rule.on_earlier_use(kOne);
+    rule.on_earlier_use(kOne, Epoch{5});
     EXPECT_EQ(rule.shortcut(kOne, std::nullopt, Epoch{10}), Shortcut::kRecentEpochs);
 }
 
 TEST(Doppelganger, StrictOption_WaitsAfterAGap) {
     Doppelganger rule{false};
     rule.add({kOne}, Epoch{10});
-    rule.on_earlier_use(kOne);
+    rule.on_earlier_use(kOne, Epoch{5});
     EXPECT_EQ(rule.shortcut(kOne, std::nullopt, Epoch{10}), Shortcut::kNone);
     EXPECT_EQ(rule.shortcut(kOne, Epoch{9}, Epoch{10}), Shortcut::kSinceRecord);
 }

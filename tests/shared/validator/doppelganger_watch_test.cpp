@@ -217,9 +217,9 @@ TEST_F(DoppelgangerWatchTest, NodesThatHangOnBlocks_AreReportedAndTheFullWaitSti
     go_to(89);
     EXPECT_TRUE(watch->cannot_check());
     EXPECT_THAT(watch->check().detail, HasSubstr("cannot be read"));
-    go_to(102);
+    follow_to(102);
     EXPECT_TRUE(allowed().empty());
-    go_to(105);
+    follow_to(105);
     EXPECT_EQ(allowed().size(), kKeys);
     EXPECT_FALSE(watch->cannot_check());
 }
