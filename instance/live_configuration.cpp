@@ -1,6 +1,7 @@
 #include "instance/live_configuration.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "instance/distributed/distributed_runtime.hpp"
@@ -20,9 +21,20 @@ void LiveConfiguration::on_keys() {
     on_change_();
     const std::size_t unpaid = count_unpaid(settings_, registry_, keys);
     if (std::exchange(unpaid_, unpaid) != unpaid && unpaid > 0) log_warn("{}", find_unpaid(settings_, registry_, keys));
+    check_fee_recipients(keys);
     const std::string ineffective = ineffective_settings_warning(registry_);
     if (!ineffective.empty() && ineffective != ineffective_warning_) log_warn("{}", ineffective);
     ineffective_warning_ = ineffective;
+}
+
+void LiveConfiguration::check_fee_recipients(const std::vector<PublicKey>& keys) {
+    std::set<Address> addresses;
+    for (const PublicKey& key : keys) {
+        if (const auto address = registry_.proposers().fee_recipient(registry_.validator_key(key))) addresses.insert(*address);
+    }
+    const std::string before = std::exchange(unsafe_, {}).reason;
+    for (const Address& address : addresses) unsafe_ = settings_.find_unsafe_address(address).value_or(unsafe_);
+    if (!unsafe_.reason.empty() && unsafe_.reason != before) log_warn("The fee recipient {}", unsafe_.reason);
 }
 
 void LiveConfiguration::on_settings() {

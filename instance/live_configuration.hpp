@@ -7,6 +7,7 @@
 #include "instance/failover/peer_exclusions.hpp"
 #include "instance/failover/registry_comparison.hpp"
 #include "instance/signing/signer_stack.hpp"
+#include "shared/ethereum/unsafe_address.hpp"
 
 namespace holdfast::instance {
 
@@ -28,6 +29,8 @@ public:
     // See HealthDocument::keys_removed.
     [[nodiscard]] bool keys_removed() const;
     [[nodiscard]] std::size_t keys_without_fee_recipient() const { return unpaid_; }
+    // Describes a loaded key's fee recipient that loses money; empty if there is none, or if the operator has insisted.
+    [[nodiscard]] std::string unsafe_fee_recipient() const { return unsafe_.loses_money ? unsafe_.reason : ""; }
     // Whether any loaded key has this fee recipient.
     [[nodiscard]] bool pays(const Address& address) const;
 
@@ -48,10 +51,12 @@ private:
     const std::unique_ptr<validator::Engine>& engine_;
     std::function<void()> on_change_;
     std::size_t unpaid_{0};
+    ethereum::UnsafeAddress unsafe_;
     std::vector<PublicKey> last_keys_;  // as of when there last were any
     std::string ineffective_warning_;
     std::optional<std::string> primary_fee_recipients_;  // its digest; none before the first poll, empty if unknown
 
+    void check_fee_recipients(const std::vector<PublicKey>& keys);
     void update_proposers();
 };
 

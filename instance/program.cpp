@@ -743,6 +743,7 @@ Parts Program::Impl::parts() {
     all.peer_report = peer_report_;
     all.keys_removed = live_.keys_removed() || (live_.current().key_count == 0 && news_.keys_were_removed());
     all.keys_without_fee_recipient = live_.keys_without_fee_recipient();
+    all.unsafe_fee_recipient = live_.unsafe_fee_recipient();
     if (covalidation_) all.dv_node = covalidation_->node();
     if (running_) return all;
     all.startup_other = startup_peer_.other();

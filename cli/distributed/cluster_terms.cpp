@@ -3,6 +3,7 @@
 #include <cstdio>
 
 #include "cli/chains.hpp"
+#include "cli/new_address.hpp"
 #include "cli/node_chain.hpp"
 #include "shared/base/text.hpp"
 #include "shared/distributed/lock/deposit_file.hpp"
@@ -69,6 +70,7 @@ void declare_terms(OptionSet& set, ClusterTerms& terms) {
          .value = "0x..",
          .help = "withdrawal address, or one for each validator, separated by commas; cannot be changed after the deposit"},
         terms.withdrawal);
+    declare_allow_unsafe_address(set, terms.allow_unsafe_address);
     set.number({.name = "gas-limit",
                 .help = "gas limit in the builder registrations",
                 .standard = "60000000; 17000000 on Gnosis and Chiado"},
@@ -158,6 +160,21 @@ std::vector<distributed::ValidatorAddresses> parse_validator_addresses(const Clu
     parse("fee-recipient", terms.fee_recipient, distributed::kZeroFeeRecipient, &ValidatorAddresses::fee_recipient);
     parse("withdrawal", terms.withdrawal, distributed::kZeroWithdrawal, &ValidatorAddresses::withdrawal);
     return all;
+}
+
+Result<void> check_plan_addresses(const distributed::ClusterPlan& plan, bool allow_unsafe) {
+    std::set<Address> withdrawals;
+    std::set<Address> fee_recipients;
+    for (const distributed::ValidatorAddresses& addresses : plan.addresses) {
+        withdrawals.insert(addresses.withdrawal);
+        fee_recipients.insert(addresses.fee_recipient);
+    }
+    // The zero address stands for one that is missing or invalid, which is reported elsewhere.
+    withdrawals.erase(Address{});
+    fee_recipients.erase(Address{});
+    const ethereum::PublicNetwork* network = ethereum::find_public_network(plan.fork_version);
+    HOLDFAST_TRY(check_new_addresses("withdrawal", withdrawals, network, allow_unsafe));
+    return check_new_addresses("fee-recipient", fee_recipients, network, allow_unsafe);
 }
 
 void show_addresses(std::span<const distributed::ValidatorAddresses> validators, std::size_t first, bool compounding,

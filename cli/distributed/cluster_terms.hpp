@@ -21,6 +21,7 @@ struct ClusterTerms {
     std::string fork_version;
     std::vector<std::string> fee_recipient;  // one for all validators, or one for each
     std::vector<std::string> withdrawal;
+    bool allow_unsafe_address{false};
     std::uint64_t gas_limit{0};
     bool compounding{false};
     std::vector<std::string> deposit_amounts;
@@ -43,6 +44,8 @@ void declare_terms(OptionSet& set, ClusterTerms& terms);
 [[nodiscard]] std::vector<distributed::ValidatorAddresses> parse_validator_addresses(const ClusterTerms& terms,
                                                                                      std::size_t validators,
                                                                                      Problems& problems);
+// Applies check_new_addresses() to both addresses of each validator.
+[[nodiscard]] Result<void> check_plan_addresses(const distributed::ClusterPlan& plan, bool allow_unsafe);
 // Prints the withdrawal addresses, the type of credentials and the fee recipients. Validators count from `first`.
 void show_addresses(std::span<const distributed::ValidatorAddresses> validators, std::size_t first, bool compounding,
                     Screen& screen);

@@ -92,6 +92,9 @@ void validate_create_options(CreateOptions& options, Problems& problems) {
         options.terms, std::max<std::size_t>(1, options.splits() ? listed : options.validators), problems);
     options.plan = parse_cluster_terms(options.terms, !options.splits(), wall_now(), problems);
     options.plan.addresses = std::move(addresses);
+    if (const auto checked = check_plan_addresses(options.plan, options.terms.allow_unsafe_address);
+        !checked && problems.empty())
+        problems.push_back(checked.error().message);
     options.plan.nodes = options.nodes;
     options.plan.threshold = resolve_threshold(options.terms, options.nodes, !options.fault_model.empty(), problems);
     if ((options.validators == 0) != options.splits())

@@ -9,6 +9,7 @@
 #include "cli/distributed/partial_signing.hpp"
 #include "cli/exits/exit_output.hpp"
 #include "cli/exits/exit_signing.hpp"
+#include "cli/new_address.hpp"
 #include "cli/prompter.hpp"
 #include "cli/text_table.hpp"
 #include "shared/base/program.hpp"
@@ -33,6 +34,7 @@ struct DepositSignOptions {
     std::string output;
     bool all{false};
     bool yes{false};
+    bool allow_unsafe_address{false};
 };
 
 void print_deposits(const std::vector<DepositMessage>& messages) {
@@ -57,12 +59,17 @@ Result<std::vector<DepositMessage>> new_deposits(const DepositSignOptions& optio
                        "amount: more than 32 ETH need --compounding, which only a first deposit can set");
     const distributed::ShareKeys keys{folder.lock, folder.node};
     std::vector<DepositMessage> messages;
+    std::set<Address> addresses;
     for (const PublicKey& key : validators) {
         const Address& address = folder.lock.definition.validators[*keys.index_of(key)].withdrawal;
         if (address.is_zero()) return failure(ErrorCode::kRefused, to_hex(key) + ": " + distributed::kZeroWithdrawal);
+        addresses.insert(address);
         messages.push_back(
             {key, distributed::withdrawal_credentials(address, compounding), Gwei{options.ether * distributed::kGweiPerEther}});
     }
+    HOLDFAST_TRY(check_new_addresses("the lock's withdrawal address", addresses,
+                                     ethereum::find_public_network(folder.lock.definition.fork_version),
+                                     options.allow_unsafe_address));
     return messages;
 }
 
@@ -117,6 +124,7 @@ int run_deposit_sign(const Words& words) {
               .in_file = false},
              options.output);
     declare_share_options(set, options.keys);
+    declare_allow_unsafe_address(set, options.allow_unsafe_address);
     set.toggle({.name = "yes", .help = "do not ask for confirmation", .in_file = false}, options.yes);
     Words operands;
     const Form form{kDepositSignProgram, {}, "FOLDER [KEY...]", 1, kValidatorNamesMax};

@@ -11,6 +11,7 @@
 #include "cli/distributed/partial_signing.hpp"
 #include "cli/exits/exit_output.hpp"
 #include "cli/exits/exit_signing.hpp"
+#include "cli/new_address.hpp"
 #include "cli/text_table.hpp"
 #include "shared/base/program.hpp"
 #include "shared/distributed/dkg/added_validators.hpp"
@@ -38,6 +39,7 @@ struct FeeSignOptions {
     std::string output;
     bool all{false};
     bool yes{false};
+    bool allow_unsafe_address{false};
 };
 
 void print_now(const std::string& text) {
@@ -85,6 +87,10 @@ Result<void> sign_registration_file(const FeeSignOptions& options, const std::st
     if (!store.problem().empty()) report_lines("warning", {store.problem()});
     HOLDFAST_TRY(const std::vector<PublicKey> validators, select_validators(folder, named));
     HOLDFAST_TRY(const auto messages, new_registrations(options, store.registrations(), validators));
+    HOLDFAST_TRY(const Address fee_recipient, signing::parse_fee_recipient(options.fee_recipient));
+    HOLDFAST_TRY(check_new_addresses("fee-recipient", {fee_recipient},
+                                     ethereum::find_public_network(folder.lock.definition.fork_version),
+                                     options.allow_unsafe_address));
     print_now(change_table(store.registrations(), messages));
     HOLDFAST_TRY(confirm_by_typing("sign", options.yes, "sign this change for " + validator_count(validators.size())));
 
@@ -144,6 +150,7 @@ int run_fee_sign(const Words& words) {
               .standard = "none",
               .in_file = false},
              options.fee_recipient);
+    declare_allow_unsafe_address(set, options.allow_unsafe_address);
     set.number({.name = "gas-limit", .value = "N", .help = "the new gas limit", .standard = "unchanged", .in_file = false},
                options.gas_limit, {1, 1'000'000'000});
     set.number({.name = "timestamp",

@@ -13,6 +13,7 @@
 #include "cli/distributed/distributed_commands.hpp"
 #include "cli/distributed/generation.hpp"
 #include "cli/distributed/partial_signing.hpp"
+#include "cli/new_address.hpp"
 #include "cli/prompter.hpp"
 #include "cli/screen.hpp"
 #include "shared/base/environment.hpp"
@@ -43,6 +44,7 @@ struct GenerateOptions {
     std::string old;
     KeyChoice keys;
     bool yes{false};
+    bool allow_unsafe_address{false};
 };
 
 // Prevents a second `generate` in the same folder. On a file system without locks the folder is used unlocked.
@@ -261,6 +263,7 @@ Result<int> generate(const GenerateOptions& options, const fs::path& folder) {
     const bool finished = has_lock && !secrets.ceremony_key;
     const fs::path old_lock_copy = plan.adds_validators() ? messages.path() : folder;
     HOLDFAST_TRY(OldCluster old, finished ? read_stored_old_lock(plan, old_lock_copy) : read_old_cluster(plan, me, options));
+    HOLDFAST_TRY(check_plan_addresses(plan.cluster, options.allow_unsafe_address || messages.exists()));
     HOLDFAST_TRY(agree(plan, old.lock, me, options.yes || messages.exists()));
     if (std::error_code error; old.lock && !finished) {
         HOLDFAST_TRY(distributed::carry_over_registrations(*old.lock, folder_of_lock(options.old), folder));
@@ -303,6 +306,7 @@ int run_distributed_generate(const Words& words) {
               .in_file = false},
              options.old);
     declare_share_options(set, options.keys, "validator_keys in --old");
+    declare_allow_unsafe_address(set, options.allow_unsafe_address);
     set.toggle({.name = "yes", .help = "accept the plan without a prompt", .in_file = false}, options.yes);
     Words operands;
     const Form form{.program = kGenerateProgram, .operands = "FOLDER", .operands_min = 1, .operands_max = 1};

@@ -106,6 +106,7 @@ Result<CeremonyPlan> make_plan(const PlanOptions& options, const Words& files, W
     }
     if (problems.empty()) problems = distributed::check_plan(plan);
     if (!problems.empty()) return failure(ErrorCode::kInvalidArgument, problems.front());
+    HOLDFAST_TRY(check_plan_addresses(plan.cluster, terms.allow_unsafe_address));
     HOLDFAST_TRY(distributed::find_dealers(plan, old ? &*old : nullptr));
     return plan;
 }

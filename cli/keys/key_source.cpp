@@ -7,6 +7,7 @@
 
 #include "cli/keys/deposit_data.hpp"
 #include "cli/keys/key_copies.hpp"
+#include "cli/new_address.hpp"
 #include "shared/base/text.hpp"
 
 namespace holdfast::cli {
@@ -49,6 +50,7 @@ void declare_key_source(OptionSet& set, KeySource& options, Identity::Need need)
                 .help = "confirm that keys missing from the slashing-protection file have never signed",
                 .in_file = false},
                options.new_validators);
+    declare_allow_unsafe_address(set, options.allow_unsafe_address);
     options.connection.declare(set, need);
     set.check_with([&options](Problems& problems) {
         // `holdfast keys backup` and `delete` write the file next to the keys.
@@ -136,6 +138,19 @@ std::string drop_followed_addresses(const duties::ValidatorRegistry& target, sig
         return true;
     });
     return count == 0 ? "" : count_text(count, "key follows", "keys follow") + " the instance's fee-recipient-file\n";
+}
+
+std::set<Address> fee_recipients_of(const signing::KeystoreLoad& load) {
+    std::set<Address> addresses;
+    for (const auto& [key, settings] : load.settings) {
+        if (settings.fee_recipient) addresses.insert(*settings.fee_recipient);
+    }
+    return addresses;
+}
+
+Result<void> check_fee_recipients(const KeySource& options, const std::set<Address>& addresses) {
+    const auto* network = ethereum::find_public_network(options.connection.cluster.chain.genesis_validators_root);
+    return check_new_addresses("fee recipient", addresses, network, options.allow_unsafe_address);
 }
 
 void warn_of_foreign_deposits(const KeySource& options, const signing::KeyFolder& folder, const signing::KeystoreLoad& load) {

@@ -2,6 +2,7 @@
 // data.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,7 @@ struct KeySource {
     std::string history;  // a file, "none", or empty if it was not given
     bool new_validators{false};
     bool allow_future{false};
+    bool allow_unsafe_address{false};
 };
 // `options` must outlive set.parse().
 void declare_key_source(OptionSet& set, KeySource& options, Identity::Need need);
@@ -39,6 +41,10 @@ struct CheckedHistory {
 // A copy of Rocket Pool's address would override the file that the instance follows, so it is dropped. Returns a line that
 // reports how many keys this affects.
 [[nodiscard]] std::string drop_followed_addresses(const duties::ValidatorRegistry& target, signing::KeystoreLoad& load);
+[[nodiscard]] std::set<Address> fee_recipients_of(const signing::KeystoreLoad& load);
+// Applies check_new_addresses() on the protector cluster's chain. Without a cluster, the chain is unknown and nothing is
+// refused.
+[[nodiscard]] Result<void> check_fee_recipients(const KeySource& options, const std::set<Address>& addresses);
 // Warns if the keys' deposit data is for another network than the protector cluster's, if there is a cluster.
 void warn_of_foreign_deposits(const KeySource& options, const signing::KeyFolder& folder, const signing::KeystoreLoad& load);
 // Warns if the keys' own fee recipients keep them from following a fee recipient file.

@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "cli/new_address.hpp"
 #include "cli/protection/history.hpp"
 #include "cli/run/environment.hpp"
 #include "cli/run/installation.hpp"
@@ -142,6 +143,11 @@ Task<Result<void>> SingleService::start_programs() {
         log_info("No installation found in {}; creating one", options_.layout.root.string());
         chain = co_await wait_for_chain(settings_, clock_);
         if (!chain) co_return chain.error();
+        if (const Result<Address> address = signing::parse_fee_recipient(settings_.fee_recipient)) {
+            HOLDFAST_CO_TRY(check_new_addresses("fee-recipient", {address.value()},
+                                                ethereum::find_public_network(chain.value().genesis_validators_root),
+                                                settings_.allow_unsafe_address));
+        }
     }
     HOLDFAST_CO_TRY(installation_.check_database());
     HOLDFAST_CO_TRY(std::optional<History> history, new_history(chain.value()));

@@ -41,7 +41,8 @@ struct MachineFacts {
     bool has_key_shares{false};  // the other nodes of a distributed validator can sign without this one
     std::vector<Failure> absent_dv_peers{};
     std::size_t keys_without_fee_recipient{0};
-    std::string unloaded_edit{};  // describes an edited fee recipient that needs a restart
+    std::string unsafe_fee_recipient{};  // names one whose fees are lost, and why
+    std::string unloaded_edit{};         // describes an edited fee recipient that needs a restart
     std::vector<std::string> readable_secrets{};
     std::string disk_error{};
     Growth growth{Growth::kNone};

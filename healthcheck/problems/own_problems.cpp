@@ -204,6 +204,7 @@ private:
         if (!facts_.unloaded_edit.empty()) add(Code::kEditNotLoaded, facts_.unloaded_edit);
         if (facts_.keys_without_fee_recipient > 0)
             add(Code::kNoFeeRecipient).value = count_text(facts_.keys_without_fee_recipient, "key has", "keys have");
+        if (!facts_.unsafe_fee_recipient.empty()) add(Code::kUnsafeFeeRecipient, facts_.unsafe_fee_recipient);
         if (facts_.recurring_losses && status_.health.performance && status_.health.performance->progress.outcome)
             add(Code::kRecurringLosses, status_.health.performance->progress.outcome->text());
     }

@@ -1,5 +1,7 @@
 #include "instance/config/options.hpp"
 
+#include "shared/ethereum/unsafe_address.hpp"
+
 namespace holdfast::instance {
 
 namespace {
@@ -26,6 +28,9 @@ void add_duties(OptionSet& options, Settings& settings) {
     options.toggle({.name = "strict-fee-recipient-check",
                     .help = "miss a proposal rather than sign a block that pays another fee recipient"},
                    settings.strict_fee_recipient);
+    options.toggle({.name = ethereum::kAllowUnsafeAddressOption,
+                    .help = "accept a well-known test account or a burn address as a fee recipient, and report no problem"},
+                   settings.allow_unsafe_address);
     options.text({.name = "graffiti",
                   .value = "TEXT",
                   .help = "graffiti for proposed blocks, at most 32 bytes",

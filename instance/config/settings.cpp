@@ -417,6 +417,11 @@ std::string find_split_risk(const Settings& settings) {
     return settings.data_dir.empty() ? "without data-dir, a restart during a chain split can end this instance's hold" : "";
 }
 
+std::optional<ethereum::UnsafeAddress> Settings::find_unsafe_address(const Address& address) const {
+    if (allow_unsafe_address || !cluster) return std::nullopt;
+    return ethereum::find_unsafe_address(address, ethereum::find_public_network(cluster->chain.genesis_validators_root));
+}
+
 std::size_t count_unpaid(const Settings& settings, const duties::ValidatorRegistry& registry,
                          const std::vector<PublicKey>& keys) {
     if (settings.in_shares()) return 0;  // the cluster's lock says it

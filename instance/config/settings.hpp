@@ -19,6 +19,7 @@
 #include "shared/base/log.hpp"
 #include "shared/base/result.hpp"
 #include "shared/duties/registry/validator_registry.hpp"
+#include "shared/ethereum/unsafe_address.hpp"
 #include "shared/net/http.hpp"
 #include "shared/protection/cluster.hpp"
 #include "shared/signing/keymanager/key_registry.hpp"
@@ -78,6 +79,7 @@ struct BlockSettings {
     std::string fee_recipient;       // empty: none
     std::string fee_recipient_file;  // or URL; empty: none
     bool strict_fee_recipient{false};
+    bool allow_unsafe_address{false};
     std::string graffiti;
     std::uint64_t gas_limit{0};  // 0: the chain's, else kGasLimitIfNotTold
     bool builder{false};
@@ -158,6 +160,8 @@ struct Settings : BeaconNodeSettings, KeySourceSettings, ListenerSettings, Block
     [[nodiscard]] NodeList node_list() const { return {beacon_nodes, attestation_threshold}; }
     [[nodiscard]] std::size_t threshold() const;
     // A distributed validator is alive on the chain while we sign nothing: the other nodes of its cluster see to that.
+    // Nothing if the operator has insisted.
+    [[nodiscard]] std::optional<ethereum::UnsafeAddress> find_unsafe_address(const Address& address) const;
     [[nodiscard]] bool watches_for_doppelgangers() const { return doppelganger_detection && !in_shares(); }
     [[nodiscard]] bool in_shares() const { return distributed || !cluster_node.empty(); }
     // Whether invariant S6 concerns this kind of instance.

@@ -282,6 +282,15 @@ HttpResponse Api::show_setting(const PublicKey& requested, const PublicKey& vali
     });
 }
 
+// Some tools repeat each key's address at every start, which is no new input.
+Result<void> Api::check_fee_recipient(const PublicKey& key, const Address& address) const {
+    const auto unsafe = sources_.unsafe_address ? sources_.unsafe_address(address) : std::nullopt;
+    if (!unsafe || !unsafe->loses_money || sources_.settings().fee_recipient(key) == address) return success();
+    return failure(ErrorCode::kRefused, "ethaddress: " + unsafe->reason +
+                                            ". Give an address that you control, or insist with the instance's option " +
+                                            ethereum::kAllowUnsafeAddressOption);
+}
+
 Api::Response Api::change_setting(const net::ServerRequest& request, PublicKey key, std::string_view what) {
     KeySettings choice = manager_.key_registry().choice(key);
     const bool set = request.message.method == "POST";
@@ -289,6 +298,10 @@ Api::Response Api::change_setting(const net::ServerRequest& request, PublicKey k
         Result<KeySettings> parsed = with_setting(choice, what, request.message.body);
         if (!parsed) co_return make_error(400, parsed.error().message);
         choice = std::move(parsed).value();
+        if (what == kFeeRecipient && choice.fee_recipient) {
+            const Result<void> checked = check_fee_recipient(key, *choice.fee_recipient);
+            if (!checked) co_return make_error(400, checked.error().message);
+        }
         if (what == kBuilderConfig && !manager_.key_registry().has_room_for(key, choice)) {
             co_return make_error(
                 400, "the builder configurations of all keys would exceed 48 MiB; list common builders in --builder-urls");

@@ -14,6 +14,7 @@
 #include "shared/base/worker_pool.hpp"
 #include "shared/duties/registry/proposer_settings.hpp"
 #include "shared/ethereum/containers.hpp"
+#include "shared/ethereum/unsafe_address.hpp"
 #include "shared/net/http_server.hpp"
 
 namespace holdfast::keymanager {
@@ -39,6 +40,8 @@ struct ApiSources {
     std::function<const duties::ProposerSettings&()> settings;
     std::function<signing::KeySettings(const PublicKey&)> of_files;
     std::function<std::optional<std::uint64_t>()> gas_limit_of_chain;
+    // Unset, or nothing, if the address may be a fee recipient.
+    std::function<std::optional<ethereum::UnsafeAddress>(const Address&)> unsafe_address;
     // Signs an exit without publishing it. The epoch defaults to the current one. kNotFound if the key is not on the chain.
     std::function<Task<Result<ethereum::SignedVoluntaryExit>>(PublicKey, std::optional<Epoch>)> sign_exit;
     // Given either of the two keys. Unset, or nothing, for a key outside a DV cluster.
@@ -71,6 +74,7 @@ private:
     Response change_setting(const net::ServerRequest& request, PublicKey key, std::string_view what);
 
     [[nodiscard]] bool uses(const PublicKey& key) const { return sources_.has(key) && manager_.allows(key); }
+    [[nodiscard]] Result<void> check_fee_recipient(const PublicKey& key, const Address& address) const;
     [[nodiscard]] net::HttpResponse list_keystores() const;
     [[nodiscard]] net::HttpResponse list_remote_keys() const;
     [[nodiscard]] net::HttpResponse show_setting(const PublicKey& requested, const PublicKey& validator,

@@ -88,7 +88,8 @@ healthcheck::MachineFacts machine_facts(const Parts& parts, const StatusDocument
     healthcheck::MachineFacts facts{.shutdowns = parts.shutdowns,
                                     .restart_bound_applies = restart_bound_applies(status),
                                     .has_key_shares = parts.settings.in_shares(),
-                                    .keys_without_fee_recipient = parts.keys_without_fee_recipient};
+                                    .keys_without_fee_recipient = parts.keys_without_fee_recipient,
+                                    .unsafe_fee_recipient = parts.unsafe_fee_recipient};
     if (status.health.state == healthcheck::state::kStarting) facts.start = {parts.start_waits_for};
     if (parts.driver == nullptr || parts.engine->duties() == nullptr) return facts;
     const validator::EngineReports& reports = parts.engine->reports();

@@ -48,6 +48,7 @@ struct Parts {
     healthcheck::CleanShutdowns shutdowns{};
     healthcheck::StartFacts::Wait start_waits_for{};
     std::size_t keys_without_fee_recipient{0};
+    std::string unsafe_fee_recipient{};
     const distributed::DistributedNode* dv_node{nullptr};
 };
 

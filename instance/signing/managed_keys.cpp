@@ -140,6 +140,7 @@ keymanager::ApiSources ManagedKeys::api_sources() {
         return ethereum::default_gas_limit(hooks_.nodes()->genesis(), spec,
                                            spec.epoch_of(engine->slots()->slot_at(clock_.now())));
     };
+    sources.unsafe_address = [this](const Address& address) { return settings_.find_unsafe_address(address); };
     sources.sign_exit = [this](PublicKey key, std::optional<Epoch> epoch) { return sign_exit(key, epoch); };
     sources.distributed_keys = [this](const PublicKey& key) -> std::optional<keymanager::DistributedKeys> {
         const duties::ValidatorRegistry& registry = registry_;

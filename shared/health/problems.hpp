@@ -89,6 +89,7 @@ enum class ProblemCode : std::uint8_t {
     kSettingsNotUpdated,
     kEditNotLoaded,
     kNoFeeRecipient,
+    kUnsafeFeeRecipient,
     kKeysNotSynchronized,
     kDataDirReadOnly,
     kFewerKeys,

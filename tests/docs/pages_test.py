@@ -95,6 +95,10 @@ class Pages(unittest.TestCase):
         self.assertEqual([], [f"{page.relative_to(ROOT)}: {found}" for page in GUIDES
                               for found in DEVELOPMENT_DETAIL.findall(RELEASE.sub("", page.read_text()))])
 
+    def test_examples_offer_no_address_to_paste(self):
+        blocks = {page: "".join(re.findall(r"(?ms)^ *```.*?^ *```", page.read_text())) for page in (ROOT / "docs").rglob("*.md")}
+        self.assertEqual([], [str(page) for page, text in blocks.items() if re.search(r"\b0x[0-9a-fA-F]{40}\b", text)])
+
     def test_development_details_are_recognized(self):
         for text in ("since `46d078f`", "0.2.0+46d078f", "PairTest", "Status.DocsNameEveryField", "test_exit", "scripts/prove"):
             self.assertRegex(text, DEVELOPMENT_DETAIL)

@@ -19,6 +19,7 @@ from harness.shell import Shell
 
 DOCS = pathlib.Path(__file__).resolve().parents[2] / "docs" / "integrate"
 QUICK_START = "Four nodes on one machine"
+ADDRESSES = {"ADDRESS": "0x" + "a1" * 20, "OTHER_ADDRESS": "0x" + "b2" * 20, "NEW_ADDRESS": "0x" + "c3" * 20}
 BLOCK_TIMEOUT = 150
 SLOTS_TO_ATTEST = 30  # two consecutive slots must be complete within this many slots
 
@@ -36,7 +37,8 @@ def blocks_of(page: str) -> list[Block]:
         if found[1]:
             heading = found[1]
         elif found[2] == "sh":
-            blocks.append(Block(page, heading, found[3]))
+            script = re.sub(r"(?m)=(\w*ADDRESS)$", lambda name: "=" + ADDRESSES[name[1]], found[3])
+            blocks.append(Block(page, heading, script))
     return blocks
 
 

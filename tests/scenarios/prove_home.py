@@ -117,7 +117,8 @@ class Home(Proof):
         export = {"metadata": {"interchange_format_version": "5", "genesis_validators_root": self._rig.chain.info["genesis_validators_root"]},
                   "data": [{"pubkey": key, "signed_blocks": [], "signed_attestations": [{"source_epoch": "0", "target_epoch": "0"}]}]}
         (folder / f"slashing_protection-{key[:10]}--{key[90:]}.json").write_text(json.dumps(export))
-        self._type(["cd eth-docker", *manual.commands(ETH_DOCKER, "3. Set up Holdfast")])
+        commands = manual.commands(ETH_DOCKER, "3. Set up Holdfast")
+        self._type(["cd eth-docker", *(command.replace(" ADDRESS", " 0x" + "ab" * 20) for command in commands)])
 
     def _test_nat(self) -> None:
         """The witness reaches the home machines through the idle tunnel, and in no other way."""

@@ -10,6 +10,8 @@
 #include "cli/exits/exit_chain.hpp"
 #include "cli/keys/deposit_data.hpp"
 #include "cli/keys/installed_keys.hpp"
+#include "cli/keys/key_source.hpp"
+#include "cli/new_address.hpp"
 #include "cli/protection/history.hpp"
 #include "cli/setup/alarms/alarm_options.hpp"
 #include "cli/setup/check/other_clients.hpp"
@@ -20,6 +22,7 @@
 #include "cli/typed_path.hpp"
 #include "shared/base/text.hpp"
 #include "shared/duties/registry/proposer_settings.hpp"
+#include "shared/ethereum/unsafe_address.hpp"
 #include "shared/net/url.hpp"
 #include "shared/signing/folder_use.hpp"
 
@@ -113,6 +116,7 @@ void SetupFlags::declare(OptionSet& set) {
               .value = "ADDRESS",
               .help = "address that receives your block fees; `none` leaves it to the beacon nodes"},
              fee_recipient);
+    declare_allow_unsafe_address(set, allow_unsafe_address);
     set.text({.name = "slashing-protection-file",
               .value = "FILE",
               .help = "slashing-protection file (EIP-3076) of your previous client; `none` if the keys have never signed"},
@@ -176,6 +180,7 @@ OptionValues SetupInputs::instance_options() const {
     if (!fee_recipient_file.empty()) options.emplace("fee-recipient-file", OptionValue::text(fee_recipient_file));
     if (threshold > 0) options.emplace(kThresholdOption, threshold_value(threshold));
     if (builder) options.emplace("builder", OptionValue::enabled());
+    if (allow_unsafe_address) options.emplace(ethereum::kAllowUnsafeAddressOption, OptionValue::enabled());
     return options;
 }
 
@@ -184,12 +189,14 @@ InputCollector::InputCollector(const SetupFlags& flags, const Layout& layout, Pr
 
 Result<SetupInputs> InputCollector::collect() {
     inputs_.alarms = flags_.alarms();
+    inputs_.allow_unsafe_address = flags_.allow_unsafe_address;
     HOLDFAST_TRY(collect_nodes());
     HOLDFAST_TRY(collect_keys());
     HOLDFAST_TRY(confirm_network());
     collect_signers();
     if (problems_.empty()) problems_ = find_conflicts_with_earlier_run(inputs_, layout_);
     print_validators();
+    check_folder_addresses();
     HOLDFAST_TRY(collect_fee_recipient());
     HOLDFAST_TRY(collect_history());
     if (!problems_.empty()) return invalid_input("options are missing or invalid; nothing was written");
@@ -347,14 +354,27 @@ void InputCollector::print_validators() {
 }
 
 Result<void> InputCollector::collect_fee_recipient() {
-    return resolve_input("fee-recipient", flags_.fee_recipient, "Fee recipient address, or none", "",
-                         "is required: the address that receives your block fees, or `none` to leave it to the beacon nodes",
-                         [this](const std::string& text) -> Result<void> {
-                             if (text == kNoneValue) return success();
-                             HOLDFAST_TRY(duties::parse_fee_recipient(text));
-                             inputs_.fee_recipient = text;
-                             return success();
-                         });
+    return resolve_input(
+        "fee-recipient", flags_.fee_recipient, "Fee recipient address, or none", "",
+        "is required: the address that receives your block fees, or `none` to leave it to the beacon nodes",
+        [this](const std::string& text) -> Result<void> {
+            if (text == kNoneValue) return success();
+            HOLDFAST_TRY(const Address address, duties::parse_fee_recipient(text));
+            HOLDFAST_TRY(check_new_addresses("fee recipient", {address},
+                                             ethereum::find_public_network(inputs_.chain.genesis_validators_root),
+                                             flags_.allow_unsafe_address));
+            inputs_.fee_recipient = text;
+            return success();
+        });
+}
+
+void InputCollector::check_folder_addresses() {
+    std::set<Address> addresses = fee_recipients_of(inputs_.keys);
+    if (!inputs_.fee_recipient_file.empty()) addresses.insert(inputs_.file_address);
+    const Result<void> checked =
+        check_new_addresses("fee recipient in " + inputs_.key_origin, addresses,
+                            ethereum::find_public_network(inputs_.chain.genesis_validators_root), flags_.allow_unsafe_address);
+    if (!checked) problems_.push_back(checked.error().message);
 }
 
 Result<void> InputCollector::collect_history() {

@@ -29,6 +29,7 @@ struct SetupFlags {
     std::string history;        // EIP-3076 file, or "none"
     std::string chain;          // chain name; if set, no beacon node is queried
     bool new_validators{false};
+    bool allow_unsafe_address{false};
     bool builder{false};
     SignerChoice signers;
     AlarmFlags alarm_urls;
@@ -48,6 +49,7 @@ struct SetupInputs {
     std::string key_origin;     // the folder of `keys`; empty: none
     std::string fee_recipient;  // empty: none
     std::string history;        // empty: none
+    bool allow_unsafe_address{false};
     bool builder{false};
     SignerChoice signers;
     std::vector<PublicKey> remote_keys;  // at the signers, and neither in `keys` nor disabled
@@ -96,6 +98,7 @@ private:
     Result<void> confirm_network();
     void collect_signers();
     Result<void> collect_fee_recipient();
+    void check_folder_addresses();
     Result<void> collect_history();
     Result<void> accept_history(const std::string& file);
     Result<void> collect_builder();

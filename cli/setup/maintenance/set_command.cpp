@@ -4,6 +4,7 @@
 #include <cstdio>
 
 #include "cli/keys.hpp"
+#include "cli/new_address.hpp"
 #include "cli/screen.hpp"
 #include "cli/setup/alarms/alarm_flags.hpp"
 #include "cli/setup/alarms/set_alarms.hpp"
@@ -52,6 +53,7 @@ struct SetOptions {
     SetupTarget target;
     OptionValues given;
     std::string fee_recipient;
+    bool allow_unsafe_address{false};
     std::string graffiti;
     std::uint64_t gas_limit{0};
     bool builder{false};
@@ -74,6 +76,7 @@ struct SetOptions {
     void declare(OptionSet& set) {
         constexpr const char* kUnchanged = "unchanged";
         set.text({.name = "fee-recipient", .value = "ADDRESS", .help = "address that receives the block fees"}, fee_recipient);
+        declare_allow_unsafe_address(set, allow_unsafe_address);
         set.choice({.name = "builder", .help = "on or off: whether to use MEV-Boost", .standard = kUnchanged}, builder,
                    {{"on", true}, {"off", false}, {"true", true}, {"false", false}});
         set.number({.name = "builder-boost-factor",
@@ -179,7 +182,19 @@ void print_defaults(const Json::Value& response) {
     std::fputs(screen.text(false).c_str(), stdout);
 }
 
+Result<void> check_fee_recipient(const SetOptions& options, const LocalInstance& instance) {
+    if (!options.values.fee_recipient) return success();
+    // An instance without a readable cluster file reports the address itself.
+    const Result<protection::Cluster> cluster = read_cluster_file(option_text(instance.options, "cluster"));
+    if (!cluster) return success();
+    return check_new_addresses("fee-recipient", {*options.values.fee_recipient},
+                               ethereum::find_public_network(cluster.value().chain.genesis_validators_root),
+                               options.allow_unsafe_address);
+}
+
 int change_settings(const SetOptions& options, const LocalInstance& instance) {
+    if (const auto checked = check_fee_recipient(options, instance); !checked)
+        return complain(kSetProgram, {checked.error().message});
     JsonWriter json;
     json.object([&] {
         json.object("set", [&] { keymanager::write_settings(json, options.values); });

@@ -26,7 +26,7 @@ class Recipe(PairTest):
                       "signed_attestations": [{"source_epoch": "0", "target_epoch": "0"}]} for file in keystores]}))
         names = {"10.0.1.1": "primary", "10.0.1.2": "secondary", "10.0.1.3": "witness"}
         ours = {**{host: HOSTS[name] for host, name in names.items()}, "http://127.0.0.1:5052": self.chain.nodes[0], "validator_keys": self.keystores,
-                "slashing_protection.json": history}
+                "slashing_protection.json": history, "ADDRESS": FEE_RECIPIENT}
         self.machines = {name: self.make_machine(name) for name in HOSTS}
         first, *others = page.recipe()
         # The simulated chain has no name, and each of its keystores has its own password file.
